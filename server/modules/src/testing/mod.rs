@@ -1,5 +1,6 @@
-//! A server for the modules' tests: the router over the memory store, all modules, and clients that are sessions whose
-//! mailboxes the test reads. No sockets, and time stands still (`start_paused`).
+//! A server for the modules' tests: the router on the memory store, all modules, and clients whose
+//! mailboxes the test reads directly. It uses no sockets, and runs on Tokio's paused clock
+//! (`start_paused`).
 
 mod nodes;
 
@@ -37,17 +38,17 @@ pub struct TestServer {
     pub router: Arc<Router>,
     pub store: Arc<Memory>,
     pub directory: Arc<Directory>,
-    /// The configuration as a reload would replace it.
+    /// The live configuration. Replace it to simulate a reload.
     pub live: Arc<ArcSwap<Config>>,
 }
 
 impl TestServer {
-    /// Serves `example.com` and `example.net`.
+    /// Creates a server for `example.com` and `example.net`.
     pub async fn new() -> TestServer {
         TestServer::with(Config::default(), meerkat_router::Save::Always).await
     }
 
-    /// With another configuration than the default one.
+    /// Creates a server with a modified configuration.
     pub async fn configured(configure: impl FnOnce(&mut Config)) -> TestServer {
         let mut config = Config::default();
         configure(&mut config);
@@ -65,7 +66,7 @@ impl TestServer {
         .await
     }
 
-    /// With hooks of the test's own beside those of the modules.
+    /// Creates a server with the test's own hooks in addition to the modules'.
     pub async fn hooked(add: impl FnOnce(&mut ModuleRegistry)) -> TestServer {
         let (store, cluster) = (Arc::new(Memory::new()), Arc::new(SingleNode::new(Boot(1))));
         TestServer::on(
@@ -78,7 +79,7 @@ impl TestServer {
         .await
     }
 
-    /// One node of several, which share the store.
+    /// Creates a node on this store and cluster, which other nodes may share.
     async fn on(
         mut config: Config,
         save: meerkat_router::Save,
@@ -86,9 +87,10 @@ impl TestServer {
         cluster: Arc<dyn Cluster>,
         add_hooks: impl FnOnce(&mut ModuleRegistry),
     ) -> TestServer {
-        // What is taken is gone, for these tests to see; archives have scenarios of their own.
+        // Without MAM, acknowledged messages are deleted, which these tests observe. Archives have
+        // their own scenarios.
         config.modules.mam.enabled = false;
-        // Nobody guesses these passwords, and each round costs time.
+        // Test passwords need no protection, and each PBKDF2 iteration costs time.
         config.auth.scram_iterations = 1;
         let domain = meerkat_router::Domain {
             save,
@@ -128,7 +130,7 @@ impl TestServer {
         );
         let uploads = Arc::new(uploads);
         let gateway = Gateway::new(&config.modules.push, &webpush::new_key(), router.clock)
-            .expect("no files");
+            .expect("the default push configuration reads no files");
         let parts = Parts {
             devices: Arc::new(Devices::new(
                 &router,
@@ -150,7 +152,7 @@ impl TestServer {
             events: None,
         };
         let mut modules =
-            crate::install(&parts).expect("modules that do not contradict each other");
+            crate::install(&parts).expect("modules do not conflict");
         add_hooks(&mut modules);
         router.set_modules(modules);
         TestServer {
@@ -161,7 +163,7 @@ impl TestServer {
         }
     }
 
-    /// The account's number; it is made if it is not there.
+    /// Returns the account's number, creating the account if it does not exist.
     pub async fn account(&self, jid: &str) -> AccountNumber {
         let jid = bare(jid);
         if let Some(account) = self.store.account(&jid).await.expect("a store") {
@@ -182,15 +184,15 @@ impl TestServer {
         }
     }
 
-    /// A bound session, which has said nothing yet. Its account is made if it is not there.
+    /// Binds a session that has sent nothing yet, creating its account if it does not exist.
     pub async fn bind(&self, jid: &str) -> Client {
-        self.try_bind(jid).await.expect("a table")
+        self.try_bind(jid).await.expect("the cluster has a quorum")
     }
 
-    /// None: there is no majority of nodes.
+    /// Like `bind`, but returns `None` if the cluster has no quorum.
     pub async fn try_bind(&self, jid: &str) -> Option<Client> {
         let account = self
-            .account(Jid::parse(jid).expect("an address").bare_str())
+            .account(Jid::parse(jid).expect("valid JID").bare_str())
             .await;
         let session = session(jid, &*self.router.cluster, account);
         self.router.sessions.insert(session.clone());
@@ -212,7 +214,8 @@ impl TestServer {
         })
     }
 
-    /// A session that is available and interested in its roster; what it was told so far is gone.
+    /// Logs in a session that is available and interested in its roster, and discards what it has
+    /// received so far.
     pub async fn login(&self, jid: &str) -> Client {
         let mut client = self.bind(jid).await;
         client
@@ -223,7 +226,7 @@ impl TestServer {
         client
     }
 
-    /// Each sees the other's presence.
+    /// Gives two accounts a mutual presence subscription.
     pub async fn befriend(&self, one: &str, other: &str) {
         self.put_item(one, other, Subscription::Both).await;
         self.put_item(other, one, Subscription::Both).await;
@@ -253,7 +256,7 @@ pub struct Client {
 }
 
 impl Client {
-    /// As its connection would: with its own address as `from`.
+    /// Submits a stanza as the client's connection would, with its JID as `from`.
     pub async fn send(&self, xml: &str) -> Handled {
         let mut stanza = Stanza::read(xml.as_bytes()).expect(xml);
         stanza.from = Some(self.session.jid.clone());
@@ -264,7 +267,7 @@ impl Client {
         handled
     }
 
-    /// Everything it was given since it was asked last, taken by this.
+    /// Takes and acknowledges all stanzas delivered since the last call.
     pub async fn stanzas(&mut self) -> Vec<Stanza> {
         settle().await;
         let mut stanzas = Vec::new();
@@ -281,13 +284,13 @@ impl Client {
         stanzas
     }
 
-    /// The same as text, without the numbers of pushes.
+    /// Like `stanzas`, but as text, with the IDs of pushes normalized.
     pub async fn received(&mut self) -> Vec<String> {
         self.stanzas().await.iter().map(text).collect()
     }
 
-    /// Sends an IQ with this child, and gives what its answer has inside, or type and condition of the
-    /// error. Its envelope is checked.
+    /// Sends an IQ with this child, and checks the reply's envelope. Returns the reply's payload,
+    /// or the error's type and condition.
     pub async fn ask(&mut self, type_: &str, to: Option<&str>, child: &str) -> String {
         let to_attribute = to.map(|to| format!(" to='{to}'")).unwrap_or_default();
         self.send(&format!(
@@ -296,7 +299,7 @@ impl Client {
         .await;
         let stanzas = self.stanzas().await;
         let [answer] = stanzas.as_slice() else {
-            panic!("not one answer to {child}: {stanzas:?}")
+            panic!("expected exactly one reply to {child}: {stanzas:?}")
         };
         assert_eq!(answer.id.as_deref(), Some("asked"));
         assert_eq!(answer.to.as_ref(), Some(&self.session.jid));
@@ -307,7 +310,7 @@ impl Client {
         }
     }
 
-    /// Another hand on the same session.
+    /// Returns another handle to the same session.
     pub fn again(&self) -> Client {
         Client {
             session: self.session.clone(),
@@ -315,7 +318,7 @@ impl Client {
         }
     }
 
-    /// Its connection is gone, for good.
+    /// Ends the session, as if its connection were lost without resumption.
     pub async fn end(self) {
         self.session.end(End::Lost);
         let left = std::iter::from_fn(|| self.session.take()).collect();
@@ -340,7 +343,7 @@ pub fn text(stanza: &Stanza) -> String {
 }
 
 fn session(jid: &str, cluster: &dyn Cluster, account: AccountNumber) -> Arc<Session> {
-    let jid = Jid::parse(jid).expect("an address");
+    let jid = Jid::parse(jid).expect("valid JID");
     let address = ([127, 0, 0, 1], 0).into();
     let peer = ClientConnection {
         address,
@@ -359,5 +362,5 @@ fn session(jid: &str, cluster: &dyn Cluster, account: AccountNumber) -> Arc<Sess
 }
 
 pub fn bare(jid: &str) -> BareJid {
-    BareJid::parse(jid).expect("a bare address")
+    BareJid::parse(jid).expect("valid bare JID")
 }

@@ -12,20 +12,20 @@ use meerkat_storage::memory::Memory;
 
 use super::{Client, TestServer};
 
-/// Several nodes over one store: the members of a cluster on a network in memory, with a router each. Time
-/// passes only where everybody waits, so that a second of theirs costs nothing.
+/// Several nodes that share one store and an in-memory network, each with its own router. The
+/// paused clock advances only when all tasks are idle, so sleeping costs no real time.
 pub struct TestCluster {
     pub nodes: Vec<TestServer>,
     pub members: Vec<Arc<Member>>,
     pub network: MemoryNetwork,
     pub store: Arc<Memory>,
-    /// The links hold them by weak references.
+    /// The nodes' receivers, kept alive here because the links hold only weak references.
     pub arrivals: Vec<Arc<PeerReceiver>>,
     disks: Vec<MemoryDisk>,
     config: Config,
     save: meerkat_router::Save,
     starts: u64,
-    /// The newest version of the cluster that nodes read which are started from now on.
+    /// The newest cluster version that nodes started from now on can read.
     pub reads: u8,
 }
 
@@ -39,7 +39,7 @@ impl TestCluster {
         TestCluster::on(network, count, meerkat_router::Save::Always, |_| {}, READS).await
     }
 
-    /// Of nodes that read no later version of the cluster than this one.
+    /// Creates a cluster whose nodes can read cluster versions only up to `reads`.
     pub async fn reading(count: u32, reads: u8) -> TestCluster {
         let network = MemoryNetwork::new(u64::from(count), Weather::calm());
         TestCluster::on(network, count, meerkat_router::Save::Always, |_| {}, reads).await
@@ -116,13 +116,13 @@ impl TestCluster {
         server
     }
 
-    /// From one moment to the next. Its clients are no longer to be used.
+    /// Kills a node abruptly. Its clients must not be used afterwards.
     pub async fn kill(&self, node: usize) {
         self.network.kill(node_id(node));
         self.members[node].stop().await;
     }
 
-    /// A new process in the place of one that was killed, with its disk.
+    /// Starts a new process on the disk of a killed node.
     pub async fn restart(&mut self, node: usize) {
         let (member, arrivals) = self.member(node_id(node)).await;
         self.nodes[node] = self.server(&member, &arrivals).await;
@@ -130,7 +130,7 @@ impl TestCluster {
         self.arrivals[node] = arrivals;
     }
 
-    /// Nothing passes between these nodes and the others.
+    /// Partitions these nodes from all others.
     pub fn cut_off(&self, side: &[usize]) {
         let all = 0..self.nodes.len();
         let (side, other): (Vec<NodeId>, Vec<NodeId>) = (
@@ -142,7 +142,7 @@ impl TestCluster {
         self.network.partition(&side, &other);
     }
 
-    /// So long that a silent node has been declared down, and what that means is done.
+    /// Sleeps until an unresponsive node has been declared down, and the failure has been handled.
     pub async fn until_missed(&self) {
         tokio::time::sleep(Duration::from_secs(8)).await;
     }
@@ -172,12 +172,12 @@ impl TestCluster {
         (member, arrivals)
     }
 
-    /// So long that everything that was begun has come to its end on every node.
+    /// Sleeps until all work in progress has finished on every node.
     pub async fn settle(&self) {
         tokio::time::sleep(Duration::from_millis(1500)).await;
     }
 
-    /// A client of this node, counted from 0, available and interested in its roster.
+    /// Logs in a client that is available and interested in its roster. Nodes are indexed from 0.
     pub async fn login(&self, node: usize, jid: &str) -> Client {
         let mut client = self.nodes[node].login(jid).await;
         self.settle().await;
@@ -186,7 +186,7 @@ impl TestCluster {
     }
 }
 
-/// The nodes of a `TestCluster` are counted from 0.
+/// Converts a `TestCluster` index, which starts at 0, to a node ID.
 fn node_id(node: usize) -> NodeId {
     NodeId(node as u32 + 1)
 }

@@ -8,22 +8,22 @@ use xmpp_core::sasl::{ScramHash, ScramSecret};
 use crate::testing::TestServer;
 
 fn jid(text: &str) -> BareJid {
-    BareJid::parse(text).expect("an address")
+    BareJid::parse(text).expect("valid JID")
 }
 
 #[tokio::test(start_paused = true)]
-async fn an_account_has_its_password() {
+async fn password_is_checked_and_can_be_changed() {
     let server = TestServer::new().await;
     let romeo = server
         .directory
         .address("Romeo", "EXAMPLE.COM")
-        .expect("an address");
+        .expect("valid JID");
     assert_eq!(romeo, jid("romeo@example.com"));
     server
         .directory
         .create(&romeo, "wherefore")
         .await
-        .expect("made");
+        .expect("account created");
     assert_eq!(
         server.directory.check_password(&romeo, "wherefore").await,
         Ok(true)
@@ -53,14 +53,14 @@ async fn an_account_has_its_password() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn each_hash_has_a_salt_of_its_own_and_no_account_an_epoch_of_another() {
+async fn salts_and_roster_epochs_are_unique() {
     let server = TestServer::new().await;
     for name in ["romeo@example.com", "juliet@example.com"] {
         server
             .directory
             .create(&jid(name), "one password")
             .await
-            .expect("made");
+            .expect("account created");
     }
     let mut salts = Vec::new();
     for name in ["romeo@example.com", "juliet@example.com"] {
@@ -70,7 +70,7 @@ async fn each_hash_has_a_salt_of_its_own_and_no_account_an_epoch_of_another() {
             .secrets(&jid(name))
             .await
             .expect("reads")
-            .expect("there")
+            .expect("account exists")
             .by_hash;
         assert_eq!(
             secrets.iter().map(|secret| secret.hash).collect::<Vec<_>>(),
@@ -89,7 +89,7 @@ async fn each_hash_has_a_salt_of_its_own_and_no_account_an_epoch_of_another() {
             .find(&jid(name))
             .await
             .expect("reads")
-            .expect("there");
+            .expect("account exists");
         epochs.push(
             server
                 .router
@@ -104,9 +104,9 @@ async fn each_hash_has_a_salt_of_its_own_and_no_account_an_epoch_of_another() {
     assert_ne!(epochs[0], epochs[1]);
 }
 
-/// What PLAIN is checked against is always there.
+/// The credentials that PLAIN is verified against are always stored.
 #[tokio::test(start_paused = true)]
-async fn secrets_are_of_the_configured_hashes() {
+async fn credentials_are_stored_for_the_configured_mechanisms() {
     let server = TestServer::configured(|config| {
         config.auth.mechanisms = vec![Offered::ScramSha1, Offered::Plain];
     })
@@ -115,14 +115,14 @@ async fn secrets_are_of_the_configured_hashes() {
         .directory
         .create(&jid("romeo@example.com"), "wherefore")
         .await
-        .expect("made");
+        .expect("account created");
     let secrets = server
         .router
         .store
         .secrets(&jid("romeo@example.com"))
         .await
         .expect("reads")
-        .expect("there");
+        .expect("account exists");
     let mut hashes: Vec<ScramHash> = secrets.by_hash.iter().map(|secret| secret.hash).collect();
     hashes.sort_unstable();
     assert_eq!(hashes, [ScramHash::Sha1, ScramHash::Sha256]);
@@ -135,16 +135,16 @@ async fn secrets(server: &TestServer, account: &BareJid) -> Vec<ScramSecret> {
         .secrets(account)
         .await
         .expect("reads")
-        .expect("there")
+        .expect("account exists")
         .by_hash
 }
 
 /// RFC 5802 section 2.2 and RFC 8265 section 4.2.
 #[tokio::test(start_paused = true)]
-async fn a_password_has_keys_of_both_its_forms() {
+async fn password_is_accepted_with_and_without_saslprep() {
     let server = TestServer::new().await;
     let romeo = jid("romeo@example.com");
-    server.directory.create(&romeo, "m²").await.expect("made");
+    server.directory.create(&romeo, "m²").await.expect("account created");
     assert!(
         secrets(&server, &romeo)
             .await
@@ -177,14 +177,15 @@ async fn a_password_has_keys_of_both_its_forms() {
     );
 }
 
-/// An account of the first release has keys of one form, and one of another server may have them for one hash.
+/// An account from the first release has credentials for only one form of its password, and an
+/// imported account may have them for only one hash.
 #[tokio::test(start_paused = true)]
-async fn keys_that_are_missing_are_made_when_the_password_is_shown() {
+async fn missing_credentials_are_derived_when_the_password_is_presented() {
     let server = TestServer::new().await;
     for (name, kept) in [("romeo@example.com", "m²"), ("juliet@example.com", "m2")] {
         let account = jid(name);
         let old = ScramSecret::derive(ScramHash::Sha1, kept, b"another salt", 7)
-            .expect("a fair password");
+            .expect("valid password");
         let old = ScramSecret {
             saslprep: None,
             ..old
@@ -195,14 +196,14 @@ async fn keys_that_are_missing_are_made_when_the_password_is_shown() {
             time: 0,
             roster_epoch: 0,
         };
-        server.router.store.write(write).await.expect("made");
+        server.router.store.write(write).await.expect("account created");
         server
             .directory
             .complete_secrets(&account, "m³")
             .await
-            .expect("looked at");
+            .expect("credentials checked");
         let kept = secrets(&server, &account).await;
-        assert_eq!(kept, std::slice::from_ref(&old), "that is not its password");
+        assert_eq!(kept, std::slice::from_ref(&old), "a wrong password changes nothing");
 
         server
             .directory
@@ -225,24 +226,24 @@ async fn keys_that_are_missing_are_made_when_the_password_is_shown() {
         let same = completed
             .iter()
             .find(|secret| secret.hash == ScramHash::Sha1)
-            .expect("it is still there");
+            .expect("SHA-1 credentials are kept");
         assert_eq!((&same.salt, same.iterations), (&old.salt, old.iterations));
 
         server
             .directory
             .complete_secrets(&account, "m²")
             .await
-            .expect("looked at");
+            .expect("credentials checked");
         assert_eq!(
             secrets(&server, &account).await,
             completed,
-            "nothing was missing any more"
+            "complete credentials are unchanged"
         );
     }
 }
 
 #[tokio::test(start_paused = true)]
-async fn what_cannot_be_an_account_is_refused() {
+async fn invalid_jids_and_passwords_are_rejected() {
     let server = TestServer::new().await;
     let elsewhere = jid("romeo@elsewhere.example");
     let create = server.directory.create(&elsewhere, "wherefore").await;
@@ -277,7 +278,7 @@ async fn what_cannot_be_an_account_is_refused() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn what_is_not_there_is_missing() {
+async fn operations_on_a_nonexistent_account_fail() {
     let server = TestServer::new().await;
     let nobody = jid("nobody@example.com");
     let missing = || Err(DirectoryError::Missing(nobody.clone()));
@@ -294,7 +295,7 @@ async fn what_is_not_there_is_missing() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_removed_account_is_forgotten_and_its_sessions_end() {
+async fn removal_invalidates_the_cache_and_ends_sessions() {
     let server = TestServer::new().await;
     server.account("romeo@example.com").await;
     let romeo = server.bind("romeo@example.com/orchard").await;
@@ -321,9 +322,9 @@ async fn a_removed_account_is_forgotten_and_its_sessions_end() {
     assert!(known.expect("reads").is_none());
 }
 
-/// RFC 6121 section 2.5.2: as if it had removed each contact from its roster.
+/// RFC 6121 section 2.5.2: as if the account had removed each contact from its roster.
 #[tokio::test(start_paused = true)]
-async fn contacts_of_a_removed_account_see_it_go() {
+async fn removal_unsubscribes_contacts_and_sends_unavailable_presence() {
     let server = TestServer::new().await;
     server
         .befriend("romeo@example.com", "juliet@example.com")
@@ -348,9 +349,9 @@ async fn contacts_of_a_removed_account_see_it_go() {
     assert!(told("subscription='none'") >= 1, "{received:?}");
 }
 
-/// The removal changes the rosters of its contacts, whose own changes come before or behind it.
+/// A removal changes the contacts' rosters, so it is serialized with their own changes.
 #[tokio::test(start_paused = true)]
-async fn a_removal_waits_for_its_turn_with_the_contacts() {
+async fn removal_waits_for_the_locks_of_contacts() {
     let server = TestServer::new().await;
     server
         .befriend("romeo@example.com", "juliet@example.com")
@@ -364,7 +365,7 @@ async fn a_removal_waits_for_its_turn_with_the_contacts() {
     tokio::time::sleep(std::time::Duration::from_secs(60)).await;
     assert!(
         !removal.is_finished(),
-        "a change of a contact's roster is under way"
+        "a change of a contact's roster is in progress"
     );
     drop(turn);
     assert_eq!(removal.await.expect("no panic"), Ok(()));
@@ -386,7 +387,7 @@ async fn a_ban_ends_the_sessions_and_keeps_the_account() {
         .find(&jid("romeo@example.com"))
         .await
         .expect("reads")
-        .expect("there");
+        .expect("account exists");
     assert_eq!(account.banned.as_deref(), Some("banished"));
     server
         .directory
@@ -398,7 +399,7 @@ async fn a_ban_ends_the_sessions_and_keeps_the_account() {
         .find(&jid("romeo@example.com"))
         .await
         .expect("reads")
-        .expect("there");
+        .expect("account exists");
     assert_eq!(account.banned, None);
 }
 
@@ -447,12 +448,12 @@ async fn an_import_tries_every_row() {
     assert_eq!(names, ["juliet", "romeo", "tybalt"]);
 }
 
-/// Of "pencil", for SHA-1 alone (RFC 5802 section 5).
+/// The SCRAM credentials of "pencil", for SHA-1 only (RFC 5802 section 5).
 const KEYS: &str =
     "SCRAM-SHA-1$4096:QSXCR+Q6sek8bf92$6dlGYMOdZcOPutkcNY8U2g7vK9Y=:D+CSWLOshSulAsxiupA+qs2/fTE=";
 
 #[tokio::test(start_paused = true)]
-async fn accounts_come_with_keys_of_another_server() {
+async fn import_accepts_scram_credentials_from_another_server() {
     let server = TestServer::new().await;
     let csv = format!(
         "romeo,example.com,,{KEYS}\njuliet@example.com,,ignored,{KEYS}\nnurse,example.com,secret,\n\
@@ -485,7 +486,7 @@ async fn accounts_come_with_keys_of_another_server() {
         "a password has at least one character, and no control characters"
     );
     assert_eq!(refused[2].1, "the account romeo@example.com exists already");
-    // Who chooses these mechanisms cannot log in to the two that have keys for SHA-1.
+    // The two accounts with only SHA-1 credentials cannot log in with these mechanisms.
     let missing: Vec<(ScramHash, usize)> = imported.without_keys.into_iter().collect();
     assert_eq!(missing, [(ScramHash::Sha256, 2), (ScramHash::Sha512, 2)]);
     for (name, password) in [
@@ -508,7 +509,7 @@ async fn accounts_come_with_keys_of_another_server() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn of_two_rows_for_one_account_the_first_counts() {
+async fn import_uses_the_first_valid_row_for_an_account() {
     let server = TestServer::new().await;
     let others: String = (0..20)
         .map(|n| format!("nurse{n}@example.com,x\n"))
@@ -520,7 +521,7 @@ async fn of_two_rows_for_one_account_the_first_counts() {
         .iter()
         .map(|refused| refused.line)
         .collect();
-    // Without a password nothing can be made.
+    // Row 1 is rejected because it has no password.
     assert_eq!((imported.created, refused), (21, vec![1, 23]));
     assert_eq!(
         server
@@ -532,7 +533,7 @@ async fn of_two_rows_for_one_account_the_first_counts() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_store_that_is_away_makes_nothing() {
+async fn no_account_is_created_while_the_store_is_unavailable() {
     let server = TestServer::new().await;
     let away = StoreError::Unavailable("away".to_owned());
     server.store.fail_writes(away.clone());
@@ -546,5 +547,5 @@ async fn a_store_that_is_away_makes_nothing() {
         .directory
         .create(&jid("romeo@example.com"), "wherefore")
         .await
-        .expect("made");
+        .expect("account created");
 }

@@ -12,7 +12,7 @@ use xmpp_core::{Stanza, Type};
 
 use crate::testing::{TestCluster, TestServer, settle};
 
-/// A hook that notes the id of each stanza, and takes a second for the one named `slow`.
+/// A hook that records the ID of each stanza, and delays the one with the ID `slow` by a second.
 #[derive(Default)]
 struct Notes(Mutex<Vec<String>>);
 
@@ -46,7 +46,7 @@ fn arrive(inbound: &Arc<RemoteInbound>, server: &TestServer, xml: &str) {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_slow_stanza_holds_up_its_own_lane_and_h_and_nothing_else() {
+async fn slow_stanza_blocks_only_its_own_lane_and_h() {
     let (server, notes) = with_notes().await;
     let inbound = RemoteInbound::new(Arc::default(), None);
     let others = (1..=8).map(|sender| ("other", sender));
@@ -90,7 +90,7 @@ async fn a_busy_room_does_not_end_a_session_that_reads_its_backlog() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn the_sweep_opens_a_route_for_which_something_waits_and_removes_an_unused_account() {
+async fn sweep_opens_routes_with_queued_stanzas_and_removes_unused_accounts() {
     let server = TestServer::new().await;
     let router = &server.router;
     let mut opened = server.router.routes.federate();
@@ -99,7 +99,7 @@ async fn the_sweep_opens_a_route_for_which_something_waits_and_removes_an_unused
     for address in [&unused, &used] {
         server.account(address.bare_str()).await;
     }
-    assert!(router.now() > 30 * DAY, "both were made in 1970");
+    assert!(router.now() > 30 * DAY, "both accounts were created in 1970");
     server
         .login("juliet@example.com/a")
         .await
@@ -129,7 +129,7 @@ async fn the_sweep_opens_a_route_for_which_something_waits_and_removes_an_unused
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_cluster_with_older_nodes_has_no_routes_and_says_why() {
+async fn federation_fails_with_an_explanation_until_the_cluster_is_upgraded() {
     let cluster = TestCluster::reading(2, WIRE_VERSION - 1).await;
     let _opened = cluster.nodes[0].router.routes.federate();
     let mut juliet = cluster.login(0, "juliet@example.com/a").await;

@@ -6,7 +6,8 @@ use xmpp_core::Stanza;
 
 use crate::testing::{Client, TestServer};
 
-/// What becomes of a message: `O`ffline, `E`rror, `S`ilence, or the resources that get it.
+/// The message types, in the order of the table's columns. Each cell is `O`ffline, `E`rror,
+/// `S`ilently dropped, or the receiving resources.
 const TYPES: [&str; 5] = ["normal", "chat", "groupchat", "headline", "error"];
 
 struct Scene {
@@ -16,7 +17,7 @@ struct Scene {
 }
 
 impl Scene {
-    /// `resources`: each with its priority; none: connected and not available.
+    /// `resources` lists each resource with its priority. `None` means connected but unavailable.
     async fn new(resources: &[(&str, Option<i8>)]) -> Scene {
         let server = TestServer::new().await;
         server.account("juliet@example.com").await;
@@ -75,7 +76,7 @@ impl Scene {
 
 /// RFC 6121 section 8.5.4, table 1.
 #[tokio::test(start_paused = true)]
-async fn the_table_of_delivery() {
+async fn delivery_follows_the_table_of_rfc_6121() {
     const BARE: &str = "juliet@example.com";
     const FULL: &str = "juliet@example.com/a";
     const GONE: &str = "juliet@example.com/gone";
@@ -96,10 +97,10 @@ async fn the_table_of_delivery() {
         (&one, GONE, ["E", "a", "E", "E", "S"]),
         (&more, BARE, ["a b", "a b", "E", "a b", "S"]),
         (&more, GONE, ["E", "a b", "E", "E", "S"]),
-        // Whatever its priority, and before its first presence.
+        // A full JID is reached regardless of priority, and before initial presence.
         (&more, "juliet@example.com/c", ["c", "c", "c", "c", "c"]),
         (&more, "juliet@example.com/d", ["d", "d", "d", "d", "d"]),
-        // The server itself reads no messages.
+        // The server itself handles no messages.
         (&[], "example.com", ["E", "E", "E", "S", "S"]),
     ];
     for (resources, to, outcomes) in rows {
@@ -114,9 +115,9 @@ async fn the_table_of_delivery() {
     }
 }
 
-/// RFC 6120 section 10.3: without `to` it is for the sender's own account.
+/// RFC 6120 section 10.3: a stanza without `to` is for the sender's own account.
 #[tokio::test(start_paused = true)]
-async fn without_an_address() {
+async fn message_without_to_goes_to_the_senders_account() {
     let server = TestServer::new().await;
     let mut romeo = server.login("romeo@example.com/orchard").await;
     romeo
@@ -127,9 +128,9 @@ async fn without_an_address() {
     assert!(romeo.received().await.is_empty());
 }
 
-/// RFC 6120 section 10.4, as far as there are no other servers.
+/// RFC 6120 section 10.4, with federation disabled.
 #[tokio::test(start_paused = true)]
-async fn other_domains_are_out_of_reach() {
+async fn remote_domains_are_unreachable_without_federation() {
     let server = TestServer::new().await;
     let mut romeo = server.login("romeo@example.com/orchard").await;
     for stanza in [
@@ -154,7 +155,7 @@ async fn other_domains_are_out_of_reach() {
     assert!(romeo.received().await.is_empty());
 }
 
-/// The operator is answered as a client is: behind the save (delivery: saved-first).
+/// Like a client, the operator gets a result only after the save (delivery: saved-first).
 #[tokio::test(start_paused = true)]
 async fn the_operator_waits_for_the_save() {
     for from in ["example.com", "romeo@example.com"] {

@@ -1,5 +1,6 @@
-//! Changes of rosters and block lists of which clients on other nodes were not told at once: cut off, bound where
-//! the changing node did not see it, behind a link that takes nothing. Each client is told in the end, once.
+//! Roster and block list pushes that clients on other nodes miss: because of a partition, a full
+//! link, or a session that the changing node did not know. Each client eventually receives each
+//! change, once.
 
 use std::time::Duration;
 
@@ -28,7 +29,8 @@ async fn block(client: &Client, name: &str, jid: &str) {
         .await;
 }
 
-/// Interested in the roster and the block list; what it was told so far is gone.
+/// Logs in a client that is interested in the roster and the block list, and discards what it has
+/// received so far.
 async fn login(cluster: &TestCluster, node: usize, jid: &str) -> Client {
     let mut client = cluster.login(node, jid).await;
     client
@@ -38,7 +40,7 @@ async fn login(cluster: &TestCluster, node: usize, jid: &str) -> Client {
     client
 }
 
-/// The pushes that came: of each item what is pushed, the version, and the address.
+/// Returns the pushes received: for each item, the kind of push, the version and the JID.
 async fn pushes(client: &mut Client) -> Vec<String> {
     let got = client.received().await;
     let mut items = Vec::new();
@@ -67,14 +69,15 @@ async fn healed(cluster: &TestCluster) {
 }
 
 #[tokio::test(start_paused = true)]
-async fn both_sides_of_a_cut_are_told_of_what_the_other_changed_although_each_has_changed_something_since()
+async fn both_sides_of_a_partition_receive_each_others_changes()
  {
     let cluster = TestCluster::new(3).await;
     let mut romeo = login(&cluster, 0, "romeo@example.com/orchard").await;
     let mut phone = login(&cluster, 1, "romeo@example.com/phone").await;
     cluster.cut_off(&[0]);
     cluster.until_missed().await;
-    // On the side of the majority first: the other one has the newer version then, and not what came before it.
+    // Change the quorum's side first, so that the other side has a newer version but lacks the
+    // earlier changes.
     set(&phone, "<item jid='nurse@example.com'/>").await;
     block(&phone, "block", "paris@example.com").await;
     set(&romeo, "<item jid='tybalt@example.com'/>").await;
@@ -102,16 +105,16 @@ async fn both_sides_of_a_cut_are_told_of_what_the_other_changed_although_each_ha
             "{jid}: {told:?}"
         );
     }
-    // And from now on as always.
+    // Later pushes work as usual.
     set(&phone, "<item jid='nurse@example.com' name='Nurse'/>").await;
     cluster.settle().await;
     assert_eq!(pushes(&mut romeo).await, ["<query 4 nurse@example.com"]);
     assert_eq!(pushes(&mut phone).await, ["<query 4 nurse@example.com"]);
 }
 
-/// The node behind the cut does not know of the session.
+/// The partitioned node does not know the session.
 #[tokio::test(start_paused = true)]
-async fn who_bound_during_a_cut_is_told_of_what_was_changed_behind_it() {
+async fn session_bound_during_a_partition_receives_the_other_sides_changes() {
     let cluster = TestCluster::new(3).await;
     let romeo = login(&cluster, 0, "romeo@example.com/orchard").await;
     cluster.cut_off(&[0]);
@@ -129,11 +132,11 @@ async fn who_bound_during_a_cut_is_told_of_what_was_changed_behind_it() {
     );
 }
 
-/// The link between two nodes alone is cut, and nobody is declared down.
+/// Only the link between two nodes fails, and no node is declared down.
 #[tokio::test(start_paused = true)]
-async fn a_cut_of_one_link_is_made_up_for_when_it_takes_messages_again() {
+async fn missed_pushes_are_sent_when_a_link_recovers() {
     let cluster = TestCluster::new(3).await;
-    // It is done all the same.
+    // The resync must happen even at the task limit.
     keep_busy(&cluster);
     let romeo = login(&cluster, 1, "romeo@example.com/orchard").await;
     let mut phone = login(&cluster, 2, "romeo@example.com/phone").await;
@@ -168,7 +171,7 @@ async fn a_cut_of_one_link_is_made_up_for_when_it_takes_messages_again() {
             Some("<block  tybalt@example.com"),
             "{told:?}"
         );
-        // That nothing of it came twice out of order is what its client sees.
+        // The client must see the roster versions in order.
         let versions: Vec<&str> = told
             .iter()
             .filter(|push| push.starts_with("<query"))
@@ -186,9 +189,9 @@ async fn a_cut_of_one_link_is_made_up_for_when_it_takes_messages_again() {
     }
 }
 
-/// It commits a change and dies before it has told anybody.
+/// The node commits a change, and fails before sending any push.
 #[tokio::test(start_paused = true)]
-async fn what_a_client_changed_on_a_node_that_died_at_once_its_other_clients_are_told() {
+async fn change_committed_by_a_failed_node_reaches_the_accounts_other_clients() {
     let cluster = TestCluster::new(3).await;
     let _romeo = login(&cluster, 0, "romeo@example.com/orchard").await;
     let mut phone = login(&cluster, 1, "romeo@example.com/phone").await;
@@ -222,9 +225,9 @@ async fn what_a_client_changed_on_a_node_that_died_at_once_its_other_clients_are
     );
 }
 
-/// A push is lost for whatever reason: the next one brings it along.
+/// Whatever the cause of a lost push, the next push triggers its recovery.
 #[tokio::test(start_paused = true)]
-async fn a_push_that_was_lost_comes_with_the_next_one_in_order() {
+async fn lost_push_is_delivered_in_order_before_the_next() {
     let cluster = TestCluster::new(2).await;
     let romeo = login(&cluster, 0, "romeo@example.com/orchard").await;
     let mut phone = login(&cluster, 1, "romeo@example.com/phone").await;
@@ -245,10 +248,10 @@ async fn a_push_that_was_lost_comes_with_the_next_one_in_order() {
     );
 }
 
-/// More was removed meanwhile than the store remembers: the client is told a version with which its next login
-/// reads all of the roster.
+/// More items were removed than the store's history keeps. The client gets a version that makes its
+/// next login fetch the whole roster.
 #[tokio::test(start_paused = true)]
-async fn who_missed_more_than_is_remembered_is_told_all_that_there_is() {
+async fn client_that_missed_more_than_the_history_receives_all_items() {
     let cluster = TestCluster::new(3).await;
     let mut romeo = login(&cluster, 0, "romeo@example.com/orchard").await;
     let phone = login(&cluster, 1, "romeo@example.com/phone").await;

@@ -1,4 +1,5 @@
-//! Two and three nodes over one store: what clients of different nodes notice of it, which is nothing.
+//! Tests of several nodes that share one store. Clients must not notice that they are on different
+//! nodes.
 
 mod invariants;
 mod missed_pushes;
@@ -53,7 +54,7 @@ async fn a_message_reaches_the_other_node_and_carbons_go_to_both_sides() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn presence_is_shown_across_nodes_and_taken_back() {
+async fn available_and_unavailable_presence_cross_nodes() {
     let cluster = TestCluster::new(2).await;
     cluster.nodes[0].befriend(ROMEO, JULIET).await;
     let mut romeo = cluster.login(0, "romeo@example.com/orchard").await;
@@ -67,7 +68,7 @@ async fn presence_is_shown_across_nodes_and_taken_back() {
     juliet.send("<presence><show>away</show></presence>").await;
     cluster.settle().await;
     assert!(romeo.received().await.concat().contains("away"));
-    // A client that comes later sees who is there.
+    // A client that connects later receives the current presence.
     let mut phone = cluster.nodes[0].bind("romeo@example.com/phone").await;
     phone.send("<presence/>").await;
     cluster.settle().await;
@@ -90,7 +91,7 @@ async fn presence_is_shown_across_nodes_and_taken_back() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn an_iq_is_answered_by_the_other_nodes_client_and_never_left_alone() {
+async fn iq_to_another_node_is_always_answered() {
     let cluster = TestCluster::new(2).await;
     let mut romeo = cluster.login(0, "romeo@example.com/orchard").await;
     let mut juliet = cluster.login(1, "juliet@example.com/balcony").await;
@@ -109,7 +110,7 @@ async fn an_iq_is_answered_by_the_other_nodes_client_and_never_left_alone() {
         .await;
     cluster.settle().await;
     assert!(romeo.received().await.concat().contains("type='result'"));
-    // The session is gone, but its node does not know yet.
+    // The session has ended, but is still in the session table.
     cluster.nodes[1].router.sessions.remove(juliet.session.id);
     romeo.send(ask).await;
     cluster.settle().await;
@@ -123,7 +124,7 @@ async fn an_iq_is_answered_by_the_other_nodes_client_and_never_left_alone() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn what_waits_is_given_on_whatever_node_and_nobody_is_left_waiting() {
+async fn offline_messages_are_delivered_on_any_node() {
     let cluster = TestCluster::new(2).await;
     cluster.nodes[0].account(JULIET).await;
     let romeo = cluster.login(0, "romeo@example.com/orchard").await;
@@ -139,7 +140,7 @@ async fn what_waits_is_given_on_whatever_node_and_nobody_is_left_waiting() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_change_of_a_roster_or_a_block_list_is_known_on_the_other_node_when_it_is_answered() {
+async fn roster_and_block_list_changes_apply_on_all_nodes_before_the_reply() {
     let cluster = TestCluster::new(2).await;
     let mut romeo = cluster.login(0, "romeo@example.com/orchard").await;
     let mut tablet = cluster.login(1, "romeo@example.com/tablet").await;
@@ -158,7 +159,7 @@ async fn a_change_of_a_roster_or_a_block_list_is_known_on_the_other_node_when_it
 }
 
 #[tokio::test(start_paused = true)]
-async fn an_operator_is_told_what_another_node_knows_of_its_sessions_and_that_one_does_not_answer()
+async fn operator_gets_remote_session_details_or_learns_that_the_node_is_unresponsive()
 {
     let cluster = TestCluster::new(2).await;
     let _juliet = cluster.login(1, "juliet@example.com/balcony").await;
@@ -195,13 +196,14 @@ async fn an_operator_is_told_what_another_node_knows_of_its_sessions_and_that_on
     router.describe_elsewhere(&[there], &mut describing).await;
     assert!(
         asked.elapsed() < Duration::from_secs(3),
-        "it is waited for once"
+        "an unresponsive node is queried only once"
     );
 }
 
-/// The log has told it so, and not yet of its return: its own table has the other node alone.
+/// The node has applied its own failure from the log, but not yet its return, so its table lists
+/// only the other node.
 #[tokio::test(start_paused = true)]
-async fn a_node_of_two_that_was_declared_down_goes_on_sending_to_the_other() {
+async fn node_declared_down_keeps_sending_to_its_only_peer() {
     let cluster = TestCluster::new(2).await;
     let romeo = cluster.login(0, "romeo@example.com/orchard").await;
     let mut juliet = cluster.login(1, "juliet@example.com/balcony").await;

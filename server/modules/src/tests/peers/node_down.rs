@@ -1,4 +1,4 @@
-//! Nodes that die, or are cut off, are declared down and come back: what clients notice of it.
+//! The effects on clients when nodes fail or are partitioned, are declared down, and return.
 
 use cluster::{Entry, LostSession, NodeId, Presence, SessionId};
 use meerkat_router::session::End;
@@ -21,7 +21,7 @@ fn message(to: &str, body: &str) -> String {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_dead_nodes_sessions_are_gone_once_for_contacts_and_for_whom_presence_was_directed_to() {
+async fn node_failure_sends_unavailable_once_to_contacts_and_directed_recipients() {
     let cluster = TestCluster::new(3).await;
     cluster.nodes[0].befriend(ROMEO, JULIET).await;
     let mut juliet = cluster.login(1, "juliet@example.com/balcony").await;
@@ -73,7 +73,7 @@ async fn a_dead_nodes_sessions_are_gone_once_for_contacts_and_for_whom_presence_
 }
 
 #[tokio::test(start_paused = true)]
-async fn who_blocks_is_not_seen_to_go() {
+async fn node_failure_sends_no_presence_to_blocked_contacts() {
     let cluster = TestCluster::new(3).await;
     cluster.nodes[0].befriend(ROMEO, JULIET).await;
     let mut juliet = cluster.login(1, "juliet@example.com/balcony").await;
@@ -99,7 +99,7 @@ async fn requests_to_a_dead_node_are_answered_once() {
     romeo.send(&ask("arrived")).await;
     cluster.settle().await;
     cluster.kill(0).await;
-    // This one never arrives.
+    // This request never arrives.
     romeo.send(&ask("lost")).await;
     cluster.until_missed().await;
     let got = told(&mut romeo).await;
@@ -107,15 +107,15 @@ async fn requests_to_a_dead_node_are_answered_once() {
         assert_eq!(got.matches(&format!("id='{id}'")).count(), 1, "{got}");
     }
     assert_eq!(got.matches("service-unavailable").count(), 2, "{got}");
-    // It is not in the table any more.
+    // The session is no longer in the table.
     romeo.send(&ask("late")).await;
     assert!(told(&mut romeo).await.contains("service-unavailable"));
 }
 
 #[tokio::test(start_paused = true)]
-async fn what_a_dead_nodes_session_had_not_taken_goes_to_the_next_one_and_what_it_saved_is_found() {
+async fn node_failure_redelivers_unacknowledged_and_unannounced_messages() {
     let cluster = TestCluster::new(3).await;
-    // The first willing one, and another.
+    // The phone is the first eligible session, and the balcony the second.
     let _phone = cluster.login(0, "juliet@example.com/phone").await;
     let mut balcony = cluster.login(1, "juliet@example.com/balcony").await;
     let romeo = cluster.login(2, "romeo@example.com/orchard").await;
@@ -125,7 +125,7 @@ async fn what_a_dead_nodes_session_had_not_taken_goes_to_the_next_one_and_what_i
         .await;
     cluster.settle().await;
     assert_eq!(told(&mut balcony).await, "");
-    // Saved, but its peer message does not leave any more.
+    // The message "three" is saved, but its peer message is not delivered.
     cluster.network.cut_one_way(NodeId(1), NodeId(2));
     romeo
         .send(&message("juliet@example.com/phone", "two"))
@@ -150,14 +150,14 @@ async fn what_a_dead_nodes_session_had_not_taken_goes_to_the_next_one_and_what_i
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_restarted_node_has_none_of_its_sessions_and_its_users_come_back() {
+async fn restarted_node_loses_its_sessions_and_accepts_new_logins() {
     let mut cluster = TestCluster::new(3).await;
     cluster.nodes[0].befriend(ROMEO, JULIET).await;
     let mut juliet = cluster.login(1, "juliet@example.com/balcony").await;
     let _romeo = cluster.login(0, "romeo@example.com/orchard").await;
     cluster.settle().await;
     told(&mut juliet).await;
-    // So quickly that nobody has missed it.
+    // Restart before the failure is detected.
     cluster.kill(0).await;
     cluster.restart(0).await;
     cluster.until_missed().await;
@@ -174,7 +174,7 @@ async fn a_restarted_node_has_none_of_its_sessions_and_its_users_come_back() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_node_that_was_cut_off_comes_back_with_its_sessions_and_both_sides_see_what_is_so() {
+async fn partitioned_node_returns_with_its_sessions_and_both_sides_resync() {
     let cluster = TestCluster::new(3).await;
     cluster.nodes[0].befriend(ROMEO, JULIET).await;
     cluster.nodes[0].befriend(ROMEO, "nurse@example.com").await;
@@ -190,7 +190,7 @@ async fn a_node_that_was_cut_off_comes_back_with_its_sessions_and_both_sides_see
     cluster.cut_off(&[0]);
     cluster.until_missed().await;
     assert_eq!(told(&mut juliet).await.matches("unavailable").count(), 1);
-    // Each side goes on. What the cut-off one says is of the past.
+    // Both sides continue. Presence from the partitioned node has an outdated boot.
     romeo.send("<presence><show>away</show></presence>").await;
     romeo
         .send(&message("juliet@example.com", "from behind"))
@@ -227,7 +227,7 @@ async fn a_node_that_was_cut_off_comes_back_with_its_sessions_and_both_sides_see
 }
 
 #[tokio::test(start_paused = true)]
-async fn who_bound_elsewhere_during_a_cut_replaces_the_session_behind_it() {
+async fn session_bound_during_a_partition_replaces_the_partitioned_one() {
     let cluster = TestCluster::new(3).await;
     cluster.nodes[0].befriend(ROMEO, JULIET).await;
     let mut juliet = cluster.login(1, "juliet@example.com/balcony").await;
@@ -246,7 +246,7 @@ async fn who_bound_elsewhere_during_a_cut_replaces_the_session_behind_it() {
     assert_eq!(behind.session.ended(), Some(End::Replaced));
     behind.end().await;
     cluster.settle().await;
-    assert_eq!(told(&mut juliet).await, "", "the one that is there stays");
+    assert_eq!(told(&mut juliet).await, "", "the new session stays available");
     juliet
         .send(&message("romeo@example.com/orchard", "you"))
         .await;
@@ -255,7 +255,7 @@ async fn who_bound_elsewhere_during_a_cut_replaces_the_session_behind_it() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn who_logs_in_at_the_same_instant_sees_each_other() {
+async fn contacts_that_log_in_simultaneously_see_each_other() {
     for seed in 0..20 {
         let cluster = TestCluster::new(2).await;
         cluster.nodes[0].befriend(ROMEO, JULIET).await;
@@ -282,9 +282,9 @@ async fn who_logs_in_at_the_same_instant_sees_each_other() {
     }
 }
 
-/// Nobody waits meanwhile: the slices leave room for others between them.
+/// The work yields between batches, so that other tasks are not blocked.
 #[tokio::test(start_paused = true)]
-async fn twenty_thousand_sessions_of_a_dead_node_are_told_of_in_slices() {
+async fn failure_of_a_node_with_twenty_thousand_sessions_is_handled_in_batches() {
     const SESSIONS: usize = 20_000;
     const VIEWERS: usize = 100;
     let server = TestServer::new().await;
@@ -332,10 +332,10 @@ async fn twenty_thousand_sessions_of_a_dead_node_are_told_of_in_slices() {
         .handle_node_down(NodeId(2), gone.clone(), ends)
         .await;
     eprintln!(
-        "{SESSIONS} sessions: {at_once:?} where the log is applied, {:?} in all",
+        "{SESSIONS} sessions: {at_once:?} while applying the log, {:?} in total",
         begun.elapsed()
     );
-    // Said again, by whomever: nobody hears it twice.
+    // A repeated failure event sends no duplicate presence.
     let ends = server.router.begin_node_down(NodeId(2), &gone);
     server
         .router
@@ -348,7 +348,7 @@ async fn twenty_thousand_sessions_of_a_dead_node_are_told_of_in_slices() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn what_a_full_link_does_not_take_is_brought_when_it_has_room_or_its_node_is_gone() {
+async fn stanzas_for_a_full_link_are_delivered_after_it_drains_or_its_node_fails() {
     for dies in [false, true] {
         let cluster = TestCluster::new(3).await;
         cluster.nodes[0].befriend(ROMEO, JULIET).await;
@@ -385,7 +385,7 @@ async fn what_a_full_link_does_not_take_is_brought_when_it_has_room_or_its_node_
         let got = told(&mut juliet).await;
         assert!(
             got.contains("dnd") && !got.contains("away"),
-            "the newest: {got}"
+            "only the newest presence: {got}"
         );
         let bodies = got.find("<body>one").zip(got.find("<body>two"));
         assert!(bodies.is_some_and(|(one, two)| one < two), "{got}");
@@ -395,14 +395,15 @@ async fn what_a_full_link_does_not_take_is_brought_when_it_has_room_or_its_node_
         cluster.settle().await;
         assert!(
             told(&mut juliet).await.contains("three"),
-            "nothing is owed any more"
+            "the retry queue is drained"
         );
     }
 }
 
-/// A peer message that comes behind a partition when its message has been given out of the store long ago.
+/// A peer message delayed by a partition arrives long after its message was delivered from the
+/// store.
 #[tokio::test(start_paused = true)]
-async fn what_was_long_under_way_is_not_given_twice() {
+async fn long_delayed_peer_message_is_not_delivered_twice() {
     let cluster = TestCluster::new(2).await;
     let romeo = cluster.login(0, "romeo@example.com/orchard").await;
     let mut juliet = cluster.login(1, "juliet@example.com/balcony").await;
@@ -414,7 +415,7 @@ async fn what_was_long_under_way_is_not_given_twice() {
     cluster.network.cut_one_way(from, to);
     romeo.send(&message(0)).await;
     cluster.settle().await;
-    // It is given out of the store, as when its sender's node was declared down.
+    // Deliver the message from the store, as when the sender's node is declared down.
     cluster.nodes[1].router.give_backlog(&juliet.session);
     cluster.settle().await;
     assert!(juliet.received().await.concat().contains("<body>0</body>"));
@@ -428,6 +429,6 @@ async fn what_was_long_under_way_is_not_given_twice() {
     cluster.settle().await;
     assert!(
         !juliet.received().await.concat().contains("<body>0</body>"),
-        "it came twice into one session"
+        "the session received the message twice"
     );
 }

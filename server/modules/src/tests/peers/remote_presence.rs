@@ -1,4 +1,5 @@
-//! Resources of other nodes are seen to go once, and what was missed behind a cut is made up for.
+//! Unavailable presence of sessions on other nodes is delivered exactly once, and updates missed
+//! during a partition are recovered.
 
 use std::time::Duration;
 
@@ -21,10 +22,10 @@ fn ends(got: &[String]) -> usize {
         .count()
 }
 
-/// Its client is quicker on another node than the cluster in missing the node, and says nothing there: the
-/// session that went with the node is in the table no more by then.
+/// The client binds on another node before the failure is detected, and sends no presence there. By
+/// the time of detection, the lost session is no longer in the table.
 #[tokio::test(start_paused = true)]
-async fn who_was_replaced_elsewhere_before_its_dead_node_was_missed_is_seen_to_go_once() {
+async fn session_replaced_before_failure_detection_becomes_unavailable_once() {
     let cluster = TestCluster::new(3).await;
     cluster.nodes[0].befriend(ROMEO, JULIET).await;
     let mut juliet = cluster.login(0, "juliet@example.com/balcony").await;
@@ -52,7 +53,7 @@ async fn who_was_replaced_elsewhere_before_its_dead_node_was_missed_is_seen_to_g
             client.session.jid
         );
     }
-    // And once more as any other.
+    // The new session then behaves like any other.
     again.send("<presence/>").await;
     cluster.settle().await;
     for client in [&mut juliet, &mut tablet] {
@@ -71,9 +72,10 @@ async fn who_was_replaced_elsewhere_before_its_dead_node_was_missed_is_seen_to_g
     );
 }
 
-/// The log says that it went, and the peer message that tells it is lost or comes much later.
+/// The log reports the session as unavailable, and the peer message with the presence is lost or
+/// arrives much later.
 #[tokio::test(start_paused = true)]
-async fn whose_end_a_link_did_not_bring_is_seen_to_go_once() {
+async fn unavailable_presence_lost_on_a_link_is_delivered_once() {
     for dies in [false, true] {
         let cluster = TestCluster::new(3).await;
         cluster.nodes[0].befriend(ROMEO, JULIET).await;
@@ -99,9 +101,10 @@ async fn whose_end_a_link_did_not_bring_is_seen_to_go_once() {
     }
 }
 
-/// Whoever takes a session over tells of its end, even when both its nodes die.
+/// The session stays available when its old node fails, and becomes unavailable when its new node
+/// fails too.
 #[tokio::test(start_paused = true)]
-async fn a_session_that_moved_goes_with_the_node_that_has_it() {
+async fn transferred_session_becomes_unavailable_only_when_its_new_node_fails() {
     let cluster = TestCluster::new(5).await;
     cluster.nodes[0].befriend(ROMEO, JULIET).await;
     let mut juliet = cluster.login(0, "juliet@example.com/balcony").await;
@@ -116,7 +119,7 @@ async fn a_session_that_moved_goes_with_the_node_that_has_it() {
     taker
         .take_over(&romeo.session.jid, to, romeo.session.id)
         .await
-        .expect("it is there");
+        .expect("the session is in the table");
     cluster.kill(1).await;
     cluster.until_missed().await;
     assert_eq!(told(&mut juliet).await + &told(&mut nurse).await, "");
@@ -126,9 +129,9 @@ async fn a_session_that_moved_goes_with_the_node_that_has_it() {
     assert_eq!(ends(&nurse.received().await), 1);
 }
 
-/// Roster and block list of a client whose node was cut off are what they are for the others.
+/// A client on a partitioned node ends up with the same roster and block list as the others.
 #[tokio::test(start_paused = true)]
-async fn what_was_pushed_during_a_cut_is_pushed_on_the_return() {
+async fn pushes_missed_during_a_partition_are_sent_after_it() {
     let cluster = TestCluster::new(3).await;
     for contact in ["nurse@example.com", "tybalt@example.com", JULIET] {
         cluster.nodes[0].befriend(ROMEO, contact).await;
@@ -183,8 +186,8 @@ async fn what_was_pushed_during_a_cut_is_pushed_on_the_return() {
         3,
         "{got:?}"
     );
-    assert!(!told(&mut idle).await.contains("<iq"), "it never asked");
-    // And from now on as always.
+    assert!(!told(&mut idle).await.contains("<iq"), "the client never requested the lists");
+    // Later pushes work as usual.
     phone
         .send(&set("<item jid='nurse@example.com' name='Nurse'/>"))
         .await;
@@ -193,16 +196,17 @@ async fn what_was_pushed_during_a_cut_is_pushed_on_the_return() {
     assert_eq!(got.matches("name='Nurse'").count(), 1, "{got}");
 }
 
-/// The presence on his new node comes before the end of his old session, and the table knows only that one.
+/// Presence from the new node arrives before the old session's unavailable presence, while the
+/// table lists only the old session.
 #[tokio::test(start_paused = true)]
-async fn who_went_to_another_node_is_not_seen_to_go_where_the_table_is_behind() {
+async fn client_that_changed_nodes_stays_available_despite_a_stale_table() {
     let cluster = TestCluster::new(4).await;
     cluster.nodes[0].befriend(ROMEO, JULIET).await;
     let mut juliet = cluster.login(3, "juliet@example.com/balcony").await;
     let romeo = cluster.login(1, "romeo@example.com/orchard").await;
     cluster.settle().await;
     told(&mut juliet).await;
-    // Hers hears only the third one, which does not lead.
+    // Juliet's node receives only from the third node, which is not the leader.
     let only_hears = |others: &[u32]| {
         cluster.network.heal();
         (1..=3).for_each(|node| cluster.network.cut_one_way(NodeId(4), NodeId(node)));
@@ -213,7 +217,7 @@ async fn who_went_to_another_node_is_not_seen_to_go_where_the_table_is_behind() 
     only_hears(&[1, 2]);
     let again = cluster.nodes[2].bind("romeo@example.com/orchard").await;
     romeo.end().await;
-    // It asks whom it sees there, and has no answer.
+    // Spawned, because the presence probe to Juliet's node gets no reply.
     let shown = tokio::spawn(async move {
         again.send("<presence><show>chat</show></presence>").await;
         again
@@ -226,7 +230,7 @@ async fn who_went_to_another_node_is_not_seen_to_go_where_the_table_is_behind() 
         .router
         .cluster
         .find(&crate::testing::bare(ROMEO));
-    assert_eq!(known[0].session.node, NodeId(2), "the table is behind");
+    assert_eq!(known[0].session.node, NodeId(2), "the table is stale");
     cluster.network.heal();
     cluster.until_missed().await;
     assert_eq!(told(&mut juliet).await, "");

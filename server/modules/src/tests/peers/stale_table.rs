@@ -1,5 +1,6 @@
-//! A node decides by a table that is behind: the session that it finds is gone here, and its successor
-//! elsewhere is not in its table yet. Nobody is online and left waiting all the same (delivery: nobody-left-waiting).
+//! Routing with a stale session table: the session that a node finds has ended, and its successor
+//! on another node is not listed yet. The message must still be delivered
+//! (delivery: nobody-left-waiting).
 
 use std::time::Duration;
 
@@ -14,13 +15,13 @@ async fn told(client: &mut Client) -> String {
     client.received().await.concat()
 }
 
-/// As a session's own task does, which waits for the table.
+/// Ends the session in the background, as its own task would, because that waits for the table.
 fn goes(client: Client) {
     client.session.end(End::Closed);
     tokio::spawn(async move { client.end().await });
 }
 
-/// More is under way for other nodes than is taken at one time.
+/// Exhausts every node's task limit for requests from other nodes.
 pub(crate) fn keep_busy(cluster: &TestCluster) {
     cluster
         .arrivals
@@ -29,8 +30,9 @@ pub(crate) fn keep_busy(cluster: &TestCluster) {
 }
 
 #[tokio::test(start_paused = true)]
-async fn who_has_gone_to_another_node_during_a_cut_is_given_what_was_said_behind_it() {
-    // So short that nobody misses the node; until it is missed; longer than anybody remembers who was looked for.
+async fn client_that_changed_nodes_during_a_partition_receives_messages_from_the_other_side() {
+    // The partition ends before it is detected, after it is detected, or after the account's watch
+    // has expired.
     for (seconds, is_busy) in [0, 7, 90]
         .into_iter()
         .flat_map(|seconds| [(seconds, false), (seconds, true)])
@@ -72,9 +74,9 @@ async fn who_has_gone_to_another_node_during_a_cut_is_given_what_was_said_behind
     }
 }
 
-/// Sender and receiver were on different nodes, both behind the cut.
+/// The sender and the recipient were on different nodes, both on the minority side.
 #[tokio::test(start_paused = true)]
-async fn what_a_node_sent_to_another_one_behind_the_cut_is_given_too() {
+async fn message_between_two_partitioned_nodes_is_delivered_after_the_partition() {
     for seconds in [0, 7, 90] {
         let cluster = TestCluster::new(5).await;
         let romeo = cluster.login(0, "romeo@example.com/orchard").await;
@@ -102,9 +104,10 @@ async fn what_a_node_sent_to_another_one_behind_the_cut_is_given_too() {
     }
 }
 
-/// Nobody remembers any more that she was looked for, and her own node has to read much before it comes to her.
+/// The watch on Juliet's account has expired, and her node's reads are slow, so her backlog is read
+/// late.
 #[tokio::test(start_paused = true)]
-async fn what_waited_behind_a_cut_comes_before_what_is_said_after_it() {
+async fn backlog_from_a_partition_precedes_later_messages() {
     let cluster = TestCluster::new(3).await;
     let romeo = cluster.login(0, "romeo@example.com/orchard").await;
     let mut juliet = cluster.login(2, BALCONY).await;
@@ -147,7 +150,8 @@ async fn what_waited_behind_a_cut_comes_before_what_is_said_after_it() {
     );
 }
 
-/// The first of two sessions ends behind a cut, with what it did not take: what the second is given 15 s after the heal.
+/// Ends the first of two sessions during a partition, with an unacknowledged message. Returns what
+/// the second has received 15 s after the partition heals.
 async fn left_to_the_phone(cluster: &TestCluster, alone: &[usize], cut: Duration) -> String {
     let romeo = cluster.login(0, "romeo@example.com/orchard").await;
     let behind = cluster.login(0, BALCONY).await;
@@ -167,17 +171,17 @@ async fn left_to_the_phone(cluster: &TestCluster, alone: &[usize], cut: Duration
     told(&mut phone).await
 }
 
-/// Its end reaches the table late.
+/// The session's end reaches the table late.
 #[tokio::test(start_paused = true)]
-async fn what_the_first_session_left_behind_a_cut_goes_to_the_next_one() {
+async fn message_unacknowledged_during_a_partition_goes_to_the_next_session() {
     let cluster = TestCluster::new(3).await;
     let got = left_to_the_phone(&cluster, &[0], Duration::from_secs(2)).await;
     assert_eq!(got.matches("<body>o speak").count(), 1, "{got}");
 }
 
-/// No two nodes reach each other for longer than anybody remembers who was looked for, and none is declared down.
+/// All nodes are isolated until the account's watch has expired, and none is declared down.
 #[tokio::test(start_paused = true)]
-async fn what_the_first_session_left_where_nobody_had_a_majority_goes_to_the_next_one() {
+async fn message_unacknowledged_during_quorum_loss_goes_to_the_next_session() {
     let cluster = TestCluster::new(3).await;
     let boots = || {
         cluster
@@ -188,7 +192,7 @@ async fn what_the_first_session_left_where_nobody_had_a_majority_goes_to_the_nex
     };
     let before = boots();
     let got = left_to_the_phone(&cluster, &[0, 1], Duration::from_secs(150)).await;
-    assert_eq!(boots(), before, "nobody was declared down");
+    assert_eq!(boots(), before, "no node was declared down");
     assert_eq!(got.matches("<body>o speak").count(), 1, "{got}");
 }
 

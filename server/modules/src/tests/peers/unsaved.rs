@@ -1,6 +1,6 @@
-//! Messages that are not saved before they are delivered, and sessions that end without having acknowledged them
-//! (delivery: session-end): nothing is lost in silence, nothing comes twice into one session, and no sender is told of
-//! a loss that is none.
+//! Messages that are delivered without being saved, to sessions that end without acknowledging them
+//! (delivery: session-end). No message is lost silently, no session receives one twice, and no
+//! sender gets a spurious error.
 
 use meerkat_router::Save;
 use meerkat_router::session::End;
@@ -31,9 +31,9 @@ async fn times(client: &mut Client) -> usize {
         .count()
 }
 
-/// Its node knows that it has ended, and the table does not yet.
+/// The session has ended on its node, but is still in the session table.
 #[tokio::test(start_paused = true)]
-async fn what_comes_for_a_session_that_is_just_ending_waits() {
+async fn message_for_an_ending_session_is_stored_offline() {
     for (to, priority) in [(BALCONY, 0), (BALCONY, -1), ("juliet@example.com", 0)] {
         let cluster = cluster(Save::UnlessDelivered).await;
         let romeo = cluster.login(0, "romeo@example.com/orchard").await;
@@ -56,7 +56,7 @@ async fn what_comes_for_a_session_that_is_just_ending_waits() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_sender_is_told_of_what_may_not_wait_and_came_for_a_session_that_is_just_ending() {
+async fn no_store_message_for_an_ending_session_is_bounced() {
     let cluster = cluster(Save::Always).await;
     let mut romeo = cluster.login(0, "romeo@example.com/orchard").await;
     let juliet = cluster.login(1, BALCONY).await;
@@ -72,9 +72,10 @@ async fn a_sender_is_told_of_what_may_not_wait_and_came_for_a_session_that_is_ju
     );
 }
 
-/// The one that is left is given what waits when the other one ends. What it had before it knows by its id.
+/// The remaining session receives the backlog when the other ends, and recognizes earlier messages
+/// by their IDs.
 #[tokio::test(start_paused = true)]
-async fn what_a_session_of_another_node_has_taken_does_not_come_again() {
+async fn message_acknowledged_on_another_node_is_not_redelivered() {
     for (first, carbons) in [(0, false), (1, false), (0, true), (1, true)] {
         let cluster = cluster(Save::UnlessDelivered).await;
         let mut romeo = cluster.login(0, "romeo@example.com/orchard").await;
@@ -103,7 +104,7 @@ async fn what_a_session_of_another_node_has_taken_does_not_come_again() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn no_sender_is_told_of_the_end_of_one_of_several_sessions_on_several_nodes() {
+async fn message_is_not_bounced_if_a_session_on_another_node_received_it() {
     for first in [0, 1] {
         let cluster = cluster(Save::Always).await;
         let mut romeo = cluster.login(0, "romeo@example.com/orchard").await;

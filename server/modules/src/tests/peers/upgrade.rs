@@ -1,5 +1,5 @@
-//! Servers of two releases in one cluster: its clients notice nothing while they are replaced one after the other, nor
-//! when the cluster's version rises.
+//! A cluster with nodes of two releases. Clients notice neither the rolling upgrade nor the
+//! increase of the cluster's version.
 
 use std::time::Duration;
 
@@ -10,7 +10,8 @@ use crate::testing::{Client, TestCluster};
 
 const LIMIT: Duration = Duration::from_secs(20);
 
-/// Each client writes to that of the next node, while the cluster has this version.
+/// Sends a message from a client on each node to one on the next, and asserts delivery and the
+/// cluster's version.
 async fn all_are_heard(cluster: &TestCluster, version: u8, what: &str) {
     let count = cluster.nodes.len();
     let mut clients: Vec<Client> = Vec::new();
@@ -52,7 +53,7 @@ async fn all_are_heard(cluster: &TestCluster, version: u8, what: &str) {
 }
 
 #[tokio::test(start_paused = true)]
-async fn messages_pass_while_servers_are_replaced_and_when_the_version_has_risen() {
+async fn messages_are_delivered_during_and_after_a_rolling_upgrade() {
     let mut cluster = TestCluster::reading(3, 1).await;
     all_are_heard(&cluster, 1, "before").await;
     cluster.reads = READS;

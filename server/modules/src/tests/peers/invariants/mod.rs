@@ -1,8 +1,8 @@
-//! A play that nobody wrote: clients on all nodes send, come and go, while nodes are cut off, killed and
-//! started again, all by a seed. At the end, when everything is whole again, nothing may be missing: one file per
-//! invariant.
+//! A seeded random simulation: clients on all nodes send messages, log in and log out, while nodes
+//! are partitioned, killed and restarted. After the cluster has healed, every invariant must hold.
+//! Each has its own file.
 //!
-//! `MEERKAT_SEED=17` acts as this seed does, `MEERKAT_SEEDS=1000` runs more of them than a build.
+//! `MEERKAT_SEED=17` replays one seed, and `MEERKAT_SEEDS=1000` runs more seeds than the default.
 
 mod never_twice;
 mod nobody_left_waiting;
@@ -23,18 +23,18 @@ use crate::testing::{Client, TestCluster};
 const ACCOUNTS: usize = 5;
 const ACTS: usize = 50;
 
-/// A client, and what it has seen.
+/// A client, and what it has received.
 struct Player {
     name: String,
     node: usize,
     client: Client,
     is_available: bool,
-    /// Numbers of messages, in the order in which they came, live or later.
+    /// The numbers of the messages received, in order, each with whether it was delivered live.
     got: Vec<(u64, bool)>,
     senders: BTreeMap<u64, String>,
-    /// The last presence of each full address that it was shown: its number, or gone.
+    /// The last presence received from each full JID: its number, or `None` for unavailable.
     seen: BTreeMap<String, Option<String>>,
-    /// A client that went, and had gone before.
+    /// The JIDs from which unavailable presence was received twice in a row.
     gone_twice: Vec<String>,
 }
 
@@ -43,9 +43,9 @@ struct Play {
     chance: u64,
     is_up: Vec<bool>,
     players: Vec<Player>,
-    /// Those whose part is over.
+    /// The clients whose sessions have ended.
     past: Vec<Player>,
-    /// Messages that were saved, and for whom.
+    /// The saved messages, and their recipients.
     saved: BTreeMap<u64, String>,
     next: u64,
     script: Vec<String>,
@@ -166,7 +166,7 @@ impl Play {
         self.script.push(format!(
             "{} is {}",
             player.name,
-            if leaves { "gone" } else { "there" }
+            if leaves { "unavailable" } else { "available" }
         ));
         match leaves {
             true => {
@@ -187,7 +187,7 @@ impl Play {
 
     async fn kill(&mut self) {
         let node = self.draw(self.is_up.len());
-        // A majority lives, or nothing can go on.
+        // Keep a quorum alive, or the cluster cannot make progress.
         let up = self.is_up.iter().filter(|is_up| **is_up).count();
         if self.is_up[node] && (up - 1) * 2 > self.is_up.len() {
             self.script.push(format!("kill {node}"));
@@ -206,7 +206,7 @@ impl Play {
         }
     }
 
-    /// The end of a session, as its own task does it.
+    /// Cleans up ended sessions, as their own tasks would.
     fn clear(&mut self) {
         let ended = self
             .players
@@ -232,7 +232,7 @@ impl Play {
         }
     }
 
-    /// All that must be so whatever happened, a file for each.
+    /// Checks all invariants.
     async fn check(&self) {
         tables_agree::check(self);
         never_twice::check(self);
@@ -243,7 +243,7 @@ impl Play {
         unavailable_once::check(self);
     }
 
-    /// Those who are there at the end, and those who were.
+    /// Iterates over the current and the past clients.
     fn everybody(&self) -> impl Iterator<Item = &Player> {
         self.players.iter().chain(&self.past)
     }
@@ -340,7 +340,7 @@ async fn play(nodes: u32, seed: u64) {
     play.check().await;
 }
 
-/// Says which seed failed, and what was done.
+/// Runs the seeds. On failure, prints the seed and its actions.
 fn run(nodes: u32, usual: u64) {
     let number = |name| {
         std::env::var(name)
@@ -368,30 +368,31 @@ fn run_one(nodes: u32, seed: u64) {
     }
 }
 
-/// Seed 33 of five nodes: a node is declared down and back while it reads in the log that another one is gone. Its
-/// own sessions are not in its table in that moment.
+/// Seed 33 with five nodes: a node is declared down and returns while it applies another node's
+/// failure from the log. Its table lacks its own sessions at that moment.
 #[test]
-fn a_node_that_learns_of_its_own_end_and_anothers_at_once() {
+fn node_learns_of_its_own_failure_and_another_nodes_together() {
     run_one(5, 33);
 }
 
-/// Seed 10 of three nodes: a session is replaced elsewhere, and its node dies before it could say so.
+/// Seed 10 with three nodes: a session is replaced on another node, and its own node fails before
+/// sending unavailable presence.
 #[test]
-fn a_node_that_dies_with_a_session_that_was_just_replaced() {
+fn node_fails_just_after_its_session_was_replaced() {
     run_one(3, 10);
 }
 
-/// Seed 73 of three nodes: two nodes come back at once, and one reads of the other's end when that has shown itself
-/// again.
+/// Seed 73 with three nodes: two nodes return together, and one applies the other's failure after
+/// that one has sent presence again.
 #[test]
-fn a_node_that_reads_of_anothers_end_behind_its_return() {
+fn node_applies_a_peers_failure_after_the_peer_returned() {
     run_one(3, 73);
 }
 
-/// Seed 139 of five nodes: a client is told to try its presence again, does so, and the first try reaches the table in
-/// that moment.
+/// Seed 139 with five nodes: a client's presence gets a temporary error, and the first attempt
+/// reaches the table just as the client retries.
 #[test]
-fn a_presence_that_settles_late_while_its_client_tries_again() {
+fn presence_is_applied_late_while_the_client_retries() {
     run_one(5, 139);
 }
 

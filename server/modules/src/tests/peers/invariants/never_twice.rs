@@ -1,4 +1,4 @@
-//! No message comes twice into one session, live or out of what waited (delivery: never-twice).
+//! No session receives a message twice, whether live or from the backlog (delivery: never-twice).
 
 use std::collections::BTreeSet;
 
@@ -10,7 +10,7 @@ pub fn check(play: &Play) {
         assert_eq!(
             numbers.len(),
             player.got.len(),
-            "twice into {}: {:?}",
+            "duplicate delivery to {}: {:?}",
             player.name,
             player.got
         );

@@ -1,4 +1,4 @@
-//! Nobody is online and left waiting (delivery: nobody-left-waiting).
+//! No account with an available session has undelivered messages (delivery: nobody-left-waiting).
 
 use super::Play;
 
@@ -9,6 +9,6 @@ pub fn check(play: &Play) {
             .iter()
             .any(|player| player.is_of(to) && player.is_available);
         let is_left = is_there && !play.has_arrived(*number, to);
-        assert!(!is_left, "{to} is online and left waiting for {number}");
+        assert!(!is_left, "{to} is online but has not received {number}");
     }
 }

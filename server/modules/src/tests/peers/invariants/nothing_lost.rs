@@ -1,4 +1,4 @@
-//! A committed message arrives, or waits for the next session.
+//! A committed message is delivered, or is still in the offline queue.
 
 use std::collections::BTreeSet;
 

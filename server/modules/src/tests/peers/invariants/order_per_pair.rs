@@ -1,4 +1,4 @@
-//! The stanzas of one session come to another in their order. Those that waited come after them, in their own.
+//! Live messages from one session reach another in order. Messages from the backlog are exempt.
 
 use std::collections::BTreeMap;
 
@@ -12,7 +12,7 @@ pub fn check(play: &Play) {
             let before = last.insert(sender, *number);
             assert!(
                 before.is_none_or(|before| before < *number),
-                "{}: {number} late",
+                "{}: {number} arrived out of order",
                 player.name
             );
         }

@@ -1,4 +1,5 @@
-//! Everybody was shown last what each session of a contact says of itself now.
+//! The last presence that each client received from a contact's session is that session's current
+//! presence.
 
 use super::{Play, status};
 

@@ -1,4 +1,4 @@
-//! All nodes have the same sessions in their tables, and these are the ones that live.
+//! All nodes have the same session table, and it lists exactly the live sessions.
 
 use super::{ACCOUNTS, Play, account};
 use crate::testing::bare;

@@ -1,4 +1,5 @@
-//! Whoever saw a session is told once that it has gone, whichever way it went.
+//! Every client that saw a session receives its unavailable presence exactly once, however the
+//! session ended.
 
 use std::collections::BTreeSet;
 
@@ -8,7 +9,7 @@ pub fn check(play: &Play) {
     for viewer in play.everybody() {
         assert!(
             viewer.gone_twice.is_empty(),
-            "gone twice for {}: {:?}",
+            "duplicate unavailable presence for {}: {:?}",
             viewer.name,
             viewer.gone_twice
         );
@@ -22,7 +23,7 @@ pub fn check(play: &Play) {
         let ghosts: Vec<_> = ghosts.collect();
         assert!(
             ghosts.is_empty(),
-            "ghosts that {} sees: {ghosts:?}",
+            "ended sessions that {} still sees: {ghosts:?}",
             viewer.name
         );
     }
