@@ -128,7 +128,10 @@ pub fn welcome(node: &Node, listening: &Listening, socket: &Path) -> String {
         std::env::current_dir().ok(),
     );
     let command = tool.command(socket, &meerkat_config::environment());
-    let _ = writeln!(text, "Create an account (you will be prompted for a password):");
+    let _ = writeln!(
+        text,
+        "Create an account (you will be prompted for a password):"
+    );
     let _ = writeln!(
         text,
         "  {command} account registerUser --domain {domain} --username juliet"

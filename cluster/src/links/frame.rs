@@ -50,10 +50,7 @@ pub struct BadFrame;
 
 impl From<BadFrame> for std::io::Error {
     fn from(BadFrame: BadFrame) -> std::io::Error {
-        std::io::Error::new(
-            std::io::ErrorKind::InvalidData,
-            "malformed frame",
-        )
+        std::io::Error::new(std::io::ErrorKind::InvalidData, "malformed frame")
     }
 }
 

@@ -361,7 +361,9 @@ impl std::fmt::Display for StartError {
         match self {
             StartError::Setting(BadSetting(words)) => write!(f, "cluster: {words}"),
             StartError::Log(error) => write!(f, "{error}"),
-            StartError::Snapshot(error) => write!(f, "failed to read or write the Raft snapshot: {error}"),
+            StartError::Snapshot(error) => {
+                write!(f, "failed to read or write the Raft snapshot: {error}")
+            }
             StartError::Raft(error) => write!(f, "failed to start Raft: {error}"),
         }
     }

@@ -174,7 +174,9 @@ mod tests {
             "the second"
         );
         assert_eq!(
-            std::fs::read_dir(folder.path()).expect("a directory").count(),
+            std::fs::read_dir(folder.path())
+                .expect("a directory")
+                .count(),
             2
         );
     }

@@ -139,7 +139,11 @@ impl SnapshotStore {
                     File::open(folder).and_then(|folder| folder.sync_all()),
                 )?;
             }
-            _ => return Err(io::Error::other("the snapshot belongs to a different type of storage")),
+            _ => {
+                return Err(io::Error::other(
+                    "the snapshot belongs to a different type of storage",
+                ));
+            }
         }
         Ok(())
     }

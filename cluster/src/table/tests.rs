@@ -186,7 +186,11 @@ fn late_commands_from_a_down_node_are_rejected() {
         boot: Boot(1),
     });
     assert_eq!(open(&table, "r@m/a", 1), Reply::Unknown);
-    assert_eq!(up(&table, 1, 1), Reply::Unknown, "a stale NodeUp is rejected too");
+    assert_eq!(
+        up(&table, 1, 1),
+        Reply::Unknown,
+        "a stale NodeUp is rejected too"
+    );
     let Reply::NodeUp { boot, .. } = up(&table, 1, 2) else {
         panic!("expected NodeUp")
     };
@@ -399,7 +403,10 @@ fn concurrent_lookup_and_presence_do_not_miss_each_other() {
         "each session was found or reported"
     );
     // A few duplicates are allowed, for accounts whose hash collides with a watched account's.
-    assert!(all - seen.len() < 10, "few sessions were both found and reported");
+    assert!(
+        all - seen.len() < 10,
+        "few sessions were both found and reported"
+    );
 }
 
 #[test]

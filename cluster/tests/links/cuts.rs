@@ -90,7 +90,10 @@ async fn every_message_is_delivered_or_returned_across_receiver_restarts() {
     let mut seen: HashMap<u32, u32> = HashMap::new();
     let mut restart = |two: &Node| {
         let arrived = arrived(two);
-        assert!(grows(&arrived), "in order, and no duplicates per incarnation");
+        assert!(
+            grows(&arrived),
+            "in order, and no duplicates per incarnation"
+        );
         arrived
             .into_iter()
             .for_each(|number| *seen.entry(number).or_default() += 1);
@@ -124,7 +127,10 @@ async fn every_message_is_delivered_or_returned_across_receiver_restarts() {
         .iter()
         .map(|bytes| number(bytes))
         .collect();
-    assert!(grows(&back) && !back.is_empty(), "in order, and no duplicates");
+    assert!(
+        grows(&back) && !back.is_empty(),
+        "in order, and no duplicates"
+    );
     for number in 0..STARTS * 1000 {
         let times = seen.get(&number).copied().unwrap_or(0);
         assert!(times <= 1, "{number} arrived {times} times");

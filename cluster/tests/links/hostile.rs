@@ -124,7 +124,10 @@ async fn goes_on(node: &Node) {
         .await
         .unwrap();
     assert_eq!(met.id, Some(NodeId(2)));
-    until("no client is unauthenticated", || node.links.unproven() == 0).await;
+    until("no client is unauthenticated", || {
+        node.links.unproven() == 0
+    })
+    .await;
 }
 
 #[tokio::test]
@@ -395,7 +398,10 @@ async fn unauthenticated_connections_are_limited_and_do_not_block_peers() {
     for _ in 0..150 {
         idle.push(TcpStream::connect(two.address()).await.unwrap());
     }
-    until("the connections are accepted", || two.links.unproven() == 64).await;
+    until("the connections are accepted", || {
+        two.links.unproven() == 64
+    })
+    .await;
     goes_on(&two).await;
     for stream in &mut idle {
         let mut said = [0; 1];

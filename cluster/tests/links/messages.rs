@@ -186,7 +186,10 @@ async fn node_down_immediately_returns_messages_for_a_stalled_peer() {
         one.links.send(NodeId(2), text(message.as_str())).unwrap();
     }
     one.links.node_down(NodeId(2));
-    until("all are returned", || one.inbox.came_back.lock().len() == 100).await;
+    until("all are returned", || {
+        one.inbox.came_back.lock().len() == 100
+    })
+    .await;
     assert_eq!(one.inbox.texts_back(), expected);
     assert_eq!(queued(&one.links), 0);
     // The peer was still alive. New messages arrive after those that were in flight.
@@ -246,7 +249,11 @@ async fn forgotten_node_can_be_added_again() {
     until("it arrived", || two.inbox.texts() == ["first"]).await;
     // The log observer makes this call when a node leaves.
     Transport::forget(&*one.links, NodeId(2));
-    assert_eq!(one.links.status()[0].address, None, "the address is cleared");
+    assert_eq!(
+        one.links.status()[0].address,
+        None,
+        "the address is cleared"
+    );
     assert!(one.links.send(NodeId(2), text("no")).is_err());
     one.knows(2, two.address());
     one.links.send(NodeId(2), text("second")).unwrap();

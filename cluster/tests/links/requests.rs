@@ -176,5 +176,6 @@ fn connection_holding_the_last_links_reference_does_not_deadlock() {
         ended.send(()).unwrap();
     };
     std::thread::spawn(run);
-    end.recv_timeout(SOON).expect("the thread does not deadlock");
+    end.recv_timeout(SOON)
+        .expect("the thread does not deadlock");
 }

@@ -154,8 +154,10 @@ fn leader_can_leave_a_two_node_cluster() {
         let leader = sim.leader_of(&ids).unwrap();
         let other = *ids.iter().find(|id| **id != leader).unwrap();
         assert!(sim.member(leader).remove(NodeId(leader), LIMIT).await);
-        sim.within(SOON, "removal notice", |sim| sim.member(leader).is_removed())
-            .await;
+        sim.within(SOON, "removal notice", |sim| {
+            sim.member(leader).is_removed()
+        })
+        .await;
         assert!(
             bind(&sim.member(other), &jid("romeo@montague.example/orchard"))
                 .await
@@ -246,8 +248,10 @@ fn only_surviving_disk_can_force_a_new_cluster() {
         // A node that restarts with an old disk finds that it was removed. It rejoins with an empty
         // disk.
         sim.start(lost[0]).await;
-        sim.within(SOON, "removal notice", |sim| sim.member(lost[0]).is_removed())
-            .await;
+        sim.within(SOON, "removal notice", |sim| {
+            sim.member(lost[0]).is_removed()
+        })
+        .await;
         sim.kill(lost[0]).await;
         sim.start_as(10, peer(lost[0], "")).await;
         assert!(sim.member(10).join(NodeId(left), LIMIT).await);

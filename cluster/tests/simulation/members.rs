@@ -136,7 +136,11 @@ fn two_node_cluster_stays_available_after_leader_handover() {
                     .await
                     .is_some()
             );
-            assert_eq!(voters(&sim, stays), 1, "the remaining node is the only voter");
+            assert_eq!(
+                voters(&sim, stays),
+                1,
+                "the remaining node is the only voter"
+            );
             sim.start(goes).await;
             assert!(sim.member(goes).is_up_within(Duration::from_secs(10)).await);
         }

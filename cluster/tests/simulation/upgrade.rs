@@ -75,15 +75,19 @@ fn version_can_be_raised_after_the_last_node_is_upgraded() {
                     .iter()
                     .map(|id| if left.contains(id) { 1 } else { READS })
                     .collect();
-                sim.within(SOON, "version announcement", |sim| reads(sim, id) == expected)
-                    .await;
+                sim.within(SOON, "version announcement", |sim| {
+                    reads(sim, id) == expected
+                })
+                .await;
                 assert_eq!(kept_by(&sim, id).await, left);
                 assert!(are_all_at(&sim, 1));
             }
         }
         let asked = sim.draw_node();
-        sim.within(SOON, "version announcement", |sim| reads(sim, asked) == [READS; 3])
-            .await;
+        sim.within(SOON, "version announcement", |sim| {
+            reads(sim, asked) == [READS; 3]
+        })
+        .await;
         assert!(are_all_at(&sim, 1), "no upgrade was requested yet");
         let (waits, asks) = (sim.member(sim.ids()[0]), sim.member(asked));
         let (_, raised) = tokio::join!(waits.until_version(READS), asks.upgrade(SOON));
@@ -131,8 +135,10 @@ fn down_member_counts_with_its_last_announced_version() {
             sim.member(rest[0]).is_up_within(SOON).await
                 && sim.member(rest[1]).is_up_within(SOON).await
         );
-        sim.within(SOON, "version announcement", |sim| reads(sim, rest[0]) == [READS; 3])
-            .await;
+        sim.within(SOON, "version announcement", |sim| {
+            reads(sim, rest[0]) == [READS; 3]
+        })
+        .await;
         assert_eq!(sim.member(rest[0]).upgrade(SOON).await, Ok(READS));
         sim.start(away).await;
         assert!(sim.member(away).is_up_within(SOON).await);
@@ -176,8 +182,10 @@ fn downgraded_node_is_refused_until_it_is_upgraded_again() {
         }
         let back = sim.draw_node();
         let rest: Vec<u32> = sim.ids().into_iter().filter(|id| *id != back).collect();
-        sim.within(SOON, "version announcement", |sim| reads(sim, rest[0]) == [READS; 3])
-            .await;
+        sim.within(SOON, "version announcement", |sim| {
+            reads(sim, rest[0]) == [READS; 3]
+        })
+        .await;
         sim.kill(back).await;
         assert_eq!(sim.member(rest[0]).upgrade(SOON).await, Ok(READS));
         sim.reads = 1;
@@ -213,8 +221,10 @@ fn upgrade_under_faults_converges_on_the_later_version() {
             }
         }
         let asked = sim.draw_node();
-        sim.within(LIMIT, "version announcement", |sim| reads(sim, asked) == [READS; 3])
-            .await;
+        sim.within(LIMIT, "version announcement", |sim| {
+            reads(sim, asked) == [READS; 3]
+        })
+        .await;
         assert_eq!(sim.member(asked).upgrade(LIMIT).await, Ok(READS));
         sim.storm(Duration::from_secs(5), Harm::Kills).await;
         sim.within(LIMIT, "version", |sim| are_all_at(sim, READS))

@@ -5,7 +5,10 @@ mod flood;
 mod silence;
 
 #[path = "../links/mesh.rs"]
-#[allow(dead_code, reason = "shared with the links suite, which uses more of it")]
+#[allow(
+    dead_code,
+    reason = "shared with the links suite, which uses more of it"
+)]
 mod mesh;
 
 use tokio::sync::Mutex;

@@ -184,8 +184,7 @@ fn redis_options(
     if let Some(password) = &settings.password {
         url.password = Some(password.reveal().to_owned());
     }
-    let unknown =
-        || StoreError::Unavailable("storage.redis.sentinel_url is invalid".to_owned());
+    let unknown = || StoreError::Unavailable("storage.redis.sentinel_url is invalid".to_owned());
     let sentinels = settings
         .sentinel_url
         .as_ref()

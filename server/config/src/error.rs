@@ -69,10 +69,10 @@ impl fmt::Display for Problem {
 pub enum Origin {
     /// A configuration file.
     File {
-    /// The path of the file.
-    name: Arc<Path>,
-    /// The line, counted from 1, or 0 for the file as a whole.
-    line: usize,
+        /// The path of the file.
+        name: Arc<Path>,
+        /// The line, counted from 1, or 0 for the file as a whole.
+        line: usize,
     },
     /// The environment variable of this name.
     Variable(String),
@@ -85,42 +85,42 @@ pub enum Origin {
 pub enum Fault {
     /// The configuration file, or the file that a variable names, cannot be read.
     Unreadable {
-    /// The path of the file.
-    file: String,
-    /// The I/O error.
-    reason: String,
+        /// The path of the file.
+        file: String,
+        /// The I/O error.
+        reason: String,
     },
     /// The text is not valid TOML.
     Syntax {
-    /// The parser's message.
-    reason: String,
+        /// The parser's message.
+        reason: String,
     },
     /// The key does not exist.
     UnknownKey {
-    /// The most similar known key.
-    nearest: String,
+        /// The most similar known key.
+        nearest: String,
     },
     /// The setting selects a backend that this binary was built without.
     NotCompiled {
-    /// The Cargo feature that provides the backend.
-    feature: &'static str,
+        /// The Cargo feature that provides the backend.
+        feature: &'static str,
     },
     /// An optional key is unset, but another setting requires it.
     Needed {
-    /// The setting that requires the key.
-    by: &'static str,
+        /// The setting that requires the key.
+        by: &'static str,
     },
     /// The value has the wrong type.
     WrongType {
-    /// A description of the expected type.
-    wanted: String,
-    /// A description of the actual type.
-    found: &'static str,
+        /// A description of the expected type.
+        wanted: String,
+        /// A description of the actual type.
+        found: &'static str,
     },
     /// The value has the right type, but is invalid.
     Malformed {
-    /// A description of the valid values.
-    wanted: &'static str,
+        /// A description of the valid values.
+        wanted: &'static str,
     },
     /// A number is out of range.
     OutOfRange {
@@ -146,48 +146,48 @@ pub enum Fault {
     Empty,
     /// A value that must be unique occurs twice.
     Twice {
-    /// The duplicate value.
-    what: String,
-    /// The key of its first occurrence.
-    first: String,
+        /// The duplicate value.
+        what: String,
+        /// The key of its first occurrence.
+        first: String,
     },
     /// Two listeners use the same port.
     PortTaken {
-    /// The port.
-    port: u16,
-    /// The key of the first listener.
-    first: String,
+        /// The port.
+        port: u16,
+        /// The key of the first listener.
+        first: String,
     },
     /// A domain is not in `general.hosts`.
     UnknownHost {
-    /// The domain as written.
-    host: String,
-    /// The most similar served domain.
-    nearest: String,
+        /// The domain as written.
+        host: String,
+        /// The most similar served domain.
+        nearest: String,
     },
     /// A limit is lower than another limit that it must accommodate.
     LessThan {
-    /// The key of the other limit.
-    other: &'static str,
-    /// The value of the other limit.
-    value: u64,
+        /// The key of the other limit.
+        other: &'static str,
+        /// The value of the other limit.
+        value: u64,
     },
     /// A number exceeds another limit.
     MoreThan {
-    /// A description of the other limit.
-    other: &'static str,
-    /// The value of the other limit.
-    value: u64,
+        /// A description of the other limit.
+        other: &'static str,
+        /// The value of the other limit.
+        value: u64,
     },
     /// An index is past the end of a list.
     NoSuchEntry {
-    /// The length of the list.
-    entries: usize,
+        /// The length of the list.
+        entries: usize,
     },
     /// A variable and its `_FILE` form are both set.
     BothForms {
-    /// The name of the variable without `_FILE`.
-    other: String,
+        /// The name of the variable without `_FILE`.
+        other: String,
     },
     /// A service that is not local has a default or well-known password.
     WellKnownPassword,
@@ -200,9 +200,14 @@ impl fmt::Display for Fault {
         match self {
             Fault::Unreadable { file, reason } => write!(f, "cannot read {file}: {reason}"),
             Fault::Syntax { reason } => write!(f, "not TOML: {reason}"),
-            Fault::UnknownKey { nearest } => write!(f, "unknown key; the nearest known key is {nearest}"),
+            Fault::UnknownKey { nearest } => {
+                write!(f, "unknown key; the nearest known key is {nearest}")
+            }
             Fault::NotCompiled { feature } => {
-                write!(f, "this binary was built without it; build with `--features {feature}`")
+                write!(
+                    f,
+                    "this binary was built without it; build with `--features {feature}`"
+                )
             }
             Fault::Needed { by } => write!(f, "is needed for {by}"),
             Fault::WrongType { wanted, found } => write!(f, "must be {wanted}, not {found}"),
@@ -210,19 +215,40 @@ impl fmt::Display for Fault {
             Fault::OutOfRange { found, least, most } => {
                 write!(f, "must be from {least} to {most}, not {found}")
             }
-            Fault::UnknownWord { found, words, nearest } => {
-                write!(f, "\"{found}\" is not one of \"{}\"; the nearest is \"{nearest}\"", words.join("\", \""))
+            Fault::UnknownWord {
+                found,
+                words,
+                nearest,
+            } => {
+                write!(
+                    f,
+                    "\"{found}\" is not one of \"{}\"; the nearest is \"{nearest}\"",
+                    words.join("\", \"")
+                )
             }
             Fault::Missing => f.write_str("is required but not set"),
             Fault::Empty => f.write_str("must not be empty"),
-            Fault::Twice { what, first } => write!(f, "\"{what}\" is given twice, first at {first}"),
-            Fault::PortTaken { port, first } => write!(f, "port {port} is given twice, first at {first}"),
-            Fault::UnknownHost { host, nearest } => {
-                write!(f, "\"{host}\" is not one of general.hosts; the nearest is \"{nearest}\"")
+            Fault::Twice { what, first } => {
+                write!(f, "\"{what}\" is given twice, first at {first}")
             }
-            Fault::LessThan { other, value } => write!(f, "must not be less than {other}, which is {value}"),
-            Fault::MoreThan { other, value } => write!(f, "must not be more than {other}, which is {value}"),
-            Fault::NoSuchEntry { entries } => write!(f, "the list has {entries} entries, counted from 0"),
+            Fault::PortTaken { port, first } => {
+                write!(f, "port {port} is given twice, first at {first}")
+            }
+            Fault::UnknownHost { host, nearest } => {
+                write!(
+                    f,
+                    "\"{host}\" is not one of general.hosts; the nearest is \"{nearest}\""
+                )
+            }
+            Fault::LessThan { other, value } => {
+                write!(f, "must not be less than {other}, which is {value}")
+            }
+            Fault::MoreThan { other, value } => {
+                write!(f, "must not be more than {other}, which is {value}")
+            }
+            Fault::NoSuchEntry { entries } => {
+                write!(f, "the list has {entries} entries, counted from 0")
+            }
             Fault::BothForms { other } => write!(f, "{other} is set too; set only one of them"),
             Fault::WellKnownPassword => f.write_str(
                 "has a well-known password for a service that is not local: change the password; \

@@ -65,7 +65,8 @@ impl Guests {
             }
             (Type::Set, _) if is_for_server => Some("anonymous users cannot store data"),
             (Type::Get, Some(ns::UPLOAD)) => Some("anonymous users cannot upload files"),
-            _ => (!is_for_server && !may_reach).then_some("anonymous users cannot send to that domain"),
+            _ => (!is_for_server && !may_reach)
+                .then_some("anonymous users cannot send to that domain"),
         }
     }
 }

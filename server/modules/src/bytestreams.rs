@@ -44,9 +44,8 @@ impl AnswerIq for Bytestreams {
             name: Some(NAME),
         };
         Answer::Now(match (iq.query.ns(), iq.is_set) {
-            (BYTESTREAMS, _) if iq.account().is_none() => {
-                Err(StanzaError::forbidden().with_text("this service is available only to local accounts"))
-            }
+            (BYTESTREAMS, _) if iq.account().is_none() => Err(StanzaError::forbidden()
+                .with_text("this service is available only to local accounts")),
             (BYTESTREAMS, true) => return Answer::later(activate(iq, router)),
             (BYTESTREAMS, false) => self
                 .0

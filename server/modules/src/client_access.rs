@@ -97,7 +97,9 @@ impl ClientAccess {
             }
         }
         Err(StanzaError::service_unavailable()
-            .with_text("the client was logged out, but can log in again until the password is changed")
+            .with_text(
+                "the client was logged out, but can log in again until the password is changed",
+            )
             .with_extra(Element::new("password-reset-required", CAM)))
     }
 }

@@ -57,9 +57,9 @@ impl OnReceived for ExternalAccounts {
         Answer::later(async move {
             let looked_up = self.0.look_up(&to).await;
             match (router.accounts.find(&to).get().await, looked_up) {
-                (Err(_), _) | (Ok(None), Err(_)) => Verdict::Refuse(
-                    wait().with_text("the authentication backend is unavailable"),
-                ),
+                (Err(_), _) | (Ok(None), Err(_)) => {
+                    Verdict::Refuse(wait().with_text("the authentication backend is unavailable"))
+                }
                 (Ok(recipient), _) => {
                     routed.recipient = recipient;
                     Verdict::Pass

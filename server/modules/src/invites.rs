@@ -53,7 +53,11 @@ impl Commands for InvitesModule {
 
     fn form(&self, node: &str) -> Option<Element> {
         let fields = [
-            forms::field("text-single", "username", "Username (leave empty to let the invitee choose)"),
+            forms::field(
+                "text-single",
+                "username",
+                "Username (leave empty to let the invitee choose)",
+            ),
             forms::boolean_field("roster-subscription", "Add as a contact", false),
         ];
         (node == CREATE_ACCOUNT).then(|| forms::form("form", CREATE_ACCOUNT).children(fields))

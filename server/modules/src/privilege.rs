@@ -98,8 +98,9 @@ fn message_to_send(
     }
     let message = forwarded::unwrap("privilege", ns::PRIVILEGE, outer)
         .filter(|inner| inner.kind == Kind::Message);
-    let message =
-        message.ok_or_else(|| StanzaError::bad_request().with_text("the request contains no forwarded message"))?;
+    let message = message.ok_or_else(|| {
+        StanzaError::bad_request().with_text("the request contains no forwarded message")
+    })?;
     match message
         .from
         .as_ref()

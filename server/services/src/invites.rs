@@ -119,7 +119,9 @@ impl Invites {
             return refuse(format!("this server does not serve the domain {domain}"));
         }
         if invite.registers && config.directory(domain) != DirectoryKind::Internal {
-            return refuse(format!("the accounts of {domain} are managed by an external backend"));
+            return refuse(format!(
+                "the accounts of {domain} are managed by an external backend"
+            ));
         }
         if is_counted
             && open

@@ -77,14 +77,8 @@ pub(super) fn account(text: &str) -> Result<BareJid, Refusal> {
     match (jid.local(), jid.resource()) {
         _ if cluster::is_claim(&jid) => Err(bad(text, "is reserved for internal use")),
         (Some(_), None) => Ok(jid.bare()),
-        (None, _) => Err(bad(
-            text,
-            "is not an account JID: it has no local part",
-        )),
-        (_, Some(_)) => Err(bad(
-            text,
-            "is a full JID; an account's JID has no resource",
-        )),
+        (None, _) => Err(bad(text, "is not an account JID: it has no local part")),
+        (_, Some(_)) => Err(bad(text, "is a full JID; an account's JID has no resource")),
     }
 }
 

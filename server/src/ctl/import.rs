@@ -132,7 +132,11 @@ fn finish(
         false => writeln!(
             out,
             "{}",
-            counted(imported.created, "account was created", "accounts were created")
+            counted(
+                imported.created,
+                "account was created",
+                "accounts were created"
+            )
         ),
     };
     printed
@@ -163,8 +167,7 @@ fn finish(
 
 fn send(connection: &mut Connection, command: &Command) -> Result<Imported, Failure> {
     connection.send(command)?;
-    let other =
-        || Failure::Silence("unexpected response from the server".to_owned());
+    let other = || Failure::Silence("unexpected response from the server".to_owned());
     match connection.next()? {
         Line::Done(value) => Imported::deserialize(&value).map_err(|_| other()),
         Line::Refused(refusal) => Err(Failure::Refused(refusal)),

@@ -123,8 +123,12 @@ pub fn status(socket: &FilePath, patience: Duration) -> Result<(Status, Value), 
     let mut connection = Connection::open(socket)?;
     connection.set_patience(patience);
     let value = ask(&mut connection, ServerCommand::Status {})?;
-    let status = Status::deserialize(&value)
-        .map_err(|_| Failure::Silence("failed to parse the server's status: the server and meerkatctl are different versions".to_owned()))?;
+    let status = Status::deserialize(&value).map_err(|_| {
+        Failure::Silence(
+            "failed to parse the server's status: the server and meerkatctl are different versions"
+                .to_owned(),
+        )
+    })?;
     Ok((status, value))
 }
 

@@ -190,7 +190,8 @@ fn configuration() -> Roff {
             _ if line.is_empty() => {
                 paragraph(&mut page, &mut sentences);
                 if !is_below_tables {
-                    let examples = "A setting that starts with # is an example, and is unset by default.";
+                    let examples =
+                        "A setting that starts with # is an example, and is unset by default.";
                     page.control("SH", ["KEYS"]).text([roman(examples)]);
                     is_below_tables = true;
                 }

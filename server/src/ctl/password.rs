@@ -37,13 +37,19 @@ pub fn fill(command: &mut Command) -> Result<(), Failure> {
 fn read(input: impl BufRead) -> Result<Password, Failure> {
     let mut bytes = Vec::new();
     let read = input.take(MAX_LINE_BYTES).read_until(b'\n', &mut bytes);
-    let failed = |why: &str| Failure::Usage(format!("failed to read a password from standard input{why}"));
+    let failed = |why: &str| {
+        Failure::Usage(format!(
+            "failed to read a password from standard input{why}"
+        ))
+    };
     match read {
         Err(error) => Err(failed(&format!(": {error}"))),
         Ok(_) => {
             let text = decoded(&bytes).map_err(|_| failed(": it is not valid UTF-8"))?;
             match text.trim_end_matches(['\n', '\r']) {
-                "" => Err(failed(": it is empty; provide the password there or with --password")),
+                "" => Err(failed(
+                    ": it is empty; provide the password there or with --password",
+                )),
                 password => Ok(Password::new(password.to_owned())),
             }
         }
@@ -58,9 +64,7 @@ fn ask(is_new: bool) -> Result<Password, Failure> {
     };
     let password = prompt("Password: ")?;
     if is_new && prompt("Retype password: ")? != password {
-        return Err(Failure::Usage(
-            "the passwords do not match".to_owned(),
-        ));
+        return Err(Failure::Usage("the passwords do not match".to_owned()));
     }
     Ok(Password::new(password))
 }

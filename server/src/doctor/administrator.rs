@@ -23,7 +23,10 @@ pub async fn examine(config: &Config, node: Option<&Node>) -> Vec<Finding> {
                     "no administrator is configured, so no client can administer the server or receive spam reports",
                     format!("set general.admins = [\"admin@{domain}\"], and create that account"),
                 ),
-                None => Finding::ok(CHECK, "no administrator is configured; a test server needs none"),
+                None => Finding::ok(
+                    CHECK,
+                    "no administrator is configured; a test server needs none",
+                ),
             },
         ];
     }

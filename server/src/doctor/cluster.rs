@@ -54,7 +54,10 @@ pub async fn examine(config: &Config, data_dir: &Path) -> Vec<Finding> {
     if findings.is_empty() {
         findings.push(Finding::ok(
             CHECK,
-            format!("{name} at {}: all configured nodes are reachable", part.address),
+            format!(
+                "{name} at {}: all configured nodes are reachable",
+                part.address
+            ),
         ));
     }
     findings

@@ -64,7 +64,10 @@ impl Names<'_> {
     async fn domain(&self, host: &str) -> Vec<Finding> {
         let check = format!("dns {host}");
         if is_local_name(host) {
-            return vec![Finding::ok(check, "a local name, which needs no DNS records")];
+            return vec![Finding::ok(
+                check,
+                "a local name, which needs no DNS records",
+            )];
         }
         let ascii = idna::domain_to_ascii(host).unwrap_or_else(|_| host.to_owned());
         let mut findings = match self.examine(&check, &ascii).await {
@@ -113,13 +116,8 @@ impl Names<'_> {
         }
         match self.service("_xmpps-client", host).await? {
             Service::At(targets) => findings.extend(
-                self.targets(
-                    check,
-                    "clients using direct TLS",
-                    &targets,
-                    &direct,
-                )
-                .await?,
+                self.targets(check, "clients using direct TLS", &targets, &direct)
+                    .await?,
             ),
             Service::Unsaid | Service::Denied => {
                 if let Some(port) = direct.first() {

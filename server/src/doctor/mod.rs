@@ -119,7 +119,11 @@ async fn examine(subject: &Subject<'_>) -> Vec<Finding> {
                     "the check of a service timed out after {} s",
                     SERVICE_LIMIT.as_secs()
                 );
-                vec![Finding::failed("service", seen, "check whether the service is hanging")]
+                vec![Finding::failed(
+                    "service",
+                    seen,
+                    "check whether the service is hanging",
+                )]
             })
         });
     let (names, ports, services, cluster, collector, backends, features, admins) = tokio::join!(

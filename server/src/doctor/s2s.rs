@@ -21,7 +21,8 @@ pub async fn examine(config: &Config, listening: &Listening) -> Vec<Finding> {
         .iter()
         .filter(|(_, lacks)| *lacks)
     {
-        let advice = format!("stop the program that is using the port and restart, or set listen.{kind}");
+        let advice =
+            format!("stop the program that is using the port and restart, or set listen.{kind}");
         findings.push(Finding::warning(
             *kind,
             "a default port was in use at start-up",

@@ -64,7 +64,10 @@ pub fn of_file(place: &Place) -> (Option<Config>, Vec<Finding>) {
         }
         Err(problems) => (
             None,
-            faults(&problems, "correct this setting: the server cannot start with it"),
+            faults(
+                &problems,
+                "correct this setting: the server cannot start with it",
+            ),
         ),
     }
 }

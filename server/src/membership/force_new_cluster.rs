@@ -169,7 +169,8 @@ impl ClusterNode {
         {
             true => Ok(()),
             false => Err(ActError::Refused(
-                "another node has already re-created the cluster: this node will join it".to_owned(),
+                "another node has already re-created the cluster: this node will join it"
+                    .to_owned(),
             )),
         }
     }

@@ -100,9 +100,7 @@ async fn join(inner: &ClusterNode) -> Joined {
                 }
                 inner.condition.bad(why);
             }
-            Err(error) => inner
-                .condition
-                .bad(format!("joining the cluster: {error}")),
+            Err(error) => inner.condition.bad(format!("joining the cluster: {error}")),
         }
         tokio::time::sleep(pause).await;
         pause = (pause * 2).min(PAUSE.1);
@@ -231,7 +229,9 @@ async fn try_known_nodes(inner: &ClusterNode, identity: &str) -> Result<JoinAtte
                 );
                 refused.get_or_insert((told(&other), reason));
             }
-            Err(error) => tracing::debug!(node = told(&other), %error, "node did not respond to a probe"),
+            Err(error) => {
+                tracing::debug!(node = told(&other), %error, "node did not respond to a probe")
+            }
         }
     }
     if let (Some((with, reason)), false) = (refused, is_heard)
@@ -278,9 +278,7 @@ async fn rejoin(inner: &ClusterNode) {
     inner
         .links
         .set_identity(inner.joined_as.identity.clone().into());
-    inner
-        .condition
-        .bad("rejoining the cluster: no quorum yet");
+    inner.condition.bad("rejoining the cluster: no quorum yet");
     loop {
         if let Err(error) = sync_with_database(inner).await {
             tracing::debug!(%error, "failed to read the cluster members from the database");
@@ -332,7 +330,9 @@ async fn watch_membership(inner: &ClusterNode) {
                     .look(name_resolution::joining(&rows, inner).iter())
                     .await
             }
-            Err(error) => tracing::debug!(%error, "failed to read the cluster members from the database"),
+            Err(error) => {
+                tracing::debug!(%error, "failed to read the cluster members from the database")
+            }
         }
         position.record(inner).await;
         inner.watch_leader();

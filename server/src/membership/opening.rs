@@ -320,9 +320,7 @@ async fn open(
         Some(Ok(member)) => Arc::new(member),
         Some(Err(error)) => return Err(OpenError::Cluster(error.to_string())),
         None => {
-            return Err(OpenError::Cluster(
-                "the Raft thread has exited".to_owned(),
-            ));
+            return Err(OpenError::Cluster("the Raft thread has exited".to_owned()));
         }
     };
     links.attach(member.answers(), receives.clone());

@@ -243,8 +243,9 @@ impl Membership {
             Some(to) => status.nodes.iter().find(|node| is_called(node, to)),
             None => next_leader(&status, there),
         };
-        let found =
-            found.ok_or_else(|| ActError::NotFound("no such node is available to become the leader".to_owned()))?;
+        let found = found.ok_or_else(|| {
+            ActError::NotFound("no such node is available to become the leader".to_owned())
+        })?;
         let (member, id, name) = (inner.member.clone(), found.node, &found.peer.name);
         if id != leader && !there.contains(&id) {
             return Err(ActError::Refused(format!(
@@ -257,7 +258,9 @@ impl Membership {
             .await
             != Some(true)
         {
-            return Err(ActError::Unavailable(format!("failed to transfer leadership to {name}")));
+            return Err(ActError::Unavailable(format!(
+                "failed to transfer leadership to {name}"
+            )));
         }
         Ok(format!("{name} is the leader"))
     }
@@ -272,7 +275,9 @@ impl Membership {
     pub async fn give_up_leadership(&self, there: &[NodeId]) {
         let Ok(inner) = self.inner() else { return };
         let Some(next) = next_leader(&inner.member.status(), there).map(|node| node.node) else {
-            return tracing::info!("stopping while leader: no other node is available to take over");
+            return tracing::info!(
+                "stopping while leader: no other node is available to take over"
+            );
         };
         let member = inner.member.clone();
         if inner
@@ -341,9 +346,7 @@ fn next_leader<'a>(status: &'a ClusterStatus, there: &[NodeId]) -> Option<&'a No
 }
 
 fn no_majority() -> ActError {
-    ActError::Unavailable(
-        "the cluster has no quorum: no permanent change was made".to_owned(),
-    )
+    ActError::Unavailable("the cluster has no quorum: no permanent change was made".to_owned())
 }
 
 impl std::fmt::Display for ActError {

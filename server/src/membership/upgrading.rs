@@ -80,7 +80,9 @@ impl Membership {
             Ok(version) => Ok(format!("The cluster version was raised to {version}")),
             Err(UpgradeError::Newest) => {
                 let version = inner.member.status().version;
-                Ok(format!("The cluster version is {version}, and no member reads a later one"))
+                Ok(format!(
+                    "The cluster version is {version}, and no member reads a later one"
+                ))
             }
             Err(UpgradeError::KeptBy(nodes)) => {
                 let version = inner.member.status().version;
@@ -112,9 +114,7 @@ impl Membership {
                 Ok(false) => "the database, whose upgrade is not finished (`meerkatctl db status`)"
                     .to_owned(),
                 Err(error) => {
-                    format!(
-                        "the database, whose upgrade status could not be read: {error}"
-                    )
+                    format!("the database, whose upgrade status could not be read: {error}")
                 }
             });
         }
@@ -133,9 +133,7 @@ fn held_up_by(status: &ClusterStatus) -> Vec<String> {
 fn kept_by(node: &NodeStatus, version: u8) -> String {
     let name = &node.peer.name;
     match node.is_up {
-        true => format!(
-            "{name}, which reads no later version than {version}: upgrade that node"
-        ),
+        true => format!("{name}, which reads no later version than {version}: upgrade that node"),
         false => format!(
             "{name}, which is down and is not known to read a later version than {version}: upgrade that \
              node, or remove it with `meerkatctl cluster remove {name}`"

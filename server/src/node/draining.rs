@@ -102,10 +102,7 @@ impl Node {
                 sleep(PAUSE).await;
             }
             let left = sessions.iter().filter(|session| waits(session)).count();
-            tracing::info!(
-                left,
-                "closing the sessions that no other node resumed"
-            );
+            tracing::info!(left, "closing the sessions that no other node resumed");
         }
         for session in sessions
             .iter()

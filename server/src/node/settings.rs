@@ -171,7 +171,9 @@ impl Node {
             .as_ref()
             .and_then(|secret| pair.key(secret));
         let key = key.ok_or_else(|| {
-            format!("the key of {name} was encrypted with a different tls.seal_key than this node's")
+            format!(
+                "the key of {name} was encrypted with a different tls.seal_key than this node's"
+            )
         })?;
         self.tls
             .parse_identity(name, &pair.chain, &key)

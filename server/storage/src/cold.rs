@@ -91,14 +91,14 @@ pub enum ColdChange {
     /// Schedules a blob for deletion, because it is about to be written or is obsolete. It is not
     /// deleted if a file in the catalogue refers to it.
     Note {
-    /// The location of the blob.
+        /// The location of the blob.
         place: String,
-    /// The time from which the blob may be deleted.
+        /// The time from which the blob may be deleted.
         due: Millis,
     },
     /// Removes the note of a blob that has been deleted.
     Forget {
-    /// The location of the blob.
+        /// The location of the blob.
         place: String,
     },
     /// Adds a file, which from then on supersedes the store's copies of its messages.
@@ -114,12 +114,12 @@ pub enum ColdChange {
     /// Replaces a file with a rewritten copy that omits the deleted entries. Fails with `Conflict`
     /// if more entries were deleted in the meantime.
     Swap {
-    /// The rewritten file, with the number of the original.
+        /// The rewritten file, with the number of the original.
         file: ColdFile,
     },
     /// Removes a file and all of its parts from the catalogue.
     Remove {
-    /// The number of the file.
+        /// The number of the file.
         number: u64,
     },
     /// Logically deletes the oldest entries of one owner in a file.

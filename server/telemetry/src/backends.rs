@@ -65,10 +65,7 @@ impl Plugins {
             "Completed backend operations, including failed ones.",
         );
         page.counters_of(family, &self.operations, operation)?;
-        let family = (
-            "meerkat_plugin_errors",
-            "Failed backend operations.",
-        );
+        let family = ("meerkat_plugin_errors", "Failed backend operations.");
         page.counters_of(family, &self.errors, operation)?;
         let family = (
             "meerkat_plugin_operation_duration",

@@ -93,11 +93,7 @@ impl ClusterMetrics {
                 "1 if this node is the Raft leader.",
                 seen.leads.into(),
             ),
-            (
-                "meerkat_cluster_term",
-                "Current Raft term.",
-                seen.term,
-            ),
+            ("meerkat_cluster_term", "Current Raft term.", seen.term),
             (
                 "meerkat_cluster_log_index",
                 "Index of the last entry in this node's Raft log.",

@@ -376,7 +376,11 @@ impl Metrics {
             bytes,
             self.bytes_sent.value(),
         )?;
-        page.counters("meerkat_logins", "Login attempts, by mechanism and result.", &self.logins)?;
+        page.counters(
+            "meerkat_logins",
+            "Login attempts, by mechanism and result.",
+            &self.logins,
+        )?;
         let created = self.accounts_created.value();
         page.counter(
             "meerkat_accounts_created",
@@ -384,8 +388,7 @@ impl Metrics {
             None,
             created,
         )?;
-        let help =
-            "Time from reading a stanza until it is queued for its recipients, saved, answered or rejected.";
+        let help = "Time from reading a stanza until it is queued for its recipients, saved, answered or rejected.";
         page.histogram(
             "meerkat_route_duration",
             help,
@@ -565,7 +568,12 @@ impl Metrics {
             usage.open_files,
         )?;
         if let Some(most) = usage.most_open_files {
-            page.gauge("process_max_fds", "Maximum number of open file descriptors.", None, most)?;
+            page.gauge(
+                "process_max_fds",
+                "Maximum number of open file descriptors.",
+                None,
+                most,
+            )?;
         }
         Ok(())
     }

@@ -168,7 +168,10 @@ async fn sqlite(config: &Config, data_dir: &Path) -> Vec<Finding> {
 #[cfg(feature = "sqlite")]
 fn sqlite_disk(options: &crate::sqlite::Options) -> Option<Finding> {
     let (kind, is_there) = crate::sqlite::wrong_disk(options)?;
-    let seen = format!("{} is on a network file system ({kind})", options.path.display());
+    let seen = format!(
+        "{} is on a network file system ({kind})",
+        options.path.display()
+    );
     let advice = "two servers writing to it would corrupt it: put storage.sqlite.path on a local disk, or use PostgreSQL";
     Some(match is_there {
         true => Finding::warning("sqlite", seen, advice),

@@ -229,8 +229,7 @@ pub async fn copy(
 
 #[cfg(not(all(feature = "sqlite", feature = "postgres")))]
 pub async fn copy(_: &Config, _: &Path, _: &mut dyn FnMut(u64)) -> Result<Vec<String>, StoreError> {
-    let why =
-        "this binary was built without SQLite or PostgreSQL support: build with `--features sqlite,postgres`";
+    let why = "this binary was built without SQLite or PostgreSQL support: build with `--features sqlite,postgres`";
     Err(StoreError::Unavailable(why.to_owned()))
 }
 

@@ -29,7 +29,11 @@ impl Nodes for Postgres {
             let by = number(by)?;
             let query = || sqlx::query_as(sql).bind(identity).bind(by);
             self.pool.one::<(String,)>(query).await?;
-            let gone = || StoreError::Damaged("the cluster row disappeared right after it was created".to_owned());
+            let gone = || {
+                StoreError::Damaged(
+                    "the cluster row disappeared right after it was created".to_owned(),
+                )
+            };
             self.cluster().await?.ok_or_else(gone)
         })
     }
@@ -64,7 +68,9 @@ impl Nodes for Postgres {
             };
             let row: Option<(i32,)> = self.pool.one(query).await?;
             let id = row.and_then(|(id,)| u32::try_from(id).ok());
-            id.ok_or_else(|| StoreError::Damaged("the database did not allocate a node id".to_owned()))
+            id.ok_or_else(|| {
+                StoreError::Damaged("the database did not allocate a node id".to_owned())
+            })
         })
     }
 

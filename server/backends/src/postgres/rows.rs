@@ -65,8 +65,7 @@ pub fn contact(text: &str, named: &Named) -> Result<BareJid, StoreError> {
 }
 
 pub fn full_jid(text: &str, named: &Named) -> Result<Jid, StoreError> {
-    Jid::parse_stored(text)
-        .map_err(|error| named.damaged(format!("invalid JID {text:?}: {error}")))
+    Jid::parse_stored(text).map_err(|error| named.damaged(format!("invalid JID {text:?}: {error}")))
 }
 
 pub fn account(

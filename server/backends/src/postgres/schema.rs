@@ -239,7 +239,10 @@ async fn try_to_change(
             "the database is prepared for this version's schema"
         ),
         Part::Finish => {
-            tracing::info!(version, "the schema is finished: older releases can no longer use the database")
+            tracing::info!(
+                version,
+                "the schema is finished: older releases can no longer use the database"
+            )
         }
     }
     Ok(schema)

@@ -273,8 +273,7 @@ impl Cache for Redis {
                 .arg(word(Token(rand::random())));
             script.arg(millis(ABSENT_LIFETIME));
             let answer: Value = self.ask(Some(of), &key, &script).await?;
-            parse_look(answer)
-                .ok_or_else(|| CacheError::Broken("invalid reply".to_owned()))
+            parse_look(answer).ok_or_else(|| CacheError::Broken("invalid reply".to_owned()))
         })
     }
 

@@ -85,7 +85,8 @@ impl Pump {
             0 => Pumped::Whole,
             left => {
                 let (came, size) = (self.size - left, self.size);
-                self.broken(format!("received {came} of {size} bytes")).await
+                self.broken(format!("received {came} of {size} bytes"))
+                    .await
             }
         }
     }

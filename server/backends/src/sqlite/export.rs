@@ -138,8 +138,10 @@ impl Export {
                 continue;
             };
             let time = parse_utc(&time);
-            let time =
-                time.ok_or_else(|| self.named.damaged(format!("message {id} has an invalid time")))?;
+            let time = time.ok_or_else(|| {
+                self.named
+                    .damaged(format!("message {id} has an invalid time"))
+            })?;
             page.ids.push(id);
             page.drafts.push(Draft {
                 time,

@@ -98,7 +98,9 @@ impl Named {
             Some(SQLITE_TOOBIG) => {
                 StoreError::Full(format!("a value is too large for {file} ({error})"))
             }
-            Some(SQLITE_CONSTRAINT) => StoreError::Conflict(format!("{file} rejected the write ({error})")),
+            Some(SQLITE_CONSTRAINT) => {
+                StoreError::Conflict(format!("{file} rejected the write ({error})"))
+            }
             Some(_) | None => StoreError::Unavailable(format!("{file} cannot be used ({error})")),
         }
     }

@@ -39,8 +39,11 @@ pub async fn load(connection: &mut SqliteConnection, named: &Named) -> Result<St
     for (id, owners, note, _) in &rows {
         let owners = unpack_owners(owners)
             .ok_or_else(|| named.damaged(format!("message {id} has no owners")))?;
-        let noted =
-            unpack_pairs(note).ok_or_else(|| named.damaged(format!("message {id} is not a valid acknowledgement record")))?;
+        let noted = unpack_pairs(note).ok_or_else(|| {
+            named.damaged(format!(
+                "message {id} is not a valid acknowledgement record"
+            ))
+        })?;
         owned.push((MessageId(*id as u64), owners));
         taken.extend(noted);
     }

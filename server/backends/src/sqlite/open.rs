@@ -209,7 +209,8 @@ fn check_disk(options: &Options) -> Result<(), StoreError> {
     let Some((kind, is_there)) = wrong_disk(options) else {
         return Ok(());
     };
-    let advice = "put storage.sqlite.path on a local disk, or use PostgreSQL (storage.main = \"postgres\")";
+    let advice =
+        "put storage.sqlite.path on a local disk, or use PostgreSQL (storage.main = \"postgres\")";
     if is_there {
         tracing::warn!(
             "{path} is on a network file system ({kind}), where two servers writing to it would corrupt it: {advice}"

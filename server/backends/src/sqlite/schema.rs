@@ -218,7 +218,10 @@ pub async fn finish(connection: &mut SqliteConnection, when: Finish) -> Result<(
             return Err(error);
         }
         transaction.commit().await?;
-        tracing::info!(version, "the schema is finished: older releases can no longer use the database");
+        tracing::info!(
+            version,
+            "the schema is finished: older releases can no longer use the database"
+        );
     }
     Ok(())
 }

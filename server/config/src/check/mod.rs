@@ -126,7 +126,8 @@ impl Check<'_> {
 
     fn tracing(&mut self, config: &Config) {
         if config.tracing.endpoint.is_some() && config.tracing.url().is_none() {
-            let wanted = "an http or https URL without user or query, such as \"http://127.0.0.1:4318\"";
+            let wanted =
+                "an http or https URL without user or query, such as \"http://127.0.0.1:4318\"";
             self.fault("tracing.endpoint".into(), Fault::Malformed { wanted });
         }
         for (index, header) in config.tracing.parsed_headers().enumerate() {

@@ -107,9 +107,8 @@ pub async fn block(
         return Err(StanzaError::bad_request());
     }
     if jids.iter().any(|jid| jid.as_str().len() > KEY_BYTES) {
-        let why = format!(
-            "a blocked JID is limited to {KEY_BYTES} bytes: block it without its resource"
-        );
+        let why =
+            format!("a blocked JID is limited to {KEY_BYTES} bytes: block it without its resource");
         return Err(StanzaError::not_acceptable().with_text(why));
     }
     let write = Write::Block {

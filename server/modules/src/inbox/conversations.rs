@@ -200,8 +200,9 @@ impl Conversations<'_> {
     /// Returns all conversations, or only the one with the given peer.
     pub async fn read(&self, only: Option<&BareJid>) -> Result<Vec<Conversation>, StanzaError> {
         let summary = self.summary().await.map_err(|error| stanza_error(&error))?;
-        let summary = summary
-            .ok_or_else(|| wait().with_text("the inbox is still being built from a large archive; try again"))?;
+        let summary = summary.ok_or_else(|| {
+            wait().with_text("the inbox is still being built from a large archive; try again")
+        })?;
         self.with_rooms(summary, |peer| only.is_none_or(|only| only == peer))
             .await
             .map_err(|error| stanza_error(&error))

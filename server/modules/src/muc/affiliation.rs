@@ -108,12 +108,14 @@ pub fn check_affiliation(
         ),
         (_, _, Outcast) if is_own => (Condition::Conflict, "you cannot ban yourself"),
         (Admin, _, None | Member | Admin) if is_own => return Ok(()),
-        (Admin, Admin | Owner, Outcast) => {
-            (Condition::NotAllowed, "only owners may ban admins and owners")
-        }
-        (Admin, Admin | Owner, _) | (Admin, _, Admin | Owner) => {
-            (Condition::Forbidden, "only owners may change admins and owners")
-        }
+        (Admin, Admin | Owner, Outcast) => (
+            Condition::NotAllowed,
+            "only owners may ban admins and owners",
+        ),
+        (Admin, Admin | Owner, _) | (Admin, _, Admin | Owner) => (
+            Condition::Forbidden,
+            "only owners may change admins and owners",
+        ),
         (Admin | Owner, ..) => return Ok(()),
     };
     Err(StanzaError::new(condition).with_text(why))
@@ -139,9 +141,10 @@ pub fn check_role(
             Condition::NotAllowed,
             "only admins and owners may kick moderators",
         ),
-        (_, Participant | Visitor) if target >= Affiliation::Admin => {
-            (Condition::NotAllowed, "admins and owners cannot lose the moderator role")
-        }
+        (_, Participant | Visitor) if target >= Affiliation::Admin => (
+            Condition::NotAllowed,
+            "admins and owners cannot lose the moderator role",
+        ),
         (Moderator, _) | (_, Moderator) if !is_admin => (
             Condition::Forbidden,
             "only admins and owners may grant or revoke the moderator role",

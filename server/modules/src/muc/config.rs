@@ -87,7 +87,9 @@ const SWITCHES: [Field<bool>; 8] = [
         "Keep the room when it is empty",
         |config| &mut config.persistent,
     ),
-    ("publicroom", "List the room publicly", |config| &mut config.public),
+    ("publicroom", "List the room publicly", |config| {
+        &mut config.public
+    }),
     ("membersonly", "Admit members only", |config| {
         &mut config.members_only
     }),
@@ -208,7 +210,12 @@ impl RoomConfig {
                 private,
                 &PRIVATE_MESSAGES.map(|(word, _)| word),
             ))
-            .child(list("maxusers", "Maximum number of occupants", &most, &sizes))
+            .child(list(
+                "maxusers",
+                "Maximum number of occupants",
+                &most,
+                &sizes,
+            ))
             .children(roles)
             .child(text_field(
                 HISTORY,
@@ -327,7 +334,8 @@ pub fn within(what: &str, text: String, most: usize) -> Result<String, StanzaErr
     match text.len() <= most {
         true => Ok(text),
         false => {
-            Err(StanzaError::not_acceptable().with_text(format!("{what} must not exceed {most} bytes")))
+            Err(StanzaError::not_acceptable()
+                .with_text(format!("{what} must not exceed {most} bytes")))
         }
     }
 }

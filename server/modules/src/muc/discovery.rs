@@ -174,7 +174,13 @@ async fn search(
         .collect();
     let bad = StanzaError::bad_request();
     match (&text, form.boolean("all")?.unwrap_or(false)) {
-        (Some(_), true) => return refuse(bad, "conflicting-fields", "specify either q or all, not both"),
+        (Some(_), true) => {
+            return refuse(
+                bad,
+                "conflicting-fields",
+                "specify either q or all, not both",
+            );
+        }
         (None, false) => {
             return refuse(
                 bad.with_type(ErrorType::Cancel),
@@ -183,7 +189,11 @@ async fn search(
             );
         }
         (Some(_), false) if wanted.is_empty() => {
-            return refuse(bad, "invalid-search-terms", "q must contain a letter or digit");
+            return refuse(
+                bad,
+                "invalid-search-terms",
+                "q must contain a letter or digit",
+            );
         }
         _ => {}
     }

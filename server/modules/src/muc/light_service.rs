@@ -185,7 +185,8 @@ async fn block(owner: AccountNumber, query: &Element, router: &Router) -> Outcom
     };
     let changes: Option<BTreeMap<String, bool>> = query.elements().map(change).collect();
     let changes = changes.ok_or_else(|| {
-        StanzaError::bad_request().with_text("each item must be a room or user with the action deny or allow")
+        StanzaError::bad_request()
+            .with_text("each item must be a room or user with the action deny or allow")
     })?;
     let (denied, allowed): (Vec<_>, Vec<_>) =
         changes.iter().partition(|(_, is_denied)| **is_denied);
@@ -203,8 +204,9 @@ async fn block(owner: AccountNumber, query: &Element, router: &Router) -> Outcom
         .map(String::len)
         .sum();
     if bytes as u64 > BLOCKED_BYTES {
-        return Err(StanzaError::not_acceptable()
-            .with_text(format!("the block list must not exceed {BLOCKED_BYTES} bytes")));
+        return Err(StanzaError::not_acceptable().with_text(format!(
+            "the block list must not exceed {BLOCKED_BYTES} bytes"
+        )));
     }
     // Apply removals first, because they free up quota for the additions.
     let writes: Vec<Write> = allowed

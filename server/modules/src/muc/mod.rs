@@ -115,7 +115,9 @@ impl Rooms {
     }
 
     fn shared(&self) -> Arc<Rooms> {
-        self.this.upgrade().expect("the caller holds a strong reference")
+        self.this
+            .upgrade()
+            .expect("the caller holds a strong reference")
     }
 
     fn is_cut_off(&self) -> bool {

@@ -57,7 +57,8 @@ pub fn address(room: &BareJid, nick: &str) -> Result<Jid, StanzaError> {
         .ok()
         .filter(|_| !key(nick).is_empty());
     address.ok_or_else(|| {
-        StanzaError::jid_malformed().with_text("a nick with at least one visible character is required")
+        StanzaError::jid_malformed()
+            .with_text("a nick with at least one visible character is required")
     })
 }
 

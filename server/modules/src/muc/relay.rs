@@ -22,7 +22,10 @@ impl Rooms {
     ) {
         let Ok(permit) = self.relays.clone().try_acquire_owned() else {
             return router
-                .reply(&routed, Err(busy("too many requests to occupants are pending")))
+                .reply(
+                    &routed,
+                    Err(busy("too many requests to occupants are pending")),
+                )
                 .await;
         };
         let is_pep = reads_pep(&routed.stanza);

@@ -32,7 +32,11 @@ async fn offline_message_is_delivered_with_delay_stamp() {
     assert_eq!(server.store.count_waiting(owner).await, Ok(1));
     tokio::time::sleep(std::time::Duration::from_secs(3600)).await;
     let mut juliet = server.login(BALCONY).await;
-    assert_eq!(juliet.received().await, [""; 0], "the login consumed the message");
+    assert_eq!(
+        juliet.received().await,
+        [""; 0],
+        "the login consumed the message"
+    );
     assert_eq!(server.store.count_waiting(owner).await, Ok(0));
     // A message is queued again if its session ends without having written it.
     juliet.end().await;
@@ -227,7 +231,11 @@ async fn message_is_saved_before_delivery() {
     server.store.heal();
     romeo.send(&message).await;
     assert!(juliet.received().await.concat().contains("<stanza-id "));
-    assert_eq!(server.store.count_messages(), 0, "the message was acknowledged");
+    assert_eq!(
+        server.store.count_messages(),
+        0,
+        "the message was acknowledged"
+    );
 }
 
 /// With `unless-delivered`, only undelivered messages are saved.

@@ -290,9 +290,10 @@ fn priority(stanza: &Stanza) -> Result<i8, StanzaError> {
         (None, _) => Ok(0),
         (Some(priority), None) => {
             let text = priority.element().content();
-            text.trim()
-                .parse()
-                .map_err(|_| StanzaError::bad_request().with_text("the priority must be an integer from -128 to 127"))
+            text.trim().parse().map_err(|_| {
+                StanzaError::bad_request()
+                    .with_text("the priority must be an integer from -128 to 127")
+            })
         }
         (Some(_), Some(_)) => Err(StanzaError::bad_request().with_text("more than one priority")),
     }

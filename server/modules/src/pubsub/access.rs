@@ -132,7 +132,9 @@ mod tests {
             outcast       ----  ----       ----       ----      ----                 ----        ----         ----";
         for line in table.lines().skip(2) {
             let words: Vec<&str> = line.split_whitespace().collect();
-            let affiliation = words[0].parse().expect("the row starts with an affiliation");
+            let affiliation = words[0]
+                .parse()
+                .expect("the row starts with an affiliation");
             let cell = |access, publish, may: fn(&Rights) -> bool| -> String {
                 let rights = |who| Rights {
                     access,

@@ -289,7 +289,10 @@ impl NodeConfig {
                         .as_deref()
                         .is_none_or(|model| !access_models(is_personal).contains(&model)) =>
                 {
-                    let text = format!("{var} must be one of {}", access_models(is_personal).join(", "));
+                    let text = format!(
+                        "{var} must be one of {}",
+                        access_models(is_personal).join(", ")
+                    );
                     return Err(
                         error(Condition::NotAcceptable, "unsupported-access-model").with_text(text)
                     );

@@ -29,8 +29,7 @@ impl Register {
                 && self.live.load().modules.invites.enabled
         });
         let invite = invite.ok_or_else(|| {
-            StanzaError::item_not_found()
-                .with_text("the invitation is invalid, expired or used up")
+            StanzaError::item_not_found().with_text("the invitation is invalid, expired or used up")
         })?;
         registrant.state.invitation = Some((token.to_owned(), invite));
         Ok(None)

@@ -382,7 +382,10 @@ fn parse(query: &Element, limits: &Limits, metrics: &Metrics) -> Result<Change, 
     }
     if groups.len() > limits.roster_item_groups as usize {
         metrics.refused(Bound::RosterItemGroups);
-        let text = format!("an item can be in at most {} groups", limits.roster_item_groups);
+        let text = format!(
+            "an item can be in at most {} groups",
+            limits.roster_item_groups
+        );
         return Err(StanzaError::not_acceptable().with_text(text));
     }
     Ok(Change::Set {

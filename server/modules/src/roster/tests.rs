@@ -314,7 +314,11 @@ async fn unavailable_store_returns_temporary_error() {
     );
     server.store.heal();
     set(&romeo, "<item jid='a@example.com'/>").await;
-    assert_eq!(romeo.received().await.len(), 2, "the resource is still interested");
+    assert_eq!(
+        romeo.received().await.len(),
+        2,
+        "the resource is still interested"
+    );
 }
 
 /// A change during a roster get reaches the client after the roster.

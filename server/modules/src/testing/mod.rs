@@ -151,8 +151,7 @@ impl TestServer {
             pubsub: crate::pubsub::Pubsub::start(&router, live.clone()),
             events: None,
         };
-        let mut modules =
-            crate::install(&parts).expect("modules do not conflict");
+        let mut modules = crate::install(&parts).expect("modules do not conflict");
         add_hooks(&mut modules);
         router.set_modules(modules);
         TestServer {

@@ -144,7 +144,11 @@ async fn secrets(server: &TestServer, account: &BareJid) -> Vec<ScramSecret> {
 async fn password_is_accepted_with_and_without_saslprep() {
     let server = TestServer::new().await;
     let romeo = jid("romeo@example.com");
-    server.directory.create(&romeo, "m²").await.expect("account created");
+    server
+        .directory
+        .create(&romeo, "m²")
+        .await
+        .expect("account created");
     assert!(
         secrets(&server, &romeo)
             .await
@@ -184,8 +188,8 @@ async fn missing_credentials_are_derived_when_the_password_is_presented() {
     let server = TestServer::new().await;
     for (name, kept) in [("romeo@example.com", "m²"), ("juliet@example.com", "m2")] {
         let account = jid(name);
-        let old = ScramSecret::derive(ScramHash::Sha1, kept, b"another salt", 7)
-            .expect("valid password");
+        let old =
+            ScramSecret::derive(ScramHash::Sha1, kept, b"another salt", 7).expect("valid password");
         let old = ScramSecret {
             saslprep: None,
             ..old
@@ -196,14 +200,23 @@ async fn missing_credentials_are_derived_when_the_password_is_presented() {
             time: 0,
             roster_epoch: 0,
         };
-        server.router.store.write(write).await.expect("account created");
+        server
+            .router
+            .store
+            .write(write)
+            .await
+            .expect("account created");
         server
             .directory
             .complete_secrets(&account, "m³")
             .await
             .expect("credentials checked");
         let kept = secrets(&server, &account).await;
-        assert_eq!(kept, std::slice::from_ref(&old), "a wrong password changes nothing");
+        assert_eq!(
+            kept,
+            std::slice::from_ref(&old),
+            "a wrong password changes nothing"
+        );
 
         server
             .directory

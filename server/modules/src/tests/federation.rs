@@ -99,7 +99,10 @@ async fn sweep_opens_routes_with_queued_stanzas_and_removes_unused_accounts() {
     for address in [&unused, &used] {
         server.account(address.bare_str()).await;
     }
-    assert!(router.now() > 30 * DAY, "both accounts were created in 1970");
+    assert!(
+        router.now() > 30 * DAY,
+        "both accounts were created in 1970"
+    );
     server
         .login("juliet@example.com/a")
         .await

@@ -207,9 +207,7 @@ fn refusal(error: &SlotError, router: &Router) -> StanzaError {
             });
             let error = StanzaError::new(Condition::ResourceConstraint)
                 .with_type(ErrorType::Wait)
-                .with_text(
-                    "Quota reached. This account has reached its daily upload limit",
-                );
+                .with_text("Quota reached. This account has reached its daily upload limit");
             match retry {
                 None => error,
                 Some(time) => error

@@ -52,9 +52,7 @@ fn until(request: &Element) -> Result<Option<u64>, StanzaError> {
             };
             until.map(Some).ok_or_else(bad)
         }
-        _ => {
-            Err(StanzaError::feature_not_implemented()
-                .with_text("This upload purpose is not supported"))
-        }
+        _ => Err(StanzaError::feature_not_implemented()
+            .with_text("This upload purpose is not supported")),
     }
 }

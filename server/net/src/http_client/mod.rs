@@ -65,10 +65,10 @@ pub enum Reach {
 pub enum HttpError {
     /// The CA file cannot be used.
     Authorities {
-    /// The path of the file.
-    file: PathBuf,
-    /// The cause.
-    why: String,
+        /// The path of the file.
+        file: PathBuf,
+        /// The cause.
+        why: String,
     },
     /// Connecting failed, or the connection was lost.
     Transport(String),

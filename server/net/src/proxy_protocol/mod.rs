@@ -78,9 +78,7 @@ impl fmt::Display for ProxyError {
             }
             ProxyError::Missing => "a trusted proxy connected without a PROXY header",
             ProxyError::TooLong => "the PROXY header is too long",
-            ProxyError::Unsupported => {
-                "the PROXY header does not describe a TCP connection"
-            }
+            ProxyError::Unsupported => "the PROXY header does not describe a TCP connection",
             ProxyError::Malformed => "the PROXY header is malformed",
             ProxyError::Checksum => "the PROXY header has a wrong checksum",
         })

@@ -93,8 +93,7 @@ fn own(data_dir: &Path, now: Duration, provider: &CryptoProvider) -> Finding {
             Err(error) => format!("{error}: the next start generates a new one"),
         }
     } else {
-        "no certificate is configured: the first start generates a self-signed one"
-            .to_owned()
+        "no certificate is configured: the first start generates a self-signed one".to_owned()
     };
     Finding::warning("certificate", seen, advice)
 }
@@ -144,9 +143,10 @@ fn names(host: &Domain, certificates: &[Certificate]) -> Finding {
         .iter()
         .filter(|certificate| is_for(certificate, host));
     match fitting.next() {
-        Some(certificate) => {
-            Finding::ok(check, format!("{} covers this domain", certificate.file.display()))
-        }
+        Some(certificate) => Finding::ok(
+            check,
+            format!("{} covers this domain", certificate.file.display()),
+        ),
         None => Finding::failed(
             check,
             "no certificate covers this domain: clients that verify certificates refuse to connect",

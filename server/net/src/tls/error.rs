@@ -58,15 +58,15 @@ pub enum CertificateFault {
     BadKey(String),
     /// The key is valid, but does not match the certificate.
     OtherKey {
-    /// The certificate's file.
-    certificate: PathBuf,
+        /// The certificate's file.
+        certificate: PathBuf,
     },
     /// The certificate would replace the only one of a served domain, without covering that domain.
     DropsDomain {
-    /// The served domain.
-    domain: String,
-    /// The names in the new certificate.
-    names: Vec<String>,
+        /// The served domain.
+        domain: String,
+        /// The names in the new certificate.
+        names: Vec<String>,
     },
     /// Generating a self-signed certificate for the served domains failed.
     NotSigned(String),

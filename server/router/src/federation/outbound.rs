@@ -167,9 +167,10 @@ impl Router {
                 .await;
             let Some(slot) = slot.map_err(|_| wait())? else {
                 self.metrics.refused(Bound::WaitingMessages);
-                return Err(
-                    wait().with_text(format!("{limit} messages are already queued for {}", to.domain()))
-                );
+                return Err(wait().with_text(format!(
+                    "{limit} messages are already queued for {}",
+                    to.domain()
+                )));
             };
             routed.reservation = Some(Box::new(slot));
         }

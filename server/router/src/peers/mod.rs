@@ -221,10 +221,10 @@ pub enum Step {
     Roster(RosterVersion),
     /// From one block list to another.
     Blocks {
-    /// The digest of the previous block list.
-    from: u64,
-    /// The digest of the new block list.
-    to: u64,
+        /// The digest of the previous block list.
+        from: u64,
+        /// The digest of the new block list.
+        to: u64,
     },
 }
 
@@ -246,13 +246,13 @@ pub enum Audience {
 pub enum PeerRequest {
     /// Invalidate these cached accounts, and refresh their sessions.
     InvalidateAccounts {
-    /// The accounts that changed.
-    accounts: Vec<BareJid>,
+        /// The accounts that changed.
+        accounts: Vec<BareJid>,
     },
     /// Reload accounts whose invalidations were lost, and send the missed pushes.
     ResyncAccounts {
-    /// The accounts to reload. Empty means all.
-    accounts: Vec<BareJid>,
+        /// The accounts to reload. Empty means all.
+        accounts: Vec<BareJid>,
     },
     /// Send the presence of one account's sessions to another account.
     ShowPresence {
@@ -283,8 +283,8 @@ pub enum PeerRequest {
     },
     /// Return the saved messages that the account's sessions have not acknowledged.
     Unacknowledged {
-    /// The account to report on.
-    account: BareJid,
+        /// The account to report on.
+        account: BareJid,
     },
     /// Apply a block list change to the presence of the account's sessions.
     ChangeVisibility(VisibilityChange),
@@ -304,20 +304,20 @@ pub enum PeerRequest {
     },
     /// Check that a client is still waiting for a transfer.
     IsTransferWanted {
-    /// The session's new number.
-    session: Number,
+        /// The session's new number.
+        session: Number,
     },
     /// Reply once the receiving node sends nothing more to a transferred session's old ID.
     WaitUntilMoved {
-    /// The session's full JID.
-    jid: Jid,
-    /// The session's old ID.
-    from: SessionId,
+        /// The session's full JID.
+        jid: Jid,
+        /// The session's old ID.
+        from: SessionId,
     },
     /// End the account's session that has hibernated longest.
     EndOldestHibernating {
-    /// The account that is at its session limit.
-    account: BareJid,
+        /// The account that is at its session limit.
+        account: BareJid,
     },
     /// End a session, and reply when it has ended.
     EndSession {
@@ -330,8 +330,8 @@ pub enum PeerRequest {
     },
     /// Return the details of these sessions.
     DescribeSessions {
-    /// The sessions, at most `SLICE`.
-    sessions: Vec<Number>,
+        /// The sessions, at most `SLICE`.
+        sessions: Vec<Number>,
     },
     /// Return whether the node accepts clients and is in contact with a leader.
     Readiness,

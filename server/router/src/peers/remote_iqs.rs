@@ -166,12 +166,19 @@ mod tests {
         assert!(iqs.sent(NodeId(2), &request("1")) && iqs.sent(NodeId(2), &request("2")));
         assert!(iqs.sent(NodeId(3), &request("3")));
         assert!(iqs.answered(&request("1").result()));
-        assert_eq!(iqs.take_open_at(NodeId(2)).len(), 1, "only request 2 is pending");
+        assert_eq!(
+            iqs.take_open_at(NodeId(2)).len(),
+            1,
+            "only request 2 is pending"
+        );
         assert!(
             !iqs.give_up(&request("1")) && !iqs.give_up(&request("2")),
             "both are already answered"
         );
-        assert!(!iqs.answered(&request("2").result()), "a late reply is a duplicate");
+        assert!(
+            !iqs.answered(&request("2").result()),
+            "a late reply is a duplicate"
+        );
         assert!(iqs.give_up(&request("3")) && iqs.take_open_at(NodeId(3)).is_empty());
         // A reused ID is a new request.
         assert!(iqs.sent(NodeId(2), &request("2")) && iqs.answered(&request("2").result()));

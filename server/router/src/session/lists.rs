@@ -207,7 +207,10 @@ mod tests {
     fn change_during_a_read_triggers_another_read_instead_of_a_push() {
         for list in [Wants::Roster, Wants::Blocklist] {
             let session = bare_session("romeo@example.com/orchard");
-            assert!(!session.record_list_change(list), "the client never requested the list");
+            assert!(
+                !session.record_list_change(list),
+                "the client never requested the list"
+            );
             session.begin_list(list);
             assert!(!session.record_list_change(list));
             assert!(!session.end_list(list), "there was a change");

@@ -169,7 +169,9 @@ impl External {
         if std::mem::replace(&mut *self.trouble.lock(), trouble.cloned()).as_ref() != trouble {
             match trouble {
                 Some(error) => tracing::warn!(%error, "authentication backend unavailable"),
-                None => tracing::info!(directory = %self.kind, "authentication backend available again"),
+                None => {
+                    tracing::info!(directory = %self.kind, "authentication backend available again")
+                }
             }
         }
         answer.map_err(DirectoryError::Store)

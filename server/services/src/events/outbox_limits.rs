@@ -100,7 +100,9 @@ impl Events {
             {
                 Ok(Written::Deleted(deleted)) => deleted,
                 Ok(_) => return,
-                Err(error) => return tracing::warn!(%error, "failed to discard events from the outbox"),
+                Err(error) => {
+                    return tracing::warn!(%error, "failed to discard events from the outbox");
+                }
             };
             let Deleted {
                 rows,

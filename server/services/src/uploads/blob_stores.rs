@@ -53,7 +53,10 @@ impl BlobStores {
     pub fn of(&self, file: &File) -> Result<(&dyn Blobs, BlobName), StoreError> {
         let place = file.place();
         let place = place.ok_or_else(|| {
-            StoreError::Damaged(format!("the file {} has an invalid blob location", file.name))
+            StoreError::Damaged(format!(
+                "the file {} has an invalid blob location",
+                file.name
+            ))
         })?;
         let blobs = self.all().find(|blobs| blobs.kind() == place.kind);
         let blobs = blobs.ok_or_else(|| {

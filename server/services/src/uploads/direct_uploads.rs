@@ -79,7 +79,9 @@ impl Uploads {
             media_type: said,
         };
         match self.store.write(stored).await {
-            Ok(_) => tracing::debug!(%name, size = file.size, "a file was uploaded directly to the backend"),
+            Ok(_) => {
+                tracing::debug!(%name, size = file.size, "a file was uploaded directly to the backend")
+            }
             // Another node has finalized the upload, or its owner was deleted.
             Err(StoreError::Conflict(_)) => blobs.remove(&place.name).await?,
             // The row may refer to the blob, so keep it. It is deleted with the row.

@@ -70,8 +70,7 @@ impl ColdCommand {
 }
 
 fn cold(admin: &Admin) -> Result<&Arc<Cold>, Refusal> {
-    let unset =
-        "there is no cold archive: modules.mam.cold.store is not set, or the main store does not support one";
+    let unset = "there is no cold archive: modules.mam.cold.store is not set, or the main store does not support one";
     admin
         .node
         .cold
@@ -83,7 +82,8 @@ async fn move_now(admin: &Admin, arguments: Move) -> Answer {
     let (cold, config, now) = (cold(admin)?, admin.node.config(), admin.node.router.now());
     let settings = &config.modules.mam.cold;
     if settings.store.is_none() {
-        let unset = "modules.mam.cold.store is not set, so there is no destination for the messages";
+        let unset =
+            "modules.mam.cold.store is not set, so there is no destination for the messages";
         return Err(Refusal::new(Code::Unavailable, unset));
     }
     let before = match (&arguments.before, settings.after_days.at_most()) {

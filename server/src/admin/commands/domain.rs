@@ -73,7 +73,8 @@ fn read_pem(file: &str) -> Result<String, String> {
         .and_then(|file| file.take(MAX_BYTES as u64).read_to_end(&mut bytes));
     match read.map_err(|error| error.to_string())? {
         MAX_BYTES => Err("the file is too large for a certificate chain or key".to_owned()),
-        _ => meerkat_base::text_encoding::decoded(&bytes).map_err(|_| "the file is not in PEM format".to_owned()),
+        _ => meerkat_base::text_encoding::decoded(&bytes)
+            .map_err(|_| "the file is not in PEM format".to_owned()),
     }
 }
 
@@ -232,7 +233,10 @@ async fn store(
     tracing::info!("{message}");
     let late = node.announce_domains().await;
     if !late.is_empty() {
-        message += &format!("; {} will apply the change within a minute", late.join(", "));
+        message += &format!(
+            "; {} will apply the change within a minute",
+            late.join(", ")
+        );
     }
     done(json!({ "domain": name, "state": state, "message": message }))
 }

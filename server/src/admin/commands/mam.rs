@@ -131,7 +131,9 @@ async fn purge(admin: &Admin, arguments: Purge) -> Answer {
     let before = match (&arguments.before, arguments.older_than_days) {
         (Some(date), _) => time(date)?,
         (None, days) => {
-            let days = days.ok_or_else(|| Refusal::new(Code::BadRequest, "a date or a number of days is required"))?;
+            let days = days.ok_or_else(|| {
+                Refusal::new(Code::BadRequest, "a date or a number of days is required")
+            })?;
             admin
                 .node
                 .router
@@ -168,7 +170,9 @@ async fn purge(admin: &Admin, arguments: Purge) -> Answer {
         format!("{messages} messages")
     };
     let message = match arguments.dry_run {
-        true => format!("{entries} would be removed from the archives of {of}; nothing was removed"),
+        true => {
+            format!("{entries} would be removed from the archives of {of}; nothing was removed")
+        }
         false => format!("{entries} removed from the archives of {of}"),
     };
     if !arguments.dry_run {
@@ -280,7 +284,9 @@ fn served(admin: &Admin, domain: &str) -> Result<String, Refusal> {
 pub(crate) fn time(text: &str) -> Result<Millis, Refusal> {
     let moment = parse_utc(text).or_else(|| parse_utc(&format!("{text}T00:00:00Z")));
     moment.ok_or_else(|| {
-        let why = format!("{text} is not a valid time: use the format 2026-01-31 or 2026-01-31T12:00:00Z");
+        let why = format!(
+            "{text} is not a valid time: use the format 2026-01-31 or 2026-01-31T12:00:00Z"
+        );
         Refusal::new(Code::BadRequest, why)
     })
 }

@@ -270,10 +270,7 @@ impl Room {
         let jid = jid.ok_or_else(|| {
             Refusal::new(
                 Code::BadAddress,
-                format!(
-                    "{} is not a room JID (NAME@conference.DOMAIN)",
-                    self.room
-                ),
+                format!("{} is not a room JID (NAME@conference.DOMAIN)", self.room),
             )
         })?;
         check_service(admin, jid.domain())?;

@@ -220,7 +220,10 @@ fn groups(values: Vec<String>) -> Result<Vec<String>, Refusal> {
 fn check(name: &str, groups: &[String], limits: &Limits) -> Result<(), (Option<Bound>, Refusal)> {
     let too_much = |bound, what: String| Err((Some(bound), Refusal::new(Code::Limit, what)));
     if groups.iter().any(String::is_empty) {
-        return Err((None, Refusal::new(Code::BadRequest, "a group name must not be empty")));
+        return Err((
+            None,
+            Refusal::new(Code::BadRequest, "a group name must not be empty"),
+        ));
     }
     let longest = groups
         .iter()

@@ -168,7 +168,11 @@ fn status(admin: &Admin) -> Status {
     let node = &admin.node;
     let stopping = node.is_stopping();
     let name = node.membership.name.to_string();
-    let state = if stopping { "is stopping" } else { "is running" };
+    let state = if stopping {
+        "is stopping"
+    } else {
+        "is running"
+    };
     let clients = admin.listening.c2s.iter();
     let http = admin.listening.http.iter();
     let data_dir = std::path::absolute(&node.data_dir).unwrap_or_else(|_| node.data_dir.clone());

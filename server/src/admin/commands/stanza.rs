@@ -93,11 +93,15 @@ async fn ask(admin: &Admin, iq: Stanza) -> Result<String, Refusal> {
         return bad("an IQ requires `from` and `to`");
     };
     if from.resource().is_some() {
-        return bad("the `from` of an IQ request must have no resource, so that the response returns to meerkatctl");
+        return bad(
+            "the `from` of an IQ request must have no resource, so that the response returns to meerkatctl",
+        );
     }
     let router = &admin.node.router;
     if to.local().is_none() || to.resource().is_none() {
-        return bad("an IQ of type get or set must be addressed to a session: set `to` to user@domain/resource");
+        return bad(
+            "an IQ of type get or set must be addressed to a session: set `to` to user@domain/resource",
+        );
     }
     if router.session_at(to).is_none() {
         return Err(Refusal::new(
@@ -135,10 +139,7 @@ fn read(xml: &[u8], admin: &Admin) -> Result<Stanza, Refusal> {
             || condition.to_owned(),
             |text| format!("{condition}, {text}"),
         );
-        Refusal::new(
-            Code::BadStanza,
-            format!("invalid stanza: {why}"),
-        )
+        Refusal::new(Code::BadStanza, format!("invalid stanza: {why}"))
     })
 }
 

@@ -98,8 +98,9 @@ fn parse(line: &[u8]) -> Result<Request, Refusal> {
     };
     let Versioned { version } = serde_json::from_slice(line).map_err(bad)?;
     if version != VERSION {
-        let what =
-            format!("this server supports version {VERSION} of the control protocol, not {version}");
+        let what = format!(
+            "this server supports version {VERSION} of the control protocol, not {version}"
+        );
         return Err(Refusal::new(Code::BadVersion, what));
     }
     serde_json::from_slice(line).map_err(bad)

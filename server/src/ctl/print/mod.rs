@@ -203,10 +203,7 @@ fn looked(
         verified.messages, verified.archived, verified.waiting
     )];
     let found = [
-        (
-            verified.without_message,
-            "entries whose message is missing",
-        ),
+        (verified.without_message, "entries whose message is missing"),
         (verified.without_entry, "messages that no entry references"),
         (
             verified.not_named,

@@ -244,7 +244,10 @@ impl<'a> Site<'a> {
         }
         if matches!(status, 401 | 403 | 429) && self.key.is_some() {
             let seen = format!("{base} refuses requests from this machine with status {status}");
-            return Problem::warning(seen, "check that the reverse proxy allows requests from clients");
+            return Problem::warning(
+                seen,
+                "check that the reverse proxy allows requests from clients",
+            );
         }
         let seen = format!("{base} leads to another web server at {address} (status {status})");
         // Without hairpinning, a router answers requests for its public address itself.

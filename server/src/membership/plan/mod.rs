@@ -130,8 +130,7 @@ pub fn plan(around: &HostEnvironment, config: &meerkat_config::Cluster) -> Resul
             });
         }
         (Some(Others::Numbered { .. }), None) => {
-            let why =
-                "the host name indicates a cluster node, but CLUSTER_COOKIE is not set";
+            let why = "the host name indicates a cluster node, but CLUSTER_COOKIE is not set";
             warnings.push(format!("{why}: running as a single node"));
             None
         }

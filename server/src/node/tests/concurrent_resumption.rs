@@ -100,7 +100,10 @@ async fn one_of_three_concurrent_resumptions_wins_and_no_message_is_lost() {
                 .iter()
                 .map(|node| node.router.sessions.len())
                 .sum();
-            assert_eq!(left, 2, "{when}: the other attempts leave no session behind");
+            assert_eq!(
+                left, 2,
+                "{when}: the other attempts leave no session behind"
+            );
         }
     }
 }

@@ -58,11 +58,7 @@ async fn late_transfer_request_has_no_effect() {
     servers.network.heal();
     pause(SETTLED).await;
     send(&romeo, 3..5).await;
-    assert_all(
-        &bodies(juliet.all().await),
-        5,
-        "on the existing connection",
-    );
+    assert_all(&bodies(juliet.all().await), 5, "on the existing connection");
     assert_eq!(sessions(&servers, &[1]), 1);
 }
 

@@ -24,7 +24,10 @@ async fn old_node_failure_during_transfer_loses_no_messages() {
         );
         assert_eq!(sessions(&servers, &[0, 2]), 1);
     }
-    assert!((1..9).contains(&resumed), "both outcomes must occur: {resumed}");
+    assert!(
+        (1..9).contains(&resumed),
+        "both outcomes must occur: {resumed}"
+    );
 }
 
 #[tokio::test(start_paused = true)]

@@ -251,8 +251,9 @@ impl Cold {
 pub(super) async fn packed(entries: Vec<Entry>) -> Result<format::Written, StoreError> {
     let packed = tokio::task::spawn_blocking(move || format::write(entries)).await;
     let packed = packed.map_err(|_| StoreError::closed())?;
-    packed
-        .map_err(|error| StoreError::Unavailable(format!("failed to compress a cold file: {error}")))
+    packed.map_err(|error| {
+        StoreError::Unavailable(format!("failed to compress a cold file: {error}"))
+    })
 }
 
 fn new_file(place: String) -> ColdFile {

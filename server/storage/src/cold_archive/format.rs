@@ -143,8 +143,8 @@ impl Index {
         if tail != index_at.to_be_bytes() {
             return Err(Garbled("index offset mismatch"));
         }
-        let index = zstd::bulk::decompress(packed, INDEX_MOST)
-            .map_err(|_| Garbled("corrupt index"))?;
+        let index =
+            zstd::bulk::decompress(packed, INDEX_MOST).map_err(|_| Garbled("corrupt index"))?;
         read_index(&index)
             .filter(|index| index.end() == index_at)
             .ok_or(Garbled("invalid index"))

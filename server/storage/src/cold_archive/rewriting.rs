@@ -128,9 +128,7 @@ impl Cold {
         let bytes = self.fetch(&file.place, 0, file.bytes).await?;
         let bytes = bytes.ok_or_else(|| {
             let (number, place, hint) = (file.number, &file.place, missing_hint(&file.place));
-            StoreError::Unavailable(format!(
-                "the cold file {number} ({place}): not found{hint}"
-            ))
+            StoreError::Unavailable(format!("the cold file {number} ({place}): not found{hint}"))
         })?;
         let (sum, index_at) = (file.sum.clone(), file.index_at);
         let read = tokio::task::spawn_blocking(move || format::read(&bytes, &sum, index_at)).await;

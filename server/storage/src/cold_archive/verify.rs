@@ -39,9 +39,9 @@ impl Cold {
             for file in files {
                 let name = format!("file {} ({})", file.number, file.place);
                 if file.first <= reach || file.last < file.first {
-                    looked
-                        .findings
-                        .push(format!("{name}: its id range overlaps that of another file"));
+                    looked.findings.push(format!(
+                        "{name}: its id range overlaps that of another file"
+                    ));
                 }
                 reach = reach.max(file.last);
                 let findings = self.verify_file(&file, &mut looked).await?;

@@ -106,7 +106,9 @@ impl Disk {
             file.write_all(&part).await.map_err(failed)?;
         }
         if came < size {
-            return Err(PutError::Incomplete(format!("received only {came} of {size} bytes")));
+            return Err(PutError::Incomplete(format!(
+                "received only {came} of {size} bytes"
+            )));
         }
         file.flush().await.map_err(failed)?;
         file.sync_all().await.map_err(failed)

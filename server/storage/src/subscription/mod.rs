@@ -69,21 +69,21 @@ pub enum Effect {
     },
     /// `from` sends the current presence of each of its resources to `to` (RFC 6121 section 3.1.5).
     SendPresence {
-    /// The account whose presence is sent.
+        /// The account whose presence is sent.
         from: BareJid,
-    /// The subscriber.
+        /// The subscriber.
         to: BareJid,
     },
     /// `from` sends `unavailable` for each of its available resources to `to` (section 3.2.2).
     SendUnavailable {
-    /// The account whose resources appear offline.
+        /// The account whose resources appear offline.
         from: BareJid,
-    /// The former subscriber.
+        /// The former subscriber.
         to: BareJid,
     },
     /// A request was dropped because its recipient has reached the limit of pending requests.
     NoRoom {
-    /// The recipient of the request.
+        /// The recipient of the request.
         owner: BareJid,
     },
 }

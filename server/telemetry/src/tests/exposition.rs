@@ -21,7 +21,9 @@ pub(crate) struct Family {
 pub(crate) fn families(text: &str) -> BTreeMap<String, Family> {
     let mut families: BTreeMap<String, Family> = BTreeMap::new();
     let mut current = String::new();
-    let body = text.strip_suffix("# EOF\n").expect("the page ends with the EOF marker");
+    let body = text
+        .strip_suffix("# EOF\n")
+        .expect("the page ends with the EOF marker");
     for line in body.lines() {
         if let Some(rest) = line.strip_prefix("# ") {
             let [keyword, name, value] = rest.splitn(3, ' ').collect::<Vec<_>>()[..] else {
@@ -42,7 +44,10 @@ pub(crate) fn families(text: &str) -> BTreeMap<String, Family> {
         } else {
             let (series, value) = line.rsplit_once(' ').unwrap_or_else(|| panic!("{line}"));
             let (name, labels) = series.split_once('{').unwrap_or((series, ""));
-            assert!(name.starts_with(&current), "{line} does not belong to {current}");
+            assert!(
+                name.starts_with(&current),
+                "{line} does not belong to {current}"
+            );
             let sample = (
                 name.to_owned(),
                 labels.trim_end_matches('}').to_owned(),

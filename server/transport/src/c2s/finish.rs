@@ -237,9 +237,9 @@ fn stream_error(end: End, reason: Option<String>) -> Option<StreamError> {
             );
             Some(error.with_text(text))
         }
-        End::Removed => {
-            Some(StreamError::new(StreamCondition::NotAuthorized).with_text("the account was removed"))
-        }
+        End::Removed => Some(
+            StreamError::new(StreamCondition::NotAuthorized).with_text("the account was removed"),
+        ),
         End::Slow(_) => Some(
             StreamError::new(StreamCondition::ResourceConstraint).with_text("too slow to keep up"),
         ),
@@ -248,8 +248,7 @@ fn stream_error(end: End, reason: Option<String>) -> Option<StreamError> {
                 .with_text("the outcome of the last stanza is unknown"),
         ),
         End::RolledBack => Some(
-            StreamError::new(StreamCondition::Reset)
-                .with_text("recent roster changes were lost"),
+            StreamError::new(StreamCondition::Reset).with_text("recent roster changes were lost"),
         ),
         End::HostGone => Some(
             StreamError::new(StreamCondition::HostGone).with_text("the domain is no longer served"),

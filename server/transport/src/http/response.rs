@@ -30,7 +30,10 @@ pub fn sentence(status: StatusCode, text: impl Into<String>) -> Response<Body> {
 pub fn store_error(error: &StoreError) -> Response<Body> {
     tracing::warn!(%error, "an upload or download failed");
     match error {
-        StoreError::Full(_) => sentence(StatusCode::INSUFFICIENT_STORAGE, "The server is out of storage space"),
+        StoreError::Full(_) => sentence(
+            StatusCode::INSUFFICIENT_STORAGE,
+            "The server is out of storage space",
+        ),
         _ => {
             let mut answer = sentence(
                 StatusCode::SERVICE_UNAVAILABLE,

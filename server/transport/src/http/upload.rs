@@ -59,7 +59,10 @@ async fn answer(
             answer
         }
         _ => {
-            let mut answer = sentence(StatusCode::METHOD_NOT_ALLOWED, "Use PUT to upload a file, and GET or HEAD to download it");
+            let mut answer = sentence(
+                StatusCode::METHOD_NOT_ALLOWED,
+                "Use PUT to upload a file, and GET or HEAD to download it",
+            );
             set(&mut answer, header::ALLOW, METHODS);
             answer
         }
@@ -126,10 +129,7 @@ fn signed(query: &str) -> (u64, &str) {
 fn refusal(refused: &Refused) -> Response<Body> {
     match refused {
         Refused::Forged => sentence(StatusCode::FORBIDDEN, "Invalid upload slot URL"),
-        Refused::Expired => sentence(
-            StatusCode::GONE,
-            "The slot has expired; request a new one",
-        ),
+        Refused::Expired => sentence(StatusCode::GONE, "The slot has expired; request a new one"),
         Refused::Used => sentence(
             StatusCode::CONFLICT,
             "The slot was already used; request a new one",

@@ -58,10 +58,7 @@ pub async fn upgrade(
         Err(why) => return sentence(StatusCode::FORBIDDEN, why),
     };
     let Some(permit) = site.c2s.admit(&client.peer) else {
-        return sentence(
-            StatusCode::SERVICE_UNAVAILABLE,
-            "Too many connections",
-        );
+        return sentence(StatusCode::SERVICE_UNAVAILABLE, "Too many connections");
     };
     (*caller.permit.lock(), *caller.upgraded.lock()) = (Some(permit), Some(client));
     let accept = STANDARD.encode(Sha1::digest(format!("{key}{GUID}")));

@@ -109,7 +109,9 @@ impl fmt::Display for Failure {
             Failure::NoMajority => f.write_str("this server's cluster has no quorum"),
             Failure::Dns(why) => write!(f, "the DNS lookup failed ({why})"),
             Failure::NoSuchDomain => f.write_str("there is no such domain in DNS"),
-            Failure::NotOffered => f.write_str("its DNS records declare that it has no XMPP server"),
+            Failure::NotOffered => {
+                f.write_str("its DNS records declare that it has no XMPP server")
+            }
             Failure::NoAddress(host) => write!(f, "its server {host} has no address in DNS"),
             Failure::PrivateAddress => {
                 f.write_str("its DNS records lead to a private address or a system port")
@@ -128,7 +130,9 @@ impl fmt::Display for Failure {
                 };
                 write!(f, "it could not verify this server by dialback ({why})")
             }
-            Failure::Dialback(_) => f.write_str("it rejected this server's dialback key as invalid"),
+            Failure::Dialback(_) => {
+                f.write_str("it rejected this server's dialback key as invalid")
+            }
             Failure::Stream(end) => end.fmt(f),
         }
     }

@@ -257,7 +257,11 @@ impl std::fmt::Display for BackupError {
                 folder.display()
             ),
             BackupError::NoBackup(folder) => {
-                write!(f, "{} is not a backup: it contains no {DATABASE}", folder.display())
+                write!(
+                    f,
+                    "{} is not a backup: it contains no {DATABASE}",
+                    folder.display()
+                )
             }
             BackupError::HasData(path) => write!(
                 f,

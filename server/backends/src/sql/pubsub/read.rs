@@ -186,9 +186,7 @@ fn read<T: 'static>(
             .iter_mut()
             .map(parse)
             .collect();
-        parsed.ok_or_else(|| {
-            StoreError::Damaged("a PubSub table contains an invalid JID".into())
-        })
+        parsed.ok_or_else(|| StoreError::Damaged("a PubSub table contains an invalid JID".into()))
     })
 }
 

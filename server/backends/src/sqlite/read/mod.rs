@@ -459,8 +459,8 @@ pub fn item_of(
         _ => Subscription::None,
     };
     let groups = serde_json::from_str(&groups);
-    let groups = groups
-        .map_err(|_| named.damaged(format!("the roster groups of {contact} are corrupt")))?;
+    let groups =
+        groups.map_err(|_| named.damaged(format!("the roster groups of {contact} are corrupt")))?;
     let request = request.map(Bytes::from);
     Ok(RosterItem {
         contact,
@@ -480,8 +480,7 @@ pub fn contact(text: &str, named: &Named) -> Result<BareJid, StoreError> {
 }
 
 pub fn full_jid(text: &str, named: &Named) -> Result<Jid, StoreError> {
-    Jid::parse_stored(text)
-        .map_err(|error| named.damaged(format!("invalid JID {text:?}: {error}")))
+    Jid::parse_stored(text).map_err(|error| named.damaged(format!("invalid JID {text:?}: {error}")))
 }
 
 fn account(

@@ -93,7 +93,9 @@ async fn store_recovers_after_the_file_was_read_only() {
     save(&store, romeo, 0..3).await;
     {
         let Some(_immutable) = Immutable::make(&place) else {
-            eprintln!("skipped: files cannot be made immutable here; other fault tests cover this path");
+            eprintln!(
+                "skipped: files cannot be made immutable here; other fault tests cover this path"
+            );
             return;
         };
         let mut kinds = Vec::new();

@@ -37,7 +37,9 @@ async fn concurrent_logouts_are_batched_and_each_recorded() {
         (first, twice),
         (Ok(Written::Done), (Ok(Written::Done), Ok(Written::Done)))
     );
-    let (gone, there) = others.split_last().expect("the result for the missing account");
+    let (gone, there) = others
+        .split_last()
+        .expect("the result for the missing account");
     assert!(matches!(gone, Err(StoreError::Conflict(_))), "{gone:?}");
     assert!(
         there.iter().all(|outcome| *outcome == Ok(Written::Done)),

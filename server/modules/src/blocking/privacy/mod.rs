@@ -171,8 +171,9 @@ fn activate(
     resource: Option<&str>,
     name: Option<&String>,
 ) -> Result<(), StanzaError> {
-    let resource = resource
-        .ok_or_else(|| StanzaError::not_allowed().with_text("only a client session can have an active list"))?;
+    let resource = resource.ok_or_else(|| {
+        StanzaError::not_allowed().with_text("only a client session can have an active list")
+    })?;
     match name {
         Some(name) if !lists.lists.contains_key(name) => return Err(no_such_list()),
         Some(name) => lists.active.insert(resource.to_owned(), name.clone()),

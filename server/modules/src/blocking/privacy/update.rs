@@ -90,7 +90,9 @@ async fn store(
         let (old, new): (BTreeSet<Jid>, _) = (blocked.into_iter().collect(), after.block_list());
         if new.len() > limit as usize && !new.is_subset(&old) {
             router.metrics.refused(Bound::BlockListItems);
-            return Err(wait().with_text(format!("the default list can block at most {limit} JIDs")));
+            return Err(
+                wait().with_text(format!("the default list can block at most {limit} JIDs"))
+            );
         }
         let swap = Write::SwapItem {
             owner,

@@ -98,7 +98,9 @@ fn only_child(query: &Element) -> Result<Option<&Element>, StanzaError> {
     let mut children = query.elements();
     match (children.next(), children.next()) {
         (Some(_), Some(_)) => Err(bad("a query can have at most one child")),
-        (Some(child), None) if child.ns() != PRIVACY => Err(bad("the child element has the wrong namespace")),
+        (Some(child), None) if child.ns() != PRIVACY => {
+            Err(bad("the child element has the wrong namespace"))
+        }
         (child, _) => Ok(child),
     }
 }

@@ -366,7 +366,9 @@ impl Replica {
         while let Some(((request, ..), deadline)) = self.pending.front().zip(self.next_deadline()) {
             let error = match request.may_have_taken_effect() {
                 true if deadline <= now || self.rooms.is_stopped() => in_doubt(),
-                false if deadline <= now || is_hopeless => busy("the room is temporarily unreachable"),
+                false if deadline <= now || is_hopeless => {
+                    busy("the room is temporarily unreachable")
+                }
                 _ => return,
             };
             if self.sent > 0 {

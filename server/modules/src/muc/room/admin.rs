@@ -91,9 +91,8 @@ impl Room {
         query: &Element,
     ) -> Result<(), StanzaError> {
         if !actor.is_moderator() {
-            return Err(
-                StanzaError::forbidden().with_text("only moderators, admins and owners may do this")
-            );
+            return Err(StanzaError::forbidden()
+                .with_text("only moderators, admins and owners may do this"));
         }
         let (mut members, mut roles) = (BTreeMap::new(), Vec::new());
         let bad = || {
@@ -251,7 +250,9 @@ impl Room {
             let Some(nick) = &member.nick else { continue };
             self.check_nick(jid, &nick::address(&self.jid, nick)?)?;
             if !nicks.insert(nick::key(nick)) {
-                return Err(StanzaError::conflict().with_text("the same nick is assigned to two JIDs"));
+                return Err(
+                    StanzaError::conflict().with_text("the same nick is assigned to two JIDs")
+                );
             }
         }
         match had_owner && owners.is_empty() {

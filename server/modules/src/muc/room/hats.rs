@@ -15,11 +15,7 @@ use crate::muc::record::Hat;
 const FORM_TYPE: &str = "urn:xmpp:hats:commands";
 const COMMANDS: [(&str, &str, Affiliation); 6] = [
     ("list", "List hats", Affiliation::None),
-    (
-        "list-assigned",
-        "List hat assignments",
-        Affiliation::Admin,
-    ),
+    ("list-assigned", "List hat assignments", Affiliation::Admin),
     ("create", "Create or update a hat", Affiliation::Admin),
     ("destroy", "Destroy a hat", Affiliation::Admin),
     ("assign", "Assign a hat", Affiliation::Admin),
@@ -195,9 +191,8 @@ impl Room {
             }
         }
         if record.hats.len() > HATS {
-            return Err(
-                StanzaError::not_acceptable().with_text(format!("a room may have at most {HATS} hats"))
-            );
+            return Err(StanzaError::not_acceptable()
+                .with_text(format!("a room may have at most {HATS} hats")));
         }
         for (_, member) in &mut wearers {
             member.hats.retain(|worn| *worn != uri);

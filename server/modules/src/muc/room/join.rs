@@ -42,9 +42,8 @@ impl Room {
         let (account, is_new) = (seat.jid.bare(), !self.exists());
         if seat.session().is_none() {
             if self.router.is_served(account.domain()) || seat.jid.as_str().len() > KEY_BYTES {
-                return Err(
-                    StanzaError::not_acceptable().with_text("only a client session can join a room")
-                );
+                return Err(StanzaError::not_acceptable()
+                    .with_text("only a client session can join a room"));
             }
             self.call(&[self.router.node()], true).await;
         }

@@ -254,21 +254,21 @@ impl Room {
         parent: Option<&Element>,
     ) -> Result<BTreeMap<String, String>, StanzaError> {
         let config = self.config();
-        let read = |field: &Element| match field.name() {
-            name if matches!(name, "roomname" | "subject")
-                || config
-                    .modules
-                    .muc_light
-                    .config_fields
-                    .iter()
-                    .any(|known| known == name) =>
-            {
-                Ok((name.to_owned(), within(name, field.content(), TEXT_BYTES)?))
-            }
-            name => {
-                Err(StanzaError::bad_request().with_text(format!("unknown configuration field {name}")))
-            }
-        };
+        let read =
+            |field: &Element| match field.name() {
+                name if matches!(name, "roomname" | "subject")
+                    || config
+                        .modules
+                        .muc_light
+                        .config_fields
+                        .iter()
+                        .any(|known| known == name) =>
+                {
+                    Ok((name.to_owned(), within(name, field.content(), TEXT_BYTES)?))
+                }
+                name => Err(StanzaError::bad_request()
+                    .with_text(format!("unknown configuration field {name}"))),
+            };
         parent
             .into_iter()
             .flat_map(Element::elements)
@@ -366,7 +366,9 @@ impl Room {
                         return self.destroy_light(None, request).await;
                     }
                     None => {
-                        return Err(StanzaError::bad_request().with_text("a room must have an owner"));
+                        return Err(
+                            StanzaError::bad_request().with_text("a room must have an owner")
+                        );
                     }
                 }
             }

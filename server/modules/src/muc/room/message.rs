@@ -140,7 +140,8 @@ impl Room {
             _ if is_light(&self.jid) => stanza.with_from(self.light_address(actor)?),
             None if actor.is_operator => stanza.with_from(self.jid.jid()),
             _ if actor.role == Role::Visitor => {
-                return Err(StanzaError::forbidden().with_text("visitors must be granted voice before they can send messages"));
+                return Err(StanzaError::forbidden()
+                    .with_text("visitors must be granted voice before they can send messages"));
             }
             _ => actor.inside().map(|own| {
                 stanza
@@ -233,7 +234,9 @@ impl Room {
     ) -> Result<(), StanzaError> {
         let live = self.accept(actor, request)?.stanza;
         if !actor.is_moderator() && !self.record.config.participants_change_subject {
-            return Err(StanzaError::forbidden().with_text("only moderators may change the subject"));
+            return Err(
+                StanzaError::forbidden().with_text("only moderators may change the subject")
+            );
         }
         within(
             "a subject",

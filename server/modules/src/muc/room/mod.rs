@@ -334,9 +334,9 @@ impl Room {
     }
 
     fn occupant_named(&self, nick: &str) -> Result<&Arc<Occupant>, StanzaError> {
-        self.occupants.get(&nick::key(nick)).ok_or_else(|| {
-            StanzaError::item_not_found().with_text("no occupant has that nick")
-        })
+        self.occupants
+            .get(&nick::key(nick))
+            .ok_or_else(|| StanzaError::item_not_found().with_text("no occupant has that nick"))
     }
 
     fn exists(&self) -> bool {
@@ -350,10 +350,8 @@ impl Room {
             && (self.record.locked_until == 0 || actor.affiliation == Affiliation::Owner)
         {
             true => Ok(()),
-            false => {
-                Err(StanzaError::item_not_found()
-                    .with_text(format!("the room {} does not exist", self.jid)))
-            }
+            false => Err(StanzaError::item_not_found()
+                .with_text(format!("the room {} does not exist", self.jid))),
         }
     }
 
@@ -422,8 +420,10 @@ impl Actor {
 
     fn require(&self, least: Affiliation) -> Result<(), StanzaError> {
         let refusal = || {
-            StanzaError::new(Condition::Forbidden)
-                .with_text(format!("this requires at least the affiliation {}", least.as_str()))
+            StanzaError::new(Condition::Forbidden).with_text(format!(
+                "this requires at least the affiliation {}",
+                least.as_str()
+            ))
         };
         if self.affiliation >= least {
             Ok(())

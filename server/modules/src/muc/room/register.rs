@@ -126,7 +126,8 @@ impl Room {
             .read("muc#jid", |jid| BareJid::parse(jid).ok())?
             .or(remembered);
         let account = account.ok_or_else(|| {
-            StanzaError::item_not_found().with_text("no registration request is pending for that nick")
+            StanzaError::item_not_found()
+                .with_text("no registration request is pending for that nick")
         })?;
         self.reserve(actor, account, nick.clone(), None).await?;
         self.applicants.retain(|(wanted, _)| *wanted != nick);

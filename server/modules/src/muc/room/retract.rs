@@ -48,8 +48,9 @@ impl Room {
                 one
             }
             _ => {
-                return Err(StanzaError::bad_request()
-                    .with_text("a retraction must name exactly one message and must not contain <moderated/>"));
+                return Err(StanzaError::bad_request().with_text(
+                    "a retraction must name exactly one message and must not contain <moderated/>",
+                ));
             }
         };
         let original = match (self.find_message(retract).await?, retract.attribute("id")) {

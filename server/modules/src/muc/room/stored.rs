@@ -147,8 +147,9 @@ impl Room {
         if let Some(alike) = alike.ok().filter(|alike| *alike != self.jid)
             && store.account(&alike).await.map_err(store_away)?.is_some()
         {
-            return Err(StanzaError::not_allowed()
-                .with_text(format!("the name is too similar to that of the room {alike}")));
+            return Err(StanzaError::not_allowed().with_text(format!(
+                "the name is too similar to that of the room {alike}"
+            )));
         }
         creator.map_or(Ok(()), |creator| self.count_creation(creator))?;
         self.remove().await?;
@@ -163,7 +164,8 @@ impl Room {
                 let secrets = store.secrets(&self.jid).await.map_err(store_away)?;
                 return Err(
                     match secrets.is_some_and(|secrets| !secrets.by_hash.is_empty()) {
-                        true => StanzaError::not_allowed().with_text("this JID belongs to a user account"),
+                        true => StanzaError::not_allowed()
+                            .with_text("this JID belongs to a user account"),
                         false => self.refusal(conflict),
                     },
                 );

@@ -141,8 +141,9 @@ impl Request {
         all.extend(wanted.clone());
         all.retain(|_, its| *its != Affiliation::None);
         if all.len() > AFFILIATIONS {
-            return Err(StanzaError::not_acceptable()
-                .with_text(format!("a node may have at most {AFFILIATIONS} affiliations")));
+            return Err(StanzaError::not_acceptable().with_text(format!(
+                "a node may have at most {AFFILIATIONS} affiliations"
+            )));
         }
         if wanted.contains_key(&self.service) || node.owners().next().is_none() {
             return Err(StanzaError::not_acceptable()

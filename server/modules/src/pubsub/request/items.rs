@@ -119,7 +119,9 @@ impl Request {
             return Ok(sequence);
         }
         let item = self.stored(node, std::slice::from_ref(edge)).await?.pop();
-        item.map(|item| item.sequence)
-            .ok_or_else(|| StanzaError::item_not_found().with_text("the item given as the page boundary does not exist"))
+        item.map(|item| item.sequence).ok_or_else(|| {
+            StanzaError::item_not_found()
+                .with_text("the item given as the page boundary does not exist")
+        })
     }
 }

@@ -96,7 +96,9 @@ impl Request {
             return Ok(());
         }
         self.router.metrics.refused(Bound::PublishesPerSecond);
-        Err(wait().with_text(format!("rate limit exceeded: at most {rate} items per second")))
+        Err(wait().with_text(format!(
+            "rate limit exceeded: at most {rate} items per second"
+        )))
     }
 
     /// Applies publish options, which configure a new node and are preconditions for an existing
@@ -230,7 +232,9 @@ impl Request {
             .all(|item| item.publisher == self.from.bare_str())
         {
             true => Ok(()),
-            false => Err(StanzaError::forbidden().with_text("the item belongs to another publisher")),
+            false => {
+                Err(StanzaError::forbidden().with_text("the item belongs to another publisher"))
+            }
         }
     }
 }

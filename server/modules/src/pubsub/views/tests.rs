@@ -12,7 +12,10 @@ async fn bookmarks_and_photos_of_earlier_releases_are_converted_once() {
         .store
         .account(&BareJid::parse("juliet@example.com").expect("valid JID"))
         .await;
-    let owner = account.expect("the store is available").expect("the account exists").number;
+    let owner = account
+        .expect("the store is available")
+        .expect("the account exists")
+        .number;
     let mut juliet = server.bind("juliet@example.com/balcony").await;
     for ((collection, key), old, node, moved, rest) in [
         (

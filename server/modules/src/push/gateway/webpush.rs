@@ -33,7 +33,9 @@ pub struct WebPush {
 /// Generates a P-256 VAPID key in PKCS #8 format.
 pub fn new_key() -> Vec<u8> {
     let key = EcdsaKeyPair::generate(&ES256).and_then(|pair| pair.to_pkcs8v1());
-    key.expect("the system's random number generator works").as_ref().to_vec()
+    key.expect("the system's random number generator works")
+        .as_ref()
+        .to_vec()
 }
 
 impl WebPush {

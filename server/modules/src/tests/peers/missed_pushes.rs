@@ -69,8 +69,7 @@ async fn healed(cluster: &TestCluster) {
 }
 
 #[tokio::test(start_paused = true)]
-async fn both_sides_of_a_partition_receive_each_others_changes()
- {
+async fn both_sides_of_a_partition_receive_each_others_changes() {
     let cluster = TestCluster::new(3).await;
     let mut romeo = login(&cluster, 0, "romeo@example.com/orchard").await;
     let mut phone = login(&cluster, 1, "romeo@example.com/phone").await;

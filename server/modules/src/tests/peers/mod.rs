@@ -159,8 +159,7 @@ async fn roster_and_block_list_changes_apply_on_all_nodes_before_the_reply() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn operator_gets_remote_session_details_or_learns_that_the_node_is_unresponsive()
-{
+async fn operator_gets_remote_session_details_or_learns_that_the_node_is_unresponsive() {
     let cluster = TestCluster::new(2).await;
     let _juliet = cluster.login(1, "juliet@example.com/balcony").await;
     let router = &cluster.nodes[0].router;

@@ -246,7 +246,11 @@ async fn session_bound_during_a_partition_replaces_the_partitioned_one() {
     assert_eq!(behind.session.ended(), Some(End::Replaced));
     behind.end().await;
     cluster.settle().await;
-    assert_eq!(told(&mut juliet).await, "", "the new session stays available");
+    assert_eq!(
+        told(&mut juliet).await,
+        "",
+        "the new session stays available"
+    );
     juliet
         .send(&message("romeo@example.com/orchard", "you"))
         .await;

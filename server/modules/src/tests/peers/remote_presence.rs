@@ -186,7 +186,10 @@ async fn pushes_missed_during_a_partition_are_sent_after_it() {
         3,
         "{got:?}"
     );
-    assert!(!told(&mut idle).await.contains("<iq"), "the client never requested the lists");
+    assert!(
+        !told(&mut idle).await.contains("<iq"),
+        "the client never requested the lists"
+    );
     // Later pushes work as usual.
     phone
         .send(&set("<item jid='nurse@example.com' name='Nurse'/>"))

@@ -47,7 +47,10 @@ async fn waiting_put_completes_when_half_is_free_or_the_session_ends() {
             }
         };
         let put = tokio::time::timeout(Duration::from_secs(1), waiting).await;
-        assert_eq!(put.expect("the waiter was woken").expect("a task"), expected);
+        assert_eq!(
+            put.expect("the waiter was woken").expect("a task"),
+            expected
+        );
         assert_eq!(session.queued_stanzas(), 2049);
     }
 }

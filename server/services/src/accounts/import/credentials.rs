@@ -178,7 +178,9 @@ impl std::fmt::Display for KeysError {
                     ROUNDS.end()
                 )
             }
-            KeysError::Hash => f.write_str("the SCRAM credentials must use SHA-1, SHA-256 or SHA-512"),
+            KeysError::Hash => {
+                f.write_str("the SCRAM credentials must use SHA-1, SHA-256 or SHA-512")
+            }
         }
     }
 }

@@ -312,9 +312,9 @@ impl std::fmt::Display for RowError {
                     "a row is jid,password or user,domain,password; this one has {count} fields"
                 )
             }
-            RowError::Quotes => {
-                f.write_str("a quoted field must end with a quote, followed by a comma or a line break")
-            }
+            RowError::Quotes => f.write_str(
+                "a quoted field must end with a quote, followed by a comma or a line break",
+            ),
             RowError::Keys(error) => error.fmt(f),
             // Do not echo the value: a misplaced column may contain a password.
             RowError::Account(DirectoryError::NoAddress(_)) => f.write_str("the JID is invalid"),

@@ -201,7 +201,8 @@ impl Reader<'_> {
                 .map(|element| element.content().trim().to_owned())
         };
         if text("index").is_some() {
-            return Err(StanzaError::feature_not_implemented().with_text("paging by index is not supported"));
+            return Err(StanzaError::feature_not_implemented()
+                .with_text("paging by index is not supported"));
         }
         if let Some(max) = text("max") {
             let max: u32 = max.parse().map_err(|_| unreadable("max"))?;

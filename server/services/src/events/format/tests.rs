@@ -64,7 +64,9 @@ fn row(owners: &[(u64, Role)], stanza: Vec<u8>) -> OutboxRow {
 
 fn events(formatter: &EventFormatter, row: &OutboxRow) -> Vec<(Topic, String, Value)> {
     let mut events = Vec::new();
-    formatter.events(row, |_| true, &mut events).expect("valid row");
+    formatter
+        .events(row, |_| true, &mut events)
+        .expect("valid row");
     events
         .into_iter()
         .map(|event| {
