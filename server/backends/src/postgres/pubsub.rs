@@ -51,6 +51,7 @@ fn query<'q>(
     values.iter().fold(
         sqlx::query_as(AssertSqlSafe(sql)),
         |query, value| match value {
+            SqlValue::Null => query.bind(None::<i64>),
             SqlValue::Number(number) => query.bind(i64::try_from(*number).unwrap_or(i64::MAX)),
             SqlValue::Text(text) => query.bind(text.as_str()),
             SqlValue::Blob(bytes) => query.bind(&**bytes),
@@ -64,7 +65,7 @@ impl FromRow<'_, PgRow> for SqlRow {
         for column in 0..row.len() {
             let raw = row.try_get_raw(column)?;
             values.push(match raw.type_info().name() {
-                _ if raw.is_null() => SqlValue::Number(0),
+                _ if raw.is_null() => SqlValue::Null,
                 "TEXT" => SqlValue::Text(row.try_get_unchecked(column)?),
                 "BYTEA" => SqlValue::Blob(row.try_get_unchecked::<Vec<u8>, _>(column)?.into()),
                 _ => SqlValue::Number(row.try_get_unchecked::<i64, _>(column)? as u64),

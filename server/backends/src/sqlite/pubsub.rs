@@ -46,6 +46,7 @@ fn query<'q>(
     values.iter().fold(
         sqlx::query_as(AssertSqlSafe(sql)),
         |query, value| match value {
+            SqlValue::Null => query.bind(None::<i64>),
             SqlValue::Number(number) => query.bind(i64::try_from(*number).unwrap_or(i64::MAX)),
             SqlValue::Text(text) => query.bind(text.as_str()),
             SqlValue::Blob(bytes) => query.bind(&**bytes),
@@ -59,10 +60,10 @@ impl FromRow<'_, SqliteRow> for SqlRow {
         for column in 0..row.len() {
             let raw = row.try_get_raw(column)?;
             values.push(match raw.type_info().name() {
-                _ if raw.is_null() => SqlValue::Number(0),
+                _ if raw.is_null() => SqlValue::Null,
                 "TEXT" => SqlValue::Text(row.try_get_unchecked(column)?),
                 "BLOB" => SqlValue::Blob(row.try_get_unchecked::<Vec<u8>, _>(column)?.into()),
-                _ => SqlValue::Number(row.try_get_unchecked::<i64, _>(column)? as u64),
+                _ => SqlValue::Number(row.try_get::<i64, _>(column)? as u64),
             });
         }
         Ok(SqlRow(values.into_iter()))

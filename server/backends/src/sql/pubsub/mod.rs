@@ -41,12 +41,15 @@ pub trait SqlTransaction: Send {
 }
 
 pub enum SqlValue {
+    /// Only in results.
+    Null,
     Number(u64),
     Text(String),
     Blob(Bytes),
 }
 
-/// A row whose columns are consumed in order. NULL reads as 0 or as empty.
+/// A result row, whose columns are read in order. NULL reads as 0 or as empty, as outer joins require.
+#[derive(Default)]
 pub struct SqlRow(pub std::vec::IntoIter<SqlValue>);
 
 fn text(text: impl ToString) -> SqlValue {
@@ -58,27 +61,65 @@ fn list(texts: &[impl serde::Serialize]) -> SqlValue {
 }
 
 impl SqlRow {
-    fn number(&mut self) -> u64 {
-        if let Some(SqlValue::Number(number)) = self.0.next() {
-            number
-        } else {
-            0
+    fn number(&mut self) -> Result<u64, StoreError> {
+        match self.0.next() {
+            Some(SqlValue::Number(number)) => Ok(number),
+            Some(SqlValue::Null) => Ok(0),
+            other => Err(unexpected("an integer", other)),
         }
     }
 
-    fn text(&mut self) -> String {
-        if let Some(SqlValue::Text(text)) = self.0.next() {
-            text
-        } else {
-            String::new()
+    fn text(&mut self) -> Result<String, StoreError> {
+        match self.0.next() {
+            Some(SqlValue::Text(text)) => Ok(text),
+            Some(SqlValue::Null) => Ok(String::new()),
+            other => Err(unexpected("text", other)),
         }
     }
 
-    fn blob(&mut self) -> Bytes {
-        if let Some(SqlValue::Blob(bytes)) = self.0.next() {
-            bytes
-        } else {
-            Bytes::new()
+    fn blob(&mut self) -> Result<Bytes, StoreError> {
+        match self.0.next() {
+            Some(SqlValue::Blob(bytes)) => Ok(bytes),
+            Some(SqlValue::Null) => Ok(Bytes::new()),
+            other => Err(unexpected("a blob", other)),
         }
+    }
+}
+
+fn unexpected(expected: &str, found: Option<SqlValue>) -> StoreError {
+    let found = match found {
+        None => "no column",
+        Some(SqlValue::Null) => "NULL",
+        Some(SqlValue::Number(_)) => "an integer",
+        Some(SqlValue::Text(_)) => "text",
+        Some(SqlValue::Blob(_)) => "a blob",
+    };
+    StoreError::Damaged(format!(
+        "invalid row in a PubSub table: expected {expected}, found {found}"
+    ))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn row(value: SqlValue) -> SqlRow {
+        SqlRow(vec![value].into_iter())
+    }
+
+    #[test]
+    fn a_missing_or_mistyped_column_is_an_error() {
+        let error = row(text("seven")).number().unwrap_err().to_string();
+        assert!(error.contains("expected an integer, found text"), "{error}");
+        assert!(row(SqlValue::Number(7)).text().is_err());
+        assert!(row(text("<item/>")).blob().is_err());
+        assert!(SqlRow::default().number().is_err());
+    }
+
+    #[test]
+    fn null_reads_as_zero_or_empty() {
+        assert_eq!(row(SqlValue::Null).number(), Ok(0));
+        assert_eq!(row(SqlValue::Null).text(), Ok(String::new()));
+        assert_eq!(row(SqlValue::Null).blob(), Ok(Bytes::new()));
     }
 }

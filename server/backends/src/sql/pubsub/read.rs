@@ -72,7 +72,7 @@ impl<S: SqlReader> PubsubStore for SqlPubsub<S> {
         let payload = if filter.with_payloads {
             ", payload"
         } else {
-            ""
+            ", NULL"
         };
         let direction = if filter.newest { "DESC" } else { "" };
         // `+ 0` prevents the planner from using a column's index.
@@ -108,7 +108,7 @@ impl<S: SqlReader> PubsubStore for SqlPubsub<S> {
         let rows = self
             .0
             .rows(sql.into(), [node, since, before].map(Number).into());
-        Box::pin(async { Ok(rows.await?.first_mut().map_or(0, SqlRow::number)) })
+        Box::pin(async { rows.await?.first_mut().map_or(Ok(0), SqlRow::number) })
     }
 
     fn last_items<'a>(
@@ -126,7 +126,7 @@ impl<S: SqlReader> PubsubStore for SqlPubsub<S> {
             &self.0,
             sql,
             vec![list(services), Number(limit as u64)],
-            |row| Some((node(row)?, item(row)?)),
+            |row| Ok((node(row)?, item(row)?)),
         )
     }
 
@@ -145,7 +145,10 @@ impl<S: SqlReader> PubsubStore for SqlPubsub<S> {
         );
         let values = [Number(node)].into_iter().chain(of.map(text)).collect();
         read(&self.0, sql, values, |row| {
-            Some((Jid::parse_stored(&row.text()).ok()?, row.text()))
+            Ok((
+                Jid::parse_stored(&row.text()?).map_err(invalid_jid)?,
+                row.text()?,
+            ))
         })
     }
 
@@ -167,9 +170,7 @@ impl<S: SqlReader> PubsubStore for SqlPubsub<S> {
             text(viewer),
             text(viewer.domain()),
         ];
-        read(&self.0, sql, values, |row| {
-            BareJid::parse_stored(&row.text()).ok()
-        })
+        read(&self.0, sql, values, |row| bare_jid(&row.text()?))
     }
 }
 
@@ -177,47 +178,53 @@ fn read<T: 'static>(
     store: &impl SqlReader,
     sql: String,
     values: Vec<SqlValue>,
-    parse: fn(&mut SqlRow) -> Option<T>,
+    parse: fn(&mut SqlRow) -> Result<T, StoreError>,
 ) -> StoreFut<'_, Vec<T>> {
     Box::pin(async move {
-        let parsed: Option<Vec<T>> = store
+        store
             .rows(sql, values)
             .await?
             .iter_mut()
             .map(parse)
-            .collect();
-        parsed.ok_or_else(|| StoreError::Damaged("a PubSub table contains an invalid JID".into()))
+            .collect()
     })
 }
 
-pub(super) fn counters(row: &mut SqlRow) -> NodeCounters {
-    let [sequence, audience, items, subscribers, bytes] = [(); 5].map(|()| row.number());
-    NodeCounters {
-        sequence,
-        audience,
-        items,
-        subscribers,
-        bytes,
-    }
+fn bare_jid(text: &str) -> Result<BareJid, StoreError> {
+    BareJid::parse_stored(text).map_err(invalid_jid)
 }
 
-fn node(row: &mut SqlRow) -> Option<StoredNode> {
-    let counters = counters(row);
+fn invalid_jid(error: impl std::fmt::Display) -> StoreError {
+    StoreError::Damaged(format!("invalid JID in a PubSub table: {error}"))
+}
+
+pub(super) fn counters(row: &mut SqlRow) -> Result<NodeCounters, StoreError> {
+    Ok(NodeCounters {
+        sequence: row.number()?,
+        audience: row.number()?,
+        items: row.number()?,
+        subscribers: row.number()?,
+        bytes: row.number()?,
+    })
+}
+
+fn node(row: &mut SqlRow) -> Result<StoredNode, StoreError> {
+    let counters = counters(row)?;
     let at = NodeRef {
-        service: BareJid::parse_stored(&row.text()).ok()?,
-        name: row.text(),
-        number: row.number(),
-        version: row.number(),
-        account: Some(AccountNumber(row.number())).filter(|account| account.0 > 0),
+        service: bare_jid(&row.text()?)?,
+        name: row.text()?,
+        number: row.number()?,
+        version: row.number()?,
+        account: Some(AccountNumber(row.number()?)).filter(|account| account.0 > 0),
     };
-    let config = row.text();
-    let pairs = row.text();
+    let config = row.text()?;
+    let pairs = row.text()?;
     let mut affiliations = Vec::new();
     let mut words = pairs.split(' ');
     while let Some((jid, state)) = words.next().zip(words.next()) {
-        affiliations.push((BareJid::parse_stored(jid).ok()?, state.to_owned()));
+        affiliations.push((bare_jid(jid)?, state.to_owned()));
     }
-    Some(StoredNode {
+    Ok(StoredNode {
         at,
         counters,
         config,
@@ -225,13 +232,13 @@ fn node(row: &mut SqlRow) -> Option<StoredNode> {
     })
 }
 
-fn item(row: &mut SqlRow) -> Option<PubsubItem> {
-    Some(PubsubItem {
-        id: row.text(),
-        sequence: row.number(),
-        published: row.number(),
-        publisher: row.text(),
-        bytes: row.number(),
-        payload: row.blob(),
+fn item(row: &mut SqlRow) -> Result<PubsubItem, StoreError> {
+    Ok(PubsubItem {
+        id: row.text()?,
+        sequence: row.number()?,
+        published: row.number()?,
+        publisher: row.text()?,
+        bytes: row.number()?,
+        payload: row.blob()?,
     })
 }

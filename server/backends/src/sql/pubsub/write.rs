@@ -72,7 +72,7 @@ async fn plan<T: SqlTransaction>(sql: &mut T, change: &NodeChange) -> Result<Pla
             .await?
             .pop()
     {
-        [_, _, generation] = [(); 3].map(|()| row.number());
+        [_, _, generation] = [row.number()?, row.number()?, row.number()?];
     }
     let ids: Vec<&String> = change
         .publish
@@ -106,14 +106,19 @@ async fn plan<T: SqlTransaction>(sql: &mut T, change: &NodeChange) -> Result<Pla
     };
     let row = found.first_mut().ok_or_else(|| change.stale())?;
     let usage = PubsubUsage {
-        nodes: row.number(),
-        bytes: row.number(),
+        nodes: row.number()?,
+        bytes: row.number()?,
     };
-    let before = counters(row);
+    // The query for a new node has only the two columns above.
+    let (before, removed_items, removed_bytes) = if at.number == 0 {
+        (NodeCounters::default(), 0, 0)
+    } else {
+        (counters(row)?, row.number()?, row.number()?)
+    };
     let mut changed = change.advance(before, generation)?;
     let now = &mut changed.counters;
-    now.items = now.items.saturating_sub(row.number()) + change.publish.len() as u64;
-    now.bytes = now.bytes.saturating_sub(row.number())
+    now.items = now.items.saturating_sub(removed_items) + change.publish.len() as u64;
+    now.bytes = now.bytes.saturating_sub(removed_bytes)
         + change.publish.iter().map(|item| item.bytes).sum::<u64>();
     if now.items > change.max_items {
         let oldest = format!(
@@ -130,8 +135,8 @@ async fn plan<T: SqlTransaction>(sql: &mut T, change: &NodeChange) -> Result<Pla
             )
             .await?
         {
-            changed.evicted.push(row.text());
-            (now.items, now.bytes) = (now.items - 1, now.bytes.saturating_sub(row.number()));
+            changed.evicted.push(row.text()?);
+            (now.items, now.bytes) = (now.items - 1, now.bytes.saturating_sub(row.number()?));
         }
     }
     for entity in &change.entities {
@@ -184,7 +189,7 @@ async fn carry_out<T: SqlTransaction>(
             .await?
             .first_mut()
             .map(SqlRow::number)
-            .ok_or_else(|| change.stale())?;
+            .ok_or_else(|| change.stale())??;
     }
     for (applies, statement) in [
         (
