@@ -111,6 +111,10 @@ words! {
 pub struct Uris(pub Vec<Uri>);
 
 impl Scalar for Uris {
+    fn type_name() -> String {
+        "a URI, or a list of URIs".to_owned()
+    }
+
     fn take(node: &Node, key: &Key, path: &str, reader: &mut Reader) -> Option<Self> {
         let is_list = match &node.content {
             Content::Array(_) => true,

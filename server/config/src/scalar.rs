@@ -19,6 +19,8 @@ use crate::words::Word;
 
 /// A single value, or a list of them.
 pub(crate) trait Scalar: Sized {
+    /// The type, as the manual names it.
+    fn type_name() -> String;
     /// Parses the value of `node`. On failure, reports the errors to `reader` and returns `None`.
     fn take(node: &Node, key: &Key, path: &str, reader: &mut Reader) -> Option<Self>;
     /// Formats the value as TOML, or returns `None` if it is unset.
@@ -34,6 +36,10 @@ pub(crate) trait Scalar: Sized {
 }
 
 impl<T: Scalar> Setting for T {
+    fn type_name(&self) -> String {
+        <T as Scalar>::type_name()
+    }
+
     fn read(&mut self, node: &Node, key: &Key, path: &str, reader: &mut Reader) {
         if let Some(value) = T::take(node, key, path, reader) {
             *self = value;
@@ -55,6 +61,10 @@ impl<T: Scalar> Setting for T {
 
 /// An optional key.
 impl<T: Scalar> Scalar for Option<T> {
+    fn type_name() -> String {
+        <T as Scalar>::type_name()
+    }
+
     fn take(node: &Node, key: &Key, path: &str, reader: &mut Reader) -> Option<Self> {
         T::take(node, key, path, reader).map(Some)
     }
@@ -73,6 +83,10 @@ impl<T: Scalar> Scalar for Option<T> {
 }
 
 impl<T: Scalar> Scalar for Vec<T> {
+    fn type_name() -> String {
+        format!("a list, each {}", <T as Scalar>::type_name())
+    }
+
     fn take(node: &Node, key: &Key, path: &str, reader: &mut Reader) -> Option<Self> {
         let from_variable = match &node.content {
             Content::Text(text) => Some(list(text, node)),
@@ -123,6 +137,10 @@ fn list(text: &str, node: &Node) -> Node {
 }
 
 impl Scalar for bool {
+    fn type_name() -> String {
+        "a boolean".to_owned()
+    }
+
     fn take(node: &Node, _: &Key, path: &str, reader: &mut Reader) -> Option<Self> {
         match &node.content {
             Content::Boolean(value) => return Some(*value),
@@ -183,6 +201,10 @@ fn wanted_number(range: &std::ops::RangeInclusive<u64>) -> String {
 macro_rules! numbers {
     ($($Type:ty)+) => { $(
         impl Scalar for $Type {
+            fn type_name() -> String {
+                "an integer".to_owned()
+            }
+
             fn take(node: &Node, key: &Key, path: &str, reader: &mut Reader) -> Option<Self> {
                 let most = <$Type>::MAX as u64;
                 number(node, key, most, path, reader).and_then(|number| number.try_into().ok())
@@ -198,6 +220,10 @@ macro_rules! numbers {
 numbers!(u16 u32 u64);
 
 impl Scalar for Limit {
+    fn type_name() -> String {
+        "\"none\" or an integer".to_owned()
+    }
+
     fn take(node: &Node, key: &Key, path: &str, reader: &mut Reader) -> Option<Self> {
         match &node.content {
             Content::String(text) | Content::Text(text) if text == "none" => Some(Limit::None),
@@ -224,6 +250,11 @@ impl Scalar for Limit {
 }
 
 impl<T: Word> Scalar for T {
+    fn type_name() -> String {
+        let words: Vec<String> = T::WORDS.iter().map(|word| format!("`{word}`")).collect();
+        format!("one of {}", words.join(", "))
+    }
+
     fn take(node: &Node, _: &Key, path: &str, reader: &mut Reader) -> Option<Self> {
         reader
             .word(node, path, T::WORDS)
@@ -246,6 +277,10 @@ fn text<'a>(node: &'a Node, wanted: &str, path: &str, reader: &mut Reader) -> Op
 }
 
 impl Scalar for String {
+    fn type_name() -> String {
+        "a string".to_owned()
+    }
+
     fn take(node: &Node, _: &Key, path: &str, reader: &mut Reader) -> Option<Self> {
         text(node, "a string", path, reader).map(str::to_owned)
     }
@@ -256,6 +291,10 @@ impl Scalar for String {
 }
 
 impl Scalar for Secret {
+    fn type_name() -> String {
+        "a secret string".to_owned()
+    }
+
     fn take(node: &Node, _: &Key, path: &str, reader: &mut Reader) -> Option<Self> {
         text(node, "a string", path, reader).map(Secret::new)
     }
@@ -270,6 +309,10 @@ impl Scalar for Secret {
 }
 
 impl Scalar for PathBuf {
+    fn type_name() -> String {
+        "a path".to_owned()
+    }
+
     fn take(node: &Node, _: &Key, path: &str, reader: &mut Reader) -> Option<Self> {
         let text = text(node, "a path", path, reader)?;
         if text.is_empty() {
@@ -292,6 +335,10 @@ impl Scalar for PathBuf {
 macro_rules! from_text {
     ($($Type:ty: $wanted:literal,)+) => { $(
         impl Scalar for $Type {
+            fn type_name() -> String {
+                $wanted.to_owned()
+            }
+
             fn take(node: &Node, _: &Key, path: &str, reader: &mut Reader) -> Option<Self> {
                 let value = <$Type>::from_str(text(node, $wanted, path, reader)?);
                 if value.is_err() {

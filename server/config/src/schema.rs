@@ -55,6 +55,10 @@ pub(crate) trait Setting {
     /// unchanged.
     fn read(&mut self, node: &Node, key: &Key, path: &str, reader: &mut Reader);
     fn shown(&self) -> Shown<'_>;
+    /// The type, as the manual names it.
+    fn type_name(&self) -> String {
+        "table".to_owned()
+    }
     /// Returns the value if it is a path.
     fn file(&self) -> Option<&Path> {
         None

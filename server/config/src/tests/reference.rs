@@ -136,3 +136,17 @@ fn no_key_looks_like_the_file_form_of_a_variable() {
             .is_some_and(|key| key.ends_with("_file"))
     }));
 }
+
+#[test]
+fn the_manual_has_every_key() {
+    const PAGE: &str = "docs/reference/configuration.md";
+    if std::env::var_os(WRITE).is_some() {
+        return std::fs::write(in_checkout(PAGE), crate::reference_markdown()).unwrap();
+    }
+    let is_current =
+        std::fs::read_to_string(workspace().join(PAGE)).unwrap() == crate::reference_markdown();
+    assert!(
+        is_current,
+        "{PAGE} is out of date: set {WRITE}=1 to regenerate it"
+    );
+}
