@@ -1,46 +1,20 @@
-//! WebSocket framing (RFC 6455) for XMPP streams (RFC 7395).
-//!
-//! Frames are unmasked in place and never reassembled, so only the XML scanner's limits apply and
-//! an idle connection has no buffer. Compression is not supported: it costs 300 KB per session, and
-//! compressed lengths leak secrets.
-//!
-//! ```text
-//! FIN, 3 zeros, opcode | MASK, length: 0-125, or 126 and two bytes, or 127 and eight | mask, from clients | payload
-//! ```
+//! The framing of WebSocket (RFC 6455 section 5). It does no I/O, and the fuzz target `websocket` includes this file.
 
-use std::io::{self, ErrorKind};
-use std::time::Duration;
-
-use parking_lot::Mutex;
-use tokio::time::Instant;
-use xmpp_core::framing::{BOUNDARY, pieces};
-
-use super::{Socket, buffers};
+use xmpp_core::framing::BOUNDARY;
 
 const CONTINUATION: u8 = 0;
-const TEXT: u8 = 1;
+pub const TEXT: u8 = 1;
 const BINARY: u8 = 2;
-const CLOSE: u8 = 8;
-const PING: u8 = 9;
-const PONG: u8 = 10;
-/// The maximum number of consecutive reads without stream data. Such reads bypass the stream's rate
-/// limit.
-const EMPTY_READS: usize = 16;
+pub const CLOSE: u8 = 8;
+pub const PING: u8 = 9;
+pub const PONG: u8 = 10;
 
 /// A close status code (section 7.4.1) and its reason.
-type Closure = (u16, &'static str);
-const NORMAL: Closure = (1000, "");
-
-/// The server's side of a WebSocket connection, after the HTTP upgrade.
-pub struct WebSocket {
-    pub(crate) below: Socket,
-    incoming: Mutex<Incoming>,
-    outgoing: Mutex<Outgoing>,
-    ping_every: Duration,
-}
+pub type Closure = (u16, &'static str);
+pub const NORMAL: Closure = (1000, "");
 
 #[derive(Default)]
-struct Incoming {
+pub struct Incoming {
     /// The part of the current frame's header that has arrived.
     header: [u8; 14],
     header_bytes: usize,
@@ -48,107 +22,14 @@ struct Incoming {
     payload: Option<(u64, [u8; 4])>,
     control: Vec<u8>,
     /// The payload of the latest ping. Only that ping is answered (section 5.5.3).
-    ping: Option<Vec<u8>>,
+    pub ping: Option<Vec<u8>>,
     is_in_message: bool,
-    closure: Option<Closure>,
-}
-
-struct Outgoing {
-    /// The unsent remainder of one write. Writers flush before they write again.
-    unsent: Vec<u8>,
-    next_ping: Instant,
-}
-
-impl WebSocket {
-    /// Wraps an upgraded connection in WebSocket framing.
-    pub fn over(below: Socket, ping_every: Duration) -> Socket {
-        let outgoing = Mutex::new(Outgoing {
-            unsent: Vec::new(),
-            next_ping: Instant::now() + ping_every,
-        });
-        Socket::WebSocket(Box::new(WebSocket {
-            below,
-            incoming: Mutex::default(),
-            outgoing,
-            ping_every,
-        }))
-    }
-
-    /// Returns the time at which the next ping is due.
-    pub fn next_ping(&self) -> Instant {
-        self.outgoing.lock().next_ping
-    }
-
-    /// Sends a ping if one is due.
-    pub fn ping_if_due(&self) {
-        if self.next_ping() <= Instant::now() {
-            self.outgoing.lock().next_ping = Instant::now() + self.ping_every;
-            self.send_control(PING, &[]);
-        }
-    }
-
-    pub(crate) fn try_read(&self, buffer: &mut [u8]) -> io::Result<usize> {
-        let mut incoming = self.incoming.lock();
-        for _ in 0..EMPTY_READS {
-            // Reserve the first byte for the boundary of a message whose header arrived in an
-            // earlier read.
-            let read = if incoming.closure.is_none() {
-                self.below.try_read(&mut buffer[1..])?
-            } else {
-                0
-            };
-            let kept = incoming.unframe(&mut buffer[..=read]);
-            incoming
-                .ping
-                .take()
-                .inspect(|ping| self.send_control(PONG, ping));
-            if kept > 0 || read == 0 {
-                return Ok(kept);
-            }
-        }
-        incoming.closure = Some((1008, "too many frames without content"));
-        Ok(0)
-    }
-
-    /// Writes complete XML elements, and always accepts all of them.
-    pub(crate) fn try_write(&self, bytes: &[u8]) -> io::Result<usize> {
-        let mut frames = buffers::write_buffer();
-        pieces(bytes).for_each(|piece| write_frame(TEXT, &piece.standing_alone(), &mut frames.0));
-        match self.send(&frames.0) {
-            Err(error) if error.kind() != ErrorKind::WouldBlock => Err(error),
-            _ => Ok(bytes.len()),
-        }
-    }
-
-    /// Sends frames, and buffers any that the socket does not accept.
-    pub(crate) fn send(&self, mut frames: &[u8]) -> io::Result<()> {
-        let unsent = &mut self.outgoing.lock().unsent;
-        let mut earlier = &unsent[..];
-        let sent = self
-            .below
-            .try_write_all(&mut earlier)
-            .and_then(|()| self.below.try_write_all(&mut frames));
-        *unsent = [earlier, frames].concat();
-        sent
-    }
-
-    pub(crate) fn close(&self) {
-        let (status, reason) = self.incoming.lock().closure.unwrap_or(NORMAL);
-        self.send_control(CLOSE, &[&status.to_be_bytes(), reason.as_bytes()].concat());
-        self.below.close();
-    }
-
-    /// Sends a control frame, unless earlier data is still unsent.
-    fn send_control(&self, opcode: u8, payload: &[u8]) {
-        let mut frame = Vec::new();
-        write_frame(opcode, &[payload], &mut frame);
-        let _ = self.send(&[]).and_then(|()| self.send(&frame));
-    }
+    pub closure: Option<Closure>,
 }
 
 impl Incoming {
     /// Moves the text payload in `buffer[1..]` to the front, and returns its length.
-    fn unframe(&mut self, buffer: &mut [u8]) -> usize {
+    pub fn unframe(&mut self, buffer: &mut [u8]) -> usize {
         let (mut at, mut kept) = (1, 0);
         while self.closure.is_none() {
             let Some((left, mask)) = &mut self.payload else {
@@ -230,7 +111,7 @@ fn unmask(bytes: &mut [u8], mask: &mut [u8; 4]) {
     mask.rotate_left(rest.len());
 }
 
-fn write_frame(opcode: u8, parts: &[&[u8]], out: &mut Vec<u8>) {
+pub fn write_frame(opcode: u8, parts: &[&[u8]], out: &mut Vec<u8>) {
     out.push(0x80 | opcode);
     match parts.iter().map(|part| part.len() as u64).sum::<u64>() {
         length @ ..126 => out.push(length as u8),
