@@ -155,7 +155,7 @@ CREATE INDEX file_awaited ON file (awaited_until) WHERE stored = 0;
 ALTER TABLE file ADD COLUMN blob TEXT;
 -- What the event stream has not confirmed yet: a row for each commit that told it something. It belongs to
 -- nobody, and is deleted once confirmed. `first`: the id of the commit's first message. `content`: see
--- server/storage/src/outbox/packed.rs.
+-- server/src/storage/outbox/packed.rs.
 CREATE TABLE outbox (
     place INTEGER PRIMARY KEY AUTOINCREMENT,
     first INTEGER NOT NULL,
@@ -177,7 +177,7 @@ INSERT INTO run (owner, peer, first, last)
     SELECT owner, peer, min(id), max(id) FROM archive GROUP BY owner, peer, id / 8192;
 
 DROP INDEX archive_by_peer;
--- The catalogue of the cold archive (server/storage/src/cold.rs): files with old messages of archives, each with
+-- The catalogue of the cold archive (server/src/storage/cold.rs): files with old messages of archives, each with
 -- everything that archives have of a range of ids. Times are milliseconds since 1970.
 CREATE TABLE cold_file (
     number INTEGER PRIMARY KEY AUTOINCREMENT,
@@ -217,7 +217,7 @@ CREATE TABLE cold_note (
     due INTEGER NOT NULL
 ) STRICT, WITHOUT ROWID;
 -- Nothing: the cluster and its nodes are known to PostgreSQL alone. Who has an SQLite file has it for himself.
--- What servers of two releases that take turns need (server/storage/src/schema.rs). PRAGMA user_version is the newest
+-- What servers of two releases that take turns need (server/src/storage/schema.rs). PRAGMA user_version is the newest
 -- step that is finished, `prepared` the newest of which the additive part is made.
 CREATE TABLE meerkat_schema (
     one INTEGER PRIMARY KEY CHECK (one = 1),
