@@ -1,7 +1,7 @@
 //! The root of the configuration, and the sections that have no file of their own.
 
 use std::net::SocketAddr;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use crate::{
     Acme, Cluster, Component, DirectoryKind, Domain, Fast, Guests, HttpDirectory, JwtDirectory,
@@ -51,8 +51,9 @@ settings! {
 }
 
 impl Config {
-    /// Sets the data directory, and the paths that default to locations in it.
-    pub fn settle(&mut self, data_dir: PathBuf) {
+    /// Sets the data directory and the paths that default to it, and chooses the main store.
+    pub fn settle(&mut self, data_dir: PathBuf, sqlite_has_data: fn(&Path) -> bool) {
+        self.storage.choose_main(&data_dir, sqlite_has_data);
         self.storage
             .sqlite
             .path

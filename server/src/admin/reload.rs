@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use meerkat_backends::maintenance::status::sqlite_has_data;
 use meerkat_config::{Applies, Change, Problems};
 
 use super::Admin;
@@ -31,11 +32,10 @@ impl Admin {
                     tracing::error!("failed to reload the configuration: {problem}");
                 }
             })?;
-        new.settle(meerkat_config::data_dir(
-            self.data_option.as_deref(),
-            &environment,
-            &new,
-        ));
+        new.settle(
+            meerkat_config::data_dir(self.data_option.as_deref(), &environment, &new),
+            sqlite_has_data,
+        );
         let level = self.logging.level();
         self.logging.apply(&new.general);
         let set_back = Change {

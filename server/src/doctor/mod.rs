@@ -24,6 +24,7 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use futures_util::future::join_all;
 use meerkat_backends::maintenance::diagnose;
+use meerkat_backends::maintenance::status::sqlite_has_data;
 use meerkat_base::finding::{Finding, Level};
 use meerkat_config::Config;
 use meerkat_net::tls;
@@ -89,7 +90,7 @@ pub fn of_configuration(place: &Place) -> Result<Report, String> {
     if let Some(config) = config {
         let data_dir: PathBuf = place.data_dir(&config);
         let mut config = config;
-        config.settle(data_dir.clone());
+        config.settle(data_dir.clone(), sqlite_has_data);
         let subject = Subject {
             config: &config,
             configured: &config,

@@ -2,6 +2,7 @@
 
 use std::path::Path;
 
+use meerkat_backends::maintenance::status::sqlite_has_data;
 use meerkat_base::finding::Finding;
 use meerkat_config::Config;
 
@@ -28,11 +29,10 @@ pub fn of_server(
             );
         }
     };
-    now.settle(meerkat_config::data_dir(
-        data_option,
-        &meerkat_config::environment(),
-        &now,
-    ));
+    now.settle(
+        meerkat_config::data_dir(data_option, &meerkat_config::environment(), &now),
+        sqlite_has_data,
+    );
     let changes = meerkat_config::diff(running, &now);
     if changes.is_empty() {
         return vec![Finding::ok(

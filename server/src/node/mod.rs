@@ -23,7 +23,7 @@ use std::time::Duration;
 
 use arc_swap::ArcSwap;
 use cluster::{Cluster, SessionId};
-use meerkat_backends::maintenance::status;
+use meerkat_backends::maintenance::status::sqlite_has_data;
 use meerkat_base::future::Fut;
 use meerkat_base::time::Clock;
 use meerkat_config::{Config, MainStore, NodeName};
@@ -198,10 +198,7 @@ impl Node {
     }
 
     async fn open_now(mut config: Config, data_dir: &Path) -> Result<Arc<Node>, StartError> {
-        config
-            .storage
-            .choose_main(data_dir, status::sqlite_has_data);
-        config.settle(data_dir.to_owned());
+        config.settle(data_dir.to_owned(), sqlite_has_data);
         make_data_dir(data_dir)?;
         let metrics = Arc::new(Metrics::default());
         let monitoring = Monitoring::default();

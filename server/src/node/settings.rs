@@ -4,6 +4,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use meerkat_backends::maintenance::status::sqlite_has_data;
 use meerkat_config::{Config, Domain};
 use meerkat_net::tls::{CertificateError, StoredIdentity};
 use meerkat_router::session::End;
@@ -41,11 +42,7 @@ impl Node {
     /// not run on the async runtime.
     pub fn reload(&self, mut new: Config) -> (Vec<meerkat_config::Change>, Vec<CertificateError>) {
         if new.general.data_dir.is_none() {
-            new.storage.choose_main(
-                &self.data_dir,
-                meerkat_backends::maintenance::status::sqlite_has_data,
-            );
-            new.settle(self.data_dir.clone());
+            new.settle(self.data_dir.clone(), sqlite_has_data);
         }
         let mut sources = self.sources.lock();
         let changes = meerkat_config::diff(&sources.configured, &new);

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use meerkat_backends::maintenance::status::sqlite_has_data;
 use meerkat_telemetry::metrics::Metrics;
 
 use super::Place;
@@ -14,7 +15,7 @@ pub fn force_new_cluster(place: &Place, force: bool) -> Result<String, String> {
     let _ = rustls::crypto::aws_lc_rs::default_provider().install_default();
     let (mut config, data_dir) = place.read()?;
     let _exclusive = DataLock::for_offline_command(&data_dir).map_err(|error| error.to_string())?;
-    config.settle(data_dir.clone());
+    config.settle(data_dir.clone(), sqlite_has_data);
     let around = membership::read_environment(&meerkat_config::environment(), &data_dir)?;
     let plan = membership::plan(&around, &config.cluster).map_err(|error| error.to_string())?;
     let runtime = tokio::runtime::Builder::new_current_thread()
