@@ -5,7 +5,7 @@ use crate::server::Server;
 const REGISTER: [&str; 4] = ["account", "registerUser", "--domain", "localhost"];
 
 #[test]
-fn an_account_from_its_making_to_its_end() {
+fn account_is_created_changed_banned_and_removed() {
     let server = Server::start();
     let ctl = |arguments: &[&str]| server.ctl(arguments);
     let juliet = ["--user", "juliet@localhost"];
@@ -15,7 +15,7 @@ fn an_account_from_its_making_to_its_end() {
         &["--username", "Juliet", "--password", "art thou"],
     ]
     .concat());
-    assert_eq!(made.done(), "The account juliet@localhost was made\n");
+    assert_eq!(made.done(), "The account juliet@localhost was created\n");
     let again = ctl(&[&REGISTER[..], &["--username", "juliet", "--password", "x"]].concat());
     assert_eq!(
         again.refused(),
@@ -24,7 +24,7 @@ fn an_account_from_its_making_to_its_end() {
 
     assert_eq!(
         ctl(&["account", "checkUser", juliet[0], juliet[1]]).done(),
-        "There is an account juliet@localhost\n"
+        "The account juliet@localhost exists\n"
     );
     let check = |password| {
         ctl(&[
@@ -71,7 +71,7 @@ fn an_account_from_its_making_to_its_end() {
         ctl(&ban).done(),
         "The account juliet@localhost was banned\n"
     );
-    let banned = "There is an account juliet@localhost; it is banned: too young\n";
+    let banned = "The account juliet@localhost exists and is banned: too young\n";
     assert_eq!(
         ctl(&["account", "checkUser", juliet[0], juliet[1]]).done(),
         banned
@@ -79,7 +79,7 @@ fn an_account_from_its_making_to_its_end() {
     ctl(&["account", "unbanUser", juliet[0], juliet[1]]).done();
     assert_eq!(
         ctl(&["account", "checkUser", juliet[0], juliet[1]]).done(),
-        "There is an account juliet@localhost\n"
+        "The account juliet@localhost exists\n"
     );
 
     let remove = ["account", "removeUser", juliet[0], juliet[1]];
@@ -97,11 +97,11 @@ fn an_account_from_its_making_to_its_end() {
     );
     assert_eq!(check("wherefore").refused(), gone);
     let said = ctl(&["account", "checkUser", juliet[0], juliet[1]]);
-    assert_eq!(said.refused(), "There is no account juliet@localhost");
+    assert_eq!(said.refused(), "The account juliet@localhost does not exist");
 }
 
 #[test]
-fn the_same_as_json() {
+fn account_commands_print_json() {
     let server = Server::start();
     let of = |command: &str, more: &[&str]| {
         let arguments = [&["account", command, "--user", "juliet@localhost"], more].concat();
@@ -111,7 +111,7 @@ fn the_same_as_json() {
     let told = |message: &str| json!({ "jid": "juliet@localhost", "message": message });
     assert_eq!(
         made,
-        json!({ "account": { "registerUser": told("The account juliet@localhost was made") } })
+        json!({ "account": { "registerUser": told("The account juliet@localhost was created") } })
     );
     assert_eq!(of("checkUser", &[])["exist"], true);
     assert_eq!(of("checkPassword", &["--password", "a"])["correct"], true);
@@ -126,7 +126,7 @@ fn the_same_as_json() {
         told("The account juliet@localhost is not banned")
     );
 
-    // The answer no is an answer, and an exit code.
+    // A negative check returns data, not an error object, and exit code 1.
     let wrong = [
         "account",
         "checkPassword",
@@ -168,11 +168,11 @@ fn the_same_as_json() {
 }
 
 #[test]
-fn passwords_by_standard_input() {
+fn passwords_are_read_from_standard_input() {
     let server = Server::start_with(&[("MEERKAT__GENERAL__LOG_LEVEL", "trace")]);
     let romeo = ["--user", "romeo@localhost"];
     let register = [&REGISTER[..], &["--username", "romeo"]].concat();
-    // Where there is no terminal, it is read there without being told.
+    // Without a terminal, the password is read from standard input by default.
     server
         .ctl_with_input(&register, "wherefore art thou\nnot this line\n")
         .done();
@@ -192,23 +192,23 @@ fn passwords_by_standard_input() {
         server
             .ctl(&check)
             .wrong_usage()
-            .contains("no password on standard input")
+            .contains("password from standard input: it is empty")
     );
     let refused = server.ctl_with_input(&change, "bell\u{7}\n").refused();
     assert_eq!(
         refused,
-        "a password has at least one character, and no control characters"
+        "a password must be non-empty and must not contain control characters"
     );
 
     let log = server.log();
     assert!(log.contains("a password was changed"), "{log}");
     for secret in ["wherefore", "father", "bell"] {
-        assert!(!log.contains(secret), "the log tells a password: {log}");
+        assert!(!log.contains(secret), "the log contains a password: {log}");
     }
 }
 
 #[test]
-fn lists_and_counts() {
+fn accounts_are_listed_and_counted() {
     let server = Server::start_with(&[("MEERKAT__GENERAL__HOSTS", "localhost,capulet.example")]);
     let list = ["account", "listUsers", "--domain", "localhost"];
     let count = ["account", "countUsers", "--domain", "localhost"];
@@ -219,7 +219,7 @@ fn lists_and_counts() {
     );
     assert_eq!(server.ctl(&count).done(), "0\n");
 
-    // More than are read from the store at one time.
+    // More accounts than the store returns in one batch.
     let csv: String = (0..201)
         .map(|number| format!("user{number:03}@localhost,p\n"))
         .collect();
@@ -265,16 +265,16 @@ fn lists_and_counts() {
 }
 
 #[test]
-fn addresses_that_are_none() {
+fn invalid_account_jids_are_rejected() {
     let server = Server::start();
     let check = |user| {
         server
             .ctl(&["account", "checkUser", "--user", user])
             .refused()
     };
-    assert!(check("@").starts_with("@ is not an address: "));
+    assert!(check("@").starts_with("@ is not a valid JID: "));
     assert!(check("localhost").contains("no local part"));
-    assert!(check("juliet@localhost/balcony").contains("the address of a session"));
+    assert!(check("juliet@localhost/balcony").contains("is a full JID"));
     let register = [&REGISTER[..], &["--username", "a b", "--password", "x"]].concat();
     assert_eq!(
         server.ctl(&register).refused(),
@@ -297,7 +297,7 @@ fn addresses_that_are_none() {
 }
 
 #[test]
-fn a_name_is_made_up_where_none_is_given() {
+fn missing_username_is_generated() {
     let server = Server::start();
     let arguments = [&REGISTER[..], &["--password", "x"]].concat();
     let made = server.json(&arguments)["account"]["registerUser"]["jid"]

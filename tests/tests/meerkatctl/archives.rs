@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use crate::client::Client;
 use crate::server::Server;
 
-/// Three messages from Romeo to Juliet, who reads them, and one more when she is gone.
+/// Sends Juliet three messages from Romeo while she is online, and a fourth after she logs out.
 pub fn talk(server: &Server) {
     server.account("juliet");
     server.account("romeo");
@@ -27,7 +27,7 @@ pub fn talk(server: &Server) {
 }
 
 #[test]
-fn archives_are_counted_looked_over_and_purged() {
+fn archives_are_counted_verified_and_purged() {
     let server = Server::start_with(&[("MEERKAT__GENERAL__HOSTS", "localhost,capulet.example")]);
     talk(&server);
     let count = ["mam", "count"];
@@ -60,7 +60,7 @@ fn archives_are_counted_looked_over_and_purged() {
     let said = purge(romeo, &["--older-than-days", "1"]).done();
     assert_eq!(
         said,
-        "0 messages went from the archives of romeo@localhost\n"
+        "0 messages removed from the archives of romeo@localhost\n"
     );
     let said = purge(
         ["--domain", "localhost"],
@@ -69,13 +69,13 @@ fn archives_are_counted_looked_over_and_purged() {
     .done();
     assert_eq!(
         said,
-        "8 messages would go from the archives of localhost; nothing was dropped\n"
+        "8 messages would be removed from the archives of localhost; nothing was removed\n"
     );
     assert_eq!(server.ctl(&count).done(), all);
     let said = purge(romeo, &["--before", "2100-01-01T00:00:00Z"]).done();
     assert_eq!(
         said,
-        "4 messages went from the archives of romeo@localhost\n"
+        "4 messages removed from the archives of romeo@localhost\n"
     );
     let purged = server.json(&[
         "mam",
@@ -91,7 +91,7 @@ fn archives_are_counted_looked_over_and_purged() {
         (&json!(4), &json!(false))
     );
     assert_eq!(purged["before"], "2100-01-01T00:00:00.000Z");
-    // What she has not read waits on.
+    // Her undelivered message stays in the offline queue.
     let expected = "1 messages, 0 entries in archives, 1 waiting\n\
                     Every entry has its message, and every message an entry\n";
     assert_eq!(server.ctl(&["mam", "verify"]).done(), expected);
@@ -101,7 +101,7 @@ fn archives_are_counted_looked_over_and_purged() {
 }
 
 #[test]
-fn what_cannot_be_purged_or_counted() {
+fn invalid_purge_and_count_arguments_are_rejected() {
     let server = Server::start();
     let refused = |arguments: &[&str]| server.ctl(arguments).refused();
     let purge =
@@ -126,7 +126,7 @@ fn what_cannot_be_purged_or_counted() {
     ]);
     assert_eq!(
         said,
-        "yesterday is no time: give it as 2026-01-31 or 2026-01-31T12:00:00Z"
+        "yesterday is not a valid time: use the format 2026-01-31 or 2026-01-31T12:00:00Z"
     );
     for wrong in [
         &["mam", "purge", "--domain", "localhost"][..],
@@ -157,7 +157,7 @@ fn what_cannot_be_purged_or_counted() {
 }
 
 #[test]
-fn everything_an_account_owns_is_written_down() {
+fn export_contains_all_data_of_an_account() {
     let server = Server::start();
     talk(&server);
     let mut juliet = Client::login(server.client_port(), "juliet", "balcony");
@@ -245,11 +245,11 @@ fn everything_an_account_owns_is_written_down() {
         document
     );
     assert_eq!(
-        file.metadata().expect("it is there").permissions().mode() & 0o777,
+        file.metadata().expect("the file exists").permissions().mode() & 0o777,
         0o600
     );
-    // Nothing is written over.
-    assert!(server.ctl(&into).wrong_usage().contains("cannot be made"));
+    // An existing file is not overwritten.
+    assert!(server.ctl(&into).wrong_usage().contains("failed to create "));
 
     let nobody = server.folder().join("nobody.json");
     let nobody_name = nobody.to_str().expect("UTF-8");

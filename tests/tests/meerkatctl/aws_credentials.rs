@@ -15,7 +15,7 @@ use crate::findings::finding;
 use crate::server::Server;
 
 const DIRECT: (&str, &str) = ("MEERKAT__STORAGE__S3__PUT", "direct");
-/// Clients are only told this address.
+/// The address appears only in URLs for clients; the server never connects to it.
 const CLIENT_ENDPOINT: (&str, &str) = (
     "MEERKAT__STORAGE__S3__CLIENT_ENDPOINT",
     "https://localhost:9",
@@ -54,7 +54,8 @@ fn environment(access_key: &str, secret_key: &str) -> Variables {
     ]
 }
 
-/// An S3 that holds one object and accepts any signature; and the `Authorization` and session token of its last request.
+/// Starts a mock S3 that holds one object and accepts any signature. Returns its URL, and the
+/// `Authorization` header and session token of its last request.
 fn lenient_s3() -> (String, Arc<Mutex<String>>) {
     let (last, object) = (
         Arc::new(Mutex::new(String::new())),
@@ -111,7 +112,7 @@ fn until(server: &Server, mut is_so: impl FnMut() -> bool) {
 fn every_source_signs_requests_that_s3_accepts() {
     let (s3, folder) = (
         S3Server::shared(),
-        tempfile::TempDir::new().expect("a folder"),
+        tempfile::TempDir::new().expect("a directory"),
     );
     let (endpoint, bucket) = (format!("http://127.0.0.1:{}", s3.port()), s3.bucket());
     let (access_key, secret_key) = (ACCESS_KEY.to_owned(), SECRET_KEY.to_owned());
@@ -278,7 +279,7 @@ fn the_environment_supplies_region_and_token_only_without_configured_keys() {
 
 #[test]
 fn missing_credentials_are_explained() {
-    let ((endpoint, _), folder) = (lenient_s3(), tempfile::TempDir::new().expect("a folder"));
+    let ((endpoint, _), folder) = (lenient_s3(), tempfile::TempDir::new().expect("a directory"));
     let (denying, working) = (
         CredentialServices::start(None),
         CredentialServices::start(session("ONE", 3600)),

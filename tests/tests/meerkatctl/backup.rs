@@ -1,4 +1,4 @@
-//! `db backup` and `db restore`, beside a server that runs and without one.
+//! `db backup` and `db restore`, with and without a running server.
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
@@ -33,7 +33,7 @@ fn message(to: &str, body: &str) -> String {
     format!("<message to='{to}@localhost' type='chat'><body>{body}</body></message>")
 }
 
-/// The server's id of the message that a client has just got.
+/// Returns the stanza ID of the last message in `heard`.
 fn stanza_id(heard: &str) -> String {
     let behind = heard.split("<stanza-id ").last().expect("an id");
     behind
@@ -57,7 +57,7 @@ fn roster(client: &mut Client, version: &str) -> String {
 }
 
 #[test]
-fn a_restored_server_has_what_was_acknowledged_and_repeats_nothing() {
+fn restored_server_keeps_acknowledged_data_without_redelivery() {
     let server = Server::start_with(&COLD);
     ["juliet", "romeo"]
         .iter()
@@ -83,7 +83,7 @@ fn a_restored_server_has_what_was_acknowledged_and_repeats_nothing() {
         .ctl(&["mam", "cold", "move", "--before", "2100-01-01"])
         .done();
 
-    // The last of it is acknowledged a moment before the backup, or waits.
+    // The last message is acknowledged just before the backup.
     juliet.send("<enable xmlns='urn:xmpp:sm:3'/>");
     juliet.hear("<enabled");
     romeo.send(&message("juliet", "acknowledged"));
@@ -93,7 +93,7 @@ fn a_restored_server_has_what_was_acknowledged_and_repeats_nothing() {
     );
     juliet.hear("id='p'");
     let backups = server.folder().join("my backups");
-    fs::create_dir(&backups).expect("a folder");
+    fs::create_dir(&backups).expect("a directory");
     let backup = backups.join("of today");
     let said = back_up(&server, &backup).done();
     for part in [
@@ -104,20 +104,20 @@ fn a_restored_server_has_what_was_acknowledged_and_repeats_nothing() {
         assert!(said.contains(part), "{part} is not in {said}");
     }
     assert!(
-        said.contains(&format!("{} has all of it, after ", backup.display())),
+        said.contains(&format!("The backup was written to {} in ", backup.display())),
         "{said}"
     );
     assert_eq!(
-        backup.metadata().expect("a folder").permissions().mode() & 0o777,
+        backup.metadata().expect("a directory").permissions().mode() & 0o777,
         0o700
     );
     assert_eq!(
-        fs::read_dir(&backups).expect("a folder").count(),
+        fs::read_dir(&backups).expect("a directory").count(),
         1,
-        "nothing is left beside it"
+        "no temporary directory remains"
     );
 
-    // What comes later is lost with the server, and clients have seen it.
+    // Later changes are lost with the server, although clients have seen them.
     romeo.send(&message("juliet", "too late"));
     let lost = stanza_id(&(juliet.hear("too late") + &juliet.hear("</message>")));
     server
@@ -142,7 +142,7 @@ fn a_restored_server_has_what_was_acknowledged_and_repeats_nothing() {
     let mut server = Server::absent();
     let said = restore(&server, &backup).done();
     assert!(
-        said.ends_with(": start the server\n") && said.contains("2 accounts"),
+        said.ends_with(". Start the server.\n") && said.contains("2 accounts"),
         "{said}"
     );
     server.run(&COLD);
@@ -156,8 +156,9 @@ fn a_restored_server_has_what_was_acknowledged_and_repeats_nothing() {
         !heard.contains("acknowledged") && !heard.contains("too late"),
         "{heard}"
     );
-    assert_ne!(stanza_id(&heard), lost, "another message has had this id");
-    // As many changes as the old server had seen: the version would be the same.
+    assert_ne!(stanza_id(&heard), lost, "a stanza ID was reused");
+    // Make as many roster changes as the old server did, so that a plain counter would give the
+    // same version.
     server
         .ctl(&[
             "roster",
@@ -170,7 +171,7 @@ fn a_restored_server_has_what_was_acknowledged_and_repeats_nothing() {
         .done();
     assert!(
         roster(&mut juliet, version).contains("<query"),
-        "the client has another roster"
+        "the client's cached roster is stale"
     );
 
     assert_eq!(ask(&server, "GET", &get, ""), "200");
@@ -182,9 +183,9 @@ fn a_restored_server_has_what_was_acknowledged_and_repeats_nothing() {
     server.ctl(&["mam", "cold", "verify"]).done();
 }
 
-/// The backup, out of the folder that goes with its server.
+/// Copies the backup out of the server's directory, which is deleted with the server.
 fn moved(backup: &Path) -> (PathBuf, tempfile::TempDir) {
-    let kept = tempfile::tempdir().expect("a folder");
+    let kept = tempfile::tempdir().expect("a directory");
     let to = kept.path().join("backup");
     let status = Command::new("cp")
         .arg("-a")
@@ -196,7 +197,7 @@ fn moved(backup: &Path) -> (PathBuf, tempfile::TempDir) {
 }
 
 #[test]
-fn what_waits_is_delivered_by_the_restored_server() {
+fn restored_server_delivers_offline_messages() {
     let mut server = Server::start();
     ["juliet", "romeo"]
         .iter()
@@ -208,9 +209,9 @@ fn what_waits_is_delivered_by_the_restored_server() {
     server.ctl(&["stop"]).done();
     server.wait();
     let backup = server.folder().join("backup");
-    // Without a server.
+    // Back up while the server is stopped.
     back_up(&server, &backup).done();
-    fs::remove_dir_all(server.data()).expect("the data are lost");
+    fs::remove_dir_all(server.data()).expect("the data directory is deleted");
     restore(&server, &backup).done();
     server.run(&[]);
     server.started();
@@ -220,7 +221,7 @@ fn what_waits_is_delivered_by_the_restored_server() {
 }
 
 #[test]
-fn a_backup_is_whole_or_not_there() {
+fn backup_is_complete_or_absent() {
     let server = Server::start();
     let folder = server.folder().to_owned();
     let backup = folder.join("backup");
@@ -229,22 +230,22 @@ fn a_backup_is_whole_or_not_there() {
     assert_eq!(
         there,
         format!(
-            "{} is there already, and is not written over: name another",
+            "{} already exists and will not be overwritten: choose another path",
             backup.display()
         )
     );
     back_up(&server, &folder.join("new/parents/backup/")).done();
     assert!(folder.join("new/parents/backup/meerkat.db").is_file());
-    fs::create_dir(folder.join("next.unfinished")).expect("a folder");
+    fs::create_dir(folder.join("next.unfinished")).expect("a directory");
     assert!(
         back_up(&server, &folder.join("next"))
             .refused()
-            .contains("or was left by one that was cut off")
+            .contains("or was left by an interrupted one")
     );
 
-    // A disk of its own, smaller than the database.
+    // A separate file system that is smaller than the database.
     let disk = folder.join("small");
-    fs::create_dir(&disk).expect("a folder");
+    fs::create_dir(&disk).expect("a directory");
     let mut small = Command::new("unshare");
     let mount =
         "mount -t tmpfs -o size=64k tmpfs \"$0\" && { \"$@\"; code=$?; ls -A \"$0\"; exit $code; }";
@@ -259,7 +260,7 @@ fn a_backup_is_whole_or_not_there() {
         .arg(server.data());
     let full = run(small, "").refused();
     assert!(
-        full.contains("there is no room left for") && full.contains("small/backup"),
+        full.contains("no disk space is left for") && full.contains("small/backup"),
         "{full}"
     );
 
@@ -285,14 +286,14 @@ fn a_restore_is_refused_with_a_reason() {
     back_up(&server, &backup).done();
     let running = restore(&server, &backup).refused();
     assert!(
-        running.contains(" serves ") && running.contains("stop that one"),
+        running.contains(" is already using ") && running.contains("stop that process"),
         "{running}"
     );
     server.ctl(&["stop"]).done();
     server.wait();
     let has_data = restore(&server, &backup).refused();
     assert!(
-        has_data.contains("meerkat.db is there already, and nothing is written over data"),
+        has_data.contains("meerkat.db already exists and will not be overwritten"),
         "{has_data}"
     );
 
@@ -301,7 +302,7 @@ fn a_restore_is_refused_with_a_reason() {
     assert_eq!(
         none,
         format!(
-            "{} is no backup: it has no meerkat.db",
+            "{} is not a backup: it contains no meerkat.db",
             server.folder().display()
         )
     );
@@ -313,18 +314,19 @@ fn a_restore_is_refused_with_a_reason() {
         fs::write(&file, changed).expect("written");
         restore(&empty, &backup).refused()
     };
-    // https://www.sqlite.org/fileformat.html: `user_version`, then pages, then what a database begins with.
+    // Corrupt `user_version`, then a page, then the header string
+    // (https://www.sqlite.org/fileformat.html).
     let newer = changed(60, &99u32.to_be_bytes());
     assert!(
-        newer.contains("has schema 99, which a newer Meerkat made"),
+        newer.contains("has schema 99, created by a newer Meerkat"),
         "{newer}"
     );
     for damaged in [changed(4096, &[0xff; 64]), changed(0, b"hello")] {
-        assert!(damaged.contains("is damaged, or no backup"), "{damaged}");
+        assert!(damaged.contains("is damaged, or is not a backup"), "{damaged}");
     }
     fs::write(&file, &whole[..whole.len() / 2]).expect("written");
     let cut = restore(&empty, &backup).refused();
-    assert!(cut.contains("is damaged, or no backup"), "{cut}");
+    assert!(cut.contains("is damaged, or is not a backup"), "{cut}");
     fs::write(&file, &whole).expect("written");
     restore(&empty, &backup).done();
 }

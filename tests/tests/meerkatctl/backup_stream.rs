@@ -10,7 +10,8 @@ use crate::client::Client;
 use crate::server::{Said, Server, binaries, on_terminal, run};
 use crate::uploads::{ask, slot};
 
-/// Runs a script in the server's folder. `ctl` is the tool for its data directory, without a temporary directory.
+/// Runs a script in the server's directory. `ctl` runs `meerkatctl` on the server's data directory,
+/// with a `TMPDIR` that does not exist.
 fn shell(server: &Server, script: &str) -> Said {
     let mut shell = Command::new("bash");
     let script =
@@ -26,14 +27,14 @@ fn back_up(server: &Server) -> PathBuf {
     let said = shell(server, "ctl db backup - | cat > backup.tar");
     assert_eq!((said.code, said.out.as_str()), (0, ""), "{}", said.error);
     assert!(
-        said.error.contains("the archive has all of it"),
+        said.error.contains("The backup was written to the archive"),
         "{}",
         said.error
     );
     server.folder().join("backup.tar")
 }
 
-/// The names and contents of the files in the data directory.
+/// Returns the names and contents of the files in the data directory.
 fn data(server: &Server) -> Vec<(PathBuf, Vec<u8>)> {
     let mut files = files_below(&server.data(), &|_| false);
     files.retain(|file| file.extension().is_none_or(|ending| ending != "lock"));
@@ -59,11 +60,11 @@ fn an_archive_of_a_running_server_is_restored() {
     assert_eq!(ask(&server, "PUT", &put, "tototo"), "201");
     // Left by a backup that was killed.
     let staging = server.data().join("meerkat.db.backup.unfinished");
-    fs::create_dir(&staging).expect("a folder");
+    fs::create_dir(&staging).expect("a directory");
     fs::write(staging.join("meerkat.db"), "part of it").expect("a file");
     let archive = back_up(&server);
     assert!(!staging.exists());
-    // tar(1) reads the archive, and the tool reads tar's.
+    // tar(1) can read the archive, and `meerkatctl` can read one written by tar(1).
     shell(
         &server,
         "mkdir unpacked; tar -xf backup.tar -C unpacked; tar -cf repacked.tar -C unpacked .",
@@ -85,7 +86,7 @@ fn an_archive_of_a_running_server_is_restored() {
     assert!(
         restore(&server, &archive, "--replace")
             .refused()
-            .contains("stop that one")
+            .contains("stop that process")
     );
     server.signal("-KILL");
     server.wait();
@@ -184,7 +185,7 @@ fn an_archive_that_cannot_arrive_intact_is_an_error() {
     let full = tool
         .stdout(File::create("/dev/full").expect("a device"))
         .output()
-        .expect("it ends");
+        .expect("the process exits");
     assert_eq!(full.status.code(), Some(1));
     assert!(String::from_utf8_lossy(&full.stderr).starts_with("failed to write the archive"));
 }

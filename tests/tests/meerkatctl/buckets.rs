@@ -1,4 +1,5 @@
-//! Buckets of S3 that are not as they should be: a stand-in says of its bucket what a test wants, as Amazon's S3 would.
+//! Misconfigured S3 buckets. A mock reports the bucket settings that a test chooses, in the format
+//! of Amazon S3.
 
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::{TcpListener, TcpStream};
@@ -9,7 +10,7 @@ use crate::server::Server;
 #[derive(Default)]
 struct Bucket {
     takes_no_object: bool,
-    /// What is answered to a question about the bucket, by its name.
+    /// Responses to requests for bucket settings, by subresource name.
     settings: Vec<(&'static str, &'static str)>,
     object: Vec<u8>,
 }
@@ -50,7 +51,7 @@ fn serve(mut stream: &TcpStream, bucket: &Mutex<Bucket>) {
             .nth(1)
             .and_then(|rest| rest.lines().next()?.parse().ok());
         let mut body = vec![0; length.unwrap_or(0)];
-        reader.read_exact(&mut body).expect("what was announced");
+        reader.read_exact(&mut body).expect("a complete body");
         let (status, body) = answer(&head, body, &mut bucket.lock().expect("no panic"));
         let head = format!(
             "HTTP/1.1 {status}\r\ncontent-length: {}\r\n\r\n",
@@ -90,7 +91,7 @@ fn answer(head: &str, body: Vec<u8>, bucket: &mut Bucket) -> (&'static str, Vec<
 }
 
 #[test]
-fn upload_test_says_that_a_bucket_has_object_lock_or_versions() {
+fn upload_test_reports_object_lock_and_versioning() {
     let bucket = Arc::new(Mutex::new(Bucket::default()));
     let endpoint = stand_in(&bucket);
     let server = Server::start_with(&[
@@ -107,7 +108,7 @@ fn upload_test_says_that_a_bucket_has_object_lock_or_versions() {
     assert_eq!(test(&[]).lines().count(), 1);
     let said = test(&[("versioning", VERSIONED)]);
     assert!(
-        said.contains("has versions") && said.contains("a lifecycle rule"),
+        said.contains("has versioning enabled") && said.contains("a lifecycle rule"),
         "{said}"
     );
     assert_eq!(

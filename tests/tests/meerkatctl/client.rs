@@ -1,4 +1,4 @@
-//! A client of the barest kind, over TCP without TLS.
+//! A minimal XMPP client over TCP without TLS.
 
 use std::io::{Read, Write};
 use std::net::{SocketAddr, TcpStream};
@@ -7,12 +7,12 @@ use std::time::Duration;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD as BASE64;
 
-/// Nothing takes longer on a machine that does anything at all.
+/// Read timeout, long enough for a heavily loaded machine.
 const PATIENCE: Duration = Duration::from_secs(30);
 
 pub struct Client {
     stream: TcpStream,
-    /// What came and was not yet looked for.
+    /// Received text that has not been consumed yet.
     heard: String,
 }
 
@@ -28,10 +28,10 @@ impl Client {
         client
     }
 
-    /// A stream to one of the server's domains, with the first features read.
+    /// Opens a stream to one of the server's domains and reads the first stream features.
     pub fn connected(server: SocketAddr, domain: &str) -> Client {
         let stream = TcpStream::connect(server).expect("a connection");
-        stream.set_read_timeout(Some(PATIENCE)).expect("a time-out");
+        stream.set_read_timeout(Some(PATIENCE)).expect("a timeout");
         let mut client = Client {
             stream,
             heard: String::new(),
@@ -40,7 +40,7 @@ impl Client {
         client
     }
 
-    /// On a new stream, without a session.
+    /// Authenticates and restarts the stream, without binding a resource.
     pub fn authenticated(server: SocketAddr, name: &str) -> Client {
         let mut client = Client::connected(server, "localhost");
         let message = BASE64.encode(format!("\0{name}\0secret"));
@@ -52,7 +52,7 @@ impl Client {
         client
     }
 
-    /// Fetches the roster and says that it is there.
+    /// Fetches the roster and sends initial presence.
     pub fn appear(&mut self) {
         self.send("<iq type='get' id='roster'><query xmlns='jabber:iq:roster'/></iq><presence/>");
         self.hear("id='roster'");
@@ -70,7 +70,7 @@ impl Client {
         self.stream.write_all(xml.as_bytes()).expect("sent");
     }
 
-    /// Reads until this has come; gives what came up to its end.
+    /// Reads until `what` arrives, and returns the text up to and including it.
     #[track_caller]
     pub fn hear(&mut self, what: &str) -> String {
         loop {
@@ -80,13 +80,13 @@ impl Client {
             }
             let mut buffer = [0; 4096];
             let read = self.stream.read(&mut buffer).expect("something to read");
-            assert_ne!(read, 0, "it ended with {:?}, without {what}", self.heard);
+            assert_ne!(read, 0, "the stream ended with {:?}, without {what}", self.heard);
             self.heard
                 .push_str(std::str::from_utf8(&buffer[..read]).expect("UTF-8"));
         }
     }
 
-    /// What comes until the server closes.
+    /// Returns the remaining text once the server closes the connection.
     pub fn rest(mut self) -> String {
         self.stream
             .read_to_string(&mut self.heard)

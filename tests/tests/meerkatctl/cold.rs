@@ -1,4 +1,4 @@
-//! The cold archive as an operator and a client see it, in a bucket of a real S3 server.
+//! The cold archive in a bucket of a real S3 server, tested through `meerkatctl` and a client.
 
 use meerkat_tests::s3::{ACCESS_KEY, S3Server, SECRET_KEY};
 use serde_json::{Value, json};
@@ -9,14 +9,14 @@ use crate::server::Server;
 
 const QUERY: &str = "<iq type='set' id='page'><query xmlns='urn:xmpp:mam:2'/></iq>";
 
-/// What a client reads of its archive, without the stream's own ids.
+/// Returns the response to a MAM query, without the IDs that differ between streams.
 fn page(server: &Server, name: &str) -> String {
     let mut client = Client::login(server.client_port(), name, "reader");
     client.send(QUERY);
     client.hear("id='page'") + &client.hear("</iq>")
 }
 
-/// Runs the server, for the first time or again, with files in a bucket.
+/// Starts or restarts the server with the cold archive in `bucket`.
 fn run(server: &mut Server, s3: &S3Server, bucket: &str) {
     let endpoint = format!("http://127.0.0.1:{}", s3.port());
     server.run(&[
@@ -31,7 +31,7 @@ fn run(server: &mut Server, s3: &S3Server, bucket: &str) {
 }
 
 #[test]
-fn old_messages_are_moved_read_and_looked_over() {
+fn old_messages_are_moved_read_and_verified() {
     let s3 = S3Server::start();
     let bucket = s3.bucket();
     let mut server = Server::absent();
@@ -62,7 +62,7 @@ fn old_messages_are_moved_read_and_looked_over() {
         (&again["files"], &again["message"]),
         (&json!(0), &json!("0 messages moved, in 0 files of 0 bytes"))
     );
-    // What Juliet has not read waits on, and is in the store as that only.
+    // Only Juliet's undelivered message remains in the store, in the offline queue.
     let left = "1 messages, 0 entries in archives, 1 waiting\nEvery entry has its message, and every message an entry\n";
     assert_eq!(server.ctl(&["mam", "verify"]).done(), left);
     let count = "juliet@localhost  4\nromeo@localhost  4\nlocalhost  8 in all\n";
@@ -74,7 +74,7 @@ fn old_messages_are_moved_read_and_looked_over() {
         seen.clone() + "Every file is what the catalogue says\n"
     );
 
-    // Byte by byte as before, and whole with an operator.
+    // The MAM response is unchanged byte for byte, and the export is complete.
     assert_eq!(page(&server, "romeo"), before);
     let export = server
         .ctl(&["account", "exportData", "--user", "juliet@localhost"])
@@ -86,7 +86,7 @@ fn old_messages_are_moved_read_and_looked_over() {
         "{export}"
     );
 
-    // What is remembered needs no S3; a server that was started anew remembers nothing.
+    // Cached data is served without S3. A restart empties the cache.
     s3.tell("kill");
     assert_eq!(page(&server, "romeo"), before);
     server.ctl(&["stop"]).done();
@@ -99,7 +99,7 @@ fn old_messages_are_moved_read_and_looked_over() {
     );
     assert!(!refused.contains("<result"), "{refused}");
     let said = server.ctl(&verify);
-    assert_eq!((said.code, &*said.error), (1, "There is 1 fault\n"));
+    assert_eq!((said.code, &*said.error), (1, "Found 1 error\n"));
     assert!(
         said.out
             .starts_with(&seen.replace("4 messages, 8", "0 messages, 0")),
@@ -114,7 +114,7 @@ fn old_messages_are_moved_read_and_looked_over() {
     s3.tell("start");
     assert_eq!(page(&server, "romeo"), before);
 
-    // With both accounts the file goes.
+    // Removing both accounts deletes the file.
     for user in ["romeo@localhost", "juliet@localhost"] {
         server
             .ctl(&["account", "removeUser", "--user", user])
@@ -133,13 +133,14 @@ fn page_error(server: &Server) -> String {
     client.hear("</iq>")
 }
 
-/// On a disk, over a restart without the setting: what is in files is found, and nothing more is moved.
+/// After a restart without the setting, messages in files on disk are still found, but no more are
+/// moved.
 #[test]
-fn what_is_cold_outlives_its_setting() {
+fn cold_messages_stay_readable_after_the_setting_is_removed() {
     let mut server = Server::start_with(&[("MEERKAT__MODULES__MAM__COLD__STORE", "disk")]);
     talk(&server);
     let before = page(&server, "romeo");
-    let unset = "modules.mam.cold.after_days is \"none\": give the time by --before";
+    let unset = "modules.mam.cold.after_days is \"none\": specify the time with --before";
     assert_eq!(server.ctl(&["mam", "cold", "move"]).refused(), unset);
     server
         .ctl(&["mam", "cold", "move", "--before", "2100-01-01"])
@@ -149,7 +150,7 @@ fn what_is_cold_outlives_its_setting() {
     server.run(&[]);
     server.started();
     assert_eq!(page(&server, "romeo"), before);
-    let unset = "modules.mam.cold.store is not set: nothing says where to";
+    let unset = "modules.mam.cold.store is not set, so there is no destination for the messages";
     assert_eq!(
         server
             .ctl(&["mam", "cold", "move", "--before", "2100-01-01"])
@@ -159,10 +160,10 @@ fn what_is_cold_outlives_its_setting() {
 }
 
 #[test]
-fn without_a_cold_archive_that_is_said() {
+fn cold_commands_report_a_missing_cold_archive() {
     let server = Server::start();
     let unset =
-        "there is no cold archive: modules.mam.cold.store is not set, or the store keeps none";
+        "there is no cold archive: modules.mam.cold.store is not set, or the main store does not support one";
     assert_eq!(
         server
             .ctl(&["mam", "cold", "move", "--before", "2100-01-01"])

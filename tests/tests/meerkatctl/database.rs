@@ -8,7 +8,7 @@ use sqlx::{AssertSqlSafe, ConnectOptions, Connection};
 
 use crate::server::{Said, Server, binaries, run};
 
-/// `meerkatctl db`, in the environment of a server that would be started in this folder.
+/// Runs `meerkatctl db` on the server's data directory, with the given environment variables.
 fn db(server: &Server, variables: &[(&str, &str)], arguments: &[&str]) -> Said {
     let mut command = std::process::Command::new(&binaries().tool);
     command
@@ -23,19 +23,19 @@ fn db(server: &Server, variables: &[(&str, &str)], arguments: &[&str]) -> Said {
     run(command, "")
 }
 
-/// Of the server's SQLite file.
+/// Returns `db status` for the server's SQLite file.
 fn status(server: &Server) -> Value {
     let said = db(server, &[], &["status", "--json"]).done();
     serde_json::from_str::<Value>(&said).expect("JSON")["data"]["db"]["status"].take()
 }
 
 #[test]
-fn an_sqlite_file_is_made_looked_at_and_checked() {
+fn sqlite_file_is_created_inspected_and_checked() {
     let mut server = Server::absent();
     let missing = db(&server, &[], &["status"]);
     assert_eq!(missing.code, 1);
     assert!(
-        missing.error.contains("meerkat.db is not there"),
+        missing.error.contains("meerkat.db does not exist"),
         "{}",
         missing.error
     );
@@ -59,7 +59,7 @@ fn an_sqlite_file_is_made_looked_at_and_checked() {
             "x",
         ])
         .done();
-    // Beside the server.
+    // `status` and `check` work while the server runs.
     let status = status(&server);
     assert_eq!(
         (&status["store"], &status["accounts"]),
@@ -68,25 +68,25 @@ fn an_sqlite_file_is_made_looked_at_and_checked() {
     );
     assert_eq!(
         db(&server, &[], &["check"]).done(),
-        "nothing contradicts itself\n"
+        "no inconsistencies found\n"
     );
     let refused = db(&server, &[], &["migrate"]);
     assert_eq!(refused.code, 1);
     assert!(
-        refused.error.contains("serves") && refused.error.contains("already"),
+        refused.error.contains("is already using") && refused.error.contains("only one server"),
         "{}",
         refused.error
     );
 }
 
 #[test]
-fn an_upgrade_is_seen_and_finished_while_the_server_runs() {
+fn an_upgrade_is_reported_and_finished_while_the_server_runs() {
     let mut server = Server::absent();
-    std::fs::create_dir(server.data()).expect("a folder");
+    std::fs::create_dir(server.data()).expect("a directory");
     let runtime = tokio::runtime::Runtime::new().expect("a runtime");
     runtime.block_on(async {
         let file = SqliteConnectOptions::new().filename(server.data().join("meerkat.db"));
-        let mut file = file.create_if_missing(true).connect().await.expect("makes");
+        let mut file = file.create_if_missing(true).connect().await.expect("the file is created");
         sqlx::raw_sql(AssertSqlSafe(released::sqlite()))
             .execute(&mut file)
             .await
@@ -114,7 +114,7 @@ fn an_upgrade_is_seen_and_finished_while_the_server_runs() {
     let checked = db(&server, &[], &["check"]).done();
     assert_eq!(
         checked,
-        format!("nothing contradicts itself\nthe schema is {sentence}")
+        format!("no inconsistencies found\nthe schema is {sentence}")
     );
 
     let finished = db(&server, &[], &["migrate", "--finish"]).done();
@@ -134,7 +134,7 @@ fn an_upgrade_is_seen_and_finished_while_the_server_runs() {
 }
 
 #[test]
-fn a_postgres_database_is_made_served_and_checked() {
+fn a_postgres_database_is_created_served_and_checked() {
     let postgres = PostgresServer::start("");
     let runtime = tokio::runtime::Runtime::new().expect("a runtime");
     let url = runtime.block_on(postgres.database());
@@ -172,10 +172,10 @@ fn a_postgres_database_is_made_served_and_checked() {
         "the password is shown: {status}"
     );
     assert!(
-        status.contains("words     of all messages can be found\n"),
+        status.contains("words     of all messages are indexed\n"),
         "{status}"
     );
-    // Which server does what one at a time does.
+    // The status shows which server holds the lease of each singleton job.
     while !db(&server, &variables, &["status"])
         .done()
         .contains("job       expiry: ")
@@ -184,7 +184,7 @@ fn a_postgres_database_is_made_served_and_checked() {
     }
     assert_eq!(
         db(&server, &variables, &["check"]).done(),
-        "nothing contradicts itself\n"
+        "no inconsistencies found\n"
     );
 
     runtime.block_on(async {
@@ -196,18 +196,18 @@ fn a_postgres_database_is_made_served_and_checked() {
     let found = db(&server, &variables, &["check"]);
     assert_eq!(found.code, 1);
     for finding in [
-        "1 entries whose message is gone",
-        "1 entries of accounts",
+        "1 entries whose message is missing",
+        "1 entries of removed accounts",
         "1 accounts with a number",
     ] {
         assert!(found.out.contains(finding), "{}", found.out);
     }
 }
 
-/// A server is stopped in the middle of a job (SIGSTOP); its lease runs out and goes to another; it wakes up, is given
-/// something to do at once, and believes that it still is its turn.
+/// A server is paused (SIGSTOP) during a job. Its lease expires and another server takes it. The
+/// server resumes and immediately has work to do, while it still assumes that it holds the lease.
 #[test]
-fn a_server_that_slept_does_nothing_of_a_job_that_is_anothers() {
+fn paused_server_does_not_run_a_job_after_losing_its_lease() {
     let postgres = PostgresServer::start("fsync = off");
     let runtime = tokio::runtime::Runtime::new().expect("a runtime");
     let url = runtime.block_on(postgres.database());
@@ -240,7 +240,7 @@ fn a_server_that_slept_does_nothing_of_a_job_that_is_anothers() {
          FROM account",
     );
     server.signal("-CONT");
-    // The file is due now, and the server looks at once.
+    // Removing the account makes the file due for deletion and wakes the job.
     server
         .ctl(&["account", "removeUser", "--user", "juliet@localhost"])
         .done();
@@ -253,7 +253,7 @@ fn a_server_that_slept_does_nothing_of_a_job_that_is_anothers() {
         }
         std::thread::sleep(std::time::Duration::from_millis(50));
     }
-    // It raises an error where it is gone.
+    // The statement fails if the file's row was deleted.
     execute("DO $$ BEGIN ASSERT (SELECT count(*) FROM file WHERE owner IS NULL) = 1; END $$");
     let status = db(&server, &variables, &["status"]).done();
     assert!(
@@ -263,7 +263,7 @@ fn a_server_that_slept_does_nothing_of_a_job_that_is_anothers() {
 }
 
 #[test]
-fn a_server_waits_for_its_database_and_says_so() {
+fn a_server_waits_for_its_database_and_logs_it() {
     let postgres = PostgresServer::stopped("");
     let url = postgres.url("postgres");
     let mut server = Server::absent();
@@ -281,7 +281,7 @@ fn a_server_waits_for_its_database_and_says_so() {
     assert!(
         server
             .log()
-            .contains("The database is not there yet: waiting for it"),
+            .contains("waiting for the database to become available"),
         "{}",
         server.log()
     );

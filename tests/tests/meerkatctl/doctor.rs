@@ -1,4 +1,4 @@
-//! `meerkatctl doctor`, on real set-ups: one with which all is well, and others with which it is not
+//! `meerkatctl doctor` on real deployments, both healthy and misconfigured
 //! (docs/operate/doctor.md).
 
 use std::net::TcpListener;
@@ -12,7 +12,7 @@ use serde_json::Value;
 
 use crate::server::{Said, Server, binaries, run};
 
-/// The tool in the environment of a server that would be started in this folder.
+/// Runs `meerkatctl doctor` on the server's data directory, with the given environment variables.
 pub fn doctor(server: &Server, variables: &[(&str, &str)], arguments: &[&str]) -> Said {
     let mut command = std::process::Command::new(&binaries().tool);
     command
@@ -27,7 +27,7 @@ pub fn doctor(server: &Server, variables: &[(&str, &str)], arguments: &[&str]) -
     run(command, "")
 }
 
-/// What was said of a check, each as `level seen`.
+/// Returns the findings of a check, each formatted as `level seen`.
 pub fn of<'a>(report: &'a Value, check: &str) -> Vec<String> {
     let findings = report["data"]["server"]["doctor"]["findings"]
         .as_array()
@@ -54,7 +54,8 @@ pub fn json(said: &Said) -> Value {
     serde_json::from_str(&said.out).unwrap_or_else(|_| panic!("{:?} {}", said.out, said.error))
 }
 
-/// A certificate of an authority of its own; the authority's lies beside it.
+/// Creates a certificate signed by a new CA. Returns the paths of the certificate and its key. The
+/// CA certificate is written to `NAME.authority` in the same directory.
 pub fn certificate(
     folder: &Path,
     name: &str,
@@ -83,7 +84,7 @@ pub fn certificate(
 }
 
 #[test]
-fn all_is_well() {
+fn healthy_deployment_passes() {
     let mut server = Server::absent();
     let (starttls, direct, s2s) = (free_port(), free_port(), free_port());
     let names = NameServer::start(&[
@@ -138,7 +139,7 @@ fn all_is_well() {
         ("MEERKAT__TLS__CERTIFICATES__0__KEY", text(&key.display())),
         ("MEERKAT__STORAGE__MAIN", "postgres".to_owned()),
         ("MEERKAT__STORAGE__POSTGRES__URL", url),
-        // What this machine trusts.
+        // The system's trusted CAs.
         ("SSL_CERT_FILE", text(&authority.display())),
     ];
     let variables: Vec<(&str, &str)> = variables
@@ -146,21 +147,21 @@ fn all_is_well() {
         .map(|(name, value)| (*name, &**value))
         .collect();
 
-    // Before there is a server.
+    // Before the server starts.
     let before = doctor(&server, &variables, &["--json"]);
     let report = json(&before);
     assert_eq!(before.code, 0, "{report:#}");
-    expect(&report, "configuration", "no server answers here");
+    expect(&report, "configuration", "no server is running");
     expect(
         &report,
         "dns example.test",
         &format!("ok clients are sent to xmpp.example.test:{starttls} (127.0.0.1, ::1)"),
     );
-    expect(&report, "certificate example.test", "good.crt is for it");
+    expect(&report, "certificate example.test", "good.crt covers this domain");
     expect(
         &report,
         &format!("c2s [::]:{starttls}"),
-        "ok free for the server",
+        "ok the port is free",
     );
     expect(&report, "postgres", "its schema is 0");
 
@@ -173,12 +174,12 @@ fn all_is_well() {
     expect(
         &report,
         "configuration",
-        "ok no file, so the defaults: no fault, and the server runs with it",
+        "ok no file (using the defaults): valid, and in use by the server",
     );
     expect(
         &report,
         "credentials",
-        "ok no password that everybody knows",
+        "ok no default password is used",
     );
     expect(
         &report,
@@ -217,7 +218,7 @@ fn all_is_well() {
     expect(
         &report,
         "administrator",
-        "ok admin@example.test is configured; the account is not created yet",
+        "ok admin@example.test is configured; the account has not been created yet",
     );
     expect(&report, "clock", "ok the clock of the database");
     let findings = report["data"]["server"]["doctor"]["findings"]
@@ -243,7 +244,7 @@ fn all_is_well() {
         ),
         (2, 1, 1, 1, 1)
     );
-    // What depends on the machine may be worth a warning, and nothing else may.
+    // Only checks that depend on the machine may produce warnings.
     let machine = ["disk", "memory", "postgres"];
     let warned = findings.iter().filter(|f| {
         f["level"] == "warning" && !machine.contains(&f["check"].as_str().unwrap_or_default())
@@ -258,7 +259,7 @@ fn all_is_well() {
         "{people}"
     );
 
-    // And then its database goes.
+    // The database becomes unavailable.
     postgres.tell("stop");
     let without = doctor(&server, &variables, &[]);
     assert_eq!(without.code, 1);
@@ -278,7 +279,7 @@ fn all_is_well() {
 }
 
 #[test]
-fn much_is_wrong() {
+fn misconfigured_deployment_reports_every_problem() {
     let server = Server::absent();
     let s2s = free_port();
     let names = NameServer::start(&[
@@ -315,7 +316,7 @@ fn much_is_wrong() {
     expect(
         &report,
         "dns denied.test",
-        "failed _xmpp-client._tcp.denied.test says that there is no such service",
+        "failed _xmpp-client._tcp.denied.test declares the service unavailable",
     );
     expect(
         &report,
@@ -330,23 +331,23 @@ fn much_is_wrong() {
     expect(
         &report,
         "dns absent.test",
-        "warning no other server finds it",
+        "warning other servers cannot find this domain",
     );
     expect(
         &report,
         "dns absent.test",
-        "failed no client finds it: no SRV record, and no address",
+        "failed clients cannot find this domain: it has no SRV record and no address",
     );
     expect(
         &report,
         "certificate",
-        "expired.crt (denied.test) has expired",
+        "expired.crt (denied.test) expired",
     );
     expect(&report, "certificate", "failed tls.certificates[1].key: ");
     expect(
         &report,
         "certificate absent.test",
-        "failed no certificate has its name",
+        "failed no certificate covers this domain",
     );
     expect(
         &report,
@@ -358,14 +359,14 @@ fn much_is_wrong() {
         postgres.port()
     );
     expect(&report, "postgres", &place);
-    expect(&report, "postgres", "look at the URL's user and password");
+    expect(&report, "postgres", "check the URL's user and password");
     assert!(
         !said.out.contains("wrong@"),
         "a password is shown: {}",
         said.out
     );
 
-    // No configuration at all, and each of its faults with its place.
+    // An invalid configuration: each error is reported with its location.
     server.file(
         "meerkat.toml",
         "[general]\nhost = []\n[storage.postgres]\nurl = \"postgres://meerkat:meerkat@db.test/meerkat\"\n",
@@ -380,7 +381,7 @@ fn much_is_wrong() {
     );
     assert!(
         said.out
-            .contains("meerkat.toml:4: storage.postgres.url: has a password that everybody knows"),
+            .contains("meerkat.toml:4: storage.postgres.url: has a well-known password"),
         "{}",
         said.out
     );
@@ -390,15 +391,16 @@ fn much_is_wrong() {
         &["--config", config],
     );
     assert!(
-        !allowed.out.contains("a password that everybody knows"),
+        !allowed.out.contains("has a well-known"),
         "{}",
         allowed.out
     );
 }
 
-/// A server that may have such a password says so itself.
+/// `meerkat --check` rejects a well-known password, except in development or for a loopback
+/// address.
 #[test]
-fn a_password_that_everybody_knows() {
+fn well_known_password_is_rejected() {
     let server = Server::absent();
     let url = [(
         "MEERKAT__STORAGE__POSTGRES__URL",
@@ -410,8 +412,8 @@ fn a_password_that_everybody_knows() {
     assert_eq!(said.code, 1);
     assert_eq!(
         said.error,
-        "MEERKAT__STORAGE__POSTGRES__URL: storage.postgres.url: has a password that everybody knows, to a service that \
-         not only this machine can reach: set another; general.environment = \"development\" allows it\n"
+        "MEERKAT__STORAGE__POSTGRES__URL: storage.postgres.url: has a well-known password for a service that \
+         is not local: change the password; general.environment = \"development\" allows it\n"
     );
     for allowed in [
         [url[0], ("MEERKAT__GENERAL__ENVIRONMENT", "development")],

@@ -52,7 +52,8 @@ impl Deployment {
         }
     }
 
-    /// Everything that docs/install/debian.md asks for when the domain's address belongs to a web site.
+    /// Everything that docs/install/debian.md requires when the domain's address belongs to a web
+    /// site.
     fn complete() -> Deployment {
         let mut deployment = Deployment {
             certificate_names: ALL_NAMES.to_vec(),
@@ -155,7 +156,7 @@ fn expect_advice(report: &Value, check: &str, expected: &str) {
     assert!(is_found, "{check}: {expected}\nis not in\n{report:#}");
 }
 
-/// A web server that answers every request with this status. Returns its port.
+/// Starts a web server that responds to every request with this status. Returns its port.
 fn web_site(status: u16) -> u16 {
     let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
     let port = listener.local_addr().expect("bound").port();
@@ -187,7 +188,7 @@ fn a_domain_without_an_address_has_dead_urls() {
         expect(
             &report,
             check,
-            &format!("failed https://example.test:{} is dead", deployment.https),
+            &format!("failed https://example.test:{} is unreachable", deployment.https),
         );
         expect_advice(&report, check, &advice);
     }
@@ -230,7 +231,7 @@ fn a_domain_without_an_address_has_dead_urls() {
         "dns example.test",
         &format!("add to the zone: {record}"),
     );
-    expect(&report, "administrator", "warning none is configured");
+    expect(&report, "administrator", "warning no administrator is configured");
 }
 
 #[test]
@@ -282,9 +283,9 @@ fn localhost_has_no_failure() {
     expect(
         &report,
         "web client localhost",
-        "warning its files are not installed",
+        "warning the web client's files are not installed",
     );
-    expect(&report, "administrator", "ok none is configured");
+    expect(&report, "administrator", "ok no administrator is configured");
 }
 
 #[test]
@@ -301,7 +302,7 @@ fn a_host_beside_a_web_site_passes() {
 
 #[test]
 fn the_host_of_the_urls_must_be_in_the_certificate() {
-    // The second machine cannot reach itself by name, and still sees its own certificate.
+    // The second machine cannot reach itself by name, but `doctor` still checks its certificate.
     for machine in ["127.0.0.1", "127.0.0.3"] {
         let deployment = Deployment {
             machine,

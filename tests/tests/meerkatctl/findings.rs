@@ -2,7 +2,7 @@
 
 use crate::server::Server;
 
-/// The first line of a check.
+/// Returns the first line that `doctor` prints for a check.
 #[track_caller]
 pub fn finding(server: &Server, check: &str) -> String {
     let said = server.ctl(&["doctor"]).out;

@@ -1,11 +1,11 @@
-//! What somebody sees who starts it for the first time.
+//! The output of the server's first start.
 
 use std::process::Command;
 
 use crate::server::{Server, run};
 
 #[test]
-fn what_it_prints_is_short_and_the_command_works_as_printed() {
+fn startup_output_is_short_and_its_command_works_as_printed() {
     // No warning about the open-file limit of this machine.
     let server = Server::start_with(&[("MEERKAT__LIMITS__CONNECTIONS", "100")]);
     let log = server.log();
@@ -32,7 +32,7 @@ fn what_it_prints_is_short_and_the_command_works_as_printed() {
         .find(|line| line.contains("registerUser"))
         .expect("the command");
     let mut shell = Command::new("sh");
-    // Another terminal, without this one's variables.
+    // Simulate a second terminal, which lacks the server's environment variables.
     shell
         .args(["-c", command])
         .current_dir("/")
@@ -40,22 +40,22 @@ fn what_it_prints_is_short_and_the_command_works_as_printed() {
         .env("PATH", "/usr/bin:/bin");
     assert_eq!(
         run(shell, "secret\n").done(),
-        "The account juliet@localhost was made\n"
+        "The account juliet@localhost was created\n"
     );
 }
 
 #[test]
-fn what_keeps_it_from_starting_is_said() {
+fn startup_failure_reports_its_cause() {
     let server = Server::start();
     let port = server.client_port().port().to_string();
     let other = Server::absent();
     let output = other
         .command(&[("MEERKAT__LISTEN__C2S__0__PORT", &port)])
         .output()
-        .expect("it ends");
+        .expect("the process exits");
     assert_eq!(output.status.code(), Some(1));
     let error = String::from_utf8(output.stderr).expect("UTF-8");
     let expected = format!("meerkat: cannot listen on 127.0.0.1:{port} (listen.c2s[0].port): ");
     assert!(error.starts_with(&expected), "{error}");
-    assert!(!other.socket().exists(), "it leaves no socket behind");
+    assert!(!other.socket().exists(), "the control socket is removed");
 }

@@ -6,10 +6,10 @@ use std::net::TcpStream;
 use crate::client::Client;
 use crate::server::Server;
 
-/// The status of an HTTP request's answer.
+/// Sends an HTTP request and returns the response's status code.
 pub fn ask(server: &Server, method: &str, path: &str, body: &str) -> String {
     let http = server.json(&["status"])["server"]["status"]["http"][0]["address"].clone();
-    let mut stream = TcpStream::connect(http.as_str().expect("an address")).expect("it listens");
+    let mut stream = TcpStream::connect(http.as_str().expect("an address")).expect("a connection");
     let length = body.len();
     let head = format!(
         "{method} {path} HTTP/1.1\r\nHost: x\r\nConnection: close\r\nContent-Length: {length}\r\n\r\n"
@@ -20,7 +20,7 @@ pub fn ask(server: &Server, method: &str, path: &str, body: &str) -> String {
     answer.split(' ').nth(1).expect("a status").to_owned()
 }
 
-/// The paths of a slot's two URLs.
+/// Requests an upload slot and returns the paths of its PUT and GET URLs.
 pub fn slot(server: &Server, file: &str, size: u64) -> (String, String) {
     let mut juliet = Client::login(server.client_port(), "juliet", "balcony");
     juliet.send(&format!(

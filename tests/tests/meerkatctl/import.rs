@@ -22,14 +22,14 @@ benvolio,localhost,peace
 
 const REFUSED: &str = "line 5: a row is jid,password or user,domain,password; this one has 1 fields
 line 6: this server does not serve its domain
-line 7: a password has at least one character, and no control characters
+line 7: a password must be non-empty and must not contain control characters
 line 8: a row is jid,password or user,domain,password; this one has 4 fields
-line 9: a quoted field ends with a quote, behind which a comma follows
-5 lines were refused
+line 9: a quoted field must end with a quote, followed by a comma or a line break
+5 lines were rejected
 ";
 
 #[test]
-fn every_bad_line_is_named_and_the_others_make_accounts() {
+fn invalid_lines_are_reported_and_valid_lines_are_imported() {
     let server = Server::start();
     let file = server.file("users.csv", CSV);
     let said = server.ctl(&[
@@ -40,7 +40,7 @@ fn every_bad_line_is_named_and_the_others_make_accounts() {
     ]);
     assert_eq!(
         (said.code, said.out.as_str(), said.error.as_str()),
-        (1, "3 accounts were made\n", REFUSED)
+        (1, "3 accounts were created\n", REFUSED)
     );
     let users = server
         .ctl(&["account", "listUsers", "--domain", "localhost"])
@@ -54,7 +54,7 @@ fn every_bad_line_is_named_and_the_others_make_accounts() {
 }
 
 #[test]
-fn from_standard_input_and_as_json() {
+fn import_reads_standard_input_and_prints_json() {
     let server = Server::start();
     let import = ["account", "importUsers", "--filename", "-", "--json"];
     let said = server.ctl_with_input(&import, "romeo@localhost,a\n");
@@ -74,12 +74,12 @@ fn from_standard_input_and_as_json() {
     assert_eq!(value["data"]["account"]["importUsers"], result);
     assert_eq!(
         said.error,
-        format!("line 1: {message}\n1 line was refused\n")
+        format!("line 1: {message}\n1 line was rejected\n")
     );
 }
 
 #[test]
-fn what_cannot_be_read_imports_nothing() {
+fn unreadable_file_imports_nothing() {
     let server = Server::start();
     let missing = server.folder().join("missing.csv");
     let missing = missing.to_str().expect("UTF-8");
@@ -87,7 +87,7 @@ fn what_cannot_be_read_imports_nothing() {
         .ctl(&["account", "importUsers", "--filename", missing])
         .wrong_usage();
     assert!(
-        said.starts_with(&format!("{missing} cannot be read: ")),
+        said.starts_with(&format!("failed to read {missing}: ")),
         "{said}"
     );
 
@@ -111,10 +111,10 @@ fn what_cannot_be_read_imports_nothing() {
     );
 }
 
-/// Far more than one request holds, with line numbers that count on over the parts, and a row that is
-/// longer than any request.
+/// The file needs many requests, and line numbers continue across them. One row exceeds the size
+/// limit of a request.
 #[test]
-fn a_file_of_many_parts() {
+fn large_file_is_imported_in_batches() {
     let server = Server::start();
     let good = |number: usize| format!("user{number}@localhost,{}\n", "long".repeat(40));
     let mut csv: String = (1..=200).map(good).collect();
@@ -122,14 +122,14 @@ fn a_file_of_many_parts() {
     csv.push_str(&format!("giant@localhost,{}\n", "x".repeat(1 << 20)));
     csv.push_str("last@localhost,x\n");
     let said = server.ctl_with_input(&["account", "importUsers"], &csv);
-    assert_eq!(said.out, "201 accounts were made\n");
+    assert_eq!(said.out, "201 accounts were created\n");
     let refused = "line 201: a row is jid,password or user,domain,password; this one has 1 fields\n\
-                   line 202: this row is too long\n2 lines were refused\n";
+                   line 202: this row is too long\n2 lines were rejected\n";
     assert_eq!(said.error, refused);
 }
 
 #[test]
-fn a_bar_is_drawn_on_a_terminal_alone() {
+fn progress_bar_is_drawn_only_on_a_terminal() {
     let server = Server::start();
     let on_terminal = |name: &str, options: &str| {
         let list = server.file("users.csv", &format!("{name}@localhost,x\n"));
@@ -148,7 +148,7 @@ fn a_bar_is_drawn_on_a_terminal_alone() {
     };
     let seen = on_terminal("romeo", "");
     assert!(
-        seen.contains("] 100 %  1 account") && seen.contains("1 account was made"),
+        seen.contains("] 100 %  1 account") && seen.contains("1 account was created"),
         "{seen:?}"
     );
     let seen = on_terminal("juliet", "--json");
@@ -158,10 +158,10 @@ fn a_bar_is_drawn_on_a_terminal_alone() {
     );
 }
 
-/// Half of them by keys, under MongooseIM's names, and half by passwords. What was imported before is passed over when the
-/// list is imported again.
+/// Half of the accounts have SCRAM credentials, under MongooseIM's column names, and half have
+/// passwords. A second import skips the accounts that already exist.
 #[test]
-fn hundreds_of_accounts_by_keys_and_by_passwords() {
+fn hundreds_of_accounts_are_imported_with_credentials_or_passwords() {
     let server = Server::start();
     let keys: Vec<String> = ScramHash::ALL.into_iter().map(mongoose).collect();
     let row = |number: usize| match number % 2 {
@@ -180,13 +180,13 @@ fn hundreds_of_accounts_by_keys_and_by_passwords() {
     let import = ["account", "importUsers"];
     assert_eq!(
         server.ctl_with_input(&import, &list(100)).done(),
-        "100 accounts were made\n"
+        "100 accounts were created\n"
     );
 
     let said = server.ctl_with_input(&import, &list(400));
     assert_eq!(
         (said.code, said.out.as_str()),
-        (1, "300 accounts were made\n")
+        (1, "300 accounts were created\n")
     );
     let refused: Vec<&str> = said.error.lines().collect();
     assert_eq!(refused.len(), 101);
@@ -199,16 +199,16 @@ fn hundreds_of_accounts_by_keys_and_by_passwords() {
             )
         );
     }
-    assert_eq!(refused[100], "100 lines were refused");
+    assert_eq!(refused[100], "100 lines were rejected");
     for name in ["user0", "user1", "user398", "user399"] {
         Client::login(server.client_port(), name, "somewhere");
     }
 }
 
-/// Of the password of `Client::login`.
+/// Returns the SCRAM credentials for the password of `Client::login`, in MongooseIM's format.
 fn mongoose(hash: ScramHash) -> String {
     let secret =
-        ScramSecret::derive(hash, "secret", b"a salt of 16 byt", 4096).expect("a fair password");
+        ScramSecret::derive(hash, "secret", b"a salt of 16 byt", 4096).expect("a valid password");
     let [salt, stored_key, server_key] =
         [secret.salt, secret.stored_key, secret.server_key].map(|part| BASE64.encode(part));
     format!(
@@ -217,9 +217,10 @@ fn mongoose(hash: ScramHash) -> String {
     )
 }
 
-/// ejabberd and Prosody keep one hash: its accounts can be used, and the operator learns of the mechanisms that cannot.
+/// ejabberd and Prosody store credentials for one hash. Their accounts can log in, and the import
+/// reports the mechanisms that they cannot use.
 #[test]
-fn a_hash_without_keys_is_reported() {
+fn mechanisms_without_credentials_are_reported() {
     let server = Server::start();
     let secret = ScramSecret::derive(ScramHash::Sha1, "secret", b"a salt of 16 byt", 4096)
         .expect("a password");
@@ -228,21 +229,21 @@ fn a_hash_without_keys_is_reported() {
     let names = "username;server_host;password;serverkey;salt;iterationcount\n";
     let row = |name| format!("{names}{name};localhost;{stored_key};{server_key};{salt};4096\n");
     let said = server.ctl_with_input(&["account", "importUsers"], &row("romeo"));
-    assert_eq!((said.code, said.out.as_str()), (0, "1 account was made\n"));
-    let missing = "1 account has no keys for SCRAM-SHA-256, which the domain offers: see auth.mechanisms\n\
-                   1 account has no keys for SCRAM-SHA-512, which the domain offers: see auth.mechanisms\n";
+    assert_eq!((said.code, said.out.as_str()), (0, "1 account was created\n"));
+    let missing = "1 account has no credentials for SCRAM-SHA-256, which the domain offers: see auth.mechanisms\n\
+                   1 account has no credentials for SCRAM-SHA-512, which the domain offers: see auth.mechanisms\n";
     assert_eq!(said.error, missing);
     let said = server.ctl_with_input(&["account", "importUsers", "--json"], &row("juliet"));
     let value: serde_json::Value = serde_json::from_str(&said.out).expect("JSON");
     let result = &value["data"]["account"]["importUsers"];
     assert_eq!(result["withoutKeys"], json!({ "SHA-256": 1, "SHA-512": 1 }));
 
-    // Who shows the password gets the others.
+    // A login with the plain password adds the missing credentials.
     Client::login(server.client_port(), "romeo", "orchard");
     assert!(
         server
             .log()
-            .contains("keys were added to those of a password"),
+            .contains("added missing SCRAM credentials to an account"),
         "{}",
         server.log()
     );
@@ -256,7 +257,7 @@ fn white_space_never_enters_a_password_silently() {
     let said = server.ctl_with_input(&["account", "importUsers"], csv);
     assert_eq!(
         (said.code, said.out.as_str()),
-        (1, "3 accounts were made\n")
+        (1, "3 accounts were created\n")
     );
     for line in 4..=7 {
         let message = format!("line {line}: the password begins or ends with white space");

@@ -8,7 +8,7 @@ use crate::client::Client;
 use crate::server::Server;
 
 #[test]
-fn started_waits_for_a_server_that_comes_later() {
+fn started_waits_for_a_server_that_starts_later() {
     let mut server = Server::absent();
     let socket = server.socket().to_str().expect("UTF-8").to_owned();
     let waiting = thread::spawn(move || {
@@ -17,7 +17,7 @@ fn started_waits_for_a_server_that_comes_later() {
     thread::sleep(Duration::from_millis(300));
     assert!(!waiting.is_finished());
     server.run(&[]);
-    let said = waiting.join().expect("it ends");
+    let said = waiting.join().expect("the thread finishes");
     assert!(
         said.starts_with("The server meerkat@") && said.ends_with(" is ready\n"),
         "{said}"
@@ -29,7 +29,7 @@ fn started_waits_for_a_server_that_comes_later() {
 }
 
 #[test]
-fn status_says_what_is_served_and_where() {
+fn status_reports_domains_and_listeners() {
     let server = Server::start_with(&[("MEERKAT__GENERAL__HOSTS", "localhost,capulet.example")]);
     let status = server.json(&["status"]);
     assert_eq!(
@@ -84,14 +84,14 @@ fn status_says_what_is_served_and_where() {
 }
 
 #[test]
-fn stop_ends_the_streams_and_waits() {
+fn stop_closes_the_streams_and_waits() {
     let mut server = Server::start();
     server.account("juliet");
     let port = server.client_port();
     let one = Client::login(port, "juliet", "balcony");
     let other = Client::login(port, "juliet", "chamber");
     assert_eq!(server.ctl(&["stop"]).done(), "The server has stopped\n");
-    assert!(!server.socket().exists(), "the socket's file is left");
+    assert!(!server.socket().exists(), "the socket file still exists");
     assert_eq!(server.wait(), Some(0));
     for client in [one, other] {
         let last_words = client.rest();
@@ -100,7 +100,7 @@ fn stop_ends_the_streams_and_waits() {
     }
     assert_eq!(server.ctl(&["stop"]).code, 3);
 
-    // What it had is there when it starts again, and what it says as JSON.
+    // The account survives a restart. This time, check the JSON output of `stop`.
     server.run(&[]);
     server.started();
     server
@@ -118,13 +118,13 @@ fn stop_without_waiting() {
     let mut server = Server::start();
     assert_eq!(
         server.ctl(&["stop", "--no-wait"]).done(),
-        "The server stops\n"
+        "The server is stopping\n"
     );
     assert_eq!(server.wait(), Some(0));
 }
 
 #[test]
-fn a_signal_stops_it_as_well() {
+fn sigterm_stops_the_server() {
     let mut server = Server::start();
     server.signal("-TERM");
     assert_eq!(server.wait(), Some(0));
@@ -132,16 +132,16 @@ fn a_signal_stops_it_as_well() {
 }
 
 #[test]
-fn only_its_owner_may_command_it() {
+fn control_socket_is_accessible_only_to_its_owner() {
     let server = Server::start();
     let mode =
-        |path: &std::path::Path| path.metadata().expect("it is there").permissions().mode() & 0o777;
+        |path: &std::path::Path| path.metadata().expect("the path exists").permissions().mode() & 0o777;
     assert_eq!(mode(&server.socket()), 0o600);
     assert_eq!(mode(&server.data()), 0o700);
 }
 
 #[test]
-fn what_a_killed_server_left_is_replaced_and_a_live_one_is_not() {
+fn stale_control_socket_is_replaced_and_a_live_one_is_not() {
     let mut server = Server::start();
     server.signal("-KILL");
     assert_eq!(server.wait(), None);
@@ -150,15 +150,15 @@ fn what_a_killed_server_left_is_replaced_and_a_live_one_is_not() {
     server.run(&[]);
     server.started();
 
-    // Another one beside it, which does not even share the database.
+    // A second server uses the same data directory, but a different store.
     let output = server
         .command(&[("MEERKAT__STORAGE__MAIN", "memory")])
         .output()
-        .expect("it ends");
+        .expect("the process exits");
     assert_eq!(output.status.code(), Some(1));
     let error = String::from_utf8(output.stderr).expect("UTF-8");
     assert!(
-        error.contains("a server answers on ") && error.contains("ctl.sock already"),
+        error.contains("a server is already listening on ") && error.contains("ctl.sock: stop it"),
         "{error}"
     );
     server.ctl(&["status"]).done();

@@ -34,7 +34,7 @@ fn urls(slot: &str) -> [String; 2] {
 
 fn connect(server: &Server) -> TcpStream {
     let address = server.json(&["status"])["server"]["status"]["http"][0]["address"].clone();
-    let stream = TcpStream::connect(address.as_str().expect("an address")).expect("it listens");
+    let stream = TcpStream::connect(address.as_str().expect("an address")).expect("a connection");
     stream
         .set_read_timeout(Some(std::time::Duration::from_secs(60)))
         .expect("a timeout");

@@ -1,5 +1,5 @@
-//! The operator's tool against a running server, both the real binaries (docs/reference/meerkatctl.md;
-//! docs/reference/meerkatctl.md).
+//! Tests of the `meerkatctl` binary against a running `meerkat` binary
+//! (docs/reference/meerkatctl.md).
 
 mod accounts;
 mod archives;

@@ -1,4 +1,4 @@
-//! Clients that know less than the specifications want, and what an operator switches off for them.
+//! Clients that do not fully implement the specifications, and the settings that accommodate them.
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD as BASE64;
@@ -10,12 +10,12 @@ use sasl::common::scram::Sha256;
 use crate::client::Client;
 use crate::server::Server;
 
-/// Logs in by SCRAM, and gives up at a challenge with anything in it but nonce, salt and iterations. (RFC 5802 section
-/// 5.1 wants such attributes ignored.) `Err`: the challenge.
+/// Logs in with SCRAM. Returns the challenge as an error if it has attributes other than the nonce,
+/// salt and iteration count, although RFC 5802 section 5.1 requires clients to ignore them.
 fn log_in(server: &Server, domain: &str) -> Result<(), String> {
     let mut client = Client::connected(server.client_port(), domain);
     let mut scram = Scram::<Sha256>::new("tybalt", "secret", ChannelBinding::None)
-        .expect("there is chance enough");
+        .expect("a random nonce");
     let first = BASE64.encode(scram.initial());
     client.send(&format!(
         "<auth xmlns='urn:ietf:params:xml:ns:xmpp-sasl' mechanism='SCRAM-SHA-256'>{first}</auth>"
@@ -33,7 +33,7 @@ fn log_in(server: &Server, domain: &str) -> Result<(), String> {
     if names != ["r=", "s=", "i="] {
         return Err(text);
     }
-    let proof = BASE64.encode(scram.response(&challenge).expect("a fair challenge"));
+    let proof = BASE64.encode(scram.response(&challenge).expect("a valid challenge"));
     client.send(&format!(
         "<response xmlns='urn:ietf:params:xml:ns:xmpp-sasl'>{proof}</response>"
     ));
@@ -41,7 +41,7 @@ fn log_in(server: &Server, domain: &str) -> Result<(), String> {
     Ok(())
 }
 
-/// XEP-0474, for the whole server and for one of its domains.
+/// Downgrade protection (XEP-0474) can be disabled for one domain or for the whole server.
 #[test]
 fn a_client_that_fails_on_new_attributes_logs_in_without_downgrade_protection() {
     let mut server = Server::absent();
@@ -61,7 +61,7 @@ fn a_client_that_fails_on_new_attributes_logs_in_without_downgrade_protection() 
         ];
         server.ctl_with_input(&register, "secret\n").done();
     }
-    let refused = log_in(&server, "localhost").expect_err("the attribute is there by default");
+    let refused = log_in(&server, "localhost").expect_err("the attribute is sent by default");
     assert!(refused.contains(",h="), "{refused}");
     assert_eq!(log_in(&server, "capulet.example"), Ok(()));
 

@@ -24,7 +24,7 @@ fn connect(address: SocketAddr) -> TcpStream {
     stream
 }
 
-/// Everything that the server sends until it closes the connection.
+/// Sends a request and returns everything that the server sends until it closes the connection.
 fn exchange(address: SocketAddr, request: &str) -> String {
     let (mut stream, mut answer) = (connect(address), String::new());
     stream.write_all(request.as_bytes()).expect("sent");
@@ -71,7 +71,7 @@ fn the_soft_limit_is_raised_to_the_hard_one() {
     );
     let report = server.ctl(&["doctor"]).out;
     assert!(
-        report.contains("this server may have 1024 files open"),
+        report.contains("this server can open 1024 files"),
         "{report}"
     );
 }
@@ -116,7 +116,7 @@ fn a_full_server_refuses_connections_and_answers_probes() {
         server
             .ctl(&["doctor"])
             .out
-            .contains("it is full, and refuses new connections")
+            .contains("the limit is reached, and new connections are rejected")
     );
     server.account("romeo");
     juliet.send("<message to='romeo@localhost' type='chat'><body>saved</body></message>");

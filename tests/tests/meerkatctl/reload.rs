@@ -16,9 +16,9 @@ fn start(text: &str) -> Server {
 }
 
 #[test]
-fn it_says_what_it_applied_and_what_needs_a_restart() {
+fn reload_reports_applied_changes_and_required_restarts() {
     let server = start("general.log_level = \"info\"\n");
-    let nothing = "The configuration was read again; nothing in it has changed\n";
+    let nothing = "The configuration was reloaded; nothing has changed\n";
     assert_eq!(server.ctl(&RELOAD).done(), nothing);
 
     server.file(
@@ -31,7 +31,7 @@ fn it_says_what_it_applied_and_what_needs_a_restart() {
                     Applied to new connections:\n  limits.stanza_depth: 100 -> 8\nNeeds a restart:\n  general.hosts: [\"localhost\"] -> [\"localhost\", \"capulet.example\"]\n";
     assert_eq!(said, expected);
     assert_eq!(server.ctl(&["server", "getLoglevel"]).done(), "debug\n");
-    // What needs a restart needs it still.
+    // A second reload still reports the change that needs a restart.
     let host = json!({
         "key": "general.hosts", "old": "[\"localhost\"]", "new": "[\"localhost\", \"capulet.example\"]"
     });
@@ -44,7 +44,7 @@ fn it_says_what_it_applied_and_what_needs_a_restart() {
 }
 
 #[test]
-fn all_faults_are_named_and_nothing_is_applied() {
+fn all_errors_are_reported_and_nothing_is_applied() {
     let server = start("general.log_level = \"warn\"\n");
     server.file(
         "meerkat.toml",
@@ -84,8 +84,8 @@ fn certificates_that_cannot_be_used_are_refused() {
     assert!(said.error.contains("/nowhere/tls."), "{}", said.error);
 }
 
-/// `--data` goes before `general.data_dir`, so that a change of it changes nothing; what a restart would
-/// take is said.
+/// `--data` overrides `general.data_dir`, so a change to that key has no effect. Only changes that
+/// a restart would apply are reported.
 #[test]
 fn the_database_needs_a_restart() {
     let server = start("");
@@ -100,7 +100,7 @@ fn the_database_needs_a_restart() {
 }
 
 #[test]
-fn sighup_does_and_logs_the_same() {
+fn sighup_reloads_and_logs_like_the_reload_command() {
     let server = start("");
     server.file("meerkat.toml", "limits.roster_items = 7\n");
     server.ctl(&RELOAD).done();
@@ -109,7 +109,7 @@ fn sighup_does_and_logs_the_same() {
     let changes = || {
         let log = server.log();
         log.lines()
-            .filter(|line| line.contains("a change of the configuration: applied"))
+            .filter(|line| line.contains("configuration changed: applied"))
             .count()
     };
     for _ in 0..300 {
@@ -128,20 +128,20 @@ fn sighup_does_and_logs_the_same() {
         "{log}"
     );
 
-    // A fault is logged, and changes nothing.
+    // An invalid configuration is logged and not applied.
     server.file("meerkat.toml", "nonsense\n");
     server.signal("-HUP");
     for _ in 0..300 {
-        if server.log().contains("the configuration is not reloaded: ") {
+        if server.log().contains("failed to reload the configuration: ") {
             return;
         }
         sleep(Duration::from_millis(100));
     }
-    panic!("the fault is not in the log: {}", server.log());
+    panic!("the error is not in the log: {}", server.log());
 }
 
 #[test]
-fn the_log_level() {
+fn log_level_is_read_set_and_reset_by_reload() {
     let server = start("");
     let level = || server.ctl(&["server", "getLoglevel"]).done();
     assert_eq!(level(), "info\n");
@@ -169,7 +169,7 @@ fn the_log_level() {
         server.json(&["server", "setLoglevel", "--level", "warn"])["server"]["setLoglevel"],
         "The log level is warn"
     );
-    // A reload brings back what the configuration says.
+    // A reload restores the configured level.
     assert_eq!(
         server.ctl(&RELOAD).done(),
         "Applied:\n  general.log_level: \"warn\" -> \"info\"\n"

@@ -13,7 +13,8 @@ fn report(client: &mut Client, jid: &str, report: &str) {
     assert!(answer.contains("type='result'"), "{answer}");
 }
 
-/// Sorted by JID and without times: two reports can fall into the same millisecond.
+/// Returns the reports sorted by JID and without times, because two reports can have the same
+/// timestamp.
 fn list(server: &Server, options: &[&str]) -> Vec<Value> {
     let mut answer = server.json(&[&["report", "list"], options].concat());
     let Value::Array(mut reports) = answer["report"]["list"].take() else {

@@ -4,7 +4,7 @@ use crate::server::Server;
 const HALL: &str = "hall@conference.localhost";
 
 #[test]
-fn a_room_from_its_making_to_its_end() {
+fn room_is_created_configured_moderated_and_destroyed() {
     let server = Server::start();
     server.account("romeo");
     server.account("juliet");
@@ -17,7 +17,7 @@ fn a_room_from_its_making_to_its_end() {
     };
     assert_eq!(
         muc("listRoomUsers").refused(),
-        format!("there is no room {HALL}")
+        format!("the room {HALL} does not exist")
     );
     let long_nick = "r".repeat(200);
     assert!(
@@ -30,7 +30,7 @@ fn a_room_from_its_making_to_its_end() {
     muc("createInstantRoom --owner romeo@localhost").done();
     assert_eq!(
         muc("createInstantRoom --owner juliet@localhost").refused(),
-        format!("the room {HALL} exists already")
+        format!("the room {HALL} already exists")
     );
     muc("changeRoomConfiguration --set membersonly=1 --set roomname=Feast").done();
     assert!(
@@ -98,7 +98,7 @@ fn a_room_from_its_making_to_its_end() {
 
 /// XEP-0045 section 11.2.
 #[test]
-fn occupants_are_told_when_the_server_stops() {
+fn occupants_are_notified_when_the_server_stops() {
     let server = Server::start();
     server.account("juliet");
     let mut juliet = Client::login(server.client_port(), "juliet", "balcony");

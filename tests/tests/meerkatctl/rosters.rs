@@ -54,7 +54,7 @@ fn contacts_are_listed_added_changed_and_deleted() {
         "romeo@localhost  subscription none, name \"My love\", groups \"Montagues\" \"Verona\"\n";
     assert_eq!(server.ctl(&list).done(), line);
 
-    // Again: name and groups are those that are said.
+    // Adding the contact again replaces its name and groups.
     of("addContact", "romeo@localhost", &[]).done();
     assert_eq!(
         server.ctl(&list).done(),
@@ -102,7 +102,7 @@ fn contacts_are_listed_added_changed_and_deleted() {
 }
 
 #[test]
-fn requests_that_wait_are_seen() {
+fn pending_subscription_requests_are_listed() {
     let server = Server::start();
     server.account("juliet");
     server.account("romeo");
@@ -126,7 +126,7 @@ fn requests_that_wait_are_seen() {
 }
 
 #[test]
-fn what_no_roster_holds_is_refused() {
+fn invalid_roster_items_are_rejected() {
     let server = Server::start_with(&[
         ("MEERKAT__LIMITS__ROSTER_ITEMS", "1"),
         ("MEERKAT__LIMITS__ROSTER_NAME_BYTES", "4"),
@@ -147,7 +147,7 @@ fn what_no_roster_holds_is_refused() {
     );
     assert_eq!(
         add("juliet@localhost", "juliet@localhost", &[]),
-        "an account is not its own contact"
+        "an account cannot be its own contact"
     );
     assert!(add("juliet@localhost", "a@localhost/r", &[]).contains("has a resource"));
     assert!(
@@ -156,11 +156,11 @@ fn what_no_roster_holds_is_refused() {
     let groups = ["--groups", "[\"a\",\"b\",\"c\"]"];
     assert_eq!(
         add("juliet@localhost", "a@localhost", &groups),
-        "a contact is in at most 2 groups"
+        "a contact can be in at most 2 groups"
     );
     assert_eq!(
         add("juliet@localhost", "a@localhost", &["--groups", ""]),
-        "a group has a name"
+        "a group name must not be empty"
     );
     assert!(
         add("juliet@localhost", "a@localhost", &["--groups", "[1"]).contains("not a JSON list")

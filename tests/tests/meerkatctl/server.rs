@@ -1,4 +1,4 @@
-//! A real server process on a folder of its own, and the tool beside it.
+//! Runs a real server process in its own directory, and `meerkatctl` against it.
 
 use std::fs::{self, File};
 use std::io::Write;
@@ -16,7 +16,7 @@ pub struct Server {
     folder: TempDir,
 }
 
-/// What the tool said.
+/// The exit code and output of a command.
 pub struct Said {
     pub code: i32,
     pub out: String,
@@ -24,7 +24,7 @@ pub struct Said {
 }
 
 impl Server {
-    /// Starts one and waits until it is ready.
+    /// Starts a server and waits until it is ready.
     pub fn start() -> Server {
         Server::start_with(&[])
     }
@@ -32,29 +32,29 @@ impl Server {
     pub fn start_with(variables: &[(&str, &str)]) -> Server {
         let mut server = Server {
             child: None,
-            folder: TempDir::new().expect("a folder"),
+            folder: TempDir::new().expect("a directory"),
         };
         server.run(variables);
         server.started();
         server
     }
 
-    /// Waits until it is ready.
+    /// Waits until the server is ready.
     #[track_caller]
     pub fn started(&self) {
         let said = self.ctl(&["started", "--timeout", "60"]);
         assert_eq!(said.code, 0, "{}\n{}", said.error, self.log());
     }
 
-    /// A folder, and nobody there yet.
+    /// Creates the server's directory without starting the process.
     pub fn absent() -> Server {
         Server {
             child: None,
-            folder: TempDir::new().expect("a folder"),
+            folder: TempDir::new().expect("a directory"),
         }
     }
 
-    /// Starts the process, and does not wait.
+    /// Starts the process without waiting for it to be ready.
     pub fn run(&mut self, variables: &[(&str, &str)]) {
         self.spawn(self.command(variables));
     }
@@ -71,7 +71,8 @@ impl Server {
         self.child = Some(child);
     }
 
-    /// As it is started: with any free ports, and a listener without TLS for clients of the barest kind.
+    /// Returns the command that starts the server on free ports, with a listener without TLS for
+    /// the minimal test client.
     pub fn command(&self, variables: &[(&str, &str)]) -> Command {
         let mut command = Command::new(&binaries().server);
         command.arg("--data").arg(self.data());
@@ -102,7 +103,7 @@ impl Server {
         command
     }
 
-    /// `command`, as the last arguments of a program that executes them.
+    /// Returns `command` as the last arguments of a wrapper program that executes them.
     pub fn wrapped(&self, wrapper: &[&str], variables: &[(&str, &str)]) -> Command {
         wrap(wrapper, &self.command(variables))
     }
@@ -122,7 +123,7 @@ impl Server {
         )
     }
 
-    /// The JSON of a command that is done.
+    /// Runs a command with `--json`, asserts success and returns the `data` member.
     pub fn json(&self, arguments: &[&str]) -> Value {
         let said = self.ctl(&[arguments, &["--json"]].concat());
         let mut value: Value = serde_json::from_str(&said.done()).expect("one line of JSON");
@@ -189,7 +190,7 @@ impl Server {
     }
 
     pub fn pid(&self) -> u32 {
-        self.child.as_ref().expect("it runs").id()
+        self.child.as_ref().expect("a running server").id()
     }
 
     pub fn signal(&self, signal: &str) {
@@ -203,13 +204,13 @@ impl Server {
         );
     }
 
-    /// The exit code, once it has ended.
+    /// Waits for the process to exit. Returns its exit code, or `None` if a signal killed it.
     pub fn wait(&mut self) -> Option<i32> {
         self.child
             .take()
-            .expect("it runs")
+            .expect("a running server")
             .wait()
-            .expect("it ends")
+            .expect("the process exits")
             .code()
     }
 }
@@ -224,19 +225,19 @@ impl Drop for Server {
 }
 
 impl Said {
-    /// What it printed; it is a fault if it was not done.
+    /// Asserts that the command succeeded, and returns its standard output.
     #[track_caller]
     pub fn done(self) -> String {
         assert_eq!(
             self.code, 0,
-            "it printed {:?} and {:?}",
+            "the command printed {:?} and {:?}",
             self.out, self.error
         );
         assert_eq!(self.error, "");
         self.out
     }
 
-    /// Why it was refused.
+    /// Asserts that the command failed with exit code 1, and returns its error message.
     #[track_caller]
     pub fn refused(self) -> String {
         assert_eq!((self.code, self.out.as_str()), (1, ""), "{}", self.error);
@@ -251,7 +252,7 @@ impl Said {
     }
 }
 
-/// The tool, with nothing of this process's environment that concerns it.
+/// Runs `meerkatctl` without the inherited environment variables that select a server.
 pub fn tool(arguments: &[&str], input: &str) -> Said {
     let mut command = Command::new(&binaries().tool);
     command
@@ -267,18 +268,18 @@ pub fn run(mut command: Command, input: &str) -> Said {
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())
         .stderr(Stdio::piped());
-    let mut child = command.spawn().expect("it starts");
-    // It need not read what it is given.
+    let mut child = command.spawn().expect("the process starts");
+    // The process may exit without reading its input.
     let _ = child
         .stdin
         .take()
-        .expect("its input")
+        .expect("piped standard input")
         .write_all(input.as_bytes());
     let Output {
         status,
         stdout,
         stderr,
-    } = child.wait_with_output().expect("it ends");
+    } = child.wait_with_output().expect("the process exits");
     let text = |bytes| String::from_utf8(bytes).expect("UTF-8");
     Said {
         code: status.code().expect("an exit code"),
@@ -317,7 +318,8 @@ pub struct Binaries {
     pub tool: PathBuf,
 }
 
-/// The binaries that `tests/run` has built; else they are built now, as these tests were.
+/// Returns the binaries that `tests/run` built, or builds them with the same profile as these
+/// tests.
 pub fn binaries() -> &'static Binaries {
     static BINARIES: OnceLock<Binaries> = OnceLock::new();
     BINARIES.get_or_init(
@@ -331,8 +333,8 @@ pub fn binaries() -> &'static Binaries {
     )
 }
 
-/// With the whole workspace's features, or all that they depend on would be built once more. They are made for
-/// `server/tests/binaries.rs`.
+/// Builds the binaries as prerequisites of `server/tests/binaries.rs`. Selecting the whole
+/// workspace keeps the features unchanged, so that no dependency is rebuilt.
 fn build() -> Binaries {
     let mut build = Command::new(env!("CARGO"));
     build.args([
@@ -349,7 +351,7 @@ fn build() -> Binaries {
         build.arg("--release");
     }
     let output = build.stderr(Stdio::inherit()).output().expect("cargo runs");
-    assert!(output.status.success(), "the binaries are not built");
+    assert!(output.status.success(), "failed to build the binaries");
     let lines = output.stdout.split(|byte| *byte == b'\n');
     let messages: Vec<Value> = lines
         .filter_map(|line| serde_json::from_slice(line).ok())

@@ -1,4 +1,4 @@
-//! Configurations in which the keys for logging in to S3, Kafka or Redis do not go together.
+//! Inconsistent authentication settings for S3, Kafka and Redis.
 
 use crate::server::{Server, run};
 

@@ -4,7 +4,7 @@ use crate::client::Client;
 use crate::server::Server;
 
 #[test]
-fn sessions_are_listed_counted_and_ended() {
+fn sessions_are_listed_counted_and_kicked() {
     let server = Server::start_with(&[("MEERKAT__GENERAL__HOSTS", "localhost,capulet.example")]);
     server.account("juliet");
     server.account("romeo");
@@ -74,7 +74,7 @@ fn sessions_are_listed_counted_and_ended() {
     ];
     assert_eq!(
         server.ctl(&kick).done(),
-        "The session juliet@localhost/chamber was ended\n"
+        "The session juliet@localhost/chamber was closed\n"
     );
     let last_words = chamber.rest();
     assert!(
@@ -90,14 +90,14 @@ fn sessions_are_listed_counted_and_ended() {
     assert!(server.log().contains("late"), "the reason is in the log");
 
     let kicked = server.json(&["session", "kickUser", "--user", "juliet@localhost"]);
-    let message = "The session juliet@localhost/balcony was ended";
+    let message = "The session juliet@localhost/balcony was closed";
     let one = json!({ "jid": "juliet@localhost/balcony", "kicked": true, "message": message });
     assert_eq!(kicked, json!({ "session": { "kickUser": [one] } }));
     assert!(balcony.rest().ends_with("</stream:stream>"));
     let kick = ["session", "kickUser", "--user", "romeo@localhost"];
     assert_eq!(
         server.ctl(&kick).done(),
-        "The session romeo@localhost/orchard was ended\n"
+        "The session romeo@localhost/orchard was closed\n"
     );
     romeo.rest();
     assert_eq!(
@@ -117,14 +117,14 @@ fn sessions_are_listed_counted_and_ended() {
     ];
     assert_eq!(
         server.ctl(&long).refused(),
-        "a reason has at most 1024 bytes"
+        "the reason must be at most 1024 bytes"
     );
     let bare = ["session", "kickUserSession", "--user", "romeo@localhost"];
     assert!(
         server
             .ctl(&bare)
             .refused()
-            .ends_with("is not the address of a session, user@domain/resource")
+            .ends_with("is not the full JID of a session (user@domain/resource)")
     );
 }
 

@@ -1,4 +1,4 @@
-//! The bounds of the control socket, against a peer that is not our tool.
+//! The limits of the control socket, tested with a peer other than `meerkatctl`.
 
 use std::io::{BufRead, BufReader, Read, Write};
 use std::os::unix::net::UnixStream;
@@ -15,12 +15,12 @@ impl Peer {
         let stream = UnixStream::connect(server.socket()).expect("a connection");
         stream
             .set_read_timeout(Some(Duration::from_secs(30)))
-            .expect("a time-out");
+            .expect("a timeout");
         Peer(BufReader::new(stream))
     }
 
     fn send(&mut self, bytes: &[u8]) {
-        // It need not listen to the end.
+        // The server may close the connection before it has read everything.
         let _ = self.0.get_mut().write_all(bytes);
     }
 
@@ -42,7 +42,7 @@ fn refused(line: &Value) -> &str {
 }
 
 #[test]
-fn requests_of_a_connection_are_answered_in_turn() {
+fn requests_of_a_connection_are_answered_in_order() {
     let server = Server::start();
     server.account("juliet");
     let mut peer = Peer::new(&server);
@@ -62,7 +62,7 @@ fn requests_of_a_connection_are_answered_in_turn() {
 }
 
 #[test]
-fn what_is_no_request_is_refused_and_ends_the_connection() {
+fn malformed_request_is_rejected_and_closes_the_connection() {
     let server = Server::start();
     let requests: &[(&[u8], &str)] = &[
         (b"hello\n", "badRequest"),
@@ -85,7 +85,7 @@ fn what_is_no_request_is_refused_and_ends_the_connection() {
             assert!(peer.ends(), "{}", String::from_utf8_lossy(request));
         }
     }
-    // A secret in a bad request is not repeated.
+    // The error does not echo a secret from the malformed request.
     let mut peer = Peer::new(&server);
     let request =
         br#"{"version":1,"command":{"account":{"checkPassword":{"user":"a@b","password":7,"hunter2":1}}}}"#;
@@ -96,7 +96,7 @@ fn what_is_no_request_is_refused_and_ends_the_connection() {
 }
 
 #[test]
-fn a_request_has_a_bound() {
+fn request_size_is_limited() {
     let server = Server::start();
     let mut peer = Peer::new(&server);
     peer.send(&vec![b'x'; (1 << 20) + 1]);
@@ -105,7 +105,7 @@ fn a_request_has_a_bound() {
 }
 
 #[test]
-fn connections_have_a_bound() {
+fn connection_count_is_limited() {
     let server = Server::start();
     let peers: Vec<Peer> = (0..32).map(|_| served(&server)).collect();
     let mut one_more = Peer::new(&server);
@@ -113,10 +113,10 @@ fn connections_have_a_bound() {
     assert!(one_more.ends());
     assert_eq!(
         server.ctl(&["status"]).refused(),
-        "too many commands are under way; try again"
+        "too many concurrent commands; try again"
     );
     drop(peers);
-    // Their places are free once the server has seen them go.
+    // The slots are released once the server notices the closed connections.
     let free = (0..300).any(|_| {
         std::thread::sleep(Duration::from_millis(20));
         server.ctl(&["status"]).code == 0
@@ -124,7 +124,7 @@ fn connections_have_a_bound() {
     assert!(free);
 }
 
-/// A connection that has a place: one is free once the server has seen who had it go, which may be a moment later.
+/// Connects, retrying until the server accepts. A closed connection may hold its slot for a moment.
 fn served(server: &Server) -> Peer {
     let answered = |_| {
         let mut peer = Peer::new(server);
@@ -135,5 +135,5 @@ fn served(server: &Server) -> Peer {
         std::thread::sleep(Duration::from_millis(20));
         None
     };
-    (0..300).find_map(answered).expect("a place")
+    (0..300).find_map(answered).expect("a free connection slot")
 }

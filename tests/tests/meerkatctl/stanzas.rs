@@ -64,9 +64,10 @@ fn messages_and_stanzas_arrive() {
     );
 }
 
-/// What is sent in somebody's name is as if he had sent it: his other clients and his archive have it.
+/// A message sent on behalf of an account is treated as its own: its clients get carbons, and it is
+/// archived.
 #[test]
-fn a_message_in_a_name_is_known_to_its_owner() {
+fn message_sent_for_an_account_is_carbon_copied_and_archived() {
     let server = Server::start();
     server.account("juliet");
     server.account("romeo");
@@ -95,9 +96,9 @@ fn a_message_in_a_name_is_known_to_its_owner() {
     assert!(archive.contains("<body>- first point</body>"), "{archive}");
 }
 
-/// As any message, it waits for those who are away.
+/// Like any other message, it is queued for an offline recipient.
 #[test]
-fn a_message_waits() {
+fn message_to_an_offline_user_is_queued() {
     let server = Server::start();
     server.account("juliet");
     let send = [
@@ -138,12 +139,12 @@ fn the_operator_gets_the_error_that_a_client_would() {
     ];
     assert_eq!(
         server.ctl(&send).refused(),
-        "the stanza was refused: service-unavailable"
+        "the stanza was rejected: service-unavailable"
     );
 }
 
 #[test]
-fn what_cannot_be_sent_is_refused() {
+fn invalid_stanzas_and_jids_are_rejected() {
     let server = Server::start();
     server.account("juliet");
     let message = |from: &str, to: &str, body: &str| {
@@ -184,11 +185,11 @@ fn what_cannot_be_sent_is_refused() {
     };
     assert_eq!(
         stanza("<message to='juliet@localhost'/>"),
-        "the stanza says in whose name it is sent, by `from`"
+        "the stanza has no `from` attribute"
     );
     assert_eq!(
         stanza("<message from='localhost'/>"),
-        "the stanza says to whom it is sent, by `to`"
+        "the stanza has no `to` attribute"
     );
     for bad in [
         "",
@@ -199,7 +200,7 @@ fn what_cannot_be_sent_is_refused() {
         "<a/>",
     ] {
         assert!(
-            stanza(bad).starts_with("this is no stanza that a client could send: "),
+            stanza(bad).starts_with("invalid stanza: "),
             "{bad}"
         );
     }
@@ -211,7 +212,7 @@ fn what_cannot_be_sent_is_refused() {
     let refused = server
         .ctl(&["stanza", "sendStanza", "--stanza", &large])
         .refused();
-    assert_eq!(refused, "a stanza has at most 10000 bytes");
+    assert_eq!(refused, "a stanza must be at most 10000 bytes");
 }
 
 #[test]
@@ -255,7 +256,7 @@ fn a_client_answers_an_iq() {
         .as_str()
         .expect("an answer");
     assert!(answer.contains("type='error'"), "{answer}");
-    let _juliet = answering.join().expect("it answered");
+    let _juliet = answering.join().expect("the client responded");
 
     let refused = |from: &str, to: &str| {
         let iq = format!("<iq type='get' id='v' from='{from}' to='{to}'>{query}</iq>");
@@ -269,10 +270,10 @@ fn a_client_answers_an_iq() {
     );
     for to in ["localhost", "juliet@localhost"] {
         assert!(
-            refused("localhost", to).starts_with("an IQ of type get or set is for a session"),
+            refused("localhost", to).starts_with("an IQ of type get or set must be addressed to a session"),
             "{to}"
         );
     }
     let in_the_name_of_a_session = refused("juliet@localhost/balcony", "juliet@localhost/balcony");
-    assert!(in_the_name_of_a_session.starts_with("the answer to an IQ comes back here only"));
+    assert!(in_the_name_of_a_session.starts_with("the `from` of an IQ request must have no resource"));
 }

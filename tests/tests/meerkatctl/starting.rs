@@ -1,4 +1,4 @@
-//! What an operator is told at the start and by `meerkat --check`, and what does not stop a server.
+//! Diagnostics at startup and from `meerkat --check`, and problems that do not prevent a start.
 
 use std::fs::{self, Permissions};
 use std::os::unix::fs::{PermissionsExt, chown};
@@ -35,7 +35,7 @@ fn only_a_configured_metrics_port_has_to_be_free() {
         );
         let report = server.ctl(&["doctor"]).out;
         assert!(
-            report.contains("the default port was in use at the start"),
+            report.contains("the default port was in use at start-up"),
             "{report}"
         );
     }
@@ -64,9 +64,9 @@ fn only_a_configured_metrics_port_has_to_be_free() {
 #[test]
 fn a_permission_error_names_the_owner_and_the_user() {
     let server = Server::absent();
-    fs::set_permissions(server.folder(), Permissions::from_mode(0o755)).expect("our folder");
-    fs::create_dir(server.data()).expect("a folder");
-    fs::set_permissions(server.data(), Permissions::from_mode(0o755)).expect("our folder");
+    fs::set_permissions(server.folder(), Permissions::from_mode(0o755)).expect("our directory");
+    fs::create_dir(server.data()).expect("a directory");
+    fs::set_permissions(server.data(), Permissions::from_mode(0o755)).expect("our directory");
     // The binaries may be in a directory that the user cannot enter, so the shell opens them first.
     let user = [
         "sh",
@@ -112,7 +112,7 @@ fn a_permission_error_names_the_owner_and_the_user() {
 }
 
 #[test]
-fn check_reports_unreadable_files_and_gives_a_person_a_verdict() {
+fn check_reports_unreadable_files_and_prints_a_summary_on_a_terminal() {
     let server = Server::absent();
     let (readable, folder) = (server.file("ca.pem", ""), server.folder());
     let text = format!(
@@ -190,7 +190,7 @@ fn offline_commands_do_not_change_the_cluster_of_a_starting_server() {
     let mut server = Server::absent();
     let data = server.data();
     fs::create_dir_all(data.join("cluster")).expect("a directory");
-    // It waits for this database, and has no control socket meanwhile.
+    // The server waits for this database, and has no control socket in the meantime.
     let url = format!("postgres://meerkat@127.0.0.1:{}/meerkat", free_port());
     server.run(&[("MEERKAT__STORAGE__POSTGRES__URL", &url)]);
     server.wait_for_log("the main store is");

@@ -35,11 +35,12 @@ fn uploads_in_s3_are_tested_listed_counted_and_removed() {
     }
     assert!(
         !refused.contains(SECRET_KEY) && !server.log().contains(SECRET_KEY),
-        "the password is told"
+        "the secret key is exposed"
     );
 }
 
-/// `place`: where uploads are, in words; `holds`: looks whether so many files are there.
+/// Exercises the upload commands. `place` is the expected description of the upload store; `holds`
+/// asserts the number of stored files.
 fn go_through(server: &Server, place: &str, holds: &dyn Fn(usize)) {
     server.account("juliet");
     let tested = server.ctl(&["upload", "test"]).done();

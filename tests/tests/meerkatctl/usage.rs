@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use crate::server::{Server, binaries, run, tool};
 
 #[test]
-fn wrong_usage_is_told_apart() {
+fn usage_errors_have_their_own_exit_code() {
     let server = Server::start();
     let wrong: &[&[&str]] = &[
         &[],
@@ -57,7 +57,7 @@ fn wrong_usage_is_told_apart() {
 }
 
 #[test]
-fn wrong_usage_is_json_too() {
+fn usage_errors_are_printed_as_json() {
     for arguments in [
         &["--json", "account", "checkUser"][..],
         &["nothing", "--json"],
@@ -71,7 +71,7 @@ fn wrong_usage_is_json_too() {
 }
 
 #[test]
-fn no_server_there() {
+fn commands_report_that_no_server_is_running() {
     let server = Server::absent();
     let commands: &[&[&str]] = &[
         &["status"],
@@ -95,7 +95,7 @@ fn no_server_there() {
         let said = server.ctl(arguments);
         assert_eq!(said.code, 3, "{arguments:?}: {}", said.error);
         let expected = format!(
-            "no server answers on {}: start one",
+            "no server is listening on {}: start one",
             server.socket().display()
         );
         assert!(
@@ -126,7 +126,7 @@ fn help_at_every_level() {
         "stanza",
         "started",
         "stop",
-        "Exit codes: 0 done",
+        "Exit codes: 0 success",
     ] {
         assert!(top.contains(word), "{word} is not in {top}");
     }
@@ -148,7 +148,7 @@ fn completions_for_three_shells() {
             "{shell}: {script}"
         );
     }
-    // bash takes it, where there is a bash.
+    // bash accepts the script.
     let script = tool(&["completions", "bash"], "").done();
     let mut bash = Command::new("bash");
     bash.args(["-c", "source /dev/stdin && complete -p meerkatctl"]);
@@ -156,9 +156,9 @@ fn completions_for_three_shells() {
     assert!(said.done().contains("meerkatctl"));
 }
 
-/// The socket is found as a server started here would make it.
+/// `meerkatctl` derives the socket path from the environment in the same way as the server.
 #[test]
-fn the_server_is_found_without_being_named() {
+fn the_server_is_found_without_the_socket_option() {
     let server = Server::start();
     let ask = |name: &str, value: &str| {
         let mut command = Command::new(&binaries().tool);
