@@ -1,4 +1,4 @@
-//! The commands of docs/operate/backup.md for PostgreSQL, as they stand there.
+//! Runs the PostgreSQL commands of docs/operate/backup.md exactly as written.
 
 use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
@@ -10,7 +10,7 @@ use crate::client::Client;
 use crate::crowd::{Crowd, stop, until, up};
 use crate::server::{Said, Server, tool};
 
-/// The page's block of commands that has this word.
+/// Returns the page's first block of commands that contains `word`.
 fn commands(word: &str) -> String {
     let page = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/operate/backup.md");
     let page = std::fs::read_to_string(page).expect("docs/operate/backup.md");
@@ -25,10 +25,10 @@ fn commands(word: &str) -> String {
     block.lines().map(str::trim).collect::<Vec<_>>().join("\n")
 }
 
-/// One that the database's user may write to.
+/// Creates a directory that the database's system user can write to.
 fn folder() -> TempDir {
-    let folder = TempDir::new().expect("a folder");
-    std::fs::set_permissions(folder.path(), PermissionsExt::from_mode(0o777)).expect("ours");
+    let folder = TempDir::new().expect("a directory");
+    std::fs::set_permissions(folder.path(), PermissionsExt::from_mode(0o777)).expect("our directory");
     folder
 }
 
@@ -45,7 +45,7 @@ fn forget_cluster(server: &Server) -> Said {
 }
 
 #[test]
-fn a_cluster_goes_on_with_a_dump_from_before_one_of_its_nodes() {
+fn cluster_recovers_from_a_dump_older_than_one_of_its_nodes() {
     let mut crowd = Crowd::new(47);
     let mut servers = crowd.joined(2);
     ["juliet", "romeo"]
@@ -110,8 +110,8 @@ fn a_cluster_goes_on_with_a_dump_from_before_one_of_its_nodes() {
     );
 }
 
-/// After a restore, a seed that has not joined yet presents the identity of the previous cluster. Here a node of another
-/// database gives that answer, because it keeps giving it.
+/// After a restore, a seed that has not joined yet presents the identity of the previous cluster.
+/// The test uses a node with another database as the seed, because its identity stays different.
 #[test]
 fn another_identity_is_final_only_when_no_other_node_is_joining() {
     let mut crowd = Crowd::new(48);
@@ -139,7 +139,7 @@ fn another_identity_is_final_only_when_no_other_node_is_joining() {
     crowd.run(&mut second, 2, &plain);
     second.wait_for_log(" joining ");
     crowd.run(&mut third, 3, &seeded);
-    third.wait_for_log("none of its nodes answers yet");
+    third.wait_for_log("no member has responded yet");
     crowd.run(&mut first, 1, &plain);
     until(&third, |server| {
         server.ctl(&["started", "--timeout", "1"]).code == 0 && up(server).len() == 3

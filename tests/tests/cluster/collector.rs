@@ -1,4 +1,4 @@
-//! A receiver of OTLP over HTTP that keeps the spans, and fails when it is told to.
+//! An OTLP/HTTP receiver that records spans and can be configured to fail.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -25,7 +25,7 @@ pub struct Collector {
 
 #[derive(Default)]
 struct Received {
-    /// Each with the short name of its node's host.
+    /// Each span with the short host name of its node.
     spans: Mutex<Vec<(String, Span)>>,
     came: Condvar,
     status: Mutex<StatusCode>,
@@ -63,7 +63,8 @@ impl Collector {
         format!("{:?}", self.received.spans.lock())
     }
 
-    /// Waits until the trace of the stanza with this id is this tree, whose siblings stand in the order of their names.
+    /// Waits until the trace of the stanza with this ID equals the tree `wanted`, in which siblings
+    /// are sorted by name.
     #[track_caller]
     pub fn expect(&self, id: &str, wanted: &[&str]) {
         let deadline = Instant::now() + PATIENCE;

@@ -1,4 +1,5 @@
-//! Nodes on addresses of their own of this machine, told who they are as containers are: by their environment alone.
+//! Cluster nodes on separate loopback addresses, configured only through environment variables,
+//! like containers.
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
@@ -11,16 +12,17 @@ use crate::server::Server;
 
 pub const COOKIE: &str = "what all of them know";
 
-/// How long something may take that happens by itself.
+/// Timeout for a condition that the cluster reaches on its own.
 const PATIENCE: Duration = Duration::from_secs(30);
 
 pub struct Crowd {
-    /// The third number of their addresses: each test has its own.
+    /// The third octet of the nodes' addresses, chosen by each test.
     net: u8,
-    /// The cluster port of all its nodes.
+    /// The cluster port of all nodes.
     port: u16,
     pub url: String,
-    /// One crowd at a time: elections are won by who has a processor to run on.
+    /// Allows one cluster at a time, because elections are unreliable when nodes compete for the
+    /// CPU.
     _turn: MutexGuard<'static, ()>,
 }
 
@@ -45,12 +47,13 @@ impl Crowd {
         format!("meerkat@meerkat-{number}.meerkat.default.svc.cluster.local")
     }
 
-    /// The cluster address of a node.
+    /// Returns the cluster address of a node.
     pub fn address(&self, number: u8) -> String {
         format!("127.9.{}.{}:{}", self.net, number + 1, self.port)
     }
 
-    /// As a pod of a StatefulSet would be told, but for the address: no DNS knows these names.
+    /// Returns the environment of a StatefulSet pod, plus an explicit address, because the names
+    /// are not in DNS.
     pub fn variables(&self, number: u8) -> Vec<(&'static str, String)> {
         let address = self.address(number);
         let name = Crowd::name(number);
@@ -61,7 +64,7 @@ impl Crowd {
             ("MEERKAT__CLUSTER__ADVERTISE", address),
             // A reserved port stays closed once the node has stopped listening.
             ("MEERKAT__LISTEN__C2S__0__PORT", free_port().to_string()),
-            // For machines that have other things to do.
+            // Long timeouts, for busy machines.
             ("MEERKAT__CLUSTER__HEARTBEAT_MS", "200".to_owned()),
             ("MEERKAT__CLUSTER__ELECTION_MIN_MS", "1000".to_owned()),
             ("MEERKAT__CLUSTER__ELECTION_MAX_MS", "2000".to_owned()),
@@ -74,7 +77,7 @@ impl Crowd {
         ]
     }
 
-    /// Starts it in this folder, and does not wait.
+    /// Starts a node in the directory of `server`, without waiting for it to be ready.
     pub fn run(&self, server: &mut Server, number: u8, more: &[(&'static str, &str)]) {
         let mut variables = self.variables(number);
         for (name, value) in more {
@@ -94,7 +97,7 @@ impl Crowd {
         server
     }
 
-    /// So many nodes that are one cluster.
+    /// Starts `count` nodes and waits until they form one cluster.
     pub fn joined(&self, count: u8) -> Vec<Server> {
         let servers: Vec<Server> = (0..count).map(|number| self.start(number)).collect();
         servers.iter().for_each(Server::started);
@@ -105,13 +108,13 @@ impl Crowd {
     }
 }
 
-/// Stops it, and waits for its end.
+/// Stops a node and waits for it to exit.
 pub fn stop(server: &mut Server) {
     server.signal("-TERM");
     assert_eq!(server.wait(), Some(0), "{}", server.log());
 }
 
-/// Id and name of the nodes that are up, as this one knows them.
+/// Returns the IDs and names of the nodes that are up, as seen by `server`.
 pub fn up(server: &Server) -> Vec<(u64, String)> {
     let list = server.json(&["cluster", "list"]);
     let nodes = list["cluster"]["list"].as_array().expect("a list").iter();
@@ -134,23 +137,23 @@ pub fn voters(server: &Server) -> u64 {
     status(server)["voters"].as_u64().expect("a number")
 }
 
-/// Which of them leads, once one does.
+/// Waits until there is a leader, and returns its index.
 pub fn leader(servers: &[Server]) -> usize {
     until(&servers[0], |server| status(server)["leader"].is_string());
     let name = status(&servers[0])["leader"].take();
     (0..servers.len())
         .find(|number| name == Crowd::name(*number as u8))
-        .expect("one of them leads")
+        .expect("one of the nodes is the leader")
 }
 
-/// Its process ends from one moment to the next, and its data folder is gone.
+/// Kills the node and deletes its data directory.
 pub fn kill_and_lose_the_disk(server: &mut Server) {
     server.signal("-KILL");
     server.wait();
-    std::fs::remove_dir_all(server.data()).expect("it is there");
+    std::fs::remove_dir_all(server.data()).expect("the directory exists");
 }
 
-/// Waits until it is so.
+/// Waits until the condition holds.
 #[track_caller]
 pub fn until(server: &Server, is_so: impl Fn(&Server) -> bool) {
     let begun = Instant::now();
@@ -158,7 +161,7 @@ pub fn until(server: &Server, is_so: impl Fn(&Server) -> bool) {
         let list = || server.ctl(&["cluster", "list"]).out;
         assert!(
             begun.elapsed() < PATIENCE,
-            "it does not come to it:\n{}\n{}",
+            "timed out waiting for the condition:\n{}\n{}",
             list(),
             server.log()
         );
@@ -166,7 +169,7 @@ pub fn until(server: &Server, is_so: impl Fn(&Server) -> bool) {
     }
 }
 
-/// The lines for whoever reads a container's output.
+/// Returns the cluster startup lines, which MongooseIM's containers also print.
 pub fn lines(server: &Server) -> Vec<String> {
     let starts = [
         "Meerkat cluster primary node ",

@@ -97,7 +97,7 @@ fn a_node_that_finds_only_the_old_primary_is_not_ready() {
     let databases = runtime.block_on(ReplicatedPair::start());
     crowd.url = databases.url();
     let mut servers = crowd.joined(3);
-    // This node misses the failover, and learns of it from the cluster alone.
+    // This node misses the failover, and learns of it only from the cluster.
     stop(&mut servers[2]);
     runtime.block_on(databases.stop_replication());
     databases.fail_over();
@@ -132,7 +132,7 @@ fn a_node_that_finds_only_the_old_primary_is_not_ready() {
 }
 
 #[test]
-fn a_node_that_starts_on_a_physical_copy_does_not_take_the_cluster_there() {
+fn a_node_that_starts_on_a_physical_copy_does_not_switch_the_cluster_to_it() {
     let (mut crowd, original) = (Crowd::new(64), PostgresServer::start("fsync = off"));
     crowd.url = original.url("postgres");
     let mut servers = crowd.joined(3);

@@ -1,4 +1,4 @@
-//! Nodes in any order, the list from each, and restarts.
+//! Joining in any order, the node list on each node, and restarts.
 
 use std::fs;
 use std::time::{Duration, Instant};
@@ -7,7 +7,7 @@ use crate::client::Client;
 use crate::crowd::{Crowd, lines, stop, until, up};
 use crate::server::Server;
 
-/// The exact list of all three, as node `own` is to write it.
+/// Returns the exact list of all three nodes that node `own` should print.
 fn list(own: u8) -> String {
     let mut numbers: Vec<u8> = [2, 1, 0]
         .into_iter()
@@ -21,7 +21,8 @@ fn list(own: u8) -> String {
     format!("[{}]\n", names.join(",\n "))
 }
 
-/// Others come in the order of their ids, newest first, which is chance here: each line is compared as one of a set.
+/// Asserts that the node lists all three nodes, itself last. The others are ordered by ID, newest
+/// first, which varies between runs, so the lines are compared as a set.
 #[track_caller]
 fn is_list_of_three(server: &Server, own: u8) {
     let said = server.ctl(&["mnesia", "running_db_nodes"]).done();
@@ -39,9 +40,9 @@ fn is_list_of_three(server: &Server, own: u8) {
 }
 
 #[test]
-fn three_nodes_in_any_order_are_one_server_and_stay_who_they_are() {
+fn three_nodes_join_in_any_order_and_keep_their_ids_across_restarts() {
     let crowd = Crowd::new(1);
-    // The primary last: the others wait for it.
+    // Start the primary last: the others wait for it.
     let mut servers: Vec<Server> = [2, 1]
         .into_iter()
         .map(|number| crowd.start(number))
@@ -50,7 +51,7 @@ fn three_nodes_in_any_order_are_one_server_and_stay_who_they_are() {
     assert_eq!(
         servers[0].ctl(&["started", "--timeout", "1"]).code,
         1,
-        "it is not ready alone"
+        "a node is not ready before it has joined"
     );
     servers.push(crowd.start(0));
     servers.reverse();
@@ -75,7 +76,7 @@ fn three_nodes_in_any_order_are_one_server_and_stay_who_they_are() {
         "{said:?}"
     );
 
-    // A session on one of them is known to all.
+    // A session on one node is visible on all nodes.
     servers[0].account("juliet");
     let client = Client::login(servers[1].client_port(), "juliet", "balcony");
     for server in &servers {
@@ -87,7 +88,7 @@ fn three_nodes_in_any_order_are_one_server_and_stay_who_they_are() {
     }
     drop(client);
 
-    // All of them stop, and start in another order: they are who they were.
+    // The nodes keep their IDs when all of them restart in a different order.
     let before = up(&servers[0]);
     servers.iter_mut().for_each(stop);
     for (number, server) in [2, 0, 1].into_iter().zip([2, 0, 1]) {
@@ -105,9 +106,9 @@ fn three_nodes_in_any_order_are_one_server_and_stay_who_they_are() {
     assert_eq!(status["server"]["status"]["cluster"]["nodesUp"], 3);
 }
 
-/// Nodes that wait themselves are not asked to take anybody in: each would be waited for in its turn.
+/// Seeds that have not joined yet get no join request, because each would add a timeout.
 #[test]
-fn of_many_seeds_the_one_that_is_in_is_found_at_once() {
+fn only_joined_seed_is_found_without_delay() {
     let crowd = Crowd::new(5);
     let seeds = [1, 2, 3, 0].map(|number| crowd.address(number)).join(",");
     let mut servers: Vec<Server> = (0..4).map(|_| Server::absent()).collect();
@@ -132,7 +133,7 @@ fn of_many_seeds_the_one_that_is_in_is_found_at_once() {
 }
 
 #[test]
-fn a_node_that_lost_its_disk_comes_back_as_another() {
+fn a_node_that_lost_its_disk_rejoins_with_a_new_id() {
     let crowd = Crowd::new(2);
     let mut servers = crowd.joined(3);
     let id = |server: &Server, number: u8| {
@@ -142,9 +143,9 @@ fn a_node_that_lost_its_disk_comes_back_as_another() {
             .find(|(_, name)| *name == Crowd::name(number))
             .map(|(id, _)| *id)
     };
-    let before = id(&servers[0], 2).expect("it is up");
+    let before = id(&servers[0], 2).expect("the node is up");
     stop(&mut servers[2]);
-    fs::remove_dir_all(servers[2].data()).expect("it is there");
+    fs::remove_dir_all(servers[2].data()).expect("the directory exists");
     crowd.run(&mut servers[2], 2, &[]);
     servers[2].started();
     for server in &servers {
@@ -161,7 +162,7 @@ fn a_node_that_lost_its_disk_comes_back_as_another() {
 }
 
 #[test]
-fn a_server_that_ran_alone_becomes_the_first_of_a_cluster() {
+fn standalone_server_becomes_the_first_node_of_a_cluster() {
     let crowd = Crowd::new(3);
     let mut first = Server::absent();
     crowd.run(
@@ -186,9 +187,9 @@ fn a_server_that_ran_alone_becomes_the_first_of_a_cluster() {
     drop(Client::login(second.client_port(), "romeo", "orchard"));
 }
 
-/// The way of the manuals of MongooseIM's image.
+/// Follows the documentation of MongooseIM's container image.
 #[test]
-fn a_node_that_joins_nobody_takes_in_who_names_it() {
+fn node_with_joining_disabled_accepts_nodes_that_join_it() {
     let crowd = Crowd::new(47);
     let (mut first, mut second) = (Server::absent(), Server::absent());
     let (one, two) = (Crowd::name(0), Crowd::name(1));
@@ -214,11 +215,11 @@ fn a_node_that_joins_nobody_takes_in_who_names_it() {
         second.ctl(&["mnesia", "running_db_nodes"]).done(),
         format!("['{one}',\n '{two}']\n")
     );
-    // Where others are a cluster already it stands beside them, and says so.
+    // If a cluster already exists, the node stays outside it and logs that.
     let mut third = Server::absent();
     crowd.run(&mut third, 2, &[("JOIN_CLUSTER", "false")]);
     third.started();
-    assert!(third.log().contains("stands beside it"), "{}", third.log());
+    assert!(third.log().contains("runs outside that cluster"), "{}", third.log());
     assert_eq!(up(&first).len(), 2);
 
     second.ctl(&["cluster", "leave"]).done();
@@ -235,11 +236,11 @@ fn a_node_that_joins_nobody_takes_in_who_names_it() {
     until(&first, |server| up(server).len() == 1);
 }
 
-/// `meerkatctl cluster certificate` makes what nodes know each other by without a cookie.
+/// `meerkatctl cluster certificate` creates certificates that authenticate nodes without a cookie.
 #[test]
-fn nodes_with_certificates_of_one_authority_are_one_cluster() {
+fn nodes_with_certificates_from_one_ca_form_a_cluster() {
     let crowd = Crowd::new(4);
-    let folder = tempfile::TempDir::new().expect("a folder");
+    let folder = tempfile::TempDir::new().expect("a directory");
     let place = folder.path().to_str().expect("UTF-8");
     let mut servers = Vec::new();
     for number in 0..2 {
@@ -267,9 +268,9 @@ fn nodes_with_certificates_of_one_authority_are_one_cluster() {
         .for_each(|server| until(server, |server| up(server).len() == 2));
 }
 
-/// Nobody could tell why it takes for ever, neither here nor there.
+/// Without the message, the join would hang with no explanation on either node.
 #[test]
-fn an_address_that_nobody_can_look_up_is_named_on_both_sides() {
+fn unresolvable_address_is_reported_on_both_nodes() {
     let crowd = Crowd::new(45);
     let first = crowd.start(0);
     first.started();
@@ -279,7 +280,7 @@ fn an_address_that_nobody_can_look_up_is_named_on_both_sides() {
         1,
         &[("MEERKAT__CLUSTER__ADVERTISE", "meerkat-1.invalid:4369")],
     );
-    let says = "the address meerkat-1.invalid:4369 is not known here";
+    let says = "failed to resolve meerkat-1.invalid:4369";
     for server in [&first, &second] {
         until(server, |server| server.log().contains(says));
     }

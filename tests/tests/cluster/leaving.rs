@@ -1,4 +1,4 @@
-//! A node that leaves, one that is removed, and how they come back.
+//! Nodes that leave or are removed, and how they rejoin.
 
 use std::time::{Duration, Instant};
 
@@ -42,11 +42,11 @@ fn a_node_leaves_and_joins_again_as_a_new_one() {
             .find(|(_, name)| *name == Crowd::name(2))
             .map(|(id, _)| *id)
     };
-    assert!(id(&up(&servers[0])) > id(&before), "another id");
+    assert!(id(&up(&servers[0])) > id(&before), "the node has a new ID");
 }
 
 #[test]
-fn a_node_that_was_removed_while_away_learns_it_and_stays_out() {
+fn node_removed_while_down_detects_it_and_stays_out() {
     let crowd = Crowd::new(12);
     let mut servers = crowd.joined(3);
     let said = servers[0].ctl(&["cluster", "remove", &Crowd::name(2)]);
@@ -97,14 +97,14 @@ fn a_node_that_was_removed_while_away_learns_it_and_stays_out() {
 }
 
 #[test]
-fn the_leader_leaves_and_another_leads() {
+fn leader_transfers_leadership_and_leaves() {
     let crowd = Crowd::new(13);
     let servers = crowd.joined(3);
     let at = leader(&servers);
-    // Three voters are there a moment after the third node.
+    // The third node becomes a voter shortly after it joins.
     until(&servers[at], |server| voters(server) == 3);
     let said = servers[at].ctl(&["cluster", "transfer-leader"]).done();
-    assert!(said.ends_with(" leads\n"), "{said}");
+    assert!(said.ends_with(" is the leader\n"), "{said}");
     assert!(!said.starts_with(&Crowd::name(at as u8)), "{said}");
     let second = (at + 1) % 3;
     until(&servers[second], |_| leader(&servers) != at);
@@ -113,7 +113,7 @@ fn the_leader_leaves_and_another_leads() {
 }
 
 #[test]
-fn of_two_nodes_either_is_stopped_and_clients_log_in_at_the_other() {
+fn either_of_two_nodes_accepts_logins_while_the_other_is_stopped() {
     let crowd = Crowd::new(14);
     let mut servers = crowd.joined(2);
     servers[0].account("juliet");
@@ -133,10 +133,10 @@ fn of_two_nodes_either_is_stopped_and_clients_log_in_at_the_other() {
     }
 }
 
-/// Nobody knows yet that the first is gone when the second, which leads, is to go: it waits for nobody who is dead, and
-/// its clients are told why their streams end.
+/// The leader is stopped before the cluster has detected that another node is down. It does not
+/// wait for that node, and its clients receive a stream error.
 #[test]
-fn a_leader_that_stops_behind_another_node_does_not_wait_for_it() {
+fn a_leader_that_stops_after_another_node_does_not_wait_for_it() {
     let crowd = Crowd::new(15);
     let mut servers = crowd.joined(3);
     servers[0].account("juliet");
@@ -157,7 +157,7 @@ fn a_leader_that_stops_behind_another_node_does_not_wait_for_it() {
 }
 
 #[test]
-fn without_a_majority_nobody_is_removed() {
+fn node_removal_requires_a_quorum() {
     let crowd = Crowd::new(16);
     let mut servers = crowd.joined(3);
     until(&servers[0], |server| voters(server) == 3);
@@ -172,7 +172,7 @@ fn without_a_majority_nobody_is_removed() {
         .ctl(&["cluster", "remove", "--force", &Crowd::name(2)])
         .refused();
     assert!(
-        said.starts_with("no majority of the nodes can be reached"),
+        said.starts_with("the cluster has no quorum"),
         "{said}"
     );
     for number in [1, 2] {

@@ -1,4 +1,5 @@
-//! Every disk of the cluster is lost, and the database is there (docs/operate/disaster-recovery.md).
+//! Recovery when nodes lose their disks but the database survives
+//! (docs/operate/disaster-recovery.md).
 
 use meerkat_tests::failing_sync::FailingSync;
 
@@ -7,7 +8,7 @@ use crate::crowd::{Crowd, kill_and_lose_the_disk, status, until, up};
 use crate::server::Server;
 
 #[test]
-fn when_all_come_back_without_a_disk_they_are_a_cluster_again() {
+fn cluster_is_recreated_when_all_nodes_return_without_disks() {
     let crowd = Crowd::new(41);
     let mut servers = crowd.joined(3);
     servers[0].account("juliet");
@@ -24,9 +25,9 @@ fn when_all_come_back_without_a_disk_they_are_a_cluster_again() {
     drop(Client::login(servers[2].client_port(), "juliet", "balcony"));
 }
 
-/// The others may come back with their disks: only an operator knows.
+/// The other nodes might still return with their disks, so an operator must decide.
 #[test]
-fn when_one_alone_comes_back_without_a_disk_an_operator_has_it_begin_anew() {
+fn single_node_returning_without_a_disk_needs_a_manual_bootstrap() {
     let crowd = Crowd::new(42);
     let mut servers = crowd.joined(2);
     servers[0].account("juliet");
@@ -53,9 +54,10 @@ fn when_one_alone_comes_back_without_a_disk_an_operator_has_it_begin_anew() {
     until(&servers[0], |server| up(server).len() == 2);
 }
 
-/// One of two votes. Where it is that one which is lost, `cluster status` of the other says what to do.
+/// Only one of two nodes is a voter. If that node is lost, `cluster status` on the other explains
+/// how to recover.
 #[test]
-fn of_two_nodes_whichever_dies_the_other_takes_logins_again() {
+fn survivor_of_two_nodes_accepts_logins_again() {
     let mut advised = 0;
     for lost in 0..2 {
         let crowd = Crowd::new(48 + lost);
@@ -69,7 +71,7 @@ fn of_two_nodes_whichever_dies_the_other_takes_logins_again() {
         if status(left)["quorum"] == false {
             let said = left.ctl(&["cluster", "status"]).done();
             assert!(
-                said.contains(&format!("start {} again", Crowd::name(lost))),
+                said.contains(&format!("restart {};", Crowd::name(lost))),
                 "{said}"
             );
             assert!(
@@ -88,7 +90,7 @@ fn of_two_nodes_whichever_dies_the_other_takes_logins_again() {
 }
 
 #[test]
-fn while_a_node_that_has_its_disk_answers_no_other_begins_anew() {
+fn bootstrap_is_refused_while_a_node_with_its_disk_is_reachable() {
     let crowd = Crowd::new(43);
     let mut servers = crowd.joined(3);
     servers[1..].iter_mut().for_each(kill_and_lose_the_disk);
@@ -101,15 +103,15 @@ fn while_a_node_that_has_its_disk_answers_no_other_begins_anew() {
     assert_eq!(
         said,
         format!(
-            "{} answers, and has its disk: it is there that the cluster could be begun anew",
+            "{} is responding and still has its disk: re-create the cluster on that node instead",
             Crowd::name(0)
         )
     );
 }
 
-/// One error is enough to stop its part of the agreement; it must not serve on as a ghost.
+/// A single I/O error stops Raft on the node, which must not keep serving clients without it.
 #[test]
-fn a_node_whose_log_fails_ends_and_joins_again() {
+fn a_node_whose_log_fails_exits_and_rejoins() {
     let (crowd, disk) = (Crowd::new(44), FailingSync::new());
     let mut servers = crowd.joined(2);
     let mut third = Server::absent();
@@ -120,7 +122,7 @@ fn a_node_whose_log_fails_ends_and_joins_again() {
     crowd.run(&mut third, 2, &environment);
     third.started();
     disk.fail();
-    // A new account's session is something to write down.
+    // A new session causes a write to the Raft log.
     servers[0].account("juliet");
     drop(Client::login(servers[0].client_port(), "juliet", "balcony"));
     assert_eq!(third.wait(), Some(1), "{}", third.log());
@@ -128,7 +130,7 @@ fn a_node_whose_log_fails_ends_and_joins_again() {
         disk.has_failed()
             && third
                 .log()
-                .contains("takes no part in the cluster any more")
+                .contains("has stopped taking part in the cluster")
     );
     crowd.run(&mut third, 2, &[]);
     third.started();

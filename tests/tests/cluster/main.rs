@@ -1,4 +1,5 @@
-//! Several real servers on one database: how they become one cluster, and how one leaves it (docs/operate/cluster.md).
+//! Several real servers on one database: forming a cluster and leaving it
+//! (docs/operate/cluster.md).
 
 mod backup;
 mod collector;
@@ -16,12 +17,12 @@ mod restored;
 mod traces;
 
 #[path = "../meerkatctl/client.rs"]
-#[allow(dead_code, reason = "another suite needs more of it")]
+#[allow(dead_code, reason = "shared with another test suite")]
 mod client;
 #[path = "../meerkatctl/findings.rs"]
 mod findings;
 #[path = "../meerkatctl/http.rs"]
 mod http;
 #[path = "../meerkatctl/server.rs"]
-#[allow(dead_code, reason = "another suite needs more of it")]
+#[allow(dead_code, reason = "shared with another test suite")]
 mod server;

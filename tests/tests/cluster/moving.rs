@@ -1,4 +1,5 @@
-//! A session that goes on on another node, in real servers: what the log tells comes to each of their routers.
+//! Session resumption on another node, with real servers: changes in the Raft log reach every
+//! node's router.
 
 use std::time::Duration;
 
@@ -11,7 +12,7 @@ use crate::crowd::Crowd;
 
 const PATIENCE: Duration = Duration::from_secs(20);
 
-/// Waits until this resource of Romeo's is shown to another one as available, or as gone.
+/// Waits until `client` receives presence of the given type from one of Romeo's resources.
 async fn until_shown(client: &mut Client, resource: &str, type_: Type) {
     let is_it = |frame: &Frame| {
         let Frame::Stanza(stanza) = frame else {
@@ -23,12 +24,12 @@ async fn until_shown(client: &mut Client, resource: &str, type_: Type) {
     let seen = timeout(PATIENCE, client.until(is_it)).await;
     assert!(
         matches!(seen, Ok(Some(()))),
-        "{resource} is never shown as {type_:?}"
+        "{resource} sent no presence of type {type_:?}"
     );
 }
 
 #[test]
-fn a_session_that_went_on_on_another_node_is_seen_to_go_from_both() {
+fn closing_a_session_resumed_on_another_node_sends_presence_on_both() {
     let crowd = Crowd::new(41);
     let servers = crowd.joined(2);
     servers[0].account("romeo");
@@ -61,7 +62,7 @@ fn a_session_that_went_on_on_another_node_is_seen_to_go_from_both() {
             .expect("a stream");
         assert!(
             orchard.resume(&id, 0).await.expect("an answer").is_some(),
-            "it goes on on the other node"
+            "the session is resumed on the other node"
         );
         orchard.send("</stream:stream>").await;
         for client in &mut watching {

@@ -1,4 +1,5 @@
-//! What an operator does to the cluster from any of its nodes: sessions of all nodes, a drain, and a beginning anew.
+//! Cluster administration from any node: managing the sessions of all nodes, draining and
+//! bootstrapping.
 
 use std::process::Command;
 
@@ -18,7 +19,7 @@ fn state(server: &Server, of: u8) -> Value {
         .map_or(Value::Null, |node| node["state"].clone())
 }
 
-/// A session that can be resumed; its id.
+/// Opens a resumable session. Returns the client and the resumption ID.
 fn resumable(server: &Server, name: &str, resource: &str) -> (Client, String) {
     let mut client = Client::login(server.client_port(), name, resource);
     client.send("<enable xmlns='urn:xmpp:sm:3' resume='true'/>");
@@ -37,7 +38,7 @@ fn resumable(server: &Server, name: &str, resource: &str) -> (Client, String) {
 }
 
 #[test]
-fn sessions_of_all_nodes_are_seen_and_ended_and_a_drained_node_is_left() {
+fn sessions_of_all_nodes_are_listed_kicked_and_drained() {
     let crowd = Crowd::new(31);
     let mut servers = crowd.joined(3);
     servers[0].account("juliet");
@@ -100,7 +101,7 @@ fn sessions_of_all_nodes_are_seen_and_ended_and_a_drained_node_is_left() {
         "{lines}"
     );
 
-    // Its end is told when it is done, on a node that it is not on.
+    // Kick a session on another node. The command returns once the session is closed.
     let kick = [
         "session",
         "kickUserSession",
@@ -111,7 +112,7 @@ fn sessions_of_all_nodes_are_seen_and_ended_and_a_drained_node_is_left() {
     ];
     assert_eq!(
         servers[1].ctl(&kick).done(),
-        "The session juliet@localhost/balcony was ended\n"
+        "The session juliet@localhost/balcony was closed\n"
     );
     assert!(balcony.rest().contains(">late</text>"));
     for server in &servers {
@@ -122,7 +123,7 @@ fn sessions_of_all_nodes_are_seen_and_ended_and_a_drained_node_is_left() {
     let kick = ["session", "kickUser", "--user", "juliet@localhost"];
     assert_eq!(
         servers[2].ctl(&kick).done(),
-        "The session juliet@localhost/chamber was ended\n"
+        "The session juliet@localhost/chamber was closed\n"
     );
     chamber.rest();
 
@@ -142,7 +143,7 @@ fn the_cluster_has_the_newest_version(servers: &[Server]) {
     let said = servers[2].ctl(&["cluster", "upgrade"]).done();
     assert_eq!(
         said,
-        format!("The cluster's version is {READS}, and no member reads a later one\n")
+        format!("The cluster version is {READS}, and no member reads a later one\n")
     );
     let said = servers[0].ctl(&["cluster", "status"]).done();
     assert!(
@@ -151,7 +152,8 @@ fn the_cluster_has_the_newest_version(servers: &[Server]) {
     );
 }
 
-/// The third node is drained while a client of its can be resumed, which it is, on another one.
+/// Drains the third node while it has a resumable session, and resumes that session on another
+/// node.
 fn drains_and_stops(crowd: &Crowd, servers: &mut [Server], orchard: Client, id: &str) {
     let port = servers[2].client_port();
     std::thread::scope(|scope| {
@@ -163,7 +165,7 @@ fn drains_and_stops(crowd: &Crowd, servers: &mut [Server], orchard: Client, id: 
             "<resume xmlns='urn:xmpp:sm:3' previd='{id}' h='0'/>"
         ));
         resumed.hear("<resumed");
-        let drained = draining.join().expect("it is drained");
+        let drained = draining.join().expect("the drain finishes");
         let drained = &drained["cluster"]["drain"];
         assert_eq!(
             (&drained["sessions"], &drained["fetched"], &drained["left"]),
@@ -172,7 +174,7 @@ fn drains_and_stops(crowd: &Crowd, servers: &mut [Server], orchard: Client, id: 
     });
     assert!(
         std::net::TcpStream::connect(port).is_err(),
-        "it takes no client any more"
+        "a drained node accepts no connections"
     );
     let said = servers[2].ctl(&["started", "--timeout", "1"]);
     assert!(
@@ -192,7 +194,7 @@ fn drains_and_stops(crowd: &Crowd, servers: &mut [Server], orchard: Client, id: 
     until(&servers[0], |server| state(server, 2) == "up");
 }
 
-/// The tool on the machine of a node, told what its server is told.
+/// Runs `cluster bootstrap` for a stopped node, with that node's environment.
 fn bootstrap_stopped(crowd: &Crowd, server: &Server, number: u8, more: &[&str]) -> Said {
     let mut command = Command::new(&binaries().tool);
     command
@@ -206,7 +208,7 @@ fn bootstrap_stopped(crowd: &Crowd, server: &Server, number: u8, more: &[&str]) 
 }
 
 #[test]
-fn when_most_disks_are_lost_one_begins_anew_and_the_others_join_it() {
+fn bootstrap_recreates_the_cluster_after_most_disks_are_lost() {
     let crowd = Crowd::new(32);
     let mut servers = crowd.joined(3);
     for name in ["juliet", "romeo"] {
@@ -220,7 +222,7 @@ fn when_most_disks_are_lost_one_begins_anew_and_the_others_join_it() {
         .ctl(&["cluster", "bootstrap", "--force"])
         .refused();
     assert!(
-        said.starts_with("a majority of the nodes is there, and "),
+        said.starts_with("the cluster has quorum and "),
         "{said}"
     );
     drop(romeo);
@@ -238,11 +240,11 @@ fn when_most_disks_are_lost_one_begins_anew_and_the_others_join_it() {
         "{said}"
     );
     let said = left.ctl(&["cluster", "bootstrap", "--force"]).done();
-    assert!(said.contains("begins the cluster anew, alone"), "{said}");
+    assert!(said.contains("is restarting to re-create the cluster as its only member"), "{said}");
     until(left, |server| {
         server
             .log()
-            .contains("this node has begun the cluster anew")
+            .contains("re-created the cluster with this node as its only member")
     });
     left.started();
     until(left, |server| up(server).len() == 1);
@@ -259,14 +261,14 @@ fn when_most_disks_are_lost_one_begins_anew_and_the_others_join_it() {
         until(server, |server| up(server).len() == 3);
     }
 
-    // The same again, of a server that is stopped.
+    // Repeat the recovery with a stopped server.
     lost.iter_mut().for_each(kill_and_lose_the_disk);
     left.signal("-KILL");
     left.wait();
     let said = bootstrap_stopped(&crowd, left, 0, &[]).refused();
     assert!(said.contains("--force"), "{said}");
     let said = bootstrap_stopped(&crowd, left, 0, &["--force"]).done();
-    assert!(said.contains("has begun the cluster anew, alone"), "{said}");
+    assert!(said.contains("has re-created the cluster as its only member"), "{said}");
     crowd.run(left, 0, &[]);
     left.started();
     assert_eq!(up(left).len(), 1);

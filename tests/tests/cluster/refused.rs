@@ -1,4 +1,4 @@
-//! Who is not wanted is told why, once, and ends with exit code 2.
+//! A node whose join is rejected logs the reason once and exits with code 2.
 
 use crate::crowd::{Crowd, lines, stop, until, up};
 use crate::server::Server;
@@ -37,7 +37,7 @@ fn a_wrong_cookie_is_refused_in_both_logs() {
 }
 
 #[test]
-fn with_sqlite_the_primary_runs_alone_and_nobody_joins_it() {
+fn with_sqlite_the_primary_runs_alone_and_cannot_be_joined() {
     let crowd = Crowd::new(22);
     let sqlite = [("MEERKAT__STORAGE__MAIN", "sqlite")];
     let mut primary = Server::absent();
@@ -54,7 +54,7 @@ fn with_sqlite_the_primary_runs_alone_and_nobody_joins_it() {
     let said = primary
         .ctl(&["join_cluster", "-f", "meerkat@elsewhere"])
         .refused();
-    assert!(said.contains("each would keep its own accounts"), "{said}");
+    assert!(said.contains("each node would keep its own accounts"), "{said}");
     primary.started();
     let mut other = Server::absent();
     crowd.run(&mut other, 1, &sqlite);
@@ -65,7 +65,7 @@ fn with_sqlite_the_primary_runs_alone_and_nobody_joins_it() {
     );
     let log = other.log();
     for said in [
-        "each would keep its own accounts",
+        "each node would keep its own accounts",
         "storage.postgres.url",
         "meerkatctl db copy",
     ] {
@@ -97,7 +97,7 @@ fn two_nodes_cannot_have_one_name() {
         )]
     );
     assert!(
-        twin.log().contains("two nodes cannot have one name"),
+        twin.log().contains("node names must be unique"),
         "{}",
         twin.log()
     );
@@ -105,7 +105,7 @@ fn two_nodes_cannot_have_one_name() {
 }
 
 #[test]
-fn a_single_server_lives_through_a_join_that_comes_to_nothing() {
+fn standalone_server_survives_a_failed_join() {
     let crowd = Crowd::new(24);
     let servers = crowd.joined(1);
     let mut single = Server::absent();
@@ -122,14 +122,14 @@ fn a_single_server_lives_through_a_join_that_comes_to_nothing() {
     assert!(said.contains("JOIN_CLUSTER=false"), "{said}");
     stop(&mut single);
 
-    // An empty variable says nothing.
+    // An empty variable is treated as unset.
     crowd.run(&mut single, 1, &[by_itself, wrong, ("CLUSTER_WITH", "")]);
     single.started();
     let said = single
         .ctl(&["join_cluster", "-f", "meerkat@127.9.24.77"])
         .refused();
     let expected = format!(
-        "meerkat@127.9.24.77 does not answer at {}",
+        "meerkat@127.9.24.77 is not responding at {}",
         crowd.address(76)
     );
     assert!(said.starts_with(&expected), "{said}");
@@ -141,7 +141,7 @@ fn a_single_server_lives_through_a_join_that_comes_to_nothing() {
         Some(&format!("Failed clustering {name} with {primary}"))
     );
 
-    // It is what it was.
+    // The server is still standalone.
     crowd.run(&mut single, 1, &[by_itself, wrong]);
     single.started();
     assert_eq!(

@@ -1,4 +1,5 @@
-//! A machine or a volume is set back to yesterday, and a node's folder with it (docs/operate/cluster.md, "Names, ids and disks").
+//! A node's data directory is rolled back together with its machine or volume
+//! (docs/operate/cluster.md, "Names, ids and disks").
 
 use std::process::Command;
 
@@ -14,10 +15,10 @@ fn id(server: &Server, number: u8) -> Option<u64> {
 }
 
 #[test]
-fn a_node_with_an_older_log_than_it_had_joins_as_a_new_one() {
+fn node_with_a_rolled_back_log_rejoins_with_a_new_id() {
     let crowd = Crowd::new(46);
     let mut servers = crowd.joined(3);
-    let before = id(&servers[0], 2).expect("it is up");
+    let before = id(&servers[0], 2).expect("the node is up");
     servers[0].account("juliet");
     stop(&mut servers[2]);
     let folder = servers[2].data().join("cluster");
@@ -39,13 +40,13 @@ fn a_node_with_an_older_log_than_it_had_joins_as_a_new_one() {
         drop(Client::login(servers[2].client_port(), "juliet", "balcony"));
     }
     stop(&mut servers[2]);
-    std::fs::remove_dir_all(&folder).expect("it is there");
-    std::fs::rename(&backup, &folder).expect("it is there");
+    std::fs::remove_dir_all(&folder).expect("the directory exists");
+    std::fs::rename(&backup, &folder).expect("the backup exists");
 
     crowd.run(&mut servers[2], 2, &[]);
     servers[2].started();
     assert!(
-        servers[2].log().contains("was put back from a backup"),
+        servers[2].log().contains("was restored from a backup"),
         "{}",
         servers[2].log()
     );

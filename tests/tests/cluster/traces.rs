@@ -1,4 +1,4 @@
-//! A stanza's life is one trace, on whatever nodes it is lived (docs/operate/tracing.md).
+//! Each stanza has one trace across all nodes that process it (docs/operate/tracing.md).
 
 use axum::http::StatusCode;
 
@@ -30,7 +30,7 @@ fn a_trace_follows_its_stanza_to_other_nodes() {
         .nth(1)
         .and_then(|rest| rest.split('\'').next())
         .expect("an id");
-    // His node has applied her bind when it has applied his.
+    // Once Romeo's node has applied his bind, it has also applied Juliet's earlier one.
     let mut romeo = Client::login(here.client_port(), "romeo", "r");
 
     romeo.send(
@@ -48,7 +48,7 @@ fn a_trace_follows_its_stanza_to_other_nodes() {
         ],
     );
 
-    // She does not acknowledge it before she has resumed on his node.
+    // Juliet acknowledges the message only after she has resumed on Romeo's node.
     romeo.send(&message("moves", "juliet@localhost/j"));
     juliet.hear("id='moves'");
     drop(juliet);
@@ -100,7 +100,7 @@ fn a_trace_outlives_an_outage_of_the_collector_and_a_restart() {
     collector.answer_with(StatusCode::SERVICE_UNAVAILABLE);
     send(&server, "first");
     until(&server, |server| {
-        server.log().contains("tracing.endpoint takes no spans")
+        server.log().contains("failed to export spans to tracing.endpoint")
     });
     collector.answer_with(StatusCode::OK);
     collector.expect("first", &["route message on one", "  save on one"]);
@@ -108,7 +108,7 @@ fn a_trace_outlives_an_outage_of_the_collector_and_a_restart() {
         server
             .ctl(&["doctor"])
             .out
-            .contains("/v1/traces takes spans")
+            .contains("/v1/traces accepts spans")
     );
 
     send(&server, "waits");

@@ -1,5 +1,5 @@
-//! The records of `tests/compat/app_data.py`. An export shows that they are stored; these checks show that they are
-//! understood.
+//! The records of `tests/compat/app_data.py`. An export shows that they are stored; these checks
+//! show that the server still interprets them correctly.
 
 use crate::client::Client;
 use crate::server::Server;
@@ -78,7 +78,8 @@ pub fn is_in_effect(server: &Server) {
     );
 }
 
-/// Returns all that the client receives up to the end of the answer. A ping marks that end.
+/// Sends an IQ and returns everything received up to the end of the response. A ping marks that
+/// end.
 pub fn ask(client: &mut Client, attributes: &str, payload: &str) -> String {
     client.send(&format!("<iq {attributes} id='request'>{payload}</iq>"));
     let received = client.hear("id='request'");

@@ -1,4 +1,4 @@
-//! A data folder and a database of then, opened by today's server.
+//! The current server opens the data directories and databases of earlier releases.
 
 use std::path::Path;
 use std::process::Command;
@@ -19,15 +19,15 @@ use crate::server::{Server, tool};
 use crate::then::{Kept, say_again, text, versions};
 
 #[test]
-fn an_sqlite_folder_opens_whole() {
+fn old_sqlite_data_directory_opens_with_all_data() {
     for version in versions() {
         finds_everything(&version, "sqlite", &[]);
     }
 }
 
-/// With the folder of a cluster's node.
+/// Uses the data directory of a cluster node.
 #[test]
-fn a_postgres_database_opens_whole() {
+fn old_postgres_database_opens_with_all_data() {
     let runtime = tokio::runtime::Runtime::new().expect("a runtime");
     for version in versions() {
         let url = runtime.block_on(PostgresServer::shared().database());
@@ -43,7 +43,7 @@ fn a_postgres_database_opens_whole() {
         ];
         let server = finds_everything(&version, "postgres", &variables);
         let cluster = &server.json(&["cluster", "status"])["cluster"]["status"];
-        // The node that it was, and the log that it had: it joined nobody anew.
+        // The node keeps its ID and its Raft log; it does not join again.
         assert_eq!(
             (&cluster["state"], &cluster["id"]),
             (&"up".into(), &1.into()),
@@ -53,7 +53,8 @@ fn a_postgres_database_opens_whole() {
     }
 }
 
-/// From schema 15 on a node remembers its database, and takes a restored dump only when it is told to (docs/operate/backup.md).
+/// Accepts a restored dump. From schema 15 on, a node records the identity of its database and
+/// requires `db accept` after a restore (docs/operate/backup.md).
 fn accept(url: &str) {
     let config = format!("[storage]\nmain = 'postgres'\n[storage.postgres]\nurl = '{url}'\n");
     let folder = Server::absent();
@@ -65,7 +66,7 @@ fn accept(url: &str) {
     .done();
 }
 
-/// Starts today's server on a copy of the version's data folder.
+/// Starts the current server on a copy of the version's data directory.
 pub fn open(version: &Path, store: &str, variables: &[(&str, &str)]) -> Server {
     let mut server = Server::absent();
     let mut tar = Command::new("tar");
@@ -94,7 +95,7 @@ fn finds_everything(version: &Path, store: &str, variables: &[(&str, &str)]) -> 
     let (head, file) = get(&address(&server, "http"), &path_of_upload(&server));
     assert_eq!(file, "sonnet.txt", "{head}");
     juliet_finds_what_waits(&server);
-    // What is new goes beside what is old.
+    // New data is stored alongside the old data.
     assert_eq!(
         server.json(&["mam", "verify"])["mam"]["verify"]["faults"],
         0
@@ -126,12 +127,12 @@ fn the_room_remembers(server: &Server) {
     );
 }
 
-/// Each with what was kept of it for its mechanism alone.
+/// Logs in to accounts that each have credentials for only one SCRAM mechanism.
 fn passwords_are_good(server: &Server) {
     let port = server.client_port();
     let none = || ChannelBinding::None;
-    let mut sha1 = Scram::<Sha1>::new("sha1", "secret", none()).expect("chance enough");
-    let mut sha256 = Scram::<Sha256>::new("sha256", "secret", none()).expect("chance enough");
+    let mut sha1 = Scram::<Sha1>::new("sha1", "secret", none()).expect("a random nonce");
+    let mut sha256 = Scram::<Sha256>::new("sha256", "secret", none()).expect("a random nonce");
     for mechanism in [&mut sha1 as &mut dyn Mechanism, &mut sha256] {
         let mut client = Client::connected(port, "localhost");
         let (name, message) = (
@@ -142,16 +143,16 @@ fn passwords_are_good(server: &Server) {
         client.send(&format!("<auth {sasl} mechanism='{name}'>{message}</auth>"));
         let answer = mechanism
             .response(&content(&client.hear("</challenge>")))
-            .expect("a fair challenge");
+            .expect("a valid challenge");
         client.send(&format!(
             "<response {sasl}>{}</response>",
             BASE64.encode(answer)
         ));
         mechanism
             .success(&content(&client.hear("</success>")))
-            .expect("the server has the password too");
+            .expect("a valid server signature");
     }
-    // The `sasl` crate has no SHA-512: by PLAIN.
+    // The `sasl` crate does not support SHA-512, so use PLAIN.
     Client::authenticated(port, "sha512");
 }
 
@@ -175,11 +176,12 @@ fn path_of_upload(server: &Server) -> String {
         .find(|url| url.ends_with("/sonnet.txt"))
         .expect("a URL");
     url.strip_prefix("https://files.example.com")
-        .expect("as it is configured")
+        .expect("the configured base URL")
         .to_owned()
 }
 
-/// By XMPP: messages that wait and a request, all of her archive with what is in files, and a word in it.
+/// Checks over XMPP: Juliet's offline messages, a pending subscription request, her whole MAM
+/// archive including the cold part, and full-text search.
 fn juliet_finds_what_waits(server: &Server) {
     let mut juliet = Client::login(server.client_port(), "juliet", "balcony");
     juliet.appear();

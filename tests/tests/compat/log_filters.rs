@@ -40,7 +40,7 @@ fn the_log_level_applies_to_every_crate() {
     }
 }
 
-/// The module paths of all source files below `server/`.
+/// Returns the module paths of all source files below `server/`.
 fn modules() -> Vec<String> {
     let server = Path::new(env!("CARGO_MANIFEST_DIR")).join("../server");
     let module = |file: &Path| {

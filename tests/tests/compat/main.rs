@@ -1,5 +1,6 @@
-//! What users of an earlier version have, they keep (CONTRIBUTING.md). Each folder of `tests/compat` is what one version left on
-//! its disks and in its database, and what it said of that and of itself: its own programs wrote it, by `tests/compat/write`.
+//! Backward compatibility with earlier releases (CONTRIBUTING.md). Each directory in `tests/compat`
+//! holds one version's data files, database dump and command output. `tests/compat/write` recorded
+//! them with that version's own binaries.
 
 mod app_data;
 mod kept;
@@ -10,8 +11,8 @@ mod then;
 mod unfinished_upgrade;
 
 #[path = "../meerkatctl/client.rs"]
-#[allow(dead_code, reason = "another suite needs more of it")]
+#[allow(dead_code, reason = "shared with another test suite")]
 mod client;
 #[path = "../meerkatctl/server.rs"]
-#[allow(dead_code, reason = "another suite needs more of it")]
+#[allow(dead_code, reason = "shared with another test suite")]
 mod server;

@@ -9,7 +9,7 @@ use crate::server::{Server, binaries, run};
 use crate::then::{Kept, lacks, text, versions};
 
 #[test]
-fn commands_and_their_options_are_there() {
+fn commands_and_their_options_still_exist() {
     for version in versions() {
         let help = text(&version, "help.txt");
         let commands: Vec<(&str, &str)> = help
@@ -36,14 +36,15 @@ fn commands_and_their_options_are_there() {
             assert_eq!(
                 demanded,
                 [""; 0],
-                "{command} went without that in {}",
+                "{command} did not require these arguments in {}",
                 version.display()
             );
         }
     }
 }
 
-/// Of clap's text: each option, and whether it has a value; the values that it may have, variables and other names.
+/// Extracts from clap's help text each option and whether it takes a value, plus possible values,
+/// environment variables and aliases.
 fn options(help: &str) -> BTreeSet<String> {
     let mut found = BTreeSet::new();
     for line in help
@@ -51,7 +52,7 @@ fn options(help: &str) -> BTreeSet<String> {
         .map(str::trim_start)
         .filter(|line| line.starts_with('-'))
     {
-        // Of values that have a sentence each there is a list.
+        // Possible values that have descriptions are printed as a list.
         if let Some((value, _)) = line
             .strip_prefix("- ")
             .and_then(|line| line.split_once(':'))
@@ -80,7 +81,7 @@ fn options(help: &str) -> BTreeSet<String> {
     found
 }
 
-/// What a command line must have. The names of values are for people.
+/// Returns the required arguments. Value names are ignored, because they are only documentation.
 fn demanded(help: &str) -> BTreeSet<String> {
     let usage = help
         .lines()
@@ -98,16 +99,16 @@ fn demanded(help: &str) -> BTreeSet<String> {
         .collect()
 }
 
-/// The file that the repository had then, with everything set that is there as an example.
+/// Checks each release's sample configuration with all example settings uncommented.
 #[test]
-fn configuration_keys_are_taken() {
+fn configuration_keys_are_still_accepted() {
     for version in versions() {
         let file = text(&version, "meerkat.toml");
         let lines = file.lines().map(|line| match line.strip_prefix('#') {
             Some(setting) if !setting.is_empty() && !setting.starts_with(' ') => setting,
             _ => line,
         });
-        // Nodes know each other by certificates or by a cookie.
+        // Nodes authenticate with either certificates or a cookie, not both.
         let all: Vec<&str> = lines.filter(|line| *line != "cookie = \"...\"").collect();
         let server = Server::absent();
         let config = server.file("meerkat.toml", &all.join("\n"));
@@ -119,13 +120,13 @@ fn configuration_keys_are_taken() {
 }
 
 #[test]
-fn events_have_the_fields_that_they_had() {
+fn events_keep_their_fields() {
     let now: Value =
         serde_json::from_str(include_str!("../../../priv/events.schema.json")).expect("JSON");
     for version in versions() {
         let then: Value =
             serde_json::from_str(&text(&version, "events.schema.json")).expect("JSON");
-        // Words for people may be others.
+        // Only the definitions are compared; the schema's top-level description may change.
         for part in ["$defs", "oneOf"] {
             assert_eq!(
                 lacks(&then[part], &now[part], Kept::Members),

@@ -1,4 +1,4 @@
-//! What scripts read: answers of `meerkatctl` by JSON, and pages of the HTTP ports.
+//! Output that scripts read: the JSON of `meerkatctl`, and the HTTP endpoints.
 
 use std::collections::BTreeSet;
 use std::io::{Read, Write};
@@ -9,14 +9,14 @@ use crate::client::Client;
 use crate::server::Server;
 use crate::then::{Kept, say_again, text, versions};
 
-/// With the configuration that this version's programs were given.
+/// Starts the current server with the configuration that was used to record `version`.
 fn start(version: &Path) -> Server {
     let config = version.join("sqlite.toml");
     Server::start_with(&[("MEERKAT_CONFIG", config.to_str().expect("UTF-8"))])
 }
 
 #[test]
-fn answers_have_the_keys_that_they_had() {
+fn json_output_keeps_its_keys() {
     for version in versions() {
         let server = start(&version);
         server.account("juliet");
@@ -33,7 +33,7 @@ fn answers_have_the_keys_that_they_had() {
 }
 
 #[test]
-fn metrics_and_pages_are_where_they_were() {
+fn metrics_and_http_paths_still_exist() {
     for version in versions() {
         let server = start(&version);
         let (_, page) = get(&address(&server, "metrics"), "/metrics");
@@ -64,7 +64,7 @@ fn metrics_and_pages_are_where_they_were() {
     }
 }
 
-/// The first address of `http` or `metrics`.
+/// Returns the address of the first `http` or `metrics` listener.
 pub fn address(server: &Server, port: &str) -> String {
     let first = server.json(&["status"])["server"]["status"][port][0].take();
     first
@@ -74,9 +74,9 @@ pub fn address(server: &Server, port: &str) -> String {
         .to_owned()
 }
 
-/// The head of the answer, and what follows it.
+/// Sends a GET request and returns the response's head and body.
 pub fn get(address: &str, path: &str) -> (String, String) {
-    let mut stream = TcpStream::connect(address).expect("it listens");
+    let mut stream = TcpStream::connect(address).expect("a connection");
     let request = format!("GET {path} HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n");
     stream.write_all(request.as_bytes()).expect("sent");
     let mut answer = String::new();
@@ -85,7 +85,8 @@ pub fn get(address: &str, path: &str) -> (String, String) {
     (head.to_owned(), body.to_owned())
 }
 
-/// Each metric, and each value of each of its labels; also the label alone, whose values may be this server's own.
+/// Returns each metric name, alone, with each label, and with each label value. The form without a
+/// value is for labels whose values are specific to one server.
 fn metrics(page: &str) -> BTreeSet<String> {
     let samples = page
         .lines()

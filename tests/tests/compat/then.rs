@@ -1,4 +1,4 @@
-//! What was said then, beside what is said now.
+//! Compares the recorded output of earlier releases with the current output.
 
 use std::path::{Path, PathBuf};
 
@@ -6,17 +6,17 @@ use serde_json::Value;
 
 use crate::server::{Server, tool};
 
-/// The folders of all versions that are kept.
+/// Returns the directories of all recorded versions.
 pub fn versions() -> Vec<PathBuf> {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("compat");
     let entries = std::fs::read_dir(folder)
-        .expect("it is there")
+        .expect("the directory exists")
         .flatten()
         .map(|entry| entry.path());
     let versions: Vec<PathBuf> = entries
         .filter(|path| path.join("help.txt").is_file())
         .collect();
-    assert!(!versions.is_empty(), "no version is kept");
+    assert!(!versions.is_empty(), "no version is recorded");
     versions
 }
 
@@ -24,10 +24,11 @@ pub fn text(version: &Path, name: &str) -> String {
     std::fs::read_to_string(version.join(name)).unwrap_or_else(|error| panic!("{name}: {error}"))
 }
 
-/// What `account importUsers` is given, as in `tests/compat/write`.
+/// The input of `account importUsers`, as in `tests/compat/write`.
 const INPUT: &str = "nurse,localhost,secret\n";
 
-/// Says every command of that transcript once more. Gives what is missing in the answers.
+/// Replays every command of a transcript. Returns a description of each response that lacks
+/// recorded data.
 pub fn say_again(server: &Server, version: &Path, name: &str, kept: Kept) -> Vec<String> {
     let (transcript, config) = (text(version, name), version.join("sqlite.toml"));
     let lines: Vec<Value> = transcript
@@ -36,7 +37,7 @@ pub fn say_again(server: &Server, version: &Path, name: &str, kept: Kept) -> Vec
         .collect();
     assert!(
         !lines.is_empty() && lines.len().is_multiple_of(2),
-        "{name}: a command and its answer, each a line"
+        "{name}: expected alternating command and response lines"
     );
     let mut missing = Vec::new();
     for exchange in lines.chunks(2) {
@@ -46,7 +47,7 @@ pub fn say_again(server: &Server, version: &Path, name: &str, kept: Kept) -> Vec
             .iter()
             .map(|word| word.as_str().expect("a word"));
         let words: Vec<&str> = words.collect();
-        // It reads the configuration of a server, and speaks to none.
+        // `db` commands read the server's configuration instead of using the control socket.
         let said = if words[0] == "db" {
             let (config, data) = (config.to_string_lossy(), server.data());
             tool(
@@ -70,7 +71,7 @@ pub fn say_again(server: &Server, version: &Path, name: &str, kept: Kept) -> Vec
         let lost = lacks(&exchange[1], &now, kept);
         missing.extend(lost.map(|lost| {
             format!(
-                "{}: {lost}; it says {}{}",
+                "{}: {lost}; output: {}{}",
                 words.join(" "),
                 said.out,
                 said.error
@@ -80,18 +81,18 @@ pub fn say_again(server: &Server, version: &Path, name: &str, kept: Kept) -> Vec
     missing
 }
 
-/// What has to be as it was.
+/// The parts of a recorded value that must be preserved.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Kept {
-    /// All that was there, in its order.
+    /// All values, in the same order.
     Values,
-    /// The keys, with the same kinds of values.
+    /// The keys, with the same JSON types.
     Keys,
-    /// All that was there, in whatever order.
+    /// All values, in any order.
     Members,
 }
 
-/// The first thing that was there then and is not now, or is something else. What is new is fine.
+/// Describes the first part of `then` that is missing or different in `now`. Additions are allowed.
 pub fn lacks(then: &Value, now: &Value, kept: Kept) -> Option<String> {
     match (then, now) {
         (Value::Object(then), Value::Object(now)) => then.iter().find_map(|(key, then)| {
@@ -108,7 +109,7 @@ pub fn lacks(then: &Value, now: &Value, kept: Kept) -> Option<String> {
                 .iter()
                 .zip(now)
                 .find_map(|(then, now)| lacks(then, now, kept)),
-            // All of a list are of one kind.
+            // All elements of a list have the same shape.
             Kept::Keys => match (then.first(), now.first()) {
                 (Some(then), Some(now)) => lacks(then, now, kept),
                 (Some(_), None) => Some("empty".to_owned()),
@@ -131,7 +132,7 @@ pub fn lacks(then: &Value, now: &Value, kept: Kept) -> Option<String> {
 }
 
 #[test]
-fn what_is_gone_is_told_from_what_is_new() {
+fn comparison_reports_removals_and_allows_additions() {
     let json = |text: &str| serde_json::from_str::<Value>(text).expect("JSON");
     let then = json(r#"{"list":[{"jid":"a","age":1}],"old":null}"#);
     let more = json(r#"{"list":[{"jid":"a","age":1,"new":2}],"old":null,"new":[]}"#);

@@ -8,7 +8,7 @@ use crate::client::ask;
 use crate::fixture::Fixture;
 
 #[tokio::test]
-async fn headers_are_bounded() {
+async fn headers_are_limited() {
     let fixture = Fixture::new().await;
     let long = format!("X-Long: {}", "x".repeat(20_000));
     assert_eq!(
@@ -21,26 +21,26 @@ async fn headers_are_bounded() {
 }
 
 #[tokio::test]
-async fn connections_are_bounded() {
+async fn connections_are_limited() {
     let fixture = Fixture::configured(|config| {
         config.listen.http.0[0].max_connections = Limit::AtMost(2);
     })
     .await;
     let mut held = Vec::new();
     for _ in 0..2 {
-        let stream = TcpStream::connect(fixture.plain).await.expect("it listens");
+        let stream = TcpStream::connect(fixture.plain).await.expect("a connection");
         held.push(stream);
     }
-    let mut third = TcpStream::connect(fixture.plain).await.expect("it listens");
+    let mut third = TcpStream::connect(fixture.plain).await.expect("a connection");
     assert!(
         matches!(third.read(&mut [0]).await, Ok(0) | Err(_)),
-        "it is closed without an answer"
+        "the connection is closed without a response"
     );
     drop(held.pop());
-    // Its place is free once the server has seen it go.
+    // The slot is released once the server notices the closed connection.
     let free = async {
         loop {
-            let mut stream = TcpStream::connect(fixture.plain).await.expect("it listens");
+            let mut stream = TcpStream::connect(fixture.plain).await.expect("a connection");
             let request = b"GET / HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n";
             let _ = tokio::io::AsyncWriteExt::write_all(&mut stream, request).await;
             let mut answer = String::new();
@@ -59,9 +59,9 @@ async fn connections_are_bounded() {
     assert!(answer.starts_with("HTTP/1.1 404 "), "{answer}");
 }
 
-/// Neither who says nothing keeps his connection, nor who stops in the middle of an upload.
+/// The server closes a connection that sends nothing, or that stalls in the request head or body.
 #[tokio::test(start_paused = true)]
-async fn silence_ends_a_connection() {
+async fn stalled_connection_times_out() {
     let fixture = Fixture::new().await;
     let slot = fixture.slot("a.bin", 4, None).await;
     let put = format!(
@@ -70,12 +70,12 @@ async fn silence_ends_a_connection() {
     );
     for (said, seconds) in [("", 30), ("GET / HT", 30), (put.as_str(), 75)] {
         let begun = tokio::time::Instant::now();
-        let mut stream = TcpStream::connect(fixture.plain).await.expect("it listens");
+        let mut stream = TcpStream::connect(fixture.plain).await.expect("a connection");
         tokio::io::AsyncWriteExt::write_all(&mut stream, said.as_bytes())
             .await
             .expect("sent");
         let mut answer = Vec::new();
-        // Whether it is told why or not, it ends.
+        // The connection is closed, with or without an error response.
         let _ = stream.read_to_end(&mut answer).await;
         let took = begun.elapsed().as_secs();
         assert!(
@@ -87,23 +87,23 @@ async fn silence_ends_a_connection() {
     assert!(fixture.files().is_empty());
 }
 
-/// Balancers keep a connection for a minute, and send the next request on it.
+/// Load balancers keep an idle connection for a minute and reuse it for the next request.
 #[tokio::test(start_paused = true)]
-async fn a_connection_outlives_the_balancer_in_front_of_it() {
+async fn keep_alive_outlasts_the_idle_timeout_of_load_balancers() {
     use tokio::io::AsyncWriteExt;
     let fixture = Fixture::new().await;
-    let mut stream = TcpStream::connect(fixture.plain).await.expect("it listens");
+    let mut stream = TcpStream::connect(fixture.plain).await.expect("a connection");
     for _ in 0..3 {
         stream
             .write_all(b"GET / HTTP/1.1\r\nHost: x\r\n\r\n")
             .await
             .expect("sent");
         let mut answer = [0; 1024];
-        let read = stream.read(&mut answer).await.expect("it is open");
+        let read = stream.read(&mut answer).await.expect("an open connection");
         assert!(answer[..read].starts_with(b"HTTP/1.1 404 "));
         tokio::time::sleep(Duration::from_secs(65)).await;
     }
-    // A head that has begun does not have so long.
+    // An incomplete request head has a shorter timeout.
     stream.write_all(b"GET / HT").await.expect("sent");
     let begun = tokio::time::Instant::now();
     let _ = stream.read_to_end(&mut Vec::new()).await;

@@ -1,4 +1,4 @@
-//! A bare HTTP/1.1 client: it sends what it is told, also what no other client would.
+//! A minimal HTTP/1.1 client that can also send invalid requests.
 
 use std::net::SocketAddr;
 use std::time::Duration;
@@ -8,7 +8,7 @@ use tokio::net::TcpStream;
 
 pub struct Answer {
     pub status: u16,
-    /// Names in lower case.
+    /// Header names are in lower case.
     pub headers: Vec<(String, String)>,
     pub body: Vec<u8>,
 }
@@ -25,7 +25,7 @@ impl Answer {
         std::str::from_utf8(&self.body).expect("text")
     }
 
-    /// What every answer about uploads carries.
+    /// Asserts the security headers that every upload response must have.
     pub fn check_security(&self) {
         assert_eq!(
             self.header("x-content-type-options"),
@@ -44,7 +44,7 @@ impl Answer {
     }
 }
 
-/// `path` with its query; `headers` as lines without their ends.
+/// Sends a request. `path` includes the query; `headers` are lines without line endings.
 pub async fn ask(
     at: SocketAddr,
     method: &str,
@@ -52,7 +52,7 @@ pub async fn ask(
     headers: &[&str],
     body: &[u8],
 ) -> Answer {
-    let stream = TcpStream::connect(at).await.expect("it listens");
+    let stream = TcpStream::connect(at).await.expect("a connection");
     ask_over(stream, method, path, headers, body).await
 }
 
@@ -73,17 +73,17 @@ pub async fn ask_over(
         .write_all((request + "\r\n").as_bytes())
         .await
         .expect("sent");
-    // It may be refused before it is all sent.
+    // The server may reject the request before the body is complete.
     let _ = stream.write_all(body).await;
     read(stream).await
 }
 
-/// A head, and a body as it comes.
+/// Sends `head`, then streams `body`.
 pub async fn pass(at: SocketAddr, head: String, mut body: impl AsyncRead + Unpin) -> Answer {
-    let stream = TcpStream::connect(at).await.expect("it listens");
+    let stream = TcpStream::connect(at).await.expect("a connection");
     let (reading, mut writing) = stream.into_split();
     writing.write_all(head.as_bytes()).await.expect("sent");
-    // It may be refused before it is all sent.
+    // The server may reject the request before the body is complete.
     let mut answer = std::pin::pin!(read(reading));
     tokio::select! {
         answer = &mut answer => return answer,
@@ -92,7 +92,7 @@ pub async fn pass(at: SocketAddr, head: String, mut body: impl AsyncRead + Unpin
     answer.await
 }
 
-/// All that comes until the end.
+/// Reads a response until the server closes the connection.
 pub async fn read(mut stream: impl AsyncRead + Unpin) -> Answer {
     let mut bytes = Vec::new();
     let read = stream.read_to_end(&mut bytes);

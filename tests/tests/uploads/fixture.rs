@@ -1,4 +1,4 @@
-//! A node with HTTP ports of its own, and an account that asks it for slots.
+//! A node with its own HTTP ports, and an account that requests upload slots.
 
 use std::net::SocketAddr;
 use std::path::PathBuf;
@@ -38,11 +38,11 @@ impl Fixture {
     }
 
     pub async fn configured(configure: impl FnOnce(&mut Config)) -> Fixture {
-        let folder = Arc::new(TempDir::new().expect("a folder"));
+        let folder = Arc::new(TempDir::new().expect("a directory"));
         Fixture::build(Arc::new(Memory::new()), folder, configure).await
     }
 
-    /// Another node on the same store, with the same folder.
+    /// Starts another node with the same store and directory.
     pub async fn beside(&self, configure: impl FnOnce(&mut Config)) -> Fixture {
         Fixture::build(self.store.clone(), self.folder.clone(), configure).await
     }
@@ -86,7 +86,7 @@ impl Fixture {
         )
         .await
         .expect("a node");
-        let listening = node.listen().expect("it listens");
+        let listening = node.listen().expect("bound listeners");
         let [(plain, _), (tls, _)] = listening.http[..] else {
             panic!("two ports")
         };
@@ -131,7 +131,7 @@ impl Fixture {
             .expect("a slot")
     }
 
-    /// On the port without TLS.
+    /// Returns the URL of `path` on the port without TLS.
     pub fn url(&self, path: &str) -> String {
         format!("http://{}{path}", self.plain)
     }
@@ -141,7 +141,7 @@ impl Fixture {
         let base = format!("https://localhost:{}", self.tls.port());
         let path = |url: &str| {
             url.strip_prefix(&base)
-                .expect("https where there is TLS")
+                .expect("an https URL if a TLS listener exists")
                 .to_owned()
         };
         Paths {
@@ -166,7 +166,7 @@ impl Fixture {
         ask(self.plain, "GET", path, headers, b"").await
     }
 
-    /// A file that is there; the path to it.
+    /// Uploads a file and returns its download path.
     pub async fn uploaded(&self, title: &str, media_type: Option<&str>, body: &[u8]) -> String {
         let slot = self.slot(title, body.len() as u64, media_type).await;
         let header = media_type
@@ -177,7 +177,7 @@ impl Fixture {
         slot.get
     }
 
-    /// Everything in the folder of uploads.
+    /// Returns all files in the upload directory.
     pub fn files(&self) -> Vec<PathBuf> {
         fn below(folder: PathBuf) -> Vec<PathBuf> {
             let Ok(entries) = std::fs::read_dir(folder) else {

@@ -2,7 +2,7 @@ use crate::client::ask;
 use crate::fixture::Fixture;
 
 #[tokio::test]
-async fn a_file_is_served_so_that_it_can_harm_nobody() {
+async fn files_are_served_with_safe_headers() {
     let fixture = Fixture::new().await;
     let page = fixture
         .uploaded("très \"cool\".html", Some("text/html"), b"<script>")
@@ -23,8 +23,8 @@ async fn a_file_is_served_so_that_it_can_harm_nobody() {
             .header("content-disposition")
             .is_some_and(|text| text.starts_with("inline; "))
     );
-    // Thirty days, less what has passed.
-    let cache = answer.header("cache-control").expect("for caches");
+    // Thirty days, minus the time since the upload.
+    let cache = answer.header("cache-control").expect("a Cache-Control header");
     let age: u64 = cache
         .strip_prefix("public, max-age=")
         .and_then(|rest| rest.split(',').next()?.parse().ok())
@@ -33,7 +33,7 @@ async fn a_file_is_served_so_that_it_can_harm_nobody() {
 }
 
 #[tokio::test]
-async fn a_head_is_a_get_without_its_content() {
+async fn head_returns_the_headers_of_get_without_a_body() {
     let fixture = Fixture::new().await;
     let path = fixture
         .uploaded("a.txt", Some("text/plain"), b"0123456789")
@@ -69,7 +69,7 @@ async fn a_head_is_a_get_without_its_content() {
 }
 
 #[tokio::test]
-async fn a_part_is_served_where_a_part_is_asked_for() {
+async fn range_and_conditional_requests_are_supported() {
     let fixture = Fixture::new().await;
     let path = fixture
         .uploaded("a.txt", Some("text/plain"), b"0123456789")
@@ -124,7 +124,7 @@ async fn a_part_is_served_where_a_part_is_asked_for() {
 }
 
 #[tokio::test]
-async fn pages_of_other_hosts_may_ask() {
+async fn cross_origin_requests_are_allowed() {
     let fixture = Fixture::new().await;
     let slot = fixture.slot("a.txt", 2, None).await;
     let preflight = [
@@ -158,7 +158,7 @@ async fn pages_of_other_hosts_may_ask() {
 }
 
 #[tokio::test]
-async fn nothing_else_is_there() {
+async fn other_paths_are_not_found() {
     let fixture = Fixture::new().await;
     let path = fixture.uploaded("a.txt", None, b"hi").await;
     let name = path.split('/').nth(2).expect("a name");
@@ -175,9 +175,9 @@ async fn nothing_else_is_there() {
     }
 }
 
-/// XEP-0156: both forms, for pages of other hosts too.
+/// Host metadata (XEP-0156) is served as XML and JSON, and allows cross-origin requests.
 #[tokio::test]
-async fn host_meta_lists_what_is_there() {
+async fn host_meta_lists_websocket_and_bosh() {
     let fixture = Fixture::new().await;
     let xrd = fixture.get("/.well-known/host-meta", &[]).await;
     assert_eq!(

@@ -1,5 +1,5 @@
-//! Uploads over real HTTP (XEP-0363 sections 6 to 9): what is refused, and how what is
-//! served is served.
+//! HTTP File Upload over real connections (XEP-0363 sections 6 to 9): which requests are rejected,
+//! and how files are served.
 
 mod bounds;
 mod client;

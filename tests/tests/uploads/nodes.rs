@@ -1,4 +1,4 @@
-//! Several nodes on one store, and one node that has files in several places.
+//! Several nodes on one store, and one node with files in several backends.
 
 use meerkat_config::{Config, UploadStore};
 use meerkat_tests::s3::S3Server;
@@ -6,7 +6,8 @@ use meerkat_tests::s3::S3Server;
 use crate::fixture::Fixture;
 use crate::s3::in_bucket;
 
-/// Exactly one of two that fill a slot at one time wins, and what it brought is what everybody reads.
+/// Uploads to one slot through two nodes concurrently. Exactly one upload succeeds, and both nodes
+/// serve its content.
 async fn one_of_two_wins(configure: impl Fn(&mut Config)) {
     let one = Fixture::configured(&configure).await;
     let two = one.beside(&configure).await;
@@ -40,12 +41,12 @@ async fn two_nodes_fill_a_slot_in_s3() {
     let bucket = S3Server::shared().bucket();
     one_of_two_wins(in_bucket(S3Server::shared().settings(&bucket))).await;
     let objects = S3Server::shared().objects(&bucket);
-    assert_eq!(objects.len(), 5, "the losers' are gone: {objects:?}");
+    assert_eq!(objects.len(), 5, "the rejected uploads are deleted: {objects:?}");
 }
 
-/// What was kept elsewhere is served, counted and removed as before.
+/// Files in the previous backend are still served, counted and removed.
 #[tokio::test]
-async fn files_stay_where_they_were_when_the_place_changes() {
+async fn files_stay_in_their_backend_when_the_setting_changes() {
     let server = S3Server::shared();
     let bucket = server.bucket();
     let before = Fixture::new().await;
@@ -61,7 +62,7 @@ async fn files_stay_where_they_were_when_the_place_changes() {
     });
     let back = back.await;
     assert_eq!(back.get(&in_s3, &[]).await.text(), "in s3");
-    // Without the bucket's keys it cannot be had, which is said.
+    // A node without the S3 settings reports the file as unavailable.
     assert_eq!(before.get(&in_s3, &[]).await.status, 503);
     assert_eq!((after.files().len(), server.objects(&bucket).len()), (1, 1));
     for path in [&on_disk, &in_s3] {

@@ -7,7 +7,7 @@ use crate::client::{ask, read};
 use crate::fixture::Fixture;
 
 #[tokio::test]
-async fn what_is_put_is_there_for_who_has_the_url() {
+async fn uploaded_file_is_served_at_its_url() {
     let fixture = Fixture::new().await;
     let slot = fixture.slot("très cool.jpg", 6, Some("image/jpeg")).await;
     assert_eq!(fixture.get(&slot.get, &[]).await.status, 404);
@@ -21,9 +21,9 @@ async fn what_is_put_is_there_for_who_has_the_url() {
     assert_eq!(fixture.files().len(), 1);
 }
 
-/// Each refusal has its status, and nothing is left of what was refused.
+/// Each rejection has its own status code and leaves no file behind.
 #[tokio::test]
-async fn what_is_not_the_slots_is_refused() {
+async fn upload_that_does_not_match_its_slot_is_rejected() {
     let fixture = Fixture::new().await;
     let slot = fixture.slot("a.txt", 6, Some("text/plain")).await;
     let plain = "Content-Type: text/plain";
@@ -117,7 +117,7 @@ async fn what_is_not_the_slots_is_refused() {
         assert!(fixture.files().is_empty(), "{what}");
         assert_eq!(fixture.get(&slot.get, &[]).await.status, 404, "{what}");
     }
-    // It can still be used, once.
+    // The slot can still be used, once.
     assert_eq!(
         fixture.put(&slot.put, &[plain], b"tototo").await.status,
         201
@@ -144,9 +144,9 @@ async fn an_upload_without_a_length_is_refused() {
     assert!(fixture.files().is_empty());
 }
 
-/// XEP-0363 section 5: the type counts only where the slot's request named one.
+/// XEP-0363 section 5: the content type is enforced only if the slot request specified one.
 #[tokio::test]
-async fn a_slot_without_a_type_takes_any() {
+async fn a_slot_without_a_type_accepts_any_type() {
     let fixture = Fixture::new().await;
     let slot = fixture.slot("a.txt", 2, None).await;
     assert_eq!(
@@ -168,10 +168,10 @@ async fn a_slot_without_a_type_takes_any() {
 }
 
 #[tokio::test]
-async fn an_interrupted_upload_is_never_served_half() {
+async fn an_interrupted_upload_is_never_served_partially() {
     let fixture = Fixture::new().await;
     let slot = fixture.slot("a.bin", 1 << 20, None).await;
-    let mut stream = TcpStream::connect(fixture.plain).await.expect("it listens");
+    let mut stream = TcpStream::connect(fixture.plain).await.expect("a connection");
     let head = format!(
         "PUT {} HTTP/1.1\r\nHost: x\r\nContent-Length: 1048576\r\n\r\n",
         slot.put
@@ -180,7 +180,7 @@ async fn an_interrupted_upload_is_never_served_half() {
     stream.write_all(&[7; 1 << 19]).await.expect("sent");
     until(|| !fixture.files().is_empty()).await;
     assert_eq!(fixture.get(&slot.get, &[]).await.status, 404);
-    // Nobody else fills it meanwhile.
+    // A concurrent upload to the same slot is rejected.
     assert_eq!(fixture.put(&slot.put, &[], &[8; 1 << 20]).await.status, 409);
     drop(stream);
     until(|| fixture.files().is_empty()).await;
@@ -188,14 +188,14 @@ async fn an_interrupted_upload_is_never_served_half() {
     assert_eq!(
         fixture.put(&slot.put, &[], &[8; 1 << 20]).await.status,
         201,
-        "it may be tried again"
+        "the upload can be retried"
     );
     assert_eq!(fixture.get(&slot.get, &[]).await.body, [8; 1 << 20]);
 }
 
-/// Who waits for a word before he sends (curl does) is refused before he sends.
+/// A client that waits for `100 Continue`, as curl does, is rejected before it sends the body.
 #[tokio::test]
-async fn a_client_that_asks_first_is_told_first() {
+async fn expect_continue_is_answered_before_the_body() {
     let fixture = Fixture::new().await;
     let slot = fixture.slot("a.bin", 4, None).await;
     let expect = ["Content-Length: 100000", "Expect: 100-continue"];
@@ -205,7 +205,7 @@ async fn a_client_that_asks_first_is_told_first() {
             .status,
         413
     );
-    let mut stream = TcpStream::connect(fixture.plain).await.expect("it listens");
+    let mut stream = TcpStream::connect(fixture.plain).await.expect("a connection");
     let head = format!(
         "PUT {} HTTP/1.1\r\nHost: x\r\nConnection: close\r\nContent-Length: 4\r\nExpect: 100-continue\r\n\r\n",
         slot.put
@@ -214,15 +214,15 @@ async fn a_client_that_asks_first_is_told_first() {
     let mut go_on = [0; 25];
     tokio::io::AsyncReadExt::read_exact(&mut stream, &mut go_on)
         .await
-        .expect("a word");
+        .expect("an interim response");
     assert_eq!(&go_on, b"HTTP/1.1 100 Continue\r\n\r\n");
     stream.write_all(b"toto").await.expect("sent");
     assert_eq!(read(stream).await.status, 201);
 }
 
-/// Who sends megabytes before he listens hears why he is refused all the same.
+/// A client that sends megabytes before it reads still receives the error response.
 #[tokio::test]
-async fn a_refused_client_that_is_still_sending_is_told_why() {
+async fn a_refused_client_that_is_still_sending_receives_the_error() {
     let fixture = Fixture::new().await;
     let slot = fixture.slot("a.bin", 4, None).await;
     let answer = fixture.put(&slot.put, &[], &vec![7; 8 << 20]).await;
@@ -243,7 +243,7 @@ async fn a_removed_account_has_no_files() {
 }
 
 #[tokio::test]
-async fn a_store_that_is_away_is_said() {
+async fn unavailable_store_causes_a_temporary_error() {
     let fixture = Fixture::new().await;
     let get = fixture.uploaded("a.txt", None, b"hi").await;
     let slot = fixture.slot("b.txt", 2, None).await;
@@ -258,20 +258,21 @@ async fn a_store_that_is_away_is_said() {
     assert_eq!(
         fixture.get(&get, &[]).await.status,
         200,
-        "what is there can be read"
+        "existing files can be read"
     );
     fixture.store.heal();
     assert_eq!(fixture.get(&slot.get, &[]).await.status, 404);
     assert_eq!(fixture.put(&slot.put, &[], b"hi").await.status, 201);
 }
 
-/// Who stops the server lets what is coming come; what takes longer is cut off, and nothing is left of it.
+/// Shutdown waits for uploads in progress. An upload that exceeds the drain timeout is aborted and
+/// leaves no file.
 #[tokio::test]
-async fn a_server_that_stops_waits_for_uploads_and_not_for_ever() {
+async fn shutdown_waits_for_uploads_until_the_drain_timeout() {
     for (in_time, seconds) in [(true, 20), (false, 1)] {
         let fixture = Fixture::configured(|config| config.general.drain_seconds = seconds).await;
         let slot = fixture.slot("a.bin", 8, None).await;
-        let mut stream = TcpStream::connect(fixture.plain).await.expect("it listens");
+        let mut stream = TcpStream::connect(fixture.plain).await.expect("a connection");
         let head = format!(
             "PUT {} HTTP/1.1\r\nHost: x\r\nContent-Length: 8\r\n\r\ntoto",
             slot.put
@@ -289,7 +290,7 @@ async fn a_server_that_stops_waits_for_uploads_and_not_for_ever() {
             let _ = tokio::io::AsyncReadExt::read_to_end(&mut stream, &mut answer).await;
             assert!(answer.is_empty(), "{}", String::from_utf8_lossy(&answer));
         }
-        stopping.await.expect("it stops");
+        stopping.await.expect("the node stops");
         assert_eq!(
             (fixture.node.uploads.coming(), fixture.files().len()),
             (0, usize::from(in_time))

@@ -1,4 +1,4 @@
-//! Uploads in S3, through the server: a real S3 server that checks signatures, and curl.
+//! Uploads to S3 through the server, tested with curl and a real S3 server that checks signatures.
 
 use std::process::Output;
 
@@ -13,7 +13,7 @@ use crate::client::ask;
 use crate::fixture::Fixture;
 use crate::put::until;
 
-/// Uploads go there.
+/// Returns a function that configures uploads to use this bucket.
 pub fn in_bucket(settings: S3) -> impl Fn(&mut Config) {
     move |config| {
         config.storage.s3 = settings.clone();
@@ -27,7 +27,7 @@ pub async fn curl(arguments: &[&str]) -> Output {
     curl.output().await.expect("curl is installed")
 }
 
-/// What curl shows, with the status at its end.
+/// Runs curl and returns its output, followed by the HTTP status code.
 pub async fn said(arguments: &[&str]) -> String {
     let output = curl(&[&["-w", " %{http_code}"], arguments].concat()).await;
     assert!(
@@ -38,9 +38,10 @@ pub async fn said(arguments: &[&str]) -> String {
     String::from_utf8_lossy(&output.stdout).into_owned()
 }
 
-/// Put with curl, and read whole and in part; over HTTP and HTTPS, in both styles of address.
+/// Uploads with curl, then downloads the whole file and a range. Covers HTTP and HTTPS, with
+/// path-style and virtual-hosted-style URLs.
 #[tokio::test]
-async fn what_curl_puts_is_there() {
+async fn file_uploaded_with_curl_is_stored_and_served() {
     let (plain, tls) = (S3Server::shared(), S3Server::over_tls());
     let buckets = [plain.bucket(), plain.bucket(), tls.bucket(), tls.bucket()];
     let [one, two, three, four] = &buckets;
@@ -65,7 +66,7 @@ async fn what_curl_puts_is_there() {
         let type_ = "Content-Type: text/plain";
         assert_eq!(
             said(&["-T", &file, "-H", type_, &put]).await,
-            "It is there\n 201"
+            "Upload complete\n 201"
         );
         assert_eq!(said(&[&get]).await, format!("{text} 200"));
         assert_eq!(said(&["-r", "4-7", &get]).await, "soft 206");
@@ -80,7 +81,7 @@ async fn what_curl_puts_is_there() {
         );
         assert_eq!(
             said(&["-T", &file, "-H", type_, &put]).await,
-            "The slot was used; ask for another one\n 409"
+            "The slot was already used; request a new one\n 409"
         );
         let objects = server.objects(bucket);
         assert_eq!(objects.len(), 1, "{objects:?}");
@@ -92,9 +93,9 @@ async fn what_curl_puts_is_there() {
     }
 }
 
-/// Each refusal has its status, and nothing is left of what was refused.
+/// Each rejection has its own status code and leaves no object behind.
 #[tokio::test]
-async fn what_is_not_the_slots_never_reaches_the_bucket() {
+async fn upload_that_does_not_match_its_slot_never_reaches_the_bucket() {
     let server = S3Server::shared();
     let bucket = server.bucket();
     let fixture = Fixture::configured(in_bucket(server.settings(&bucket))).await;
@@ -150,7 +151,7 @@ async fn what_is_not_the_slots_never_reaches_the_bucket() {
         ),
         (kept, "tototo")
     );
-    // Nothing at all is a file too.
+    // An empty file is valid.
     let empty = fixture.uploaded("empty", None, b"").await;
     let answer = fixture.get(&empty, &[]).await;
     assert_eq!((answer.status, answer.body.len()), (200, 0));
@@ -162,7 +163,7 @@ async fn an_interrupted_upload_leaves_nothing_in_the_bucket() {
     let bucket = server.bucket();
     let fixture = Fixture::configured(in_bucket(server.settings(&bucket))).await;
     let slot = fixture.slot("a.bin", 1 << 20, None).await;
-    let mut stream = TcpStream::connect(fixture.plain).await.expect("it listens");
+    let mut stream = TcpStream::connect(fixture.plain).await.expect("a connection");
     let head = format!(
         "PUT {} HTTP/1.1\r\nHost: x\r\nContent-Length: 1048576\r\n\r\n",
         slot.put
@@ -173,23 +174,23 @@ async fn an_interrupted_upload_leaves_nothing_in_the_bucket() {
     assert_eq!(fixture.get(&slot.get, &[]).await.status, 404);
     drop(stream);
     fixture.node.uploads.until_empty().await;
-    // This server keeps what came; it goes a moment later.
+    // This S3 server stores the partial upload, which is deleted shortly afterwards.
     tokio::time::sleep(std::time::Duration::from_millis(500)).await;
     until(|| server.objects(&bucket).is_empty()).await;
     assert_eq!(fixture.get(&slot.get, &[]).await.status, 404);
     assert_eq!(
         fixture.put(&slot.put, &[], &[8; 1 << 20]).await.status,
         201,
-        "it may be tried again"
+        "the upload can be retried"
     );
     assert_eq!(fixture.get(&slot.get, &[]).await.body, [8; 1 << 20]);
     let objects = server.objects(&bucket);
     assert!(objects.len() == 1 && objects[0].1 == 1 << 20, "{objects:?}");
 }
 
-/// What goes, goes from the bucket: one file, an account's, what has expired.
+/// Removing a file or its account deletes the object from the bucket.
 #[tokio::test]
-async fn what_goes_goes_from_the_bucket() {
+async fn removed_files_are_deleted_from_the_bucket() {
     let server = S3Server::shared();
     let bucket = server.bucket();
     let fixture = Fixture::configured(in_bucket(server.settings(&bucket))).await;
@@ -214,9 +215,10 @@ async fn what_goes_goes_from_the_bucket() {
     until(|| server.objects(&bucket).is_empty()).await;
 }
 
-/// Readers are sent to S3 itself, where they are told what the file is; who only asks is told here.
+/// GET requests are redirected to S3, which sends the file's headers. The server answers HEAD
+/// requests itself.
 #[tokio::test]
-async fn a_reader_is_sent_to_a_signed_url() {
+async fn download_is_redirected_to_a_signed_url() {
     let tls = S3Server::over_tls();
     let ca = tls.authority().display().to_string();
     for (server, virtual_style) in [
@@ -244,7 +246,7 @@ async fn a_reader_is_sent_to_a_signed_url() {
             (302, Some("no-store"))
         );
         answer.check_security();
-        let url = answer.header("location").expect("a place").to_owned();
+        let url = answer.header("location").expect("a Location header").to_owned();
         assert!(
             url.contains("X-Amz-Expires=300") && url.contains("X-Amz-Signature="),
             "{url}"
@@ -266,7 +268,7 @@ async fn a_reader_is_sent_to_a_signed_url() {
                 .header("content-length"),
             Some("8")
         );
-        // Without its signature, or for another object, it is worth nothing.
+        // S3 rejects the URL without its signature, or with another object key.
         let bare = url.split_once('?').expect("a query").0;
         assert!(said(&["--cacert", &ca, bare]).await.ends_with(" 403"));
         let other = url.replace("/uploads/", "/uploads/0");
@@ -274,9 +276,9 @@ async fn a_reader_is_sent_to_a_signed_url() {
     }
 }
 
-/// A bucket that everybody may read is read at its own URL.
+/// Files in a public bucket are downloaded from its unsigned URL.
 #[tokio::test]
-async fn a_reader_is_sent_to_a_public_url() {
+async fn download_is_redirected_to_a_public_url() {
     let server = S3Server::shared();
     let bucket = server.bucket();
     server.publish(&bucket);
@@ -289,7 +291,7 @@ async fn a_reader_is_sent_to_a_public_url() {
         .uploaded("a.html", Some("text/html"), b"<script>")
         .await;
     let answer = fixture.get(&path, &[]).await;
-    let url = answer.header("location").expect("a place");
+    let url = answer.header("location").expect("a Location header");
     assert!(answer.status == 302 && !url.contains('?'), "{url}");
     let head = said(&["-D", "-", url]).await.to_ascii_lowercase();
     assert!(
@@ -302,7 +304,7 @@ async fn a_reader_is_sent_to_a_public_url() {
     };
     let beside = fixture.beside(in_bucket(proxied)).await;
     let answer = beside.get(&path, &[]).await;
-    let place = answer.header("location").expect("a place");
+    let place = answer.header("location").expect("a Location header");
     assert!(
         place.starts_with("https://cdn.example.com/x/uploads/"),
         "{place}"

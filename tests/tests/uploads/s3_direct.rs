@@ -1,4 +1,4 @@
-//! Uploads that clients put straight to S3, at signed URLs (`storage.s3.put = "direct"`).
+//! Uploads that clients send directly to S3 with presigned URLs (`storage.s3.put = "direct"`).
 
 use std::time::Duration;
 
@@ -21,10 +21,10 @@ fn direct(settings: S3) -> S3 {
 fn path(url: &str) -> &str {
     url.find("/upload/")
         .and_then(|start| url.get(start..))
-        .expect("a path of ours")
+        .expect("an upload path")
 }
 
-/// The node's own job looks, until what is asked for holds.
+/// Wakes the node's background job repeatedly until the condition holds.
 async fn looked_until(fixture: &Fixture, mut holds: impl AsyncFnMut() -> bool) {
     let look = async {
         while !holds().await {
@@ -37,9 +37,9 @@ async fn looked_until(fixture: &Fixture, mut holds: impl AsyncFnMut() -> bool) {
         .expect("in time");
 }
 
-/// Over HTTP and HTTPS, in both styles of address.
+/// Covers HTTP and HTTPS, with path-style and virtual-hosted-style URLs.
 #[tokio::test]
-async fn what_is_put_at_s3_is_served_here() {
+async fn direct_upload_is_served_by_the_server() {
     let (plain, tls) = (S3Server::shared(), S3Server::over_tls());
     let ca = tls.authority().display().to_string();
     let buckets = [plain.bucket(), plain.bucket(), tls.bucket(), tls.bucket()];
@@ -59,7 +59,7 @@ async fn what_is_put_at_s3_is_served_here() {
         assert_eq!(
             fixture.get(get, &[]).await.status,
             404,
-            "nothing was put yet"
+            "nothing has been uploaded yet"
         );
         let put = [
             "--cacert",
@@ -84,7 +84,8 @@ async fn what_is_put_at_s3_is_served_here() {
             kept.len() == 1 && !kept[0].0.contains("incoming"),
             "{kept:?}"
         );
-        // S3 cannot know that the slot was used; what is put again changes nothing, and goes.
+        // S3 accepts a second PUT to a used slot. The served file stays unchanged, and the new
+        // object is deleted.
         std::fs::write(&file, "TOTOTO").expect("written");
         assert_eq!(said(&put).await, " 200");
         assert_eq!(fixture.get(get, &[]).await.text(), "tototo");
@@ -92,9 +93,9 @@ async fn what_is_put_at_s3_is_served_here() {
     }
 }
 
-/// S3 itself refuses it, and nothing is left.
+/// S3 itself rejects the request, and no object remains.
 #[tokio::test]
-async fn what_is_not_the_slots_is_refused_by_s3() {
+async fn upload_that_does_not_match_its_slot_is_rejected_by_s3() {
     let server = S3Server::shared();
     let bucket = server.bucket();
     let fixture = Fixture::configured(in_bucket(direct(server.settings(&bucket)))).await;
@@ -124,7 +125,7 @@ async fn what_is_not_the_slots_is_refused_by_s3() {
         );
         assert_eq!(server.objects(&bucket), [], "{what}");
     }
-    // The time is that of the S3 server, which nobody can set forward.
+    // S3 checks expiry with its own clock, which the test cannot advance.
     let hasty = fixture.beside(|config| {
         in_bucket(direct(server.settings(&bucket)))(config);
         config.modules.upload.slot_seconds = 1;
@@ -132,14 +133,14 @@ async fn what_is_not_the_slots_is_refused_by_s3() {
     let late = hasty.await.grant("a.txt", 6, Some("text/plain")).await;
     tokio::time::sleep(Duration::from_millis(2_500)).await;
     let late = said(&["-T", &right, "-H", plain, &late.put]).await;
-    assert!(late.ends_with(" 403"), "an expired one: {late}");
+    assert!(late.ends_with(" 403"), "an expired slot: {late}");
     assert_eq!(server.objects(&bucket), []);
     assert_eq!(fixture.get(path(&slot.get), &[]).await.status, 404);
 }
 
-/// What nobody asks for is noticed too, so that it counts, is listed and expires.
+/// An upload is detected even if it is never downloaded, so that it is counted, listed and expired.
 #[tokio::test]
-async fn what_nobody_asks_for_is_noticed() {
+async fn direct_upload_is_detected_without_a_download() {
     let server = S3Server::shared();
     let bucket = server.bucket();
     let fixture = Fixture::configured(in_bucket(direct(server.settings(&bucket)))).await;
@@ -160,7 +161,7 @@ async fn what_nobody_asks_for_is_noticed() {
     assert_eq!(
         server.objects(&bucket).len(),
         1,
-        "it went with what had arrived"
+        "the removed file's incoming object is deleted"
     );
     let name = path(&slot.get).split('/').nth(2).expect("a name");
     let row = async || {
@@ -181,7 +182,7 @@ async fn what_nobody_asks_for_is_noticed() {
 }
 
 #[tokio::test]
-async fn an_upload_that_breaks_off_at_s3_is_none() {
+async fn interrupted_direct_upload_is_discarded() {
     let server = S3Server::shared();
     let bucket = server.bucket();
     let fixture = Fixture::configured(in_bucket(direct(server.settings(&bucket)))).await;
@@ -191,7 +192,7 @@ async fn an_upload_that_breaks_off_at_s3_is_none() {
         .strip_prefix("http://")
         .and_then(|url| url.split_once('/'))
         .expect("a URL");
-    let mut stream = TcpStream::connect(host).await.expect("it listens");
+    let mut stream = TcpStream::connect(host).await.expect("a connection");
     let head = format!("PUT /{target} HTTP/1.1\r\nHost: {host}\r\nContent-Length: 1048576\r\n\r\n");
     stream.write_all(head.as_bytes()).await.expect("sent");
     stream.write_all(&[7; 1 << 19]).await.expect("sent");
@@ -201,9 +202,9 @@ async fn an_upload_that_breaks_off_at_s3_is_none() {
     assert_eq!(fixture.get(path(&slot.get), &[]).await.status, 404);
 }
 
-/// The account goes while its upload is at S3.
+/// The account is removed after its upload has reached S3.
 #[tokio::test]
-async fn a_removed_account_leaves_nothing_that_arrived() {
+async fn a_removed_account_leaves_no_incoming_objects() {
     let server = S3Server::shared();
     let bucket = server.bucket();
     let fixture = Fixture::configured(in_bucket(direct(server.settings(&bucket)))).await;

@@ -1,4 +1,4 @@
-//! S3 that is away, slow, or not what the configuration says.
+//! S3 that is unavailable, slow or misconfigured.
 
 use std::time::{Duration, Instant, SystemTime};
 
@@ -24,7 +24,7 @@ fn request() -> SlotRequest {
     }
 }
 
-/// Each sentence names the place, and the key of the configuration that helps.
+/// Each error message names the endpoint and the configuration key to correct.
 #[tokio::test]
 async fn a_wrong_setting_is_named() {
     let (server, tls) = (S3Server::shared(), S3Server::over_tls());
@@ -78,14 +78,14 @@ async fn a_wrong_setting_is_named() {
     ] {
         let options = Options {
             clock,
-            ..Options::configured(&settings).expect("all is there")
+            ..Options::configured(&settings).expect("complete settings")
         };
         let begun = Instant::now();
         let error = s3::S3::open(options)
-            .expect("it opens")
+            .expect("an S3 client")
             .health()
             .await
-            .expect_err("it is wrong");
+            .expect_err("the setting is wrong");
         assert!(begun.elapsed() < Duration::from_secs(5));
         let endpoint = settings.endpoint.expect("a URL").to_string();
         let StoreError::Unavailable(sentence) = &error else {
@@ -100,8 +100,8 @@ async fn a_wrong_setting_is_named() {
         );
     }
     assert_eq!(
-        s3::S3::open(Options::configured(&right).expect("all is there"))
-            .expect("it opens")
+        s3::S3::open(Options::configured(&right).expect("complete settings"))
+            .expect("an S3 client")
             .health()
             .await,
         Ok(())
@@ -109,7 +109,7 @@ async fn a_wrong_setting_is_named() {
 }
 
 #[tokio::test]
-async fn a_file_of_authorities_that_is_none_is_refused() {
+async fn empty_or_missing_ca_file_is_rejected() {
     let server = S3Server::shared();
     let settings = server.settings("x");
     let file = tempfile::NamedTempFile::new().expect("a file");
@@ -117,9 +117,9 @@ async fn a_file_of_authorities_that_is_none_is_refused() {
         ca: Some(file.path().to_owned()),
         ..settings.clone()
     };
-    let error = s3::S3::open(Options::configured(&named).expect("it can be read"))
+    let error = s3::S3::open(Options::configured(&named).expect("the file is readable"))
         .err()
-        .expect("it is empty");
+        .expect("the file is empty");
     assert!(error.to_string().contains("storage.s3.ca"), "{error}");
     let missing = S3 {
         ca: Some("/nonexistent/ca.pem".into()),
@@ -127,7 +127,7 @@ async fn a_file_of_authorities_that_is_none_is_refused() {
     };
     let error = Options::configured(&missing)
         .err()
-        .expect("it is not there");
+        .expect("the file does not exist");
     assert!(
         error
             .to_string()
@@ -136,9 +136,10 @@ async fn a_file_of_authorities_that_is_none_is_refused() {
     );
 }
 
-/// Slots are refused for now, uploads and downloads too, in a time that is bounded; then all is as before.
+/// Slot requests, uploads and downloads fail with a temporary error within a time limit, and work
+/// again once S3 recovers.
 #[tokio::test]
-async fn s3_that_is_away_or_silent_keeps_nobody_waiting() {
+async fn requests_fail_promptly_while_s3_is_down_or_unresponsive() {
     let server = S3Server::start();
     let bucket = server.bucket();
     let settings = S3 {
@@ -191,11 +192,11 @@ async fn s3_that_is_away_or_silent_keeps_nobody_waiting() {
         };
         tokio::time::timeout(Duration::from_secs(10), granted)
             .await
-            .expect("it is there again");
+            .expect("S3 is available again");
         assert_eq!(
             fixture.get(&slot.get, &[]).await.status,
             404,
-            "{away}: nothing came"
+            "{away}: nothing was stored"
         );
         assert_eq!(
             fixture.put(&slot.put, &[], b"ho").await.status,
@@ -220,9 +221,9 @@ async fn s3_that_is_away_or_silent_keeps_nobody_waiting() {
     }
 }
 
-/// In the middle of an upload: it is refused, and nothing is left of it.
+/// The upload fails and leaves no object behind.
 #[tokio::test]
-async fn s3_that_dies_in_the_middle_of_an_upload() {
+async fn s3_failure_during_an_upload_leaves_no_object() {
     let server = S3Server::start();
     let bucket = server.bucket();
     let settings = S3 {

@@ -1,4 +1,4 @@
-//! An S3 whose pages hold less than was asked for, or nothing, though there is more: the protocol allows both.
+//! S3 listings with short or empty pages before the last one. The protocol allows both.
 
 use std::collections::BTreeSet;
 use std::io::{BufRead, BufReader, Write};
@@ -9,12 +9,12 @@ use meerkat_backends::s3::{self, Options};
 use meerkat_config::{S3, S3Put, Secret};
 use meerkat_storage::{BlobName, Blobs};
 
-/// What a page holds at most; each second one is empty.
+/// Maximum number of keys per page. Every second page is empty.
 const PAGE: usize = 3;
 
 type Keys = Arc<Mutex<BTreeSet<String>>>;
 
-/// Knows how to list and to delete.
+/// Starts a mock S3 that supports listing and deleting objects.
 fn stand_in(keys: Keys) -> S3 {
     let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
     let endpoint = format!("http://{}", listener.local_addr().expect("bound"));
@@ -54,7 +54,7 @@ fn serve(stream: &TcpStream, keys: &Keys) {
                     .unwrap_or_default();
                 assert!(
                     keys.lock().expect("no panic").remove(key),
-                    "{key} is not there"
+                    "{key} does not exist"
                 );
                 ("204 No Content", String::new())
             }
@@ -71,7 +71,8 @@ fn serve(stream: &TcpStream, keys: &Keys) {
     }
 }
 
-/// A token is the last key that was listed, and whether an empty page is due.
+/// Returns one page of the listing. A continuation token is the last listed key, followed by `~` if
+/// an empty page is due.
 fn page(target: &str, keys: &BTreeSet<String>) -> String {
     let parameter = |name: &str| {
         let pairs = target
@@ -126,21 +127,21 @@ async fn short_pages_and_empty_ones_hide_nothing() {
             .expect("no panic")
             .insert(format!("{prefix}{key}"))
     };
-    // Others' objects sort first.
+    // Unrelated objects sort first.
     (0..10).for_each(|number| _ = put(format!("incoming/!{number}")));
     names
         .iter()
         .for_each(|name| _ = put(format!("incoming/{name}")));
-    let s3 = s3::S3::open(Options::configured(&settings).expect("all is there")).expect("it opens");
+    let s3 = s3::S3::open(Options::configured(&settings).expect("complete settings")).expect("an S3 client");
 
     let (mut arrived, mut from) = (Vec::new(), None);
     loop {
         let page = s3
             .around()
-            .expect("clients put there")
+            .expect("direct uploads are enabled")
             .arrivals(from, 200)
             .await
-            .expect("it lists");
+            .expect("a listing");
         arrived.extend(page.files);
         from = page.next;
         if from.is_none() {
@@ -152,7 +153,7 @@ async fn short_pages_and_empty_ones_hide_nothing() {
     let file = &names[7];
     put(format!("{file}"));
     (0..20).for_each(|attempt| _ = put(file.attempt(attempt).to_string()));
-    s3.clear(file).await.expect("it deletes");
+    s3.clear(file).await.expect("the objects are deleted");
     let left = keys.lock().expect("no panic").clone();
     assert!(
         left.iter().all(|key| !key.contains(file.as_str())),

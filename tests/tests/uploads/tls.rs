@@ -9,7 +9,7 @@ use tokio_rustls::TlsConnector;
 use crate::client::ask_over;
 use crate::fixture::Fixture;
 
-/// With the certificate of the clients' ports, and ALPN of HTTP alone.
+/// The HTTPS port uses the certificate of the client ports, and offers only HTTP/1.1 through ALPN.
 #[tokio::test]
 async fn uploads_go_over_tls_with_the_domains_certificate() {
     let fixture = Fixture::new().await;
@@ -27,7 +27,7 @@ async fn uploads_go_over_tls_with_the_domains_certificate() {
         .with_no_client_auth();
     config.alpn_protocols = vec![b"h2".to_vec(), b"http/1.1".to_vec()];
     let connect = |config: ClientConfig| async {
-        let stream = TcpStream::connect(fixture.tls).await.expect("it listens");
+        let stream = TcpStream::connect(fixture.tls).await.expect("a connection");
         let name = ServerName::try_from("localhost").expect("a name");
         TlsConnector::from(Arc::new(config))
             .connect(name, stream)
@@ -47,7 +47,7 @@ async fn uploads_go_over_tls_with_the_domains_certificate() {
         ask_over(stream, "GET", &slot.get, &[], b"").await.text(),
         "hi"
     );
-    // Who means XMPP is at the wrong port.
+    // A client that offers only XMPP through ALPN is rejected.
     config.alpn_protocols = vec![b"xmpp-client".to_vec()];
     assert!(connect(config).await.is_err());
 }
