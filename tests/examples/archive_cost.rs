@@ -1,16 +1,17 @@
-//! What an archive costs: CPU time per message when it fills, and how long a page takes, at any depth, for an
-//! owner of a fiftieth of all messages. In the SQLite store, or in an empty PostgreSQL database, where the
-//! messages are spread over a year's parts.
+//! Benchmarks the MAM archive: CPU time per message while filling it, and page latency at any depth
+//! for an account that has one in fifty messages. It uses SQLite, or an empty PostgreSQL database
+//! in which the messages are spread over twelve monthly partitions.
 //!
 //! ```text
 //! cargo run --release -p meerkat-tests --example archive_cost [MESSAGES [FOLDER | postgres://...]]
 //! ```
 //!
-//! Where FOLDER has a `meerkat.db`, or the database has accounts, it is taken as one that this made, with so many
-//! messages, and only the pages are measured. CPU time is this process's, the database's not among it.
+//! If FOLDER contains a `meerkat.db`, or the database contains messages, it is assumed to come from
+//! an earlier run with the same MESSAGES, and only pages are measured. CPU time covers this process
+//! only, not the database server.
 //!
-//! With the default of a million messages the heavy owner has 20 000; the figures in docs/reference/benchmarks.md are
-//! of ten million.
+//! With the default of one million messages, the heavy account has 20,000. The figures in
+//! docs/reference/benchmarks.md use ten million.
 
 use std::path::Path;
 use std::time::{Duration, Instant};
@@ -27,7 +28,7 @@ use tempfile::TempDir;
 use xmpp_core::BareJid;
 
 const OWNERS: u64 = 1_000;
-/// Has a message of every fifty.
+/// The account that has one in fifty messages.
 const HEAVY: AccountNumber = AccountNumber(1);
 const RARE: RemoteJidHash = RemoteJidHash(999);
 const BATCH: u64 = 256;
@@ -51,15 +52,15 @@ async fn main() {
     }
     let made = Path::new(&folder).join("meerkat.db");
     if made.exists() {
-        let store = Sqlite::open(Options::new(made)).await.expect("opens");
+        let store = Sqlite::open(Options::new(made)).await.expect("failed to open the store");
         pages(&store, messages, (MessageId(0), MessageId(messages))).await;
         return store.close().await;
     }
-    let folder = TempDir::new_in(folder).expect("a folder");
+    let folder = TempDir::new_in(folder).expect("failed to create a directory");
     let path = folder.path().join("meerkat.db");
     let store = Sqlite::open(Options::new(path.clone()))
         .await
-        .expect("opens");
+        .expect("failed to open the store");
     accounts(&store).await;
     let ids = fill(&store, messages, None).await;
     println!(
@@ -71,14 +72,14 @@ async fn main() {
 }
 
 async fn in_postgres(url: &str, messages: u64) {
-    let store = Postgres::open(postgres::Options::new(url).expect("a URL"))
+    let store = Postgres::open(postgres::Options::new(url).expect("invalid URL"))
         .await
-        .expect("opens");
-    let mut connection = PgConnection::connect(url).await.expect("it is there");
+        .expect("failed to open the store");
+    let mut connection = PgConnection::connect(url).await.expect("failed to connect");
     let made = sqlx::query_as("SELECT min(id), max(id) FROM message")
         .fetch_one(&mut connection)
         .await;
-    let ids = match made.expect("reads") {
+    let ids = match made.expect("failed to read the ID range") {
         (Some(first), Some(last)) => (
             MessageId(i64::cast_unsigned(first)),
             MessageId(i64::cast_unsigned(last)),
@@ -89,12 +90,12 @@ async fn in_postgres(url: &str, messages: u64) {
             sqlx::raw_sql("VACUUM ANALYZE")
                 .execute(&mut connection)
                 .await
-                .expect("tidies up");
+                .expect("VACUUM failed");
             ids
         }
     };
     let size = sqlx::query_scalar("SELECT pg_database_size(current_database()) >> 20");
-    let size: i64 = size.fetch_one(&mut connection).await.expect("reads");
+    let size: i64 = size.fetch_one(&mut connection).await.expect("failed to read the size");
     println!("the database has {size} MiB");
     pages(&store, messages, ids).await;
     store.close().await;
@@ -102,7 +103,7 @@ async fn in_postgres(url: &str, messages: u64) {
 
 async fn accounts(store: &dyn Store) {
     for roster_epoch in 0..OWNERS {
-        let jid = BareJid::parse(&format!("user{roster_epoch}@example.com")).expect("an address");
+        let jid = BareJid::parse(&format!("user{roster_epoch}@example.com")).expect("invalid JID");
         let write = Write::CreateAccount {
             jid,
             secrets: vec![],
@@ -113,7 +114,8 @@ async fn accounts(store: &dyn Store) {
     }
 }
 
-/// The first id and the last. `months`: a month goes by with each twelfth.
+/// Fills the store, and returns the first and last IDs. With `months`, each twelfth of the messages
+/// goes into a new monthly partition.
 async fn fill(
     store: &dyn Store,
     messages: u64,
@@ -131,20 +133,20 @@ async fn fill(
             sqlx::raw_sql(next)
                 .execute(connection)
                 .await
-                .expect("valid SQL");
+                .expect("failed to advance the ID sequence");
             let lease = store
                 .lease(Job::Partitions, "measuring", Duration::from_secs(60))
                 .await
-                .expect("asks");
+                .expect("failed to request the lease");
             let tended = store
-                .tend_archives(&lease.expect("it is free"), &Keep::default())
+                .tend_archives(&lease.expect("the lease is taken"), &Keep::default())
                 .await;
-            tended.expect("makes a month");
+            tended.expect("failed to create a partition");
         }
         let drafts = (first..first + BATCH).map(draft).collect();
-        let ids = store.save(drafts).await.expect("saves");
+        let ids = store.save(drafts).await.expect("failed to save messages");
         oldest = oldest.or(ids.first().copied());
-        last = *ids.last().expect("an id");
+        last = *ids.last().expect("the batch is not empty");
     }
     let (time, cpu) = (start.elapsed().as_secs_f64(), (cpu() - used).as_secs_f64());
     let rate = messages as f64 / time;
@@ -155,7 +157,7 @@ async fn fill(
     (oldest.unwrap_or_default(), last)
 }
 
-/// Two owners for each message, as between two accounts.
+/// Returns a message that two accounts store, as in a one-to-one chat.
 fn draft(number: u64) -> Draft {
     let random = number.wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 20;
     let sender = if number.is_multiple_of(50) {
@@ -169,7 +171,7 @@ fn draft(number: u64) -> Draft {
         archived: true,
         sent,
     };
-    // Of one peer the heavy owner has only a message in a thousand.
+    // One in a thousand of the heavy account's messages is with the rare peer.
     let peer = if number.is_multiple_of(50_000) {
         RARE
     } else {
@@ -195,7 +197,7 @@ fn draft(number: u64) -> Draft {
     }
 }
 
-/// What the page of a number asks for.
+/// Builds the query for the nth page.
 type Question<'a> = Box<dyn Fn(u64) -> (Filter, End) + 'a>;
 
 async fn pages(store: &dyn Store, messages: u64, (first, last): (MessageId, MessageId)) {
@@ -294,7 +296,7 @@ async fn pages(store: &dyn Store, messages: u64, (first, last): (MessageId, Mess
             store
                 .archived(HEAVY, &filter, end, PAGE)
                 .await
-                .expect("reads");
+                .expect("failed to read a page");
             times.push(start.elapsed());
         }
         times.sort_unstable();
@@ -307,9 +309,10 @@ async fn pages(store: &dyn Store, messages: u64, (first, last): (MessageId, Mess
     }
 }
 
-/// What this process used so far, all threads (proc_pid_stat(5): utime and stime, in hundredths).
+/// Returns the CPU time of all threads of this process (proc_pid_stat(5): utime and stime, in
+/// hundredths of a second).
 fn cpu() -> Duration {
-    let stat = std::fs::read_to_string("/proc/self/stat").expect("Linux");
+    let stat = std::fs::read_to_string("/proc/self/stat").expect("failed to read /proc/self/stat");
     let fields: Vec<&str> = stat
         .rsplit(')')
         .next()

@@ -1,5 +1,5 @@
-//! What a cold archive costs and saves: the size of the store and of the files, how long the move takes, and how long a
-//! page takes out of files on a disk.
+//! Benchmarks the cold archive: the sizes of the store and of the cold files, the time to move the
+//! messages, and the latency of reading a page from files on disk.
 //!
 //! ```text
 //! cargo run --release -p meerkat-tests --example cold_cost [MESSAGES]
@@ -22,7 +22,8 @@ const OWNERS: u64 = 1_000;
 const BATCH: u64 = 256;
 const START: u64 = 1_600_000_000_000;
 const PAGES: u64 = 500;
-/// What people say, more or less: some thousand words, the first of them oftenest.
+/// Vocabulary size of the generated text. As in natural language, the first words are the most
+/// frequent.
 const WORDS: u64 = 4_000;
 
 #[tokio::main(worker_threads = 2)]
@@ -31,15 +32,15 @@ async fn main() {
         .nth(1)
         .and_then(|number| number.parse().ok())
         .unwrap_or(200_000);
-    let folder = TempDir::new().expect("a folder");
+    let folder = TempDir::new().expect("failed to create a directory");
     let path = folder.path().join("meerkat.db");
     let store: Arc<dyn Store> = Arc::new(
         Sqlite::open(Options::new(path.clone()))
             .await
-            .expect("opens"),
+            .expect("failed to open the store"),
     );
     for roster_epoch in 0..OWNERS {
-        let jid = BareJid::parse(&format!("user{roster_epoch}@example.com")).expect("an address");
+        let jid = BareJid::parse(&format!("user{roster_epoch}@example.com")).expect("invalid JID");
         let write = Write::CreateAccount {
             jid,
             secrets: vec![],
@@ -55,7 +56,7 @@ async fn main() {
             .iter()
             .map(|draft| draft.stanza.len() as u64)
             .sum::<u64>();
-        store.save(drafts).await.expect("saves");
+        store.save(drafts).await.expect("failed to save messages");
     }
     let places: Vec<Arc<dyn Blobs>> = vec![Arc::new(Disk::new(folder.path().join("cold")))];
     let cold = || {
@@ -66,14 +67,14 @@ async fn main() {
             Bounds::default(),
         )
     };
-    let mover = cold().expect("it has a catalogue");
+    let mover = cold().expect("the store has a catalogue");
     let before = START * 2;
     store
         .catalogue()
-        .expect("it has one")
+        .expect("the store has a catalogue")
         .cold_border(before)
         .await
-        .expect("indexes");
+        .expect("failed to find the cold border");
     let size = || path.metadata().map_or(0, |metadata| metadata.len());
     let full = size();
     let begun = Instant::now();
@@ -81,8 +82,8 @@ async fn main() {
     let moved = mover
         .move_before(&mut turn, before, before)
         .await
-        .expect("moves")
-        .expect("our turn");
+        .expect("failed to move messages")
+        .expect("the lease is taken");
     let took = begun.elapsed();
     let each = |bytes: u64| bytes / messages;
     println!(
@@ -101,20 +102,20 @@ async fn main() {
         let mut times = Vec::new();
         for n in 0..PAGES {
             let owner = AccountNumber(1 + n % OWNERS);
-            let reader = cold().expect("it has a catalogue");
+            let reader = cold().expect("the store has a catalogue");
             let mut filter = Filter::default();
             if remembers {
                 let page = reader
                     .archived(owner, &filter, End::Newest, 50)
                     .await
-                    .expect("reads");
+                    .expect("failed to read a page");
                 filter.before = page.first().map(|message| message.id);
             }
             let begun = Instant::now();
             let page = reader
                 .archived(owner, &filter, End::Newest, 50)
                 .await
-                .expect("reads");
+                .expect("failed to read a page");
             times.push(begun.elapsed());
             assert_eq!(page.len(), 50);
         }

@@ -1,5 +1,6 @@
-//! What each thing that Redis keeps gains: how long it takes to read it from the database, from Redis, and from what the
-//! server remembers with a look at Redis, one after the other; and the CPU time of the service that is asked.
+//! Benchmarks the Redis cache. For each kind of cached data, it measures sequential reads from the
+//! database, from Redis, and from the local cache validated against Redis, along with the CPU time
+//! of the queried service.
 //!
 //! ```text
 //! cargo run --release -p meerkat-tests --example shared_cache [READS]
@@ -35,20 +36,20 @@ async fn main() {
         .unwrap_or(2_000);
     let database = PostgresServer::start("");
     let url = database.database().await;
-    let folder = TempDir::new().expect("a folder");
+    let folder = TempDir::new().expect("failed to create a directory");
     let small = sqlite::Options::new(folder.path().join("meerkat.db"));
     let stores: [(&str, Arc<dyn Store>, u32); 2] = [
         (
             "SQLite",
-            Arc::new(Sqlite::open(small).await.expect("opens")),
+            Arc::new(Sqlite::open(small).await.expect("failed to open SQLite")),
             std::process::id(),
         ),
         (
             "PostgreSQL",
             Arc::new(
-                Postgres::open(meerkat_backends::postgres::Options::new(&url).expect("a URL"))
+                Postgres::open(meerkat_backends::postgres::Options::new(&url).expect("invalid URL"))
                     .await
-                    .expect("opens"),
+                    .expect("failed to open PostgreSQL"),
             ),
             database.pid(),
         ),
@@ -67,7 +68,7 @@ async fn main() {
 }
 
 fn jid(number: u64, contacts: u64) -> BareJid {
-    BareJid::parse(&format!("user{number}of{contacts}@localhost")).expect("an address")
+    BareJid::parse(&format!("user{number}of{contacts}@localhost")).expect("invalid JID")
 }
 
 async fn fill(store: &dyn Store, contacts: u64) -> Vec<AccountNumber> {
@@ -81,11 +82,11 @@ async fn fill(store: &dyn Store, contacts: u64) -> Vec<AccountNumber> {
             roster_epoch: account,
         };
         let Ok(Written::Account(owner)) = store.write(write).await else {
-            panic!("no account")
+            panic!("failed to create an account")
         };
         numbers.push(owner);
         let jids = (0..BLOCKED)
-            .map(|number| Jid::parse(&format!("enemy{number}@example.net")).expect("one"));
+            .map(|number| Jid::parse(&format!("enemy{number}@example.net")).expect("invalid JID"));
         store
             .write(Write::Block {
                 owner,
@@ -93,7 +94,7 @@ async fn fill(store: &dyn Store, contacts: u64) -> Vec<AccountNumber> {
                 limit: 100,
             })
             .await
-            .expect("writes");
+            .expect("write failed");
         let (collection, key) = (COLLECTION.to_owned(), KEY.to_owned());
         let value = Bytes::from_static(PREFERENCES.as_bytes());
         let write = Write::SetItem {
@@ -103,10 +104,10 @@ async fn fill(store: &dyn Store, contacts: u64) -> Vec<AccountNumber> {
             value,
             limit_bytes: 10_000,
         };
-        store.write(write).await.expect("writes");
+        store.write(write).await.expect("write failed");
         for contact in 0..contacts {
             let contact =
-                BareJid::parse(&format!("contact{contact}@localhost")).expect("an address");
+                BareJid::parse(&format!("contact{contact}@localhost")).expect("invalid JID");
             let item = RosterItem {
                 subscription: Subscription::Both,
                 ..RosterItem::new(contact)
@@ -118,7 +119,7 @@ async fn fill(store: &dyn Store, contacts: u64) -> Vec<AccountNumber> {
                     limit: 1_000,
                 })
                 .await
-                .expect("writes");
+                .expect("write failed");
         }
     }
     numbers
@@ -138,8 +139,8 @@ async fn one_by_one(
         store
             .account(&jid(read % ACCOUNTS, contacts))
             .await
-            .expect("reads")
-            .expect("there");
+            .expect("read failed")
+            .expect("account not found");
     })
     .await;
     measure(&line("block list"), service, reads, async |read| {
@@ -147,7 +148,7 @@ async fn one_by_one(
             !store
                 .blocked(numbers[pick(read)])
                 .await
-                .expect("reads")
+                .expect("read failed")
                 .is_empty()
         );
     })
@@ -156,8 +157,8 @@ async fn one_by_one(
         store
             .item(numbers[pick(read)], COLLECTION, KEY)
             .await
-            .expect("reads")
-            .expect("there");
+            .expect("read failed")
+            .expect("preferences not found");
     })
     .await;
     measure(&line("roster"), service, reads, async |read| {
@@ -165,7 +166,7 @@ async fn one_by_one(
             store
                 .roster(numbers[pick(read)])
                 .await
-                .expect("reads")
+                .expect("read failed")
                 .items
                 .len() as u64,
             contacts
@@ -174,11 +175,11 @@ async fn one_by_one(
     .await;
 }
 
-/// The whole account, as a message asks for it.
+/// Measures loading a whole account, as routing a message does.
 async fn shared(store: Arc<dyn Store>, contacts: u64, reads: u64) {
     let redis = RedisServer::start(Kind::Plain);
     let cache = Redis::open(Options {
-        url: RedisUrl::parse(&redis.url()).expect("a URL"),
+        url: RedisUrl::parse(&redis.url()).expect("invalid URL"),
         sentinels: None,
         authority: None,
         cluster: false,
@@ -210,8 +211,8 @@ async fn shared(store: Arc<dyn Store>, contacts: u64, reads: u64) {
             .find(&jid(read % ACCOUNTS, contacts))
             .get()
             .await
-            .expect("reads")
-            .expect("there");
+            .expect("read failed")
+            .expect("account not found");
     };
     let service = redis.pid();
     measure(&line("all, database alone"), service, reads, async |read| {
@@ -238,8 +239,8 @@ async fn shared(store: Arc<dyn Store>, contacts: u64, reads: u64) {
     .await;
     let nobody = async |accounts: &Accounts, read: u64| {
         let jid =
-            BareJid::parse(&format!("nobody{}@localhost", read % ACCOUNTS)).expect("an address");
-        assert!(accounts.find(&jid).get().await.expect("reads").is_none());
+            BareJid::parse(&format!("nobody{}@localhost", read % ACCOUNTS)).expect("invalid JID");
+        assert!(accounts.find(&jid).get().await.expect("read failed").is_none());
     };
     measure("nobody, database alone", service, reads, async |read| {
         nobody(&alone, read).await
@@ -271,7 +272,7 @@ async fn measure(what: &str, service: u32, reads: u64, ask: impl AsyncFn(u64)) {
     println!("{what:<44}{:>10.0}{:>10.0}{used:>14.0}", at(0.5), at(0.99));
 }
 
-/// Of a process and its children.
+/// Returns the CPU time of a process and its children.
 fn cpu(process: u32) -> Duration {
     let process = process.to_string();
     let mut ticks = 0;

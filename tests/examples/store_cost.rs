@@ -1,5 +1,5 @@
-//! What a durable message costs in the SQLite store: CPU time of the whole process per message, and how
-//! large the file stays.
+//! Benchmarks durable messages in the SQLite store: the process's CPU time per message, and the
+//! size of the database file.
 //!
 //! ```text
 //! cargo run --release -p meerkat-tests --example store_cost [MESSAGES [FOLDER]]
@@ -66,7 +66,7 @@ enum Taken {
 }
 
 async fn play(folder: &str, name: &str, messages: u64, batch: u64, taken: Taken) {
-    let folder = TempDir::new_in(folder).expect("a folder");
+    let folder = TempDir::new_in(folder).expect("failed to create a directory");
     let store = open(&folder).await;
     let mut given = std::collections::VecDeque::new();
     let mut sizes = Vec::new();
@@ -76,7 +76,7 @@ async fn play(folder: &str, name: &str, messages: u64, batch: u64, taken: Taken)
         let drafts: Vec<Draft> = (sent..sent + batch).map(draft).collect();
         let owners: Vec<AccountNumber> =
             drafts.iter().map(|draft| draft.owners[0].account).collect();
-        let ids = store.save(drafts).await.expect("saves");
+        let ids = store.save(drafts).await.expect("failed to save messages");
         given.extend(owners.into_iter().zip(ids));
         let keep = match taken {
             Taken::AtOnce => 0,
@@ -101,10 +101,10 @@ async fn play(folder: &str, name: &str, messages: u64, batch: u64, taken: Taken)
     );
 }
 
-/// Many who send one message each, and wait for it.
+/// Measures many concurrent senders that each save one message at a time.
 async fn senders(folder: &str, messages: u64) {
     const SENDERS: u64 = 256;
-    let folder = TempDir::new_in(folder).expect("a folder");
+    let folder = TempDir::new_in(folder).expect("failed to create a directory");
     let store = open(&folder).await;
     let start = Measure::start();
     let mut tasks = tokio::task::JoinSet::new();
@@ -114,7 +114,7 @@ async fn senders(folder: &str, messages: u64) {
             for number in 0..messages / SENDERS {
                 let draft = draft(sender * 1000 + number);
                 let owner = draft.owners[0].account;
-                let ids: Vec<MessageId> = store.save(vec![draft]).await.expect("saves");
+                let ids: Vec<MessageId> = store.save(vec![draft]).await.expect("failed to save a message");
                 store.acknowledged(owner, ids[0]);
             }
         });
@@ -131,11 +131,11 @@ async fn open(folder: &TempDir) -> Arc<Sqlite> {
     let store = Arc::new(
         Sqlite::open(Options::new(folder.path().join("meerkat.db")))
             .await
-            .expect("opens"),
+            .expect("failed to open the store"),
     );
     let mut accounts = tokio::task::JoinSet::new();
     for roster_epoch in 0..OWNERS {
-        let jid = BareJid::parse(&format!("user{roster_epoch}@example.com")).expect("an address");
+        let jid = BareJid::parse(&format!("user{roster_epoch}@example.com")).expect("invalid JID");
         let store = store.clone();
         accounts.spawn(async move {
             let write = Write::CreateAccount {
@@ -192,9 +192,10 @@ impl Measure {
     }
 }
 
-/// What this process used so far, all threads (proc_pid_stat(5): utime and stime, in hundredths).
+/// Returns the CPU time of all threads of this process (proc_pid_stat(5): utime and stime, in
+/// hundredths of a second).
 fn cpu() -> Duration {
-    let stat = std::fs::read_to_string("/proc/self/stat").expect("Linux");
+    let stat = std::fs::read_to_string("/proc/self/stat").expect("failed to read /proc/self/stat");
     let fields: Vec<&str> = stat
         .rsplit(')')
         .next()

@@ -1,5 +1,5 @@
-//! A client on the crate tokio-xmpp. It takes commands from its standard input and tells what happens on its
-//! standard output, a JSON object a line:
+//! A client built on the tokio-xmpp crate. It reads commands from standard input and writes events
+//! to standard output, one JSON object per line:
 //!
 //! ```text
 //! tokio-xmpp-client JID PASSWORD ADDRESS starttls|direct
@@ -20,7 +20,7 @@ use tokio_xmpp::parsers::stanza::Stanza;
 use tokio_xmpp::stanzastream::{Event, StanzaStream, StreamEvent};
 use tokio_xmpp::xmlstream::Timeouts;
 
-/// Stanzas that may wait for the stream.
+/// Capacity of the stream's stanza queue.
 const QUEUE: usize = 64;
 
 #[tokio::main(flavor = "current_thread")]
@@ -61,7 +61,7 @@ async fn main() -> Result<(), Box<dyn std::error::Error>> {
         tokio::select! {
             event = stream.next() => match event {
                 Some(event) => tell(&event)?,
-                None => return Err("the stream ended by itself".into()),
+                None => return Err("the stream ended unexpectedly".into()),
             },
             line = commands.next_line() => match line? {
                 Some(line) if !is_stop(&line) => {
@@ -100,7 +100,7 @@ fn tell(event: &Event) -> Result<(), Box<dyn std::error::Error>> {
     Ok(())
 }
 
-/// What the library complains about, told like everything else.
+/// A logger that reports the library's warnings and errors as events.
 struct Log;
 
 impl log::Log for Log {

@@ -1,4 +1,4 @@
-//! An actor: a client of the barest kind, that says what it is told and hears what it is sent.
+//! A minimal XMPP client for scenarios. It sends raw bytes and parses the server's stream.
 
 use std::collections::VecDeque;
 use std::io::ErrorKind;
@@ -10,20 +10,20 @@ use crate::xml::{Heard, Node, StreamReader};
 
 pub const SM: &str = "urn:xmpp:sm:3";
 
-/// One connection and what has been heard on it.
+/// An in-memory client connection and its parsed input.
 pub struct Connection {
     pipe: MemorySocket,
     reader: StreamReader,
-    /// Heard and put back.
+    /// Items returned by `put_back`, which are read again before new input.
     heard: VecDeque<Heard>,
     ended: bool,
 }
 
-/// What a client with stream management (XEP-0198) keeps in mind.
+/// Client-side state of Stream Management (XEP-0198).
 #[derive(Debug, Clone, Default)]
 pub struct Managed {
     pub id: Option<String>,
-    /// Stanzas sent behind `<enable/>`, and received behind `<enabled/>`, on all connections.
+    /// Stanzas sent after `<enable/>` and received after `<enabled/>`, across all connections.
     pub sent: u32,
     pub received: u32,
 }
@@ -38,7 +38,7 @@ impl Connection {
         }
     }
 
-    /// A new stream begins on it.
+    /// Resets the parser for a stream restart.
     pub fn restart(&mut self) {
         self.reader = StreamReader::default();
     }
@@ -51,16 +51,16 @@ impl Connection {
                     let ready =
                         tokio::time::timeout(Duration::from_secs(60), self.pipe.writable()).await;
                     ready
-                        .map_err(|_| "the server reads no more")?
+                        .map_err(|_| "timed out writing to the server")?
                         .map_err(|e| e.to_string())?;
                 }
-                Err(e) => return Err(format!("the connection is gone: {e}")),
+                Err(e) => return Err(format!("failed to write to the server: {e}")),
             }
         }
         Ok(())
     }
 
-    /// What comes next, or `None` when nothing comes in that time.
+    /// Returns the next item, or `None` on timeout.
     pub async fn next(&mut self, within: Duration) -> Result<Option<Heard>, String> {
         if let Some(heard) = self.heard.pop_front() {
             return Ok(Some(heard));
@@ -101,12 +101,14 @@ impl Connection {
     }
 }
 
-/// Is it the `<r/>` by which a server asks for an acknowledgement? It may come at any time.
+/// Returns whether this is an acknowledgement request (`<r/>`), which the server may send at any
+/// time.
 pub fn asks_for_acknowledgement(heard: &Heard) -> bool {
     matches!(heard, Heard::Element(node) if node.is("r", SM))
 }
 
-/// Is it presence of somebody who comes or goes? Requests and answers to them are more than that.
+/// Returns whether this is available or unavailable presence, as opposed to a subscription stanza,
+/// probe or error.
 pub fn is_presence(node: &Node) -> bool {
     node.is_stanza()
         && node.name == "presence"

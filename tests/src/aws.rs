@@ -1,5 +1,5 @@
-//! Mocks of the services from which the AWS SDK gets credentials, on loopback, written from the source of `aws-config`;
-//! and a check of presigned URLs that shares no code with the SDK.
+//! Loopback mocks of the AWS SDK's credential providers, based on the source of `aws-config`, and a
+//! verifier of presigned URLs that shares no code with the SDK.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -20,8 +20,8 @@ const TTL: &str = "x-aws-ec2-metadata-token-ttl-seconds";
 
 pub type Variables = Vec<(&'static str, String)>;
 
-/// The variables with which every test of the credential chain starts, so that it never reaches the real AWS or reads this
-/// user's profiles.
+/// Returns the base environment for tests of the credential chain. It keeps the SDK from contacting
+/// AWS or reading the current user's profiles.
 pub fn offline() -> Vec<(&'static str, &'static str)> {
     for name in [
         "AWS_CONTAINER_CREDENTIALS_RELATIVE_URI",
@@ -49,10 +49,10 @@ pub struct Session {
     pub seconds: u64,
 }
 
-/// STS, a container credentials endpoint and the instance metadata service in one.
+/// A combined mock of STS, the container credentials endpoint and the instance metadata service.
 pub struct CredentialServices {
     url: String,
-    /// `None`: every request is denied.
+    /// The credentials to issue. If `None`, every request is denied.
     session: Arc<Mutex<Option<Session>>>,
 }
 
@@ -68,7 +68,7 @@ impl CredentialServices {
         *self.session.lock() = session;
     }
 
-    /// As EKS sets them for IAM roles for service accounts.
+    /// Returns the variables that EKS sets for IAM roles for service accounts.
     pub fn web_identity(&self, folder: &Path) -> Variables {
         vec![
             ("AWS_ENDPOINT_URL_STS", self.url.clone()),
@@ -111,7 +111,7 @@ impl CredentialServices {
 
 fn token_file(folder: &Path) -> String {
     let file = folder.join("workload-token");
-    std::fs::write(&file, WORKLOAD_TOKEN).expect("writes");
+    std::fs::write(&file, WORKLOAD_TOKEN).expect("failed to write the token file");
     file.display().to_string()
 }
 
@@ -129,7 +129,7 @@ fn answer(request: &Request, session: Option<&Session>) -> Response {
     };
     let now = SystemTime::now()
         .duration_since(UNIX_EPOCH)
-        .expect("after 1970")
+        .expect("the clock is set before 1970")
         .as_secs();
     let expiration = format_utc((now + seconds) * 1000);
     let as_json = json!({ "Code": "Success", "AccessKeyId": access_key, "SecretAccessKey": secret_key, "Token": token,
@@ -171,7 +171,7 @@ fn answer(request: &Request, session: Option<&Session>) -> Response {
     }
 }
 
-/// A parameter of a URL's query, still percent-encoded.
+/// Returns a query parameter of a URL, still percent-encoded.
 pub fn parameter<'a>(url: &'a str, name: &str) -> Option<&'a str> {
     let (_, query) = url.split_once('?')?;
     query
@@ -179,8 +179,10 @@ pub fn parameter<'a>(url: &'a str, name: &str) -> Option<&'a str> {
         .find_map(|pair| pair.strip_prefix(name)?.strip_prefix('='))
 }
 
-/// Whether a URL is presigned with this secret (Signature Version 4). `headers`: the signed ones, sorted, as
-/// "name:value\n". `payload`: the body, or `None` if it is unsigned.
+/// Returns whether a URL is presigned with this secret (Signature Version 4).
+///
+/// `headers` holds the signed headers, sorted, each as "name:value\n". `payload` is the body, or
+/// `None` if the body is unsigned.
 pub fn is_presigned(
     method: &str,
     url: &str,
@@ -195,8 +197,8 @@ pub fn is_presigned(
             .to_vec()
     };
     let value = |name: &str| parameter(url, name).unwrap_or_else(|| panic!("no {name} in {url}"));
-    let (place, query) = url.split_once('?').expect("a query");
-    let path = place.splitn(4, '/').nth(3).expect("a path");
+    let (place, query) = url.split_once('?').expect("the URL has no query");
+    let path = place.splitn(4, '/').nth(3).expect("the URL has no path");
     let mut pairs: Vec<&str> = query
         .split('&')
         .filter(|pair| !pair.starts_with("X-Amz-Signature="))

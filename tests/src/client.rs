@@ -1,4 +1,4 @@
-//! A client of the barest kind on a real connection, with stream management: it says what it is told, and gives
+//! A minimal XMPP client over TCP, with Stream Management. It sends raw XML and returns parsed
 //! frames.
 
 use std::net::SocketAddr;
@@ -11,7 +11,7 @@ use tokio::net::tcp::{OwnedReadHalf, OwnedWriteHalf};
 use xmpp_core::ns;
 use xmpp_core::xml::{Frame, Limits, Scanner};
 
-/// Everybody's.
+/// The password of every test account.
 pub const PASSWORD: &str = "secret";
 
 const HEADER: &str = "<stream:stream xmlns='jabber:client' xmlns:stream='http://etherx.jabber.org/streams' to='localhost' version='1.0'>";
@@ -23,8 +23,8 @@ pub struct Client {
 }
 
 impl Client {
-    /// Logs in to `localhost` by PLAIN, binds the resource `r` and enables stream management. `None` where the server
-    /// is gone, or refuses.
+    /// Logs in to `localhost` with PLAIN, binds the resource `r` and enables Stream Management.
+    /// Returns `None` if the server is unreachable or rejects the login.
     pub async fn login(address: SocketAddr, name: &str) -> Option<Client> {
         let mut client = Client::authenticate(address, name).await?;
         client.bind("r").await?;
@@ -32,7 +32,7 @@ impl Client {
         Some(client)
     }
 
-    /// A new stream of an account's, without a session.
+    /// Connects, authenticates and restarts the stream, without binding a resource.
     pub async fn authenticate(address: SocketAddr, name: &str) -> Option<Client> {
         let stream = TcpStream::connect(address).await.ok()?;
         stream.set_nodelay(true).ok()?;
@@ -62,7 +62,7 @@ impl Client {
         (is_in && client.send(HEADER).await).then_some(client)
     }
 
-    /// `None`: refused, or gone.
+    /// Binds a resource. Returns `None` if the bind is rejected or the connection closes.
     pub async fn bind(&mut self, resource: &str) -> Option<()> {
         let bind = format!(
             "<iq type='set' id='b'><bind xmlns='{}'><resource>{resource}</resource></bind></iq>",
@@ -81,7 +81,8 @@ impl Client {
         is_bound.then_some(())
     }
 
-    /// Enables stream management; `attributes` as `resume='true'`. Gives the id to resume by, or nothing.
+    /// Enables Stream Management with `attributes` such as `resume='true'`. Returns the resumption
+    /// ID, which is empty if the server sent none.
     pub async fn enable(&mut self, attributes: &str) -> Option<String> {
         self.send(&format!("<enable xmlns='{}' {attributes}/>", ns::SM))
             .await;
@@ -97,8 +98,8 @@ impl Client {
         Some(id)
     }
 
-    /// Resumes a session. What its server had handled of what it was sent; `Some(None)`: it was refused, and
-    /// another session may be bound.
+    /// Resumes a session and returns the server's `h`. `Some(None)` means that resumption failed
+    /// and a new session may be bound.
     pub async fn resume(&mut self, id: &str, h: u64) -> Option<Option<u64>> {
         self.send(&format!(
             "<resume xmlns='{}' previd='{id}' h='{h}'/>",
@@ -126,12 +127,12 @@ impl Client {
         }
     }
 
-    /// Is it still there to take it?
+    /// Sends raw XML. Returns `false` if the write fails.
     pub async fn send(&mut self, text: &str) -> bool {
         self.write.write_all(text.as_bytes()).await.is_ok()
     }
 
-    /// `None` where the connection has ended.
+    /// Returns the next frame, or `None` if the connection has closed.
     pub async fn next(&mut self) -> Option<Frame> {
         loop {
             if let Some(frame) = self.scanner.next().ok()? {

@@ -1,4 +1,5 @@
-//! A disk that fails once, when it is told to: a library to be preloaded, since no file system here can be told so.
+//! Injects a single sync failure on demand. It uses a preloaded library, because the available file
+//! systems have no fault injection.
 
 use std::io::Write;
 use std::path::PathBuf;
@@ -14,7 +15,7 @@ pub struct FailingSync {
 
 impl FailingSync {
     pub fn new() -> FailingSync {
-        let folder = TempDir::new().expect("a folder");
+        let folder = TempDir::new().expect("failed to create a directory");
         let mut compiler = Command::new("cc");
         compiler
             .args(["-shared", "-fPIC", "-x", "c", "-", "-ldl", "-o"])
@@ -22,20 +23,21 @@ impl FailingSync {
         let mut compiling = compiler
             .stdin(Stdio::piped())
             .spawn()
-            .expect("a C compiler");
+            .expect("failed to run cc");
         let written = compiling
             .stdin
             .take()
-            .expect("piped")
+            .expect("stdin is piped")
             .write_all(SOURCE.as_bytes());
         assert!(
             written.is_ok() && compiling.wait().is_ok_and(|status| status.success()),
-            "it compiles"
+            "failed to compile failing_sync.c"
         );
         FailingSync { folder }
     }
 
-    /// The environment of a process in which it concerns files whose names end so.
+    /// Returns the environment variables that enable the injection for files whose names end in
+    /// `name`.
     pub fn environment(&self, name: &str) -> [(&'static str, String); 3] {
         let path = |name| self.folder.path().join(name).display().to_string();
         [
@@ -45,9 +47,9 @@ impl FailingSync {
         ]
     }
 
-    /// The next sync of such a file fails.
+    /// Makes the next sync of a matching file fail.
     pub fn fail(&self) {
-        std::fs::write(self.trigger(), "").expect("writes");
+        std::fs::write(self.trigger(), "").expect("failed to write the trigger file");
     }
 
     pub fn has_failed(&self) -> bool {

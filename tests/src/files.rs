@@ -1,15 +1,15 @@
-//! The repository's own files, for tests that read them.
+//! Access to the repository's files from tests.
 
 use std::fs;
 use std::path::{Path, PathBuf};
 
-/// All files below a folder, but for folders that `is_left_out` names.
+/// Lists all files below `folder`, skipping the directories for which `is_left_out` is true.
 pub fn files_below(folder: &Path, is_left_out: &dyn Fn(&Path) -> bool) -> Vec<PathBuf> {
     let entries =
         fs::read_dir(folder).unwrap_or_else(|error| panic!("{}: {error}", folder.display()));
     let mut files = Vec::new();
     for entry in entries {
-        let path = entry.expect("an entry").path();
+        let path = entry.expect("failed to read a directory entry").path();
         match path.is_dir() {
             true if is_left_out(&path) => {}
             true => files.extend(files_below(&path, is_left_out)),
@@ -19,7 +19,8 @@ pub fn files_below(folder: &Path, is_left_out: &dyn Fn(&Path) -> bool) -> Vec<Pa
     files
 }
 
-/// Where a test writes a file of the repository anew: `tests/run` works on a copy, and says where the checkout is.
+/// Returns a file's path in the checkout, for tests that regenerate it. `tests/run` works on a
+/// copy, and passes the checkout's path in `MEERKAT_CHECKOUT`.
 pub fn in_checkout(file: &str) -> PathBuf {
     let checkout = std::env::var_os("MEERKAT_CHECKOUT").map(PathBuf::from);
     checkout

@@ -1,4 +1,4 @@
-//! An HTTP/1.1 server on loopback that answers as a test's function says.
+//! An HTTP/1.1 server on loopback whose handler is supplied by the test.
 
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::{TcpListener, TcpStream};
@@ -8,7 +8,7 @@ pub struct Request {
     pub method: String,
     /// The path and the query.
     pub target: String,
-    /// With lower-case names.
+    /// The headers, with lower-case names.
     pub headers: Vec<(String, String)>,
     pub body: String,
 }
@@ -40,8 +40,8 @@ impl Response {
 
 /// Serves until the process ends, and returns "http://127.0.0.1:PORT".
 pub fn serve(answer: impl Fn(&Request) -> Response + Send + Sync + 'static) -> String {
-    let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
-    let url = format!("http://{}", listener.local_addr().expect("bound"));
+    let listener = TcpListener::bind("127.0.0.1:0").expect("failed to bind a port");
+    let url = format!("http://{}", listener.local_addr().expect("the listener is bound"));
     let answer = Arc::new(answer);
     std::thread::spawn(move || {
         for stream in listener.incoming().flatten() {

@@ -1,5 +1,6 @@
-//! An Apache Kafka of the tests' own: one broker in KRaft mode, in a temporary folder, on reserved
-//! ports, ended and deleted when the test's process ends, however it ends; or the one that all tests of a run share.
+//! Apache Kafka for tests: a single broker in KRaft mode, in a temporary directory and on reserved
+//! ports. It is stopped and deleted when the test process exits for any reason. Tests can also use
+//! the broker shared by the whole test run.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -19,30 +20,30 @@ use crate::keeper::Keeper;
 use crate::ports::free_port;
 use crate::shared::{self, installed};
 
-/// The user of the port with SASL and TLS, and its password.
+/// User name and password for the listener with SASL and TLS.
 pub const USER: (&str, &str) = ("meerkat", "secret-of-kafka");
 
 const ADDRESS: &str = "127.0.0.1";
-/// What topics have.
+/// Number of partitions per topic.
 pub const PARTITIONS: i32 = 3;
 
-/// Does what it is told.
+/// The script that supervises the broker and executes commands.
 const KEEPER: &str = include_str!("../services/kafka.sh");
 
 pub struct KafkaServer {
     port: u16,
     /// The port with SASL and TLS.
     secure_port: u16,
-    /// None where the server is not only this test's.
+    /// `None` for the shared broker.
     keeper: Option<Mutex<Keeper>>,
-    /// What the names of its topics begin with, where others have topics there.
+    /// Prefix of this test's topic names on the shared broker.
     prefix: String,
-    /// The authority that its certificate is from.
+    /// Path of the CA certificate that signed the broker's certificate.
     authority: PathBuf,
     _folder: Option<tempfile::TempDir>,
 }
 
-/// An event as a consumer gets it.
+/// An event as received by a consumer.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Consumed {
     pub key: String,
@@ -50,15 +51,16 @@ pub struct Consumed {
 }
 
 impl KafkaServer {
-    /// One for all tests, seen by one of them, which has topics of its own there and never stops it.
+    /// Returns a handle to the shared broker with a unique topic prefix. The test must not stop
+    /// this broker.
     pub fn shared() -> KafkaServer {
         let Some(ports) = shared::service("KAFKA") else {
             return KafkaServer::start();
         };
-        let (port, secure_port) = ports.split_once(' ').expect("two ports");
+        let (port, secure_port) = ports.split_once(' ').expect("expected two ports");
         KafkaServer {
-            port: port.parse().expect("a port"),
-            secure_port: secure_port.parse().expect("a port"),
+            port: port.parse().expect("invalid port"),
+            secure_port: secure_port.parse().expect("invalid port"),
             keeper: None,
             prefix: shared::own_name("test") + ".",
             authority: shared::authority(),
@@ -70,17 +72,17 @@ impl KafkaServer {
         KafkaServer::start_with("")
     }
 
-    /// `settings`: lines of its `server.properties`.
+    /// Starts a broker. `settings` holds additional lines for `server.properties`.
     pub fn start_with(settings: &str) -> KafkaServer {
         let server = KafkaServer::stopped(settings);
         server.tell("start");
         server
     }
 
-    /// One that is there, and does not run yet.
+    /// Prepares a broker without starting it.
     pub fn stopped(settings: &str) -> KafkaServer {
         let (port, secure_port, controller_port) = (free_port(), free_port(), free_port());
-        let authority = tempfile::TempDir::new().expect("a folder");
+        let authority = tempfile::TempDir::new().expect("failed to create a directory");
         let certificate = certificate(authority.path(), ADDRESS);
         let mut command = Command::new("bash");
         command
@@ -88,17 +90,18 @@ impl KafkaServer {
             .arg(installed("kafka"));
         command.args([settings, &certificate, USER.0, USER.1]);
         command.args([port, secure_port, controller_port].map(|port| port.to_string()));
-        // A test that is interrupted is not to take the keeper with it, which has still to clean up.
+        // Use a separate process group, so that the keeper survives an interrupted test and can
+        // clean up.
         std::os::unix::process::CommandExt::process_group(&mut command, 0);
         let child = command
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())
             .spawn()
-            .expect("bash starts");
+            .expect("failed to run bash");
         let mut keeper = Keeper::new(child);
         assert!(
             Path::new(&keeper.hear()).is_absolute(),
-            "Kafka's folder is not made"
+            "failed to create Kafka's directory"
         );
         KafkaServer {
             port,
@@ -110,7 +113,7 @@ impl KafkaServer {
         }
     }
 
-    /// `start`, `stop`, `kill`, `pause` or `resume`.
+    /// Runs a keeper command: `start`, `stop`, `kill`, `pause` or `resume`.
     pub fn tell(&self, word: &str) {
         let answer = self.keeper().ask(word);
         assert_eq!(answer, "done", "Kafka: {word}: {}", self.log());
@@ -126,29 +129,29 @@ impl KafkaServer {
         let keeper = self
             .keeper
             .as_ref()
-            .expect("a server that all tests share is not this one's to stop");
-        keeper.lock().expect("nobody panicked with it")
+            .expect("a test must not control the shared server");
+        keeper.lock().expect("lock poisoned")
     }
 
-    /// "HOST:PORT" without TLS and SASL.
+    /// Returns "HOST:PORT" of the listener without TLS and SASL.
     pub fn broker(&self) -> String {
         format!("{ADDRESS}:{}", self.port)
     }
 
-    /// With both.
+    /// Returns "HOST:PORT" of the listener with TLS and SASL.
     pub fn secure_broker(&self) -> String {
         format!("{ADDRESS}:{}", self.secure_port)
     }
 
-    /// A folder with an authority (`authority.pem`) that no server has anything from, and a key with its
+    /// Creates a directory with a CA that no broker uses (`authority.pem`), and a key and
     /// certificate for 127.0.0.1 (`client.pem`).
     pub fn authority_alone() -> tempfile::TempDir {
-        let folder = tempfile::TempDir::new().expect("a folder");
+        let folder = tempfile::TempDir::new().expect("failed to create a directory");
         std::fs::write(
             folder.path().join("client.pem"),
             certificate(folder.path(), ADDRESS),
         )
-        .expect("writes");
+        .expect("failed to write client.pem");
         folder
     }
 
@@ -156,17 +159,17 @@ impl KafkaServer {
         &self.authority
     }
 
-    /// What a topic of this test is called there.
+    /// Returns the topic name with this test's prefix.
     pub fn topic(&self, name: &str) -> String {
         format!("{}{name}", self.prefix)
     }
 
-    /// Makes topics; a broker that has just started may take a moment.
+    /// Creates topics. This can be slow on a broker that has just started.
     pub async fn create_topics(&self, names: &[&str]) {
         let admin: AdminClient<DefaultClientContext> = ClientConfig::new()
             .set("bootstrap.servers", self.broker())
             .create()
-            .expect("a client");
+            .expect("failed to create the admin client");
         let names: Vec<String> = names.iter().map(|name| self.topic(name)).collect();
         let topics: Vec<NewTopic> = names
             .iter()
@@ -176,13 +179,13 @@ impl KafkaServer {
         for made in admin
             .create_topics(&topics, &options)
             .await
-            .expect("Kafka answers")
+            .expect("Kafka did not respond")
         {
-            made.expect("the topic is made");
+            made.expect("failed to create a topic");
         }
     }
 
-    /// Everything that is in a topic now, partition by partition, each in its order.
+    /// Reads all current records of a topic, ordered by partition and offset.
     pub fn consume(&self, topic: &str) -> Vec<Consumed> {
         let topic = &self.topic(topic);
         let consumer: BaseConsumer = ClientConfig::new()
@@ -190,32 +193,32 @@ impl KafkaServer {
             .set("group.id", "tests")
             .set("enable.auto.commit", "false")
             .create()
-            .expect("a consumer");
+            .expect("failed to create a consumer");
         let mut ends: BTreeMap<i32, i64> = BTreeMap::new();
         let mut places = TopicPartitionList::new();
         for partition in 0..PARTITIONS {
             let ask = || consumer.fetch_watermarks(topic, partition, Duration::from_secs(30));
-            let (_, end) = ask().or_else(|_| ask()).expect("the partition's end");
+            let (_, end) = ask().or_else(|_| ask()).expect("failed to fetch watermarks");
             if end > 0 {
                 ends.insert(partition, end);
                 places
                     .add_partition_offset(topic, partition, Offset::Beginning)
-                    .expect("a place");
+                    .expect("failed to set the partition offset");
             }
         }
-        consumer.assign(&places).expect("assigned");
+        consumer.assign(&places).expect("failed to assign partitions");
         let mut found: BTreeMap<i32, Vec<Consumed>> = BTreeMap::new();
         let until = Instant::now() + Duration::from_secs(60);
         while !ends.is_empty() {
             assert!(
                 Instant::now() < until,
-                "the consumer came no further: {ends:?} of {topic}"
+                "timed out before reaching the end offsets: {ends:?} of {topic}"
             );
             let Some(Ok(message)) = consumer.poll(Duration::from_millis(500)) else {
                 continue;
             };
             let text = |bytes: Option<&[u8]>| String::from_utf8(bytes.unwrap_or_default().to_vec());
-            let key = text(message.key()).expect("a key is text");
+            let key = text(message.key()).expect("the key is not UTF-8");
             let payload = message.payload().unwrap_or_default().to_vec();
             found
                 .entry(message.partition())
@@ -232,9 +235,10 @@ impl KafkaServer {
     }
 }
 
-/// A key and its certificate in one text; the authority that it is from is put into the folder.
+/// Returns a key and its certificate as one PEM text, and writes the CA certificate to `folder`.
 fn certificate(folder: &Path, address: &str) -> String {
-    // Each has a name of its own: a certificate whose subject is its issuer looks to OpenSSL as if it had signed itself.
+    // Use distinct names: OpenSSL treats a certificate whose subject equals its issuer as
+    // self-signed.
     let named = |name: &str, params: &mut CertificateParams| {
         params.distinguished_name.push(DnType::CommonName, name);
     };
@@ -245,12 +249,12 @@ fn certificate(folder: &Path, address: &str) -> String {
         &mut authority,
     );
     authority.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
-    let authority = CertifiedIssuer::self_signed(authority, KeyPair::generate().expect("a key"))
-        .expect("signs");
-    std::fs::write(folder.join("authority.pem"), authority.pem()).expect("writes");
-    let key = KeyPair::generate().expect("a key");
-    let mut leaf = CertificateParams::new(vec![address.to_owned()]).expect("a name");
+    let authority = CertifiedIssuer::self_signed(authority, KeyPair::generate().expect("failed to generate a key"))
+        .expect("failed to sign the CA certificate");
+    std::fs::write(folder.join("authority.pem"), authority.pem()).expect("failed to write the CA");
+    let key = KeyPair::generate().expect("failed to generate a key");
+    let mut leaf = CertificateParams::new(vec![address.to_owned()]).expect("invalid name");
     named("Kafka", &mut leaf);
-    let leaf = leaf.signed_by(&key, &authority).expect("signs");
+    let leaf = leaf.signed_by(&key, &authority).expect("failed to sign the certificate");
     format!("{}{}", key.serialize_pem(), leaf.pem())
 }

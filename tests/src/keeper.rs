@@ -1,5 +1,6 @@
-//! A program that keeps a service for the tests: it is told a word a line, answers with one, and ends, with its service,
-//! when its input does. So the service never outlives the tests, however these end.
+//! A keeper is a script that supervises a service for the tests. It reads one command per line and
+//! replies with one line. At the end of its input it stops the service and exits, so the service
+//! never outlives the tests.
 
 use std::io::{BufRead, BufReader, Lines, Write};
 use std::process::{Child, ChildStdin, ChildStdout};
@@ -11,10 +12,10 @@ pub(crate) struct Keeper {
 }
 
 impl Keeper {
-    /// `child` has its input and its output piped.
+    /// Wraps `child`, whose stdin and stdout must be piped.
     pub fn new(mut child: Child) -> Keeper {
         let stdin = child.stdin.take();
-        let lines = BufReader::new(child.stdout.take().expect("piped")).lines();
+        let lines = BufReader::new(child.stdout.take().expect("stdout is piped")).lines();
         Keeper {
             child,
             stdin,
@@ -23,10 +24,10 @@ impl Keeper {
     }
 
     pub fn ask(&mut self, word: &str) -> String {
-        let stdin = self.stdin.as_mut().expect("piped");
+        let stdin = self.stdin.as_mut().expect("stdin is piped");
         stdin
             .write_all(format!("{word}\n").as_bytes())
-            .expect("it listens");
+            .expect("failed to write to the keeper");
         self.hear()
     }
 
@@ -37,7 +38,7 @@ impl Keeper {
 
 impl Drop for Keeper {
     fn drop(&mut self) {
-        // The end of its input ends it.
+        // Closing stdin makes the keeper exit.
         self.stdin = None;
         let _ = self.child.wait();
     }

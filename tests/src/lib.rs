@@ -1,5 +1,5 @@
-//! What the tests share: a server in this process, actors who speak XMPP to it, and the language in
-//! which scenarios are written.
+//! Shared test support: an in-process server, XMPP test clients, external services, and the
+//! scenario language.
 
 pub mod actor;
 pub mod aws;

@@ -1,5 +1,4 @@
-//! A name server of the tests' own: unbound, with the records that it is told, on a free port of the loopback
-//! interface.
+//! A DNS server for tests: unbound on a free loopback port, serving the given records.
 
 use std::net::{SocketAddr, UdpSocket};
 use std::process::{Child, Command, Stdio};
@@ -16,22 +15,22 @@ pub struct NameServer {
 }
 
 impl NameServer {
-    /// It knows the zone `test.`, and of it these records, as in a zone's file.
+    /// Starts a server for the zone `test.` with these records, in zone file syntax.
     pub fn start(records: &[String]) -> NameServer {
         // `free_port` probes only TCP, and a program outside the tests may have the UDP port.
         (0..10)
             .find_map(|_| NameServer::try_start(records))
-            .expect("unbound starts")
+            .expect("failed to start unbound")
     }
 
     fn try_start(records: &[String]) -> Option<NameServer> {
-        let folder = TempDir::new().expect("a folder");
+        let folder = TempDir::new().expect("failed to create a directory");
         let address = SocketAddr::from(([127, 0, 0, 1], free_port()));
         let lines: Vec<String> = records
             .iter()
             .map(|record| format!("  local-data: \"{record}\"\n"))
             .collect();
-        // It talks to nobody else: a name that it does not know is not there.
+        // The zone is static, so unknown names get NXDOMAIN and no other server is queried.
         let text = format!(
             "server:\n  interface: 127.0.0.1@{port}\n  username: \"\"\n  chroot: \"\"\n  pidfile: \"\"\n  \
              directory: \"{folder}\"\n  use-syslog: no\n  logfile: \"\"\n  do-not-query-localhost: no\n  \
@@ -41,7 +40,7 @@ impl NameServer {
             records = lines.concat(),
         );
         let file = folder.path().join("unbound.conf");
-        std::fs::write(&file, text).expect("a configuration");
+        std::fs::write(&file, text).expect("failed to write unbound.conf");
         let program = ["/usr/sbin/unbound", "unbound"]
             .into_iter()
             .find(|program| {
@@ -53,7 +52,7 @@ impl NameServer {
                     .is_ok()
             });
         let program =
-            program.expect("unbound is there: apt-get install unbound (tests/run does it)");
+            program.expect("unbound not found: apt-get install unbound (tests/run does it)");
         let mut command = Command::new(program);
         command
             .args(["-d", "-c"])
@@ -62,7 +61,7 @@ impl NameServer {
             .stdout(Stdio::null())
             .stderr(Stdio::null());
         let mut server = NameServer {
-            child: command.spawn().expect("it starts"),
+            child: command.spawn().expect("failed to start unbound"),
             address,
             _folder: folder,
         };
@@ -73,13 +72,13 @@ impl NameServer {
         self.address
     }
 
-    /// Waits until it does. False: it has ended.
+    /// Waits until the server responds. Returns `false` if it has exited.
     fn answers(&mut self) -> bool {
-        let socket = UdpSocket::bind("127.0.0.1:0").expect("a port");
+        let socket = UdpSocket::bind("127.0.0.1:0").expect("failed to bind a port");
         socket
             .set_read_timeout(Some(Duration::from_millis(100)))
-            .expect("a limit");
-        // Does `test.` have an address? It need not; it is asked only whether it answers.
+            .expect("failed to set the read timeout");
+        // An A query for `test.`. Any response will do.
         let question =
             b"\x12\x34\x01\x00\x00\x01\x00\x00\x00\x00\x00\x00\x04test\x00\x00\x01\x00\x01";
         let begun = Instant::now();
@@ -93,7 +92,7 @@ impl NameServer {
             }
             assert!(
                 begun.elapsed() < Duration::from_secs(30),
-                "unbound does not answer"
+                "timed out waiting for unbound"
             );
             std::thread::sleep(Duration::from_millis(20));
         }

@@ -1,5 +1,5 @@
-//! A PgBouncer of the tests' own, with its defaults: it pools by session. It ends when the test's process ends, however
-//! that ends.
+//! PgBouncer for tests, with its default session pooling. It is stopped when the test process exits
+//! for any reason.
 
 use std::path::Path;
 use std::process::Stdio;
@@ -9,10 +9,10 @@ use crate::keeper::Keeper;
 use crate::ports::free_port;
 use crate::postgres::{PostgresServer, keeper};
 
-/// Where Debian puts it.
+/// The path in Debian's package.
 const PROGRAM: &str = "/usr/sbin/pgbouncer";
 
-/// Does what it is told.
+/// The script that supervises PgBouncer and executes commands.
 const KEEPER: &str = include_str!("../services/pgbouncer.sh");
 
 pub struct PgBouncer {
@@ -24,10 +24,10 @@ impl PgBouncer {
     pub fn before(server: &PostgresServer) -> PgBouncer {
         assert!(
             Path::new(PROGRAM).exists(),
-            "{PROGRAM} is not there: apt-get install pgbouncer (tests/run does it)"
+            "{PROGRAM} not found: apt-get install pgbouncer (tests/run does it)"
         );
         let port = free_port();
-        // It refuses to run as root, as PostgreSQL does.
+        // Like PostgreSQL, PgBouncer refuses to run as root.
         let mut command = keeper();
         command.args([
             "-c",
@@ -41,9 +41,9 @@ impl PgBouncer {
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())
             .spawn()
-            .expect("bash starts as a user");
+            .expect("failed to run bash as an unprivileged user");
         let mut keeper = Keeper::new(child);
-        assert!(keeper.hear().starts_with('/'), "PgBouncer is not prepared");
+        assert!(keeper.hear().starts_with('/'), "failed to set up PgBouncer");
         PgBouncer {
             port,
             keeper: Mutex::new(keeper),
@@ -58,7 +58,7 @@ impl PgBouncer {
     }
 
     pub fn log(&self) -> String {
-        let mut keeper = self.keeper.lock().expect("nobody panicked with it");
+        let mut keeper = self.keeper.lock().expect("lock poisoned");
         let lines = keeper.ask("log").parse().unwrap_or(0);
         (0..lines).map(|_| keeper.hear() + "\n").collect()
     }

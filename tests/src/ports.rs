@@ -14,7 +14,8 @@ use std::os::unix::net::{SocketAddr, UnixDatagram};
 
 use tokio::net::TcpSocket;
 
-/// The ports of a program that `tests/run` did not start. The defaults of Meerkat and of `docker/compose.yml` are lower.
+/// The port range for programs not started by `tests/run`. The default ports of Meerkat and
+/// `docker/compose.yml` are below it.
 const ALL_PORTS: RangeInclusive<u16> = 20_000..=65_535;
 
 /// Reserves a TCP port on all addresses until this process exits. No other thread or test process gets the same port.
@@ -32,7 +33,7 @@ pub fn free_port() -> u16 {
     })
 }
 
-/// The ports that the kernel assigns to outgoing connections and to listeners on port 0.
+/// Returns the ports that the kernel assigns to outgoing connections and to listeners on port 0.
 pub fn ephemeral_range() -> RangeInclusive<u16> {
     let text = std::fs::read_to_string("/proc/sys/net/ipv4/ip_local_port_range");
     parse_range(&text.expect("the ephemeral port range is readable"))
@@ -48,7 +49,7 @@ fn parse_range(text: &str) -> RangeInclusive<u16> {
 /// The kernel releases it however the process ends.
 fn reserve(port: u16) -> bool {
     let name =
-        SocketAddr::from_abstract_name(format!("meerkat-tests/port/{port}")).expect("a short name");
+        SocketAddr::from_abstract_name(format!("meerkat-tests/port/{port}")).expect("socket name too long");
     match UnixDatagram::bind_addr(&name) {
         Ok(reservation) => {
             let _open_until_exit = reservation.into_raw_fd();

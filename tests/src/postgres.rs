@@ -1,5 +1,6 @@
-//! A PostgreSQL server of the tests' own: in a temporary folder, on a free port of the loopback interface,
-//! stopped and deleted when the test's process ends, however it ends; or the one that all tests of a run share.
+//! PostgreSQL for tests, in a temporary directory and on a free loopback port. It is stopped and
+//! deleted when the test process exits for any reason. Tests can also use the server shared by the
+//! whole test run.
 
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
@@ -17,29 +18,29 @@ use crate::keeper::Keeper;
 use crate::ports::free_port;
 use crate::shared;
 
-/// Where Debian puts it.
+/// The binary directory of Debian's package.
 const PROGRAMS: &str = "/usr/lib/postgresql/15/bin";
 
-/// Does what it is told.
+/// The script that supervises the server and executes commands.
 const KEEPER: &str = include_str!("../services/postgres.sh");
 
 pub struct PostgresServer {
     port: u16,
-    /// None where the server is not only this process's.
+    /// `None` if the server is shared with other processes.
     keeper: Option<Mutex<Keeper>>,
-    /// The authority that its certificate is from.
+    /// Path of the CA certificate that signed the server's certificate.
     authority: PathBuf,
     _folder: Option<TempDir>,
 }
 
 impl PostgresServer {
-    /// One for all tests, which make databases of their own in it, and never stop it. Its disk is not waited for: what is
-    /// durable is tested on another one.
+    /// Returns the shared server. Tests create their own databases in it and must not stop it. It
+    /// runs without fsync, so durability tests need their own server.
     pub fn shared() -> &'static PostgresServer {
         static SHARED: LazyLock<PostgresServer> =
             LazyLock::new(|| match shared::service("POSTGRES") {
                 Some(port) => PostgresServer {
-                    port: port.parse().expect("a port"),
+                    port: port.parse().expect("invalid port"),
                     keeper: None,
                     authority: shared::authority(),
                     _folder: None,
@@ -49,27 +50,28 @@ impl PostgresServer {
         &SHARED
     }
 
-    /// `settings`: lines of its `postgresql.conf`.
+    /// Starts a server. `settings` holds additional lines for `postgresql.conf`.
     pub fn start(settings: &str) -> PostgresServer {
         let server = PostgresServer::stopped(settings);
         server.tell("start");
         server
     }
 
-    /// One that is there, and does not run yet.
+    /// Initializes a server without starting it.
     pub fn stopped(settings: &str) -> PostgresServer {
-        PostgresServer::kept_by(keeper(), settings, "").expect("PostgreSQL's files are made")
+        PostgresServer::kept_by(keeper(), settings, "").expect("initdb failed")
     }
 
-    /// A folder that is a small disk for this server; `None` where nobody may mount one.
+    /// Starts a server that sees a small tmpfs at `folder`. Returns `None` if mounting is not
+    /// permitted.
     pub fn with_small_disk(folder: &Path, megabytes: u32) -> Option<PostgresServer> {
         let server = PostgresServer::kept_by(on_small_disk(folder, megabytes, "true"), "", "")?;
         server.tell("start");
         Some(server)
     }
 
-    /// One of which everything lies on a small disk: tables, write-ahead log and all. `fill` takes the room
-    /// that is left, `free` gives it back.
+    /// Starts a server with all its files, including the write-ahead log, on a small tmpfs. The
+    /// command `fill` uses up the remaining space, and `free` releases it.
     pub fn on_small_disk(folder: &Path, megabytes: u32, settings: &str) -> Option<PostgresServer> {
         let there = format!("export TMPDIR={}", folder.display());
         let server =
@@ -78,24 +80,25 @@ impl PostgresServer {
         Some(server)
     }
 
-    /// A replica that follows this server, and that can be read only until it is told to `promote`.
+    /// Starts a standby of this server, which is read-only until the command `promote`.
     pub fn standby(&self) -> PostgresServer {
         let server = PostgresServer::kept_by(keeper(), "", &self.url("postgres"));
-        let server = server.expect("a backup is taken");
+        let server = server.expect("failed to take a base backup");
         server.tell("start");
         server
     }
 
-    /// A writable copy from a base backup. It was not promoted, and so has this server's timeline.
+    /// Starts a writable copy from a base backup. It is not promoted, so it keeps this server's
+    /// timeline.
     pub fn copy(&self) -> PostgresServer {
         let server = PostgresServer::kept_by(keeper(), "", &self.url("postgres"))
-            .expect("a backup is taken");
+            .expect("failed to take a base backup");
         server.tell("detach");
         server.tell("start");
         server
     }
 
-    /// A URL with this server first, and the other one second.
+    /// Returns a multi-host URL with this server first and `other` second.
     pub fn url_with(&self, other: &PostgresServer) -> String {
         self.url("postgres").replacen(
             "/postgres?",
@@ -104,13 +107,13 @@ impl PostgresServer {
         )
     }
 
-    /// `primary`: the URL of the server that it is to follow, or nothing.
+    /// Starts the keeper. `primary` is the URL of the server to replicate, or empty.
     fn kept_by(mut command: Command, settings: &str, primary: &str) -> Option<PostgresServer> {
         assert!(
             Path::new(PROGRAMS).join("initdb").exists(),
-            "{PROGRAMS} is not there: apt-get install postgresql-15 (tests/run does it)"
+            "{PROGRAMS} not found: apt-get install postgresql-15 (tests/run does it)"
         );
-        let authority = TempDir::new().expect("a folder");
+        let authority = TempDir::new().expect("failed to create a directory");
         let (certificate, key) = certificate(authority.path(), "127.0.0.1");
         let port = free_port();
         command.args([
@@ -128,7 +131,7 @@ impl PostgresServer {
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())
             .spawn()
-            .expect("bash starts as a user");
+            .expect("failed to run bash as an unprivileged user");
         let mut keeper = Keeper::new(child);
         let folder = keeper.hear();
         let is_made = PathBuf::from(&folder).is_absolute();
@@ -140,7 +143,7 @@ impl PostgresServer {
         })
     }
 
-    /// Sends a signal to all its processes.
+    /// Sends a signal to the postmaster and its children.
     pub fn signal(&self, name: &str) {
         let first = self.pid();
         let others = children(first);
@@ -149,23 +152,23 @@ impl PostgresServer {
             .arg(format!("-{name}"))
             .args(pids)
             .status();
-        assert!(sent.is_ok(), "kill starts");
+        assert!(sent.is_ok(), "failed to run kill");
     }
 
-    /// As `tell`; may it fail?
+    /// Like `tell`, but returns whether the command succeeded.
     pub fn try_tell(&self, word: &str) -> bool {
         self.ask(word) == "done"
     }
 
-    /// `start`, `stop`, `kill`, `promote`, `fill`, or `free`.
+    /// Runs a keeper command: `start`, `stop`, `kill`, `promote`, `fill` or `free`.
     pub fn tell(&self, word: &str) {
         let answer = self.ask(word);
         assert_eq!(answer, "done", "PostgreSQL: {word}: {}", self.log());
     }
 
-    /// The number of its first process.
+    /// Returns the postmaster's process ID.
     pub fn pid(&self) -> u32 {
-        self.ask("pid").parse().expect("a number")
+        self.ask("pid").parse().expect("invalid process ID")
     }
 
     pub fn log(&self) -> String {
@@ -182,8 +185,8 @@ impl PostgresServer {
         let keeper = self
             .keeper
             .as_ref()
-            .expect("a server that all tests share is not this one's to stop");
-        keeper.lock().expect("nobody panicked with it")
+            .expect("a test must not control the shared server");
+        keeper.lock().expect("lock poisoned")
     }
 
     pub fn port(&self) -> u16 {
@@ -205,7 +208,7 @@ impl PostgresServer {
         )
     }
 
-    /// A new and empty database.
+    /// Creates an empty database and returns its URL.
     pub async fn database(&self) -> String {
         self.url(&self.create("").await)
     }
@@ -214,18 +217,18 @@ impl PostgresServer {
         self.url_over_tls(&self.create("").await)
     }
 
-    /// A new database that has its tables already: a copy, for tests that are not about how the store makes them. Of the
-    /// server that all tests share.
+    /// Creates a database on the shared server from a migrated template, and returns its URL. For
+    /// tests that do not cover migrations.
     pub async fn prepared() -> String {
         static MODEL: OnceCell<String> = OnceCell::const_new();
         let server = PostgresServer::shared();
         let model = MODEL.get_or_init(async || {
             let name = server.create("").await;
-            let store = Postgres::open(Options::new(&server.url(&name)).expect("a URL")).await;
-            store.expect("a new database").close().await;
+            let store = Postgres::open(Options::new(&server.url(&name)).expect("invalid URL")).await;
+            store.expect("failed to open the database").close().await;
             // Otherwise each copy would count as a restore, and start a new generation.
             server.execute(&name, "UPDATE lineage SET instance = NULL").await;
-            // Nobody may be connected to what is copied.
+            // A template database must have no connections.
             let end = format!(
                 "ALTER DATABASE \"{name}\" ALLOW_CONNECTIONS false;
                  SELECT pg_terminate_backend(pid, 10000) FROM pg_stat_activity WHERE datname = '{name}'"
@@ -247,7 +250,7 @@ impl PostgresServer {
         name
     }
 
-    /// What `pg_dump` wrote, into an empty database.
+    /// Restores the output of `pg_dump` into an empty database.
     pub fn restore(url: &str, dump: &Path) {
         let mut psql = Command::new(Path::new(PROGRAMS).join("psql"));
         psql.args([
@@ -260,11 +263,12 @@ impl PostgresServer {
             "--file",
         ])
         .arg(dump);
-        let status = psql.arg(url).status().expect("psql starts");
-        assert!(status.success(), "{} cannot be restored", dump.display());
+        let status = psql.arg(url).status().expect("failed to run psql");
+        assert!(status.success(), "failed to restore {}", dump.display());
     }
 
-    /// Runs an operator's commands in a folder, as the user who may run a database. They know it as `$URL`.
+    /// Runs shell commands in `folder` as a user who may run PostgreSQL, with `url` in `$URL`.
+    /// Returns their output.
     pub fn shell(commands: &str, folder: &Path, url: &str) -> String {
         let mut shell = keeper();
         let path = format!("{PROGRAMS}:{}", std::env::var("PATH").unwrap_or_default());
@@ -273,24 +277,24 @@ impl PostgresServer {
             .current_dir(folder)
             .env("PATH", path)
             .env("URL", url);
-        let output = shell.output().expect("bash starts");
+        let output = shell.output().expect("failed to run bash");
         let [out, error] =
             [output.stdout, output.stderr].map(|text| String::from_utf8_lossy(&text).into_owned());
         assert!(output.status.success(), "{commands}\n{error}");
         out
     }
 
-    /// As the administrator.
+    /// Executes SQL as the superuser.
     pub async fn execute(&self, database: &str, sql: &str) {
         let mut connection = PgConnection::connect(&self.url(database))
             .await
-            .expect("it is there");
+            .expect("failed to connect");
         let sql = AssertSqlSafe(sql.to_owned());
         sqlx::raw_sql(sql)
             .execute(&mut connection)
             .await
-            .expect("valid SQL");
-        connection.close().await.expect("closes");
+            .expect("failed to execute SQL");
+        connection.close().await.expect("failed to close the connection");
     }
 }
 
@@ -311,7 +315,7 @@ impl ReplicatedPair {
         pair
     }
 
-    /// Names both hosts, the primary first.
+    /// Returns a URL with both hosts, the primary first.
     pub fn url(&self) -> String {
         self.primary.url_with(&self.standby)
     }
@@ -329,7 +333,7 @@ impl ReplicatedPair {
         self.until_standby("sync_state = 'sync'").await;
     }
 
-    /// The standby has every commit so far, and gets no later one.
+    /// Waits until the standby has every commit so far, and then stops it.
     pub async fn stop_replication(&self) {
         self.until_standby("flush_lsn >= pg_current_wal_flush_lsn()")
             .await;
@@ -346,28 +350,29 @@ impl ReplicatedPair {
     async fn until_standby(&self, condition: &str) {
         let mut connection = PgConnection::connect(&self.primary.url("postgres"))
             .await
-            .expect("connects");
+            .expect("failed to connect");
         let began = std::time::Instant::now();
         loop {
             let query = AssertSqlSafe(format!("SELECT FROM pg_stat_replication WHERE {condition}"));
             if sqlx::query(query)
                 .fetch_optional(&mut connection)
                 .await
-                .expect("valid SQL")
+                .expect("failed to query pg_stat_replication")
                 .is_some()
             {
                 return;
             }
             assert!(
                 began.elapsed().as_secs() < 30,
-                "the standby does not reach {condition}"
+                "the standby did not reach {condition}"
             );
             tokio::time::sleep(std::time::Duration::from_millis(20)).await;
         }
     }
 }
 
-/// A keeper who sees a small disk in that folder, and does something before all else.
+/// Returns a keeper command that mounts a small tmpfs at `folder` in its own mount namespace, and
+/// runs `first` before the keeper.
 fn on_small_disk(folder: &Path, megabytes: u32, first: &str) -> Command {
     let mount = format!(
         "mount -t tmpfs -o size={megabytes}m,uid=$(id -u postgres),mode=0700 tmpfs {} && {first} && exec \"$@\"",
@@ -384,13 +389,13 @@ fn on_small_disk(folder: &Path, megabytes: u32, first: &str) -> Command {
     outer
 }
 
-/// The processes that a process has started.
+/// Returns the IDs of a process's children.
 fn children(of: u32) -> Vec<u32> {
     let processes = std::fs::read_dir("/proc").into_iter().flatten().flatten();
     let pids = processes.filter_map(|entry| entry.file_name().to_str()?.parse::<u32>().ok());
     let parent = |pid: u32| -> Option<u32> {
         let stat = std::fs::read_to_string(format!("/proc/{pid}/stat")).ok()?;
-        // Behind the name, which may have anything in it: state, parent.
+        // The command name may contain any character. The state and the parent follow it.
         stat.rsplit_once(')')?
             .1
             .split_whitespace()
@@ -401,7 +406,8 @@ fn children(of: u32) -> Vec<u32> {
     pids.filter(|pid| parent(*pid) == Some(of)).collect()
 }
 
-/// PostgreSQL refuses to run as root.
+/// Returns a bash command that runs as an unprivileged user, because PostgreSQL refuses to run as
+/// root.
 pub(crate) fn keeper() -> Command {
     use std::os::unix::process::CommandExt;
     let is_root = std::fs::metadata("/proc/self")
@@ -410,23 +416,24 @@ pub(crate) fn keeper() -> Command {
     if is_root {
         command.args(["-u", "postgres", "--", "bash"]);
     }
-    // A test that is interrupted is not to take the keeper with it, which has still to clean up.
+    // Use a separate process group, so that the keeper survives an interrupted test and can clean
+    // up.
     command.process_group(0).current_dir("/");
     command
 }
 
-/// A certificate of an address and its key; the authority that it is from is put into the folder.
+/// Returns a certificate for `address` and its key, and writes the CA certificate to `folder`.
 pub(crate) fn certificate(folder: &Path, address: &str) -> (String, String) {
     let mut authority = CertificateParams::default();
     authority.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
-    let authority = CertifiedIssuer::self_signed(authority, KeyPair::generate().expect("a key"))
-        .expect("signs");
-    std::fs::write(folder.join("authority.pem"), authority.pem()).expect("writes");
-    let key = KeyPair::generate().expect("a key");
+    let authority = CertifiedIssuer::self_signed(authority, KeyPair::generate().expect("failed to generate a key"))
+        .expect("failed to sign the CA certificate");
+    std::fs::write(folder.join("authority.pem"), authority.pem()).expect("failed to write the CA");
+    let key = KeyPair::generate().expect("failed to generate a key");
     let names = vec![address.to_owned(), "localhost".to_owned()];
-    let mut leaf = CertificateParams::new(names).expect("names");
-    // OpenSSL takes one that is named as its authority for its own authority.
+    let mut leaf = CertificateParams::new(names).expect("invalid names");
+    // OpenSSL treats a certificate with the same name as its CA as self-signed.
     leaf.distinguished_name.push(DnType::CommonName, address);
-    let leaf = leaf.signed_by(&key, &authority).expect("signs");
+    let leaf = leaf.signed_by(&key, &authority).expect("failed to sign the certificate");
     (leaf.pem(), key.serialize_pem())
 }

@@ -1,4 +1,5 @@
-//! A TCP proxy on loopback that fails as networks do: it swallows a reply, truncates or delays a request, or goes silent.
+//! A TCP proxy on loopback that injects network faults: it drops a reply, truncates or delays a
+//! request, or stops responding.
 
 use std::io;
 use std::net::Ipv4Addr;
@@ -17,7 +18,7 @@ static RUNTIME: LazyLock<Runtime> = LazyLock::new(|| {
         .worker_threads(1)
         .enable_all()
         .build()
-        .expect("a runtime")
+        .expect("failed to build the runtime")
 });
 
 pub struct Proxy {
@@ -26,17 +27,19 @@ pub struct Proxy {
     task: JoinHandle<()>,
 }
 
-/// The proxy's treatment of new connections. Open ones are closed by `Closed`, and stay silent after any other change.
+/// How the proxy handles new connections. A change to `Closed` closes open connections; any other
+/// change stalls them.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Route {
-    /// To this port on loopback.
+    /// Forward to this loopback port.
     To(u16),
-    /// Accepted and never answered, as by a host that has vanished.
+    /// Accept connections but never respond, like a failed host.
     Silent,
     Closed,
 }
 
-/// A fault that hits one request. Afterwards its connection is half-open: the server's end is never closed.
+/// A fault that affects one request. Afterwards its connection is half-open: the server's end is
+/// never closed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Fault {
     /// The server gets the request, and the client no reply.
@@ -47,7 +50,7 @@ pub enum Fault {
     Delay,
 }
 
-/// A fault that waits for its request.
+/// A handle to an armed fault.
 pub struct Trap(watch::Sender<Stage>);
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd)]
@@ -73,9 +76,9 @@ struct Armed {
 
 impl Proxy {
     pub fn start(target: u16) -> Proxy {
-        let listener = std::net::TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).expect("a port");
-        listener.set_nonblocking(true).expect("a socket");
-        let port = listener.local_addr().expect("it is bound").port();
+        let listener = std::net::TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).expect("failed to bind a port");
+        listener.set_nonblocking(true).expect("failed to set non-blocking mode");
+        let port = listener.local_addr().expect("the listener is bound").port();
         let shared = Arc::new(Shared {
             route: watch::Sender::new(Route::To(target)),
             armed: Mutex::default(),
@@ -87,7 +90,7 @@ impl Proxy {
         }
     }
 
-    /// `url` with the proxy in the place of its target.
+    /// Returns `url` with the target's port replaced by the proxy's.
     pub fn url(&self, url: &str) -> String {
         let Route::To(target) = *self.shared.route.borrow() else {
             panic!("the proxy has no target")
@@ -99,12 +102,13 @@ impl Proxy {
         self.shared.route.send_replace(route);
     }
 
-    /// Applies the fault to the next request that contains `marker`, and takes the route `then` at the same moment.
+    /// Applies the fault to the next request that contains `marker`, and switches to the route
+    /// `then` at the same moment.
     pub fn arm(&self, marker: &str, fault: Fault, then: Option<Route>) -> Trap {
         self.arm_after("", marker, fault, then)
     }
 
-    /// As `arm`, but on a connection that has carried the text `earlier` before.
+    /// Like `arm`, but only on a connection that has already carried the text `earlier`.
     pub fn arm_after(
         &self,
         earlier: &str,
@@ -161,7 +165,7 @@ impl Trap {
 
 async fn accept(listener: std::net::TcpListener, shared: Arc<Shared>) {
     let (listener, mut connections) = (
-        TcpListener::from_std(listener).expect("a socket"),
+        TcpListener::from_std(listener).expect("failed to register the listener"),
         JoinSet::new(),
     );
     while let Ok((client, _)) = listener.accept().await {
@@ -192,7 +196,8 @@ async fn serve(mut client: TcpStream, shared: Arc<Shared>) -> io::Result<()> {
     std::future::pending().await
 }
 
-/// Returns the request that the armed fault waits for, or an error when either side closes.
+/// Forwards traffic until a request matches the armed fault, and returns both. Fails when either
+/// side closes.
 async fn forward(
     client: &mut TcpStream,
     server: &mut TcpStream,

@@ -1,4 +1,4 @@
-//! Writes of PubSub for tests of stores.
+//! PubSub writes for store tests.
 
 use meerkat_storage::pubsub::*;
 use meerkat_storage::{AccountNumber, Write};
@@ -9,7 +9,7 @@ pub const QUOTA: PubsubUsage = PubsubUsage {
     bytes: 1_000,
 };
 
-/// Makes a node with an item and a subscriber.
+/// Returns a write that creates a PubSub node with an item and a subscriber.
 pub fn furnished_node(jid: &BareJid, account: AccountNumber, name: &str) -> Write {
     let change = NodeChange {
         config: Some(StoredConfig {

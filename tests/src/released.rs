@@ -1,8 +1,9 @@
-//! A database as the first release made it, where upgrades begin. That release knew schemas up to 9, and refused others.
+//! The database of the first release, as the starting point for upgrade tests. That release
+//! supports schema versions up to 9 and rejects others.
 
 use std::path::Path;
 
-/// SQL for an empty PostgreSQL database.
+/// Returns SQL that creates the schema in an empty PostgreSQL database.
 pub fn postgres() -> String {
     format!(
         "BEGIN;
@@ -16,20 +17,21 @@ pub fn postgres() -> String {
     )
 }
 
-/// SQL for an empty SQLite file.
+/// Returns SQL that creates the schema in an empty SQLite file.
 pub fn sqlite() -> String {
-    // "MkDB", which it looked for.
+    // The application ID is "MkDB", which that release checks.
     let marks = "PRAGMA application_id = 0x4d6b4442; PRAGMA user_version = 9;";
     format!("BEGIN; {} {marks} COMMIT;", migrations("sqlite"))
 }
 
-/// They are never changed (`server/backends/src/sql/migrations.rs` has a test for it).
+/// Returns migrations 1 to 9. Released migrations never change (a test in
+/// `server/backends/src/sql/migrations.rs` checks this).
 fn migrations(plugin: &str) -> String {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR"))
         .join("../server/backends/src")
         .join(plugin);
     let file = |number: u32| folder.join(format!("migrations/{number:04}.sql"));
     (1..=9)
-        .map(|number| std::fs::read_to_string(file(number)).expect("a migration"))
+        .map(|number| std::fs::read_to_string(file(number)).expect("failed to read a migration"))
         .collect()
 }

@@ -1,5 +1,5 @@
-//! An S3 server of the tests' own, which checks signatures: versitygw, on a free port of the loopback interface and
-//! a temporary folder; it ends, and its folder goes, when the test's process ends, however it ends.
+//! An S3 server for tests that verifies signatures: versitygw, in a temporary directory and on a
+//! free loopback port. It is stopped and deleted when the test process exits for any reason.
 
 use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
@@ -18,26 +18,27 @@ use crate::shared::{self, installed};
 pub const ACCESS_KEY: &str = "meerkat";
 pub const SECRET_KEY: &str = "not-so-secret";
 
-/// Does what it is told.
+/// The script that supervises the server and executes commands.
 const KEEPER: &str = include_str!("../services/s3.sh");
 
 pub struct S3Server {
     port: u16,
     over_tls: bool,
     folder: PathBuf,
-    /// None where the server is not only this process's.
+    /// `None` if the server is shared with other processes.
     keeper: Option<Mutex<Keeper>>,
     buckets: AtomicU64,
 }
 
 impl S3Server {
-    /// One for all tests, which make buckets of their own in it, and never stop it. Without TLS.
+    /// Returns the shared server, which has no TLS. Tests create their own buckets in it and must
+    /// not stop it.
     pub fn shared() -> &'static S3Server {
         static SHARED: LazyLock<S3Server> = LazyLock::new(|| match shared::service("S3") {
             Some(place) => {
-                let (port, folder) = place.split_once(' ').expect("a port and a folder");
+                let (port, folder) = place.split_once(' ').expect("expected a port and a directory");
                 S3Server {
-                    port: port.parse().expect("a port"),
+                    port: port.parse().expect("invalid port"),
                     over_tls: false,
                     folder: folder.into(),
                     keeper: None,
@@ -53,15 +54,15 @@ impl S3Server {
         S3Server::running(false)
     }
 
-    /// With a certificate of an authority that only `settings` names.
+    /// Starts a server with TLS. Its CA is trusted only through `settings`.
     pub fn over_tls() -> S3Server {
         S3Server::running(true)
     }
 
     fn running(over_tls: bool) -> S3Server {
-        let folder = TempDir::new().expect("a folder").keep();
-        std::fs::create_dir_all(folder.join("data")).expect("a folder");
-        std::fs::create_dir_all(folder.join("iam")).expect("a folder");
+        let folder = TempDir::new().expect("failed to create a directory").keep();
+        std::fs::create_dir_all(folder.join("data")).expect("failed to create a directory");
+        std::fs::create_dir_all(folder.join("iam")).expect("failed to create a directory");
         let port = free_port();
         let path = |name: &str| folder.join(name).display().to_string();
         let mut keeper = Command::new("bash");
@@ -89,13 +90,14 @@ impl S3Server {
         keeper
             .env("ROOT_ACCESS_KEY", ACCESS_KEY)
             .env("ROOT_SECRET_KEY", SECRET_KEY);
-        // A test that is interrupted is not to take the keeper with it, which has still to clean up.
+        // Use a separate process group, so that the keeper survives an interrupted test and can
+        // clean up.
         keeper
             .process_group(0)
             .stdin(Stdio::piped())
             .stdout(Stdio::piped());
         let keeper = Some(Mutex::new(Keeper::new(
-            keeper.spawn().expect("bash starts"),
+            keeper.spawn().expect("failed to run bash"),
         )));
         let server = S3Server {
             port,
@@ -108,13 +110,13 @@ impl S3Server {
         server
     }
 
-    /// `start`, `kill`, `pause` or `resume`.
+    /// Runs a keeper command: `start`, `kill`, `pause` or `resume`.
     pub fn tell(&self, word: &str) {
         let keeper = self
             .keeper
             .as_ref()
-            .expect("a server that all tests share is not this one's to stop");
-        let answer = keeper.lock().expect("nobody panicked with it").ask(word);
+            .expect("a test must not control the shared server");
+        let answer = keeper.lock().expect("lock poisoned").ask(word);
         let log = std::fs::read_to_string(self.folder.join("log")).unwrap_or_default();
         assert_eq!(
             answer,
@@ -127,18 +129,18 @@ impl S3Server {
         self.port
     }
 
-    /// A new and empty bucket.
+    /// Creates an empty bucket and returns its name.
     pub fn bucket(&self) -> String {
         let name = match self.keeper {
             None => shared::own_name("bucket"),
-            // As its certificate has it.
+            // The name must match the server's certificate.
             Some(_) => format!("bucket{}", self.buckets.fetch_add(1, Ordering::Relaxed)),
         };
-        std::fs::create_dir(self.folder.join("data").join(&name)).expect("a folder is a bucket");
+        std::fs::create_dir(self.folder.join("data").join(&name)).expect("failed to create the bucket");
         name
     }
 
-    /// What the configuration says of a bucket.
+    /// Returns the S3 configuration for a bucket.
     pub fn settings(&self, bucket: &str) -> S3 {
         let scheme = if self.over_tls { "https" } else { "http" };
         S3 {
@@ -152,7 +154,7 @@ impl S3Server {
         }
     }
 
-    /// The same, with the bucket in the host's name.
+    /// Like `settings`, but with virtual-hosted-style addressing.
     pub fn virtual_settings(&self, bucket: &str) -> S3 {
         let scheme = if self.over_tls { "https" } else { "http" };
         let endpoint = format!("{scheme}://localhost:{}", self.port).parse().ok();
@@ -167,12 +169,12 @@ impl S3Server {
         self.folder.join("authority.pem")
     }
 
-    /// Keys of all objects in a bucket, with their sizes.
+    /// Returns the keys and sizes of all objects in a bucket.
     pub fn objects(&self, bucket: &str) -> Vec<(String, u64)> {
         fn below(folder: &Path, prefix: &str, found: &mut Vec<(String, u64)>) {
             for entry in std::fs::read_dir(folder).into_iter().flatten().flatten() {
                 let key = format!("{prefix}{}", entry.file_name().to_string_lossy());
-                // What the server itself keeps there.
+                // Skip versitygw's temporary files.
                 if key.starts_with(".sgwtmp") {
                     continue;
                 }
@@ -189,14 +191,14 @@ impl S3Server {
         found
     }
 
-    /// Everybody may read what is in the bucket.
+    /// Makes the bucket publicly readable.
     pub fn publish(&self, bucket: &str) {
         let policy = format!(
             r#"{{"Version":"2012-10-17","Statement":[{{"Effect":"Allow","Principal":"*","Action":"s3:GetObject","Resource":"arn:aws:s3:::{bucket}/*"}}]}}"#
         );
         let url = format!(
             "{}/{bucket}?policy=",
-            self.settings(bucket).endpoint.expect("a URL")
+            self.settings(bucket).endpoint.expect("the endpoint is set")
         );
         let mut curl = Command::new("curl");
         curl.args([
@@ -222,7 +224,7 @@ impl S3Server {
         if self.over_tls {
             curl.arg("--cacert").arg(self.authority());
         }
-        let output = curl.arg(url).output().expect("curl runs");
+        let output = curl.arg(url).output().expect("failed to run curl");
         assert!(
             output.status.success(),
             "{}",
@@ -234,21 +236,21 @@ impl S3Server {
 fn certify(folder: &Path) {
     let mut authority = CertificateParams::default();
     authority.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
-    // With the name of the leaf, it would look as if the leaf had signed itself.
+    // If the CA had the leaf's name, the leaf would appear self-signed.
     authority
         .distinguished_name
         .push(DnType::CommonName, "The tests' authority");
-    let authority = CertifiedIssuer::self_signed(authority, KeyPair::generate().expect("a key"))
-        .expect("signs");
-    let key = KeyPair::generate().expect("a key");
-    // No client accepts a wildcard of which so little is known.
+    let authority = CertifiedIssuer::self_signed(authority, KeyPair::generate().expect("failed to generate a key"))
+        .expect("failed to sign the CA certificate");
+    let key = KeyPair::generate().expect("failed to generate a key");
+    // List each name, because clients reject a wildcard as broad as `*.localhost`.
     let mut names = vec!["127.0.0.1".to_owned(), "localhost".to_owned()];
     names.extend((0..20).map(|number| format!("bucket{number}.localhost")));
     let leaf = CertificateParams::new(names)
-        .expect("names")
+        .expect("invalid names")
         .signed_by(&key, &authority)
-        .expect("signs");
-    let write = |name: &str, text: String| std::fs::write(folder.join(name), text).expect("writes");
+        .expect("failed to sign the certificate");
+    let write = |name: &str, text: String| std::fs::write(folder.join(name), text).expect("failed to write a PEM file");
     write("authority.pem", authority.pem());
     write("certificate.pem", leaf.pem());
     write("key.pem", key.serialize_pem());

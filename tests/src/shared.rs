@@ -1,23 +1,24 @@
-//! The servers that `tests/run` has started for all test programs of its run. A program that is run alone finds none, and
-//! starts its own.
+//! The services that `tests/run` starts for all test programs of a run. A test program that runs
+//! alone starts its own.
 
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::sync::atomic::{AtomicU64, Ordering};
 
-/// What is said of this one: `POSTGRES`, `REDIS`, `KAFKA` or `S3`.
+/// Returns the connection details of a shared service: `POSTGRES`, `REDIS`, `KAFKA` or `S3`.
 pub(crate) fn service(name: &str) -> Option<String> {
     std::env::var(format!("MEERKAT_SHARED_{name}")).ok()
 }
 
-/// The authority that their certificates are from.
+/// Returns the path of the CA certificate of the shared services.
 pub(crate) fn authority() -> PathBuf {
     service("AUTHORITY")
-        .expect("tests/run names it with the services")
+        .expect("MEERKAT_SHARED_AUTHORITY is not set (tests/run sets it)")
         .into()
 }
 
-/// Where a program or a library is that `tests/install` installs, and does now where it is not there.
+/// Returns the path of a program or library managed by `tests/install`, installing it if it is
+/// missing.
 pub(crate) fn installed(name: &str) -> PathBuf {
     let variable = format!("MEERKAT_TESTS_{}", name.to_uppercase());
     if let Some(place) = std::env::var_os(variable) {
@@ -28,18 +29,18 @@ pub(crate) fn installed(name: &str) -> PathBuf {
         .arg(name)
         .stderr(Stdio::inherit())
         .output()
-        .expect("it starts");
+        .expect("failed to run tests/install");
     assert!(
         output.status.success(),
-        "tests/install {name} fails (see above)"
+        "tests/install {name} failed (see above)"
     );
     String::from_utf8(output.stdout)
-        .expect("UTF-8")
+        .expect("the path is not UTF-8")
         .trim_end()
         .into()
 }
 
-/// For a database, a bucket, a prefix: no other program and no other test has it.
+/// Returns a name for a database, bucket or prefix that is unique across tests and processes.
 pub(crate) fn own_name(kind: &str) -> String {
     static NAMES: AtomicU64 = AtomicU64::new(0);
     format!(

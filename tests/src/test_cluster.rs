@@ -1,4 +1,4 @@
-//! Several servers of one process as one cluster: members on a network in memory.
+//! An in-process cluster on an in-memory network.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -11,13 +11,13 @@ use cluster::{
 use meerkat_router::peers::{PeerReceiver, on_server_runtime};
 use server::node::ClusterParts;
 
-/// How long they may take to become one.
+/// Timeout for forming the cluster.
 const PATIENCE: Duration = Duration::from_secs(20);
 
 pub struct TestCluster {
     network: MemoryNetwork,
     members: Vec<Arc<Member>>,
-    /// The network has them by weak references.
+    /// Keeps the receivers alive: the network holds only weak references to them.
     arrivals: Vec<Arc<PeerReceiver>>,
 }
 
@@ -32,7 +32,7 @@ impl Default for TestCluster {
 }
 
 impl TestCluster {
-    /// One more, which is in the cluster already.
+    /// Starts another member and waits until it has joined the cluster.
     pub async fn next(&mut self) -> Result<ClusterParts, String> {
         let id = NodeId(self.members.len() as u32 + 1);
         let arrivals = Arc::new(PeerReceiver::default());
@@ -64,14 +64,14 @@ impl TestCluster {
             Some(first) => member.join(first.this_node().0, PATIENCE).await,
         };
         if !is_in || !member.is_up_within(PATIENCE).await {
-            return Err(format!("node {} does not come up", id.0));
+            return Err(format!("node {} failed to start", id.0));
         }
         self.members.push(member.clone());
         self.arrivals.push(arrivals.clone());
         Ok(ClusterParts::of(member, arrivals))
     }
 
-    /// Until each knows of all.
+    /// Waits until every member sees the full membership.
     pub async fn settle(&self) -> Result<(), String> {
         let all_know = || {
             self.members
@@ -85,6 +85,6 @@ impl TestCluster {
         };
         tokio::time::timeout(PATIENCE, known)
             .await
-            .map_err(|_| "the nodes do not know each other".to_owned())
+            .map_err(|_| "timed out waiting for membership to converge".to_owned())
     }
 }

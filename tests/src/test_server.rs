@@ -1,4 +1,4 @@
-//! The server of a scenario: a node on the memory store, in paused time, with connections in memory.
+//! The server for scenarios: nodes with the memory store, paused time and in-memory connections.
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -20,26 +20,26 @@ use xmpp_core::sasl::{ScramHash, ScramSecret};
 use crate::actor::Connection;
 use crate::test_cluster::TestCluster;
 
-/// Everybody's password.
+/// The password of every test account.
 pub const PASSWORD: &str = "secret";
 
 pub struct TestServer {
-    /// One server, or several that are one cluster.
+    /// A single node, or the nodes of a cluster.
     pub nodes: Vec<Arc<Node>>,
     pub store: Arc<Memory>,
     config: Box<Config>,
     clock: Clock,
     folder: TempDir,
-    /// Each connection is to another node than the one before.
+    /// Counts connections, to distribute them round-robin over the nodes.
     connections: AtomicUsize,
-    /// The cluster of several of them, which must live as long.
+    /// The cluster, if there are several nodes. It must live as long as they do.
     cluster: Option<TestCluster>,
 }
 
 impl TestServer {
     pub async fn new(mut config: Config, nodes: usize) -> Result<TestServer, String> {
         config.auth.plain_without_tls = true;
-        let folder = TempDir::new().map_err(|e| format!("no folder for the server: {e}"))?;
+        let folder = TempDir::new().map_err(|e| format!("failed to create the data directory: {e}"))?;
         let (store, clock) = (Arc::new(Memory::new()), Clock::runtime());
         let connections = AtomicUsize::new(0);
         let mut server = TestServer {
@@ -55,7 +55,7 @@ impl TestServer {
         Ok(server)
     }
 
-    /// As the processes would that start again: what is not in the store is forgotten.
+    /// Simulates a process restart: all state outside the store is lost.
     pub async fn restart(&mut self) -> Result<(), String> {
         self.store.heal();
         let nodes = self.nodes.len();
@@ -91,15 +91,15 @@ impl TestServer {
             among,
         )
         .await;
-        node.map_err(|error| format!("the server does not start: {error}"))
+        node.map_err(|error| format!("failed to start the server: {error}"))
     }
 
-    /// The one that is asked where one is.
+    /// Returns the first node, for callers that need only one.
     pub fn node(&self) -> &Arc<Node> {
         &self.nodes[0]
     }
 
-    /// The metrics of all nodes, added up.
+    /// Returns the metrics, summed over all nodes.
     pub fn counters(&self) -> String {
         let mut series: BTreeMap<String, f64> = BTreeMap::new();
         for page in self.nodes.iter().map(|node| node.metrics.text()) {
@@ -117,7 +117,8 @@ impl TestServer {
             .collect()
     }
 
-    /// Time in which what was said has reached its end: it stands still until nobody has anything left to do.
+    /// Returns how long to sleep for sent stanzas to be fully processed. Paused time advances only
+    /// when all tasks are idle.
     pub fn step(&self) -> Duration {
         if self.nodes.len() > 1 {
             Duration::from_millis(100)
@@ -144,7 +145,7 @@ impl TestServer {
             .map_err(|e| e.to_string())
     }
 
-    /// Puts an item into a roster, before anybody is there to see it.
+    /// Writes a roster item directly to the store. Call it before any session exists.
     pub async fn put_contact(
         &self,
         owner: &BareJid,
@@ -170,13 +171,13 @@ impl TestServer {
         Ok(())
     }
 
-    /// A connection without a word said.
+    /// Opens a connection to the next node, without sending anything.
     pub fn connect(&self, peer: SocketAddr, mode: TlsMode) -> Connection {
         let next = self.connections.fetch_add(1, Ordering::Relaxed) % self.nodes.len();
         self.connect_to(next, peer, mode)
     }
 
-    /// The same, to this node.
+    /// Like `connect`, but to a specific node.
     pub fn connect_to(&self, node: usize, peer: SocketAddr, mode: TlsMode) -> Connection {
         let (server, client) = pair(peer);
         tokio::spawn(

@@ -1,5 +1,5 @@
-//! XML as the actors see it: small trees, read by a strict parser that is not the server's own, so
-//! that what the server writes is checked by somebody else.
+//! Small XML trees for test clients. They are read by a strict parser other than the server's, so
+//! that the server's output is checked independently.
 
 use std::fmt::{self, Write};
 
@@ -30,12 +30,12 @@ pub enum Child {
     Text(String),
 }
 
-/// What comes out of a stream.
+/// An item read from a stream.
 #[derive(Debug, Clone, PartialEq)]
 pub enum Heard {
     /// `<stream:stream>`.
     Header(Node),
-    /// A stanza, or any other element of the stream's.
+    /// A stanza or any other first-level element.
     Element(Node),
     /// `</stream:stream>`.
     Close,
@@ -71,7 +71,7 @@ impl Node {
         self.elements().find(|node| node.is(name, ns))
     }
 
-    /// The text directly inside, without the white space around it.
+    /// Returns the element's direct text content, trimmed.
     pub fn text(&self) -> String {
         let texts = self.children.iter().filter_map(|child| match child {
             Child::Text(text) => Some(text.as_str()),
@@ -120,7 +120,7 @@ fn escaped(text: &str) -> String {
         .replace('\'', "&apos;")
 }
 
-/// As it would stand in a client's stream.
+/// Formats the element as it would appear in a client stream.
 impl fmt::Display for Node {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let mut out = String::new();
@@ -139,11 +139,11 @@ impl fmt::Display for Heard {
     }
 }
 
-/// Reads one stream.
+/// An incremental parser for one stream.
 pub struct StreamReader {
     parser: Parser,
     bytes: Vec<u8>,
-    /// The elements that are open, the stream's own first.
+    /// The open elements, starting with the stream element.
     open: Vec<Node>,
 }
 
@@ -166,7 +166,8 @@ impl StreamReader {
         self.bytes.extend_from_slice(bytes);
     }
 
-    /// The next header, first-level element or close; `None` when there is not a whole one yet.
+    /// Returns the next header, first-level element or closing tag, or `None` if more input is
+    /// needed.
     pub fn poll(&mut self) -> Result<Option<Heard>, String> {
         loop {
             let mut rest = self.bytes.as_slice();
@@ -207,7 +208,7 @@ impl StreamReader {
                 header
             }
             Event::Text(_, text) => {
-                // White space between stanzas is no news.
+                // Ignore whitespace between stanzas.
                 if self.open.len() > 1 {
                     self.open.last_mut()?.children.push(Child::Text(text));
                 }
@@ -228,7 +229,7 @@ impl StreamReader {
     }
 }
 
-/// The elements of a piece of a stream, as a scenario writes them.
+/// Parses the elements of a stream fragment, as written in a scenario.
 pub fn elements(text: &str) -> Result<Vec<Node>, String> {
     let mut reader = StreamReader::default();
     reader.feed(format!("<block xmlns='{CLIENT}' xmlns:stream='{STREAM}'>").as_bytes());
@@ -250,7 +251,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_stream_is_read_as_it_comes() {
+    fn stream_is_parsed_incrementally() {
         let stream = format!(
             "<?xml version='1.0'?><stream:stream xmlns='jabber:client' xmlns:stream='{STREAM}' id='1'> \
              <message><body>a &amp; b</body></message></stream:stream>"
@@ -259,7 +260,7 @@ mod tests {
         let mut heard = Vec::new();
         for byte in stream.as_bytes() {
             reader.feed(&[*byte]);
-            while let Some(next) = reader.poll().expect("good XML") {
+            while let Some(next) = reader.poll().expect("invalid XML") {
                 heard.push(next.to_string());
             }
         }
@@ -272,7 +273,7 @@ mod tests {
     }
 
     #[test]
-    fn bad_xml_is_noticed() {
+    fn malformed_xml_is_rejected() {
         let mut reader = StreamReader::default();
         reader.feed(b"<a><b></a>");
         assert!(matches!(reader.poll(), Ok(Some(Heard::Header(_)))));

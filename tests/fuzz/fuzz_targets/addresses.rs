@@ -1,5 +1,6 @@
 #![no_main]
-//! An address is prepared once, keeps its bounds, and needs no escaping where none is done.
+//! Fuzzes JID parsing. Preparation is idempotent, length limits hold, and a bare JID needs no XML
+//! escaping.
 
 use libfuzzer_sys::fuzz_target;
 use xmpp_core::jid::{
@@ -12,13 +13,13 @@ fuzz_target!(|text: &str| {
         assert_eq!(
             Jid::parse(jid.as_str()).as_ref(),
             Ok(&jid),
-            "what is prepared stays"
+            "a prepared JID must round-trip"
         );
         match Jid::new(jid.local(), jid.domain(), jid.resource()) {
             Ok(strict) => assert_eq!(strict, jid),
             Err(_) => assert!(
                 !text.is_ascii(),
-                "only a part that is not ASCII is kept against PRECIS"
+                "only a non-ASCII part may be kept in violation of PRECIS"
             ),
         }
         for part in [jid.local(), Some(jid.domain()), jid.resource()]
@@ -47,7 +48,7 @@ fuzz_target!(|text: &str| {
             assert_eq!(
                 prepare(&prepared).as_ref(),
                 Ok(&prepared),
-                "preparing again changes nothing"
+                "preparation must be idempotent"
             );
         }
     }

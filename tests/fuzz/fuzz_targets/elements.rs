@@ -1,5 +1,6 @@
 #![no_main]
-//! An element in bytes of its own: accepted where rxml accepts it, with the same meaning.
+//! Fuzzes the parsing of a standalone element. It must be accepted exactly when rxml accepts it,
+//! and yield the same tree.
 
 use libfuzzer_sys::fuzz_target;
 use meerkat_fuzz::oracle;
@@ -9,15 +10,15 @@ fuzz_target!(|document: &str| {
     let ours = Element::parse(document.as_bytes());
     if let Ok(element) = &ours {
         let written = element.to_xml();
-        let again = Element::parse(written.as_bytes()).expect("what was written is read");
+        let again = Element::parse(written.as_bytes()).expect("failed to parse our own output");
         assert_eq!(again.to_xml(), written, "canonical bytes are stable");
         assert_eq!(
             oracle::read(&written),
             Some(vec![oracle::tree(element)]),
-            "rxml reads what we write"
+            "rxml must parse our output to the same tree"
         );
     }
-    // What differs on purpose, or because rxml errs: see the list in xmpp-core/tests/properties/oracle.rs.
+    // Skip intentional differences and rxml bugs, listed in xmpp-core/tests/properties/oracle.rs.
     let trimmed = document.trim_matches([' ', '\t', '\n', '\r']);
     let differs =
         trimmed.starts_with("<?xml") || trimmed.contains("<xml:") || trimmed.contains('\r');
@@ -29,11 +30,11 @@ fuzz_target!(|document: &str| {
         (Err(_), None) => {}
         (Err(error), Some(_)) => {
             let bounded = error.condition == xmpp_core::StreamCondition::PolicyViolation;
-            // White space around the element, however it is written.
-            let behind = error.to_string().ends_with("something behind the element");
+            // Whitespace around the element, in any notation.
+            let behind = error.to_string().ends_with("unexpected data after the element");
             let before = trimmed.starts_with("<![CDATA[") || trimmed.starts_with("&#");
             let meant = bounded || behind || before || oracle::has_names_beyond_ascii(trimmed);
-            assert!(meant, "rxml accepts what we refuse: {error}");
+            assert!(meant, "rejected input that rxml accepts: {error}");
         }
     }
 });

@@ -1,8 +1,9 @@
 #![no_main]
-//! Bytes of a stream: the same frames however they are cut, canonical bytes that stay as they are, and work
-//! and memory in proportion.
+//! Fuzzes the stream scanner. Frames must not depend on how the input is split, canonical bytes
+//! must be stable, and work and memory must be proportional to the input.
 //!
-//! The first byte chooses limits and whether a valid header goes before; the second where to cut.
+//! The first byte selects the limits and whether a valid header is prepended. The second selects
+//! the chunk size.
 
 use libfuzzer_sys::fuzz_target;
 use xmpp_core::{Frame, Limits, Scanner, Stanza};
@@ -31,7 +32,7 @@ fuzz_target!(|data: &[u8]| {
     assert_eq!(
         frames(limits, &stream, usize::from(*cut).max(2)),
         whole,
-        "cut"
+        "in chunks"
     );
 });
 
@@ -64,7 +65,7 @@ fn describe(frame: &Frame, limits: Limits) -> String {
     if let Frame::Stanza(stanza) = frame {
         assert!(stanza.payload.len_bytes() <= limits.stanza_bytes);
         let written = write(stanza);
-        let again = Stanza::read(&written).expect("what was written is read");
+        let again = Stanza::read(&written).expect("failed to parse our own output");
         assert_eq!(write(&again), written, "canonical bytes are stable");
         for child in stanza.payload.children() {
             assert!(stanza.payload.has(child.name, child.ns));

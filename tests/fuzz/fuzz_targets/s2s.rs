@@ -1,7 +1,8 @@
 #![no_main]
-//! Both negotiations of a server stream: no panic, nothing without TLS, and EXTERNAL for the certified domain alone.
+//! Fuzzes incoming and outgoing s2s negotiation. It must not panic, must not authenticate without
+//! TLS, and must accept EXTERNAL only for the certified domain.
 //!
-//! The first byte says whether TLS is direct.
+//! The first byte selects whether direct TLS is used.
 
 use libfuzzer_sys::fuzz_target;
 use xmpp_core::s2s::dialback::Secret;

@@ -1,7 +1,8 @@
 #![no_main]
-//! Messages of SASL: no panic, and nobody logs in without the proof.
+//! Fuzzes SASL messages. The exchange must not panic or succeed without a valid proof.
 //!
-//! The first byte chooses the mechanism and the channel; the rest are messages, one a line.
+//! The first byte selects the mechanism and the channel. The remaining bytes are messages, one per
+//! line.
 
 use libfuzzer_sys::fuzz_target;
 use xmpp_core::sasl::{
@@ -40,16 +41,16 @@ fuzz_target!(|data: &[u8]| {
         }
         match step {
             Step::Challenge(challenge) => {
-                assert!(challenge.starts_with(b"r="), "a server's first message")
+                assert!(challenge.starts_with(b"r="), "expected a server-first message")
             }
             Step::Failed(_) => return,
-            Step::Done(_) => panic!("a login without the secret"),
-            Step::Ask { .. } | Step::Check(_) => panic!("asked again"),
+            Step::Done(_) => panic!("authenticated without the secret"),
+            Step::Ask { .. } | Step::Check(_) => panic!("unexpected second lookup or check"),
         }
     }
 });
 
-/// One that no password fits.
+/// Returns SCRAM credentials that match no password.
 fn secret(hash: ScramHash) -> ScramSecret {
     fake_secret(&[9; 32], "romeo@montague.example", hash, 1)
 }

@@ -1,8 +1,8 @@
 #![no_main]
-//! A client's side of a connection: no panic, nobody comes in without a password, and the server says the same
-//! however the bytes are cut.
+//! Fuzzes c2s negotiation with client input. It must not panic or authenticate without a password,
+//! and its output must not depend on how the input is split.
 //!
-//! The first byte chooses what the server offers, the second where to cut.
+//! The first byte selects the features that the server offers. The second selects the chunk size.
 
 use libfuzzer_sys::fuzz_target;
 use meerkat_fuzz::driver::{Server, Setup, tls_1_3};
@@ -18,7 +18,7 @@ fuzz_target!(|data: &[u8]| {
         Setup::open()
     };
     let tls = (choice & 2 != 0).then(tls_1_3);
-    // Without a store nobody's password is right.
+    // With the store unavailable, no password is accepted.
     let setup = Setup {
         registration: choice & 4 != 0,
         tls,
@@ -26,10 +26,10 @@ fuzz_target!(|data: &[u8]| {
         ..setup
     };
     let whole = said(&setup, bytes, bytes.len().max(1));
-    // Where a cut behind <starttls/> falls makes a difference, and must.
+    // After <starttls/>, the result intentionally depends on where the input is split.
     if !start_tls {
         assert_eq!(said(&setup, bytes, 1), whole, "byte by byte");
-        assert_eq!(said(&setup, bytes, usize::from(*cut).max(2)), whole, "cut");
+        assert_eq!(said(&setup, bytes, usize::from(*cut).max(2)), whole, "in chunks");
     }
 });
 
@@ -40,13 +40,13 @@ fn said(setup: &Setup, bytes: &[u8], piece: usize) -> String {
     }
     server.with(|negotiation| negotiation.handle_eof());
     let said = server.said();
-    // One domain of the driver's checks tokens, and has one that is right.
+    // One of the driver's domains verifies tokens, and has a valid token.
     if !server.facts.iter().any(|fact| fact.starts_with("verify")) {
         assert!(
             server.closed && server.established.is_none(),
-            "the end is the end"
+            "EOF must close the stream without a session"
         );
-        assert!(!said.contains("<success"), "a login without a password");
+        assert!(!said.contains("<success"), "authenticated without a password");
     }
     said
 }

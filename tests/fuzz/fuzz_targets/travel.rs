@@ -1,7 +1,8 @@
 #![no_main]
-//! What a message contains means the same when it travels on, whatever the header of the next stream says.
+//! Checks that a forwarded message keeps its meaning, regardless of the namespace declarations in
+//! the next stream's header.
 //!
-//! The bytes are a tape that documents are made from.
+//! The input is a tape of choices from which documents are generated.
 
 use libfuzzer_sys::fuzz_target;
 use meerkat_fuzz::{oracle, tape};
@@ -14,7 +15,7 @@ const OTHER_HEADER: &str =
 
 fuzz_target!(|data: &[u8]| {
     let content = tape::content(&mut tape::Tape(data));
-    // rxml errs with carriage returns: see xmpp-core/tests/properties/oracle.rs.
+    // rxml mishandles carriage returns: see xmpp-core/tests/properties/oracle.rs.
     let content = content.replace('\r', "\n");
     let original =
         format!("<message xmlns:p='urn:p' xmlns:q='urn:q' xmlns:x='urn:x'>{content}</message>");
@@ -41,10 +42,10 @@ fuzz_target!(|data: &[u8]| {
             let bounded = error.condition == xmpp_core::StreamCondition::PolicyViolation;
             assert!(
                 bounded || meant.is_none() || oracle::declares_twice(&original),
-                "we refuse {original:?}: {error}"
+                "rejected {original:?}: {error}"
             );
         }
-        Ok(None) => assert!(meant.is_none(), "we wait for more of {original:?}"),
+        Ok(None) => assert!(meant.is_none(), "scanner still expects input after {original:?}"),
         other => panic!("{original:?} gave {other:?}"),
     }
 });

@@ -1,11 +1,11 @@
-//! What the fuzz targets share.
+//! Code shared by the fuzz targets.
 
-/// A server's side of a connection: the same as in the tests of the stream.
+/// A driver for the server side of a connection, shared with the stream tests.
 #[path = "../../../xmpp-core/tests/stream/driver.rs"]
 pub mod driver;
-/// rxml's opinion of a document: the same as in the property tests.
+/// The rxml reference parser, shared with the property tests.
 #[path = "../../../xmpp-core/tests/properties/rxml.rs"]
 pub mod oracle;
-/// Documents from a tape of bytes: the same as in the property tests.
+/// A generator of documents from a tape of bytes, shared with the property tests.
 #[path = "../../../xmpp-core/tests/properties/tape.rs"]
 pub mod tape;

@@ -1,5 +1,7 @@
-//! `echo-server`: a stub that lets anybody in and forwards messages unseen. Not a server: it measures how
-//! fast the tool itself can go, and, told to drop, repeat or swap messages, proves that the tool notices.
+//! `echo-server`: a stub that accepts any login and forwards messages without processing them.
+//!
+//! It is not an XMPP server. It measures the tool's own maximum throughput, and can drop, duplicate
+//! or reorder messages to verify that the tool detects this.
 
 use std::collections::HashMap;
 use std::future::poll_fn;
@@ -23,35 +25,35 @@ use crate::xmpp::inbox::Frame;
 use crate::xmpp::scan;
 use crate::xmpp::wire::{Transport, Wire};
 
-/// A session that does not read loses what comes on top of this.
+/// Maximum bytes queued for a session. Further messages are dropped.
 const MOST_WAITING_BYTES: usize = 4 * 1024 * 1024;
 
 #[derive(Args, Debug)]
 pub struct EchoServer {
-    /// Zero takes any free port; the first line of output tells which.
+    /// Port to listen on. 0 selects a free port, which is printed on the first line of output.
     #[arg(long, default_value_t = 5222)]
     port: u16,
-    /// Speak TLS from the first byte, with this certificate (PEM).
+    /// Use direct TLS with this certificate (PEM).
     #[arg(long, requires = "key")]
     certificate: Option<PathBuf>,
     /// The certificate's key (PEM).
     #[arg(long, requires = "certificate")]
     key: Option<PathBuf>,
-    /// Drop one message of so many.
+    /// Drop every Nth message (0: never).
     #[arg(long, default_value_t = 0)]
     drop_every: u64,
-    /// Deliver one message of so many twice.
+    /// Deliver every Nth message twice (0: never).
     #[arg(long, default_value_t = 0)]
     repeat_every: u64,
-    /// Deliver one message of so many behind its successor.
+    /// Deliver every Nth message after its successor (0: never).
     #[arg(long, default_value_t = 0)]
     swap_every: u64,
-    /// Bounce one message of so many.
+    /// Bounce every Nth message (0: never).
     #[arg(long, default_value_t = 0)]
     bounce_every: u64,
 }
 
-/// Serves until it is killed.
+/// Serves until the process is killed.
 pub async fn run(options: &EchoServer) -> Result<()> {
     let listener = TcpListener::bind(SocketAddr::from(([127, 0, 0, 1], options.port))).await?;
     println!("listening on {}", listener.local_addr()?);
@@ -76,7 +78,7 @@ pub async fn run(options: &EchoServer) -> Result<()> {
         let (socket, _) = listener.accept().await?;
         let (house, acceptor) = (house.clone(), acceptor.clone());
         tokio::spawn(async move {
-            // Whatever ends a connection ends it alone.
+            // An error affects only this connection.
             let _ = serve(socket, acceptor, house).await;
         });
     }
@@ -104,9 +106,9 @@ fn acceptor((certificate, key): (&PathBuf, &PathBuf)) -> Result<TlsAcceptor> {
 struct House {
     mailboxes: Mutex<HashMap<Vec<u8>, Arc<Mailbox>>>,
     messages: AtomicU64,
-    /// Drop, repeat, swap, bounce one of so many; zero is never.
+    /// Intervals for dropping, repeating, swapping and bouncing messages. Zero disables a fault.
     mischief: [u64; 4],
-    /// The message that is to come behind its successor.
+    /// The message held back for delivery after its successor.
     held: Mutex<Option<Vec<u8>>>,
 }
 
@@ -209,7 +211,7 @@ impl Guest {
 }
 
 impl House {
-    /// Binds whoever asks, and answers everything else with an empty result.
+    /// Accepts any bind request, and answers other IQs with an empty result.
     fn answer(&self, stanza: &[u8], user: &[u8], mailbox: &Arc<Mailbox>) -> Vec<u8> {
         let id = scan::attribute_text(scan::start_tag(stanza), "id").unwrap_or_default();
         if !scan::contains(stanza, "xmpp-bind") {
@@ -254,7 +256,7 @@ impl House {
         if repeated {
             recipient.put(stanza);
         }
-        // Only behind a message to the same recipient is it out of order.
+        // The held message is out of order only after another message to the same recipient.
         if let Some(late) =
             held.take_if(|late| scan::attribute(scan::start_tag(late), "to") == Some(to))
         {
@@ -278,7 +280,8 @@ impl Mailbox {
     }
 }
 
-/// RFC 4616: authorization identity, NUL, name, NUL, password.
+/// Extracts the user name from a PLAIN message: authorization identity, NUL, name, NUL, password
+/// (RFC 4616).
 fn username(auth: &[u8]) -> Vec<u8> {
     let encoded = scan::texts(auth, "auth").next().unwrap_or_default();
     let decoded = BASE64.decode(encoded).unwrap_or_default();

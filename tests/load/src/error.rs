@@ -1,28 +1,28 @@
-//! What can go wrong while the tool talks to a server or reads its options.
+//! Errors of the load tool.
 
 use std::fmt;
 use std::io;
 
-/// Everything that ends a session, a step or the whole run.
+/// An error that ends a session, a step or the whole run.
 #[derive(Debug)]
 pub enum LoadError {
     /// A socket could not be opened, read or written.
     Socket(io::Error),
-    /// The server closed the stream although nobody asked it to.
+    /// The server closed the stream unexpectedly.
     Closed,
-    /// The named step took longer than its time.
+    /// The named step timed out.
     Timeout(&'static str),
     /// The server ended the stream with this `<stream:error/>`.
     Stream(String),
-    /// The bytes that arrived cannot be cut into stanzas, for this reason.
+    /// The input cannot be split into stanzas, for this reason.
     Framing(&'static str),
-    /// The server answered the named step with a refusal.
+    /// The server rejected the named step.
     Refused { step: &'static str, answer: String },
-    /// The server does not offer what the options ask for.
+    /// The server does not offer a feature that the options require.
     NotOffered(String),
-    /// The server's side of the SCRAM exchange is wrong, for this reason.
+    /// The server's SCRAM message is invalid, for this reason.
     Scram(&'static str),
-    /// The options cannot be carried out, for this reason.
+    /// The options are invalid or cannot be satisfied, for this reason.
     Options(String),
     /// The named file or `/proc` entry cannot be read.
     File(String),
@@ -35,9 +35,9 @@ impl fmt::Display for LoadError {
         match self {
             LoadError::Socket(error) => write!(f, "socket: {error}"),
             LoadError::Closed => f.write_str("the server closed the stream"),
-            LoadError::Timeout(step) => write!(f, "no answer in time: {step}"),
+            LoadError::Timeout(step) => write!(f, "timed out: {step}"),
             LoadError::Stream(text) => write!(f, "stream error: {text}"),
-            LoadError::Framing(reason) => write!(f, "not a stream of stanzas: {reason}"),
+            LoadError::Framing(reason) => write!(f, "malformed stream: {reason}"),
             LoadError::Refused { step, answer } => write!(f, "{step} refused: {answer}"),
             LoadError::NotOffered(what) => write!(f, "the server does not offer {what}"),
             LoadError::Scram(reason) => write!(f, "SCRAM: {reason}"),

@@ -1,7 +1,8 @@
-//! Talkers send numbered stanzas, listeners count them: the engine of chat, many-to-one and presence.
+//! The engine of the chat, many-to-one and presence workloads: talkers send numbered stanzas, and
+//! listeners count them.
 //!
-//! Everything is written in one batch per turn of a task and read in as few reads as possible, and nothing is
-//! allocated per message.
+//! Each poll of a task writes one batch and uses as few reads as possible. Nothing is allocated per
+//! message.
 
 use std::future::poll_fn;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -18,16 +19,17 @@ use crate::measure::sequence::Sequence;
 use crate::xmpp::scan;
 use crate::xmpp::session::Session;
 
-/// A talker that has this much unwritten waits until the server has read some of it.
+/// Backpressure limit: a talker with this many unwritten bytes pauses until the server reads some.
 const MOST_UNWRITTEN_BYTES: usize = 256 * 1024;
-/// How long the last acknowledgement may take.
+/// Timeout for the final acknowledgement.
 const SETTLE_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// What a talker and its listeners share.
+/// State shared by a talker and its listeners.
 #[derive(Default)]
 pub struct Flow {
     sent: AtomicU64,
-    /// A std mutex: held for a few instructions, and never contended in a tool of one thread.
+    /// A std mutex, because it is held for a few instructions and is uncontended with a single
+    /// thread.
     gate: Mutex<Gate>,
 }
 
@@ -37,13 +39,13 @@ struct Gate {
     talker: Option<Waker>,
 }
 
-/// When a talker may send.
+/// The pacing of a talker.
 #[derive(Clone, Copy)]
 pub enum Pace {
-    /// Closed loop: so many messages are under way at a time, each of which arrives `fan` times.
+    /// Closed loop: `messages` are in flight at a time, and each is delivered `fan` times.
     Window { messages: u64, fan: u64 },
-    /// Open loop: message `n` is due at `first + n * interval` nanoseconds after the epoch, whatever the
-    /// server does.
+    /// Open loop: message `n` is due at `first + n * interval` nanoseconds after the epoch,
+    /// regardless of the server's progress.
     Schedule { first: u64, interval: u64 },
 }
 
@@ -60,14 +62,14 @@ pub struct Listener {
     meter: Arc<Meter>,
     flows: Vec<Arc<Flow>>,
     tally: Tally,
-    /// When the messages of this turn were to be sent; kept only to reuse its memory.
+    /// Intended send times of the messages read in this poll. A field only to reuse the allocation.
     batch: Vec<u64>,
 }
 
-/// What a listener found.
+/// A listener's results.
 #[derive(Default)]
 pub struct Tally {
-    /// The number of the flow of the first sequence.
+    /// The flow number of the first entry in `sequences`.
     pub first: usize,
     pub sequences: Vec<Sequence>,
     pub unacknowledged: u64,
@@ -78,7 +80,7 @@ impl Flow {
         self.sent.load(Ordering::Relaxed)
     }
 
-    /// Makes the talker look again at what it may send.
+    /// Wakes the talker so that it checks for due messages.
     pub fn wake(&self) {
         let waker = self
             .gate
@@ -100,7 +102,7 @@ impl Flow {
         }
     }
 
-    /// How many arrived so far; the waker is called when that changes.
+    /// Returns the number of deliveries so far, and registers the waker for the next change.
     fn arrived(&self, waker: &Waker) -> u64 {
         let Ok(mut gate) = self.gate.lock() else {
             return 0;
@@ -117,7 +119,7 @@ impl Flow {
 }
 
 impl Talker {
-    /// Sends until told to stop. Returns how many stanzas stayed unacknowledged.
+    /// Sends until `stop` changes. Returns the number of unacknowledged stanzas.
     pub async fn run(mut self, mut stop: watch::Receiver<bool>) -> u64 {
         let outcome = tokio::select! {
             biased;
@@ -127,7 +129,7 @@ impl Talker {
         finish(self.session, outcome, &self.meter).await
     }
 
-    /// Only ever ready with an error.
+    /// Sends due messages. Returns `Ready` only with an error.
     fn poll(&mut self, cx: &mut Context<'_>) -> Poll<Result<()>> {
         loop {
             let Talker { session, meter, .. } = self;
@@ -141,7 +143,7 @@ impl Talker {
         }
     }
 
-    /// How many messages should have been sent by now.
+    /// Returns how many messages should have been sent by now.
     fn due(&self, cx: &Context<'_>) -> u64 {
         let arrived = self.flow.arrived(cx.waker());
         let (now, end) = (self.meter.now(), self.meter.end_of_sending());
@@ -179,7 +181,7 @@ impl Talker {
 }
 
 impl Listener {
-    /// Listens to the flows whose numbers begin with `first`.
+    /// Creates a listener for `flows`, which are numbered from `first`.
     pub fn new(
         session: Session,
         meter: Arc<Meter>,
@@ -201,7 +203,7 @@ impl Listener {
         }
     }
 
-    /// Counts until told to stop.
+    /// Counts messages until `stop` changes.
     pub async fn run(mut self, mut stop: watch::Receiver<bool>) -> Tally {
         let outcome = tokio::select! {
             biased;
@@ -212,7 +214,7 @@ impl Listener {
         self.tally
     }
 
-    /// Only ever ready with an error.
+    /// Counts received messages. Returns `Ready` only with an error.
     fn poll(&mut self, cx: &mut Context<'_>) -> Poll<Result<()>> {
         let Listener {
             session,
@@ -221,7 +223,7 @@ impl Listener {
             tally,
             batch,
         } = self;
-        // Consecutive messages of one flow release its talker together.
+        // Release a talker once for a run of consecutive messages from its flow.
         let mut released: Option<(usize, u64)> = None;
         batch.clear();
         let read = session.poll_stanzas(cx, |stanza, _| {
@@ -270,7 +272,8 @@ fn release(flows: &[Arc<Flow>], released: Option<(usize, u64)>) {
     }
 }
 
-/// Waits for the last acknowledgements and ends the session. Returns how many stanzas stayed unacknowledged.
+/// Waits for the last acknowledgements and closes the session. Returns the number of unacknowledged
+/// stanzas.
 async fn finish(mut session: Session, outcome: Result<()>, meter: &Meter) -> u64 {
     let outcome = match outcome {
         Ok(()) => session.settle(SETTLE_TIMEOUT).await,
@@ -295,5 +298,5 @@ pub fn note_bounce(stanza: &[u8], meter: &Meter) {
 }
 
 fn misdirected(meter: &Meter) {
-    meter.trouble(|| "a message came to a session that it was not for".to_string());
+    meter.trouble(|| "a message was delivered to the wrong session".to_string());
 }

@@ -1,6 +1,6 @@
-//! A load tool for any XMPP server: it drives a server with one kind of work at a time, accounts for every
-//! stanza, and reads from `/proc` what the work cost the server. README.md beside this package says how to
-//! read its figures.
+//! A load generator for any XMPP server. It runs one workload at a time, accounts for every stanza,
+//! and reads the server's resource usage from `/proc`. This package's README.md explains the
+//! figures.
 
 mod echo_server;
 mod error;
@@ -28,12 +28,12 @@ use workloads::{
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
-/// Something was lost, came twice or out of order, or bounced.
+/// Exit status if a stanza was lost, duplicated, reordered or bounced.
 const EXIT_FAULTS: u8 = 1;
-/// The workload could not be carried out. (2 is wrong usage, from clap.)
+/// Exit status if the workload could not run. clap uses 2 for usage errors.
 const EXIT_FAILED: u8 = 3;
 
-/// Drives an XMPP server and measures what it does and costs.
+/// Generate load on an XMPP server and measure its throughput, latency and resource usage.
 #[derive(Parser)]
 #[command(name = "meerkat-load", version)]
 struct Arguments {
@@ -43,29 +43,29 @@ struct Arguments {
 
 #[derive(Subcommand)]
 enum Workload {
-    /// Make the accounts that the other workloads use (XEP-0077), or print them as CSV.
+    /// Create the accounts that the other workloads use (XEP-0077), or print them as CSV.
     Register(register::Register),
-    /// Make accounts contacts of each other.
+    /// Create mutual presence subscriptions between accounts.
     Roster(roster::Roster),
-    /// Pairs of sessions write to each other.
+    /// Send chat messages between pairs of sessions.
     Chat(chat::Chat),
-    /// Many sessions write to one.
+    /// Send messages from many sessions to one.
     ManyToOne(many_to_one::ManyToOne),
-    /// Log in and out again, on a new connection each time.
+    /// Log in and out repeatedly, on a new connection each time.
     Login(login::Login),
-    /// Users change their presence, and their contacts are told.
+    /// Broadcast presence changes to contacts.
     Presence(presence::Presence),
-    /// Sessions join a room, and some write to all (XEP-0045).
+    /// Join a MUC room and send groupchat messages (XEP-0045).
     Room(room::Room),
-    /// Users publish items, and all their contacts are told (XEP-0163).
+    /// Publish PEP items that notify all contacts (XEP-0163).
     Pep(presence::Presence),
-    /// Store messages for absent accounts, then collect them.
+    /// Send messages to offline accounts, then retrieve them.
     Offline(offline::Offline),
-    /// Fill archives, then read them page by page (XEP-0313).
+    /// Fill MAM archives, then read them page by page (XEP-0313).
     Archive(archive::Archive),
-    /// Hold idle sessions and read the server's memory.
+    /// Hold idle sessions and measure the server's memory.
     Idle(idle::Idle),
-    /// A stub that forwards stanzas unseen, to measure this tool itself.
+    /// Run a stub server that only forwards stanzas, to measure this tool itself.
     #[command(hide = true)]
     EchoServer(echo_server::EchoServer),
 }
@@ -82,7 +82,7 @@ fn main() -> ExitCode {
     }
 }
 
-/// Whether all went well.
+/// Runs the workload and prints its report. Returns `false` if it found faults.
 fn start(workload: &Workload) -> Result<bool> {
     let Some(output) = workload.output() else {
         runtime(1)?.block_on(workload.run())?;

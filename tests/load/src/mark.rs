@@ -1,6 +1,6 @@
-//! What each message carries so that it can be accounted for: which flow it belongs to, its number there, and
-//! when it was to be sent. Fixed-width hexadecimal, so that a template is copied and only digits are written
-//! into it.
+//! The mark that each message carries for accounting: its flow, sequence number and intended send
+//! time. The fields are fixed-width hexadecimal, so a message is built by copying a template and
+//! overwriting digits.
 
 use std::sync::LazyLock;
 
@@ -17,7 +17,7 @@ static FINDER: LazyLock<Finder<'static>> = LazyLock::new(|| Finder::new(BEGINNIN
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Mark {
-    /// Tells the stanzas of this run from what an earlier one left behind.
+    /// Distinguishes this run's stanzas from those left over by earlier runs.
     pub run: u32,
     pub flow: u32,
     pub number: u64,
@@ -25,16 +25,16 @@ pub struct Mark {
     pub sent_at: u64,
 }
 
-/// A stanza with a hole for the mark.
+/// A serialized stanza with a placeholder for the mark.
 pub struct Template {
     bytes: Vec<u8>,
     mark_at: usize,
-    /// Where the number stands once more, as the stanza's id.
+    /// Offset of the sequence number's second copy, in the stanza's `id`.
     id_at: Option<usize>,
 }
 
 impl Template {
-    /// A chat message of `size` bytes, or as near to it as its address allows.
+    /// Returns a chat message of `size` bytes, or larger if the JID and the mark need more.
     pub fn message(to: &str, run: u32, flow: u32, size: usize) -> Template {
         Template::of_type("chat", to, run, flow, size)
     }
@@ -46,21 +46,21 @@ impl Template {
             Template::new(format!("{head}{:016x}'><body>", 0), run, flow, Some(id_at));
         let tail = "</body></message>";
         let padding = size.saturating_sub(template.bytes.len() + tail.len());
-        // Words and not one letter, in case somebody between compresses.
+        // Pad with words rather than one repeated letter, in case the path uses compression.
         let words = b"soft what light through yonder window breaks ";
         template.bytes.extend(words.iter().cycle().take(padding));
         template.bytes.extend_from_slice(tail.as_bytes());
         template
     }
 
-    /// Presence whose status is the mark.
+    /// Returns a presence stanza whose status is the mark.
     pub fn presence(run: u32, flow: u32) -> Template {
         let mut template = Template::new("<presence><status>".into(), run, flow, None);
         template.bytes.extend_from_slice(b"</status></presence>");
         template
     }
 
-    /// A request to publish an item whose payload is the mark.
+    /// Returns a request to publish an item whose payload is the mark.
     pub fn publish(node: &str, run: u32, flow: u32) -> Template {
         let request =
             "<iq type='set' id='publish'><pubsub xmlns='http://jabber.org/protocol/pubsub'>";
@@ -99,7 +99,7 @@ impl Template {
     }
 }
 
-/// The mark in a stanza, if it carries one.
+/// Returns the stanza's mark, if it has one.
 pub fn find(stanza: &[u8]) -> Option<Mark> {
     let begin = FINDER.find(stanza)?;
     let mark = stanza.get(begin..begin + MARK_BYTES)?;
@@ -135,7 +135,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_mark_is_read_as_it_was_written() {
+    fn mark_round_trips() {
         let template = Template::message("juliet@localhost", 0xbeef, 7, 300);
         let mut bytes = b"before".to_vec();
         template.write(0x0123_4567_89ab_cdef, u64::MAX, &mut bytes);

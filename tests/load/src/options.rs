@@ -1,32 +1,32 @@
-//! The options that several workloads share.
+//! Options shared by several workloads.
 
 use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
 
-/// The server under test and how to log in there.
+/// The server under test and its login settings.
 #[derive(Args, Clone, Debug)]
 pub struct Target {
-    /// Name or address of the server.
+    /// Host name or IP address of the server.
     #[arg(long, default_value = "127.0.0.1")]
     pub host: String,
     #[arg(long, default_value_t = 5222)]
     pub port: u16,
-    /// The served domain.
+    /// The XMPP domain.
     #[arg(long, default_value = "localhost")]
     pub domain: String,
     #[arg(long, value_enum, default_value_t = TlsMode::None)]
     pub tls: TlsMode,
-    /// Believe certificates signed by the authorities in this PEM file.
+    /// Trust the CA certificates in this PEM file.
     #[arg(long, value_name = "FILE")]
     pub ca: Option<PathBuf>,
-    /// Believe any certificate.
+    /// Accept any certificate.
     #[arg(long)]
     pub insecure: bool,
     /// Resume TLS sessions where the server allows it.
     #[arg(long)]
     pub tls_resume: bool,
-    /// Speak WebSocket (RFC 7395) at this path; with `--tls direct` over HTTPS.
+    /// Connect by WebSocket (RFC 7395) at this path; over HTTPS with `--tls direct`.
     #[arg(long, value_name = "PATH")]
     pub websocket: Option<String>,
     #[arg(long, value_enum, default_value_t = Mechanism::Auto)]
@@ -39,58 +39,58 @@ pub struct Target {
     /// Number of the first account to use.
     #[arg(long, default_value_t = 0)]
     pub first: usize,
-    /// Connect from so many addresses, 127.0.0.2 onwards [default: as many as the sessions need].
+    /// Number of source addresses, starting at 127.0.0.2 [default: as many as the sessions need].
     #[arg(long)]
     pub sources: Option<u32>,
-    /// Seconds that a step of a login may take.
+    /// Timeout for each login step, in seconds.
     #[arg(long, default_value_t = 30)]
     pub step_timeout: u64,
-    /// How many sessions log in at the same time while a workload is set up.
+    /// Number of concurrent logins during setup.
     #[arg(long, default_value_t = 16)]
     pub setup_concurrency: usize,
 }
 
-/// What is read besides, and how it is told.
+/// Resource measurement and output options.
 #[derive(Args, Clone, Debug)]
 pub struct Output {
-    /// Process of the server, whose CPU time and memory are read from /proc, with its descendants.
+    /// Server process ID. The CPU time and memory of it and its descendants are read from /proc.
     #[arg(long)]
     pub pid: Option<u32>,
-    /// Process of the server's database, whose CPU time is told apart.
+    /// Database process ID. Its CPU time is reported separately.
     #[arg(long, requires = "pid")]
     pub database_pid: Option<u32>,
     /// Print one JSON object instead of a table.
     #[arg(long)]
     pub json: bool,
-    /// The whole run ends after so many seconds, come what may.
+    /// Time limit for the whole run, in seconds.
     #[arg(long, default_value_t = 900)]
     pub time_limit: u64,
-    /// Threads of the tool that move bytes.
+    /// Number of I/O threads.
     #[arg(long, default_value_t = 1)]
     pub threads: usize,
 }
 
-/// When to measure.
+/// The timing of the measurement.
 #[derive(Args, Clone, Debug)]
 pub struct Period {
-    /// Seconds before the measured interval.
+    /// Warm-up time before the measured interval, in seconds.
     #[arg(long, default_value_t = 3.0)]
     pub warmup: f64,
-    /// Seconds of the measured interval.
+    /// Length of the measured interval, in seconds.
     #[arg(long, default_value_t = 10.0)]
     pub duration: f64,
-    /// Seconds to wait afterwards for what is still under way.
+    /// Time to wait afterwards for messages still in flight, in seconds.
     #[arg(long, default_value_t = 30.0)]
     pub drain: f64,
 }
 
-/// XEP-0198.
+/// Stream Management (XEP-0198) options.
 #[derive(Args, Clone, Debug)]
 pub struct Acknowledgement {
-    /// Enable XEP-0198 on every session.
+    /// Enable Stream Management (XEP-0198) on every session.
     #[arg(long)]
     pub sm: bool,
-    /// Ask for an acknowledgement after so many stanzas.
+    /// Request an acknowledgement after this many stanzas.
     #[arg(long, default_value_t = 5)]
     pub ack_every: u64,
 }
@@ -108,27 +108,27 @@ pub enum TlsMode {
     /// STARTTLS (RFC 6120, section 5).
     #[value(name = "starttls")]
     StartTls,
-    /// TLS from the first byte (XEP-0368).
+    /// Direct TLS (XEP-0368).
     Direct,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum Mechanism {
-    /// The first that is offered of SCRAM-SHA-256, SCRAM-SHA-1, PLAIN.
+    /// The first of SCRAM-SHA-256, SCRAM-SHA-1 and PLAIN that the server offers.
     Auto,
     #[value(name = "scram-sha-256")]
     ScramSha256,
     #[value(name = "scram-sha-1")]
     ScramSha1,
     Plain,
-    /// SASL2 with Bind 2: PLAIN once, and from then on the token that it gave (XEP-0484).
+    /// SASL2 with Bind 2: PLAIN for the first login, then the issued FAST token (XEP-0484).
     Fast,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum Address {
-    /// To the account, as clients do that do not lock on to a resource.
+    /// The bare JID, as used by clients without resource locking.
     Bare,
-    /// To the session.
+    /// The session's full JID.
     Full,
 }

@@ -1,4 +1,4 @@
-//! The tool against its own stub: it finds no fault where there is none, and every fault that the stub makes.
+//! Runs the tool against its stub server. The tool must report every injected fault and no others.
 
 use std::io::{BufRead, BufReader};
 use std::process::{Child, Command, Output, Stdio};
@@ -45,7 +45,7 @@ impl Stub {
             .unwrap()
     }
 
-    /// The exit code and the report of a short run.
+    /// Returns the exit code and the report of a short run.
     fn report(&self, arguments: &[&str]) -> (i32, Value) {
         let period = ["--warmup", "0.1", "--duration", "0.4"];
         let output = self.run(&[arguments, &period[..]].concat());
@@ -80,7 +80,7 @@ fn assert_faultless(report: &Value) {
 }
 
 #[test]
-fn a_faultless_chat_in_a_closed_loop() {
+fn closed_loop_chat_reports_no_faults() {
     let (code, report) = Stub::start(&[]).report(&["chat", "--pairs", "5", "--size", "300"]);
     assert_eq!(code, 0);
     assert_faultless(&report);
@@ -96,13 +96,13 @@ fn an_open_loop_sends_at_its_rate() {
     let (code, report) = Stub::start(&[]).report(&["chat", "--pairs", "5", "--rate", "1000"]);
     assert_eq!(code, 0);
     assert_faultless(&report);
-    // Every message that was due within the 0.4 seconds is timed, whenever it arrived.
+    // Every message that was due within the 0.4 seconds is timed, however late it arrived.
     let timed = report["phases"][0]["latency_us"]["count"].as_u64().unwrap();
     assert!((390..=450).contains(&timed), "{report}");
 }
 
 #[test]
-fn many_to_one_knows_its_senders_apart() {
+fn many_to_one_tracks_each_sender_separately() {
     let (code, report) = Stub::start(&[]).report(&["many-to-one", "--senders", "7"]);
     assert_eq!(code, 0);
     assert_faultless(&report);
@@ -121,7 +121,7 @@ fn logins_are_counted_and_timed() {
 }
 
 #[test]
-fn over_tls_chat_works_and_logins_resume_when_told_to() {
+fn tls_chat_works_and_logins_resume_only_if_enabled() {
     let folder = tempfile::tempdir().unwrap();
     let made = rcgen::generate_simple_self_signed(vec!["localhost".to_string()]).unwrap();
     let certificate = folder.path().join("certificate.pem");
@@ -163,7 +163,7 @@ fn over_tls_chat_works_and_logins_resume_when_told_to() {
 }
 
 #[test]
-fn a_loss_is_found() {
+fn lost_messages_are_detected() {
     let (code, report) =
         Stub::start(&["--drop-every", "500"]).report(&["chat", "--pairs", "3", "--drain", "0.3"]);
     assert_eq!(code, 1);
@@ -175,7 +175,7 @@ fn a_loss_is_found() {
 }
 
 #[test]
-fn a_duplicate_is_found() {
+fn duplicates_are_detected() {
     let (code, report) = Stub::start(&["--repeat-every", "500"]).report(&["chat", "--pairs", "3"]);
     assert_eq!(code, 1);
     assert!(fault(&report, "duplicated") > 0);
@@ -183,7 +183,7 @@ fn a_duplicate_is_found() {
 }
 
 #[test]
-fn disorder_is_found() {
+fn reordering_is_detected() {
     let (code, report) =
         Stub::start(&["--swap-every", "500"]).report(&["chat", "--pairs", "1", "--drain", "0.3"]);
     assert_eq!(code, 1);
@@ -192,7 +192,7 @@ fn disorder_is_found() {
 }
 
 #[test]
-fn a_bounce_is_an_error_and_a_loss() {
+fn bounce_counts_as_error_and_loss() {
     let (code, report) =
         Stub::start(&["--bounce-every", "500"]).report(&["chat", "--pairs", "1", "--drain", "0.3"]);
     assert_eq!(code, 1);
@@ -206,7 +206,7 @@ fn a_bounce_is_an_error_and_a_loss() {
 }
 
 #[test]
-fn what_the_server_does_not_offer_is_said() {
+fn missing_server_feature_is_reported() {
     let output = Stub::start(&[]).run(&["chat", "--pairs", "1", "--sm"]);
     assert_eq!(output.status.code(), Some(3));
     assert!(String::from_utf8_lossy(&output.stderr).contains("does not offer XEP-0198"));

@@ -1,6 +1,6 @@
-//! Kills the real server with SIGKILL at random moments under load, again and again, and accounts for
-//! every message that it had acknowledged (delivery: never-twice; at least once, never twice into one
-//! session, a repetition only under the same stanza-id).
+//! Repeatedly kills a server process with SIGKILL at random times under load, and accounts for
+//! every acknowledged message. Each must arrive at least once, never twice in one session, and with
+//! the same stanza-id if redelivered (delivery: never-twice).
 //!
 //! `kill BINARY KILLS SEED [sqlite|postgres]`
 
@@ -26,26 +26,26 @@ use xmpp_core::xml::Frame;
 use xmpp_core::{BareJid, Kind, Stanza, ns};
 
 const PAIRS: usize = 12;
-/// Messages of a sender that may be unacknowledged.
+/// Maximum number of unacknowledged messages per sender.
 const WINDOW: u64 = 20;
-/// When nothing came for so long, nothing more comes of what was sent.
+/// Idle time after which a receiver expects no further messages.
 const QUIET: Duration = Duration::from_secs(3);
-/// How long a machine that has much to do may take: for a start, a login, or the next message of a backlog.
+/// Timeout for a start, a login, or the next message of a backlog. Allows for a busy machine.
 const PATIENCE: Duration = Duration::from_secs(60);
 
-/// What one pair knows, over all lives of the server.
+/// The delivery record of one pair, across all restarts of the server.
 #[derive(Default)]
 struct Book {
     sent: AtomicU64,
-    /// Numbers up to this one of each stretch were acknowledged: number -> true.
+    /// Numbers of the acknowledged messages.
     acknowledged: Mutex<Vec<u64>>,
-    /// Number -> stanza-id, of everything that ever arrived.
+    /// The stanza-id of every received message, by message number.
     arrived: Mutex<HashMap<u64, String>>,
     faults: Mutex<Vec<String>>,
 }
 
 impl Book {
-    /// Everything that was acknowledged has arrived.
+    /// Returns whether every acknowledged message has arrived.
     async fn is_whole(&self) -> bool {
         let (numbers, here) = (self.acknowledged.lock().await, self.arrived.lock().await);
         numbers.iter().all(|number| here.contains_key(number))
@@ -59,15 +59,15 @@ async fn main() {
         panic!("usage: kill BINARY KILLS SEED [sqlite|postgres]")
     };
     let (kills, seed): (u32, u64) = (
-        kills.parse().expect("a number"),
-        seed.parse().expect("a number"),
+        kills.parse().expect("KILLS must be a number"),
+        seed.parse().expect("SEED must be a number"),
     );
     println!(
         "kill: {kills} kills, seed {seed}, {}",
         store.first().map_or("sqlite", |store| store)
     );
-    let folder = tempfile::TempDir::new().expect("a folder");
-    // With its disk waited for: the database is not killed, but its answers count.
+    let folder = tempfile::TempDir::new().expect("failed to create a directory");
+    // Keep fsync on: the database is not killed, but the test relies on its commits.
     let postgres = store
         .iter()
         .any(|store| store == "postgres")
@@ -84,19 +84,19 @@ async fn main() {
         let mut tasks = tokio::task::JoinSet::new();
         for (pair, book) in books.iter().enumerate() {
             tasks.spawn(send(port, pair, book.clone()));
-            // Some are away in some lives, some come late.
+            // Some receivers stay offline during a run of the server, and some log in late.
             if chance.below(4) > 0 {
                 tasks.spawn(receive(port, pair, book.clone(), chance.below(60)));
             }
         }
-        // Every other life is killed whatever it does by then, also while clients log in; the others have acknowledged
-        // something, however busy the machine is.
+        // Even runs are killed regardless of progress, possibly during logins. Odd runs first wait
+        // for an acknowledgement, so that the test is meaningful on a busy machine.
         if life % 2 == 1 {
             until_acknowledged(&books, acknowledged).await;
         }
         sleep(Duration::from_millis(100 + chance.below(350))).await;
-        server.kill().expect("SIGKILL");
-        server.wait().expect("its end");
+        server.kill().expect("failed to kill the server");
+        server.wait().expect("failed to wait for the server");
         while tasks.join_next().await.is_some() {}
         if (life + 1) % 50 == 0 {
             println!("kill: {} lives", life + 1);
@@ -108,12 +108,12 @@ async fn main() {
         tasks.spawn(receive_rest(port, pair, book.clone()));
     }
     while tasks.join_next().await.is_some() {}
-    server.kill().expect("SIGKILL");
-    server.wait().expect("its end");
+    server.kill().expect("failed to kill the server");
+    server.wait().expect("failed to wait for the server");
     std::process::exit(report(&books).await);
 }
 
-/// How many messages were, so far.
+/// Returns the number of messages acknowledged so far.
 async fn acknowledged(books: &[Arc<Book>]) -> usize {
     let mut count = 0;
     for book in books {
@@ -127,7 +127,7 @@ async fn until_acknowledged(books: &[Arc<Book>], before: usize) {
     while acknowledged(books).await == before {
         assert!(
             began.elapsed() < PATIENCE,
-            "the server acknowledges nothing"
+            "timed out waiting for an acknowledgement"
         );
         sleep(Duration::from_millis(10)).await;
     }
@@ -148,7 +148,7 @@ async fn report(books: &[Arc<Book>]) -> i32 {
         lost += missing.len();
         if !missing.is_empty() {
             faults.push(format!(
-                "pair {pair}: acknowledged and never arrived: {missing:?}"
+                "pair {pair}: acknowledged messages were lost: {missing:?}"
             ));
         }
         faults.extend(
@@ -169,7 +169,7 @@ async fn report(books: &[Arc<Book>]) -> i32 {
     i32::from(bad)
 }
 
-/// Sends numbered messages and notes which the server acknowledged, until the server dies.
+/// Sends numbered messages and records their acknowledgements until the server dies.
 async fn send(port: u16, pair: usize, book: Arc<Book>) {
     let Some(mut client) = Client::login(address(port), &format!("sender{pair}")).await else {
         return;
@@ -206,7 +206,7 @@ async fn send(port: u16, pair: usize, book: Arc<Book>) {
                 book.faults
                     .lock()
                     .await
-                    .push(format!("an error came back: {:?}", stanza.error()));
+                    .push(format!("received an error: {:?}", stanza.error()));
             }
             Some(_) => {}
             None => return,
@@ -214,7 +214,7 @@ async fn send(port: u16, pair: usize, book: Arc<Book>) {
     }
 }
 
-/// Receives until the server dies, if it lets the receiver in before.
+/// Logs in, if possible, and receives until the server dies.
 async fn receive(port: u16, pair: usize, book: Arc<Book>, late_ms: u64) {
     sleep(Duration::from_millis(late_ms)).await;
     if let Some(client) = Client::login(address(port), &format!("receiver{pair}")).await {
@@ -222,7 +222,8 @@ async fn receive(port: u16, pair: usize, book: Arc<Book>, late_ms: u64) {
     }
 }
 
-/// In the last life nobody kills the server, so whoever is refused tries again.
+/// Receives the remaining messages. The last server run is not killed, so failed logins are
+/// retried.
 async fn receive_rest(port: u16, pair: usize, book: Arc<Book>) {
     let began = Instant::now();
     while began.elapsed() < PATIENCE {
@@ -233,7 +234,8 @@ async fn receive_rest(port: u16, pair: usize, book: Arc<Book>) {
     }
 }
 
-/// Receives and acknowledges, until everything is there and nothing more comes, or the server dies.
+/// Receives and acknowledges until all messages have arrived and the stream is idle, or the server
+/// dies.
 async fn receive_on(mut client: Client, book: &Book) {
     if !client.send("<presence/>").await {
         return;
@@ -254,7 +256,7 @@ async fn receive_on(mut client: Client, book: &Book) {
                 }
             }
             Frame::Element(element) if element.is("r", ns::SM) => {
-                // A server that is gone is noticed by the next read.
+                // The next read detects a closed connection.
                 client
                     .send(&format!("<a xmlns='{}' h='{handled}'/>", ns::SM))
                     .await;
@@ -278,41 +280,41 @@ async fn note(book: &Book, stanza: &Stanza, last: &mut Option<u64>) {
         .unwrap_or_default();
     let mut faults = book.faults.lock().await;
     if id.is_empty() {
-        faults.push(format!("{number} came without a stanza-id"));
+        faults.push(format!("{number} arrived without a stanza-id"));
     }
     if last.is_some_and(|last| last >= number) {
-        faults.push(format!("{number} came after {last:?} in one session"));
+        faults.push(format!("{number} arrived after {last:?} in one session"));
     }
     *last = Some(number);
     if let Some(before) = book.arrived.lock().await.insert(number, id.clone())
         && before != id
     {
-        faults.push(format!("{number} came again under another id"));
+        faults.push(format!("{number} was redelivered with a different stanza-id"));
     }
 }
 
 async fn make_accounts(folder: &Path, database: Option<&str>) {
     let store: Box<dyn Store> = match database {
         Some(url) => {
-            let options = postgres::Options::new(url).expect("a URL");
-            Box::new(Postgres::open(options).await.expect("a new database"))
+            let options = postgres::Options::new(url).expect("invalid URL");
+            Box::new(Postgres::open(options).await.expect("failed to open the database"))
         }
         None => {
             let options = sqlite::Options::new(folder.join("meerkat.db"));
-            Box::new(Sqlite::open(options).await.expect("a new database"))
+            Box::new(Sqlite::open(options).await.expect("failed to open the database"))
         }
     };
     for name in (0..PAIRS).flat_map(|pair| [format!("sender{pair}"), format!("receiver{pair}")]) {
         let secret = ScramSecret::derive(ScramHash::Sha256, PASSWORD, b"a salt of 16 byt", 1)
-            .expect("a password");
-        let jid = BareJid::new(Some(&name), "localhost").expect("an address");
+            .expect("failed to derive SCRAM credentials");
+        let jid = BareJid::new(Some(&name), "localhost").expect("invalid JID");
         let write = Write::CreateAccount {
             jid,
             secrets: vec![secret],
             time: 1,
             roster_epoch: 1,
         };
-        store.write(write).await.expect("an account");
+        store.write(write).await.expect("failed to create an account");
     }
     store.close().await;
 }
@@ -329,7 +331,7 @@ fn write_config(folder: &Path, port: u16, database: Option<&str>) -> std::path::
         storage.unwrap_or_default()
     );
     let file = folder.join("meerkat.toml");
-    std::fs::write(&file, config).expect("a configuration");
+    std::fs::write(&file, config).expect("failed to write the configuration");
     file
 }
 
@@ -339,17 +341,17 @@ async fn start(binary: &str, config: &Path, port: u16) -> Child {
         .arg(config)
         .stdout(Stdio::null())
         .spawn()
-        .expect("the server");
+        .expect("failed to start the server");
     let began = Instant::now();
     loop {
         let Err(error) = TcpStream::connect(("127.0.0.1", port)).await else {
             return child;
         };
-        let has_ended = child.try_wait().expect("a child").is_some();
+        let has_ended = child.try_wait().expect("failed to poll the server").is_some();
         if has_ended || began.elapsed() > PATIENCE {
-            // It would outlive this program.
+            // Otherwise the server would outlive this program.
             let _ = child.kill();
-            panic!("the server does not come up: {error}");
+            panic!("the server failed to start: {error}");
         }
         sleep(Duration::from_millis(10)).await;
     }
@@ -359,7 +361,7 @@ fn address(port: u16) -> SocketAddr {
     (Ipv4Addr::LOCALHOST, port).into()
 }
 
-/// A small generator that replays (xorshift*).
+/// A small deterministic random number generator, based on SplitMix64.
 struct Chance(u64);
 
 impl Chance {

@@ -1,5 +1,5 @@
-//! Routes COUNT chat messages from one session to another in this process, for callgrind to count
-//! instructions: `route COUNT`. See tests/callgrind.
+//! `route COUNT` routes COUNT chat messages between two sessions in this process, so that callgrind
+//! can count instructions. See tests/callgrind.
 
 use std::io::ErrorKind;
 use std::net::SocketAddr;
@@ -11,7 +11,7 @@ use meerkat_net::socket::memory::{MemorySocket, pair};
 use meerkat_tests::test_server::{PASSWORD, TestServer};
 use xmpp_core::{BareJid, ns};
 
-/// As many as a client sends before it waits.
+/// Number of messages that the client sends before it waits for their delivery.
 const WINDOW: usize = 10;
 
 #[tokio::main(flavor = "current_thread")]
@@ -22,10 +22,10 @@ async fn main() {
     };
     let mut config = Config::default();
     config.messages.save = Save::UnlessDelivered;
-    // An account with an archive has everything saved first.
+    // With MAM enabled, every message would be saved before delivery.
     config.modules.mam.enabled = false;
     config.limits.bytes_per_second = Limit::None;
-    let test_server = TestServer::new(config, 1).await.expect("a server");
+    let test_server = TestServer::new(config, 1).await.expect("failed to start the server");
     let romeo = login(&test_server, "romeo").await;
     let juliet = login(&test_server, "juliet").await;
     let body = "x".repeat(300);
@@ -43,11 +43,11 @@ async fn main() {
 }
 
 async fn login(test_server: &TestServer, name: &str) -> MemorySocket {
-    let account = BareJid::new(Some(name), "localhost").expect("an address");
+    let account = BareJid::new(Some(name), "localhost").expect("invalid JID");
     test_server
         .create_account(&account)
         .await
-        .expect("an account");
+        .expect("failed to create an account");
     let (server, client) = pair(SocketAddr::from(([192, 0, 2, 1], 50000)));
     tokio::spawn(
         test_server
@@ -81,21 +81,21 @@ async fn send(client: &MemorySocket, text: &str) {
     while !bytes.is_empty() {
         match client.try_write(bytes) {
             Ok(taken) => bytes = &bytes[taken..],
-            Err(e) if e.kind() == ErrorKind::WouldBlock => client.writable().await.expect("a pipe"),
+            Err(e) if e.kind() == ErrorKind::WouldBlock => client.writable().await.expect("socket error"),
             Err(e) => panic!("{e}"),
         }
     }
 }
 
-/// Reads until `mark` came so often.
+/// Reads until `mark` has occurred `times` times.
 async fn until(client: &MemorySocket, mark: &str, times: usize) {
     let mut heard = Vec::new();
     let mut buffer = vec![0; 16 * 1024];
     while memchr::memmem::find_iter(&heard, mark.as_bytes()).count() < times {
         match client.try_read(&mut buffer) {
-            Ok(0) => panic!("the server closed: {}", String::from_utf8_lossy(&heard)),
+            Ok(0) => panic!("the server closed the connection: {}", String::from_utf8_lossy(&heard)),
             Ok(read) => heard.extend_from_slice(&buffer[..read]),
-            Err(e) if e.kind() == ErrorKind::WouldBlock => client.readable().await.expect("a pipe"),
+            Err(e) if e.kind() == ErrorKind::WouldBlock => client.readable().await.expect("socket error"),
             Err(e) => panic!("{e}"),
         }
     }

@@ -1,15 +1,16 @@
-//! A process with an SQLite store, for tests to kill, to starve and to talk to.
+//! A child process with an SQLite store, which tests can kill, deprive of disk space, and send
+//! commands to.
 //!
 //! ```text
-//! store_child DATABASE run       writes until it is killed, and says after each commit what it was
-//! store_child DATABASE talk      does what is said, line by line:
+//! store_child DATABASE run       writes until it is killed, and prints a line after each commit
+//! store_child DATABASE talk      executes one command per line and replies:
 //!     create JID                 account NUMBER
 //!     save OWNER COUNT BYTES     saved FIRST LAST
 //!     count OWNER                count NUMBER
 //!     fill FILE / remove FILE    done
 //! ```
 //!
-//! What fails is answered with `error`, its kind and its sentence.
+//! A failed command prints `error`, the error kind and the message.
 
 use std::io::Write as _;
 use std::sync::Arc;
@@ -25,9 +26,9 @@ use xmpp_core::BareJid;
 async fn main() {
     let mut arguments = std::env::args().skip(1);
     let (Some(path), Some(mode)) = (arguments.next(), arguments.next()) else {
-        panic!("see the source")
+        panic!("usage: store_child DATABASE run|talk")
     };
-    // Small bulks, so that a short run has many.
+    // Use small bulk writes, so that a short run has many of them.
     let options = Options {
         bulk_rows: 2048,
         ..Options::new(path)
@@ -43,12 +44,13 @@ async fn main() {
     }
 }
 
-/// Three at once: one saves and takes, one changes a roster, one makes accounts.
+/// Runs three concurrent writers: saving and acknowledging messages, changing a roster, and
+/// creating accounts.
 async fn run(store: Arc<Sqlite>) {
-    let jid = BareJid::parse("romeo@example.com").expect("an address");
-    let romeo = match store.account(&jid).await.expect("reads") {
+    let jid = BareJid::parse("romeo@example.com").expect("invalid JID");
+    let romeo = match store.account(&jid).await.expect("failed to look up the account") {
         Some(account) => account.number,
-        None => create(&store, jid).await.expect("creates"),
+        None => create(&store, jid).await.expect("failed to create an account"),
     };
     tokio::join!(
         save_and_take(&store, romeo),
@@ -64,11 +66,11 @@ async fn save_and_take(store: &Sqlite, owner: AccountNumber) {
         let drafts = (0..count)
             .map(|n| draft(owner, &format!("message {round}.{n}")))
             .collect();
-        let ids: Vec<MessageId> = store.save(drafts).await.expect("saves");
+        let ids: Vec<MessageId> = store.save(drafts).await.expect("failed to save messages");
         let line: Vec<String> = ids.iter().map(|id| id.0.to_string()).collect();
         say(&format!("saved {}", line.join(" ")));
         held.extend(ids);
-        // Most are taken at once, some long after, one in ten never.
+        // Acknowledge most messages at once, some much later, and one in ten never.
         for _ in 0..count {
             let Some(id) = held.pop_front() else { break };
             match id.0 % 10 {
@@ -84,7 +86,7 @@ async fn save_and_take(store: &Sqlite, owner: AccountNumber) {
 }
 
 async fn change_roster(store: &Sqlite, owner: AccountNumber) {
-    let contact = BareJid::parse("juliet@example.com").expect("an address");
+    let contact = BareJid::parse("juliet@example.com").expect("invalid JID");
     loop {
         let (contact, name, groups) = (contact.clone(), String::new(), vec![]);
         let write = Write::SetRosterItem {
@@ -105,8 +107,8 @@ async fn create_many(store: &Sqlite) {
     let process = std::process::id();
     for number in 0u64.. {
         let jid =
-            BareJid::parse(&format!("user{process}-{number}@example.com")).expect("an address");
-        create(store, jid.clone()).await.expect("creates");
+            BareJid::parse(&format!("user{process}-{number}@example.com")).expect("invalid JID");
+        create(store, jid.clone()).await.expect("failed to create an account");
         say(&format!("created {jid}"));
     }
 }
@@ -120,14 +122,14 @@ async fn talk(store: &Sqlite) {
         let words: Vec<&str> = line.split_whitespace().collect();
         let answer = match words[..] {
             ["create", jid] => {
-                let jid = BareJid::parse(jid).expect("an address");
+                let jid = BareJid::parse(jid).expect("invalid JID");
                 create(store, jid)
                     .await
                     .map(|number| format!("account {}", number.0))
             }
             ["save", owner, count, bytes] => {
-                let (owner, body) = (account(owner), "x".repeat(bytes.parse().expect("a number")));
-                let count: u64 = count.parse().expect("a number");
+                let (owner, body) = (account(owner), "x".repeat(bytes.parse().expect("invalid size")));
+                let count: u64 = count.parse().expect("invalid count");
                 let saved = store
                     .save((0..count).map(|_| draft(owner, &body)).collect())
                     .await;
@@ -145,7 +147,7 @@ async fn talk(store: &Sqlite) {
                 .map(|count| format!("count {count}")),
             ["fill", file] => Ok(fill(file)),
             ["remove", file] => Ok(format!("done {:?}", std::fs::remove_file(file))),
-            _ => panic!("{line:?} is not understood"),
+            _ => panic!("unknown command: {line:?}"),
         };
         say(&answer.unwrap_or_else(|error| error_line(&error)));
         line.clear();
@@ -164,7 +166,7 @@ async fn create(store: &Sqlite, jid: BareJid) -> Result<AccountNumber, StoreErro
         .await?
     {
         Written::Account(number) => Ok(number),
-        other => panic!("{other:?} is no account"),
+        other => panic!("expected an account, got {other:?}"),
     }
 }
 
@@ -178,12 +180,12 @@ fn draft(account: AccountNumber, body: &str) -> Draft {
 }
 
 fn account(word: &str) -> AccountNumber {
-    AccountNumber(word.parse().expect("a number"))
+    AccountNumber(word.parse().expect("invalid account number"))
 }
 
-/// Takes all the room that its disk has left.
+/// Writes a file until its disk is full.
 fn fill(path: &str) -> String {
-    let mut file = std::fs::File::create(path).expect("creates");
+    let mut file = std::fs::File::create(path).expect("failed to create the file");
     for block in [65_536, 4096, 1] {
         while file.write_all(&vec![0; block]).is_ok() {}
     }
@@ -201,7 +203,7 @@ fn error_line(error: &StoreError) -> String {
     format!("error {kind} {error}")
 }
 
-/// A line is one write: it is whole, or it was not said.
+/// Prints a line with a single write, so that a kill cannot leave a partial line.
 fn say(line: &str) {
     let _ = std::io::stdout().write_all(format!("{line}\n").as_bytes());
 }

@@ -1,5 +1,5 @@
-//! Redis servers of the tests' own: on a reserved port, in a temporary folder, ended when
-//! the test's process ends, however it ends; or the one that all tests of a run share.
+//! Redis for tests, in a temporary directory and on a reserved port. It is stopped when the test
+//! process exits for any reason. Tests can also use the server shared by the whole test run.
 
 pub mod sentinel;
 
@@ -18,19 +18,19 @@ use crate::shared;
 const PROGRAM: &str = "/usr/bin/redis-server";
 const ADDRESS: &str = "127.0.0.1";
 const PASSWORD: &str = "secret";
-/// How long one may take to start.
+/// Startup timeout.
 const PATIENCE: Duration = Duration::from_secs(30);
 
-/// Runs it until its own input ends.
+/// The script that runs the server until the script's stdin closes.
 const KEEPER: &str = include_str!("../../services/redis.sh");
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Kind {
     /// Without TLS and without a password.
     Plain,
-    /// With both.
+    /// With TLS and a password.
     Secure,
-    /// With both, and it keeps a copy on its disk when it is asked to.
+    /// Same as `Secure`. Intended for a server that saves a snapshot to disk on request.
     Copying,
 }
 
@@ -42,10 +42,10 @@ pub struct RedisServer {
     sentinel_file: Option<PathBuf>,
     /// The port of the cluster bus, for a node of a Redis Cluster.
     bus_port: Option<u16>,
-    /// The number of the test's own, where others have theirs there.
+    /// This test's database number on the shared server.
     database: u32,
     folder: PathBuf,
-    /// None where the server is not only this test's.
+    /// `None` for the shared server.
     own_folder: Option<TempDir>,
     process: Mutex<Option<Process>>,
 }
@@ -57,28 +57,28 @@ struct Process {
 }
 
 impl RedisServer {
-    /// One for all tests, seen by one of them, which has a database of its own there and never stops it. With TLS and a
-    /// password.
+    /// Returns a handle to the shared server, with a database for this test alone. The server uses
+    /// TLS and a password, and the test must not stop it.
     pub fn shared() -> RedisServer {
         let Some(port) = shared::service("REDIS") else {
             return RedisServer::start(Kind::Secure);
         };
         let authority = shared::authority();
         let mut server = RedisServer {
-            port: port.parse().expect("a port"),
+            port: port.parse().expect("invalid port"),
             kind: Kind::Secure,
             password: PASSWORD,
             sentinel_file: None,
             bus_port: None,
             database: 0,
-            folder: authority.parent().expect("it is in a folder").to_owned(),
+            folder: authority.parent().expect("the CA path has no parent").to_owned(),
             own_folder: None,
             process: Mutex::new(None),
         };
         server.database = server
             .ask(&["INCR", "databases"])
             .parse()
-            .expect("a number");
+            .expect("invalid database number");
         server
     }
 
@@ -91,12 +91,12 @@ impl RedisServer {
     fn stopped(kind: Kind, cluster: bool) -> RedisServer {
         assert!(
             Path::new(PROGRAM).exists(),
-            "{PROGRAM} is not there: apt-get install redis-server (tests/run does it)"
+            "{PROGRAM} not found: apt-get install redis-server (tests/run does it)"
         );
-        let folder = TempDir::new().expect("a folder");
+        let folder = TempDir::new().expect("failed to create a directory");
         let (certificate, key) = certificate(folder.path(), ADDRESS);
-        std::fs::write(folder.path().join("certificate.pem"), certificate).expect("writes");
-        std::fs::write(folder.path().join("key.pem"), key).expect("writes");
+        std::fs::write(folder.path().join("certificate.pem"), certificate).expect("failed to write the certificate");
+        std::fs::write(folder.path().join("key.pem"), key).expect("failed to write the key");
         RedisServer {
             port: free_port(),
             kind,
@@ -110,7 +110,7 @@ impl RedisServer {
         }
     }
 
-    /// After `stop`. What it held is gone, unless it kept a copy.
+    /// Restarts the server after `stop`. Its data is lost unless it saved a snapshot.
     pub fn start_again(&self) {
         let folder = &self.folder;
         let mut command = Command::new("bash");
@@ -160,36 +160,36 @@ impl RedisServer {
             command.args(["--tls-cluster", if self.is_secure() { "yes" } else { "no" }]);
         }
         command.stdin(Stdio::piped()).stdout(Stdio::piped());
-        let mut keeper = command.spawn().expect("bash starts");
+        let mut keeper = command.spawn().expect("failed to run bash");
         let input = keeper.stdin.take();
         let mut line = String::new();
-        BufReader::new(keeper.stdout.take().expect("piped"))
+        BufReader::new(keeper.stdout.take().expect("stdout is piped"))
             .read_line(&mut line)
-            .expect("a line");
-        let id = line.trim().parse().expect("the number of a process");
-        *self.process.lock().expect("nobody panicked with it") =
+            .expect("failed to read the process ID");
+        let id = line.trim().parse().expect("invalid process ID");
+        *self.process.lock().expect("lock poisoned") =
             Some(Process { keeper, input, id });
         let began = Instant::now();
         while self.ask(&["PING"]) != "PONG" {
             assert!(
                 began.elapsed() < PATIENCE,
-                "Redis does not start: {}",
+                "Redis failed to start: {}",
                 self.log()
             );
             std::thread::sleep(Duration::from_millis(20));
         }
     }
 
-    /// Ends it at once, as a crash would.
+    /// Kills the server, simulating a crash.
     pub fn stop(&self) {
         assert!(
             self.own_folder.is_some(),
-            "a server that all tests share is not this one's to stop"
+            "a test must not stop the shared server"
         );
-        *self.process.lock().expect("nobody panicked with it") = None;
+        *self.process.lock().expect("lock poisoned") = None;
     }
 
-    /// It takes connections, and answers nothing.
+    /// Suspends the server, so that it accepts connections but does not respond.
     pub fn pause(&self) {
         self.signal("-STOP");
     }
@@ -204,7 +204,7 @@ impl RedisServer {
             Command::new("kill")
                 .args([signal, &id])
                 .status()
-                .expect("kill runs")
+                .expect("failed to run kill")
                 .success()
         );
     }
@@ -213,7 +213,7 @@ impl RedisServer {
         assert_eq!(self.ask(&["FLUSHDB"]), "OK");
     }
 
-    /// All keys, fields and values, one a line.
+    /// Returns all keys, fields and values, one per line.
     pub fn everything(&self) -> String {
         let script = "local all = {}
             for _, key in ipairs(redis.call('KEYS', '*')) do
@@ -224,9 +224,9 @@ impl RedisServer {
         self.ask(&["EVAL", script, "0"])
     }
 
-    /// What `redis-cli` answers.
+    /// Runs a command with `redis-cli` and returns its output.
     pub fn ask(&self, words: &[&str]) -> String {
-        let output = self.cli().args(words).output().expect("redis-cli runs");
+        let output = self.cli().args(words).output().expect("failed to run redis-cli");
         String::from_utf8_lossy(&output.stdout).trim().to_owned()
     }
 
@@ -261,13 +261,13 @@ impl RedisServer {
         self.kind != Kind::Plain
     }
 
-    /// The number of its process.
+    /// Returns the server's process ID.
     pub fn pid(&self) -> u32 {
-        let process = self.process.lock().expect("nobody panicked with it");
-        process.as_ref().expect("it runs").id
+        let process = self.process.lock().expect("lock poisoned");
+        process.as_ref().expect("the server is not running").id
     }
 
-    /// As `storage.redis.url` wants it.
+    /// Returns the value for `storage.redis.url`.
     pub fn url(&self) -> String {
         let (scheme, who) = if self.is_secure() {
             ("rediss", format!(":{}@", self.password))
@@ -282,7 +282,7 @@ impl RedisServer {
         format!("{scheme}://{who}{ADDRESS}:{}{database}", self.port)
     }
 
-    /// The certificate authority to trust, as a file.
+    /// Returns the path of the CA certificate.
     pub fn authority(&self) -> std::path::PathBuf {
         self.folder.join("authority.pem")
     }
@@ -290,7 +290,7 @@ impl RedisServer {
 
 impl Drop for Process {
     fn drop(&mut self) {
-        // The end of its input ends it.
+        // Closing stdin makes the keeper exit.
         if let Some(mut input) = self.input.take() {
             let _ = input.write_all(b"\n");
         }
@@ -312,13 +312,13 @@ impl RedisCluster {
         let places = servers
             .iter()
             .map(|server| format!("{ADDRESS}:{}", server.port));
-        // It would wait for ever for a cluster that does not become one.
+        // `redis-cli` would wait forever if the cluster failed to form.
         let mut create = Command::new("timeout");
         create
             .args(["60", "redis-cli", "--cluster", "create"])
             .args(places)
             .arg("--cluster-yes");
-        let output = create.output().expect("redis-cli runs");
+        let output = create.output().expect("failed to run redis-cli");
         assert!(
             output.status.success(),
             "{}",
@@ -332,14 +332,14 @@ impl RedisCluster {
         }) {
             assert!(
                 began.elapsed() < PATIENCE,
-                "the cluster does not become one"
+                "timed out waiting for the Redis Cluster to form"
             );
             std::thread::sleep(Duration::from_millis(50));
         }
         RedisCluster { servers }
     }
 
-    /// Of two of them: the third is found by asking.
+    /// Returns a URL with only two of the servers, so that the client must discover the third.
     pub fn url(&self) -> String {
         let places = self
             .servers

@@ -49,7 +49,7 @@ impl RedisServer {
             text += &format!("sentinel auth-pass {PRIMARY} {PASSWORD}\ntls-replication yes\n");
         }
         let file = sentinel.folder.join("sentinel.conf");
-        std::fs::write(&file, text).expect("writes");
+        std::fs::write(&file, text).expect("failed to write sentinel.conf");
         (sentinel.sentinel_file, sentinel.password) = (Some(file), SENTINEL_PASSWORD);
         sentinel.start_again();
         sentinel
@@ -59,23 +59,23 @@ impl RedisServer {
         format!("{ADDRESS}:{}", self.port)
     }
 
-    /// `storage.redis.url` for a primary that is found through Sentinel.
+    /// Returns `storage.redis.url` for a primary that is discovered through Sentinel.
     pub fn url_by_name(&self) -> String {
         self.url().replace(&self.address(), PRIMARY)
     }
 
-    /// A stopped server of the same kind, with the same certificate.
+    /// Returns a stopped server of the same kind, with the same certificate.
     fn sibling(&self) -> RedisServer {
         assert_ne!(self.kind, Kind::Copying);
         let sibling = RedisServer::stopped(self.kind, false);
         for file in ["authority.pem", "certificate.pem", "key.pem"] {
-            std::fs::copy(self.folder.join(file), sibling.folder.join(file)).expect("copies");
+            std::fs::copy(self.folder.join(file), sibling.folder.join(file)).expect("failed to copy a PEM file");
         }
         sibling
     }
 }
 
-/// `storage.redis.sentinel_url`.
+/// Returns the value for `storage.redis.sentinel_url`.
 pub fn sentinel_url(sentinels: &[RedisServer]) -> String {
     let addresses: Vec<String> = sentinels.iter().map(RedisServer::address).collect();
     sentinels[0]

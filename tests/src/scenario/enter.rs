@@ -1,4 +1,4 @@
-//! How an actor comes in, comes back and goes: connections, logins, presence, resumption.
+//! Actor steps for connecting, logging in, presence, resumption and logging out.
 
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 
@@ -44,7 +44,7 @@ impl Run {
         self.say(name, &header).await?;
         match self.next(name).await? {
             Some(Heard::Header(_)) => Ok(()),
-            other => Err(unexpected("the header of a stream", other.as_ref())),
+            other => Err(unexpected("a stream header", other.as_ref())),
         }
     }
 
@@ -63,7 +63,8 @@ impl Run {
         self.element(name, "features", STREAM).await.map(drop)
     }
 
-    /// A resource; its address becomes known as `{name}`. That it went well is all that is told of it.
+    /// Authenticates and binds a resource, and stores the full JID as `{name}`. On success, the
+    /// transcript gets only a one-line summary.
     pub(super) async fn log_in(&mut self, name: &str) -> Done {
         let told = self.transcript.len();
         self.authenticate(name).await?;
@@ -91,7 +92,7 @@ impl Run {
             .find("bind", BIND)
             .and_then(|bind| bind.find("jid", BIND))
             .map(Node::text);
-        jid.ok_or_else(|| format!("expected: an address\ngot:      {bound}"))
+        jid.ok_or_else(|| format!("expected: a JID\ngot:      {bound}"))
     }
 
     pub(super) async fn go_online(&mut self, name: &str, priority: Option<i8>) -> Done {
@@ -113,7 +114,7 @@ impl Run {
         let enabled = self.element(name, "enabled", SM).await?;
         let id = enabled.attribute("id").map(str::to_owned);
         if resume && id.is_none() {
-            return Err(format!("expected: an id to resume by\ngot:      {enabled}"));
+            return Err(format!("expected: a resumption ID\ngot:      {enabled}"));
         }
         self.known
             .insert(format!("{name}.sm"), id.clone().unwrap_or_default());
@@ -125,7 +126,7 @@ impl Run {
         Ok(())
     }
 
-    /// An IQ that must be answered with a result.
+    /// Sends an IQ and expects a result.
     pub(super) async fn request(&mut self, name: &str, type_: &str, payload: &str) -> Done {
         let id = format!("request{}", self.transcript.len());
         self.say(
@@ -145,7 +146,7 @@ impl Run {
         self.until_the_end(name).await
     }
 
-    /// On a new connection, in the place of the old one.
+    /// Resumes the session on a new connection, which replaces the old one.
     pub(super) async fn resume(&mut self, name: &str, h: Option<u32>) -> Done {
         let managed = self.role(name)?.managed.clone();
         let managed = managed.ok_or_else(|| format!("{name} has not enabled resumption"))?;
@@ -166,7 +167,7 @@ impl Run {
                 "expected: previd='{id}' and h='{sent}'\ngot:      {resumed}"
             ));
         }
-        // A stanza that is sent again is counted when it is received again.
+        // Retransmitted stanzas are counted again when they arrive.
         if let Some(managed) = &mut self.role(name)?.managed {
             managed.received = h;
         }

@@ -1,4 +1,4 @@
-//! An actor's expectations.
+//! Actor steps that check received input.
 
 use std::time::Duration;
 
@@ -9,13 +9,14 @@ use super::words::Known;
 use crate::actor::{SM, asks_for_acknowledgement, is_presence};
 use crate::xml::{Heard, Node, STREAM};
 
-/// Nothing that the server does takes longer, in paused time, unless a scenario says so.
+/// Timeout for expected input, in paused time. A scenario that needs longer must advance time
+/// explicitly.
 const PATIENCE: Duration = Duration::from_secs(2);
-/// Long enough for everything that has been said to reach its end.
+/// Long enough, in paused time, for everything sent to be processed.
 const MOMENT: Duration = Duration::from_millis(1);
 
 impl Run {
-    /// The actor's next input; `None` when nothing comes.
+    /// Returns the actor's next input, or `None` on timeout.
     pub(super) async fn next(&mut self, name: &str) -> Result<Option<Heard>, String> {
         self.next_within(name, PATIENCE).await
     }
@@ -39,7 +40,7 @@ impl Run {
         }
     }
 
-    /// As if it had not been heard.
+    /// Returns an item to the input, and undoes its effect on the transcript and the stanza count.
     fn put_back(&mut self, name: &str, heard: Heard) -> Done {
         self.transcript.pop();
         if let (Heard::Element(node), Some(managed)) = (&heard, &mut self.role(name)?.managed)
@@ -51,7 +52,7 @@ impl Run {
         Ok(())
     }
 
-    /// As `next`, without what a server with stream management may ask at any time.
+    /// Like `next`, but skips acknowledgement requests, which the server may send at any time.
     pub(super) async fn next_but_requests(&mut self, name: &str) -> Result<Option<Heard>, String> {
         loop {
             match self.next(name).await? {
@@ -61,7 +62,7 @@ impl Run {
         }
     }
 
-    /// The next element, which must be this one.
+    /// Returns the next element, which must have this name and namespace.
     pub(super) async fn element(
         &mut self,
         name: &str,
@@ -107,13 +108,13 @@ impl Run {
                 if found {
                     Ok(())
                 } else {
-                    Err(differs(patterns, &heard, "it is none of them"))
+                    Err(differs(patterns, &heard, "no pattern matches"))
                 }
             }
         }
     }
 
-    /// Takes what matches any of the patterns, up to the first that does not.
+    /// Skips input up to the first item that matches none of the patterns.
     async fn pass_over(&mut self, name: &str, patterns: &[Node]) -> Done {
         while let Some(heard) = self.next_but_requests(name).await? {
             let known = self.known.clone();
@@ -155,7 +156,7 @@ impl Run {
                     [only] => matches(only, &heard, false, &mut self.known.clone())
                         .err()
                         .unwrap_or_default(),
-                    _ => "it is none of those that are left".to_owned(),
+                    _ => "none of the remaining patterns matches".to_owned(),
                 };
                 return Err(differs(&open, &heard, &reason));
             };
@@ -165,7 +166,7 @@ impl Run {
         Ok(())
     }
 
-    /// The next element; an `<r/>` of stream management only where one is expected.
+    /// Returns the next element. Skips Stream Management's `<r/>` unless a pattern expects it.
     async fn hear_element(&mut self, name: &str, patterns: &[Node]) -> Result<Node, String> {
         let heard = match patterns.iter().any(|pattern| pattern.is("r", SM)) {
             true => self.next(name).await?,
@@ -189,11 +190,12 @@ impl Run {
         match self.next(name).await? {
             Some(Heard::Header(header)) => matches(pattern, &header, false, &mut self.known)
                 .map_err(|reason| differs(std::slice::from_ref(pattern), &header, &reason)),
-            other => Err(unexpected("the header of a stream", other.as_ref())),
+            other => Err(unexpected("a stream header", other.as_ref())),
         }
     }
 
-    /// `<stream:error/>` with this condition, if one is named, then `</stream:stream>`, then the end.
+    /// Expects a `<stream:error/>` with this condition, if given, then `</stream:stream>`, then the
+    /// end of the connection.
     pub(super) async fn stream_ends(&mut self, name: &str, with: Option<&str>) -> Done {
         if let Some(condition) = with {
             let error = self.element(name, "error", STREAM).await?;
@@ -231,10 +233,11 @@ impl Run {
                 return Ok(());
             }
         }
-        Err("the server does not close the connection".into())
+        Err("the server did not close the connection".into())
     }
 
-    /// Everybody who is there may have heard of the last step.
+    /// Lets the last step take effect, then discards matching elements from every connected actor's
+    /// input.
     pub(super) async fn all_pass_over(&mut self, is_meant: fn(&Node) -> bool) -> Done {
         tokio::time::sleep(self.server.step()).await;
         let names: Vec<String> = self.roles.keys().cloned().collect();
@@ -244,7 +247,7 @@ impl Run {
         Ok(())
     }
 
-    /// Everything else that has come stays where it is.
+    /// Discards matching elements from one actor's input, and keeps the rest in order.
     async fn take_out(&mut self, name: &str, is_meant: fn(&Node) -> bool) -> Done {
         if self.role(name)?.connection.is_none() {
             return Ok(());
@@ -263,7 +266,7 @@ impl Run {
         Ok(())
     }
 
-    /// The end of a scenario: nobody has heard anything that was not expected.
+    /// Checks at the end of a scenario that no actor has unexpected input.
     pub(super) async fn nobody_heard_more(&mut self) -> Done {
         let names: Vec<String> = self.roles.keys().cloned().collect();
         for name in names {
@@ -273,7 +276,7 @@ impl Run {
             }
             if let Some(heard) = self.next_but_requests(&name).await? {
                 return Err(format!(
-                    "{name} has received what nobody expected:\n{heard}"
+                    "{name} received unexpected input:\n{heard}"
                 ));
             }
         }

@@ -1,9 +1,9 @@
-//! Scenarios: behaviours of the server, written in a small language that anybody can read who knows what
-//! a stanza looks like. `tests/scenarios/README.md` describes it.
+//! Scenarios: tests of server behaviour in a small language that requires only knowledge of XMPP
+//! stanzas. `tests/scenarios/README.md` describes it.
 //!
-//! `parse.rs` makes a [`Scenario`] of a file, `step.rs` a [`Step`] of a line; `run.rs` runs it:
-//! `enter.rs` who comes and goes, `expect.rs` what is heard, by `pattern.rs`, which says what a stanza
-//! has to look like.
+//! `parse.rs` parses a file into a [`Scenario`], and `step.rs` parses a line into a [`Step`].
+//! `run.rs` executes the steps, using `enter.rs` for logins and logouts, and `expect.rs` for
+//! expected input. `pattern.rs` matches stanzas against patterns.
 
 mod enter;
 mod expect;
@@ -24,19 +24,19 @@ pub use step::{Act, Block, How, Mode, OnServer, OnStore, Step};
 /// A scenario, ready to run.
 #[derive(Debug)]
 pub struct Scenario {
-    /// As people find it: the path of its file.
+    /// The path of the scenario's file, for failure reports.
     pub file: String,
     pub cast: Vec<Part>,
-    /// The server's configuration beyond its defaults, TOML, and the line where it begins.
+    /// The line number and TOML text of the configuration overrides.
     pub config: (usize, String),
     pub lines: Vec<Line>,
 }
 
-/// A name in the cast and who it is.
+/// An actor in the cast: its name and identity.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Part {
     pub name: String,
-    /// The bare address of the account, and the resource it asks for. `None`: a client without account.
+    /// The account's bare JID, or `None` for a client without an account.
     pub account: Option<String>,
     pub resource: Option<String>,
 }
@@ -44,24 +44,24 @@ pub struct Part {
 #[derive(Debug)]
 pub struct Line {
     pub number: usize,
-    /// As it was written.
+    /// The source text of the line.
     pub text: String,
     pub step: Step,
 }
 
-/// Why a scenario failed, or cannot be read.
+/// The reason why a scenario failed or could not be parsed.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct Failure {
     pub file: String,
     pub line: usize,
-    /// The line itself, if it can be read at all.
+    /// The text of the failing line, if available.
     pub text: String,
     pub reason: String,
-    /// The transcript until then.
+    /// The transcript up to the failure.
     pub transcript: Vec<String>,
 }
 
-/// Reads a file and runs it, on a server of its own.
+/// Reads a scenario file and runs it on a new server.
 pub fn run_file(path: &Path, name: &str, nodes: usize) -> Result<(), Failure> {
     let text = std::fs::read_to_string(path).map_err(|error| Failure {
         file: name.to_owned(),
@@ -71,7 +71,7 @@ pub fn run_file(path: &Path, name: &str, nodes: usize) -> Result<(), Failure> {
     run_text(&text, name, nodes)
 }
 
-/// On so many servers, which are one.
+/// Runs a scenario on a new cluster of `nodes` nodes.
 pub fn run_text(text: &str, name: &str, nodes: usize) -> Result<(), Failure> {
     let scenario = parse(text, name)?;
     PANICS.with_borrow_mut(Vec::clear);
@@ -80,9 +80,9 @@ pub fn run_text(text: &str, name: &str, nodes: usize) -> Result<(), Failure> {
         .start_paused(true)
         .build();
     let outcome = runtime
-        .expect("a runtime")
+        .expect("failed to build the runtime")
         .block_on(Box::pin(run::run(&scenario, nodes)));
-    // A task that panics takes no other with it: without this nobody would notice.
+    // A panic ends only its own task, so it would go unnoticed without this check.
     let panics = PANICS.with_borrow_mut(std::mem::take);
     match (outcome, panics.is_empty()) {
         (Ok(()), true) => Ok(()),
@@ -99,11 +99,11 @@ pub fn run_text(text: &str, name: &str, nodes: usize) -> Result<(), Failure> {
 }
 
 thread_local! {
-    /// The panics of this thread, where the server of the scenario runs too.
+    /// Panics recorded on this thread, which also runs the scenario's server.
     static PANICS: RefCell<Vec<String>> = const { RefCell::new(Vec::new()) };
 }
 
-/// From now on a panic of the server's tasks is a failure of the scenario that they belong to.
+/// Installs a panic hook so that a panic in a server task fails the scenario.
 pub fn notice_panics() {
     std::panic::set_hook(Box::new(|panic| {
         PANICS.with_borrow_mut(|panics| panics.push(format!("the server panicked: {panic}")));
@@ -117,7 +117,7 @@ impl std::fmt::Display for Failure {
             writeln!(f, "    {line}")?;
         }
         if !self.transcript.is_empty() {
-            writeln!(f, "  what was said until then:")?;
+            writeln!(f, "  transcript:")?;
         }
         for line in &self.transcript {
             writeln!(f, "    {line}")?;

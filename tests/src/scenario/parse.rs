@@ -1,7 +1,7 @@
-//! Reads the text of a scenario.
+//! The scenario parser.
 //!
 //! ```text
-//! # What it proves, in a sentence, and where that is written.
+//! # The behaviour under test, in one sentence, and where it is specified.
 //! cast: romeo/orchard, nurse = juliet/chamber, stranger = nobody
 //! config:
 //!     limits.sessions_per_account = 2
@@ -14,7 +14,7 @@
 use super::step::{Act, Block, Step, step};
 use super::{Failure, Line, Part, Scenario};
 
-/// A comment of each scenario names one of these: what is not written anywhere cannot be proven.
+/// Every scenario must cite its specification in a comment, using one of these markers.
 const SOURCES: &[&str] = &["RFC ", "XEP-", "delivery: ", "docs/"];
 
 pub fn parse(text: &str, file: &str) -> Result<Scenario, Failure> {
@@ -48,14 +48,14 @@ pub fn parse(text: &str, file: &str) -> Result<Scenario, Failure> {
         return Err(fail(
             1,
             "",
-            "no comment says which section of an RFC or XEP it proves".into(),
+            "no comment cites the RFC or XEP section under test".into(),
         ));
     }
     if !scenario.lines.iter().any(|line| can_fail(&line.step)) {
         return Err(fail(
             1,
             "",
-            "nobody expects anything: it cannot fail".into(),
+            "the scenario has no expectation, so it cannot fail".into(),
         ));
     }
     Ok(scenario)
@@ -73,7 +73,7 @@ fn read(
             .map(|part| self::part(part.trim()))
             .collect::<Result<_, _>>()?;
         return match block {
-            Some(_) => Err("the cast stands on one line".into()),
+            Some(_) => Err("the cast must be on one line".into()),
             None => Ok(()),
         };
     }
@@ -122,14 +122,14 @@ fn can_fail(step: &Step) -> bool {
     }
 }
 
-/// `romeo/orchard`, `nurse = juliet@localhost/chamber`, `stranger = nobody`.
+/// Parses a cast entry: `romeo/orchard`, `nurse = juliet@localhost/chamber` or `stranger = nobody`.
 fn part(text: &str) -> Result<Part, String> {
     let (name, address) = match text.split_once('=') {
         Some((name, address)) => (Some(name.trim()), address.trim()),
         None => (None, text),
     };
     if address == "nobody" {
-        let name = name.ok_or("nobody needs a name: `stranger = nobody`")?;
+        let name = name.ok_or("an actor without an account needs a name: `stranger = nobody`")?;
         return Ok(Part {
             name: name.to_owned(),
             account: None,
@@ -144,7 +144,7 @@ fn part(text: &str) -> Result<Part, String> {
     let name = name.unwrap_or(local);
     if name.is_empty() || local.is_empty() || name.contains(' ') {
         return Err(format!(
-            "`{text}` is no part: write `romeo/orchard` or `nurse = juliet/chamber`"
+            "invalid cast entry `{text}`: write `romeo/orchard` or `nurse = juliet/chamber`"
         ));
     }
     Ok(Part {
@@ -154,7 +154,7 @@ fn part(text: &str) -> Result<Part, String> {
     })
 }
 
-/// A line at the margin, and the indented ones below it.
+/// An unindented line and the indented block below it.
 struct Paragraph<'a> {
     number: usize,
     line: &'a str,
@@ -169,7 +169,7 @@ fn paragraphs(text: &str) -> Result<Vec<Paragraph<'_>>, (usize, String)> {
         match (paragraphs.last_mut(), block) {
             (Some(last), block) if !last.line.starts_with('#') => last.block = block,
             (_, Some(block)) => {
-                return Err((block.line, "indented text belongs below a line".to_owned()));
+                return Err((block.line, "unexpected indented text".to_owned()));
             }
             (_, None) => {}
         }
@@ -218,15 +218,15 @@ mod tests {
         "# It is so. RFC 6121 section 1\ncast: romeo/orchard, nurse = juliet/chamber\n";
 
     fn error(body: &str) -> (usize, String) {
-        let failure = parse(&format!("{HEAD}{body}"), "a.scenario").expect_err("an error");
+        let failure = parse(&format!("{HEAD}{body}"), "a.scenario").expect_err("parsing should fail");
         (failure.line, failure.reason)
     }
 
     #[test]
-    fn a_play_is_read() {
+    fn scenario_is_parsed() {
         let body = "romeo and nurse connect\n\nromeo sends:\n    <message>\n      <body/>\n\n    </message>\n\n\
                     nurse receives nothing\n";
-        let scenario = parse(&format!("{HEAD}{body}"), "a.scenario").expect("a scenario");
+        let scenario = parse(&format!("{HEAD}{body}"), "a.scenario").expect("failed to parse");
         assert_eq!(
             scenario.cast[1].account.as_deref(),
             Some("juliet@localhost")
@@ -244,7 +244,7 @@ mod tests {
     }
 
     #[test]
-    fn errors_say_where_and_what() {
+    fn errors_report_line_and_cause() {
         assert_eq!(
             error("tybalt connects\nromeo receives nothing\n"),
             (3, "`tybalt` is not in the cast".into())
@@ -255,15 +255,15 @@ mod tests {
         );
         assert_eq!(
             error("romeo dances\n").1.split(':').next(),
-            Some("nobody knows how to `dances`")
+            Some("unknown action `dances`")
         );
         assert_eq!(
             error("romeo connects\n    <x/>\n").1,
-            "nothing is done with the indented text of line 4"
+            "unexpected indented text at line 4"
         );
         assert_eq!(
             error("time passes: soon\n").1,
-            "`soon` is no time: write 300ms, 30s, 10min or 2h"
+            "invalid duration `soon`: write 300ms, 30s, 10min or 2h"
         );
         assert!(
             error("romeo receives\n    <a><b></a>\n")
@@ -272,10 +272,10 @@ mod tests {
         );
         assert_eq!(
             error("romeo connects\n").1,
-            "nobody expects anything: it cannot fail"
+            "the scenario has no expectation, so it cannot fail"
         );
         let unsourced =
-            parse("cast: romeo\nromeo receives nothing\n", "a.scenario").expect_err("an error");
-        assert!(unsourced.reason.contains("which section"));
+            parse("cast: romeo\nromeo receives nothing\n", "a.scenario").expect_err("parsing should fail");
+        assert!(unsourced.reason.contains("RFC or XEP section"));
     }
 }

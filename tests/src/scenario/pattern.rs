@@ -1,13 +1,14 @@
-//! Patterns that stanzas have to match.
+//! Matching of stanzas against patterns.
 //!
-//! Attributes and children that a pattern lists must be there; what it does not list may be there,
-//! unless the match is exact. `<not>..</not>` holds children that must not be there; with `<only/>` an
-//! element has no children and no text but those that are listed.
+//! The attributes and children that a pattern lists must be present. Others are allowed unless the
+//! match is exact. `<not>..</not>` lists children that must be absent. With `<only/>`, an element
+//! may have only the listed children and text.
 
 use super::words::{Known, Wanted, wanted};
 use crate::xml::Node;
 
-/// Does it match? What `{new name}` stands for is known behind it. `Err`: why it does not.
+/// Matches `got` against `pattern`. On success, `{new name}` captures are added to `known`. The
+/// error describes the mismatch.
 pub fn matches(pattern: &Node, got: &Node, exact: bool, known: &mut Known) -> Result<(), String> {
     if (&pattern.name, &pattern.ns) != (&got.name, &got.ns) {
         return Err(format!(
@@ -71,7 +72,7 @@ fn text(pattern: &Node, got: &Node, only: bool, known: &mut Known) -> Result<(),
         (false, _) => value(&expected, found.as_deref(), &what, known),
         (true, false) => Ok(()),
         (true, true) => match found {
-            Some(found) => Err(format!("{what} is '{found}', and there should be none")),
+            Some(found) => Err(format!("{what} is '{found}', but should be empty")),
             None => Ok(()),
         },
     }
@@ -83,12 +84,12 @@ fn value(expected: &str, found: Option<&str>, what: &str, known: &mut Known) -> 
         return if expected == Wanted::Absent {
             Ok(())
         } else {
-            Err(format!("{what} is not there"))
+            Err(format!("{what} is missing"))
         };
     };
     match expected {
         Wanted::Any => Ok(()),
-        Wanted::Absent => Err(format!("{what} is there: '{found}'")),
+        Wanted::Absent => Err(format!("{what} should be absent, but is '{found}'")),
         Wanted::New(name) => {
             known.insert(name, found.to_owned());
             Ok(())
@@ -97,14 +98,14 @@ fn value(expected: &str, found: Option<&str>, what: &str, known: &mut Known) -> 
         Wanted::Other(_) => Ok(()),
         Wanted::Date => match is_date(found) {
             true => Ok(()),
-            false => Err(format!("{what} is '{found}', which is no date of XEP-0082")),
+            false => Err(format!("{what} is '{found}', which is not an XEP-0082 date")),
         },
         Wanted::Exactly(expected) if expected == found => Ok(()),
         Wanted::Exactly(expected) => Err(format!("{what} is '{found}', not '{expected}'")),
     }
 }
 
-/// `2026-11-21T12:00:00.123Z`, with or without the fraction.
+/// Returns whether `text` has the form `2026-11-21T12:00:00.123Z`, with an optional fraction.
 fn is_date(text: &str) -> bool {
     let shape: String = text
         .chars()
@@ -159,7 +160,7 @@ fn children(
     Ok(())
 }
 
-/// Gives each listed child one of its own among those found.
+/// Assigns a distinct found child to each listed child, with backtracking.
 fn assign(
     listed: &[&Node],
     found: &[&Node],
@@ -185,7 +186,7 @@ fn assign(
     false
 }
 
-/// The likeliest reason why the listed children are not all there.
+/// Returns the most likely reason why the listed children did not all match.
 fn missing(listed: &[&Node], found: &[&Node], got: &Node, exact: bool, known: &Known) -> String {
     for child in listed {
         let namesakes: Vec<&&Node> = found
@@ -201,7 +202,7 @@ fn missing(listed: &[&Node], found: &[&Node], got: &Node, exact: bool, known: &K
             (1, Err(reason)) => return reason,
             _ if tries.clone().all(|tried| tried.is_err()) => {
                 return format!(
-                    "none of the {} {} is {child}",
+                    "none of the {} {} matches {child}",
                     namesakes.len(),
                     opening(child)
                 );
@@ -210,7 +211,7 @@ fn missing(listed: &[&Node], found: &[&Node], got: &Node, exact: bool, known: &K
         }
     }
     format!(
-        "<{}/> has not as many children of one kind as are listed",
+        "<{}/> has fewer matching children than the pattern lists",
         got.name
     )
 }
@@ -222,8 +223,8 @@ mod tests {
 
     fn check(pattern: &str, got: &str) -> Result<Known, String> {
         let (pattern, got) = (
-            elements(pattern).expect("a pattern"),
-            elements(got).expect("a stanza"),
+            elements(pattern).expect("invalid pattern"),
+            elements(got).expect("invalid stanza"),
         );
         let mut known = Known::from([("id".to_owned(), "m1".to_owned())]);
         matches(&pattern[0], &got[0], false, &mut known).map(|()| known)
@@ -234,7 +235,7 @@ mod tests {
         </message>";
 
     #[test]
-    fn what_is_listed_must_be_there() {
+    fn listed_attributes_and_children_are_required() {
         assert!(check("<message id='{id}'><body>Hark</body></message>", GOT).is_ok());
         assert_eq!(
             check("<message id='m2'/>", GOT).unwrap_err(),
@@ -242,7 +243,7 @@ mod tests {
         );
         assert_eq!(
             check("<message to='x'/>", GOT).unwrap_err(),
-            "the attribute to of <message/> is not there"
+            "the attribute to of <message/> is missing"
         );
         assert_eq!(
             check("<message><body>Lo</body></message>", GOT).unwrap_err(),
@@ -257,7 +258,7 @@ mod tests {
     }
 
     #[test]
-    fn children_are_matched_one_by_one() {
+    fn each_listed_child_matches_a_distinct_child() {
         assert!(
             check(
                 "<message><x xmlns='u' n='2'/><x xmlns='u' n='{new n}'/></message>",
@@ -280,7 +281,7 @@ mod tests {
     }
 
     #[test]
-    fn what_must_not_be_there() {
+    fn not_none_and_only_reject_extra_content() {
         assert!(
             check(
                 "<message><not><delay xmlns='urn:xmpp:delay'/></not></message>",
@@ -305,7 +306,7 @@ mod tests {
     }
 
     #[test]
-    fn dates() {
+    fn only_utc_timestamps_are_dates() {
         assert!(is_date("2026-11-21T12:00:00Z"));
         assert!(is_date("2026-11-21T12:00:00.5Z"));
         assert!(!is_date("2026-11-21T12:00:00+01:00"));

@@ -1,11 +1,12 @@
-//! How an actor asks for events, where capabilities are not what a scenario is about.
+//! Actor step that requests PEP notifications, for scenarios that do not test Entity Capabilities.
 
 use super::run::{Done, Run};
 use crate::actor::is_presence;
 use crate::xml::CLIENT;
 
 impl Run {
-    /// By a hash function that no server knows, so that each actor is asked.
+    /// Advertises `+notify` for the nodes. The hash function is unknown, so the server queries each
+    /// actor.
     pub(super) async fn want_nodes(&mut self, name: &str, nodes: &str) -> Done {
         if self.role(name)?.connection.is_none() {
             self.log_in(name).await?;

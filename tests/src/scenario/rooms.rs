@@ -1,4 +1,4 @@
-//! How an actor gets into a room and configures it, where that is not what a scenario is about.
+//! Actor steps that join and configure a MUC room, for scenarios that need a room only as setup.
 
 use super::run::{Done, Run, unexpected};
 use crate::actor::is_presence;
@@ -8,7 +8,8 @@ const MUC: &str = "http://jabber.org/protocol/muc";
 const MUC_USER: &str = "http://jabber.org/protocol/muc#user";
 
 impl Run {
-    /// The actor's name is the nick. A room that is new is unlocked, and its address is `{room}` from now on.
+    /// Joins a room with the actor's name as nickname, and unlocks the room if it is new. Stores
+    /// the room's JID as `{room}`.
     pub(super) async fn enter_room(&mut self, name: &str, room: &str) -> Done {
         if self.role(name)?.connection.is_none() {
             self.log_in(name).await?;
@@ -28,7 +29,7 @@ impl Run {
                 {
                     created |= statuses(&node).any(|code| code == "201");
                 }
-                other => return Err(unexpected("occupants, and the subject", other.as_ref())),
+                other => return Err(unexpected("occupant presence or the subject", other.as_ref())),
             }
         }
         if created {
@@ -37,7 +38,8 @@ impl Run {
         self.all_pass_over(is_presence).await
     }
 
-    /// The phrase is `ROOM [FIELD=VALUE ..]`, with fields as they are named behind `muc#roomconfig_`.
+    /// Configures a room. `phrase` is `ROOM [FIELD=VALUE ..]`, with field names that omit the
+    /// prefix `muc#roomconfig_`.
     pub(super) async fn configure_room(&mut self, name: &str, phrase: &str) -> Done {
         let mut words = phrase.split(' ');
         let room = words.next().unwrap_or_default();

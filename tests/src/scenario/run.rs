@@ -1,4 +1,4 @@
-//! Runs a scenario: who does what, on a server of its own, in paused time.
+//! Executes a scenario's steps on a new server, in paused time.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -16,10 +16,10 @@ use crate::actor::{Connection, Managed};
 use crate::test_server::TestServer;
 use crate::xml::{self, Heard};
 
-/// Lines of the transcript that a failure shows.
+/// Number of transcript lines shown in a failure.
 const SHOWN_LINES: usize = 40;
 
-/// An actor's part, and where he is in it.
+/// An actor's identity and current state.
 pub(super) struct Role {
     pub(super) part: Part,
     pub(super) connection: Option<Connection>,
@@ -38,7 +38,7 @@ pub(super) struct Run {
 
 pub(super) type Done = Result<(), String>;
 
-/// On so many servers, which are one.
+/// Runs a scenario on a cluster of `nodes` nodes.
 pub(super) async fn run(scenario: &Scenario, nodes: usize) -> Result<(), Failure> {
     let nowhere = Line {
         number: scenario.config.0.max(1),
@@ -80,7 +80,7 @@ impl Run {
         for part in &scenario.cast {
             if let Some(account) = &part.account {
                 let account = bare(account)?;
-                // Several parts may be played by one account.
+                // Several actors may share one account.
                 let known = roles
                     .values()
                     .any(|r: &Role| r.part.account == part.account);
@@ -275,7 +275,7 @@ impl Run {
         }
     }
 
-    /// Says it on his connection, and counts what XEP-0198 counts.
+    /// Sends text on the actor's connection, and counts its stanzas for XEP-0198.
     pub(super) async fn say(&mut self, name: &str, text: &str) -> Done {
         self.note(name, ">", text);
         let stanzas = xml::elements(text).unwrap_or_default();
@@ -322,7 +322,8 @@ impl Run {
     }
 }
 
-/// Each of these series has its value; what is not listed of a metric that is has not been counted.
+/// Checks that each expected series has its value, and that all other series of the same metrics
+/// are zero.
 fn counts(page: &str, expected: &str) -> Done {
     let expected: Vec<&str> = expected
         .lines()

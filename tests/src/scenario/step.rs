@@ -1,4 +1,4 @@
-//! One line of a scenario, and what it means.
+//! Parsing of one scenario line into a step.
 
 use std::net::IpAddr;
 use std::time::Duration;
@@ -21,7 +21,7 @@ pub enum Step {
         who: Vec<String>,
         act: Act,
     },
-    /// Rosters that are there before anybody looks: `owner` has `contact` with this subscription.
+    /// Roster setup: `owner` has `contact` with this subscription.
     Know {
         owner: String,
         contact: String,
@@ -42,16 +42,16 @@ pub enum Act {
     OpenStream {
         to: Option<String>,
     },
-    /// A header of his own words, on the connection that he has; nothing is received.
+    /// Sends a custom stream header on the existing connection, without reading a reply.
     RestartStream {
         block: Block,
         how: How,
     },
-    /// A stream, PLAIN, and the stream behind it with its features.
+    /// Opens a stream, authenticates with PLAIN, restarts the stream and reads its features.
     Authenticate,
-    /// That, and a resource; no presence.
+    /// Authenticates and binds a resource, without sending presence.
     Connect,
-    /// That, and presence; what it brought of others' presence is passed over.
+    /// Connects and sends presence. The resulting presence stanzas are discarded.
     BeOnline {
         priority: Option<i8>,
     },
@@ -62,7 +62,7 @@ pub enum Act {
     FetchRoster,
     FetchBlockList,
     EnterRoom(String),
-    /// The room, and a `FIELD=VALUE` for each field of its form.
+    /// The room name, followed by `FIELD=VALUE` for each form field.
     ConfigureRoom(String),
     WantNodes(String),
     Send {
@@ -74,17 +74,17 @@ pub enum Act {
         mode: Mode,
     },
     ReceiveNothing,
-    /// The header of the server's stream, as an element.
+    /// Expects the server's stream header, matched as an element.
     ReceiveHeader {
         pattern: Node,
     },
-    /// Everything that comes is passed over.
+    /// Skips the final check for unexpected input.
     Disregard,
-    /// From now on presence is passed over.
+    /// Discards all further presence.
     IgnorePresence,
     Cut,
     CloseStream,
-    /// Closes the stream and waits for the end, whatever comes until then.
+    /// Closes the stream and discards input until the connection closes.
     LogOut,
     Resume {
         h: Option<u32>,
@@ -96,31 +96,31 @@ pub enum Act {
         with: Option<String>,
     },
     ConnectionEnds,
-    /// The same, whatever comes before it.
+    /// Like `ConnectionEnds`, but discards any input before the end.
     BeDisconnected,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub enum How {
     AsItStands,
-    /// So many times, `{n}` counting from 1.
+    /// Repeats the text, with `{n}` counting from 1.
     Times(u32),
     ByteByByte,
-    /// The lines joined, `\x04` and the like being bytes.
+    /// Joins the lines, and decodes escapes such as `\x04` to bytes.
     Raw,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub enum Mode {
     InOrder,
-    /// Nothing may be there that is not listed.
+    /// Allows no content that the pattern does not list.
     Exactly,
     InAnyOrder,
     /// One stanza that matches any of the patterns.
     OneOf,
-    /// As many as come of those that match any of them, none too.
+    /// Zero or more stanzas that each match any of the patterns.
     MayBe,
-    /// Again and again, `{n}` counting from 1.
+    /// Repeats the patterns, with `{n}` counting from 1.
     Times(u32),
 }
 
@@ -139,15 +139,15 @@ pub enum OnServer {
     Stop,
     StartAgain,
     Reload(Block),
-    /// Each line a series of `/metrics` and its value.
+    /// Expected metrics: one `/metrics` series and its value per line.
     Counts(Block),
 }
 
-/// The meaning of a line. `Err` is a sentence for the author.
+/// Parses a line. The error is a message for the scenario's author.
 pub fn step(line: &str, block: Option<Block>) -> Result<Step, String> {
     let line = line.trim_end_matches(':').trim_end();
     let mut block = block;
-    let step = match line.split_once(' ').ok_or("a line says who does what")? {
+    let step = match line.split_once(' ').ok_or("expected a subject and an action")? {
         ("time", rest) => {
             let time = rest
                 .strip_prefix("passes:")
@@ -163,7 +163,7 @@ pub fn step(line: &str, block: Option<Block>) -> Result<Step, String> {
     };
     match block {
         Some(block) => Err(format!(
-            "nothing is done with the indented text of line {}",
+            "unexpected indented text at line {}",
             block.line
         )),
         None => Ok(step),
@@ -190,12 +190,13 @@ fn people(line: &str, block: &mut Option<Block>) -> Result<Step, String> {
     })
 }
 
-/// `romeo, juliet and nurse` and what they do. `romeo's stream` is romeo's too.
+/// Splits a line into its actors (`romeo, juliet and nurse`) and their action. In `romeo's stream`,
+/// the actor is `romeo`.
 fn subjects(line: &str) -> Result<(Vec<String>, String), String> {
     let mut who = Vec::new();
     let mut rest = line;
     loop {
-        let (name, behind) = rest.split_once(' ').ok_or("a line says who does what")?;
+        let (name, behind) = rest.split_once(' ').ok_or("expected a subject and an action")?;
         let listed = name.strip_suffix(',');
         let owner = name.strip_suffix("'s");
         who.push(listed.or(owner).unwrap_or(name).to_owned());
@@ -231,7 +232,7 @@ fn act(phrase: &str, block: &mut Option<Block>) -> Result<Act, String> {
         ("is", _) if rest.starts_with("online with priority ") => {
             let priority = rest["online with priority ".len()..].parse();
             Ok(Act::BeOnline {
-                priority: Some(priority.map_err(|_| "a priority is -128 to 127")?),
+                priority: Some(priority.map_err(|_| "the priority must be between -128 and 127")?),
             })
         }
         ("is", "disconnected") => Ok(Act::BeDisconnected),
@@ -262,7 +263,7 @@ fn act(phrase: &str, block: &mut Option<Block>) -> Result<Act, String> {
         }),
         ("connection", "ends") => Ok(Act::ConnectionEnds),
         _ => Err(format!(
-            "nobody knows how to `{phrase}`: tests/scenarios/README.md says what can be done"
+            "unknown action `{phrase}`: see tests/scenarios/README.md"
         )),
     }
 }
@@ -293,7 +294,7 @@ fn singular(verb: &str) -> &str {
         .map_or(verb, |(_, singular)| singular)
 }
 
-/// `a connection [to the starttls port] [from ADDRESS]`.
+/// Parses `a connection [to the starttls port] [from ADDRESS]`.
 fn open_connection(phrase: &str) -> Result<Act, String> {
     let mut rest = phrase.strip_prefix("a connection").unwrap_or(phrase);
     let mut port = TlsMode::None;
@@ -304,7 +305,7 @@ fn open_connection(phrase: &str) -> Result<Act, String> {
         Some(address) => Some(
             address
                 .parse()
-                .map_err(|_| format!("{address} is no address"))?,
+                .map_err(|_| format!("{address} is not an IP address"))?,
         ),
         None if rest.is_empty() => None,
         None => {
@@ -355,7 +356,7 @@ fn receive(how: &str, block: &mut Option<Block>) -> Result<Act, String> {
         ("a header", 1) => Ok(Act::ReceiveHeader {
             pattern: patterns.remove(0),
         }),
-        ("a header", _) => Err("a header is one element, closed by `/>`".into()),
+        ("a header", _) => Err("a header must be one element, closed by `/>`".into()),
         _ => Ok(Act::Receive { patterns, mode }),
     }
 }
@@ -414,7 +415,7 @@ fn on_store(phrase: &str) -> Result<OnStore, String> {
     }
     match phrase {
         "heals" => Ok(OnStore::Heal),
-        _ => Err(format!("the store does not know how to `{phrase}`")),
+        _ => Err(format!("unknown store action `{phrase}`")),
     }
 }
 
@@ -424,17 +425,17 @@ fn on_server(phrase: &str, block: &mut Option<Block>) -> Result<OnServer, String
         "starts again" => Ok(OnServer::StartAgain),
         "reloads" => Ok(OnServer::Reload(taken(block)?)),
         "counts" => Ok(OnServer::Counts(taken(block)?)),
-        _ => Err(format!("the server does not know how to `{phrase}`")),
+        _ => Err(format!("unknown server action `{phrase}`")),
     }
 }
 
-/// `300ms`, `30s`, `10min`, `2h`.
+/// Parses a duration such as `300ms`, `30s`, `10min` or `2h`.
 fn duration(text: &str) -> Result<Duration, String> {
     let unit = text
         .find(|c: char| !c.is_ascii_digit())
         .unwrap_or(text.len());
     let number: Option<u64> = text[..unit].parse().ok();
-    let wrong = || format!("`{text}` is no time: write 300ms, 30s, 10min or 2h");
+    let wrong = || format!("invalid duration `{text}`: write 300ms, 30s, 10min or 2h");
     let number = number.ok_or_else(wrong)?;
     match text[unit..].trim() {
         "ms" => Ok(Duration::from_millis(number)),

@@ -1,30 +1,30 @@
-//! Words in braces: what a scenario writes where a value is not known when it is written.
+//! Placeholders in braces, for values that are known only when the scenario runs.
 
 use std::collections::HashMap;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD as BASE64;
 
-/// Values that a scenario has come to know, by name.
+/// The values captured so far, by name.
 pub type Known = HashMap<String, String>;
 
 /// The expected value of an attribute or a text.
 #[derive(Debug, PartialEq)]
 pub enum Wanted {
-    /// There, whatever it is.
+    /// Present, with any value.
     Any,
-    /// Not there.
+    /// Not present.
     Absent,
-    /// There, and to be remembered by this name.
+    /// Present, and captured under this name.
     New(String),
-    /// There, and something else.
+    /// Present, and different from this value.
     Other(String),
-    /// A date and time by XEP-0082.
+    /// An XEP-0082 timestamp.
     Date,
     Exactly(String),
 }
 
-/// Replaces `{name}`, `{base64 ..}` and `{repeat N ..}`; `{{` and `}}` are braces.
+/// Expands `{name}`, `{base64 ..}` and `{repeat N ..}`. `{{` and `}}` are literal braces.
 pub fn fill(text: &str, known: &Known) -> Result<String, String> {
     let mut filled = String::with_capacity(text.len());
     let mut rest = text;
@@ -38,7 +38,7 @@ pub fn fill(text: &str, known: &Known) -> Result<String, String> {
             continue;
         }
         let end = rest.find('}').filter(|_| brace == "{");
-        let end = end.ok_or_else(|| format!("a single {brace} (write it twice to mean itself)"))?;
+        let end = end.ok_or_else(|| format!("unmatched {brace} (double it for a literal brace)"))?;
         filled.push_str(&word(&rest[..end], known)?);
         rest = &rest[end + 1..];
     }
@@ -62,17 +62,17 @@ fn word(word: &str, known: &Known) -> Result<String, String> {
     known
         .get(word)
         .cloned()
-        .ok_or_else(|| format!("nobody knows what {{{word}}} is"))
+        .ok_or_else(|| format!("unknown placeholder {{{word}}}"))
 }
 
-/// Inside `{base64 ..}` a name stands in angle brackets.
+/// Expands names inside `{base64 ..}`, where they are written in angle brackets.
 fn fill_names(text: &str, known: &Known) -> String {
     known.iter().fold(text.to_owned(), |text, (name, value)| {
         text.replace(&format!("<{name}>"), value)
     })
 }
 
-/// The meaning of a pattern's value.
+/// Parses the expected value of a pattern's attribute or text.
 pub fn wanted(text: &str, known: &Known) -> Result<Wanted, String> {
     match text {
         "{any}" => return Ok(Wanted::Any),
@@ -90,13 +90,13 @@ pub fn wanted(text: &str, known: &Known) -> Result<Wanted, String> {
     }
 }
 
-/// Bytes as Rust writes them: `\n \r \t \\ \0 \xFF \u{..}`.
+/// Decodes Rust-style escapes: `\n \r \t \\ \0 \xFF \u{..}`.
 pub fn unescape(text: &str) -> Result<Vec<u8>, String> {
     let mut bytes = Vec::with_capacity(text.len());
     let mut rest = text;
     while let Some((plain, behind)) = rest.split_once('\\') {
         bytes.extend_from_slice(plain.as_bytes());
-        let kind = behind.chars().next().ok_or("a \\ at the end")?;
+        let kind = behind.chars().next().ok_or("trailing \\")?;
         rest = &behind[kind.len_utf8()..];
         match kind {
             'n' => bytes.push(b'\n'),
@@ -105,21 +105,21 @@ pub fn unescape(text: &str) -> Result<Vec<u8>, String> {
             '0' => bytes.push(0),
             '\\' => bytes.push(b'\\'),
             'x' => {
-                let digits = rest.get(..2).ok_or("\\x wants two digits")?;
-                bytes.push(u8::from_str_radix(digits, 16).map_err(|_| "\\x wants two digits")?);
+                let digits = rest.get(..2).ok_or("\\x requires two digits")?;
+                bytes.push(u8::from_str_radix(digits, 16).map_err(|_| "\\x requires two digits")?);
                 rest = &rest[2..];
             }
             'u' => {
                 let digits = rest.strip_prefix('{').and_then(|rest| rest.split_once('}'));
-                let (digits, behind) = digits.ok_or("\\u wants {digits}")?;
+                let (digits, behind) = digits.ok_or("\\u requires {digits}")?;
                 let code = u32::from_str_radix(digits, 16)
                     .ok()
                     .and_then(char::from_u32);
                 bytes
-                    .extend_from_slice(code.ok_or("\\u wants a character")?.to_string().as_bytes());
+                    .extend_from_slice(code.ok_or("\\u requires a valid character")?.to_string().as_bytes());
                 rest = behind;
             }
-            other => return Err(format!("\\{other} means nothing")),
+            other => return Err(format!("unknown escape \\{other}")),
         }
     }
     bytes.extend_from_slice(rest.as_bytes());
@@ -131,7 +131,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn names_are_filled_in() {
+    fn placeholders_are_expanded() {
         let known = Known::from([("id".to_owned(), "17".to_owned())]);
         assert_eq!(
             fill("<a id='{id}'/>{{x}}", &known).as_deref(),
@@ -144,7 +144,7 @@ mod tests {
         );
         assert_eq!(
             fill("{who}", &known).unwrap_err(),
-            "nobody knows what {who} is"
+            "unknown placeholder {who}"
         );
         assert!(fill("a { b", &known).is_err());
         assert_eq!(wanted("{new x}", &known), Ok(Wanted::New("x".into())));

@@ -1,11 +1,12 @@
-//! Latencies in buckets whose width grows with the value: at most 1/64 wrong, from a nanosecond to hours.
+//! A log-linear latency histogram, with a relative error of at most 1/64 from a nanosecond to
+//! hours.
 
 use serde::Serialize;
 
-/// Each power of two is divided into so many buckets.
+/// Number of buckets per power of two.
 const PARTS: u64 = 64;
 const PARTS_BITS: u32 = PARTS.trailing_zeros();
-/// Values up to 2^44 ns, some five hours; what is larger counts as that.
+/// Covers values up to 2^44 ns (about five hours). Larger values go into the last bucket.
 const BUCKETS: usize = 39 * PARTS as usize;
 
 #[derive(Clone)]
@@ -48,7 +49,7 @@ impl Histogram {
         self.largest = self.largest.max(nanoseconds);
     }
 
-    /// The upper end of the bucket in which the value at this fraction lies.
+    /// Returns the upper bound of the bucket that contains this quantile.
     pub fn quantile(&self, fraction: f64) -> u64 {
         let rank = ((self.total as f64 * fraction).ceil() as u64).clamp(1, self.total.max(1));
         let mut seen = 0;
@@ -61,7 +62,7 @@ impl Histogram {
         self.largest
     }
 
-    /// None if nothing was recorded.
+    /// Returns the summary, or `None` if nothing was recorded.
     pub fn latency(&self) -> Option<Latency> {
         if self.total == 0 {
             return None;
@@ -79,8 +80,8 @@ impl Histogram {
     }
 }
 
-/// Values below [`PARTS`] have a bucket each; above, the highest bit chooses the row and the next six the
-/// place.
+/// Returns a value's bucket. Values below [`PARTS`] have one each. For larger values, the highest
+/// bit selects the row and the next six bits the column.
 fn bucket_of(value: u64) -> usize {
     if value < PARTS {
         return value as usize;
@@ -103,7 +104,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_value_lies_in_its_bucket_and_the_bucket_is_narrow() {
+    fn buckets_contain_their_values_within_the_error_bound() {
         for value in
             (0..40).flat_map(|power| [1u64 << power, (1 << power) + 1, (1 << power) * 5 / 3])
         {
@@ -118,7 +119,7 @@ mod tests {
     }
 
     #[test]
-    fn quantiles_of_a_thousand_values() {
+    fn quantiles_are_within_the_error_bound() {
         let mut histogram = Histogram::new();
         (1..=1000).for_each(|value| histogram.record(value * 1000));
         let latency = histogram.latency().unwrap();
@@ -136,7 +137,7 @@ mod tests {
     }
 
     #[test]
-    fn nothing_recorded_is_no_latency() {
+    fn empty_histogram_has_no_latency() {
         assert!(Histogram::new().latency().is_none());
     }
 }

@@ -1,4 +1,4 @@
-//! What all sessions of a run count together.
+//! Counters and histograms shared by all sessions of a run.
 
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -6,15 +6,16 @@ use std::time::Instant;
 
 use super::histogram::Histogram;
 
-/// So many different troubles are told in words; the rest are only counted.
+/// Maximum number of error messages kept. Further errors are only counted.
 const MOST_TROUBLES: usize = 5;
 
 pub struct Meter {
     /// A random number that every stanza of this run carries.
     pub run: u32,
     epoch: Instant,
-    /// The measured interval, in nanoseconds since the epoch. Messages that were to be sent within it have
-    /// their latency recorded, however late they arrive: slow ones must not drop out at the end.
+    /// The measured interval, in nanoseconds since the epoch. Latency is recorded for every message
+    /// that was due within it, however late it arrives, so that slow messages at the end are not
+    /// omitted.
     begin: AtomicU64,
     end: AtomicU64,
     sent: AtomicU64,
@@ -43,7 +44,7 @@ impl Meter {
         }
     }
 
-    /// Nanoseconds since the run's epoch.
+    /// Returns the nanoseconds since the run's epoch.
     pub fn now(&self) -> u64 {
         u64::try_from(self.epoch.elapsed().as_nanos()).unwrap_or(u64::MAX)
     }
@@ -52,12 +53,12 @@ impl Meter {
         self.begin.store(self.now(), Ordering::Relaxed);
     }
 
-    /// From here on nobody sends anything new.
+    /// Ends the measured interval. Talkers send no new messages after this.
     pub fn end(&self) {
         self.end.store(self.now(), Ordering::Relaxed);
     }
 
-    /// When sending ends, or the end of time while that is not known.
+    /// Returns the time when sending ended, or `u64::MAX` if it has not.
     pub fn end_of_sending(&self) -> u64 {
         self.end.load(Ordering::Relaxed)
     }
@@ -70,7 +71,7 @@ impl Meter {
         self.sent.load(Ordering::Relaxed)
     }
 
-    /// Counts stanzas that arrived for the first time, each with the time when it was to be sent.
+    /// Counts first deliveries, given the intended send time of each.
     pub fn count_arrived(&self, now: u64, sent_at: &[u64]) {
         self.arrived
             .fetch_add(sent_at.len() as u64, Ordering::Relaxed);
@@ -81,12 +82,12 @@ impl Meter {
         self.arrived.load(Ordering::Relaxed)
     }
 
-    /// How late the tool itself was: messages that it wrote now and should have written then.
+    /// Records the tool's own lag for messages that were due at `intended` and written at `now`.
     pub fn count_late(&self, now: u64, intended: &[u64]) {
         self.record(&self.lateness, now, intended);
     }
 
-    /// A stanza of an earlier run.
+    /// Counts a stanza from an earlier run.
     pub fn count_stale(&self) {
         self.stale.fetch_add(1, Ordering::Relaxed);
     }
@@ -95,7 +96,7 @@ impl Meter {
         self.stale.load(Ordering::Relaxed)
     }
 
-    /// Something that must not happen: a bounced message, a session that was lost.
+    /// Records an error, such as a bounced message or a lost session.
     pub fn trouble(&self, text: impl FnOnce() -> String) {
         self.errors.fetch_add(1, Ordering::Relaxed);
         if let Ok(mut troubles) = self.troubles.lock()
@@ -149,7 +150,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_what_was_to_be_sent_within_the_interval_is_timed() {
+    fn only_messages_due_within_the_interval_are_timed() {
         let meter = Meter::new();
         meter.count_arrived(meter.now(), &[0]);
         meter.begin();

@@ -1,4 +1,4 @@
-//! What is counted and timed, and how it is told.
+//! Measurement and reporting.
 
 pub mod histogram;
 pub mod meter;

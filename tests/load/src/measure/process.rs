@@ -7,21 +7,22 @@ use serde::Serialize;
 
 use crate::error::{LoadError, Result};
 
-/// The unit of the times in `/proc/PID/stat`: USER_HZ, which is 100 on every Linux of today.
+/// The unit of the times in `/proc/PID/stat`. USER_HZ is 100 on current Linux systems.
 const MICROSECONDS_PER_TICK: u64 = 10_000;
 
-/// Which process to read.
+/// The ID of a process to measure.
 #[derive(Clone, Copy)]
 pub struct Process(pub u32);
 
-/// The server, and the database that it has beside it, whose time is told apart.
+/// The server process and, optionally, its database, whose CPU time is reported separately.
 #[derive(Clone, Copy)]
 pub struct Measured {
     pub server: Process,
     pub database: Option<Process>,
 }
 
-/// CPU time since the process began, of all its threads and descendants, those that ended included.
+/// CPU time since a process started, including all its threads and descendants, even those that
+/// have exited.
 #[derive(Clone, Copy, Default, Debug)]
 pub struct CpuTime {
     pub user_us: u64,
@@ -30,9 +31,9 @@ pub struct CpuTime {
 
 #[derive(Clone, Copy, Default, Debug, PartialEq, Eq, Serialize)]
 pub struct Memory {
-    /// Resident set.
+    /// Resident set size.
     pub rss_kib: u64,
-    /// Proportional set, which counts shared pages once; none where the kernel does not let us read it.
+    /// Proportional set size, which counts shared pages once. `None` if it is not readable.
     pub pss_kib: Option<u64>,
 }
 
@@ -68,7 +69,7 @@ impl Process {
         Ok(Memory { rss_kib, pss_kib })
     }
 
-    /// The process itself and whatever descends from it.
+    /// Returns the process and all its descendants.
     fn tree(self, table: &[StatLine]) -> Result<Vec<&StatLine>> {
         let mut children: HashMap<u32, Vec<&StatLine>> = HashMap::new();
         for line in table {
@@ -76,7 +77,7 @@ impl Process {
         }
         let root = table.iter().find(|line| line.pid == self.0);
         let root =
-            root.ok_or_else(|| LoadError::File(format!("there is no process {}", self.0)))?;
+            root.ok_or_else(|| LoadError::File(format!("no such process: {}", self.0)))?;
         let mut tree = vec![root];
         let mut visited = 0;
         while let Some(line) = tree.get(visited) {
@@ -89,7 +90,7 @@ impl Process {
 }
 
 impl CpuTime {
-    /// What all processes of this machine together used; none where the kernel does not tell.
+    /// Returns the CPU time used by the whole machine, or `None` if `/proc/stat` is unavailable.
     pub fn of_machine() -> Option<CpuTime> {
         machine_time(&fs::read_to_string("/proc/stat").ok()?)
     }
@@ -106,7 +107,7 @@ impl CpuTime {
     }
 }
 
-/// How many files this process may open.
+/// Returns this process's limit on open files.
 pub fn open_files_limit() -> Option<usize> {
     let limits = fs::read_to_string("/proc/self/limits").ok()?;
     let line = limits
@@ -130,17 +131,18 @@ fn process_table() -> Result<Vec<StatLine>> {
     let pids = entries
         .flatten()
         .filter_map(|entry| entry.file_name().to_str()?.parse::<u32>().ok());
-    // A process may end between the listing and the reading.
+    // A process may exit between listing and reading.
     Ok(pids
         .filter_map(|pid| read_stat(&fs::read_to_string(format!("/proc/{pid}/stat")).ok()?))
         .collect())
 }
 
-/// proc(5): the second field is the command in parentheses, and may itself hold spaces and parentheses.
+/// Parses a stat line. The second field is the command in parentheses, which may itself contain
+/// spaces and parentheses (proc(5)).
 fn read_stat(line: &str) -> Option<StatLine> {
     let (pid, rest) = line.split_once(" (")?;
     let fields: Vec<&str> = rest.rsplit_once(") ")?.1.split_whitespace().collect();
-    // The first of `fields` is number 3 of the manual.
+    // `fields` starts at field 3 of proc(5).
     let number = |index: usize| fields.get(index - 3)?.parse::<u64>().ok();
     Some(StatLine {
         pid: pid.parse().ok()?,
@@ -152,7 +154,7 @@ fn read_stat(line: &str) -> Option<StatLine> {
     })
 }
 
-/// proc(5): user, nice, system, idle, iowait, irq, softirq.
+/// Parses the `cpu` line: user, nice, system, idle, iowait, irq, softirq (proc(5)).
 fn machine_time(stat: &str) -> Option<CpuTime> {
     let line = stat.lines().find_map(|line| line.strip_prefix("cpu "))?;
     let ticks: Vec<u64> = line
@@ -178,7 +180,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_command_may_hold_spaces_and_parentheses() {
+    fn command_name_may_contain_spaces_and_parentheses() {
         let line = "42 (a) b (c) S 7 42 42 0 -1 4194560 1 2 3 4 11 22 33 44 20 0 1 0 100 1000 200";
         let stat = read_stat(line).unwrap();
         assert_eq!((stat.pid, stat.parent), (42, 7));
@@ -194,13 +196,13 @@ mod tests {
     }
 
     #[test]
-    fn the_machine_time_is_all_but_idle() {
+    fn machine_time_excludes_idle_time() {
         let time = machine_time("cpu  1 2 3 4 5 6 7 8 9 10\ncpu0 1 1 1 1 1 1 1\n").unwrap();
         assert_eq!((time.user_us, time.system_us), (30_000, 160_000));
     }
 
     #[test]
-    fn a_descendant_is_counted() {
+    fn process_tree_includes_children() {
         let mut child = std::process::Command::new("sleep")
             .arg("30")
             .spawn()
@@ -214,7 +216,7 @@ mod tests {
     }
 
     #[test]
-    fn own_memory_and_time_are_there() {
+    fn own_memory_and_cpu_time_are_readable() {
         assert!(Process::own().memory().unwrap().rss_kib > 100);
         assert!(Process::own().cpu_time().is_ok());
         assert!(Process(u32::MAX).cpu_time().is_err());

@@ -1,4 +1,4 @@
-//! What a run found, as a table for people or as JSON for scripts.
+//! The results of a run, as a table or as JSON.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -19,7 +19,7 @@ pub struct Report {
     pub settings: BTreeMap<&'static str, Value>,
     pub phases: Vec<Phase>,
     pub faults: Faults,
-    /// Further findings of this workload alone.
+    /// Additional workload-specific results.
     pub findings: BTreeMap<&'static str, Value>,
 }
 
@@ -27,7 +27,7 @@ pub struct Report {
 #[derive(Serialize)]
 pub struct Phase {
     pub name: &'static str,
-    /// What was counted, in the singular.
+    /// The name of one operation, in the singular.
     pub unit: &'static str,
     pub operations: u64,
     pub seconds: f64,
@@ -36,8 +36,8 @@ pub struct Phase {
     pub server: Option<ServerUse>,
     pub tool_cpu_us_per_operation: f64,
     pub tool_cpu_percent: f64,
-    /// What everything else on this machine used, of one core. Much of it makes the other figures worse than
-    /// they are, since caches and memory are shared even where cores are not. None without `--pid`.
+    /// CPU usage of all other processes, in percent of one core. A high value worsens the other
+    /// figures, because caches and memory are shared even if cores are not. `None` without `--pid`.
     pub others_cpu_percent: Option<f64>,
 }
 
@@ -46,29 +46,29 @@ pub struct ServerUse {
     pub cpu_us_per_operation: f64,
     pub user_us_per_operation: f64,
     pub system_us_per_operation: f64,
-    /// Of one core.
+    /// CPU usage in percent of one core.
     pub cpu_percent: f64,
-    /// What its database used, with `--database-pid`.
+    /// The database's CPU time per operation. `None` without `--database-pid`.
     pub database_us_per_operation: Option<f64>,
     pub memory_before: Memory,
     pub memory_after: Memory,
 }
 
-/// What must not happen. Anything above zero makes the tool exit with 1.
+/// Fault counts. If any is non-zero, the tool exits with status 1.
 #[derive(Default, Serialize)]
 pub struct Faults {
     pub lost: u64,
     pub duplicated: u64,
     pub out_of_order: u64,
-    /// Stanzas that the server took over by XEP-0198 but did not acknowledge in the end.
+    /// Stanzas that the server never acknowledged (XEP-0198).
     pub unacknowledged: u64,
-    /// Bounces, sessions that were lost, failed logins.
+    /// Bounces, lost sessions and failed logins.
     pub errors: u64,
-    /// The first of the errors, in words.
+    /// Messages of the first few errors.
     pub troubles: Vec<String>,
 }
 
-/// Times an interval; see README.md for what is read when.
+/// Measures an interval. README.md describes when each value is sampled.
 pub struct Stopwatch {
     process: Option<Measured>,
     memory_before: Memory,
@@ -81,7 +81,8 @@ pub struct Stopwatch {
 
 impl Stopwatch {
     pub fn start(process: Option<Measured>) -> Result<Stopwatch> {
-        // Memory first: reading a large process's takes a while and is no part of the interval.
+        // Read memory first: it is slow for a large process, and must not count towards the
+        // interval.
         let memory_before = process
             .map(|of| of.server.memory())
             .transpose()?
@@ -166,7 +167,7 @@ fn database_time(process: Option<Measured>) -> Result<Option<CpuTime>> {
 }
 
 impl Faults {
-    /// The errors that the meter saw; the rest is for the workload to fill in.
+    /// Returns the meter's errors. The workload fills in the other counts.
     pub fn of(meter: &Meter) -> Faults {
         Faults {
             errors: meter.errors(),
@@ -280,7 +281,7 @@ fn plain(value: &Value) -> String {
         .map_or_else(|| value.to_string(), str::to_string)
 }
 
-/// Microseconds in the unit that suits them.
+/// Formats microseconds in a suitable unit.
 fn duration(microseconds: f64) -> String {
     match microseconds {
         small if small < 1000.0 => format!("{small:.0} us"),

@@ -1,14 +1,14 @@
-//! The numbers of one flow as they arrive: what is missing, what came twice, what came late.
+//! Tracks the sequence numbers of one flow to detect loss, duplicates and reordering.
 
 use std::collections::VecDeque;
 use std::ops::Range;
 
-/// More gaps than this at a time are not remembered; their messages count as lost even if they come late.
+/// Maximum number of gaps tracked. Messages in older gaps count as lost even if they arrive later.
 const MOST_GAPS: usize = 4096;
 
 #[derive(Default)]
 pub struct Sequence {
-    /// The smallest number that is larger than all that arrived.
+    /// One more than the highest number received.
     next: u64,
     /// Numbers below `next` that have not arrived, in order.
     missing: VecDeque<Range<u64>>,
@@ -19,7 +19,7 @@ pub struct Sequence {
 }
 
 impl Sequence {
-    /// Returns whether this number arrives for the first time.
+    /// Records a number, and returns whether this is its first arrival.
     pub fn arrived(&mut self, number: u64) -> bool {
         if number >= self.next {
             if number > self.next {
@@ -36,7 +36,7 @@ impl Sequence {
         true
     }
 
-    /// How many of the first `sent` numbers did not arrive.
+    /// Returns how many of the first `sent` numbers did not arrive.
     pub fn lost(&self, sent: u64) -> u64 {
         let missing: u64 = self.missing.iter().map(|gap| gap.end - gap.start).sum();
         missing + self.forgotten + sent.saturating_sub(self.next)
@@ -51,7 +51,7 @@ impl Sequence {
         self.missing.push_back(gap);
     }
 
-    /// Takes the number out of the missing ones, if it is one.
+    /// Removes a number from the gaps. Returns whether it was missing.
     fn fill(&mut self, number: u64) -> bool {
         let Some(place) = self.missing.iter().position(|gap| gap.contains(&number)) else {
             return false;
@@ -82,7 +82,7 @@ mod tests {
     }
 
     #[test]
-    fn in_order_is_without_fault() {
+    fn in_order_delivery_has_no_faults() {
         let sequence = after(&[0, 1, 2, 3]);
         assert_eq!(
             (sequence.unique, sequence.duplicated, sequence.out_of_order),
@@ -92,7 +92,7 @@ mod tests {
     }
 
     #[test]
-    fn a_gap_that_is_filled_late_is_disorder_and_not_loss() {
+    fn late_message_counts_as_reordered_not_lost() {
         let sequence = after(&[0, 4, 2, 1]);
         assert_eq!(
             (sequence.unique, sequence.duplicated, sequence.out_of_order),
@@ -102,7 +102,7 @@ mod tests {
     }
 
     #[test]
-    fn the_second_time_is_a_duplicate() {
+    fn repeated_number_counts_as_duplicate() {
         let sequence = after(&[0, 0, 1, 3, 3, 2, 2]);
         assert_eq!(
             (sequence.unique, sequence.duplicated, sequence.out_of_order),
@@ -112,7 +112,7 @@ mod tests {
     }
 
     #[test]
-    fn gaps_are_bounded_and_forgotten_ones_are_lost() {
+    fn gaps_beyond_the_limit_count_as_lost() {
         let odd: Vec<u64> = (0..=2 * MOST_GAPS as u64 + 10)
             .filter(|number| number % 2 == 1)
             .collect();

@@ -1,4 +1,4 @@
-//! `archive`: fills archives (XEP-0313), then reads them page by page.
+//! `archive`: fills MAM archives (XEP-0313), then reads them page by page.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -22,13 +22,13 @@ use crate::options::{Output, Period, Target};
 use crate::xmpp::scan;
 use crate::xmpp::session::Session;
 
-/// How long one page may take.
+/// Timeout for one page.
 const PATIENCE: Duration = Duration::from_secs(60);
-/// How long the filling may take: a server may have an fsync for each message.
+/// Timeout for filling the archives. A server may fsync each message.
 const FILLING: Duration = Duration::from_secs(600);
-/// Lazy writes get this long before the first page is asked for.
+/// Delay before the first query, so that deferred writes can finish.
 const CALM: Duration = Duration::from_secs(1);
-/// Messages the writer has under way while it fills.
+/// Messages in flight while the archives are filled.
 const WINDOW: u64 = 50;
 
 #[derive(Args, Debug)]
@@ -39,16 +39,16 @@ pub struct Archive {
     pub output: Output,
     #[command(flatten)]
     pub period: Period,
-    /// Sessions that read their archives, from account 1 onwards; account 0 writes to them.
+    /// Number of sessions that read their archives, starting at account 1; account 0 sends to them.
     #[arg(long, default_value_t = 10)]
     pub readers: usize,
-    /// Messages in each archive.
+    /// Messages per archive.
     #[arg(long, default_value_t = 1000)]
     pub messages: u64,
-    /// Messages in a page.
+    /// Messages per page.
     #[arg(long, default_value_t = 50)]
     pub page: usize,
-    /// Bytes of a message as it is sent, tags included.
+    /// Size of a sent message in bytes, including tags.
     #[arg(long, default_value_t = 300)]
     pub size: usize,
 }
@@ -138,7 +138,7 @@ pub async fn run(options: &Archive) -> Result<Report> {
     })
 }
 
-/// The readers take what is sent to them, so that none of it waits.
+/// Receives the messages sent to the readers, so that none remain queued.
 async fn hear_all(
     sessions: Vec<Session>,
     messages: u64,
@@ -167,7 +167,7 @@ async fn hear_all(
     .await
 }
 
-/// Reads an archive from its oldest message to its newest, again and again.
+/// Reads an archive repeatedly from its oldest message to its newest.
 struct Walker {
     page: usize,
     messages: u64,
@@ -175,7 +175,7 @@ struct Walker {
     stop: Arc<AtomicBool>,
 }
 
-/// The faults of the walks that came to an end.
+/// Fault counts of the completed passes.
 #[derive(Default)]
 struct Seen {
     lost: u64,
@@ -210,7 +210,7 @@ impl Walker {
         Ok((session, seen))
     }
 
-    /// One page behind `after` (XEP-0059, section 2.2).
+    /// Reads the page that follows `after` (XEP-0059, section 2.2).
     async fn read(
         &self,
         session: &mut Session,

@@ -1,4 +1,4 @@
-//! `chat`: pairs of sessions, the first of each writes to the second, in a closed or an open loop.
+//! `chat`: the first session of each pair sends to the second, in a closed or an open loop.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -16,7 +16,7 @@ use crate::measure::report::Report;
 use crate::options::{Acknowledgement, Address, Output, Period, Target};
 use crate::xmpp::session::Session;
 
-/// The open loop begins this long after the logins.
+/// Delay between the logins and the start of the open loop.
 const HEAD_START_NS: u64 = 100_000_000;
 const SECOND_NS: f64 = 1e9;
 
@@ -30,25 +30,26 @@ pub struct Chat {
     pub period: Period,
     #[command(flatten)]
     pub acknowledgement: Acknowledgement,
-    /// Pairs; accounts 0 and 1 are the first pair, 2 and 3 the second.
+    /// Number of pairs; accounts 0 and 1 are the first pair, 2 and 3 the second.
     #[arg(long, default_value_t = 100)]
     pub pairs: usize,
-    /// Closed loop: messages under way per pair.
+    /// Closed loop: messages in flight per pair.
     #[arg(long, default_value_t = 10)]
     pub window: u64,
-    /// Open loop instead: messages per second of all pairs together, sent on time whatever the server does.
+    /// Use an open loop: total messages per second, sent on schedule regardless of the server's
+    /// progress.
     #[arg(long)]
     pub rate: Option<f64>,
-    /// Bytes of a message as it is sent, tags included.
+    /// Size of a sent message in bytes, including tags.
     #[arg(long, default_value_t = 300)]
     pub size: usize,
-    /// Another node of the same cluster, HOST:PORT: the second of each pair is there.
+    /// Connect the receivers to this other node of the same cluster.
     #[arg(long, value_name = "HOST:PORT")]
     pub across: Option<String>,
-    /// The domain at `--across`, where that is another server.
+    /// The domain at `--across`, if that is a federated server.
     #[arg(long, value_name = "DOMAIN", requires = "across")]
     pub across_domain: Option<String>,
-    /// Where messages are addressed to.
+    /// The kind of JID that messages are addressed to.
     #[arg(long, value_enum, default_value_t = Address::Bare)]
     pub to: Address,
 }
@@ -141,7 +142,7 @@ pub async fn run(options: &Chat) -> Result<Report> {
     })
 }
 
-/// The same accounts at another server.
+/// Returns `target` with the host and port replaced by `place`.
 pub fn at(target: &Target, place: &str) -> Result<Target> {
     let wrong = || LoadError::Options(format!("{place} is not HOST:PORT"));
     let (host, port) = place.rsplit_once(':').ok_or_else(wrong)?;
@@ -173,13 +174,13 @@ fn pace(options: &Chat, beat: Option<Beat>, pair: u64) -> Pace {
     }
 }
 
-/// Nanoseconds between two messages.
+/// Returns the nanoseconds between two messages at this rate.
 pub fn interval(rate: f64) -> Result<u64> {
     if rate.is_finite() && (0.001..=10_000_000.0).contains(&rate) {
         return Ok((SECOND_NS / rate) as u64);
     }
     Err(LoadError::Options(
-        "--rate must lie between 0.001 and ten million".into(),
+        "--rate must be between 0.001 and ten million".into(),
     ))
 }
 

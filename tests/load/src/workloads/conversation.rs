@@ -1,4 +1,5 @@
-//! Runs talkers and listeners through warm-up, measured interval and drain, and adds up what they found.
+//! Runs talkers and listeners through warm-up, the measured interval and the drain, and sums their
+//! results.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -16,9 +17,9 @@ use crate::measure::process::Measured;
 use crate::measure::report::{Faults, Phase, Stopwatch};
 use crate::options::Period;
 
-/// Nothing arrived for so long: what is missing will not come.
+/// Idle time after which missing messages count as lost.
 const QUIET: Duration = Duration::from_secs(5);
-/// Everything arrived: so long we listen for duplicates.
+/// Time to listen for duplicates after all messages have arrived.
 const DUPLICATES: Duration = Duration::from_millis(300);
 const LOOK_EVERY: Duration = Duration::from_millis(20);
 /// The pacer wakes talkers at most this often; messages due in between are sent together.
@@ -30,15 +31,15 @@ pub struct Conversation {
     pub listeners: Vec<Listener>,
     /// All flows, by number.
     pub flows: Vec<Arc<Flow>>,
-    /// How many listeners each stanza reaches.
+    /// Number of listeners that receive each stanza.
     pub fan: u64,
     pub unit: &'static str,
     pub name: &'static str,
-    /// Nanoseconds between two messages of the whole open loop, and when it begins; none in a closed loop.
+    /// The open loop's start time and interval, in nanoseconds. `None` in a closed loop.
     pub beat: Option<Beat>,
 }
 
-/// The open loop's rhythm: message `k` of the run belongs to flow `k % flows`.
+/// The open loop's schedule: message `k` of the run belongs to flow `k % flows`.
 #[derive(Clone, Copy)]
 pub struct Beat {
     pub first: u64,
@@ -86,7 +87,7 @@ impl Conversation {
     }
 }
 
-/// Waits for what is under way.
+/// Waits for messages in flight.
 async fn drain(meter: &Meter, fan: u64, limit: Duration) {
     let deadline = Instant::now() + limit;
     let mut last = (meter.sent(), meter.arrived());
@@ -110,7 +111,7 @@ async fn add_up(
     talkers: Vec<JoinHandle<u64>>,
     listeners: Vec<JoinHandle<crate::flow::Tally>>,
 ) -> Result<Faults> {
-    let ended = |_| LoadError::Options("a task of the tool ended unexpectedly".into());
+    let ended = |_| LoadError::Options("a worker task ended unexpectedly".into());
     let mut unacknowledged = 0;
     for talker in talkers {
         unacknowledged += talker.await.map_err(ended)?;
@@ -134,8 +135,8 @@ async fn add_up(
     })
 }
 
-/// A thread that wakes talkers when messages of the open loop are due. The runtime's own timers are a
-/// millisecond coarse, which would be most of the latency that is measured.
+/// A thread that wakes talkers when messages of the open loop are due. The runtime's timers have a
+/// resolution of one millisecond, which would dominate the measured latency.
 struct Pacer {
     stop: Arc<AtomicBool>,
     thread: Option<thread::JoinHandle<()>>,
@@ -152,7 +153,7 @@ impl Pacer {
                 let due = now
                     .checked_sub(beat.first)
                     .map_or(0, |elapsed| elapsed / beat.interval + 1);
-                // One wake is enough for all the messages of a flow.
+                // One wake-up covers all due messages of a flow.
                 let from = woken.max(due.saturating_sub(flows.len() as u64));
                 for flow in
                     (from..due).filter_map(|beat| flows.get((beat % flows.len() as u64) as usize))
@@ -177,7 +178,7 @@ impl Drop for Pacer {
     fn drop(&mut self) {
         self.stop.store(true, Ordering::Relaxed);
         if let Some(thread) = self.thread.take() {
-            // It sleeps one beat at most; its panic would be ours.
+            // The thread sleeps for at most one interval, so this does not block for long.
             let _ = thread.join();
         }
     }

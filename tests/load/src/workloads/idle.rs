@@ -1,4 +1,4 @@
-//! `idle`: holds sessions that do nothing, and reads what each costs the server in memory.
+//! `idle`: holds idle sessions and measures the server's memory per session.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -27,22 +27,22 @@ pub struct Idle {
     pub output: Output,
     #[command(flatten)]
     pub acknowledgement: Acknowledgement,
-    /// Sessions to hold.
+    /// Number of sessions to hold.
     #[arg(long, default_value_t = 2000)]
     pub sessions: usize,
-    /// Sessions that each account has; the account's other resources get each one's presence.
+    /// Sessions per account; each receives the presence of the account's other resources.
     #[arg(long, default_value_t = 1)]
     pub per_account: usize,
-    /// Sessions that come and go before the first reading, so that caches and heaps have their working size.
+    /// Sessions to open and close before the first measurement, to warm up caches and heaps.
     #[arg(long, default_value_t = 200)]
     pub rehearsal: usize,
     /// Send no presence.
     #[arg(long)]
     pub no_presence: bool,
-    /// Seconds of silence before each reading, for garbage collectors to do their work.
+    /// Idle time before each measurement, in seconds, so that garbage collectors can run.
     #[arg(long, default_value_t = 15.0)]
     pub settle: f64,
-    /// Seconds over which the CPU time of doing nothing is read.
+    /// Time over which idle CPU usage is measured, in seconds.
     #[arg(long, default_value_t = 10.0)]
     pub duration: f64,
 }
@@ -111,7 +111,7 @@ fn findings(
     findings
 }
 
-/// Opens the sessions and leaves each in a task that reads and answers for ever.
+/// Opens the sessions, and spawns a task for each that reads and responds indefinitely.
 async fn hold(
     options: &Idle,
     count: usize,
@@ -121,7 +121,7 @@ async fn hold(
     let mut held = JoinSet::new();
     let (first, per_account) = (options.target.first, options.per_account.max(1));
     let (presence, acknowledge_every) = (!options.no_presence, options.acknowledgement.every());
-    // In slices, so that early sessions are read while later ones log in.
+    // Log in in batches, so that early sessions are read while later ones connect.
     let mut opened = 0;
     while opened < count {
         let slice = (count - opened).min(options.target.setup_concurrency.max(1) * 8);

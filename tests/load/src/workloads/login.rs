@@ -1,4 +1,4 @@
-//! `login`: one account after the other logs in on a connection of its own and leaves again.
+//! `login`: accounts take turns to log in and out, on a new connection each time.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -18,7 +18,8 @@ use crate::options::{Output, Period, Target};
 use crate::xmpp::dialer::Dialer;
 use crate::xmpp::login::Wish;
 
-/// Connections that were closed keep their ports for a minute, so logins come from several addresses.
+/// Number of source addresses. Closed connections keep their ports for a minute, so one is not
+/// enough.
 const SOURCES: u32 = 8;
 
 #[derive(Args, Debug)]
@@ -29,17 +30,17 @@ pub struct Login {
     pub output: Output,
     #[command(flatten)]
     pub period: Period,
-    /// Accounts that take turns.
+    /// Number of accounts, used in rotation.
     #[arg(long, default_value_t = 100)]
     pub accounts: usize,
-    /// Logins under way at a time.
+    /// Number of concurrent logins.
     #[arg(long, default_value_t = 16)]
     pub concurrency: usize,
-    /// Another node of the same cluster, HOST:PORT; may be said several times. The accounts are dealt out to all
-    /// nodes in turn.
+    /// Another node of the same cluster; can be repeated. Accounts are distributed round-robin over
+    /// all nodes.
     #[arg(long, value_name = "HOST:PORT")]
     pub across: Vec<String>,
-    /// Send initial presence before leaving.
+    /// Send initial presence before logging out.
     #[arg(long)]
     pub presence: bool,
 }
@@ -55,8 +56,8 @@ pub async fn run(options: &Login) -> Result<Report> {
         nodes.push(dialer(&at(&target, place)?, options.concurrency).await?);
     }
     let nodes = Arc::new(Nodes(nodes));
-    // Every account once beforehand, which derives its keys (PBKDF2) in the tool, and here one failure is the
-    // end.
+    // Log in each account once beforehand to derive and cache its SCRAM keys (PBKDF2). Any failure
+    // here aborts the run.
     let (accounts, first, presence) = (options.accounts.max(1), target.first, options.presence);
     in_parallel(accounts, options.concurrency, |number| {
         let nodes = nodes.clone();
@@ -115,11 +116,12 @@ pub async fn run(options: &Login) -> Result<Report> {
     })
 }
 
-/// The servers that are logged in at.
+/// One dialer per node.
 struct Nodes(Vec<Arc<Dialer>>);
 
 impl Nodes {
-    /// An account stays with its node, whose dialer has its keys.
+    /// Returns an account's dialer. It is always the same one, because it caches the account's
+    /// keys.
     fn of(&self, account: usize) -> Result<&Dialer> {
         let node = self.0.iter().cycle().nth(account % self.0.len().max(1));
         node.map(Arc::as_ref)
@@ -127,7 +129,7 @@ impl Nodes {
     }
 }
 
-/// The account that logs in next.
+/// The rotation of accounts, shared by all workers.
 struct Turn {
     next: AtomicUsize,
     stop: AtomicBool,
@@ -154,10 +156,10 @@ async fn work(nodes: Arc<Nodes>, turn: Arc<Turn>, meter: Arc<Meter>) {
     }
 }
 
-/// Returns how long it took from the connection to the bound session; leaving is not in it.
+/// Logs in and out. Returns the time from connecting to the bound session, excluding the logout.
 async fn log_in_and_out(dialer: &Dialer, account: usize, presence: bool) -> Result<Duration> {
     let begun = Instant::now();
-    // A resource for each login: the same one could meet its own predecessor on the way out.
+    // Use a new resource for each login, to avoid a conflict with a session that is still closing.
     let resource = format!("load-{:08x}", rand::random::<u32>());
     let wish = Wish {
         account,

@@ -1,4 +1,4 @@
-//! `many-to-one`: many sessions write to one, as into a support account or a bot.
+//! `many-to-one`: many sessions send to one, such as a support account or a bot.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -26,16 +26,16 @@ pub struct ManyToOne {
     pub period: Period,
     #[command(flatten)]
     pub acknowledgement: Acknowledgement,
-    /// Sessions that write; account 0 reads.
+    /// Number of sending sessions; account 0 receives.
     #[arg(long, default_value_t = 100)]
     pub senders: usize,
-    /// Messages under way per sender.
+    /// Messages in flight per sender.
     #[arg(long, default_value_t = 2)]
     pub window: u64,
-    /// Bytes of a message as it is sent, tags included.
+    /// Size of a sent message in bytes, including tags.
     #[arg(long, default_value_t = 300)]
     pub size: usize,
-    /// Where messages are addressed to.
+    /// The kind of JID that messages are addressed to.
     #[arg(long, value_enum, default_value_t = Address::Bare)]
     pub to: Address,
 }
@@ -49,7 +49,7 @@ pub async fn run(options: &ManyToOne) -> Result<Report> {
     let mut sessions = sessions.into_iter();
     let reader = sessions
         .next()
-        .ok_or_else(|| LoadError::Options("nobody to write to".into()))?;
+        .ok_or_else(|| LoadError::Options("no recipient session".into()))?;
 
     let meter = Arc::new(Meter::new());
     let to = address(options.to, &reader);

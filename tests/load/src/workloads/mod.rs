@@ -1,4 +1,4 @@
-//! One file per workload; README.md says what each measures and how.
+//! The workloads, one per file. README.md describes what each measures and how.
 
 use std::future::Future;
 use std::sync::Arc;
@@ -25,11 +25,12 @@ pub mod register;
 pub mod room;
 pub mod roster;
 
-/// A file or two for the runtime, the output, and whatever libraries open.
+/// File descriptors reserved for the runtime, the output and libraries.
 const OTHER_FILES: usize = 50;
 const ROUND_TRIP_TIMEOUT: Duration = Duration::from_secs(30);
 
-/// The server's process, if it was named and is there, and its database's.
+/// Returns the server and database processes to measure, or `None` without `--pid`. Fails if one
+/// does not exist.
 pub fn process(output: &Output) -> Result<Option<Measured>> {
     let Some(server) = output.pid.map(Process) else {
         return Ok(None);
@@ -41,7 +42,7 @@ pub fn process(output: &Output) -> Result<Option<Measured>> {
     Ok(Some(Measured { server, database }))
 }
 
-/// Refuses what the limit on open files would end later, in the middle.
+/// Creates a dialer. Fails early if `connections` would exceed the limit on open files.
 pub async fn dialer(target: &Target, connections: usize) -> Result<Arc<Dialer>> {
     if let Some(limit) = open_files_limit()
         && connections + OTHER_FILES > limit
@@ -54,7 +55,8 @@ pub async fn dialer(target: &Target, connections: usize) -> Result<Arc<Dialer>> 
     Dialer::new(target, connections).await.map(Arc::new)
 }
 
-/// Makes `count` things, so many at a time, in order. The first failure ends it.
+/// Runs `count` futures, `concurrency` at a time, and returns their results in order. Stops at the
+/// first error.
 pub async fn in_parallel<T, F, Fut>(count: usize, concurrency: usize, mut make: F) -> Result<Vec<T>>
 where
     T: Send + 'static,
@@ -81,14 +83,14 @@ where
             Some(Ok((_, Err(error)))) => return Err(error),
             Some(Err(_)) => {
                 return Err(LoadError::Options(
-                    "a task of the tool ended unexpectedly".into(),
+                    "a worker task ended unexpectedly".into(),
                 ));
             }
         }
     }
 }
 
-/// Does the same with all of them at once, and returns what came of it in their order.
+/// Applies `make` to all items concurrently, and returns the results in order.
 pub async fn each<S, T, F>(of: Vec<S>, make: impl FnMut(S) -> F) -> Result<Vec<T>>
 where
     T: Send + 'static,
@@ -106,8 +108,8 @@ where
     .await
 }
 
-/// Logs in the accounts `first..first + count`, each with presence, and waits until the server has processed
-/// it.
+/// Logs in the accounts `first..first + count`, sends initial presence for each, and waits until
+/// the server has processed it.
 pub async fn log_in_accounts(
     dialer: &Arc<Dialer>,
     target: &Target,
@@ -125,7 +127,7 @@ pub async fn log_in_accounts(
     .await
 }
 
-/// As `log_in_accounts`, each at the next of several servers.
+/// Like `log_in_accounts`, but distributes the accounts round-robin over several servers.
 pub async fn log_in_at(
     dialers: &[Arc<Dialer>],
     target: &Target,

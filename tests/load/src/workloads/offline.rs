@@ -1,4 +1,4 @@
-//! `offline`: messages to accounts that nobody is logged in to, and then somebody logs in.
+//! `offline`: sends messages to offline accounts, which then log in and receive them.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -21,11 +21,11 @@ use crate::xmpp::dialer::Dialer;
 use crate::xmpp::login::Wish;
 use crate::xmpp::session::Session;
 
-/// How long one window of messages may take to be confirmed.
+/// Timeout for the confirmation of one window of messages.
 const CONFIRM_TIMEOUT: Duration = Duration::from_secs(60);
-/// Everything arrived: so long a recipient listens for duplicates.
+/// Time to listen for duplicates after all messages have arrived.
 const DUPLICATES: Duration = Duration::from_millis(500);
-/// Lazy writes get this long before the recipients come.
+/// Delay before the recipients log in, so that deferred writes can finish.
 const CALM: Duration = Duration::from_secs(1);
 
 #[derive(Args, Debug)]
@@ -36,22 +36,22 @@ pub struct Offline {
     pub output: Output,
     #[command(flatten)]
     pub acknowledgement: Acknowledgement,
-    /// Sessions that write: accounts 0 to SENDERS-1.
+    /// Number of sending sessions: accounts 0 to SENDERS-1.
     #[arg(long, default_value_t = 10)]
     pub senders: usize,
-    /// Absent accounts, from SENDERS onwards. What waits for them already is taken away first.
+    /// Number of offline accounts, starting at SENDERS. Their offline queues are emptied first.
     #[arg(long, default_value_t = 200)]
     pub recipients: usize,
-    /// Messages for each recipient.
+    /// Messages per recipient.
     #[arg(long, default_value_t = 50)]
     pub messages: u64,
-    /// Messages a sender sends before it waits for their confirmation.
+    /// Messages that a sender sends before it waits for confirmation.
     #[arg(long, default_value_t = 50)]
     pub window: u64,
-    /// Bytes of a message as it is sent, tags included.
+    /// Size of a sent message in bytes, including tags.
     #[arg(long, default_value_t = 300)]
     pub size: usize,
-    /// Seconds a recipient waits for its messages after login.
+    /// Time that a recipient waits for its messages after login, in seconds.
     #[arg(long, default_value_t = 30.0)]
     pub patience: f64,
 }
@@ -122,8 +122,9 @@ pub async fn run(options: &Offline) -> Result<Report> {
     })
 }
 
-/// Recipients are dealt to senders in turn, and each sender serves its own in turn, so that a recipient's
-/// messages come from one sender in order and many queues grow at the same time.
+/// Sends all messages. Recipients are assigned round-robin to senders, and each sender cycles
+/// through its recipients. A recipient's messages thus come from one sender in order, and many
+/// queues grow at once.
 async fn store(
     options: &Offline,
     dialer: &Dialer,
@@ -154,8 +155,10 @@ async fn store(
     .await
 }
 
-/// A message counts as stored when the server has acknowledged it (XEP-0198), or has answered a ping that was
-/// sent after it (RFC 6120, section 10.1: in order).
+/// Sends `messages` copies of each template, `window` at a time.
+///
+/// A message counts as stored once the server has acknowledged it (XEP-0198) or answered a later
+/// ping (in-order processing: RFC 6120, section 10.1).
 pub async fn send_all(
     mut session: Session,
     templates: &[Template],
@@ -193,8 +196,8 @@ async fn confirm(session: &mut Session, meter: &Meter) -> Result<()> {
         .await
 }
 
-/// Logs every recipient in and counts what comes. Returns the faults, and how long the slowest took in
-/// seconds.
+/// Logs in every recipient and counts its messages. Returns the faults and the slowest recipient's
+/// time in seconds.
 async fn collect(
     options: &Offline,
     dialer: &Arc<Dialer>,
@@ -252,7 +255,7 @@ async fn collect_one(
         }
     }
     let seconds = begun.elapsed().as_secs_f64();
-    // Duplicates would come now.
+    // Listen for duplicates.
     let more = session.until(|stanza, _| {
         count(stanza, recipient, &mut sequence, meter);
         false
@@ -268,7 +271,7 @@ fn count(stanza: &[u8], recipient: usize, sequence: &mut Sequence, meter: &Meter
         Some(mark) if mark.flow as usize != recipient => {
             meter.trouble(|| {
                 format!(
-                    "recipient {recipient} was given a message for {}",
+                    "recipient {recipient} received a message for {}",
                     mark.flow
                 )
             });

@@ -1,4 +1,5 @@
-//! `presence` and `pep`: users change their status or publish an item, and all their contacts are told.
+//! `presence` and `pep`: users change their status or publish an item, which notifies all their
+//! contacts.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -19,7 +20,7 @@ use crate::options::{Acknowledgement, Output, Period, Target};
 use crate::xmpp::pep;
 use crate::xmpp::session::Session;
 
-/// After the logins everybody's presence is on its way to everybody.
+/// Time for the initial presence broadcasts to finish after the logins.
 const CALM: Duration = Duration::from_secs(2);
 
 #[derive(Args, Debug)]
@@ -34,12 +35,13 @@ pub struct Presence {
     pub acknowledgement: Acknowledgement,
     #[command(flatten)]
     pub size: Size,
-    /// Changes under way per user. A server may merge those that are not delivered yet, which shows as loss.
+    /// Changes in flight per user. A server may merge undelivered changes, which is reported as
+    /// loss.
     #[arg(long, default_value_t = 1)]
     pub window: u64,
 }
 
-/// The thing that users change.
+/// The kind of update that users send.
 #[derive(Clone, Copy, PartialEq)]
 pub enum News {
     Status,
@@ -62,8 +64,8 @@ pub async fn run(options: &Presence, news: News) -> Result<Report> {
     let count = size.users + size.contacts;
     let dialer = dialer(&options.target, count).await?;
     let first = options.target.first;
-    // Once to make the contacts, and once more so that what is measured does not depend on whether they were
-    // made.
+    // Create the subscriptions in a separate login, so that the measurement does not depend on
+    // whether they already existed.
     let sessions = log_in_accounts(&dialer, &options.target, first, count, None).await?;
     let (sessions, made) = roster::subscribe(sessions, size).await?;
     roster::close_all(sessions).await;
@@ -95,7 +97,8 @@ pub async fn run(options: &Presence, news: News) -> Result<Report> {
     })
 }
 
-/// No session knows whether it will be asked for its capabilities: a server asks one, or all.
+/// Advertises interest in PEP events. All sessions then read for a fixed time, because the server
+/// may query the capabilities of one session or of all.
 async fn ask_for_events(sessions: Vec<Session>) -> Result<Vec<Session>> {
     each(sessions, |mut session| async move {
         session

@@ -1,4 +1,4 @@
-//! `register`: makes the accounts that the other workloads use.
+//! `register`: creates the accounts that the other workloads use.
 
 use std::collections::BTreeMap;
 
@@ -18,15 +18,16 @@ pub struct Register {
     pub target: Target,
     #[command(flatten)]
     pub output: Output,
-    /// How many accounts to make.
+    /// Number of accounts to create.
     #[arg(long, default_value_t = 200)]
     pub count: usize,
-    /// Print them as CSV (`jid,password`) for the server's own import, and make none.
+    /// Print the accounts as CSV (`jid,password`) for the server's import tool instead of creating
+    /// them.
     #[arg(long)]
     pub csv: bool,
 }
 
-/// Returns no report when the accounts were only printed.
+/// Registers the accounts. Returns no report with `--csv`.
 pub async fn run(options: &Register) -> Result<Option<Report>> {
     let dialer = dialer(&options.target, options.target.setup_concurrency).await?;
     let first = options.target.first;

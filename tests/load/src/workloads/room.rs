@@ -1,4 +1,4 @@
-//! `room`: sessions join a room (XEP-0045), and some of them write to all.
+//! `room`: sessions join a MUC room (XEP-0045), and some of them send groupchat messages.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -33,27 +33,27 @@ pub struct Room {
     pub period: Period,
     #[command(flatten)]
     pub acknowledgement: Acknowledgement,
-    /// The service of rooms [default: conference.DOMAIN].
+    /// Domain of the MUC service [default: conference.DOMAIN].
     #[arg(long)]
     pub service: Option<String>,
-    /// Sessions in the room, the senders among them.
+    /// Number of occupants, including the senders.
     #[arg(long, default_value_t = 100)]
     pub occupants: usize,
     #[arg(long, default_value_t = 4)]
     pub senders: usize,
-    /// So many of the last occupants join one after the other, which is measured.
+    /// Number of occupants that join last, one at a time, to measure joins.
     #[arg(long, default_value_t = 50)]
     pub joins: usize,
-    /// Rooms that are made before, and keep one occupant each.
+    /// Number of additional rooms to create first, with one occupant each.
     #[arg(long, default_value_t = 0)]
     pub other_rooms: usize,
-    /// Closed loop: messages under way per sender.
+    /// Closed loop: messages in flight per sender.
     #[arg(long, default_value_t = 10)]
     pub window: u64,
-    /// Open loop: messages per second, of all senders together.
+    /// Open loop: total messages per second.
     #[arg(long)]
     pub rate: Option<f64>,
-    /// Bytes of a message.
+    /// Size of a message in bytes.
     #[arg(long, default_value_t = 300)]
     pub size: usize,
 }
@@ -64,7 +64,7 @@ pub async fn run(options: &Room) -> Result<Report> {
     let process = process(&options.output)?;
     if !(1..count).contains(&options.senders) {
         return Err(LoadError::Options(
-            "--senders is at least 1, and less than --occupants".into(),
+            "--senders must be at least 1 and less than --occupants".into(),
         ));
     }
     let meter = Arc::new(Meter::new());
@@ -121,7 +121,8 @@ pub async fn run(options: &Room) -> Result<Report> {
     })
 }
 
-/// So many sessions at a time join their rooms. All read until the last has.
+/// Joins the sessions to their rooms, `at_a_time` concurrently. All keep reading until the last has
+/// joined.
 async fn join_all(
     sessions: Vec<Session>,
     at_a_time: usize,
@@ -153,7 +154,7 @@ async fn join_all(
     .await
 }
 
-/// A room that is new is unlocked (section 10.1.2).
+/// Joins a room, and unlocks it if it is new (XEP-0045, section 10.1.2).
 async fn join(session: &mut Session, room: &str, number: usize) -> Result<()> {
     let presence = format!("<presence to='{room}/nick{number}'><x xmlns='{MUC}'/></presence>");
     let has_status = |stanza: &[u8], code: &[u8]| {

@@ -1,4 +1,4 @@
-//! `roster`: makes accounts contacts of each other by subscription in both directions (RFC 6121, section 3).
+//! `roster`: creates mutual presence subscriptions between accounts (RFC 6121, section 3).
 
 use std::collections::{BTreeMap, HashSet};
 use std::sync::Arc;
@@ -18,15 +18,16 @@ use crate::xmpp::scan;
 use crate::xmpp::session::Session;
 use crate::xmpp::wire::Outbox;
 
-/// How long what an earlier run left half done may take.
+/// Timeout for completing subscriptions that an earlier run left unfinished.
 const FINISH_TIMEOUT: Duration = Duration::from_secs(300);
-/// A server that writes each roster anew for each subscription is busy for long with the first ones.
+/// Timeout for a roster request. A server that rewrites the whole roster for each subscription can
+/// be busy for a long time.
 const ROSTER_TIMEOUT: Duration = Duration::from_secs(120);
-/// When nobody was answered for so long, no answer is waited for any more.
+/// Time without any approval after which the tool stops waiting.
 const STILL: Duration = Duration::from_secs(10);
-/// How long requests are answered before the rosters are looked at again.
+/// Time spent answering requests before the rosters are checked again.
 const ANSWER_FOR: Duration = Duration::from_millis(500);
-/// Requests under way per session where it does not matter.
+/// Requests in flight per session during unmeasured setup.
 const WINDOW: usize = 10;
 
 #[derive(Args, Debug)]
@@ -37,26 +38,26 @@ pub struct Roster {
     pub output: Output,
     #[command(flatten)]
     pub size: Size,
-    /// Items that every roster gets before: addresses of nobody, without a subscription.
+    /// Number of filler items added to every roster first: nonexistent JIDs without a subscription.
     #[arg(long, default_value_t = 0)]
     pub items: usize,
-    /// Requests under way per session.
+    /// Requests in flight per session.
     #[arg(long, default_value_t = 1)]
     pub window: usize,
 }
 
-/// The pairs of contacts.
+/// The numbers of users and contacts.
 #[derive(Args, Debug, Clone, Copy)]
 pub struct Size {
-    /// Accounts 0 to USERS-1 are each a contact of every contact.
+    /// Number of users (accounts 0 to USERS-1); each is subscribed to every contact.
     #[arg(long, default_value_t = 10)]
     pub users: usize,
-    /// Accounts USERS to USERS+CONTACTS-1.
+    /// Number of contacts (accounts USERS to USERS+CONTACTS-1).
     #[arg(long, default_value_t = 100)]
     pub contacts: usize,
 }
 
-/// A session, and the contacts that it is to have and has not.
+/// A session and the contacts missing from its roster.
 type Lacking = (Session, Vec<String>);
 
 pub async fn run(options: &Roster) -> Result<Report> {
@@ -96,13 +97,13 @@ pub async fn close_all(sessions: Vec<Session>) {
         .map(|session| tokio::spawn(session.close()))
         .collect();
     for task in closing {
-        // Each ends by its own timeout.
+        // Each task has its own timeout.
         let _ = task.await;
     }
 }
 
-/// Makes each of the first `users` sessions a contact of each of the others, as far as they are not already.
-/// Returns the sessions and how many pairs were missing.
+/// Creates the missing mutual subscriptions between the first `users` sessions and the others.
+/// Returns the sessions and the number of pairs that were missing.
 pub async fn subscribe(sessions: Vec<Session>, size: Size) -> Result<(Vec<Session>, u64)> {
     let lacking = look(sessions, size).await?;
     let missing = pairs(&lacking);
@@ -110,7 +111,7 @@ pub async fn subscribe(sessions: Vec<Session>, size: Size) -> Result<(Vec<Sessio
     Ok((finish(sessions, size).await?, missing))
 }
 
-/// Every missing pair is missing in two rosters.
+/// Counts the missing pairs. Each is missing from two rosters.
 fn pairs(lacking: &[Lacking]) -> u64 {
     lacking
         .iter()
@@ -119,7 +120,7 @@ fn pairs(lacking: &[Lacking]) -> u64 {
         .div_ceil(2)
 }
 
-/// Puts items into the session's roster, one after the other.
+/// Adds items to the session's roster, one at a time.
 async fn fill(mut session: Session, items: usize, domain: String) -> Result<Session> {
     for number in 0..items {
         let id = format!("item-{number}");
@@ -153,7 +154,7 @@ async fn fill(mut session: Session, items: usize, domain: String) -> Result<Sess
     Ok(session)
 }
 
-/// Reads every roster.
+/// Fetches every roster and determines the missing contacts.
 async fn look(sessions: Vec<Session>, size: Size) -> Result<Vec<Lacking>> {
     let jids: Vec<String> = sessions.iter().map(bare).collect();
     let (users, contacts) = jids.split_at(size.users.min(jids.len()));
@@ -172,7 +173,8 @@ async fn look(sessions: Vec<Session>, size: Size) -> Result<Vec<Lacking>> {
                 .filter(|jid| !there.contains(*jid))
                 .cloned()
                 .collect();
-            // Each begins with another one, so that nobody is asked by all at once.
+            // Start each session at a different contact, so that no account gets all requests at
+            // once.
             let first = number % missing.len().max(1);
             missing.rotate_left(first);
             Ok((session, missing))
@@ -181,7 +183,7 @@ async fn look(sessions: Vec<Session>, size: Size) -> Result<Vec<Lacking>> {
     .await
 }
 
-/// Approvals that are still to come, to all sessions together.
+/// The outstanding approvals of all sessions.
 struct Awaited {
     approvals: AtomicU64,
     over: watch::Sender<bool>,
@@ -199,7 +201,7 @@ impl Awaited {
         }
     }
 
-    /// Ends the wait when nothing comes any more.
+    /// Ends the wait when approvals stop arriving.
     async fn until_still(self: Arc<Awaited>) {
         let mut before = u64::MAX;
         while before != self.approvals.load(Ordering::Relaxed) {
@@ -210,8 +212,8 @@ impl Awaited {
     }
 }
 
-/// Each session asks those whom it lacks, `window` at a time, and says yes to those who ask it, until all have been
-/// answered.
+/// Has each session subscribe to its missing contacts, `window` at a time, and approve incoming
+/// requests until all are answered.
 async fn exchange(lacking: Vec<Lacking>, window: usize) -> Result<Vec<Session>> {
     let approvals: usize = lacking.iter().map(|(_, missing)| missing.len()).sum();
     let awaited = Arc::new(Awaited {
@@ -263,7 +265,8 @@ async fn until_over(mut over: watch::Receiver<bool>) {
     }
 }
 
-/// An earlier run may be half done: an account that was asked already is not asked again, and says yes unasked.
+/// Completes subscriptions that an earlier run left pending. The server does not deliver such a
+/// request again, so it is approved unprompted.
 async fn finish(mut sessions: Vec<Session>, size: Size) -> Result<Vec<Session>> {
     let deadline = Instant::now() + FINISH_TIMEOUT;
     loop {
@@ -282,7 +285,7 @@ async fn finish(mut sessions: Vec<Session>, size: Size) -> Result<Vec<Session>> 
                 approve(stanza, outbox);
                 false
             });
-            // It answers until the time is over.
+            // The session answers requests until the timeout.
             if let Ok(Err(error)) = timeout(ANSWER_FOR, answering).await {
                 return Err(error);
             }
@@ -292,7 +295,7 @@ async fn finish(mut sessions: Vec<Session>, size: Size) -> Result<Vec<Session>> 
     }
 }
 
-/// The contacts with a subscription in both directions.
+/// Returns the contacts with a mutual subscription.
 async fn contacts_of(session: &mut Session) -> Result<HashSet<String>> {
     let id = format!("roster-{}", session.outbox().stanzas());
     let query = format!("<iq type='get' id='{id}'><query xmlns='jabber:iq:roster'/></iq>");
@@ -319,7 +322,7 @@ async fn contacts_of(session: &mut Session) -> Result<HashSet<String>> {
     Ok(there)
 }
 
-/// Says yes to a request for subscription.
+/// Approves the stanza if it is a subscription request.
 fn approve(stanza: &[u8], outbox: &mut Outbox) {
     if is_presence(stanza, b"subscribe")
         && let Some(from) = scan::attribute_text(scan::start_tag(stanza), "from")

@@ -1,4 +1,4 @@
-//! Opens connections to the server under test, from as many loopback addresses as their number needs.
+//! Opens connections to the server under test, from as many loopback addresses as needed.
 
 use std::collections::HashMap;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
@@ -16,11 +16,11 @@ use super::wire::{Transport, Wire};
 use crate::error::{LoadError, Result};
 use crate::options::{Mechanism, Target, TlsMode};
 
-/// Linux gives some 28 000 ports per pair of addresses; a connection that was closed keeps its port for a
+/// Linux provides about 28,000 ports per address pair, and a closed connection keeps its port for a
 /// minute.
 const CONNECTIONS_PER_SOURCE: u32 = 20_000;
 
-/// Everything needed to log in any of the accounts, as often as wanted.
+/// The connection settings and cached credentials for all accounts.
 pub struct Dialer {
     pub domain: String,
     pub mode: TlsMode,
@@ -39,7 +39,8 @@ pub struct Dialer {
 }
 
 impl Dialer {
-    /// `connections` is how many are expected at the same time or shortly after each other.
+    /// Creates a dialer for `connections` connections that are open concurrently or in quick
+    /// succession.
     pub async fn new(target: &Target, connections: usize) -> Result<Dialer> {
         let address = lookup_host((target.host.as_str(), target.port))
             .await?
@@ -54,7 +55,7 @@ impl Dialer {
             .unwrap_or(if wanted > 1 { wanted } else { 0 });
         if sources > 0 && !loopback {
             return Err(LoadError::Options(
-                "several source addresses need a target in 127.0.0.0/8".into(),
+                "multiple source addresses require a target in 127.0.0.0/8".into(),
             ));
         }
         Ok(Dialer {
@@ -87,7 +88,7 @@ impl Dialer {
         format!("{}@{}", self.username(account), self.domain)
     }
 
-    /// A connection that is encrypted already if the server is to be spoken to by direct TLS.
+    /// Connects, and performs the direct TLS and WebSocket handshakes if they are configured.
     pub async fn connect(&self) -> Result<Wire> {
         let connected = timeout(self.step_timeout, self.connect_tcp()).await;
         let socket = connected.map_err(|_| LoadError::Timeout("connect"))??;
@@ -118,7 +119,7 @@ impl Dialer {
         Ok(wire)
     }
 
-    /// How many TLS handshakes resumed an earlier session.
+    /// Returns the number of resumed TLS handshakes.
     pub fn resumed(&self) -> u64 {
         self.resumed.load(Ordering::Relaxed)
     }
@@ -137,7 +138,7 @@ impl Dialer {
         if self.sources == 0 {
             return Ok(TcpStream::connect(self.address).await?);
         }
-        // 127.0.0.1 is left to everybody else.
+        // Leave 127.0.0.1 to other programs.
         let number = 2 + self.next_source.fetch_add(1, Ordering::Relaxed) % self.sources;
         let source = Ipv4Addr::from(u32::from(Ipv4Addr::LOCALHOST) - 1 + number);
         let socket = TcpSocket::new_v4()?;

@@ -1,4 +1,5 @@
-//! Login in one request (XEP-0388, XEP-0386): an account's first by PLAIN, which gives a token, the others by that (XEP-0484).
+//! Single-request login with SASL2 (XEP-0388) and Bind 2 (XEP-0386). An account's first login uses
+//! PLAIN and obtains a FAST token (XEP-0484) for later logins.
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD as BASE64;
@@ -15,14 +16,14 @@ const FAST: &str = "urn:xmpp:fast:0";
 const HASHED_TOKEN: &str = "HT-SHA-256-NONE";
 
 impl Dialer {
-    /// Gives the bound address too.
+    /// Logs in, and returns the connection and the bound JID.
     pub(super) async fn log_in_fast(&self, account: usize) -> Result<(Wire, String)> {
         let token = self
             .tokens
             .lock()
             .ok()
             .and_then(|tokens| tokens.get(&account).cloned());
-        // A device that returns knows the features, and does not wait for them.
+        // A returning client has cached the features and does not wait for them.
         let is_pipelined = token.is_some() && self.mode != TlsMode::StartTls;
         let mut wire = if is_pipelined {
             let mut wire = self.connect().await?;

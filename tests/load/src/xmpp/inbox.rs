@@ -1,7 +1,7 @@
-//! Cuts the bytes of a stream into stanzas, looking at nothing but tags.
+//! Splits a byte stream into stanzas by scanning tags.
 //!
-//! This is not an XML parser: it trusts the server to be well-formed and only counts depth, so that the
-//! tool costs little and the server under test stays the bottleneck.
+//! This is not an XML parser. It assumes well-formed input and only tracks depth, so that the tool
+//! stays cheap and the server under test remains the bottleneck.
 
 use std::ops::Range;
 
@@ -9,16 +9,16 @@ use memchr::{memchr, memchr3, memmem};
 
 use crate::error::{LoadError, Result};
 
-/// The buffer of a session that has just begun. It doubles while reads fill it.
+/// Initial buffer size. The buffer doubles whenever a read fills it.
 const FIRST_BUFFER_BYTES: usize = 4 * 1024;
-/// Reads that fill the buffer double it up to this size, so that a busy session needs few of them.
+/// Limit for that doubling. A larger buffer lets a busy session use fewer reads.
 const BUSY_BUFFER_BYTES: usize = 64 * 1024;
-/// A stanza that does not fit ends the session.
+/// Maximum buffer size. A stanza that does not fit ends the session.
 const LARGEST_BUFFER_BYTES: usize = 4 * 1024 * 1024;
-/// Below this much free space the buffer is moved together or grown before a read.
+/// With less free space than this, the buffer is compacted or grown before a read.
 const LEAST_READ_BYTES: usize = 2 * 1024;
 
-/// A piece of the stream, as a range of [`Inbox::bytes`] that is valid until the next read.
+/// A frame of the stream, as a range for [`Inbox::bytes`] that is valid until the next read.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Frame {
     /// The stream's start tag.
@@ -29,13 +29,13 @@ pub enum Frame {
     Closed,
 }
 
-/// The bytes that were read and not yet consumed, and how far they have been looked at.
+/// A buffer of unconsumed input, with the scanner's state.
 pub struct Inbox {
     buffer: Vec<u8>,
     filled: usize,
-    /// Where the piece that is being cut begins.
+    /// Offset of the frame being scanned.
     start: usize,
-    /// The first byte that was not looked at. Always outside of a tag.
+    /// Offset of the first unscanned byte. Never inside a tag.
     scanned: usize,
     depth: u32,
 }
@@ -51,13 +51,13 @@ impl Inbox {
         }
     }
 
-    /// Begins a new stream on the same connection, as after STARTTLS and SASL. Unread bytes stay.
+    /// Restarts the stream, as after STARTTLS and SASL. Unread bytes are kept.
     pub fn restart(&mut self) {
         self.depth = 0;
         self.start = self.scanned;
     }
 
-    /// RFC 7395 has no stream element around the others.
+    /// Restarts a WebSocket stream, which has no enclosing stream element (RFC 7395).
     pub fn restart_framed(&mut self) {
         self.restart();
         self.depth = 1;
@@ -67,7 +67,8 @@ impl Inbox {
         self.buffer.get(range.clone()).unwrap_or_default()
     }
 
-    /// The free space that the next read fills; tell how much it did with [`Inbox::advance`].
+    /// Returns the free space for the next read. Call [`Inbox::advance`] with the number of bytes
+    /// read.
     pub fn space(&mut self) -> Result<&mut [u8]> {
         if self.buffer.len() - self.filled < LEAST_READ_BYTES {
             self.make_space()?;
@@ -79,7 +80,7 @@ impl Inbox {
         self.filled = (self.filled + bytes).min(self.buffer.len());
     }
 
-    /// The next complete piece, or none until more bytes are read.
+    /// Returns the next complete frame, or `None` if more input is needed.
     pub fn next_frame(&mut self) -> Result<Option<Frame>> {
         loop {
             let unseen = &self.buffer[self.scanned..self.filled];
@@ -105,7 +106,7 @@ impl Inbox {
         }
     }
 
-    /// Counts one tag that begins at `begin` and ends at `scanned`.
+    /// Processes the tag that spans `begin..scanned`.
     fn take(&mut self, tag: Tag, begin: usize) -> Result<Option<Frame>> {
         if self.depth <= 1 {
             self.start = begin;
@@ -127,7 +128,7 @@ impl Inbox {
                 self.depth = self
                     .depth
                     .checked_sub(1)
-                    .ok_or(LoadError::Framing("an end tag too many"))?;
+                    .ok_or(LoadError::Framing("an unmatched end tag"))?;
                 if self.depth == 0 {
                     return Ok(Some(Frame::Closed));
                 }
@@ -170,7 +171,7 @@ enum Tag {
     Other,
 }
 
-/// The length and kind of the tag at the beginning of `bytes`, or none if it is not complete.
+/// Returns the length and kind of the tag at the start of `bytes`, or `None` if it is incomplete.
 fn read_tag(bytes: &[u8]) -> Option<(usize, Tag)> {
     match bytes.get(1)? {
         b'/' => Some((memchr(b'>', bytes)? + 1, Tag::Close)),
@@ -178,7 +179,7 @@ fn read_tag(bytes: &[u8]) -> Option<(usize, Tag)> {
         b'!' if bytes.starts_with(b"<![CDATA[") => {
             Some((memmem::find(bytes, b"]]>")? + 3, Tag::Other))
         }
-        // The beginning of a CDATA section may be cut; a comment never begins like this.
+        // This may be the incomplete start of a CDATA section. A comment never starts like this.
         b'!' if b"<![CDATA[".starts_with(bytes) => None,
         b'!' => Some((memmem::find(bytes, b"-->")? + 3, Tag::Other)),
         _ => {
@@ -189,7 +190,8 @@ fn read_tag(bytes: &[u8]) -> Option<(usize, Tag)> {
     }
 }
 
-/// Where the start tag at the beginning of `bytes` ends. A `>` is legal inside of an attribute's value.
+/// Returns the offset of the `>` that ends the start tag at the start of `bytes`, skipping any in
+/// attribute values.
 pub fn tag_end(bytes: &[u8]) -> Option<usize> {
     let mut position = 0;
     loop {
@@ -225,7 +227,7 @@ mod tests {
         .to_vec()
     }
 
-    /// What the inbox cuts out of the stream when it arrives in pieces of this size.
+    /// Returns the frames produced when the stream arrives in chunks of `piece` bytes.
     fn cut(piece: usize) -> Vec<String> {
         let mut inbox = Inbox::new();
         let mut frames = Vec::new();
@@ -248,9 +250,9 @@ mod tests {
     }
 
     #[test]
-    fn the_pieces_are_the_same_however_the_bytes_arrive() {
+    fn frames_are_independent_of_chunk_size() {
         for piece in 1..=STREAM.len() {
-            assert_eq!(cut(piece), expected(), "in pieces of {piece}");
+            assert_eq!(cut(piece), expected(), "chunk size {piece}");
         }
     }
 
@@ -273,14 +275,14 @@ mod tests {
     }
 
     #[test]
-    fn an_endless_stanza_is_refused() {
+    fn oversized_stanza_is_rejected() {
         let mut inbox = Inbox::new();
         let refused = (0..10_000).find_map(|_| match inbox.space() {
             Ok(space) => {
                 space.fill(b'x');
                 let bytes = space.len();
                 inbox.advance(bytes);
-                // A tag that never ends keeps everything from its first byte on.
+                // An unterminated tag keeps all input from its first byte in the buffer.
                 inbox.buffer[0] = b'<';
                 inbox.next_frame().unwrap();
                 None

@@ -1,5 +1,5 @@
-//! From a connection to a bound session: STARTTLS, SASL, resource binding, XEP-0198 (RFC 6120, sections 4 to
-//! 7).
+//! Stream negotiation: STARTTLS, SASL, resource binding (RFC 6120, sections 4 to 7) and Stream
+//! Management (XEP-0198).
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD as BASE64;
@@ -16,14 +16,14 @@ use crate::options::{Mechanism, TlsMode};
 
 const SASL: &str = "urn:ietf:params:xml:ns:xmpp-sasl";
 
-/// What a session is to be like once it is bound.
+/// The parameters of a login.
 #[derive(Clone, Copy)]
 pub struct Wish<'a> {
     pub account: usize,
     pub resource: &'a str,
     /// Send initial presence.
     pub presence: bool,
-    /// Enable XEP-0198, and ask for an acknowledgement after so many stanzas.
+    /// Enable XEP-0198, and request an acknowledgement after this many stanzas.
     pub acknowledge_every: Option<u64>,
 }
 
@@ -54,7 +54,7 @@ impl Dialer {
         Ok((wire, jid))
     }
 
-    /// A connection up to the features behind encryption, if there is to be any.
+    /// Connects and negotiates TLS, if configured. Returns the connection and the stream features.
     pub async fn open_stream(&self) -> Result<(Wire, Vec<u8>)> {
         let (wire, features) = self.begin_stream(self.connect().await?).await?;
         if self.mode != TlsMode::StartTls {
@@ -78,7 +78,7 @@ impl Dialer {
         self.begin_stream(wire).await
     }
 
-    /// The next first-level element, whatever it is.
+    /// Returns the next first-level element.
     pub async fn stanza(&self, wire: &mut Wire, step: &'static str) -> Result<Vec<u8>> {
         loop {
             let frame = timeout(self.step_timeout, wire.frame()).await;
@@ -140,7 +140,7 @@ impl Dialer {
         Ok(wire)
     }
 
-    /// The mechanism to use among those offered.
+    /// Selects a SASL mechanism from those offered.
     fn choose(&self, features: &[u8]) -> Result<(&'static str, Option<Algorithm>)> {
         let offered: Vec<String> = scan::texts(features, "mechanism").collect();
         let known = [
@@ -177,7 +177,7 @@ impl Dialer {
             step: "bind",
             answer: scan::excerpt(&answer),
         })?;
-        // RFC 3921's session is asked for only where a server insists on it.
+        // Establish an RFC 3921 session only if the server requires it.
         let session = "urn:ietf:params:xml:ns:xmpp-session";
         if scan::elements(features, "session").next().is_some()
             && !scan::contains(features, "<optional")
@@ -198,7 +198,7 @@ impl Dialer {
         expect(&answer, "<enabled", "XEP-0198")
     }
 
-    /// The answer to a query, which must be a result.
+    /// Waits for the response to the IQ whose ID is `step`. Fails unless it is a result.
     pub async fn answer(&self, wire: &mut Wire, step: &'static str) -> Result<Vec<u8>> {
         loop {
             let answer = self.stanza(wire, step).await?;
@@ -237,5 +237,5 @@ fn sasl_text(stanza: &[u8], element: &str) -> Result<String> {
         .decode(encoded.trim())
         .ok()
         .and_then(|bytes| String::from_utf8(bytes).ok());
-    decoded.ok_or(LoadError::Scram("a step is not base64 of text"))
+    decoded.ok_or(LoadError::Scram("the message is not base64-encoded UTF-8"))
 }

@@ -1,6 +1,7 @@
 //! A small XMPP client: enough to log in, send, receive, and acknowledge.
 //!
-//! It trusts the server's XML, never blocks on one session, and allocates nothing per message.
+//! It assumes well-formed XML from the server, never blocks on one session, and allocates nothing
+//! per message.
 
 pub mod dialer;
 mod fast;

@@ -1,4 +1,4 @@
-//! The capabilities by which a session asks for the events of one node (XEP-0115, XEP-0163).
+//! Entity Capabilities (XEP-0115) that request the PEP events (XEP-0163) of one node.
 
 pub const NODE: &str = "urn:example:load";
 const VER: &str = "zi34GHTZKH+PSVZqmb6pBrD6APQ=";
@@ -11,7 +11,7 @@ pub fn presence() -> String {
     )
 }
 
-/// The answer to a query that asks for them.
+/// Returns the disco#info payload if `query` requests these capabilities.
 pub fn info(query: &[u8]) -> Option<String> {
     memchr::memmem::find(query, VER.as_bytes())?;
     Some(format!(

@@ -1,4 +1,4 @@
-//! Makes an account by in-band registration (XEP-0077, section 3.1).
+//! Account creation by In-Band Registration (XEP-0077, section 3.1).
 
 use super::dialer::Dialer;
 use super::scan;
@@ -7,12 +7,13 @@ use crate::error::{LoadError, Result};
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Registered {
     Made,
-    /// Somebody, most likely an earlier run, made it before.
+    /// The account already existed, most likely from an earlier run.
     WasThere,
 }
 
 impl Dialer {
-    /// Each account on a connection of its own: some servers allow one registration per stream.
+    /// Registers an account on a new connection, because some servers allow only one registration
+    /// per stream.
     pub async fn register(&self, account: usize) -> Result<Registered> {
         let (mut wire, _) = self.open_stream().await?;
         let request = format!(

@@ -1,12 +1,12 @@
 //! Finds single values in the text of a stanza, by substring search.
 //!
-//! Enough for what servers send in features, SASL, binding and rosters; not a parser.
+//! This is not a parser, but suffices for stream features, SASL, binding and rosters.
 
 use memchr::memmem;
 
 use super::inbox::tag_end;
 
-/// The stanza's own start tag, without which its children could be mistaken for its attributes.
+/// Returns the stanza's start tag, so that attribute lookups do not match its children.
 pub fn start_tag(stanza: &[u8]) -> &[u8] {
     match tag_end(stanza) {
         Some(end) => &stanza[..end],
@@ -18,7 +18,7 @@ pub fn contains(stanza: &[u8], text: &str) -> bool {
     memmem::find(stanza, text.as_bytes()).is_some()
 }
 
-/// The raw value of an attribute in a start tag.
+/// Returns the raw value of an attribute in a start tag.
 pub fn attribute<'a>(tag: &'a [u8], name: &str) -> Option<&'a [u8]> {
     let mut position = 0;
     loop {
@@ -36,7 +36,7 @@ pub fn attribute_text(tag: &[u8], name: &str) -> Option<String> {
     attribute(tag, name).map(unescape)
 }
 
-/// The start tags of all elements of this name.
+/// Returns the start tags of all elements with this name.
 pub fn elements<'a>(stanza: &'a [u8], name: &'a str) -> impl Iterator<Item = &'a [u8]> {
     memchr::memchr_iter(b'<', stanza).filter_map(move |begin| {
         let rest = &stanza[begin + 1..];
@@ -46,7 +46,7 @@ pub fn elements<'a>(stanza: &'a [u8], name: &'a str) -> impl Iterator<Item = &'a
     })
 }
 
-/// The character data of each element of this name that has no children.
+/// Returns the text of each childless element with this name.
 pub fn texts<'a>(stanza: &'a [u8], name: &'a str) -> impl Iterator<Item = String> + 'a {
     let base = stanza.as_ptr() as usize;
     elements(stanza, name).filter_map(move |tag| {
@@ -56,7 +56,7 @@ pub fn texts<'a>(stanza: &'a [u8], name: &'a str) -> impl Iterator<Item = String
     })
 }
 
-/// Escapes what may not stand in character data or between single quotes.
+/// Escapes text for use in character data or an attribute value.
 pub fn escape(text: &str) -> String {
     let mut escaped = String::with_capacity(text.len());
     for character in text.chars() {
@@ -72,7 +72,7 @@ pub fn escape(text: &str) -> String {
     escaped
 }
 
-/// The first bytes of a stanza as text, short enough for an error message.
+/// Returns the start of a stanza as text, short enough for an error message.
 pub fn excerpt(stanza: &[u8]) -> String {
     String::from_utf8_lossy(&stanza[..stanza.len().min(300)]).into_owned()
 }
@@ -82,7 +82,7 @@ fn unescape(raw: &[u8]) -> String {
     if !text.contains('&') {
         return text.into_owned();
     }
-    // The ampersand last, so that `&amp;lt;` stays `&lt;`.
+    // Replace `&amp;` last, so that `&amp;lt;` becomes `&lt;`.
     [
         ("&lt;", "<"),
         ("&gt;", ">"),
@@ -101,7 +101,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn attributes_are_found_by_whole_names() {
+    fn attribute_lookup_matches_whole_names() {
         let tag = b"<message my-to='x' to=\"a&amp;b\" from='c'";
         assert_eq!(attribute_text(tag, "to").as_deref(), Some("a&b"));
         assert_eq!(attribute(tag, "from"), Some(&b"c"[..]));
@@ -109,7 +109,7 @@ mod tests {
     }
 
     #[test]
-    fn texts_are_those_of_whole_names() {
+    fn text_lookup_matches_whole_element_names() {
         let features =
             b"<mechanisms><mechanism>PLAIN</mechanism><mechanism>X</mechanism></mechanisms>";
         assert_eq!(

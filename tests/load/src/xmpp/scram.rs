@@ -1,7 +1,7 @@
-//! The client's side of SCRAM (RFC 5802, RFC 7677), without channel binding.
+//! A SCRAM client (RFC 5802, RFC 7677), without channel binding.
 //!
-//! The expensive part, PBKDF2, depends on the account, salt and iteration count only; [`Keys`] keeps its
-//! result so that a thousand logins of one account cost the tool one derivation.
+//! The expensive step, PBKDF2, depends only on the account, salt and iteration count. [`Keys`]
+//! caches its result, so that repeated logins of an account need only one derivation.
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD as BASE64;
@@ -11,7 +11,7 @@ use sha2::{Digest, Sha256};
 
 use crate::error::{LoadError, Result};
 
-/// A server that asks for more is refused: it would stop the tool for seconds.
+/// Higher iteration counts are rejected, because they would block the tool for seconds.
 const MOST_ITERATIONS: u32 = 1_000_000;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -20,7 +20,7 @@ pub enum Algorithm {
     Sha256,
 }
 
-/// What a password becomes with one salt and iteration count.
+/// The keys derived from a password with one salt and iteration count.
 #[derive(Clone)]
 pub struct Keys {
     salt: String,
@@ -42,7 +42,8 @@ pub struct Proven {
 }
 
 impl Exchange {
-    /// The exchange and its first message. `nonce` must be printable and without commas.
+    /// Returns a new exchange and its first message. `nonce` must be printable and contain no
+    /// commas.
     pub fn begin(algorithm: Algorithm, username: &str, nonce: &str) -> (Exchange, String) {
         let name = username.replace('=', "=3D").replace(',', "=2C");
         let first_bare = format!("n={name},r={nonce}");
@@ -57,8 +58,8 @@ impl Exchange {
         )
     }
 
-    /// Answers the server's challenge. `keys` are taken when they fit its salt, and are replaced when they do
-    /// not.
+    /// Answers the server's challenge. Reuses `keys` if they match its salt and iteration count,
+    /// and replaces them otherwise.
     pub fn prove(
         self,
         challenge: &str,
@@ -111,7 +112,7 @@ impl Exchange {
 }
 
 impl Proven {
-    /// Whether the server, too, knows the password.
+    /// Verifies the server's signature.
     pub fn verify(&self, last: &str) -> Result<()> {
         let signature = last.split(',').find_map(|part| part.strip_prefix("v="));
         if signature == Some(self.server_signature.as_str()) {
@@ -140,7 +141,7 @@ impl Algorithm {
 fn keyed<M: Mac + KeyInit>(key: &[u8], data: &[u8]) -> Vec<u8> {
     match <M as KeyInit>::new_from_slice(key) {
         Ok(mac) => mac.chain_update(data).finalize().into_bytes().to_vec(),
-        // HMAC takes keys of any length.
+        // Unreachable: HMAC accepts keys of any length.
         Err(_) => Vec::new(),
     }
 }
@@ -197,7 +198,7 @@ mod tests {
     ];
 
     #[test]
-    fn the_vectors_of_the_rfcs() {
+    fn exchange_matches_rfc_test_vectors() {
         for vector in VECTORS {
             let (exchange, first) = Exchange::begin(vector.algorithm, "user", vector.nonce);
             assert_eq!(first, format!("n,,n=user,r={}", vector.nonce));
@@ -211,7 +212,7 @@ mod tests {
     }
 
     #[test]
-    fn kept_keys_are_replaced_when_the_salt_changes() {
+    fn cached_keys_are_replaced_when_the_salt_changes() {
         let [vector, _] = VECTORS;
         let mut keys = Some(derive(vector.algorithm, "pencil", "AAAA", 4096).unwrap());
         let (exchange, _) = Exchange::begin(vector.algorithm, "user", vector.nonce);
@@ -222,7 +223,7 @@ mod tests {
     }
 
     #[test]
-    fn a_foreign_nonce_is_refused() {
+    fn mismatched_nonce_is_rejected() {
         let (exchange, _) = Exchange::begin(Algorithm::Sha1, "user", "mine");
         assert!(
             exchange

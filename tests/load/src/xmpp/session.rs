@@ -1,5 +1,4 @@
-//! A session that is logged in: it cuts stanzas out of the stream, answers pings, and acknowledges
-//! (XEP-0198).
+//! A logged-in session. It reads stanzas, answers pings and sends acknowledgements (XEP-0198).
 
 use std::future::poll_fn;
 use std::task::{Context, Poll};
@@ -12,7 +11,7 @@ use super::scan;
 use super::wire::{Outbox, Wire};
 use crate::error::{LoadError, Result};
 
-/// How long a session may take to say good-bye.
+/// Timeout for closing the stream.
 const FAREWELL_TIMEOUT: Duration = Duration::from_secs(5);
 
 pub struct Session {
@@ -22,7 +21,7 @@ pub struct Session {
     management: Option<Management>,
 }
 
-/// XEP-0198's bookkeeping: stanzas that came in, and our own that the server took over.
+/// XEP-0198 counters for received stanzas and for sent stanzas that the server has acknowledged.
 struct Management {
     received: u64,
     acknowledged: u64,
@@ -31,7 +30,8 @@ struct Management {
 }
 
 impl Session {
-    /// `request_every` is given when `<enabled/>` was just read: ask for an `<a/>` after so many stanzas.
+    /// Creates a session. Pass `request_every` if `<enabled/>` was just read, to request an `<a/>`
+    /// after that many stanzas.
     pub fn new(wire: Wire, jid: String, request_every: Option<u64>) -> Session {
         let management = request_every.map(|request_every| Management {
             received: 0,
@@ -50,7 +50,7 @@ impl Session {
         &mut self.wire.outbox
     }
 
-    /// Stanzas of ours that the server has not acknowledged; none when XEP-0198 is off.
+    /// Returns the number of sent stanzas that are unacknowledged, or zero if XEP-0198 is disabled.
     pub fn unacknowledged(&self) -> u64 {
         let sent = self.wire.outbox.stanzas();
         self.management
@@ -62,7 +62,7 @@ impl Session {
         self.management.is_some()
     }
 
-    /// Asks for an acknowledgement when enough stanzas were appended since the last time.
+    /// Requests an acknowledgement if enough stanzas were queued since the last request.
     pub fn request_acknowledgement_when_due(&mut self) {
         let sent = self.wire.outbox.stanzas();
         if let Some(management) = &mut self.management
@@ -76,8 +76,8 @@ impl Session {
         }
     }
 
-    /// Hands over every stanza that is there, and leaves the task waiting for more. What the stream itself
-    /// needs (acknowledgements, answers to pings) is appended to the outbox; flush it afterwards.
+    /// Passes every available stanza to `on_stanza`, and registers the task for more input.
+    /// Acknowledgements and ping replies are appended to the outbox, which the caller must flush.
     pub fn poll_stanzas(
         &mut self,
         cx: &mut Context<'_>,
@@ -115,7 +115,7 @@ impl Session {
         self.wire.poll_flush(cx)
     }
 
-    /// Writes what is due, then hands over stanzas until `done` says that it has what it waits for.
+    /// Flushes the outbox, and passes stanzas to `done` until it returns `true`.
     pub async fn until(&mut self, mut done: impl FnMut(&[u8], &mut Outbox) -> bool) -> Result<()> {
         let mut finished = false;
         poll_fn(|cx| {
@@ -132,12 +132,12 @@ impl Session {
         .await
     }
 
-    /// Reads and answers for ever; ends only with an error.
+    /// Reads and responds indefinitely. Returns only with an error.
     pub async fn hold(&mut self) -> Result<()> {
         self.until(|_, _| false).await
     }
 
-    /// A ping to the server (XEP-0199): once it is answered, everything sent before was processed.
+    /// Pings the server (XEP-0199). The reply proves that all earlier stanzas were processed.
     pub async fn round_trip(
         &mut self,
         limit: Duration,
@@ -153,7 +153,7 @@ impl Session {
             if !ours {
                 on_other(stanza);
             }
-            // An error is an answer, too: the server may not know pings.
+            // An error also counts as a reply: the server may not support pings.
             ours && matches!(scan::attribute(tag, "type"), Some(b"result" | b"error"))
         });
         timeout(limit, answered)
@@ -161,7 +161,8 @@ impl Session {
             .map_err(|_| LoadError::Timeout("ping"))?
     }
 
-    /// Waits until the server has acknowledged everything (XEP-0198), as far as it does within `limit`.
+    /// Waits up to `limit` for the server to acknowledge all stanzas (XEP-0198). A timeout is not
+    /// an error.
     pub async fn settle(&mut self, limit: Duration) -> Result<()> {
         if self.unacknowledged() == 0 {
             return Ok(());
@@ -186,11 +187,11 @@ impl Session {
         timeout(limit, acknowledged).await.unwrap_or(Ok(()))
     }
 
-    /// Ends the stream in order, so that the server does not keep the session for resumption.
+    /// Closes the stream cleanly, so that the server does not keep the session for resumption.
     pub async fn close(mut self) {
         self.wire.end_stream();
         let closed = self.hold();
-        // A server that does not answer is left: the tool has what it wanted of it.
+        // Ignore a timeout: the session is no longer needed.
         let _ = timeout(FAREWELL_TIMEOUT, closed).await;
     }
 }
@@ -218,7 +219,7 @@ fn kind_of(stanza: &[u8]) -> Kind {
     }
 }
 
-/// Does what the stream needs for anything but a message.
+/// Handles any element other than a message: updates the counters and queues required replies.
 fn answer(
     kind: Kind,
     stanza: &[u8],
@@ -234,10 +235,10 @@ fn answer(
         (Kind::Acknowledgement, Some(management)) => {
             let handled =
                 scan::attribute_text(scan::start_tag(stanza), "h").and_then(|h| h.parse().ok());
-            let handled: u64 = handled.ok_or(LoadError::Framing("an <a/> without a number"))?;
+            let handled: u64 = handled.ok_or(LoadError::Framing("an <a/> without a valid h"))?;
             if handled > outbox.stanzas() || handled < management.acknowledged {
                 return Err(LoadError::Framing(
-                    "an <a/> for stanzas that were never sent, or fewer than before",
+                    "an <a/> whose h decreased or exceeds the stanzas sent",
                 ));
             }
             management.acknowledged = handled;
@@ -254,7 +255,7 @@ fn answer(
     Ok(())
 }
 
-/// RFC 6120, section 8.2.3: every get and set is answered, mostly with a result that claims nothing.
+/// Answers an IQ get or set (RFC 6120, section 8.2.3), usually with an empty result.
 fn answer_query(stanza: &[u8], outbox: &mut Outbox) {
     let tag = scan::start_tag(stanza);
     if !matches!(scan::attribute(tag, "type"), Some(b"get" | b"set")) {

@@ -1,4 +1,4 @@
-//! The client's side of TLS: which certificates to believe, and whether to resume.
+//! TLS client configuration: certificate verification and session resumption.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -13,15 +13,16 @@ use tokio_rustls::TlsConnector;
 
 use crate::error::{LoadError, Result};
 
-/// What the tool believes about the server's certificate.
+/// The policy for verifying the server's certificate.
 pub enum Trust<'a> {
-    /// Signed by one of the authorities in this PEM file.
+    /// Trust the CAs in this PEM file.
     Authority(&'a Path),
-    /// Anything. The handshake's signature is checked all the same, so that it costs what it costs.
+    /// Accept any certificate. The handshake signature is still verified, to keep the cost
+    /// realistic.
     Anyone,
 }
 
-/// `direct` offers the protocol name of XEP-0368, section 3.
+/// Builds a connector. With `direct`, it offers the ALPN protocol of XEP-0368, section 3.
 pub fn connector(trust: &Trust<'_>, resume: bool, direct: bool) -> Result<TlsConnector> {
     let provider = Arc::new(rustls::crypto::aws_lc_rs::default_provider());
     let verifier: Arc<dyn ServerCertVerifier> = match trust {

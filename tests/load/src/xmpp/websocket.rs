@@ -1,4 +1,4 @@
-//! As much of WebSocket (RFC 6455, RFC 7395) as the tool needs. It trusts the server's frames, and answers no ping.
+//! A minimal WebSocket client (RFC 6455, RFC 7395). It does not validate frames or answer pings.
 
 pub const FRAMING: &str = "urn:ietf:params:xml:ns:xmpp-framing";
 const MASK: [u8; 4] = *b"load";
@@ -10,7 +10,7 @@ pub fn request(path: &str, host: &str) -> String {
     )
 }
 
-/// Makes a frame of the element that stands from `start` to the end.
+/// Wraps the element in `bytes[start..]` in a frame.
 pub fn seal(bytes: &mut Vec<u8>, start: usize) {
     let Some(name) =
         memchr::memchr3(b' ', b'/', b'>', &bytes[start..]).map(|length| start + length)
@@ -39,16 +39,16 @@ pub fn seal(bytes: &mut Vec<u8>, start: usize) {
     );
 }
 
-/// Takes the frames' headers out of the bytes that were read.
+/// Removes frame headers from the input.
 #[derive(Default)]
 pub struct Deframer {
     header: Vec<u8>,
-    /// Of the payload that is being read.
+    /// Bytes remaining in the current payload.
     left: usize,
 }
 
 impl Deframer {
-    /// Gives the number of bytes that stay, at the beginning.
+    /// Moves the payload bytes to the start of `bytes`, and returns their length.
     pub fn strip(&mut self, bytes: &mut [u8]) -> usize {
         let (mut at, mut kept) = (0, 0);
         while at < bytes.len() {
@@ -82,7 +82,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn payloads_are_the_same_however_the_bytes_arrive() {
+    fn payloads_are_independent_of_chunk_size() {
         for piece in 1..20 {
             let mut deframer = Deframer::default();
             let mut frames = *b"\x81\x04<a/>\x89\0\x81\x7e\0\x04<b/>";

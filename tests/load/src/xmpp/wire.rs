@@ -1,4 +1,4 @@
-//! A connection, plain or TLS, with what was read and what is to be written.
+//! A plain or TLS connection with its input and output buffers.
 
 use std::future::poll_fn;
 use std::pin::Pin;
@@ -19,13 +19,13 @@ pub enum Transport {
     Tls(Box<TlsStream<TcpStream>>),
 }
 
-/// Bytes that wait to be written, and how many stanzas were ever put here (for XEP-0198's counters).
+/// The output buffer, with a count of all queued stanzas for XEP-0198.
 #[derive(Default)]
 pub struct Outbox {
     bytes: Vec<u8>,
     written: usize,
     stanzas: u64,
-    /// Over WebSocket: the beginning of the last element, which is no frame yet.
+    /// With WebSocket, the offset of the last element, which is not yet framed.
     unsealed: Option<usize>,
 }
 
@@ -37,13 +37,13 @@ pub struct Wire {
 }
 
 impl Outbox {
-    /// Where to append one stanza.
+    /// Counts one stanza and returns the buffer to append it to.
     pub fn stanza(&mut self) -> &mut Vec<u8> {
         self.stanzas += 1;
         self.other()
     }
 
-    /// Where to append what XEP-0198 does not count.
+    /// Returns the buffer for data that XEP-0198 does not count.
     pub fn other(&mut self) -> &mut Vec<u8> {
         self.seal();
         &mut self.bytes
@@ -60,7 +60,7 @@ impl Outbox {
         self.stanzas
     }
 
-    /// XEP-0198, section 4: counting begins anew with `<enable/>`.
+    /// Resets the stanza count, as `<enable/>` requires (XEP-0198, section 4).
     pub fn count_from_zero(&mut self) {
         self.stanzas = 0;
     }
@@ -80,13 +80,13 @@ impl Wire {
         }
     }
 
-    /// Puts TLS over the plain connection. What was read before is discarded with the old stream.
+    /// Upgrades the connection to TLS. Buffered input is discarded with the old stream.
     pub async fn into_tls(self, connector: &TlsConnector, domain: &str) -> Result<Wire> {
         let Transport::Plain(socket) = self.transport else {
-            return Err(LoadError::Framing("TLS inside of TLS"));
+            return Err(LoadError::Framing("TLS is already active"));
         };
         let name = rustls::pki_types::ServerName::try_from(domain.to_string()).map_err(|_| {
-            LoadError::Options(format!("{domain} cannot be the name in a certificate"))
+            LoadError::Options(format!("{domain} is not a valid TLS server name"))
         })?;
         let stream = connector.connect(name, socket).await?;
         Ok(Wire::new(Transport::Tls(Box::new(stream.into()))))
@@ -143,7 +143,7 @@ impl Wire {
         self.outbox.other().extend_from_slice(end.as_bytes());
     }
 
-    /// Whether the TLS handshake resumed an earlier session.
+    /// Returns whether the TLS handshake resumed an earlier session.
     pub fn resumed(&self) -> bool {
         match &self.transport {
             Transport::Plain(_) => false,
@@ -153,7 +153,7 @@ impl Wire {
         }
     }
 
-    /// Reads once; zero bytes mean that the peer closed.
+    /// Reads once. Zero bytes means that the peer closed the connection.
     pub fn poll_read(&mut self, cx: &mut Context<'_>) -> Poll<Result<usize>> {
         let mut buffer = ReadBuf::new(self.inbox.space()?);
         ready!(match &mut self.transport {
@@ -169,7 +169,7 @@ impl Wire {
         Poll::Ready(Ok(bytes))
     }
 
-    /// Ready when everything is written.
+    /// Writes the outbox. Returns `Ready` once it is empty.
     pub fn poll_flush(&mut self, cx: &mut Context<'_>) -> Poll<Result<()>> {
         self.outbox.seal();
         let Outbox {
@@ -198,7 +198,7 @@ impl Wire {
         Poll::Ready(Ok(()))
     }
 
-    /// Writes what is due and waits for the next piece of the stream.
+    /// Flushes the outbox and waits for the next frame.
     pub async fn frame(&mut self) -> Result<Frame> {
         loop {
             if let Some(frame) = self.inbox.next_frame()? {

@@ -1,5 +1,5 @@
-//! What is accounted for after each fault: every acknowledged message at its receiver and in both archives,
-//! none twice into one session (delivery: never-twice).
+//! Message accounting after each fault. Every acknowledged message must reach its receiver and both
+//! MAM archives, and no session may receive a message twice (delivery: never-twice).
 
 use std::collections::HashMap;
 use std::path::Path;
@@ -14,7 +14,7 @@ use xmpp_core::{BareJid, Stanza, ns};
 use crate::clients::{Book, numbered};
 use crate::nodes::Nodes;
 
-/// What came of it all.
+/// Message totals and violations for one fault.
 #[derive(Default)]
 pub struct Account {
     pub sent: u64,
@@ -26,7 +26,8 @@ pub struct Account {
     pub faults: Vec<String>,
 }
 
-/// By one of the nodes: a database of the released version is to be changed by today's servers alone, and under load.
+/// Creates the accounts through a node, so that a database of the released version is migrated only
+/// by the current servers, and under load.
 pub fn make_accounts(nodes: &Nodes, folder: &Path, pairs: usize) {
     let names = (0..pairs).flat_map(|pair| [format!("sender{pair}"), format!("receiver{pair}")]);
     let lines: String = names
@@ -34,7 +35,7 @@ pub fn make_accounts(nodes: &Nodes, folder: &Path, pairs: usize) {
         .map(|name| format!("{name},localhost,{PASSWORD}\n"))
         .collect();
     let file = folder.join("accounts.csv");
-    std::fs::write(&file, lines).expect("a file");
+    std::fs::write(&file, lines).expect("failed to write the accounts file");
     let made = nodes.tell(
         0,
         &[
@@ -45,16 +46,16 @@ pub fn make_accounts(nodes: &Nodes, folder: &Path, pairs: usize) {
         ],
     );
     let count = made.map(|made| made["data"]["account"]["importUsers"]["created"].as_u64());
-    assert_eq!(count, Ok(Some(pairs as u64 * 2 + 1)), "accounts are made");
+    assert_eq!(count, Ok(Some(pairs as u64 * 2 + 1)), "failed to import the accounts");
 }
 
 pub async fn account(database: &str, books: &[Arc<Book>]) -> Account {
-    let store = Postgres::open(Options::new(database).expect("a URL"))
+    let store = Postgres::open(Options::new(database).expect("invalid URL"))
         .await
-        .expect("a database");
+        .expect("failed to open the database");
     let mut account = Account::default();
     for (pair, book) in books.iter().enumerate() {
-        // What was refused is counted by `h` as well (delivery: handled-once), and was not taken.
+        // `h` also counts rejected messages (delivery: handled-once), which need not be delivered.
         let refused = book.refused.lock().clone();
         let acknowledged = book.acknowledged.lock().clone();
         let promised: Vec<u64> = acknowledged.difference(&refused).copied().collect();
@@ -70,7 +71,7 @@ pub async fn account(database: &str, books: &[Arc<Book>]) -> Account {
         account.lost += lost.len();
         if !lost.is_empty() {
             let (count, some) = (lost.len(), &lost[..lost.len().min(10)]);
-            let fault = format!("pair {pair}: {count} acknowledged and never arrived, as {some:?}");
+            let fault = format!("pair {pair}: {count} acknowledged messages were lost, including {some:?}");
             account.faults.push(fault);
         }
         for owner in [format!("sender{pair}"), format!("receiver{pair}")] {
@@ -87,7 +88,7 @@ pub async fn account(database: &str, books: &[Arc<Book>]) -> Account {
                 .collect();
             if missing > 0 || !twice.is_empty() {
                 let fault = format!(
-                    "pair {pair}: {owner}'s archive lacks {missing}, and has twice {twice:?}"
+                    "pair {pair}: {owner}'s archive lacks {missing} messages; duplicates: {twice:?}"
                 );
                 account.faults.push(fault);
             }
@@ -103,20 +104,20 @@ pub async fn account(database: &str, books: &[Arc<Book>]) -> Account {
     account
 }
 
-/// The numbers in an archive, and how often each is there.
+/// Counts the occurrences of each message number in an account's archive.
 async fn archive_of(store: &Postgres, name: &str) -> HashMap<u64, usize> {
     let owner = store
         .account(&bare(name))
         .await
-        .expect("a database")
-        .expect("an account")
+        .expect("failed to look up the account")
+        .expect("the account does not exist")
         .number;
     let (mut numbers, mut filter) = (HashMap::new(), Filter::default());
     loop {
         let page = store
             .archived(owner, &filter, End::Oldest, 1000)
             .await
-            .expect("a page");
+            .expect("failed to read the archive");
         let Some(last) = page.last() else {
             return numbers;
         };
@@ -133,5 +134,5 @@ async fn archive_of(store: &Postgres, name: &str) -> HashMap<u64, usize> {
 }
 
 fn bare(name: &str) -> BareJid {
-    BareJid::new(Some(name), "localhost").expect("an address")
+    BareJid::new(Some(name), "localhost").expect("invalid JID")
 }

@@ -1,5 +1,5 @@
-//! The clients: pairs of a sender and a receiver on different nodes, which go to another node when theirs
-//! is gone, and know what they were told.
+//! Sender and receiver pairs on different nodes. Clients fail over to another node, and record
+//! acknowledgements, errors and deliveries.
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::net::SocketAddr;
@@ -13,32 +13,32 @@ use tokio::time::{sleep, timeout};
 use xmpp_core::xml::Frame;
 use xmpp_core::{Kind, Stanza, ns};
 
-/// Messages of a sender that may be unacknowledged.
+/// Maximum number of unacknowledged messages per sender.
 const WINDOW: usize = 20;
-/// Between two messages of a sender.
+/// Interval between a sender's messages.
 const PACE: Duration = Duration::from_millis(10);
-/// When nothing came for so long, nothing more comes of what was sent.
+/// Idle time after which a sender expects no further replies.
 const QUIET: Duration = Duration::from_secs(2);
-/// A server that says nothing for so long, though it was asked, is gone for its client.
+/// Time after which a client abandons a server that does not respond.
 const PATIENCE: Duration = Duration::from_secs(4);
 
-/// What all clients of one pair know of one fault.
+/// The delivery record of one pair during one fault.
 #[derive(Default)]
 pub struct Book {
-    /// Numbers begin here: what comes of an earlier fault is smaller.
+    /// The first message number. Messages from earlier faults have lower numbers.
     pub first: u64,
     pub sent: AtomicU64,
-    /// Sessions of the sender: the order of one is kept, and between two there is none.
+    /// Number of sender sessions. Order is guaranteed within a session, but not across sessions.
     pub lives: AtomicU64,
     pub acknowledged: Mutex<HashSet<u64>>,
-    /// Answered with an error: the sender knows that it was not taken.
+    /// Messages that were answered with an error.
     pub refused: Mutex<HashSet<u64>>,
-    /// Number and stanza-id of everything that ever arrived.
+    /// The stanza-id of every received message, by message number.
     pub arrived: Mutex<HashMap<u64, String>>,
     pub faults: Mutex<Vec<String>>,
 }
 
-/// What all pairs share.
+/// State shared by all pairs.
 #[derive(Default)]
 pub struct World {
     pub addresses: Vec<SocketAddr>,
@@ -48,7 +48,7 @@ pub struct World {
     pub resumed_elsewhere: AtomicUsize,
     pub not_resumed: AtomicUsize,
     pub binds: AtomicUsize,
-    /// The longest time in which a client found no node that let it in.
+    /// The longest time for which a client could not log in to any node.
     pub longest_out: Mutex<Duration>,
 }
 
@@ -65,7 +65,7 @@ impl World {
     }
 }
 
-/// Sends numbered messages until it is told to stop.
+/// Sends numbered messages until `stop_sending` is set.
 pub async fn send(world: Arc<World>, pair: usize, book: Arc<Book>) {
     let mut node = pair;
     let mut out_since = None;
@@ -85,14 +85,14 @@ pub async fn send(world: Arc<World>, pair: usize, book: Arc<Book>) {
     }
 }
 
-/// On one connection. What was not acknowledged when it ends may have arrived or not.
+/// Sends on one connection. Messages that are unacknowledged when it closes may or may not arrive.
 async fn send_on(mut client: Client, world: &World, pair: usize, book: &Book) {
     let mut outstanding: BTreeMap<u64, u64> = BTreeMap::new();
     let (mut count, mut handled, mut last_heard) = (0, 0, Instant::now());
     let life = book.lives.fetch_add(1, Ordering::Relaxed);
     loop {
         let stops = world.stop_sending.load(Ordering::Relaxed);
-        // An error may come behind the acknowledgement of what it answers.
+        // A message's error reply may arrive after its acknowledgement.
         let is_over = stops && outstanding.is_empty() && last_heard.elapsed() > QUIET;
         if is_over || last_heard.elapsed() > PATIENCE {
             return;
@@ -142,17 +142,17 @@ async fn send_on(mut client: Client, world: &World, pair: usize, book: &Book) {
     }
 }
 
-/// What a client knows of its session, over several connections.
+/// A receiver's session state, kept across connections.
 struct Held {
     id: String,
     node: usize,
     handled: u64,
-    /// The highest number of each of the sender's sessions.
+    /// The highest message number received from each sender session.
     last: HashMap<u64, u64>,
     had: HashSet<u64>,
 }
 
-/// Receives until it is told to stop. Every other one resumes its session where it can, on another node.
+/// Receives until `stop` is set. Every second receiver tries to resume its session on another node.
 pub async fn receive(world: Arc<World>, pair: usize, book: Arc<Book>) {
     let mut node = pair + 1;
     let (mut held, mut out_since): (Option<Held>, Option<Instant>) = (None, None);
@@ -211,7 +211,7 @@ async fn receive_on(mut client: Client, world: &World, book: &Book, session: &mu
     let mut asked = false;
     while !world.stops() {
         let Ok(frame) = timeout(PATIENCE / 2, client.next()).await else {
-            // Is anybody there?
+            // Check that the server is still responsive.
             if asked || !client.send(&format!("<r xmlns='{}'/>", ns::SM)).await {
                 return;
             }
@@ -225,7 +225,8 @@ async fn receive_on(mut client: Client, world: &World, book: &Book, session: &mu
                 if stanza.kind == Kind::Message {
                     note(book, &stanza, session);
                 } else if stanza.kind == Kind::Presence && stanza.is_error() {
-                    // A node that was cut off right behind the bind says `wait`.
+                    // A node that was partitioned just after the bind returns an error of type
+                    // `wait`.
                     sleep(Duration::from_millis(100)).await;
                     client.send("<presence/>").await;
                 }
@@ -240,13 +241,13 @@ async fn receive_on(mut client: Client, world: &World, book: &Book, session: &mu
 }
 
 async fn acknowledge(client: &mut Client, handled: u64) {
-    // A server that is gone is noticed by the next read.
+    // The next read detects a closed connection.
     client
         .send(&format!("<a xmlns='{}' h='{handled}'/>", ns::SM))
         .await;
 }
 
-/// The number of a message, and of its sender's session.
+/// Parses a body into the message number and the sender's session number.
 pub fn numbered(body: &str) -> Option<(u64, u64)> {
     let (number, life) = body.split_once(' ')?;
     Some((number.parse().ok()?, life.parse().ok()?))
@@ -266,21 +267,21 @@ fn note(book: &Book, stanza: &Stanza, session: &mut Held) {
         .unwrap_or_default();
     let mut faults = book.faults.lock();
     if id.is_empty() {
-        faults.push(format!("{number} came without a stanza-id"));
+        faults.push(format!("{number} arrived without a stanza-id"));
     }
     if !session.had.insert(number) {
-        faults.push(format!("{number} came twice into one session"));
+        faults.push(format!("{number} arrived twice in one session"));
     } else {
-        // Whatever is overtaken is counted, not only the first of it.
+        // Compare with the maximum, so that every reordered message is counted.
         let last = session.last.entry(life).or_insert(number);
         if *last > number {
-            faults.push(format!("{number} came after {last} in one session"));
+            faults.push(format!("{number} arrived after {last} in one session"));
         }
         *last = number.max(*last);
     }
     if let Some(before) = book.arrived.lock().insert(number, id.clone())
         && before != id
     {
-        faults.push(format!("{number} came again under another id"));
+        faults.push(format!("{number} was redelivered with a different stanza-id"));
     }
 }

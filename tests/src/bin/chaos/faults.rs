@@ -1,4 +1,4 @@
-//! What is done to the nodes, and what is looked at meanwhile.
+//! Fault injection, and the checks made while a fault is active.
 
 use std::time::{Duration, Instant};
 
@@ -15,26 +15,27 @@ pub enum Fault {
     KillLearner,
     Minority,
     LeaderAlone,
-    /// The leader and a minority of the others on one side.
+    /// A partition with the leader on the minority side.
     LeaderWithMinority,
-    /// A node is heard, and hears nothing of the others.
+    /// A one-way partition: a node can send to the others, but not receive from them.
     Deaf,
-    /// It hears the others, and none of them hears it.
+    /// A one-way partition: a node can receive from the others, but not send to them.
     Mute,
     Unplugged,
     Paused,
     PausedLeader,
     FullDisk,
     DatabaseAway,
-    /// It takes connections and answers nothing.
+    /// The database accepts connections but does not respond.
     DatabaseFrozen,
     RollingRestart,
-    /// From the released version to today's, and back again (`upgrade.rs`).
+    /// A rolling upgrade from the released version to the current one, with a rollback
+    /// (`upgrade.rs`).
     Upgrade,
 }
 
 impl Fault {
-    /// Those that need nothing but today's server.
+    /// All faults that need only the current server binary.
     pub const ALL: [Fault; 15] = [
         Fault::KillLeader,
         Fault::KillFollower,
@@ -81,12 +82,13 @@ impl Fault {
             .find(|fault| fault.name() == name)
     }
 
-    /// Whether it is somebody's will: then nothing may be refused.
+    /// Returns whether this is planned maintenance, during which no message may be rejected.
     pub fn is_planned(self) -> bool {
         matches!(self, Fault::RollingRestart | Fault::Upgrade)
     }
 
-    /// Whether it makes sense among so many. Three of four vote, and five of more.
+    /// Returns whether the fault applies to a cluster of this size. A cluster of four has three
+    /// voters, and a larger one has five.
     pub fn is_for(self, nodes: usize) -> bool {
         match self {
             Fault::KillLearner => nodes == 4 || nodes > 5,
@@ -96,15 +98,15 @@ impl Fault {
     }
 }
 
-/// What was seen while it lasted.
+/// Observations made during a fault.
 #[derive(Default)]
 pub struct Seen {
-    /// Until somebody could log in again at a node that was left alone by the fault, where that was tried.
+    /// Time until a login succeeded again on an unaffected node, if that was measured.
     pub binds_again: Option<Duration>,
     pub notes: Vec<String>,
 }
 
-/// Does it, for so long, and takes it back.
+/// Injects the fault, keeps it active for `lasts`, and then clears it.
 pub async fn happen(fault: Fault, nodes: &mut Nodes, lasts: Duration) -> Seen {
     let all: Vec<usize> = (0..nodes.count).collect();
     let without = |node: usize| {
@@ -121,14 +123,14 @@ pub async fn happen(fault: Fault, nodes: &mut Nodes, lasts: Duration) -> Seen {
     }) = nodes.roles().await
     else {
         seen.notes
-            .push("nobody leads, so nothing was done: this proves nothing".into());
+            .push("invalid run: no leader, so no fault was injected".into());
         return seen;
     };
     match fault {
         Fault::KillLeader | Fault::KillFollower | Fault::KillLearner => {
             let node = match fault {
                 Fault::KillLeader => leader,
-                Fault::KillLearner => learner.expect("a node without a vote"),
+                Fault::KillLearner => learner.expect("the cluster has no learner"),
                 _ => follower,
             };
             nodes.kill(node);
@@ -210,7 +212,7 @@ pub async fn happen(fault: Fault, nodes: &mut Nodes, lasts: Duration) -> Seen {
                 nodes.start(*node);
                 if let Err(said) = nodes.agree(Duration::from_secs(60)).await {
                     seen.notes
-                        .push(format!("node {} did not come back: {said}", node + 1));
+                        .push(format!("node {} did not rejoin: {said}", node + 1));
                 }
             }
         }
@@ -219,7 +221,7 @@ pub async fn happen(fault: Fault, nodes: &mut Nodes, lasts: Duration) -> Seen {
     seen
 }
 
-/// Until somebody can log in at one of these.
+/// Waits until a login succeeds on one of the nodes in `at`.
 async fn bind_again(nodes: &Nodes, at: &[usize], seen: &mut Seen) {
     let began = Instant::now();
     while began.elapsed() < Duration::from_secs(30) {
@@ -231,28 +233,28 @@ async fn bind_again(nodes: &Nodes, at: &[usize], seen: &mut Seen) {
             }
         }
     }
-    seen.notes.push("nobody could log in again".into());
+    seen.notes.push("logins did not recover".into());
 }
 
 fn is_cut(nodes: &Nodes, from: usize, to: usize, seen: &mut Seen) {
     if nodes.net.passes(from, to) {
         seen.notes
-            .push("the network was not cut: this proves nothing".into());
+            .push("invalid run: the network was not partitioned".into());
     }
 }
 
-/// A new session needs a majority.
+/// Checks that a node without quorum rejects new sessions.
 async fn refuses_binds(nodes: &Nodes, node: usize, seen: &mut Seen) {
     let login = Client::login(nodes.client_address(node), "prober");
     if let Ok(Some(_)) = timeout(Duration::from_secs(6), login).await {
         seen.notes.push(format!(
-            "node {} has no majority and let somebody in",
+            "node {} accepted a login without quorum",
             node + 1
         ));
     }
 }
 
-/// The disk of one node's log has no room.
+/// Fills the disk that holds one node's Raft log.
 async fn full_disk(nodes: &Nodes, node: usize, lasts: Duration, seen: &mut Seen) {
     let ballast = nodes.data(node).join("ballast");
     let filled = std::process::Command::new("dd")
@@ -262,7 +264,7 @@ async fn full_disk(nodes: &Nodes, node: usize, lasts: Duration, seen: &mut Seen)
         .status();
     if filled.is_ok_and(|status| status.success()) {
         seen.notes
-            .push("the disk was not small: this proves nothing".into());
+            .push("invalid run: the disk did not fill up".into());
     }
     let others: Vec<usize> = (0..nodes.count).filter(|other| *other != node).collect();
     bind_again(nodes, &others, seen).await;

@@ -1,8 +1,10 @@
-//! Real servers that are one cluster, in network namespaces of their own, with real connections: each fault
-//! under load, and after it every acknowledged message accounted for. `tests/chaos/run` starts it.
+//! Chaos test of a cluster of server processes, each in its own network namespace. It injects each
+//! fault under load, and then accounts for every acknowledged message. Start it with
+//! `tests/chaos/run`.
 //!
 //! `chaos BINARY [--nodes 3] [--seconds 60] [--keep FOLDER] [FAULT ...]`, or
-//! `chaos BINARY --released BINARY [--nodes 3] ... upgrade`: all nodes begin with the released version.
+//! `chaos BINARY --released BINARY [--nodes 3] ... upgrade`, where all nodes start on the released
+//! version.
 
 mod account;
 mod clients;
@@ -27,7 +29,7 @@ const PAIRS: usize = 12;
 
 struct Arguments {
     binary: PathBuf,
-    /// The server of the released version.
+    /// The server binary of the released version.
     released: Option<PathBuf>,
     nodes: usize,
     seconds: u64,
@@ -38,12 +40,12 @@ struct Arguments {
 #[tokio::main]
 async fn main() {
     let arguments = arguments();
-    let temporary = tempfile::TempDir::new().expect("a folder");
+    let temporary = tempfile::TempDir::new().expect("failed to create a directory");
     let folder = arguments
         .keep
         .clone()
         .unwrap_or_else(|| temporary.path().to_owned());
-    std::fs::create_dir_all(&folder).expect("a folder");
+    std::fs::create_dir_all(&folder).expect("failed to create a directory");
     let mut nodes = Nodes::new(
         arguments.nodes,
         &folder,
@@ -60,7 +62,7 @@ async fn main() {
             nodes.count
         ),
         Err(said) => panic!(
-            "the nodes do not become one: {said}; their logs are in {}",
+            "the nodes did not form a cluster: {said}; their logs are in {}",
             folder.display()
         ),
     }
@@ -91,7 +93,7 @@ const HEAD: &str = "\
 | fault | sent | acknowledged | refused | arrived | lost | missing in archives | faults | binds again after | agree after | longest out | resumed (elsewhere), not |
 |---|---|---|---|---|---|---|---|---|---|---|---|";
 
-/// One fault, from beginning to accounting. True when nothing is wrong.
+/// Runs one fault and its accounting. Returns `true` if it passed.
 async fn act(number: u64, fault: Fault, nodes: &mut Nodes, lasts: Duration) -> bool {
     let addresses = (0..nodes.count)
         .map(|node| nodes.client_address(node))
@@ -118,7 +120,7 @@ async fn act(number: u64, fault: Fault, nodes: &mut Nodes, lasts: Duration) -> b
     let seen = faults::happen(fault, nodes, lasts).await;
     let agreed = nodes.agree(Duration::from_secs(30)).await;
     sleep(Duration::from_secs(2)).await;
-    // Only when no sender can be promised anything more is it known what has to arrive.
+    // The set of messages that must arrive is final only once the senders have stopped.
     world.stop_sending.store(true, Ordering::Relaxed);
     senders.join_all().await;
     until_all_arrived(&books).await;
@@ -128,7 +130,7 @@ async fn act(number: u64, fault: Fault, nodes: &mut Nodes, lasts: Duration) -> b
     account.faults.extend(seen.notes);
     if fault.is_planned() && account.refused > 0 {
         account.faults.push(format!(
-            "{} messages were refused, though nothing was amiss",
+            "{} messages were rejected during planned maintenance",
             account.refused
         ));
     }
@@ -137,14 +139,14 @@ async fn act(number: u64, fault: Fault, nodes: &mut Nodes, lasts: Duration) -> b
             if seconds > 10.0 {
                 account
                     .faults
-                    .push(format!("the nodes agree only after {seconds:.1} s"));
+                    .push(format!("the nodes converged only after {seconds:.1} s"));
             }
             format!("{seconds:.1} s")
         }
         Err(said) => {
             account
                 .faults
-                .push(format!("the nodes do not agree: {said}"));
+                .push(format!("the nodes did not converge: {said}"));
             "never".into()
         }
     };
@@ -183,8 +185,8 @@ fn report(
     account.faults.is_empty() && account.acknowledged > 0
 }
 
-/// The receivers have everything that was promised, or time is up: a machine that has much to do may have a backlog
-/// of minutes. What comes twice comes a little later.
+/// Waits until every accepted message has arrived, or a timeout expires: a busy machine may have a
+/// backlog of minutes. The initial delay leaves time for duplicates, which arrive slightly later.
 async fn until_all_arrived(books: &[Arc<Book>]) {
     let began = Instant::now();
     sleep(Duration::from_secs(5)).await;
@@ -204,7 +206,7 @@ async fn until_all_arrived(books: &[Arc<Book>]) {
 }
 
 fn small_disk(folder: &Path) {
-    std::fs::create_dir_all(folder).expect("a folder");
+    std::fs::create_dir_all(folder).expect("failed to create a directory");
     let mount = ["-t", "tmpfs", "-o", "size=96m", "tmpfs"];
     let status = std::process::Command::new("mount")
         .args(mount)
@@ -212,7 +214,7 @@ fn small_disk(folder: &Path) {
         .status();
     assert!(
         status.is_ok_and(|status| status.success()),
-        "a small disk at {}",
+        "failed to mount a tmpfs at {}",
         folder.display()
     );
 }
@@ -232,7 +234,7 @@ fn arguments() -> Arguments {
         keep: None,
         faults: Vec::new(),
     };
-    let number = |text: Option<String>| text.and_then(|text| text.parse().ok()).expect("a number");
+    let number = |text: Option<String>| text.and_then(|text| text.parse().ok()).expect("expected a number");
     while let Some(word) = given.next() {
         match word.as_str() {
             "--nodes" => arguments.nodes = number(given.next()) as usize,
@@ -243,16 +245,16 @@ fn arguments() -> Arguments {
                 let fault = Fault::named(name);
                 arguments
                     .faults
-                    .push(fault.unwrap_or_else(|| panic!("no fault is named {name}")));
+                    .push(fault.unwrap_or_else(|| panic!("unknown fault: {name}")));
             }
         }
     }
     let count = arguments.nodes;
     if let Some(fault) = arguments.faults.iter().find(|fault| !fault.is_for(count)) {
-        panic!("{} cannot be done to {count} nodes", fault.name());
+        panic!("{} does not apply to {count} nodes", fault.name());
     }
     if (arguments.faults == [Fault::Upgrade]) != arguments.released.is_some() {
-        panic!("upgrade is done alone, and needs --released BINARY");
+        panic!("upgrade must be the only fault, and requires --released BINARY");
     }
     if arguments.faults.is_empty() {
         let (faults, left_out): (Vec<Fault>, Vec<Fault>) = Fault::ALL

@@ -1,10 +1,11 @@
-//! A network of our own: a namespace for each node, all of them on one bridge, and what is cut of it.
+//! A private network with one namespace per node, all on one bridge, that can be partitioned.
 //!
-//! The program itself runs in a namespace of its own (`tests/chaos/run`), so nothing of this is seen outside.
+//! The program runs in its own namespace too (`tests/chaos/run`), so the host's network is
+//! unaffected.
 
 use std::process::Command;
 
-/// Where the clients, the database and this program are.
+/// The address of the clients, the database and this program.
 pub const OUTSIDE: &str = "10.77.0.254";
 
 pub fn address(node: usize) -> String {
@@ -41,14 +42,14 @@ impl Net {
         Net { nodes }
     }
 
-    /// A command in a node's namespace.
+    /// Returns a command that runs in a node's namespace.
     pub fn within(&self, node: usize) -> Command {
         let mut command = Command::new("ip");
         command.args(["netns", "exec", &name(node)]);
         command
     }
 
-    /// From now on `to` hears nothing of `from`.
+    /// Drops all packets from `from` to `to`.
     pub fn cut_one_way(&self, from: usize, to: usize) {
         self.in_node(
             to,
@@ -56,7 +57,7 @@ impl Net {
         );
     }
 
-    /// Nothing passes between the two sides.
+    /// Partitions the two sides in both directions.
     pub fn cut(&self, side: &[usize], other: &[usize]) {
         for (one, two) in side
             .iter()
@@ -67,7 +68,7 @@ impl Net {
         }
     }
 
-    /// Its cable is pulled: clients and database do not reach it either.
+    /// Takes the node's link down, which also disconnects it from clients and the database.
     pub fn unplug(&self, node: usize) {
         run(&format!("ip link set to-{} down", node + 1));
     }
@@ -79,7 +80,7 @@ impl Net {
         }
     }
 
-    /// Does a packet pass? Without this a partition would prove nothing.
+    /// Returns whether `from` can connect to `to`. Verifies that a partition is in effect.
     pub fn passes(&self, from: usize, to: usize) -> bool {
         let mut connect = self.within(from);
         let there = format!("exec 3<>/dev/tcp/{}/4369", address(to));
@@ -92,7 +93,7 @@ impl Net {
     fn in_node(&self, node: usize, command: &str) {
         let mut within = self.within(node);
         within.args(command.split(' '));
-        let status = within.status().expect("ip starts");
+        let status = within.status().expect("failed to run ip");
         assert!(status.success(), "{command} in {}", name(node));
     }
 }
@@ -103,6 +104,6 @@ fn run(command: &str) {
     let status = Command::new(program)
         .args(words)
         .status()
-        .expect("ip starts");
+        .expect("failed to run ip");
     assert!(status.success(), "{command}");
 }

@@ -1,4 +1,4 @@
-//! The nodes: processes of the server, one database, and the way between them.
+//! The cluster under test: server processes, their database, and the network between them.
 
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
@@ -21,10 +21,11 @@ pub struct Nodes {
     pub net: Net,
     pub count: usize,
     folder: PathBuf,
-    /// The server, with its tool beside it, and that of the released version, with which all begin where it is there.
+    /// The current server binary, with `meerkatctl` in the same directory. If `released` is set,
+    /// all nodes start on that binary instead.
     pub today: PathBuf,
     pub released: Option<PathBuf>,
-    /// What each runs.
+    /// The binary that each node runs.
     binaries: Vec<PathBuf>,
     processes: Vec<Option<Child>>,
     database_is_there: Arc<AtomicBool>,
@@ -61,12 +62,12 @@ impl Nodes {
         self.postgres.url("postgres")
     }
 
-    /// The database cannot be reached from any node, or can again.
+    /// Makes the database reachable or unreachable for all nodes.
     pub fn set_database(&self, is_there: bool) {
         self.database_is_there.store(is_there, Ordering::SeqCst);
     }
 
-    /// SIGSTOP and SIGCONT.
+    /// Suspends or resumes the database with SIGSTOP or SIGCONT.
     pub fn freeze_database(&self, is_frozen: bool) {
         self.postgres
             .signal(if is_frozen { "STOP" } else { "CONT" });
@@ -79,14 +80,14 @@ impl Nodes {
     pub fn client_address(&self, node: usize) -> SocketAddr {
         format!("{}:5222", address(node))
             .parse()
-            .expect("an address")
+            .expect("invalid socket address")
     }
 
     pub fn start(&mut self, node: usize) {
         let data = self.data(node);
-        std::fs::create_dir_all(&data).expect("a folder");
+        std::fs::create_dir_all(&data).expect("failed to create the data directory");
         let config = self.config_file(node);
-        std::fs::write(&config, self.config(node)).expect("a configuration");
+        std::fs::write(&config, self.config(node)).expect("failed to write the configuration");
         let log = |name: &str| {
             let mut options = std::fs::OpenOptions::new();
             options
@@ -101,12 +102,12 @@ impl Nodes {
             .arg(&config)
             .stdin(Stdio::null());
         command
-            .stdout(log("out").expect("a file"))
-            .stderr(log("err").expect("a file"));
-        self.processes[node] = Some(command.spawn().expect("the server"));
+            .stdout(log("out").expect("failed to open the log file"))
+            .stderr(log("err").expect("failed to open the log file"));
+        self.processes[node] = Some(command.spawn().expect("failed to start the server"));
     }
 
-    /// From its next start on.
+    /// Sets the binary that the node runs from its next start.
     pub fn set_binary(&mut self, node: usize, binary: &Path) {
         self.binaries[node] = binary.to_owned();
     }
@@ -139,37 +140,37 @@ impl Nodes {
         self.processes[node].is_some()
     }
 
-    /// SIGKILL.
+    /// Kills the node with SIGKILL.
     pub fn kill(&mut self, node: usize) {
         if let Some(mut process) = self.processes[node].take() {
-            process.kill().expect("SIGKILL");
-            process.wait().expect("its end");
+            process.kill().expect("failed to kill the server");
+            process.wait().expect("failed to wait for the server");
         }
     }
 
-    /// SIGTERM, and until it has ended.
+    /// Sends SIGTERM and waits for the node to exit.
     pub async fn stop(&mut self, node: usize) {
         let Some(mut process) = self.processes[node].take() else {
             return;
         };
         signal(process.id(), "TERM");
         for _ in 0..600 {
-            if process.try_wait().expect("a child").is_some() {
+            if process.try_wait().expect("failed to poll the server").is_some() {
                 return;
             }
             sleep(Duration::from_millis(100)).await;
         }
-        process.kill().expect("SIGKILL");
-        process.wait().expect("its end");
+        process.kill().expect("failed to kill the server");
+        process.wait().expect("failed to wait for the server");
         println!("chaos: node {} did not stop within a minute", node + 1);
     }
 
-    /// How it ended by itself, if it does so in this time.
+    /// Returns the node's exit status, or `None` if it does not exit on its own in time.
     pub async fn end(&mut self, node: usize, within: Duration) -> Option<ExitStatus> {
         let began = Instant::now();
         while began.elapsed() < within {
-            let process = self.processes[node].as_mut().expect("it was started");
-            if let Some(status) = process.try_wait().expect("a child") {
+            let process = self.processes[node].as_mut().expect("the node is not running");
+            if let Some(status) = process.try_wait().expect("failed to poll the server") {
                 self.processes[node] = None;
                 return Some(status);
             }
@@ -179,17 +180,20 @@ impl Nodes {
     }
 
     pub fn pause(&self, node: usize, goes_on: bool) {
-        let process = self.processes[node].as_ref().expect("it runs");
+        let process = self.processes[node].as_ref().expect("the node is not running");
         signal(process.id(), if goes_on { "CONT" } else { "STOP" });
     }
 
-    /// What `meerkatctl` says, as JSON.
+    /// Runs `meerkatctl` and returns its JSON output, or `None` on failure.
     pub fn ask(&self, node: usize, words: &[&str]) -> Option<Value> {
         self.tell(node, words).ok()
     }
 
-    /// The same, or why it was not done. A server that answers nothing must not hold up everything else. One of the released
-    /// version is asked by today's tool, as after an upgrade of its package.
+    /// Like `ask`, but returns the error. A timeout keeps an unresponsive server from blocking the
+    /// test.
+    ///
+    /// The current `meerkatctl` is also used for servers of the released version, as after a
+    /// package upgrade.
     pub fn tell(&self, node: usize, words: &[&str]) -> Result<Value, String> {
         let mut command = Command::new("timeout");
         command
@@ -214,7 +218,7 @@ impl Nodes {
         serde_json::from_slice(&output.stdout).map_err(|error| error.to_string())
     }
 
-    /// Ends the upgrade of the database that all use (`meerkatctl db migrate --finish`).
+    /// Finalizes the upgrade of the shared database (`meerkatctl db migrate --finish`).
     pub fn finish_upgrade(&self, node: usize) -> Result<(), String> {
         let (config, data) = (self.config_file(node), self.data(node));
         let place = [
@@ -227,7 +231,7 @@ impl Nodes {
             .map(drop)
     }
 
-    /// The cluster as a node sees it: name, role, state and sessions of each.
+    /// Returns one node's view of the cluster: each member's name, role, state and session count.
     pub fn list(&self, node: usize) -> Option<Vec<Seen>> {
         let list = self.ask(node, &["cluster", "list"])?;
         let nodes = list.pointer("/data/cluster/list")?.as_array()?;
@@ -250,8 +254,8 @@ impl Nodes {
         Some(seen)
     }
 
-    /// Who has which role, as soon as a node that runs knows of a leader and of another voter. An election may be
-    /// under way, and take its time on a machine that has much to do.
+    /// Waits until a running node reports a leader and another voter, and returns the roles. An
+    /// election may be in progress, and can be slow on a busy machine.
     pub async fn roles(&self) -> Option<Roles> {
         for _ in 0..300 {
             let running = (0..self.count).filter(|node| self.is_running(*node));
@@ -280,7 +284,8 @@ impl Nodes {
         })
     }
 
-    /// Until all that run say the same, with all of them up. Gives the seconds, or what they said at last.
+    /// Waits until all running nodes report the same membership, with all of them up. Returns the
+    /// elapsed seconds, or their last views on timeout.
     pub async fn agree(&self, within: Duration) -> Result<f64, String> {
         let began = Instant::now();
         loop {
@@ -310,7 +315,7 @@ impl Drop for Nodes {
     }
 }
 
-/// A node of each role, all out of one list: out of two, one node could be both.
+/// One node of each role. All come from a single membership list, so that no node has two roles.
 pub struct Roles {
     pub leader: usize,
     pub follower: usize,
@@ -333,8 +338,8 @@ fn signal(process: u32, name: &str) {
     assert!(sent.is_ok_and(|status| status.success()), "SIG{name}");
 }
 
-/// The database listens on the loopback interface alone: this is its address for the nodes. While it is away,
-/// connections are cut and new ones refused.
+/// Proxies the nodes' connections to the database, which listens only on loopback. While `is_there`
+/// is false, both open and new connections are closed.
 async fn lead_to(port: u16, is_there: Arc<AtomicBool>) {
     let listener = TcpListener::bind((OUTSIDE, DATABASE_PORT)).await;
     let listener = match listener {

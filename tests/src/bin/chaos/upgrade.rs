@@ -1,5 +1,6 @@
-//! Servers of the released version and of today's are one cluster on one database: they are upgraded one by one, go back one
-//! by one, and are upgraded for good. Then the upgrade is finished, and the released version is refused (docs/operate/upgrade.md).
+//! Rolling upgrade of a mixed-version cluster on one database. The nodes are upgraded one by one,
+//! rolled back one by one, and upgraded again. The upgrade is then finalized, after which the
+//! released version must refuse to start (docs/operate/upgrade.md).
 
 use std::path::Path;
 use std::time::{Duration, Instant};
@@ -10,21 +11,21 @@ use tokio::time::sleep;
 use crate::faults::Seen;
 use crate::nodes::Nodes;
 
-/// How long what happens by itself may take.
+/// Timeout for steps that the cluster performs automatically.
 const PATIENCE: Duration = Duration::from_secs(60);
 
 pub async fn upgrade(nodes: &mut Nodes, lasts: Duration, seen: &mut Seen) {
     let (today, released) = (
         nodes.today.clone(),
-        nodes.released.clone().expect("the released version"),
+        nodes.released.clone().expect("--released is required"),
     );
     println!("chaos: upgrade from {}", released.display());
     let rounds = [
-        ("today's", &today),
+        ("the current", &today),
         ("the released", &released),
-        ("today's", &today),
+        ("the current", &today),
     ];
-    // Each mixture has its time under load.
+    // Run each mix of versions under load for an equal time.
     let each = lasts / (rounds.len() * nodes.count) as u32;
     for (name, binary) in rounds {
         for node in 0..nodes.count {
@@ -33,7 +34,7 @@ pub async fn upgrade(nodes: &mut Nodes, lasts: Duration, seen: &mut Seen) {
             nodes.start(node);
             if let Err(said) = nodes.agree(PATIENCE).await {
                 seen.notes.push(format!(
-                    "node {} did not come back with {name} version: {said}",
+                    "node {} did not rejoin with {name} version: {said}",
                     node + 1
                 ));
             }
@@ -46,19 +47,20 @@ pub async fn upgrade(nodes: &mut Nodes, lasts: Duration, seen: &mut Seen) {
     nodes.start(0);
 }
 
-/// No node of the released version is left. The database gets the migrations that those nodes could not work with, and the
-/// cluster version reaches today's. A release that already has that version keeps it.
+/// Finalizes the upgrade once no node runs the released version. This applies the
+/// backward-incompatible migrations, and the cluster version rises to the current one, unless the
+/// release already had that version.
 async fn finish(nodes: &Nodes, seen: &mut Seen) {
     let began = Instant::now();
     while let Err(said) = nodes.finish_upgrade(0) {
         if began.elapsed() > PATIENCE {
             return seen
                 .notes
-                .push(format!("the upgrade cannot be finished: {said}"));
+                .push(format!("failed to finalize the upgrade: {said}"));
         }
         sleep(Duration::from_secs(1)).await;
     }
-    // The leader raises it within a minute.
+    // The leader raises the cluster version within a minute.
     let began = Instant::now();
     let version = |node| {
         let status = nodes.ask(node, &["cluster", "status"])?;
@@ -70,13 +72,14 @@ async fn finish(nodes: &Nodes, seen: &mut Seen) {
         if began.elapsed() > PATIENCE * 2 {
             return seen
                 .notes
-                .push(format!("the cluster version does not reach {READS}"));
+                .push(format!("the cluster version did not reach {READS}"));
         }
         sleep(Duration::from_millis(200)).await;
     }
 }
 
-/// It says so and ends, rather than write what today's servers misunderstand.
+/// Checks that the released version exits with an error, rather than write data that current
+/// servers would misread.
 async fn is_refused(nodes: &mut Nodes, released: &Path, seen: &mut Seen) {
     nodes.stop(0).await;
     nodes.set_binary(0, released);
@@ -85,10 +88,10 @@ async fn is_refused(nodes: &mut Nodes, released: &Path, seen: &mut Seen) {
         Some(status) if !status.success() => {}
         Some(_) => seen
             .notes
-            .push("the released version ended as if all were well".into()),
+            .push("the released version exited with status 0 instead of an error".into()),
         None => {
             seen.notes
-                .push("the released version serves a database whose upgrade is finished".into());
+                .push("the released version kept running after the upgrade was finalized".into());
             nodes.stop(0).await;
         }
     }
