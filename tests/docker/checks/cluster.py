@@ -46,7 +46,7 @@ def two_nodes(lab):
 def three_nodes_in_any_order(lab):
     """Nodes wait for the database, and then for the primary, which comes last. Clients of two nodes talk to each other."""
     three, two = lab.node("meerkat-3"), lab.node("meerkat-2")
-    three.wait_for_log("The database is not there yet")
+    three.wait_for_log("waiting for the database to become available")
     lab.postgres()
     three.wait_for_log("^Meerkat node meerkat@meerkat-3 joining meerkat@meerkat-1$")
     one = lab.node("meerkat-1")
@@ -115,7 +115,7 @@ def known_cookie(lab):
     nodes = [lab.server(f"meerkat-{number}", **DATABASE) for number in (1, 2)]
     assert_one_cluster(*nodes)
     for node in nodes:
-        node.wait_for_log("WARN.*cookie is one that everybody knows")
+        node.wait_for_log("WARN.*cookie is a well-known default")
 
 
 @check

@@ -88,8 +88,9 @@ def known_password(lab):
     known = {**DATABASE, "MEERKAT__STORAGE__POSTGRES__URL": "postgres://meerkat:meerkat@postgres/meerkat"}
     refused = lab.server("meerkat", **known)
     assert refused.wait_until_ended() == 1
-    refused.wait_for_log("storage.postgres.url: has a password that everybody knows")
-    lab.server("meerkat", MEERKAT__GENERAL__ENVIRONMENT="development", **known).wait_for_log("The database is not there yet")
+    refused.wait_for_log("storage.postgres.url: has a well-known password")
+    lab.server("meerkat", MEERKAT__GENERAL__ENVIRONMENT="development", **known).wait_for_log(
+        "waiting for the database to become available")
 
 
 @check

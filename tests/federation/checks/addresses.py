@@ -103,7 +103,7 @@ async def ejabberd_rejects_an_address_and_the_stream_stays_open():
     await theirs.expect("<body>readable")
     assert not host.find("type='unavailable'", f"{room}/{theirs.user}")
     assert sorted(int(n) for n in re.findall("<body>n(\\d+)<", "".join(theirs.stanzas))) == [0, *range(2, 199)]
-    assert "a server stream is over" not in server.log()
+    assert "s2s stream closed" not in server.log()
 
 
 @short

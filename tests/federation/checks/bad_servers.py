@@ -23,15 +23,15 @@ async def faults_end_their_own_stream():
         (chat(juliet.jid, "bad", peer.jid, more="<a>" * 5000), "policy-violation"),
         (chat(juliet.jid, "bad", peer.jid, more="<a/>" * 50_000), "policy-violation"),
         ("<!DOCTYPE a [<!ENTITY b 'bad'>]>", "restricted-xml"),
-        (f"<db:result {pair} type='valid'/>", "nobody asked"),
-        (f"<db:verify {pair} id='1' type='valid'/>", "nobody asked"),
+        (f"<db:result {pair} type='valid'/>", "unsolicited dialback response"),
+        (f"<db:verify {pair} id='1' type='valid'/>", "unsolicited dialback response"),
         (f"<enable {SM}/><a {SM} h='7'/>", "handled-count-too-high"),
     ]:
         await (await peer.call(server)).ask(text, error)
     await (await peer.call(server, False)).ask(chat(juliet.jid, "bad", peer.jid), "not-authorized")
     head = header("server", to=server.domain, from_=peer.domain)
     for text, error in [(f"{head}<db:result {pair}>good</db:result>", "TLS is required"),
-                        (f"{head}<starttls {TLS}/><message/>", "bytes behind STARTTLS"),
+                        (f"{head}<starttls {TLS}/><message/>", "unexpected data after STARTTLS"),
                         (header("server", to=server.domain, from_=server.domain), "invalid-from")]:
         await (await Wire.open(server.address, 5269)).ask(text, error)
     forged = f"<stanza-id xmlns='urn:xmpp:sid:0' by='{juliet.jid}' id='bad'/><delay xmlns='urn:xmpp:delay' from='{server.domain}' stamp='bad'/>"

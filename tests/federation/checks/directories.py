@@ -425,7 +425,7 @@ async def guests_talk_and_leave_nothing():
         guest.user, guest.jid = guest.full.split("@")[0], guest.full.split("/")[0]
         await guest.wire.ask(f"<presence/><presence to='{room}/{guest.user}'>{JOIN}</presence>", "code='110'")
     has(await one.ask("<query xmlns='jabber:iq:roster'/>", type="get"), "type='result'")
-    has(await one.ask("<vCard xmlns='vcard-temp'/>"), "nothing is stored")
+    has(await one.ask("<vCard xmlns='vcard-temp'/>"), "anonymous users cannot store data")
     await one.wire.ask(chat("romeo@elsewhere.example", "spam"), "not-allowed")
     other.wire.abort()
     one.wire.send(chat(other.jid, "direct"))

@@ -37,7 +37,7 @@ async def life_of_a_domain(count):
     await first.ctl(f"domain enable {name}")
     await last.stop()
     await last.start()
-    assert "nothing in it has changed" in await last.ctl("server reload")
+    assert "nothing has changed" in await last.ctl("server reload")
     juliet = await client(last, juliet.user, name)
     await juliet.expect("<presence", romeo.full)
 

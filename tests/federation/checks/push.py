@@ -47,7 +47,7 @@ async def the_gateway_wakes_devices_that_are_away():
         friend.send(chat(phone.jid, "private"))
         told = await services.script.expect(device=name, body="New message")
         assert friend.user not in str(told), told
-    await lab.until(lambda: "knows a device no more" in server.log(), "the end of a registration")
+    await lab.until(lambda: "no longer accepts the device" in server.log(), "the end of a registration")
     friend.send(chat(f"gone@{server.domain}", "again"))
     friend.send(f"<message to='iphone@{server.domain}' type='chat'><composing xmlns='http://jabber.org/protocol/chatstates'/></message>")
     await services.script.expect(device="busy", status=200)

@@ -20,9 +20,9 @@ async def sender_log_and_status_have_the_same_reason():
     lab.publish("_xmpp-server._tcp.none.example. SRV 0 0 0 .", f"inside.example. A {inside.address}",
                 "_xmpp-server._tcp.private.example. SRV 0 0 5269 inside.example.")
     reasons = {
-        "nowhere.example": "there is no such domain", "none.example": "its DNS records say that it has no XMPP server",
-        "private.example": "its DNS records lead to a private address", "broken.example": "DNS gives no answer",
-        "a.spam.example": "it is refused by this server", Scripted().domain: "no connection to",
+        "nowhere.example": "there is no such domain", "none.example": "its DNS records declare that it has no XMPP server",
+        "private.example": "its DNS records lead to a private address", "broken.example": "the DNS lookup failed",
+        "a.spam.example": "it is refused by this server", Scripted().domain: "failed to connect to",
         (await Scripted(expires=1_700_000_000).start()).domain: "its certificate expired on 2023-11-14",
         (await Scripted(self_signed=True).start()).domain: "its certificate is self-signed",
         (await Scripted(names="DNS:other.example").start()).domain: "its certificate is for another name (other.example)",
@@ -44,7 +44,7 @@ async def an_error_waits_for_a_sender_who_has_left():
     server = await Meerkat("s2s.connect_seconds = 4\ns2s.waiting_messages = 2\ns2s.new_domains_per_hour = 1").start()
     juliet, away = await client(server), Scripted()
     juliet.send("".join(chat(away.jid, body) for body in ("one", "two", "three")) + chat("a@second.example", "four"))
-    await juliet.expect("id='three'", "2 messages wait")
+    await juliet.expect("id='three'", "2 messages are already queued")
     await juliet.expect("id='four'", "new domains in an hour")
     await juliet.xmpp.disconnect()
     await server.stop()
@@ -86,7 +86,7 @@ async def a_stanza_that_their_server_does_not_take_costs_no_other():
         stream = await peer.stream()
         await stream.expect(last)
         stream.send("<stream:error><policy-violation xmlns='urn:ietf:params:xml:ns:xmpp-streams'/></stream:error>")
-    await juliet.expect("id='poison'", "does not take this stanza")
+    await juliet.expect("id='poison'", "rejects this stanza")
     assert "poison" not in await (await peer.stream()).expect("<body>fine")
     assert peer.calls == 4, "EXTERNAL is tried once, and then dialback alone"
 

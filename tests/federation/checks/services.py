@@ -69,7 +69,7 @@ async def a_captcha_takes_one_answer():
     server = await Meerkat("modules.register.captcha = true").start()
     script = await newcomer(server, "script")
     has(await script.ask("<query xmlns='jabber:iq:register'/>", type="get"), "var='ocr'", "urn:xmpp:bob")
-    has(await register(script, ocr="wrong"), "not the digits")
+    has(await register(script, ocr="wrong"), "wrong captcha answer")
     has(await register(script, ocr="wrong"), "needs a new form")
     has(await script.by_password(), "<not-authorized")
 

@@ -114,4 +114,4 @@ async def setup_continues_after_a_timeout_and_invites_the_administrator():
     assert token != earlier and token not in log and earlier not in log
 
     await machine.ctl("account registerUser --domain DOMAIN --username juliet --password secret")
-    assert "has an account already" in await machine.ctl(f"setup DOMAIN --address {machine.address}")
+    assert "already has an account" in await machine.ctl(f"setup DOMAIN --address {machine.address}")

@@ -22,7 +22,8 @@ async def a_failed_query_for_direct_tls_does_not_prevent_the_fallback():
     juliet = await client(server)
     juliet.send(chat(peer.jid, "hello"))
     await (await peer.stream()).expect("<body>hello")
-    await asyncio.gather(*(juliet.ask(domain, PING, "DNS gives no answer") for domain in ("direct-only.example", unknown.domain)))
+    await asyncio.gather(*(juliet.ask(domain, PING, "the DNS lookup failed")
+                           for domain in ("direct-only.example", unknown.domain)))
     assert unknown.calls == 0
 
 

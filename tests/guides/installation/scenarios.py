@@ -145,7 +145,7 @@ async def three_steps(world):
     invite, register, doctor = GUIDE.take(ACCOUNTS, "sh") + GUIDE.take("Check the installation", "sh")
     assert await users.redeem(INVITATION.search(await machine.run(invite.script))[2], "romeo") is None
     terminal = machine.start(register.script)
-    for prompt in ("Password:", "Once more:"):
+    for prompt in ("Password:", "Retype password:"):
         await terminal.expect(prompt)
         terminal.type(users.PASSWORD)
     await terminal.finish()
