@@ -1,4 +1,5 @@
-//! What code and documents refer to is in the repository: promises of docs/reference/delivery.md, pages, and source files.
+//! Checks that references in code and documentation resolve: promises in
+//! docs/reference/delivery.md, pages, and source files.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -6,11 +7,11 @@ use std::path::{Path, PathBuf};
 
 use meerkat_tests::files::files_below;
 
-/// A promise is cited as `delivery: saved-first`, or several of them with commas.
+/// Prefix of a citation such as `delivery: saved-first`. Several promises are separated by commas.
 const CITATION: &str = "delivery: ";
 
 #[test]
-fn each_promise_that_is_cited_stands_in_the_page_and_each_of_the_page_is_cited() {
+fn cited_promises_exist_and_every_promise_is_cited() {
     let page = fs::read_to_string(root().join("docs/reference/delivery.md"))
         .expect("docs/reference/delivery.md");
     let promises: BTreeSet<&str> = page
@@ -19,7 +20,7 @@ fn each_promise_that_is_cited_stands_in_the_page_and_each_of_the_page_is_cited()
         .collect();
     assert!(
         promises.len() > 20,
-        "a promise is a heading of the third level: {promises:?}"
+        "each promise must be a third-level heading: {promises:?}"
     );
     let mut cited = BTreeSet::new();
     let mut unknown = Vec::new();
@@ -44,12 +45,12 @@ fn each_promise_that_is_cited_stands_in_the_page_and_each_of_the_page_is_cited()
         .collect();
     assert!(
         idle.is_empty(),
-        "nothing keeps or tests these promises: {idle:?}"
+        "no code or test cites these promises: {idle:?}"
     );
 }
 
 #[test]
-fn pages_and_files_that_are_referred_to_are_there() {
+fn referenced_pages_and_files_exist() {
     let all: Vec<String> = files()
         .iter()
         .map(|file| format!("/{}", file.strip_prefix(root()).expect("below").display()))
@@ -60,7 +61,7 @@ fn pages_and_files_that_are_referred_to_are_there() {
         let is_word = |c: char| c.is_alphanumeric() || "_-./".contains(c);
         for word in text.split(|c| !is_word(c)) {
             let name = word.trim_start_matches("../").trim_end_matches('.');
-            // A link into the web is no page of ours.
+            // Skip URLs.
             if name.ends_with(".md") && name.len() > 3 && !name.starts_with('/') && !is_there(name)
             {
                 missing.push(format!("{file}: {name}"));
@@ -75,12 +76,13 @@ fn pages_and_files_that_are_referred_to_are_there() {
     assert!(missing.is_empty(), "{}", missing.join("\n"));
 }
 
-/// An operator looks for the words that he sees: the first column has them as the code says them, and `...` for what differs.
+/// Operators search for the exact message, so the first column must quote the code, with `...` for
+/// the variable parts.
 #[test]
-fn what_the_troubleshooting_page_quotes_is_what_the_code_says() {
+fn troubleshooting_page_quotes_existing_messages() {
     let page = fs::read_to_string(root().join("docs/operate/troubleshooting.md"))
         .expect("docs/operate/troubleshooting.md");
-    // Long texts go on over line ends.
+    // Join string literals that continue over several lines.
     let code = texts(&["rs"])
         .into_iter()
         .filter(|(file, _)| !file.contains("test"));
@@ -94,7 +96,7 @@ fn what_the_troubleshooting_page_quotes_is_what_the_code_says() {
         .flat_map(|cell| cell.split('`').skip(1).step_by(2))
         .collect();
     assert!(quoted.len() > 50, "{quoted:?}");
-    // Conditions of /readyz stand before their reasons.
+    // `/readyz` prefixes each reason with the name of its condition.
     let parts = |quote: &str| -> Vec<String> {
         let quote = ["store: ", "cluster: ", "listeners: "]
             .iter()
@@ -116,11 +118,11 @@ fn what_the_troubleshooting_page_quotes_is_what_the_code_says() {
     let gone: Vec<&&str> = quoted.iter().filter(|quote| !is_said(quote)).collect();
     assert!(
         gone.is_empty(),
-        "docs/operate/troubleshooting.md quotes what the code does not say: {gone:#?}"
+        "docs/operate/troubleshooting.md quotes messages that are not in the code: {gone:#?}"
     );
 }
 
-/// The names at the beginning of a text. Each has a hyphen.
+/// Returns the promise names at the start of `citation`. Each contains a hyphen.
 fn names(citation: &str) -> Vec<String> {
     let is_of_names = |c: &char| c.is_ascii_lowercase() || "-, ".contains(*c);
     let list: String = citation.chars().take_while(is_of_names).collect();
@@ -136,7 +138,8 @@ fn root() -> &'static Path {
         .expect("the workspace")
 }
 
-/// Files with one of these endings, by their names. A comment's lines are joined.
+/// Returns the name and text of each file with one of these extensions. Lines are joined, without
+/// comment markers.
 fn texts(endings: &[&str]) -> Vec<(String, String)> {
     let own = "tests/tests/citations.rs";
     let mut texts = Vec::new();
@@ -165,7 +168,7 @@ fn texts(endings: &[&str]) -> Vec<(String, String)> {
     texts
 }
 
-/// All files but those that are built or fetched, and those that another version wrote.
+/// Returns all files except build output, downloads, and files written by other releases.
 fn files() -> Vec<PathBuf> {
     let left_out = ["target", ".git", "node_modules", "tests/compat"];
     files_below(root(), &|folder| {

@@ -1,4 +1,5 @@
-//! What `meerkatctl doctor` says of services that are real, well and unwell: each finding tells the place and the key.
+//! Findings of `meerkatctl doctor` for real services, healthy and broken. Each names the address
+//! and the configuration key.
 
 use std::path::Path;
 
@@ -10,7 +11,7 @@ use meerkat_tests::redis::{Kind, RedisServer};
 use meerkat_tests::s3::S3Server;
 use tempfile::TempDir;
 
-/// The findings about one of the services.
+/// Returns the findings for one service.
 async fn findings(config: &Config, check: &str) -> Vec<Finding> {
     let folder = TempDir::new().expect("a folder");
     let mut found = Vec::new();
@@ -106,7 +107,7 @@ async fn kafka() {
         .find(|finding| finding.seen.contains("meerkat.message.accepted"));
     let advice = accepted
         .and_then(|finding| finding.advice.clone())
-        .expect("a topic that is not there");
+        .expect("advice for the missing topic");
     assert!(
         advice.contains("storage.kafka.topics.message_accepted"),
         "{advice}"

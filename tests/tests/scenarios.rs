@@ -1,8 +1,8 @@
-//! Every scenario of `tests/scenarios`, a case each.
+//! Runs every scenario in `tests/scenarios` as a test case.
 //!
-//! Its command line is that of Rust's own test runner, as far as people use it:
-//! `cargo test --test scenarios -- presence --skip slow`, `--exact`, `--list`, `--test-threads N`.
-//! With `SCENARIO_LOG=debug` the server's log is printed too; best with a single scenario.
+//! The command line supports the common options of Rust's test runner: `cargo test --test scenarios
+//! -- presence --skip slow`, `--exact`, `--list`, `--test-threads N`. `SCENARIO_LOG=debug` also
+//! prints the server's log, which is most useful with a single scenario.
 
 use std::panic::AssertUnwindSafe;
 use std::path::{Path, PathBuf};
@@ -13,11 +13,14 @@ use std::time::Instant;
 
 use meerkat_tests::scenario::{notice_panics, run_file};
 
-/// Scenarios of what each node does by itself, or in an order that one server alone can promise. Attempts to log in are counted
-/// together only where there is a shared cache; an `h` that is too high fails the resumption on another node, without
-/// the stream error; what the client asked for behind its presence may be answered before that has passed through
-/// agreement; of three who resume at once on two nodes, two may be told that there is nothing to resume
-/// (`server/src/node/tests/mod.rs`).
+/// Scenarios that run on a single node only, because they depend on per-node state or ordering.
+///
+/// - Login attempts are counted across nodes only with a shared cache.
+/// - On another node, an `h` that is too high fails the resumption without the stream error.
+/// - A request sent after presence may be answered before the presence has passed through
+///   consensus.
+/// - If three clients resume concurrently on two nodes, two may find no session to resume
+///   (`server/src/node/tests/mod.rs`).
 const ALONE: [&str; 4] = [
     "sasl/failed_logins_of_an_address",
     "sm/resume_count_too_high",
@@ -30,7 +33,7 @@ struct Case {
     name: String,
     file: String,
     path: PathBuf,
-    /// On so many servers, which are one cluster: each connection is to the next one.
+    /// Number of nodes in the cluster. Connections are assigned to them in turn.
     nodes: usize,
 }
 
@@ -40,7 +43,7 @@ struct Arguments {
     skip: Vec<String>,
     exact: bool,
     list: bool,
-    /// Only what is ignored is wanted: no scenario is.
+    /// Run only ignored tests, which selects no scenario.
     ignored: bool,
     threads: Option<usize>,
 }
@@ -87,7 +90,7 @@ fn main() -> ExitCode {
     }
 }
 
-/// Runs the cases on as many threads as there are processors; gives the failures in order of name.
+/// Runs the cases, by default on one thread per processor. Returns the failures sorted by name.
 fn run(cases: &[Case], threads: Option<usize>) -> Vec<(String, String)> {
     let processors = std::thread::available_parallelism().map_or(1, |n| n.get());
     let next = AtomicUsize::new(0);
@@ -99,7 +102,7 @@ fn run(cases: &[Case], threads: Option<usize>) -> Vec<(String, String)> {
                     let began = Instant::now();
                     let report = run_case(case);
                     let result = if report.is_some() { "FAILED" } else { "ok" };
-                    // As Rust's own says it, where it is asked for times.
+                    // The format of Rust's test runner when it reports times.
                     println!(
                         "test {} ... {result} <{:.3}s>",
                         case.name,
@@ -162,7 +165,7 @@ fn arguments(mut given: impl Iterator<Item = String>) -> Arguments {
                     .or_else(|| given.next())
                     .and_then(|threads| threads.parse().ok());
             }
-            // Those of the standard runner that take a value and mean nothing here.
+            // Options of the standard runner that take a value and are ignored here.
             "--color" | "--format" | "--logfile" | "-Z" => drop(value.or_else(|| given.next())),
             option if option.starts_with('-') => {}
             _ => arguments.filters.push(option),

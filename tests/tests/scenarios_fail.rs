@@ -1,24 +1,24 @@
-//! Scenarios must be able to fail, and say why in a way that helps.
+//! Scenarios must be able to fail, with a helpful explanation.
 
 use meerkat_tests::scenario::{Failure, run_text};
 
 const HEAD: &str = "# RFC 6121 section 5\ncast: romeo/orchard, juliet/balcony\nromeo and juliet connect\n\
     romeo sends\n    <message to='juliet@localhost/balcony' id='m1'><body>Ay me!</body></message>\n";
 
-/// The failure of a scenario in which Romeo has just said `m1` to Juliet.
+/// Returns the failure of a scenario in which Romeo has just sent `m1` to Juliet.
 fn failure(rest: &str) -> Failure {
     run_text(&format!("{HEAD}{rest}"), "a.scenario", 1).expect_err("a failure")
 }
 
 #[test]
-fn it_succeeds_when_all_is_as_expected() {
+fn matching_scenario_passes() {
     let rest =
         "juliet receives\n    <message id='m1' from='{romeo}'><body>Ay me!</body></message>\n";
     assert_eq!(run_text(&format!("{HEAD}{rest}"), "a.scenario", 1), Ok(()));
 }
 
 #[test]
-fn a_stanza_that_differs() {
+fn different_stanza_fails() {
     let failure = failure("juliet receives\n    <message id='m2'/>\n");
     assert_eq!(
         (failure.line, failure.text.as_str()),
@@ -44,7 +44,7 @@ fn a_stanza_that_differs() {
 }
 
 #[test]
-fn a_stanza_that_does_not_come() {
+fn missing_stanza_fails() {
     let failure = failure("romeo receives\n    <message id='m1'/>\n");
     assert_eq!(
         failure.reason,
@@ -53,7 +53,7 @@ fn a_stanza_that_does_not_come() {
 }
 
 #[test]
-fn a_stanza_that_comes_unexpected() {
+fn unexpected_stanza_fails() {
     let failure = failure("juliet receives nothing\n");
     assert!(
         failure
@@ -64,24 +64,24 @@ fn a_stanza_that_comes_unexpected() {
 }
 
 #[test]
-fn a_stanza_that_is_left_at_the_end() {
+fn unread_stanza_at_the_end_fails() {
     let failure = failure("romeo receives nothing\n");
     assert!(
         failure
             .reason
-            .starts_with("juliet has received what nobody expected:\n<message"),
+            .starts_with("juliet received unexpected input:\n<message"),
         "{failure}"
     );
 }
 
 #[test]
-fn a_child_too_many() {
+fn extra_child_element_fails() {
     let failure = failure("juliet receives\n    <message><only/><body>Ay me!</body></message>\n");
     assert!(failure.reason.contains("more children than 1"), "{failure}");
 }
 
 #[test]
-fn a_stream_that_does_not_end() {
+fn stream_that_stays_open_fails() {
     let failure = failure("romeo's stream ends with conflict\n");
     assert!(
         failure
@@ -92,7 +92,7 @@ fn a_stream_that_does_not_end() {
 }
 
 #[test]
-fn a_stream_that_ends_for_another_reason() {
+fn different_stream_error_fails() {
     let failure = failure(
         "romeo sends\n    <foo xmlns='urn:example:foo'/>\nromeo's stream ends with conflict\n",
     );
@@ -105,7 +105,7 @@ fn a_stream_that_ends_for_another_reason() {
 }
 
 #[test]
-fn a_store_that_holds_another_number() {
+fn wrong_stored_message_count_fails() {
     assert_eq!(
         failure("the store holds 7 messages\n").reason,
         "expected: 7 messages\ngot:      1"
@@ -113,7 +113,7 @@ fn a_store_that_holds_another_number() {
 }
 
 #[test]
-fn a_configuration_that_is_wrong() {
+fn invalid_configuration_fails() {
     let scenario = HEAD.replace(
         "romeo and",
         "config:\n    limits.stanza_bites = 1\nromeo and",

@@ -1,4 +1,5 @@
-//! The SQLite store in a process of its own: killed at any moment, and out of room.
+//! The SQLite store in a child process that is killed at arbitrary points or runs out of disk
+//! space.
 
 use std::collections::{BTreeSet, HashSet};
 use std::io::{BufRead, BufReader, Lines, Write};
@@ -16,7 +17,7 @@ use xmpp_core::BareJid;
 const CHILD: &str = env!("CARGO_BIN_EXE_store_child");
 const ROUNDS: usize = 20;
 
-/// What the children said, over all rounds; the accounts of the latest.
+/// The children's reports over all rounds. `accounts` covers the latest round only.
 #[derive(Default)]
 struct Said {
     saved: BTreeSet<u64>,
@@ -25,8 +26,8 @@ struct Said {
     roster: u64,
 }
 
-/// Killed after any of its lines, the store has every write that was acknowledged; it gives no id a
-/// second time; and of what was taken little comes again.
+/// After a kill at any point, the store has every acknowledged write and reuses no ID. Few of the
+/// messages that clients acknowledged are queued again.
 #[tokio::test]
 async fn a_kill_loses_nothing_that_was_acknowledged() {
     let folder = TempDir::new().expect("a folder");
@@ -41,20 +42,21 @@ async fn a_kill_loses_nothing_that_was_acknowledged() {
         }
         let repeated = check(&path, &said).await;
         println!(
-            "round {round}: {} lines, {repeated} taken messages come again",
+            "round {round}: {} lines, {repeated} acknowledged messages are queued again",
             lines.len()
         );
     }
     check_rows(&path).await;
     assert!(
         said.saved.len() > 4096,
-        "only {} messages: too few for a bulk",
+        "only {} messages: too few for an indexing batch",
         said.saved.len()
     );
     assert!(said.taking.len() > 1000 && said.accounts.len() > 10 && said.roster > 10);
 }
 
-/// Its lines, up to about this many: what it still said before the kill arrived was acknowledged, too.
+/// Kills the child after `count` lines and returns its output. Lines printed before the kill took
+/// effect count as acknowledged too.
 fn run_and_kill(path: &Path, count: usize) -> Vec<String> {
     let mut child = Command::new(CHILD)
         .arg(path)
@@ -85,7 +87,7 @@ fn hear(said: &mut Said, line: &str, newest: u64) {
             for id in ids {
                 assert!(
                     id > newest && said.saved.insert(id),
-                    "{id} was given before"
+                    "{id} was reused"
                 );
             }
         }
@@ -98,8 +100,8 @@ fn hear(said: &mut Said, line: &str, newest: u64) {
     }
 }
 
-/// Opens the store, which checks its whole file, and compares. Gives how many messages wait again that
-/// were taken, and takes them.
+/// Opens the store, which checks the whole file, and compares it with the reports. Returns how many
+/// acknowledged messages are queued again, after acknowledging them again.
 async fn check(path: &Path, said: &Said) -> usize {
     let store = Sqlite::open(Options::new(path))
         .await
@@ -144,12 +146,12 @@ async fn check(path: &Path, said: &Said) -> usize {
     again.len()
 }
 
-/// No crash has left a message without an entry behind, nor an entry without its message.
+/// Checks that no crash has left a message without an entry, or an entry without its message.
 async fn check_rows(path: &Path) {
     let store = Sqlite::open(Options::new(path))
         .await
         .expect("the store opens");
-    // Each is a commit, with a slice of the maintenance after it.
+    // Each health check is a commit, followed by one batch of maintenance.
     for _ in 0..100 {
         store.health().await.expect("writes");
     }
@@ -179,13 +181,13 @@ async fn check_rows(path: &Path) {
     }
 }
 
-/// A disk of two megabytes, which is filled and emptied under the store.
+/// Fills and frees a 2 MB disk while the store runs on it.
 #[test]
-fn a_full_disk_refuses_and_a_freed_one_takes_again() {
+fn full_disk_rejects_writes_until_space_is_freed() {
     let folder = TempDir::new().expect("a folder");
     let Some(mut child) = Talk::on_small_disk(folder.path()) else {
         eprintln!(
-            "This machine lets nobody mount a disk; the test of a bounded file stands for this one."
+            "skipped: mounting a disk is not permitted on this machine; the file size limit test covers this case"
         );
         return;
     };
@@ -218,10 +220,10 @@ fn a_full_disk_refuses_and_a_freed_one_takes_again() {
     assert_eq!(child.ask("create juliet@example.com"), "account 2");
 }
 
-/// What a disk did not take it may forget, though the next sync succeeds: so the log may have a hole, behind which
-/// nothing would be read after a power failure.
+/// Data may be lost after a failed sync, even if the next sync succeeds. The WAL may then have a
+/// hole, and recovery after a power failure would stop there.
 #[test]
-fn after_a_failed_sync_the_log_goes_into_the_file_before_anything_is_acknowledged() {
+fn failed_sync_forces_a_checkpoint_before_the_next_acknowledgement() {
     let folder = TempDir::new().expect("a folder");
     let disk = FailingSync::new();
     let path = folder.path().join("meerkat.db");
@@ -233,20 +235,21 @@ fn after_a_failed_sync_the_log_goes_into_the_file_before_anything_is_acknowledge
     let mut child = Talk::to(&mut command).expect("opens");
     assert_eq!(child.ask("create romeo@example.com"), "account 1");
     assert_eq!(child.ask("save 1 10 1000"), "saved Some(1) Some(10)");
-    // Each life of the log has a salt of its own (https://www.sqlite.org/fileformat2.html#walformat).
+    // The WAL gets a new salt whenever it is reset
+    // (https://www.sqlite.org/fileformat2.html#walformat).
     let salt = || std::fs::read(path.with_extension("db-wal")).expect("a log")[16..24].to_vec();
     let before = salt();
     disk.fail();
     assert!(child.ask("save 1 10 1000").starts_with("error unavailable"));
     assert!(disk.has_failed());
     assert!(child.ask("save 1 10 1000").starts_with("saved"));
-    assert_ne!(salt(), before, "the log began anew");
+    assert_ne!(salt(), before, "the WAL was reset");
     assert_eq!(child.ask("count 1"), "count 20");
 }
 
-/// The database's own file is synced by checkpoints alone, which go on beside the commits.
+/// Only checkpoints sync the main database file, and they run concurrently with commits.
 #[test]
-fn a_checkpoint_that_fails_takes_nothing_that_was_acknowledged() {
+fn failed_checkpoint_loses_no_acknowledged_write() {
     let folder = TempDir::new().expect("a folder");
     let disk = FailingSync::new();
     let path = folder.path().join("meerkat.db");
@@ -264,7 +267,7 @@ fn a_checkpoint_that_fails_takes_nothing_that_was_acknowledged() {
         assert!(child.ask("save 1 10 100000").starts_with("saved"));
         saved += 10;
     }
-    // From here on the log is folded first, which may be refused while somebody reads it.
+    // The next commit checkpoints the WAL first, which may fail while a reader is active.
     for _ in 0..3 {
         assert!(child.ask("save 1 10 1000").starts_with("saved"));
     }
@@ -274,7 +277,7 @@ fn a_checkpoint_that_fails_takes_nothing_that_was_acknowledged() {
     assert_eq!(child.ask("count 1"), format!("count {}", saved + 30));
 }
 
-/// Nobody but the system's administrator is stopped by permissions, so that the child is somebody else.
+/// File permissions do not apply to root, so under root the child runs as another user.
 #[test]
 fn a_file_that_cannot_be_written_is_refused_with_its_name() {
     use std::os::unix::fs::PermissionsExt;
@@ -291,7 +294,7 @@ fn a_file_that_cannot_be_written_is_refused_with_its_name() {
     permit(&path, 0o444);
     permit(&folder.path().join("meerkat.db.lock"), 0o666);
 
-    // A copy, for the build's own folder may be closed to others.
+    // Run a copy, because other users may have no access to the build directory.
     let copy = folder.path().join("child");
     std::fs::copy(CHILD, &copy).expect("copies");
     let mut command = Command::new(&copy);
@@ -308,7 +311,7 @@ fn a_file_that_cannot_be_written_is_refused_with_its_name() {
     );
 }
 
-/// A child that does what is said.
+/// A child process that executes commands from its standard input.
 struct Talk {
     child: Child,
     stdin: Option<ChildStdin>,
@@ -316,7 +319,7 @@ struct Talk {
 }
 
 impl Talk {
-    /// The child, or what it said instead of opening its store.
+    /// Starts the child. If it fails to open its store, returns the line that it printed instead.
     fn to(command: &mut Command) -> Result<Talk, String> {
         let mut child = command
             .stdin(Stdio::piped())
@@ -335,7 +338,7 @@ impl Talk {
         }
     }
 
-    /// In a mount namespace of its own, where the folder is a small disk in memory.
+    /// Starts the child in its own mount namespace, with a small tmpfs mounted on `folder`.
     fn on_small_disk(folder: &Path) -> Option<Talk> {
         let script = format!(
             "mount -t tmpfs -o size=2m tmpfs {0} && exec {CHILD} {0}/meerkat.db talk",
@@ -363,7 +366,7 @@ impl Talk {
         self.hear()
     }
 
-    /// Its next line; nothing when it has ended.
+    /// Returns the child's next line, or an empty string if it has exited.
     fn hear(&mut self) -> String {
         self.lines.next().and_then(Result::ok).unwrap_or_default()
     }
@@ -371,7 +374,7 @@ impl Talk {
 
 impl Drop for Talk {
     fn drop(&mut self) {
-        // The end of its input ends it.
+        // The child exits at the end of its input.
         self.stdin = None;
         let _ = self.child.wait();
     }

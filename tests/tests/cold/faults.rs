@@ -1,4 +1,4 @@
-//! Files that cannot be reached, that are not there, and that are not what they were.
+//! Cold archive files that are unreachable, missing or corrupt.
 
 use bytes::Bytes;
 use meerkat_backends::s3::{self, S3};
@@ -8,9 +8,10 @@ use meerkat_tests::s3::S3Server;
 
 use crate::fixture::*;
 
-/// Whoever needs a file is told to wait, and never given a page without it; whoever needs none is served.
+/// A query that needs a file gets a temporary error, never an incomplete page. Other queries
+/// succeed.
 #[tokio::test]
-async fn without_s3_no_page_lacks_a_message() {
+async fn s3_outage_never_yields_an_incomplete_page() {
     let server = S3Server::start();
     let bucket = server.bucket();
     let blobs = || std::sync::Arc::new(S3::open(settings_of(&server, &bucket)).expect("opens"));
@@ -66,7 +67,7 @@ async fn without_s3_no_page_lacks_a_message() {
             .archived(fixture.juliet, &Filter::default(), End::Newest, 50)
             .await;
         assert_eq!(newest.map(|page| page.len()), Ok(50));
-        // What a move put nowhere is not in the catalogue.
+        // A file that could not be uploaded is not added to the catalogue.
         let files = fixture.catalogue().await;
         let moving = away
             .move_before(&mut fixture.turn(), fixture.now - 10 * DAY, fixture.now)
@@ -118,15 +119,15 @@ async fn a_flipped_byte_and_a_missing_file_are_found() {
         panic!("{:?}", looked.findings)
     };
     assert!(
-        first.contains(&flipped.place) && first.ends_with("its checksum is another"),
+        first.contains(&flipped.place) && first.ends_with("checksum mismatch"),
         "{first}"
     );
     assert!(
-        second.contains(&missing.place) && second.ends_with("it is not there"),
+        second.contains(&missing.place) && second.ends_with("not found"),
         "{second}"
     );
 
-    // Nor is it read as if it were not so: by somebody who remembers nothing.
+    // An instance with an empty cache also fails to read these files.
     let other = cold(&fixture.store, &fixture.bucket);
     for (file, damaged) in [(flipped, true), (missing, false)] {
         let within = Filter {

@@ -1,4 +1,4 @@
-//! A store with two hundred days of messages of two accounts, and files of it in a bucket of its own.
+//! A store with 200 days of messages of two accounts, and its own bucket for cold archive files.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -21,7 +21,7 @@ use tempfile::TempDir;
 use xmpp_core::BareJid;
 
 pub const DAY: Millis = 86_400_000;
-/// Messages of a furnished store: one each five hours.
+/// Number of messages in the store, one every five hours.
 pub const MESSAGES: u64 = 960;
 pub const ROMEO: &str = "romeo.of.verona@example.com";
 pub const JULIET: &str = "juliet@example.com";
@@ -42,13 +42,13 @@ pub struct Fixture {
     pub romeo: AccountNumber,
     pub juliet: AccountNumber,
     pub now: Millis,
-    /// Of the database, or of the file.
+    /// The PostgreSQL URL, or the path of the SQLite file.
     pub url: String,
     _folder: TempDir,
 }
 
 impl Fixture {
-    /// With small files, so that there are several.
+    /// Creates the fixture with a small file size limit, so that a move produces several files.
     pub async fn new(kind: Kind) -> Fixture {
         let folder = TempDir::new().expect("a folder");
         let url = match kind {
@@ -84,17 +84,17 @@ impl Fixture {
         JobLease::new(self.store.clone(), Job::Cold, "test".into())
     }
 
-    /// Moves what is older than so many days.
+    /// Moves the messages that are older than `days` days into files.
     pub async fn move_older(&self, days: u64) -> Moved {
         let before = self.now - days * DAY;
         let moved = self
             .cold
             .move_before(&mut self.turn(), before, self.now)
             .await;
-        moved.expect("moves").expect("it is our turn")
+        moved.expect("moves").expect("the lease is free")
     }
 
-    /// Removes and rewrites what is due in two hours.
+    /// Removes and rewrites the files that are due within two hours.
     pub async fn tidy(&self) -> meerkat_storage::cold_archive::Tidied {
         self.cold
             .tidy(&mut self.turn(), self.now + 2 * 3_600_000)
@@ -107,7 +107,7 @@ impl Fixture {
         catalogue.cold_files(0, false, 9_999).await.expect("reads")
     }
 
-    /// Keys of the objects in the bucket, and of those that the catalogue knows.
+    /// Returns the object keys in the bucket, and those listed in the catalogue.
     pub async fn objects(&self) -> (BTreeSet<String>, BTreeSet<String>) {
         let objects = S3Server::shared()
             .objects(&self.bucket)
@@ -121,7 +121,7 @@ impl Fixture {
         (objects, known)
     }
 
-    /// Everything in all files.
+    /// Returns the entries of all files.
     pub async fn entries(&self) -> Vec<Entry> {
         let mut entries = Vec::new();
         for file in self.catalogue().await {
@@ -199,14 +199,14 @@ pub async fn object(bucket: &str, file: &ColdFile) -> Vec<u8> {
 }
 
 pub async fn execute(url: &str, sql: &str) {
-    let mut connection = PgConnection::connect(url).await.expect("it is there");
+    let mut connection = PgConnection::connect(url).await.expect("connects");
     sqlx::raw_sql(AssertSqlSafe(sql))
         .execute(&mut connection)
         .await
         .expect("valid SQL");
 }
 
-/// All of an archive that matches, in pages.
+/// Reads all matching messages of an archive, page by page.
 pub async fn all(
     store: &dyn Store,
     owner: AccountNumber,
@@ -219,7 +219,7 @@ pub async fn all(
         .expect("reads")
 }
 
-/// Id, time, stanza.
+/// A message's ID, timestamp and stanza.
 pub type Seen = (MessageId, Millis, String);
 
 pub async fn try_all(
@@ -281,7 +281,8 @@ async fn create(store: &dyn Store, jid: &str) -> AccountNumber {
     }
 }
 
-/// Romeo to Juliet; every fifth is only between him and the nurse, and every seventh waits for Juliet.
+/// Builds a message from Romeo to Juliet. Every fifth goes to the nurse instead, and every seventh
+/// is queued for Juliet.
 pub fn draft((romeo, juliet): (AccountNumber, AccountNumber), n: u64, time: Millis) -> Draft {
     let own = |account, waits, sent, peer| {
         let role = Role {
@@ -331,7 +332,7 @@ async fn fill(store: &dyn Store, owners: (AccountNumber, AccountNumber), now: Mi
     }
 }
 
-/// Months as if the server had been there for eight of them.
+/// Creates partitions as if the server had been running for eight months.
 const PARTS: &str = "DO $$ DECLARE least bigint := 0; BEGIN
     DROP TABLE message_first, archive_first, message_text_first;
     DELETE FROM part WHERE name = 'first';
@@ -342,7 +343,7 @@ const PARTS: &str = "DO $$ DECLARE least bigint := 0; BEGIN
     END LOOP;
 END $$";
 
-/// Ids are the times that the messages say.
+/// Rewrites the message IDs to match the messages' timestamps.
 const AGED: &str = "CREATE TEMP TABLE aged AS
         SELECT id AS old, ((extract(epoch FROM time) * 1000)::bigint << 20) + row_number() OVER (ORDER BY id) AS new
         FROM message;

@@ -1,4 +1,5 @@
-//! The cold archive: old messages in files of a real S3 server, over SQLite and over a real PostgreSQL.
+//! The cold archive, which keeps old messages in files on a real S3 server. Tested with SQLite and
+//! a real PostgreSQL.
 
 mod faults;
 mod fixture;

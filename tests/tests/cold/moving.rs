@@ -1,4 +1,5 @@
-//! A move that ends in the middle of any of its steps, and one while others write and read.
+//! Moves to the cold archive that are interrupted at any step, or run concurrently with reads and
+//! writes.
 
 use std::pin::Pin;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -10,7 +11,8 @@ use meerkat_storage::{Archive, Job, Store};
 
 use crate::fixture::*;
 
-/// A future that is given up after so many steps, as by a crash: what it asked for may still happen.
+/// A future that is dropped after a number of polls, as in a crash. Requests that it has sent may
+/// still take effect.
 struct Steps<F> {
     future: Pin<Box<F>>,
     left: usize,
@@ -28,9 +30,10 @@ impl<F: Future> Future for Steps<F> {
     }
 }
 
-/// Nothing is lost or doubled, wherever it was; the next one goes on, and leaves no file that nobody knows.
+/// No message is lost or duplicated, wherever the move is interrupted. The next move continues and
+/// leaves no orphaned file.
 #[tokio::test]
-async fn a_move_may_end_anywhere() {
+async fn move_can_be_interrupted_at_any_step() {
     for kind in BOTH {
         let fixture = Fixture::new(kind).await;
         let mut expected = Vec::new();
@@ -49,7 +52,7 @@ async fn a_move_may_end_anywhere() {
         }
         let mut given_up = 0;
         for steps in 1.. {
-            // Another process each time, which remembers nothing.
+            // Use a new instance each time, with an empty cache like a new process.
             let cold = cold(&fixture.store, &fixture.bucket);
             let mut turn = fixture.turn();
             let moving = cold.move_before(&mut turn, fixture.now - 60 * DAY, fixture.now);
@@ -78,7 +81,7 @@ async fn a_move_may_end_anywhere() {
             match moved {
                 None => given_up += 1,
                 Some(moved) => {
-                    moved.expect("moves").expect("it is our turn");
+                    moved.expect("moves").expect("the lease is free");
                     break;
                 }
             }
@@ -90,7 +93,7 @@ async fn a_move_may_end_anywhere() {
         let (objects, known) = fixture.objects().await;
         assert_eq!(
             objects, known,
-            "{kind:?}: there are files that nobody knows"
+            "{kind:?}: the bucket and the catalogue differ"
         );
         assert_eq!(
             fixture.cold.verify().await.expect("looks").findings,
@@ -99,9 +102,9 @@ async fn a_move_may_end_anywhere() {
     }
 }
 
-/// Who lost the turn while he slept puts nothing into the catalogue.
+/// A node that lost its lease while it was suspended adds nothing to the catalogue.
 #[tokio::test]
-async fn a_sleeper_moves_nothing() {
+async fn node_without_the_lease_moves_nothing() {
     let fixture = Fixture::new(Kind::Postgres).await;
     let mut other = JobLease::new(fixture.store.clone(), Job::Cold, "another server".into());
     other.take().await.expect("asks").expect("it is free");
@@ -137,9 +140,9 @@ async fn a_sleeper_moves_nothing() {
     assert_eq!(fixture.catalogue().await, []);
 }
 
-/// Pages are whole, and in order, while messages come and go into files.
+/// Pages stay complete and ordered while messages are saved and moved into files.
 #[tokio::test]
-async fn a_move_is_not_seen_by_those_who_read_and_write() {
+async fn move_is_invisible_to_concurrent_readers_and_writers() {
     for kind in BOTH {
         let fixture = Fixture::new(kind).await;
         let old = all(

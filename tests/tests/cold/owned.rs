@@ -1,4 +1,5 @@
-//! What is given up leaves the files: an account's with the account, and what is older than is kept.
+//! Deleted data is removed from the cold archive files: the messages of deleted accounts, and
+//! messages past their retention period.
 
 use meerkat_services::archive::retention;
 use meerkat_storage::archive::{End, Filter, Keep};
@@ -55,7 +56,7 @@ async fn a_removed_account_leaves_no_entry_in_any_file() {
         assert_eq!(tidied.rewritten, old.len() as u64, "{kind:?}");
         let entries = fixture.entries().await;
         assert!(entries.iter().all(|entry| entry.owner == fixture.juliet));
-        // What he said to her is hers; what he said to others is nowhere.
+        // Romeo's messages to Juliet stay in her archive. His messages to others are deleted.
         let said = |entry: &meerkat_storage::cold_archive::format::Entry, what: &str| {
             String::from_utf8_lossy(&entry.stanza).contains(what)
         };
@@ -64,7 +65,7 @@ async fn a_removed_account_leaves_no_entry_in_any_file() {
         assert_eq!(objects, known);
         assert!(
             objects.is_disjoint(&old),
-            "the files of before are still there"
+            "the old files still exist"
         );
         assert_eq!(
             all(
@@ -82,7 +83,7 @@ async fn a_removed_account_leaves_no_entry_in_any_file() {
             Vec::<String>::new()
         );
 
-        // With her goes the rest.
+        // Deleting Juliet removes the rest.
         remove(&fixture, JULIET).await;
         fixture.tidy().await;
         let (objects, known) = fixture.objects().await;
@@ -94,7 +95,7 @@ async fn a_removed_account_leaves_no_entry_in_any_file() {
 }
 
 #[tokio::test]
-async fn what_is_purged_leaves_the_files_it_is_in() {
+async fn purged_messages_are_removed_from_files() {
     for kind in BOTH {
         let fixture = Fixture::new(kind).await;
         let before = fixture.now - 120 * DAY;
@@ -146,7 +147,7 @@ async fn what_is_purged_leaves_the_files_it_is_in() {
                 .iter()
                 .all(|entry| entry.owner != fixture.romeo || entry.id >= least)
         );
-        // And behind the border too.
+        // Purge past the boundary between the files and the database.
         let dropped = retention::purge(&*fixture.cold, fixture.romeo, fixture.now - 30 * DAY)
             .await
             .expect("purges");
@@ -160,9 +161,9 @@ async fn what_is_purged_leaves_the_files_it_is_in() {
     }
 }
 
-/// By the job that looks after months.
+/// The partition maintenance job drops them.
 #[tokio::test]
-async fn files_that_no_domain_keeps_go_as_a_whole() {
+async fn files_that_no_domain_retains_are_dropped_whole() {
     for kind in BOTH {
         let fixture = Fixture::new(kind).await;
         fixture.move_older(60).await;
@@ -187,7 +188,7 @@ async fn files_that_no_domain_keeps_go_as_a_whole() {
         assert_eq!(
             kept.dropped,
             Vec::<String>::new(),
-            "{kind:?}: somebody of another domain has it still"
+            "{kind:?}: accounts of another domain still retain the files"
         );
         let keep = Keep {
             domains: vec!["example.com".to_owned()],

@@ -1,11 +1,11 @@
-//! What is read after a move is what was read before it.
+//! Queries return the same results before and after a move to the cold archive.
 
 use meerkat_storage::archive::{End, Filter};
 use meerkat_storage::{AccountNumber, MessageId, OfflineQueue, RemoteJidHash, Store};
 
 use crate::fixture::*;
 
-/// Filters of all kinds, some of which lie across the border.
+/// Returns filters of all kinds, some of which span both the files and the database.
 fn filters(ids: &[MessageId], now: u64) -> Vec<Filter> {
     let none = Filter::default;
     let some: Vec<MessageId> = ids.iter().copied().step_by(37).collect();
@@ -74,7 +74,7 @@ fn filters(ids: &[MessageId], now: u64) -> Vec<Filter> {
     ]
 }
 
-/// Everything in pages of two sizes from both ends, and how many there are.
+/// Reads and counts the matches of each filter, in two page sizes and from both ends.
 async fn read(
     store: &dyn Store,
     owner: AccountNumber,
@@ -104,7 +104,7 @@ async fn read(
 }
 
 #[tokio::test]
-async fn pages_go_on_over_the_border_as_before() {
+async fn paging_across_files_and_database_gives_the_same_results() {
     for kind in BOTH {
         let fixture = Fixture::new(kind).await;
         let ids = |seen: Vec<Seen>| seen.into_iter().map(|seen| seen.0).collect::<Vec<_>>();
@@ -119,7 +119,7 @@ async fn pages_go_on_over_the_border_as_before() {
             )
             .await);
             let mut filters = filters(&ids, fixture.now);
-            // By words too, where that is switched on here.
+            // Include full-text search, which the fixture enables for SQLite only.
             if kind == Kind::Sqlite {
                 for text in ["ONLY", "both 123", "nobody"] {
                     filters.push(Filter {
@@ -143,7 +143,7 @@ async fn pages_go_on_over_the_border_as_before() {
             moved.messages >= 480 && moved.messages < MESSAGES,
             "{moved:?}"
         );
-        // It is in files only.
+        // The moved messages have left the database.
         let own = fixture
             .store
             .count_archived(fixture.romeo, &Filter::default(), 9_999)
@@ -157,7 +157,7 @@ async fn pages_go_on_over_the_border_as_before() {
                 "{kind:?}"
             );
         }
-        // A second look costs no second move.
+        // A second run moves nothing.
         assert_eq!(fixture.move_older(60).await.files, 0);
         assert_eq!(
             fixture.cold.verify().await.expect("looks").findings,
@@ -175,9 +175,9 @@ async fn pages_go_on_over_the_border_as_before() {
     }
 }
 
-/// What waits is not moved away, and an entry that is in a file is not archived a second time.
+/// Offline messages stay queued, and an entry that is in a file is not archived a second time.
 #[tokio::test]
-async fn what_waits_waits_on() {
+async fn offline_messages_stay_queued_after_a_move() {
     for kind in BOTH {
         let fixture = Fixture::new(kind).await;
         let waiting = async || {
@@ -202,9 +202,9 @@ async fn what_waits_waits_on() {
     }
 }
 
-/// Another server on the same database finds the same, whatever was written anew meanwhile.
+/// Another server on the same database gets the same results, even after files are rewritten.
 #[tokio::test]
-async fn a_second_server_asks_for_a_cold_page() {
+async fn second_server_reads_the_same_cold_pages() {
     let fixture = Fixture::new(Kind::Postgres).await;
     let expected = all(
         &*fixture.store,
@@ -227,7 +227,7 @@ async fn a_second_server_asks_for_a_cold_page() {
         .await
         .expect("removes");
     assert!(fixture.tidy().await.rewritten >= 3);
-    // It remembers blocks of files that are gone, and reads the others.
+    // The second server has cached blocks of deleted files, and must read the new files.
     assert_eq!(
         all(&*other, fixture.juliet, &Filter::default(), End::Oldest, 50).await,
         expected
@@ -238,9 +238,9 @@ async fn a_second_server_asks_for_a_cold_page() {
     );
 }
 
-/// A copy of the database takes the catalogue along; the files stay where they are.
+/// A copy of the database includes the catalogue. The files stay where they are.
 #[tokio::test]
-async fn a_copied_database_knows_its_files() {
+async fn database_copy_includes_the_catalogue() {
     let fixture = Fixture::new(Kind::Sqlite).await;
     fixture.move_older(60).await;
     let expected = all(

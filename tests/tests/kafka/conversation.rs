@@ -1,4 +1,4 @@
-//! What a consumer reads of a conversation.
+//! The events that a consumer receives for a conversation.
 
 use meerkat_tests::kafka::KafkaServer;
 use serde_json::{Value, json};
@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 use crate::client::Client;
 use crate::fixture::*;
 
-/// Everything that could go wrong in JSON or in XML.
+/// Characters that need special handling in JSON or XML.
 const HOSTILE: &str =
     "\"quoted\" \\back\\ &lt;tag&gt; &amp; \u{1f339}\u{200d}\u{1f9d1} \u{2028} \u{7f} \n\ttab";
 
@@ -27,13 +27,13 @@ async fn a_conversation_is_read_by_a_consumer() {
     let heard = juliet.hear("</message>");
     juliet.send("<message to='romeo@localhost' type='chat' id='m2'><body>Who's there?</body></message><iq type='get' id='p'><ping xmlns='urn:xmpp:ping'/></iq>");
     juliet.hear("id='p'");
-    // The largest there is, all of it escaped.
+    // A message close to the maximum size, in which every character is escaped in JSON.
     let large = "\"\\".repeat(130_000);
     romeo.send(&format!(
         "<message to='juliet@localhost' type='chat' id='m3'><body>{large}</body></message>"
     ));
     juliet.hear("</message>");
-    // A chat state is nobody's to keep.
+    // A chat state is not saved.
     romeo.send(
         "<message to='juliet@localhost' type='chat'><active xmlns='http://jabber.org/protocol/chatstates'/></message>",
     );
@@ -61,7 +61,7 @@ async fn a_conversation_is_read_by_a_consumer() {
         assert_eq!(key, "juliet@localhost romeo@localhost");
         assert_eq!(event["type"], "chat");
     }
-    // The id is the one that the recipient saw.
+    // The event has the stanza ID that the recipient saw.
     let id = accepted[0].1["id"].as_str().expect("an id");
     assert!(
         heard.contains(&format!("by='juliet@localhost' id='{id}'")),
@@ -107,7 +107,7 @@ async fn a_conversation_is_read_by_a_consumer() {
     passing(&kafka, id).await;
 }
 
-/// What may be lost is not, where nothing goes wrong.
+/// Checks that best-effort events are not lost when there is no fault.
 async fn passing(kafka: &KafkaServer, first: &str) {
     let mut found = Vec::new();
     for _ in 0..50 {
@@ -117,7 +117,7 @@ async fn passing(kafka: &KafkaServer, first: &str) {
         }
         tokio::time::sleep(std::time::Duration::from_millis(100)).await;
     }
-    // Romeo never showed that he is there, and Juliet had gone.
+    // Romeo never sent presence, and Juliet had disconnected.
     let pushed: Vec<_> = found
         .iter()
         .map(|(key, push)| (key.as_str(), push["message_id"].as_str()))
@@ -162,7 +162,7 @@ async fn passing(kafka: &KafkaServer, first: &str) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_topic_that_is_missing_is_named_and_waited_for() {
+async fn missing_topic_is_reported_and_retried() {
     let _turn = turn().await;
     let kafka = KafkaServer::shared();
     let broker = kafka.broker();
@@ -174,7 +174,7 @@ async fn a_topic_that_is_missing_is_named_and_waited_for() {
     let status = until(&server, "in trouble", |status| {
         !status["trouble"].is_null() && status["rows"] != 0
     });
-    let trouble = status["trouble"].as_str().expect("a sentence");
+    let trouble = status["trouble"].as_str().expect("an error message");
     for part in [
         "meerkat.account",
         broker.as_str(),
@@ -182,13 +182,13 @@ async fn a_topic_that_is_missing_is_named_and_waited_for() {
     ] {
         assert!(trouble.contains(part), "{part} is not in {trouble}");
     }
-    until(&server, "said", |_| server.log().contains(trouble));
+    until(&server, "logged", |_| server.log().contains(trouble));
     let [archived, others @ ..] = [ARCHIVED, ACCEPTED, ACCOUNT];
     kafka.create_topics(&others).await;
     drained(&server);
     assert_eq!(events(&kafka, ACCOUNT).len(), 1);
-    until(&server, "well again", |status| status["trouble"].is_null());
-    // A topic without a name is not written to, and need not be there.
+    until(&server, "recovered", |status| status["trouble"].is_null());
+    // A topic with an empty name is disabled and need not exist.
     let mut romeo = Client::login(server.client_port(), "romeo", "orchard");
     romeo.send("<message to='romeo@localhost' type='chat'><body>I</body></message><presence/>");
     romeo.hear("</message>");

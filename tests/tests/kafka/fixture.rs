@@ -1,5 +1,5 @@
-//! A server with an event stream, and what a consumer reads of it. What it reads is looked at by the schema that
-//! consumers are given.
+//! A server with an event stream, and a consumer that validates every event against the published
+//! schema.
 
 use std::sync::LazyLock;
 use std::time::{Duration, Instant};
@@ -30,19 +30,20 @@ static SCHEMA: LazyLock<jsonschema::Validator> = LazyLock::new(|| {
     jsonschema::validator_for(&schema).expect("a JSON Schema")
 });
 
-/// Two tests at a time: most have a broker and all a server, and the machine may be small; but most of the time they wait.
+/// Limits the suite to two tests at a time. Each runs a server and most run a broker, which is a
+/// lot for a small machine, but they are mostly idle.
 pub async fn turn() -> tokio::sync::SemaphorePermit<'static> {
     static TURNS: tokio::sync::Semaphore = tokio::sync::Semaphore::const_new(2);
-    TURNS.acquire().await.expect("nobody closes it")
+    TURNS.acquire().await.expect("the semaphore is never closed")
 }
 
-/// With every topic.
+/// Creates all topics.
 pub async fn prepared(kafka: KafkaServer) -> KafkaServer {
     kafka.create_topics(&TOPICS).await;
     kafka
 }
 
-/// The topics' names there, as a server is given them.
+/// Returns the environment variables that configure the topic names for this broker.
 pub fn topics(kafka: &KafkaServer) -> Vec<(String, String)> {
     let variable = |topic: &str| {
         topic
@@ -59,7 +60,7 @@ pub fn topics(kafka: &KafkaServer) -> Vec<(String, String)> {
 
 pub const BROKERS: &str = "MEERKAT__STORAGE__KAFKA__BROKERS";
 
-/// A server whose stream is there, and more variables.
+/// Starts a server that publishes to `kafka`, with additional environment variables.
 pub fn server(kafka: &KafkaServer, more: &[(&str, &str)]) -> Server {
     let (broker, topics) = (kafka.broker(), topics(kafka));
     let topics: Vec<(&str, &str)> = topics
@@ -73,7 +74,7 @@ pub fn status(server: &Server) -> Value {
     server.json(&["events", "status"])["events"]["status"].take()
 }
 
-/// Until the status is as it should be.
+/// Polls the event stream's status until `is` accepts it.
 #[track_caller]
 pub fn until(server: &Server, what: &str, is: impl Fn(&Value) -> bool) -> Value {
     let end = Instant::now() + Duration::from_secs(90);
@@ -91,13 +92,13 @@ pub fn until(server: &Server, what: &str, is: impl Fn(&Value) -> bool) -> Value 
     }
 }
 
-/// Until the stream has everything.
+/// Waits until the outbox is empty.
 #[track_caller]
 pub fn drained(server: &Server) {
     until(server, "drained", |status| status["rows"] == 0);
 }
 
-/// Everything in a topic, with its keys. Each event is as the schema says.
+/// Returns all events in a topic with their keys, after validating each against the schema.
 pub fn events(kafka: &KafkaServer, topic: &str) -> Vec<(String, Value)> {
     let consumed = kafka.consume(topic).into_iter().map(|consumed| {
         let event: Value = serde_json::from_slice(&consumed.payload).expect("JSON");
@@ -107,7 +108,7 @@ pub fn events(kafka: &KafkaServer, topic: &str) -> Vec<(String, Value)> {
             .collect();
         assert!(
             faults.is_empty(),
-            "{event:#} is not as the schema says: {faults:?}"
+            "{event:#} does not match the schema: {faults:?}"
         );
         assert_eq!(
             format!("meerkat.{}", event["event"].as_str().unwrap_or_default()),
@@ -118,14 +119,14 @@ pub fn events(kafka: &KafkaServer, topic: &str) -> Vec<(String, Value)> {
     consumed.collect()
 }
 
-/// The text between `<body>` and `</body>`.
+/// Returns the text between `<body>` and `</body>`.
 pub fn body(event: &Value) -> String {
     let stanza = event["stanza"].as_str().expect("a stanza");
     let (_, body) = stanza.split_once("<body>").expect("a body");
     body.split_once("</body>").expect("its end").0.to_owned()
 }
 
-/// Each once, as it came first.
+/// Removes duplicate events, keeping the first occurrence.
 pub fn first_seen(events: impl Iterator<Item = (String, Value)>) -> Vec<(String, Value)> {
     let mut seen = std::collections::HashSet::new();
     events

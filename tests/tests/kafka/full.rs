@@ -1,4 +1,4 @@
-//! A broker that is away for longer than the outbox holds.
+//! A broker outage that lasts until the outbox is full.
 
 use std::time::Duration;
 
@@ -12,7 +12,7 @@ use crate::server::Server;
 const MESSAGES: usize = 400;
 const MAX_BYTES: &str = "65536";
 
-/// A server whose broker is not there yet, and two who speak.
+/// Starts a server whose broker is not running yet, and logs in two clients.
 fn alone(when_full: &str) -> (KafkaServer, Server, Client, Client) {
     let kafka = KafkaServer::stopped("");
     let bounds = [
@@ -43,34 +43,35 @@ fn number(body: &str) -> usize {
         .expect("a number")
 }
 
-/// The trouble names the place and the key.
+/// Checks that the reported error names the broker and the configuration key, and that the failure
+/// is logged.
 fn says_where(server: &Server, kafka: &KafkaServer) {
     let status = until(server, "in trouble", |status| !status["trouble"].is_null());
-    let trouble = status["trouble"].as_str().expect("a sentence");
+    let trouble = status["trouble"].as_str().expect("an error message");
     for part in [kafka.broker().as_str(), "storage.kafka.brokers"] {
         assert!(trouble.contains(part), "{part} is not in {trouble}");
     }
-    until(server, "said so", |_| {
-        server.log().contains("The event stream takes nothing")
+    until(server, "logged", |_| {
+        server.log().contains("event stream unavailable; events are queued in the outbox")
     });
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn the_oldest_events_are_lost_and_chat_goes_on() {
+async fn drop_policy_discards_the_oldest_events_and_chat_continues() {
     let _turn = turn().await;
     let (kafka, server, mut romeo, mut juliet) = alone("drop");
     for n in 0..MESSAGES {
         romeo.send(&message(n));
         juliet.hear(&format!("<body>{n} "));
-        // About as fast as the outbox is looked at.
+        // Send about as fast as the outbox size is checked.
         if n % 50 == 49 {
-            until(&server, "within its bound", |status| {
+            until(&server, "within its limit", |status| {
                 status["bytes"].as_u64() <= Some(65_536)
             });
         }
     }
     says_where(&server, &kafka);
-    let status = until(&server, "within its bound", |status| {
+    let status = until(&server, "within its limit", |status| {
         status["bytes"].as_u64() <= Some(65_536)
     });
     let dropped = status["dropped"].as_u64().expect("a number") as usize;
@@ -86,9 +87,10 @@ async fn the_oldest_events_are_lost_and_chat_goes_on() {
         "{}",
         server.log()
     );
-    // Deliveries have a buffer that is full by now, and what the stream did not take counts too.
+    // The buffer of delivery events is full at this point. Events that the stream rejected also
+    // count as lost.
     let lost = |status: &Value| status["lost"].as_u64().is_some_and(|lost| lost > 0);
-    until(&server, "told of what it lost", |status| {
+    until(&server, "reported lost events", |status| {
         lost(status)
             && status["lost"].as_f64() == Some(metric(&server, "meerkat_events_lost_total"))
     });
@@ -96,7 +98,7 @@ async fn the_oldest_events_are_lost_and_chat_goes_on() {
     kafka.tell("start");
     kafka.create_topics(&TOPICS).await;
     drained(&server);
-    // The newest, without a gap, in their order.
+    // The newest events arrive in order and without a gap.
     let found: Vec<usize> = first_seen(events(&kafka, ACCEPTED).into_iter())
         .iter()
         .map(|(_, event)| number(&body(event)))
@@ -108,12 +110,12 @@ async fn the_oldest_events_are_lost_and_chat_goes_on() {
         "{}",
         found.len()
     );
-    until(&server, "well again", |status| status["trouble"].is_null());
+    until(&server, "recovered", |status| status["trouble"].is_null());
     assert_eq!(metric(&server, "meerkat_events_stream_up"), 1.0);
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn senders_wait_and_nothing_is_lost() {
+async fn wait_policy_rejects_messages_and_loses_no_events() {
     let _turn = turn().await;
     let (kafka, server, mut romeo, mut juliet) = alone("wait");
     let mut saved = Vec::new();
@@ -152,7 +154,7 @@ async fn senders_wait_and_nothing_is_lost() {
     kafka.tell("start");
     kafka.create_topics(&TOPICS).await;
     drained(&server);
-    // The store counts what others deleted when it looks again.
+    // The store notices deletions by others only when it measures the outbox again.
     tokio::time::sleep(Duration::from_millis(1_500)).await;
     romeo.send(&message(MESSAGES));
     juliet.hear(&format!("<body>{MESSAGES} "));
@@ -164,13 +166,13 @@ async fn senders_wait_and_nothing_is_lost() {
         .collect();
     assert_eq!(
         found, saved,
-        "what was saved was told, and what was refused was not"
+        "exactly the saved messages are published"
     );
 }
 
-/// What an account said before it was removed goes its way, and then nothing of it is left.
+/// An account's events from before its deletion are still published, and then leave the outbox.
 #[tokio::test(flavor = "multi_thread")]
-async fn what_a_removed_account_said_drains() {
+async fn events_of_a_deleted_account_are_still_published() {
     let _turn = turn().await;
     let (kafka, server, mut romeo, mut juliet) = alone("drop");
     romeo.send(&message(0));

@@ -1,5 +1,5 @@
-//! Server and broker are killed at random under load. A consumer finds every message that was acknowledged, at
-//! least once, and of each conversation none for the first time behind a later one.
+//! Kills the server and the broker at random under load. A consumer must receive every acknowledged
+//! message at least once, and the first occurrences must be in order within each conversation.
 
 use std::collections::HashMap;
 use std::io::{Read, Write};
@@ -18,9 +18,10 @@ use crate::fixture::*;
 use crate::server::Server;
 
 const PAIRS: usize = 4;
-/// Messages of a sender that may be unacknowledged.
+/// Maximum number of unacknowledged messages per sender.
 const WINDOW: u64 = 16;
-/// How long they are killed and paused, each at least once; a minute where somebody has the time.
+/// Returns the minimum duration of the fault injection. Set `MEERKAT_OUTAGE_SECONDS=60` for a
+/// thorough run.
 fn killing() -> Duration {
     let seconds = std::env::var("MEERKAT_OUTAGE_SECONDS")
         .ok()
@@ -28,14 +29,14 @@ fn killing() -> Duration {
     Duration::from_secs(seconds.unwrap_or(3))
 }
 
-/// What one sender knows, over all lives of the servers.
+/// One sender's record, across server restarts.
 #[derive(Default)]
 struct Book {
     sent: AtomicU64,
     acknowledged: Mutex<Vec<u64>>,
 }
 
-/// Where the senders connect, while somebody is there.
+/// The address that senders connect to, or `None` while the server is down.
 type Door = Mutex<Option<SocketAddr>>;
 
 #[tokio::test(flavor = "multi_thread")]
@@ -44,7 +45,7 @@ async fn one_server_on_sqlite() {
     kill(&[]).await;
 }
 
-/// Two relays of which one has the lease, and dies with it.
+/// Two relays, one of which holds the lease when it is killed.
 #[tokio::test(flavor = "multi_thread")]
 async fn two_servers_on_postgres() {
     let _turn = turn().await;
@@ -60,7 +61,7 @@ async fn two_servers_on_postgres() {
 async fn kill(store: &[(&str, &str)]) {
     let kafka = prepared(KafkaServer::start()).await;
     let broker = kafka.broker();
-    // Nobody is there to take the messages: all of them wait.
+    // The recipients are offline, so all messages are queued.
     let usual = [
         (BROKERS, broker.as_str()),
         ("MEERKAT__LIMITS__OFFLINE_MESSAGES", "1000000"),
@@ -88,8 +89,8 @@ async fn kill(store: &[(&str, &str)]) {
             );
             thread::spawn(move || {
                 while !stop.load(Ordering::Relaxed) {
-                    let port = *door.lock().expect("nobody panicked");
-                    // It ends when the server dies.
+                    let port = *door.lock().expect("no panic");
+                    // Returns when the server dies.
                     let _ = port.map(|port| send(port, pair, &book, &stop));
                     thread::sleep(Duration::from_millis(20));
                 }
@@ -109,7 +110,7 @@ async fn kill(store: &[(&str, &str)]) {
     let (begun, mut kills) = (Instant::now(), [0; 3]);
     while begun.elapsed() < killing() || kills.contains(&0) {
         thread::sleep(Duration::from_millis(300 + below(1_500)));
-        // Each at least once, however slow the machine is.
+        // Inject each fault at least once, however slow the machine is.
         let next = kills
             .iter()
             .position(|count| *count == 0)
@@ -130,12 +131,12 @@ async fn kill(store: &[(&str, &str)]) {
             _ => {
                 let which = below(servers.len() as u64) as usize;
                 let server = &mut servers[which];
-                *doors[which].lock().expect("nobody panicked") = None;
+                *doors[which].lock().expect("no panic") = None;
                 server.signal("-KILL");
                 server.wait();
                 server.run(&variables);
                 server.started();
-                *doors[which].lock().expect("nobody panicked") = Some(server.client_port());
+                *doors[which].lock().expect("no panic") = Some(server.client_port());
                 kills[2] += 1;
             }
         }
@@ -165,21 +166,21 @@ fn account_for(kafka: &KafkaServer, books: &[Arc<Book>], kills: [u32; 3]) {
             told.is_sorted_by(|one, next| one < next),
             "pair {pair} is out of order: {told:?}"
         );
-        let known = book.acknowledged.lock().expect("nobody panicked");
+        let known = book.acknowledged.lock().expect("no panic");
         let missing: Vec<&u64> = known
             .iter()
             .filter(|number| told.binary_search(number).is_err())
             .collect();
         assert!(
             missing.is_empty(),
-            "pair {pair}: acknowledged and never told: {missing:?}"
+            "pair {pair}: acknowledged and never published: {missing:?}"
         );
         acknowledged += known.len();
         once += told.len();
     }
     assert!(told.is_empty(), "{:?}", told.keys());
     println!(
-        "broker killed {} and paused {} times, server killed {} times; {acknowledged} acknowledged, {once} told, \
+        "broker killed {} and paused {} times, server killed {} times; {acknowledged} acknowledged, {once} published, \
          {} repeated",
         kills[0],
         kills[1],
@@ -187,14 +188,14 @@ fn account_for(kafka: &KafkaServer, books: &[Arc<Book>], kills: [u32; 3]) {
         count - once
     );
     assert!(acknowledged > 100, "{acknowledged}");
-    // The archives' entries, likewise: one for the sender and one for the recipient.
+    // Each message also has two archive events, one for the sender and one for the recipient.
     assert_eq!(
         first_seen(events(kafka, ARCHIVED).into_iter()).len(),
         once * 2
     );
 }
 
-/// Sends numbered messages and notes which the server acknowledged, until it dies.
+/// Sends numbered messages and records which are acknowledged, until the server dies.
 fn send(port: SocketAddr, pair: usize, book: &Book, stop: &AtomicBool) -> Option<()> {
     let mut stream = Stream::connect(port)?;
     let header = "<stream:stream xmlns='jabber:client' xmlns:stream='http://etherx.jabber.org/streams' \
@@ -253,7 +254,7 @@ impl Stream {
         self.stream.write_all(xml.as_bytes()).ok()
     }
 
-    /// Reads until this has come, and forgets it.
+    /// Reads up to and including `what`, and returns the consumed text.
     fn hear(&mut self, what: &str) -> Option<String> {
         loop {
             if let Some(at) = self.heard.find(what) {
@@ -271,7 +272,7 @@ impl Stream {
         }
     }
 
-    /// How many it has, by its word. A refusal would be counted too: nothing is refused here.
+    /// Returns the server's `h`. A rejected message would be counted too, so errors fail the test.
     fn hear_answer(&mut self) -> Option<usize> {
         let before = self.hear("<a ")?;
         assert!(!before.contains("type='error'"), "{before}");

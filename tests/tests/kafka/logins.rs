@@ -19,10 +19,10 @@ use crate::server::Server;
 
 const OAUTHBEARER: (&str, &str) = ("SASL", "OAUTHBEARER");
 const CLIENT_SECRET: &str = "s3cret+of/meerkat";
-/// Both for tokens and for the broker's sessions.
+/// Lifetime of tokens and of the broker's sessions.
 const TOKEN_SECONDS: u64 = 6;
 
-/// `settings`: keys of `storage.kafka`, as in the environment.
+/// Starts a server. `settings` are keys of `storage.kafka`, spelled as in environment variables.
 fn start(kafka: &KafkaServer, settings: &[(&str, &str)]) -> Server {
     let (broker, authority) = (
         kafka.secure_broker(),
@@ -52,7 +52,7 @@ fn doctor(server: &Server) -> String {
         .join("\n")
 }
 
-/// The status and doctor both contain `words`.
+/// Asserts that both the status and the doctor finding contain `words`.
 #[track_caller]
 fn fails_with(server: &Server, words: &str) {
     server.account("tybalt");
@@ -69,7 +69,7 @@ fn fails_with(server: &Server, words: &str) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_client_certificate_is_the_login() {
+async fn client_certificate_authenticates_to_the_broker() {
     let _turn = turn().await;
     let (ours, stranger) = (
         KafkaServer::authority_alone(),
@@ -148,7 +148,8 @@ impl Provider {
         format!("{signed}.{}", URL_SAFE_NO_PAD.encode(signature))
     }
 
-    /// A broker that accepts this provider's tokens, and ends each session when its token expires.
+    /// Starts a broker that accepts this provider's tokens and ends each session when its token
+    /// expires.
     async fn broker(&self, folder: &TempDir) -> KafkaServer {
         let (x, y) = self.key.public_key().as_ref()[1..].split_at(32);
         let (x, y) = (URL_SAFE_NO_PAD.encode(x), URL_SAFE_NO_PAD.encode(y));
@@ -171,7 +172,7 @@ impl Provider {
         .await
     }
 
-    /// Returns the URL of its token endpoint.
+    /// Starts the token endpoint and returns its URL.
     fn serve(self: Arc<Self>) -> String {
         let basic = format!("Basic {}", STANDARD.encode("meerkat:s3cret%2Bof%2Fmeerkat"));
         http_mock::serve(move |request| {
@@ -196,7 +197,7 @@ impl Provider {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn tokens_of_an_endpoint_are_refreshed_and_its_outage_blocks_no_chat() {
+async fn tokens_are_refreshed_and_an_endpoint_outage_does_not_block_chat() {
     let _turn = turn().await;
     let (provider, folder) = (Arc::new(Provider::new()), TempDir::new().expect("a folder"));
     let (kafka, url) = (provider.broker(&folder).await, provider.clone().serve());
@@ -243,7 +244,7 @@ async fn tokens_of_an_endpoint_are_refreshed_and_its_outage_blocks_no_chat() {
         "{found}"
     );
     assert!(
-        found.contains("counts an event as kept"),
+        found.contains("acknowledges an event when"),
         "the admin client has no token: {found}"
     );
 

@@ -1,5 +1,5 @@
-//! The event stream of the real server in a real Apache Kafka: what a consumer reads, and what becomes of it when
-//! the broker, the server or both are killed.
+//! The event stream of a real server with a real Apache Kafka: the events that a consumer receives,
+//! also when the broker, the server or both are killed.
 
 #[allow(
     dead_code,

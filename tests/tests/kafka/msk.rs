@@ -1,4 +1,5 @@
-//! The token for Amazon MSK. Its IAM plugin is not public, so a stand-in speaks Kafka's protocol up to the login.
+//! The token for Amazon MSK. The broker's IAM plugin is not public, so a mock implements the Kafka
+//! protocol up to the login.
 
 use std::io::{Read, Write};
 use std::net::{TcpListener, TcpStream};
@@ -22,7 +23,7 @@ const API_VERSIONS: u8 = 18;
 const SASL_AUTHENTICATE: u8 = 36;
 const UNSUPPORTED_VERSION: u8 = 35;
 
-/// The token of a client's first SASL message (RFC 7628 section 3.1).
+/// Returns the token in a client's first SASL message (RFC 7628 section 3.1).
 fn receive_token(tls: Arc<ServerConfig>, socket: TcpStream) -> Option<String> {
     let mut stream = StreamOwned::new(ServerConnection::new(tls).ok()?, socket);
     loop {

@@ -1,4 +1,4 @@
-//! Brokers that speak TLS and want to know who it is.
+//! Brokers that require TLS and SASL authentication.
 
 use std::process::Command;
 
@@ -10,7 +10,7 @@ use crate::server::{Said, Server, binaries, run};
 
 const MECHANISMS: [&str; 3] = ["PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512"];
 
-/// How the brokers are spoken to.
+/// Settings for the connection to the brokers.
 #[derive(Clone)]
 struct Settings {
     broker: String,
@@ -84,18 +84,18 @@ async fn every_mechanism_over_tls() {
         );
         assert!(
             !server.log().contains(USER.1) && !said.contains(USER.1),
-            "the password is told"
+            "the password is leaked"
         );
     }
     assert_eq!(events(&kafka, ACCOUNT).len(), MECHANISMS.len());
     wrong_settings(&kafka);
 }
 
-/// One server, started with one fault after another: each is named, with its place and key, chat goes on, and when all is
-/// right nothing is missing.
+/// Restarts one server with a series of wrong settings. Each error must name the broker and the
+/// configuration key, and chat must keep working. With the right settings, no event is missing.
 fn wrong_settings(kafka: &KafkaServer) {
     let right = Settings::right(kafka);
-    // An authority that never signed the broker's certificate.
+    // A CA that did not sign the broker's certificate.
     let other = KafkaServer::authority_alone();
     let stranger = other
         .path()
@@ -156,12 +156,12 @@ fn wrong_settings(kafka: &KafkaServer) {
         until(&server, "in trouble for that reason", |status| {
             status["trouble"].as_str().is_some_and(names)
         });
-        // The driver has several sentences for one fault, of which the log has the first.
+        // The driver has several messages for one error, and only the first is logged.
         let is_said = |log: &str| {
             log.lines()
-                .any(|line| line.contains("takes nothing") && names(line))
+                .any(|line| line.contains("event stream unavailable") && names(line))
         };
-        until(&server, "said", |_| {
+        until(&server, "logged", |_| {
             server.log().get(before..).is_some_and(is_said)
         });
         let said = settings.doctor(&server);
@@ -172,7 +172,7 @@ fn wrong_settings(kafka: &KafkaServer) {
         assert!(failed, "{key}: {}", said.out);
         assert!(
             !server.log().contains(USER.1) && !said.out.contains(USER.1),
-            "the password is told"
+            "the password is leaked"
         );
         server.signal("-TERM");
         assert_eq!(server.wait(), Some(0));

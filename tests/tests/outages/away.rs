@@ -1,4 +1,4 @@
-//! A database that is away: dead, or there and silent.
+//! A database that is dead or unresponsive.
 
 use meerkat_tests::postgres::PostgresServer;
 use tokio::time::sleep;
@@ -7,7 +7,7 @@ use crate::live::{Live, outage};
 use crate::load::{Load, SECONDS};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_database_that_dies_and_comes_back() {
+async fn service_resumes_after_a_database_crash() {
     let postgres = PostgresServer::start("");
     let live = Live::start(&postgres.url("postgres")).await;
     let load = Load::start(&live).await;
@@ -26,9 +26,9 @@ async fn a_database_that_dies_and_comes_back() {
     );
 }
 
-/// Its processes are stopped: connections are taken, and nobody answers.
+/// The database's processes are suspended: connections are accepted but get no response.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_database_that_hangs_and_goes_on() {
+async fn service_resumes_after_a_database_hang() {
     let postgres = PostgresServer::start("");
     let live = Live::start(&postgres.url("postgres")).await;
     let load = Load::start(&live).await;
@@ -38,7 +38,7 @@ async fn a_database_that_hangs_and_goes_on() {
     let resumed = load.until_flowing(SECONDS).await;
     let account = load.settle(&live).await;
     println!(
-        "silent for {:?}, served again {resumed:?} after it went on",
+        "silent for {:?}, served again {resumed:?} after it resumed",
         outage()
     );
     assert!(

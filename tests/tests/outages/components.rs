@@ -1,4 +1,5 @@
-//! Messages from and to a component whose commit is in doubt (delivery: unanswered-commit). Other servers share this path.
+//! Messages from and to a component whose commit is in doubt (delivery: unanswered-commit).
+//! Federation uses the same code path.
 
 use std::time::Duration;
 
@@ -127,7 +128,7 @@ struct Component {
 }
 
 impl Component {
-    /// XEP-0114 section 3.
+    /// Connects and performs the handshake (XEP-0114 section 3).
     async fn connect(live: &Live) -> Component {
         let stream = TcpStream::connect(live.component_address)
             .await

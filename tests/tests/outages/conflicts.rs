@@ -1,4 +1,4 @@
-//! A database that takes back what is under way: killed connections, deadlocks, serialisation failures.
+//! A database that aborts transactions: killed connections, deadlocks and serialisation failures.
 
 use std::time::Duration;
 
@@ -19,17 +19,18 @@ async fn connections_killed_in_mid_transaction() {
     let url = postgres.url("postgres");
     let live = Live::start(&url).await;
     let load = Load::start(&live).await;
-    let mut killer = PgConnection::connect(&url).await.expect("it is there");
+    let mut killer = PgConnection::connect(&url).await.expect("connects");
     let (begun, mut killed) = (Instant::now(), 0);
     let (mut arrived, mut in_a_row) = (load.arrived(), 0);
-    // A machine that is busy takes longer.
+    // Allow more time on a busy machine.
     while begun.elapsed() < LONG || (killed < 10 && begun.elapsed() < 8 * LONG) {
         sleep(Duration::from_millis(30)).await;
-        // A commit is tried eight times: one that is slow would be killed each time, and refused rightly.
+        // A commit is attempted eight times. A slow one would be killed every time and correctly
+        // rejected.
         if in_a_row >= KILLS_OF_ONE_COMMIT && load.arrived() == arrived {
             continue;
         }
-        // Those that are in the middle of a save, of a write, or of finding out what became of one.
+        // Kill the connections that are saving, writing, or looking up the outcome of a commit.
         let ended: i64 = sqlx::query_scalar(
             "SELECT count(*) FILTER (WHERE pg_terminate_backend(pid)) FROM pg_stat_activity
              WHERE application_name = 'meerkat' AND state <> 'idle' AND query LIKE '%meerkat_%'",
@@ -50,11 +51,11 @@ async fn connections_killed_in_mid_transaction() {
         killed >= 10 && account.acknowledged > 100,
         "{killed} killed, {account}"
     );
-    assert_eq!(account.refused, 0, "a connection can be made anew");
+    assert_eq!(account.refused, 0, "the store should reconnect");
 }
 
-/// A second program locks the same things in another order, a trigger refuses now and then as a
-/// serialisation failure does, and the user's default is the isolation at which they happen.
+/// A second program takes the same locks in a different order, a trigger raises random
+/// serialisation failures, and the role's default isolation level is `serializable`.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn deadlocks_and_serialisation_failures() {
     let postgres = PostgresServer::start("deadlock_timeout = 20ms");
@@ -81,15 +82,15 @@ async fn deadlocks_and_serialisation_failures() {
              CREATE TRIGGER provoke AFTER INSERT ON message FOR EACH STATEMENT EXECUTE FUNCTION provoke()",
         )
         .await;
-    let mut rival = PgConnection::connect(&url).await.expect("it is there");
+    let mut rival = PgConnection::connect(&url).await.expect("connects");
     let (begun, mut count) = (Instant::now(), (0, 0));
     let is_enough = |(provoked, deadlocks)| provoked > 5 && deadlocks > 5;
-    // A machine that is busy takes longer.
+    // Allow more time on a busy machine.
     while begun.elapsed() < LONG || (!is_enough(count) && begun.elapsed() < 8 * LONG) {
         let sql = "BEGIN; LOCK TABLE waiting IN SHARE ROW EXCLUSIVE MODE; SELECT pg_sleep(0.01);
                    SELECT pg_advisory_xact_lock(19819, 1); ROLLBACK";
         if sqlx::raw_sql(sql).execute(&mut rival).await.is_err() {
-            // It was its turn to be the victim.
+            // This connection was chosen as the deadlock victim.
             sqlx::raw_sql("ROLLBACK")
                 .execute(&mut rival)
                 .await
@@ -102,10 +103,10 @@ async fn deadlocks_and_serialisation_failures() {
     let account = load.settle(&live).await;
     println!("{} serialisation failures, {} deadlocks", count.0, count.1);
     assert!(is_enough(count), "{count:?}");
-    assert_eq!(account.refused, 0, "each was tried again: {account}");
+    assert_eq!(account.refused, 0, "every conflict should be retried: {account}");
 }
 
-/// How many serialisation failures were provoked, and how many deadlocks there were.
+/// Returns the numbers of provoked serialisation failures and of deadlocks.
 async fn conflicts(rival: &mut PgConnection) -> (i64, i64) {
     let counts =
         "SELECT last_value, (SELECT sum(deadlocks)::bigint FROM pg_stat_database) FROM provoked";

@@ -1,4 +1,4 @@
-//! A database without room.
+//! A database whose disk is full.
 
 use std::time::Duration;
 
@@ -11,12 +11,13 @@ use tokio::time::{Instant, sleep};
 use crate::live::Live;
 use crate::load::{Load, SECONDS};
 
-/// The tables' disk is full, the write-ahead log's is not: PostgreSQL refuses what needs more room.
+/// The disk of the tables is full, but that of the write-ahead log is not. PostgreSQL rejects
+/// writes that need more space.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn no_room_for_tables() {
+async fn service_resumes_after_a_full_tablespace() {
     let folder = TempDir::new().expect("a folder");
     let Some(postgres) = PostgresServer::with_small_disk(folder.path(), 32) else {
-        eprintln!("This machine lets nobody mount a disk.");
+        eprintln!("skipped: mounting a disk is not permitted on this machine");
         return;
     };
     let tablespace = format!(
@@ -40,10 +41,10 @@ async fn no_room_for_tables() {
     assert!(account.refused > 10, "{account}");
 }
 
-/// Until nothing more goes in.
+/// Inserts rows until the disk is full.
 async fn fill(postgres: &PostgresServer) {
     let url = postgres.url("meerkat");
-    let mut connection = PgConnection::connect(&url).await.expect("it is there");
+    let mut connection = PgConnection::connect(&url).await.expect("connects");
     for rows in [3000, 300, 30, 3] {
         let sql = format!(
             "INSERT INTO ballast SELECT repeat(md5(n::text), 30) FROM generate_series(1, {rows}) AS n"
@@ -56,29 +57,29 @@ async fn fill(postgres: &PostgresServer) {
     }
 }
 
-/// Everything's disk is full: PostgreSQL cannot write its log any more and stops, until there is room and
-/// somebody starts it again.
+/// The only disk is full. PostgreSQL cannot write its write-ahead log and stops, until space is
+/// freed and it is restarted.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn no_room_for_anything() {
+async fn service_resumes_after_a_full_wal_disk() {
     let folder = TempDir::new().expect("a folder");
     let settings = "min_wal_size = 32MB\nmax_wal_size = 32MB\nwal_recycle = off";
     let Some(postgres) = PostgresServer::on_small_disk(folder.path(), 120, settings) else {
-        eprintln!("This machine lets nobody mount a disk.");
+        eprintln!("skipped: mounting a disk is not permitted on this machine");
         return;
     };
     let live = Live::start(&postgres.url("postgres")).await;
     let load = Load::start(&live).await;
     postgres.tell("fill");
-    // What it has of its log already, it goes on writing into. A new piece of it finds no room.
+    // PostgreSQL can still write to its existing WAL segments, so force it to allocate a new one.
     let begun = Instant::now();
     while live.store().health().await.is_ok() {
         assert!(
             begun.elapsed() < Duration::from_secs(30),
-            "a full disk does it no harm"
+            "the store is still healthy with a full disk"
         );
         let switched = PgConnection::connect(&postgres.url("postgres")).await;
         if let Ok(mut connection) = switched {
-            // It breaks when the server does.
+            // This fails when PostgreSQL crashes.
             let _ = sqlx::raw_sql("SELECT pg_switch_wal(); CHECKPOINT")
                 .execute(&mut connection)
                 .await;
@@ -87,13 +88,13 @@ async fn no_room_for_anything() {
     }
     sleep(Duration::from_secs(3)).await;
     postgres.tell("free");
-    // Where it had stopped, this is what its supervisor does.
+    // Restart PostgreSQL if it has stopped, as its supervisor would.
     let stopped = postgres.try_tell("start");
     load.until_flowing(SECONDS).await;
     let account = load.settle(&live).await;
     println!(
         "PostgreSQL itself {}",
-        if stopped { "had stopped" } else { "went on" }
+        if stopped { "had stopped" } else { "kept running" }
     );
     assert!(account.refused > 10, "{account}");
 }

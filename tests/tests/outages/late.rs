@@ -1,4 +1,4 @@
-//! A database that is not there yet when the server starts.
+//! A database that is not running yet when the server starts.
 
 use std::net::SocketAddr;
 use std::path::Path;
@@ -34,7 +34,8 @@ async fn until(address: SocketAddr, path: &str, says: &str, limit: Duration) {
     }
 }
 
-/// Who gets no answer from `/healthz` kills the process, in the middle of a long migration too.
+/// A liveness probe that gets no answer from `/healthz` kills the process, even during a long
+/// migration.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_server_is_alive_while_it_waits_for_its_database_and_ready_after_it() {
     let _ = rustls::crypto::aws_lc_rs::default_provider().install_default();

@@ -1,4 +1,4 @@
-//! A server in this process, on a real database, that listens on a real port.
+//! An in-process server that uses a real database and listens on real ports.
 
 use std::net::SocketAddr;
 use std::path::Path;
@@ -23,7 +23,8 @@ pub struct Live {
     _folder: TempDir,
 }
 
-/// How long a database stays away: as long as a restart may take, and a minute where somebody has the time.
+/// Returns the duration of an outage, by default that of a database restart. Set
+/// `MEERKAT_OUTAGE_SECONDS=60` for a thorough run.
 pub fn outage() -> Duration {
     let seconds = std::env::var("MEERKAT_OUTAGE_SECONDS")
         .ok()
@@ -31,7 +32,7 @@ pub fn outage() -> Duration {
     Duration::from_secs(seconds.unwrap_or(10))
 }
 
-/// The next stanza that contains the text.
+/// Returns the next stanza that contains `text`.
 pub async fn next_with(client: &mut Client, text: &str) -> String {
     loop {
         let frame = tokio::time::timeout(Duration::from_secs(30), client.next()).await;
@@ -53,10 +54,10 @@ pub async fn next_with(client: &mut Client, text: &str) -> String {
 
 impl Live {
     pub async fn start(url: &str) -> Live {
-        // Whoever comes second finds it there.
+        // Fails harmlessly if another test has installed the provider.
         let _ = rustls::crypto::aws_lc_rs::default_provider().install_default();
         let folder = TempDir::new().expect("a folder");
-        // A long outage is one for the limits that servers have; a short one has shorter ones.
+        // A long outage tests the default timeouts. A short one needs shorter timeouts.
         let limits = match outage() {
             long if long > Duration::from_secs(30) => "",
             _ => "connect_seconds = 3\nstatement_seconds = 2\nacquire_seconds = 2\n",
@@ -99,11 +100,12 @@ impl Live {
         };
         match self.store().write(write).await.expect("an account") {
             Written::Account(number) => number,
-            other => panic!("{other:?} is no account"),
+            other => panic!("expected an account, got {other:?}"),
         }
     }
 
-    /// Until the server has found out that its store is as said, or a test's patience ends.
+    /// Waits until the store's health check fails with an error that contains `what`. Panics after
+    /// 30 seconds.
     pub async fn until_health(&self, what: &str) {
         let begun = tokio::time::Instant::now();
         loop {
@@ -119,7 +121,7 @@ impl Live {
             }
             assert!(
                 begun.elapsed() < Duration::from_secs(30),
-                "its store's health: {said}"
+                "unexpected store health: {said}"
             );
             tokio::time::sleep(Duration::from_millis(100)).await;
         }

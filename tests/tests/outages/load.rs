@@ -1,4 +1,5 @@
-//! Pairs who talk, a bystander who looks whether the server still answers, and the account of it all.
+//! The load: pairs of senders and receivers, a bystander that checks that the server stays
+//! responsive, and the final accounting.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -18,11 +19,11 @@ use crate::live::Live;
 use crate::pair::{Arrived, Resumable, Sent, login, number, receive, send};
 
 const PAIRS: usize = 6;
-/// Of the last of them nobody is there to receive until the end.
+/// Number of pairs whose receiver is online. The other receivers log in only at the end.
 const PRESENT: usize = 4;
-/// How long the server may take to answer a ping, whatever its database does. (The machine may be busy.)
+/// Deadline for the reply to a ping, whatever the state of the database. Allows for a busy machine.
 const PING: Duration = Duration::from_secs(5);
-/// Within which the service resumes. (It takes one or two on a machine that does nothing else.)
+/// Deadline for the service to resume. An idle machine needs one or two seconds.
 pub const SECONDS: Duration = Duration::from_secs(20);
 
 pub struct Load {
@@ -35,23 +36,23 @@ pub struct Load {
     arrivals: Arc<AtomicU64>,
 }
 
-/// What the bystander saw.
+/// The bystander's observations.
 #[derive(Default)]
 pub struct Seen {
     pings: u64,
     slowest: Duration,
-    /// Messages to itself that need no save.
+    /// Number of messages that the bystander sent to itself, which need no save.
     unsaved: u64,
     unsaved_arrived: u64,
     faults: Vec<String>,
 }
 
-/// What all of them have to say.
+/// Totals over all clients.
 pub struct Account {
     pub sent: u64,
     pub acknowledged: u64,
     pub refused: u64,
-    /// Counts the senders whose commit was in doubt.
+    /// Number of resumptions, each by a sender whose commit was in doubt.
     pub resumptions: u64,
     seen: Seen,
 }
@@ -66,7 +67,7 @@ impl Load {
             live.account(&format!("receiver{pair}")).await;
         }
         live.account("bystander").await;
-        // All of them are there before anything happens to the database.
+        // These clients log in before any fault is injected.
         let (mut receivers, mut senders) = (Vec::new(), Vec::new());
         for pair in 0..PRESENT {
             let client = login(live.address, &format!("receiver{pair}")).await;
@@ -96,12 +97,12 @@ impl Load {
         load
     }
 
-    /// How many messages have arrived so far.
+    /// Returns how many messages have arrived so far.
     pub fn arrived(&self) -> u64 {
         self.arrivals.load(Ordering::SeqCst)
     }
 
-    /// Until many more messages have arrived. How long that took.
+    /// Waits until 50 more messages have arrived, and returns how long that took.
     pub async fn until_flowing(&self, patience: Duration) -> Duration {
         let (begun, before) = (Instant::now(), self.arrived());
         while self.arrived() < before + 50 {
@@ -116,7 +117,7 @@ impl Load {
         took
     }
 
-    /// Lets everybody finish, and compares what they say with each other and with the store.
+    /// Stops all clients, and compares their records with each other and with the store.
     pub async fn settle(self, live: &Live) -> Account {
         self.stop_sending.send_replace(true);
         let mut sent = Vec::new();
@@ -174,7 +175,7 @@ impl Load {
     }
 }
 
-/// The sender's archive, in which nothing may be twice.
+/// Returns the message numbers in the sender's archive, and records duplicates in `faults`.
 async fn archived(live: &Live, owner: AccountNumber, faults: &mut Vec<String>) -> BTreeSet<u64> {
     let all = live
         .store()
@@ -192,7 +193,7 @@ async fn archived(live: &Live, owner: AccountNumber, faults: &mut Vec<String>) -
     numbers
 }
 
-/// Pings the server, and says something to itself that need not be saved.
+/// Repeatedly pings the server and sends itself a message that needs no save.
 async fn stand_by(mut client: Client, stop: watch::Receiver<bool>) -> Seen {
     let mut seen = Seen::default();
     client.send("<presence/>").await;

@@ -1,12 +1,12 @@
-//! Faults of PostgreSQL under a server with sessions and load: real connections of clients on one side, a real
-//! database on the other, and something that goes wrong with it.
+//! PostgreSQL faults under load, with real client connections and a real database.
 //!
-//! Under load, senders get a temporary error while nothing can be saved, and are served again within seconds once it
-//! can. A sender whose commit is in doubt is disconnected and resumes; no session ends. What was acknowledged has arrived,
-//! once and in order, and is in its sender's archive; what was refused is nowhere (delivery: saved-first, handled-once,
-//! unanswered-commit, never-twice).
+//! Senders get a temporary error while nothing can be saved, and are served again within seconds of
+//! recovery. A sender whose commit is in doubt is disconnected and resumes; no session ends. Every
+//! acknowledged message arrives once and in order, and is in its sender's archive. No rejected
+//! message is delivered or archived (delivery: saved-first, handled-once, unanswered-commit,
+//! never-twice).
 //!
-//! `MEERKAT_OUTAGE_SECONDS` says how long a database stays away.
+//! `MEERKAT_OUTAGE_SECONDS` sets the duration of an outage.
 
 mod away;
 mod components;

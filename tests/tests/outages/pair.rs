@@ -1,4 +1,4 @@
-//! One who sends numbered messages, and one who gets them; each keeps book of what it was told.
+//! A sender and a receiver of numbered messages. Each records what it gets from the server.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::SocketAddr;
@@ -12,17 +12,17 @@ use tokio::time::timeout;
 use xmpp_core::xml::Frame;
 use xmpp_core::{ErrorType, Kind, Stanza, ns};
 
-/// Messages of a sender that may be undecided.
+/// Maximum number of unacknowledged messages per sender.
 const WINDOW: usize = 10;
-/// How long what is under way may take at the end, and how long an end must be quiet.
+/// Timeout for messages in flight. `QUIET` is the idle time after which a stopping client finishes.
 const PATIENCE: Duration = Duration::from_secs(60);
 const QUIET: Duration = Duration::from_secs(2);
 
-/// What a sender was told of its messages.
+/// The outcomes of a sender's messages.
 #[derive(Default)]
 pub struct Sent {
     pub sent: u64,
-    /// Decided, which may be by an error.
+    /// Messages that the server has counted as handled, including the rejected ones.
     decided: BTreeSet<u64>,
     pub refused: BTreeSet<u64>,
     pub resumptions: u64,
@@ -35,7 +35,7 @@ impl Sent {
     }
 }
 
-/// A machine that is busy may refuse a login for want of an answer of its database.
+/// Logs in, with retries: on a busy machine a login may fail because the database times out.
 pub async fn login(address: SocketAddr, name: &str) -> Client {
     for _ in 0..20 {
         if let Some(client) = Client::login(address, name).await {
@@ -81,7 +81,7 @@ impl Resumable {
     }
 }
 
-/// Fails for as long as the database is down.
+/// Authenticates, retrying while the database is down.
 async fn authenticate(address: SocketAddr, name: &str) -> Client {
     let began = tokio::time::Instant::now();
     loop {
@@ -100,10 +100,10 @@ fn message(pair: usize, number: u64) -> String {
     )
 }
 
-/// Sends until told to stop, and then waits until everything is decided.
+/// Sends until `stop` is set, then waits for the outcome of every message.
 pub async fn send(mut stream: Resumable, pair: usize, mut stop: watch::Receiver<bool>) -> Sent {
     let mut said = Sent::default();
-    // The count of the stream's stanzas -> the message's number.
+    // Maps the stream's stanza count to the message's number.
     let mut outstanding: BTreeMap<u64, u64> = BTreeMap::new();
     let (mut refusals, mut handled) = (0, 0);
     loop {
@@ -115,7 +115,7 @@ pub async fn send(mut stream: Resumable, pair: usize, mut stop: watch::Receiver<
             outstanding.insert(said.sent, number);
             client.send(&message(pair, number)).await;
         }
-        // An error may come behind the acknowledgement that counts it.
+        // An error may arrive after the acknowledgement that counts its message.
         let patience = if stops && outstanding.is_empty() {
             QUIET
         } else {
@@ -143,7 +143,7 @@ pub async fn send(mut stream: Resumable, pair: usize, mut stop: watch::Receiver<
                 handled += 1;
                 said.refuse(&stanza);
                 refusals += 1;
-                // As somebody would who is told to wait.
+                // Back off, as a client would after a temporary error.
                 if refusals % WINDOW == 0 {
                     tokio::time::sleep(Duration::from_millis(50)).await;
                 }
@@ -164,7 +164,7 @@ pub async fn send(mut stream: Resumable, pair: usize, mut stop: watch::Receiver<
             Err(_) if stops && outstanding.is_empty() => return said,
             Err(_) => {
                 said.faults
-                    .push(format!("sender {pair}: nothing was said for {PATIENCE:?}"));
+                    .push(format!("sender {pair}: received nothing for {PATIENCE:?}"));
                 return said;
             }
         }
@@ -199,14 +199,15 @@ impl Sent {
     }
 }
 
-/// What a receiver got.
+/// The messages that a receiver got.
 #[derive(Default)]
 pub struct Arrived {
     pub numbers: BTreeSet<u64>,
     pub faults: Vec<String>,
 }
 
-/// Receives and acknowledges until told to stop, and nothing comes any more. `arrivals` counts along.
+/// Receives and acknowledges until `stop` is set and the stream is idle. Increments `arrivals` for
+/// each message.
 pub async fn receive(
     mut client: Client,
     pair: usize,
@@ -257,7 +258,7 @@ impl Arrived {
     }
 }
 
-/// The number that a message has for its body.
+/// Returns the number in a message's body.
 pub fn number(stanza: &Stanza) -> Option<u64> {
     stanza
         .payload

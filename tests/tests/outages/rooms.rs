@@ -10,7 +10,7 @@ use crate::live::{Live, next_with};
 use crate::pair::login;
 
 const ROOM: &str = "verona@conference.localhost";
-/// Longer than a room waits before it refuses a request that it has not sent.
+/// Longer than the timeout after which a room rejects a request that it has not sent yet.
 const STALL: Duration = Duration::from_secs(11);
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

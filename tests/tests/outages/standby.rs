@@ -1,4 +1,4 @@
-//! A primary that dies, and a replica that takes its place after a while.
+//! A primary that dies, and a replica that is promoted after a delay.
 
 use std::time::Duration;
 
@@ -8,7 +8,8 @@ use tokio::time::sleep;
 use crate::live::Live;
 use crate::load::{Load, SECONDS};
 
-/// The replica confirms each commit, so that what was acknowledged is there; the URL names both.
+/// Replication is synchronous, so the replica has every acknowledged message. The URL lists both
+/// hosts.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_failover_to_a_streaming_replica() {
     let databases = ReplicatedPair::start().await;
@@ -18,7 +19,7 @@ async fn a_failover_to_a_streaming_replica() {
     let load = Load::start(&live).await;
     primary.tell("kill");
     live.until_health("read-only").await;
-    // Longer than a commit without an answer is looked up.
+    // Longer than the store tries to look up the outcome of an unanswered commit.
     sleep(Duration::from_secs(7)).await;
     standby.tell("promote");
     let resumed = load.until_flowing(SECONDS).await;

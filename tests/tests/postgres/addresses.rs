@@ -1,4 +1,4 @@
-//! Addresses that are no names.
+//! IP address literals in the database URL.
 
 use std::net::Ipv6Addr;
 use std::time::Duration;
@@ -9,12 +9,12 @@ use tokio::net::{TcpListener, TcpStream};
 
 use crate::fixture::open;
 
-/// One that cannot be reached is waited for.
+/// Timeout for opening the store, which retries an unreachable database indefinitely.
 const PATIENCE: Duration = Duration::from_secs(30);
 
-/// The brackets are the URL's, and no resolver knows them.
+/// The brackets are URL syntax and must not be passed to the resolver.
 #[tokio::test]
-async fn an_ipv6_address_is_one_alone_and_among_several() {
+async fn ipv6_literal_works_alone_and_in_a_host_list() {
     let server = PostgresServer::shared();
     let Ok(listener) = TcpListener::bind((Ipv6Addr::LOCALHOST, 0)).await else {
         eprintln!("This machine has no IPv6.");

@@ -1,4 +1,4 @@
-//! Moving from a file to a database: everything is there afterwards, also when the copy was cut off.
+//! Copying from SQLite to PostgreSQL transfers all data, even if the copy is interrupted.
 
 use std::sync::Arc;
 
@@ -27,10 +27,10 @@ const ACCOUNTS: u64 = 50;
 const MESSAGES: u64 = 5_000;
 
 #[tokio::test]
-async fn everything_is_copied_and_a_copy_that_was_cut_off_goes_on() {
+async fn copy_transfers_all_data_and_resumes_after_interruption() {
     let folder = TempDir::new().expect("a folder");
     let mut from = sqlite::Options::new(folder.path().join("meerkat.db"));
-    // With an event stream that is away: what waits for it moves too.
+    // Simulate an unavailable event stream: the outbox must be copied too.
     from.outbox = Some(Arc::new(Gate::new(Bounds {
         max_bytes: 1 << 30,
         when_full: WhenFull::Drop,
@@ -51,7 +51,7 @@ async fn everything_is_copied_and_a_copy_that_was_cut_off_goes_on() {
         tokio::select! {
             biased;
             () = reached.notified() => {}
-            copied = copy(&from, &to, &mut tell) => panic!("it was not cut off: {copied:?}"),
+            copied = copy(&from, &to, &mut tell) => panic!("the copy was not interrupted: {copied:?}"),
         }
         let refused = Postgres::open(to.clone()).await.map(|_| ());
         let Err(StoreError::Unavailable(said)) = refused else {
@@ -78,16 +78,16 @@ async fn everything_is_copied_and_a_copy_that_was_cut_off_goes_on() {
     let findings = meerkat_backends::postgres::tools::check(&to)
         .await
         .expect("checks");
-    // The suite's server does not wait for its disk.
+    // The suite's PostgreSQL server runs with durability settings turned off.
     assert!(
         findings.iter().all(|finding| finding.contains(" is off: ")),
         "{findings:?}"
     );
 }
 
-/// As servers took them that had no bound for keys.
+/// Servers without a limit on key length accepted such keys.
 #[tokio::test]
-async fn keys_that_no_index_takes_are_left_out_and_counted() {
+async fn keys_too_long_to_index_are_skipped_and_counted() {
     let folder = TempDir::new().expect("a folder");
     let path = folder.path().join("meerkat.db");
     let from = sqlite::Options::new(path.clone());
@@ -145,7 +145,7 @@ fn name(number: u64) -> String {
 async fn fill(store: &Sqlite) {
     let mut owners = Vec::new();
     for number in 0..ACCOUNTS {
-        // Some of them have keys of two forms.
+        // Some accounts have credentials for both normalizations of their password.
         let password = if number.is_multiple_of(2) {
             "m²"
         } else {
@@ -214,7 +214,7 @@ async fn fill(store: &Sqlite) {
             store.acknowledged(owners[(n % ACCOUNTS) as usize], id);
         }
     }
-    // The last one's number must not be given again.
+    // The number of the last account must not be reused.
     for number in [7, ACCOUNTS - 1] {
         store
             .write(Write::RemoveAccount {
@@ -332,7 +332,7 @@ fn file(owner: AccountNumber, number: u64) -> File {
     }
 }
 
-/// Everything that can be read.
+/// Compares all readable state of the two stores.
 async fn compare(one: &dyn Store, other: &dyn Store) {
     let last = one
         .pubsub()
@@ -365,7 +365,7 @@ async fn compare(one: &dyn Store, other: &dyn Store) {
         Ok(&accounts),
         other.accounts("example.com", None, 1_000).await.as_ref()
     );
-    // Those of removed accounts too: their blobs are still to be removed.
+    // Includes the files of deleted accounts, whose blobs still have to be removed.
     let files = one.files(None, "", 1_000).await.expect("reads");
     assert!(files.iter().any(|file| file.owner.is_none()) && files.len() as u64 == ACCOUNTS);
     assert_eq!(Ok(files), other.files(None, "", 1_000).await);
@@ -445,7 +445,8 @@ async fn compare(one: &dyn Store, other: &dyn Store) {
     );
 }
 
-/// Ids and numbers go on behind those of the file, also behind those that are gone.
+/// Checks that new IDs and account numbers continue after those of the SQLite file, including
+/// deleted ones.
 async fn new_ones_come_behind(one: &dyn Store, other: &dyn Store) {
     let jid = bare("new@example.com");
     let write = Write::CreateAccount {

@@ -24,7 +24,7 @@ impl Pair {
             PostgresServer::prepared().await,
             Proxy::start(PostgresServer::shared().port()),
         );
-        // With the default time limits, so that no test passes because one of them ran out.
+        // Use the default timeouts, so that no test passes because of a timeout.
         let open = async |url: &str| {
             Postgres::open(Options::new(url).expect("a URL"))
                 .await

@@ -1,6 +1,7 @@
-//! A database that is late, goes away, comes back, hangs, kills connections, or takes no writes.
+//! A database that starts late, stops, restarts, hangs, terminates connections, or rejects writes.
 //!
-//! Whoever was told that a message is saved finds it, once; whoever was told that it is not does not.
+//! A message reported as saved is stored exactly once. A message reported as not saved is not
+//! stored.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -17,7 +18,7 @@ use sqlx::postgres::PgConnection;
 use crate::fixture::{bare, create, open, save, waiting};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_database_that_is_late_is_waited_for() {
+async fn open_waits_for_a_database_that_starts_late() {
     let server = PostgresServer::stopped("");
     let url = server.url("postgres");
     let opening = tokio::spawn(async move { open(&url).await });
@@ -31,18 +32,19 @@ async fn a_database_that_is_late_is_waited_for() {
     create(&store, "romeo@example.com").await.expect("creates");
 }
 
-/// Every now and then all connections of the store are ended, whatever they are doing.
+/// Terminates all of the store's connections at irregular intervals, whatever they are doing.
 #[tokio::test(flavor = "multi_thread", worker_threads = 4)]
-async fn killed_connections_lose_and_repeat_nothing() {
+async fn killed_connections_cause_no_loss_or_duplicates() {
     let server = PostgresServer::shared();
     let url = server.database().await;
     let store = open(&url).await;
     let load = Load::start(&store, 8).await;
-    let mut killer = PgConnection::connect(&url).await.expect("it is there");
+    let mut killer = PgConnection::connect(&url).await.expect("connects");
     let mut killed = 0;
     for round in 0..60 {
         tokio::time::sleep(Duration::from_millis(20 + round * 37 % 200)).await;
-        // A commit is tried eight times: one that takes long would be killed each time, and refused rightly.
+        // A commit is attempted eight times. A slow one would be killed every time and correctly
+        // rejected.
         if round % 4 == 3 {
             load.saves(1).await;
         }
@@ -62,19 +64,19 @@ async fn killed_connections_lose_and_repeat_nothing() {
     assert!(said.saved.len() > 20, "{said}");
     assert!(
         said.refused.is_empty(),
-        "a connection can be made anew: {said}"
+        "the store should reconnect: {said}"
     );
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 4)]
-async fn a_database_that_goes_and_comes_back_loses_and_repeats_nothing() {
+async fn database_restart_causes_no_loss_or_duplicates() {
     let server = Arc::new(PostgresServer::start(""));
     let store = open(&server.url("postgres")).await;
     let load = Load::start(&store, 8).await;
     for word in ["stop", "kill"] {
         load.saves(30).await;
         tell(&server, word).await;
-        // Longer than a commit is looked up.
+        // Longer than the store tries to look up the outcome of a commit.
         tokio::time::sleep(Duration::from_secs(7)).await;
         let began = Instant::now();
         let refused = save(&store, &[load.owner], "while it is away").await;
@@ -84,7 +86,7 @@ async fn a_database_that_goes_and_comes_back_loses_and_repeats_nothing() {
         );
         assert!(
             began.elapsed() < Duration::from_secs(1),
-            "nobody is kept waiting: {:?}",
+            "the save should fail fast: {:?}",
             began.elapsed()
         );
         let said = refused
@@ -108,7 +110,7 @@ async fn a_database_that_goes_and_comes_back_loses_and_repeats_nothing() {
         {
             assert!(
                 began.elapsed() < Duration::from_secs(10),
-                "it does not resume"
+                "the store does not recover"
             );
             tokio::time::sleep(Duration::from_millis(50)).await;
         }
@@ -130,15 +132,15 @@ async fn tell(server: &Arc<PostgresServer>, word: &'static str) {
         .expect("it does");
 }
 
-/// The processes of its connections are stopped in the middle of whatever they do, and go on later: then
-/// a commit must not happen that was looked up and not found.
+/// Suspends the connections' backend processes at arbitrary points and resumes them later. A commit
+/// that was looked up and not found must not take effect afterwards.
 #[tokio::test(flavor = "multi_thread", worker_threads = 4)]
-async fn connections_that_hang_lose_and_repeat_nothing() {
+async fn hung_connections_cause_no_loss_or_duplicates() {
     let server = PostgresServer::start("");
     let url = server.url("postgres");
     let store = open(&url).await;
     let load = Load::start(&store, 4).await;
-    let mut watcher = PgConnection::connect(&url).await.expect("it is there");
+    let mut watcher = PgConnection::connect(&url).await.expect("connects");
     for _ in 0..3 {
         load.saves(20).await;
         let pids: Vec<i32> = sqlx::query_scalar(
@@ -169,7 +171,7 @@ fn signal(pids: &[i32], name: &str) {
 
 /// After a failover the old primary may come back as a replica.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_read_only_database_takes_nothing_and_recovers() {
+async fn read_only_database_rejects_writes_and_recovers() {
     let server = PostgresServer::start("");
     let store = open(&server.url("postgres")).await;
     let romeo = create(&store, "romeo@example.com").await.expect("creates");
@@ -210,12 +212,12 @@ async fn a_read_only_database_takes_nothing_and_recovers() {
     );
 }
 
-/// What is full is the disk of the tables; the one of the write-ahead log is another.
+/// The disk of the tables fills up. The write-ahead log is on another disk.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_full_disk_refuses_and_a_freed_one_takes_again() {
+async fn full_disk_rejects_writes_until_space_is_freed() {
     let folder = tempfile::TempDir::new().expect("a folder");
     let Some(server) = PostgresServer::with_small_disk(folder.path(), 24) else {
-        eprintln!("This machine lets nobody mount a disk.");
+        eprintln!("skipped: mounting a disk is not permitted on this machine");
         return;
     };
     let tablespace = format!(
@@ -236,7 +238,7 @@ async fn a_full_disk_refuses_and_a_freed_one_takes_again() {
     let romeo = create(&store, "romeo@example.com").await.expect("creates");
     let mut saved = BTreeSet::new();
     let refused = loop {
-        // What compresses would never fill a disk.
+        // Compressible data would never fill the disk.
         let body: String = (0..4000u64)
             .map(|n| format!("{:x}", (n + saved.len() as u64).pow(5)))
             .collect();
@@ -250,7 +252,7 @@ async fn a_full_disk_refuses_and_a_freed_one_takes_again() {
         panic!("{refused:?}")
     };
     assert!(
-        said.contains("no room left") && said.contains("storage.postgres.url"),
+        said.contains("no disk space is left") && said.contains("storage.postgres.url"),
         "{said}"
     );
     assert_eq!(
@@ -266,7 +268,7 @@ async fn a_full_disk_refuses_and_a_freed_one_takes_again() {
     assert_eq!(waiting(&store, romeo).await.len(), saved.len() + 1);
 }
 
-/// Senders who save message after message, and what they were told.
+/// Senders that save messages continuously and record the results.
 struct Load {
     owner: AccountNumber,
     saved: Arc<AtomicUsize>,
@@ -279,7 +281,7 @@ struct Said {
     owner: Option<AccountNumber>,
     saved: BTreeSet<String>,
     refused: BTreeSet<String>,
-    /// Accounts made, of which the same holds.
+    /// Accounts reported as created, which must exist afterwards.
     accounts: BTreeSet<String>,
 }
 
@@ -305,7 +307,8 @@ impl Load {
         load
     }
 
-    /// Returns when so many more messages are saved: on a slow machine, too, a fault is to meet a load.
+    /// Waits until `more` further messages are saved, so that a fault happens under load even on a
+    /// slow machine.
     async fn saves(&self, more: usize) {
         let (began, wanted) = (Instant::now(), self.saved.load(Ordering::SeqCst) + more);
         while self.saved.load(Ordering::SeqCst) < wanted {
@@ -385,7 +388,7 @@ impl Said {
             .iter()
             .filter(|body| there.contains_key(*body))
             .collect();
-        assert!(kept.is_empty(), "{kept:?} were refused, and are there");
+        assert!(kept.is_empty(), "{kept:?} were rejected, but are stored");
         for jid in &self.accounts {
             assert!(
                 store.account(&bare(jid)).await.expect("reads").is_some(),

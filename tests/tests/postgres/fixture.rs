@@ -1,4 +1,5 @@
-//! Stores on a database, and messages whose bodies are all different, so that each can be accounted for.
+//! Helpers for PostgreSQL stores. Tests give each message a unique body, so that each can be
+//! accounted for.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -15,7 +16,7 @@ pub async fn open(url: &str) -> Arc<Postgres> {
     Arc::new(Postgres::open(options(url)).await.expect("the store opens"))
 }
 
-/// With limits that a test can wait for.
+/// Returns options with timeouts short enough for a test.
 pub fn options(url: &str) -> Options {
     let mut options = Options::new(url).expect("a URL");
     options.statement_limit = Duration::from_secs(2);
@@ -32,7 +33,7 @@ pub async fn create(store: &Postgres, jid: &str) -> Result<AccountNumber, StoreE
     };
     match store.write(write).await? {
         Written::Account(number) => Ok(number),
-        other => panic!("{other:?} is no account"),
+        other => panic!("expected an account, got {other:?}"),
     }
 }
 
@@ -50,7 +51,7 @@ pub async fn save(
     store.save(vec![draft]).await.map(|ids| ids[0])
 }
 
-/// The messages that wait for the owner, by body. A body that is there twice is a failure.
+/// Returns the owner's offline messages by body. Panics on a duplicate body.
 pub async fn waiting(store: &Postgres, owner: AccountNumber) -> BTreeMap<String, MessageId> {
     let waiting = store
         .waiting(owner, MessageId(0), 1_000_000)
@@ -60,7 +61,7 @@ pub async fn waiting(store: &Postgres, owner: AccountNumber) -> BTreeMap<String,
     for message in waiting {
         let body = String::from_utf8_lossy(&message.stanza).into_owned();
         let twice = bodies.insert(body.clone(), message.id);
-        assert_eq!(twice, None, "{body} is there twice");
+        assert_eq!(twice, None, "{body} is stored twice");
     }
     bodies
 }

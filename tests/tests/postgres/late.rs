@@ -1,4 +1,5 @@
-//! Months that are made late: what came meanwhile is read through while others save, and never under a lock.
+//! Monthly partitions that are created late. The rows saved in the meantime are scanned without
+//! blocking other saves.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -11,10 +12,10 @@ use meerkat_tests::postgres::PostgresServer;
 
 use crate::fixture::{create, open, save, waiting};
 
-/// Longer than a statement of these tests may take.
+/// Duration of the scan in seconds, longer than the statement timeout of these tests.
 const READING: u64 = 3;
 
-/// The clock goes on for five months in which nobody makes any, and something is saved.
+/// Advances the clock by five months without creating partitions, and saves two messages.
 async fn without_months(server: &PostgresServer, store: &Postgres) -> AccountNumber {
     let romeo = create(store, "romeo@example.com").await.expect("creates");
     let clock = "SELECT setval('message_id', (meerkat_month(meerkat_now(), 5)).first + 7)";
@@ -25,7 +26,8 @@ async fn without_months(server: &PostgresServer, store: &Postgres) -> AccountNum
     romeo
 }
 
-/// Whatever reads `rest` does this besides, with all its locks.
+/// Installs a trigger that runs `sql` when the `rest` partition is validated, while the
+/// validation's locks are held.
 async fn when_it_is_read(server: &PostgresServer, sql: &str) {
     let trigger = format!(
         "CREATE OR REPLACE FUNCTION reads() RETURNS event_trigger LANGUAGE plpgsql AS $$ BEGIN
@@ -49,12 +51,13 @@ async fn make_months(store: &Postgres) -> Result<Vec<String>, meerkat_storage::S
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn nobody_waits_while_what_came_without_a_month_is_read() {
+async fn creating_a_late_partition_does_not_block_saves() {
     let server = PostgresServer::start("fsync = off\nlog_min_messages = debug1");
     let store = open(&server.url("postgres")).await;
     let romeo = without_months(&server, &store).await;
 
-    // What comes to nothing leaves nothing behind: from some month on nobody could save.
+    // A failed attempt must not leave its constraint behind, which would reject all saves from some
+    // month on.
     when_it_is_read(&server, "RAISE EXCEPTION 'not now'").await;
     let refused = make_months(&store)
         .await
@@ -84,7 +87,7 @@ async fn nobody_waits_while_what_came_without_a_month_is_read() {
     let made = make_months(&store).await.expect("the months are made");
     assert!(
         begun.elapsed() > Duration::from_secs(READING),
-        "it was not read"
+        "the partition was not scanned"
     );
     over.store(true, Ordering::Relaxed);
     let (longest, bodies) = sender.await.expect("it saves");
@@ -94,7 +97,7 @@ async fn nobody_waits_while_what_came_without_a_month_is_read() {
     );
     assert_eq!(waiting(&store, romeo).await.len(), 2 + bodies);
 
-    // That it is not read once more, under the lock, is in the log.
+    // The log shows that the partition is not scanned again under the lock.
     let log = server.log();
     for table in ["message", "archive", "message_text"] {
         let proven = format!(
@@ -106,5 +109,5 @@ async fn nobody_waits_while_what_came_without_a_month_is_read() {
     server.execute("postgres", left).await;
     let empty = "DO $$ BEGIN ASSERT NOT EXISTS (SELECT FROM message_rest); END $$";
     server.execute("postgres", empty).await;
-    assert_eq!(make_months(&store).await, Ok(vec![]), "all are there");
+    assert_eq!(make_months(&store).await, Ok(vec![]), "all partitions exist");
 }

@@ -1,4 +1,4 @@
-//! Leases between two servers of one database.
+//! Leases between two servers that share a database.
 
 use std::time::Duration;
 
@@ -24,9 +24,9 @@ fn write(lease: &Lease, jid: &str) -> Write {
     }
 }
 
-/// As a server does that was stopped in the middle of a job, and goes on when the job is another's.
+/// Simulates a server that is suspended during a job and resumes after another has taken over.
 #[tokio::test]
-async fn a_holder_that_slept_commits_nothing() {
+async fn holder_of_an_expired_lease_cannot_commit() {
     let url = PostgresServer::prepared().await;
     let (sleeper, other) = (open(&url).await, open(&url).await);
     let lease = sleeper
@@ -38,8 +38,8 @@ async fn a_holder_that_slept_commits_nothing() {
         .write(write(&lease, "romeo@example.com"))
         .await
         .expect("it is held");
-    // The time is the database's.
-    let mut connection = PgConnection::connect(&url).await.expect("it is there");
+    // Expiry uses the database's clock.
+    let mut connection = PgConnection::connect(&url).await.expect("connects");
     let run_out = sqlx::query("UPDATE lease SET until = clock_timestamp()");
     run_out.execute(&mut connection).await.expect("valid SQL");
     let taken = other
@@ -60,9 +60,9 @@ async fn a_holder_that_slept_commits_nothing() {
         .expect("its turn");
 }
 
-/// What is under way under a lease ends before another gets it: the two never overlap.
+/// A transaction under a lease ends before another holder gets the lease, so the two never overlap.
 #[tokio::test]
-async fn a_lease_is_given_on_behind_the_transaction_that_uses_it() {
+async fn lease_handover_waits_for_the_transaction_that_uses_it() {
     let url = PostgresServer::prepared().await;
     let (one, other) = (open(&url).await, open(&url).await);
     let lease = one
@@ -70,7 +70,7 @@ async fn a_lease_is_given_on_behind_the_transaction_that_uses_it() {
         .await
         .expect("asks")
         .expect("it is free");
-    let mut connection = PgConnection::connect(&url).await.expect("it is there");
+    let mut connection = PgConnection::connect(&url).await.expect("connects");
     let mut transaction = connection.begin().await.expect("begins");
     sqlx::query("SELECT meerkat_check_lease('cold', $1)")
         .bind(lease.epoch as i64)
@@ -82,7 +82,7 @@ async fn a_lease_is_given_on_behind_the_transaction_that_uses_it() {
     tokio::time::sleep(Duration::from_millis(200)).await;
     assert!(
         !releasing.is_finished(),
-        "it was given back in the middle of a transaction"
+        "the lease was released in the middle of a transaction"
     );
     transaction
         .commit()
@@ -97,9 +97,9 @@ async fn a_lease_is_given_on_behind_the_transaction_that_uses_it() {
     assert_eq!(taken.epoch, lease.epoch + 1);
 }
 
-/// Whoever asks at the same time, one gets it.
+/// Exactly one of several concurrent requests gets the lease.
 #[tokio::test(flavor = "multi_thread", worker_threads = 4)]
-async fn a_free_lease_is_given_once() {
+async fn free_lease_is_granted_to_one_requester() {
     let url = PostgresServer::prepared().await;
     let stores = [open(&url).await, open(&url).await];
     let mut epoch = 0;

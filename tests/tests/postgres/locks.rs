@@ -1,4 +1,5 @@
-//! Ten years of months, and a database whose table of locks is small: who reads opens a few parts at a time.
+//! Ten years of monthly partitions and a small lock table. A reader must open only a few partitions
+//! at a time.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -15,14 +16,14 @@ const MONTHS: i64 = 120;
 const READERS: usize = 20;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn archives_of_ten_years_are_read_by_many_at_once() {
+async fn ten_years_of_archives_support_concurrent_readers() {
     let server =
         PostgresServer::start("fsync = off\nmax_connections = 50\nmax_locks_per_transaction = 10");
     let url = server.url("postgres");
     let store = open(&url).await;
     let romeo = create(&store, "romeo@example.com").await.expect("creates");
     store.close().await;
-    // One by one: all in one transaction would want all these locks.
+    // One transaction per partition: a single transaction would need too many locks.
     let begin = "DROP TABLE message_first, archive_first, message_text_first; DELETE FROM part WHERE name = 'first';
         CREATE PROCEDURE age() LANGUAGE plpgsql AS $$ DECLARE least bigint := 0; next bigint; BEGIN
             FOR age IN REVERSE 120 .. 0 LOOP
@@ -41,7 +42,7 @@ async fn archives_of_ten_years_are_read_by_many_at_once() {
 
     let mut options = options(&url);
     options.connections = READERS;
-    // On a busy machine each takes its time.
+    // Allow for a busy machine.
     options.connect_limit = Duration::from_secs(60);
     options.statement_limit = Duration::from_secs(60);
     options.acquire_limit = Duration::from_secs(60);

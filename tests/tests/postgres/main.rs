@@ -1,4 +1,5 @@
-//! What is PostgreSQL's alone: the schema, several servers on one database, and a database that fails.
+//! Tests specific to PostgreSQL: the schema, several servers on one database, and database
+//! failures.
 
 mod addresses;
 mod copy;

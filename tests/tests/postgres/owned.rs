@@ -1,5 +1,5 @@
-//! What an account owns goes with it: of every table it is known whether it belongs to accounts, and afterwards
-//! nothing anywhere has the address, or the words.
+//! Deleting an account deletes its data. Every table is classified by whether it holds account
+//! data, and afterwards no table contains the account's JID or message text.
 
 use meerkat_backends::postgres::Postgres;
 use meerkat_storage::subscription::Verb;
@@ -16,7 +16,7 @@ use xmpp_core::sasl::{ScramHash, ScramSecret};
 
 use crate::fixture::{bare, create, options};
 
-/// Tables with something of an account's; each has a row of hers when she goes.
+/// Tables with account data. Each has a row of Juliet's when her account is deleted.
 const OWNED: [&str; 17] = [
     "account",
     "archive",
@@ -36,8 +36,8 @@ const OWNED: [&str; 17] = [
     "shared_item",
     "waiting",
 ];
-/// Tables that are nobody's. What is in `outbox` is on its way to the event stream, and goes when it is there, or
-/// after `outbox.max_days` (docs/features/events.md).
+/// Tables without account data. Rows in `outbox` are in transit to the event stream, and are
+/// deleted on delivery or after `outbox.max_days` (docs/features/events.md).
 const OTHERS: [&str; 14] = [
     "account_removed",
     "cluster",
@@ -58,7 +58,7 @@ const OTHERS: [&str; 14] = [
 const JULIET: &str = "juliet@example.com";
 
 #[tokio::test]
-async fn nothing_of_an_account_outlives_it() {
+async fn deleting_an_account_removes_its_data_from_every_table() {
     let url = PostgresServer::prepared().await;
     let mut searchable = options(&url);
     searchable.full_text = true;
@@ -66,11 +66,11 @@ async fn nothing_of_an_account_outlives_it() {
     let juliet = create(&store, JULIET).await.expect("creates");
     let romeo = create(&store, "romeo@example.com").await.expect("creates");
     fill(&store, juliet, romeo).await;
-    let mut connection = PgConnection::connect(&url).await.expect("it is there");
+    let mut connection = PgConnection::connect(&url).await.expect("connects");
     let tables = tables(&mut connection).await;
     let mut known: Vec<&str> = OWNED.iter().chain(&OTHERS).copied().collect();
     known.sort_unstable();
-    assert_eq!(tables, known, "whose is what is in a new table?");
+    assert_eq!(tables, known, "add each new table to OWNED or OTHERS");
     for table in OWNED {
         let filled: bool = scalar(
             &mut connection,
@@ -79,7 +79,7 @@ async fn nothing_of_an_account_outlives_it() {
         .await;
         assert!(
             filled,
-            "{table} has nothing, so that nothing of it can be left"
+            "{table} is empty, so its cleanup is not tested"
         );
     }
 
@@ -87,7 +87,7 @@ async fn nothing_of_an_account_outlives_it() {
         .write(Write::RemoveAccount { jid: bare(JULIET) })
         .await
         .expect("removes");
-    // The maintenance of a minute later.
+    // Run the maintenance that would follow a minute later.
     while scalar(
         &mut connection,
         "SELECT EXISTS (SELECT FROM account_removed)",
@@ -97,7 +97,7 @@ async fn nothing_of_an_account_outlives_it() {
         let forget = "SELECT bool_or(meerkat_forget(number, 100)) FROM account_removed";
         let _: bool = scalar(&mut connection, forget).await;
     }
-    // And what goes with a file's content.
+    // Remove the file records, as happens when their content is deleted.
     for name in store.files_due(3, 9).await.expect("reads") {
         store
             .write(Write::RemoveFile { name })
@@ -107,7 +107,7 @@ async fn nothing_of_an_account_outlives_it() {
     store.close().await;
     for table in tables {
         for secret in ["juliet", "wherefore", "nurse"] {
-            // Romeo's contact is his.
+            // Romeo's roster item belongs to Romeo.
             if (&*table, secret) == ("roster", "juliet") {
                 continue;
             }
@@ -138,7 +138,7 @@ async fn nothing_of_an_account_outlives_it() {
     );
 }
 
-/// Something of hers in every table.
+/// Adds data of Juliet's to every table.
 async fn fill(store: &Postgres, juliet: AccountNumber, romeo: AccountNumber) {
     let secret = ScramSecret::derive(ScramHash::Sha256, "pencil", b"0123456789abcdef", 1)
         .expect("a password");
@@ -212,7 +212,7 @@ async fn fill(store: &Postgres, juliet: AccountNumber, romeo: AccountNumber) {
             file: file.clone(),
             quota,
         },
-        // Another's, which stays.
+        // A shared item, which is kept.
         Write::SetSharedItem {
             collection: "caps".to_owned(),
             key: "a".to_owned(),
@@ -246,7 +246,7 @@ async fn fill(store: &Postgres, juliet: AccountNumber, romeo: AccountNumber) {
         draft(&[own(romeo, archived), own(juliet, archived)], his),
     ];
     let ids = store.save(drafts).await.expect("saves");
-    // As if it were in a file.
+    // Register the message as if it were in a cold archive file.
     let file = ColdFile {
         number: 0,
         place: "disk:somewhere".to_owned(),
@@ -271,7 +271,7 @@ async fn fill(store: &Postgres, juliet: AccountNumber, romeo: AccountNumber) {
         .write(Write::Cold(ColdChange::Add { file, parts }))
         .await
         .expect("writes");
-    // Their words are taken in by whoever searches.
+    // A search triggers indexing of the messages' text.
     use meerkat_storage::Archive;
     let filter = meerkat_storage::archive::Filter {
         text: Some("wherefore".to_owned()),
@@ -280,7 +280,7 @@ async fn fill(store: &Postgres, juliet: AccountNumber, romeo: AccountNumber) {
     assert_eq!(store.count_archived(juliet, &filter, 9).await, Ok(1));
 }
 
-/// All but the parts of others.
+/// Returns the names of all tables except partitions.
 async fn tables(connection: &mut PgConnection) -> Vec<String> {
     let sql = "SELECT relname::text FROM pg_class WHERE relnamespace = 'public'::regnamespace
         AND relkind IN ('r', 'p') AND NOT relispartition ORDER BY relname";

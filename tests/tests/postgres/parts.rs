@@ -1,4 +1,5 @@
-//! The parts of messages and archives: made ahead, dropped when nobody keeps them, and never in the way of a save.
+//! Partitions of messages and archives are created in advance, dropped when no domain retains them,
+//! and never block a save.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -29,7 +30,7 @@ const WAITS: Role = Role {
 };
 
 async fn execute(url: &str, sql: &str) {
-    let mut connection = PgConnection::connect(url).await.expect("it is there");
+    let mut connection = PgConnection::connect(url).await.expect("connects");
     sqlx::raw_sql(AssertSqlSafe(sql))
         .execute(&mut connection)
         .await
@@ -37,7 +38,7 @@ async fn execute(url: &str, sql: &str) {
 }
 
 async fn number(url: &str, sql: &'static str) -> i64 {
-    let mut connection = PgConnection::connect(url).await.expect("it is there");
+    let mut connection = PgConnection::connect(url).await.expect("connects");
     sqlx::query_scalar(sql)
         .fetch_one(&mut connection)
         .await
@@ -45,7 +46,7 @@ async fn number(url: &str, sql: &'static str) -> i64 {
 }
 
 async fn names(url: &str) -> Vec<String> {
-    let mut connection = PgConnection::connect(url).await.expect("it is there");
+    let mut connection = PgConnection::connect(url).await.expect("connects");
     sqlx::query_scalar("SELECT name FROM part ORDER BY first")
         .fetch_all(&mut connection)
         .await
@@ -82,8 +83,9 @@ async fn archive(store: &Postgres, owner: AccountNumber) -> Vec<MessageId> {
     messages.iter().map(|message| message.id).collect()
 }
 
-/// So many months lie behind this one, each with messages of the first of it, from the middle to its end: all
-/// in the archive of an owner, and every second one waits for another, who has it in his archive too.
+/// Creates `months` past partitions, each with one message per day for the first 20 days. All are
+/// in the archive of `owner`, and every second one is also queued and archived for `other`. Each
+/// day also has an unarchived message queued for `other`.
 async fn aged(url: &str, months: i64, (owner, other): (AccountNumber, AccountNumber)) {
     let (owner, other) = (owner.0, other.0);
     let sql = format!(
@@ -112,9 +114,9 @@ async fn aged(url: &str, months: i64, (owner, other): (AccountNumber, AccountNum
     execute(url, &sql).await;
 }
 
-/// When a month began, so many behind this one.
+/// Returns the start of the month that is `age` months before the current one.
 async fn month(url: &str, age: i32) -> Millis {
-    let mut connection = PgConnection::connect(url).await.expect("it is there");
+    let mut connection = PgConnection::connect(url).await.expect("connects");
     let first =
         sqlx::query_scalar("SELECT first >> 20 FROM meerkat_month(meerkat_now(), $1)").bind(-age);
     let first: i64 = first.fetch_one(&mut connection).await.expect("valid SQL");
@@ -137,7 +139,7 @@ async fn pair(store: &Postgres) -> (AccountNumber, AccountNumber) {
 }
 
 #[tokio::test]
-async fn this_month_and_the_next_two_are_there_from_the_start() {
+async fn new_database_has_partitions_for_three_months() {
     let url = PostgresServer::shared().database().await;
     let store = open(&url).await;
     let names = names(&url).await;
@@ -153,15 +155,15 @@ async fn this_month_and_the_next_two_are_there_from_the_start() {
     assert_eq!(number(&url, "SELECT count(*) FROM message_rest").await, 0);
 }
 
-/// As after a server was away for months, or when nobody may make tables any more.
+/// Happens after a server was down for months, or when it lacks the right to create tables.
 #[tokio::test]
-async fn what_comes_without_a_month_is_saved_and_gets_one_later() {
+async fn messages_without_a_partition_are_saved_and_get_one_later() {
     let url = PostgresServer::shared().database().await;
     let store = open(&url).await;
     let (romeo, juliet) = pair(&store).await;
     let mut ids = Vec::new();
     for ahead in [0, 2, 5] {
-        // The clock goes on, and ids with it.
+        // Advance the clock, and with it the IDs.
         let clock = format!(
             "SELECT setval('message_id', (meerkat_month(meerkat_now(), {ahead})).first + 7)"
         );
@@ -178,7 +180,7 @@ async fn what_comes_without_a_month_is_saved_and_gets_one_later() {
     assert!(
         found
             .iter()
-            .any(|finding| finding.contains("month was not made")),
+            .any(|finding| finding.contains("monthly partition was not created")),
         "{found:?}"
     );
     assert_eq!(archive(&store, romeo).await, ids);
@@ -187,7 +189,7 @@ async fn what_comes_without_a_month_is_saved_and_gets_one_later() {
         .tend_archives(&lease(&store).await, &Keep::default())
         .await
         .expect("tends");
-    // The first of them is that of what came, and the month behind it.
+    // The first partition holds the saved rows and the following month.
     assert_eq!(tended.made.len(), 2, "{tended:?}");
     assert_eq!(number(&url, "SELECT count(*) FROM message_rest").await, 0);
     assert_eq!(names(&url).await.len(), 6);
@@ -211,7 +213,7 @@ async fn what_comes_without_a_month_is_saved_and_gets_one_later() {
 }
 
 #[tokio::test]
-async fn a_month_that_nobody_keeps_goes_and_what_waits_of_it_stays() {
+async fn expired_partition_is_dropped_but_its_offline_messages_are_kept() {
     let url = PostgresServer::shared().database().await;
     let store = open(&url).await;
     let (romeo, juliet) = pair(&store).await;
@@ -225,7 +227,7 @@ async fn a_month_that_nobody_keeps_goes_and_what_waits_of_it_stays() {
         (150, 100)
     );
 
-    // A day into the fourth month: three can go.
+    // The cutoff is one day into the fourth month, so three months can be dropped.
     let three = keep(month(&url, 2).await + 86_400_000);
     let tended = store
         .tend_archives(&lease(&store).await, &three)
@@ -266,7 +268,7 @@ async fn a_month_that_nobody_keeps_goes_and_what_waits_of_it_stays() {
         Ok(Tended::default())
     );
 
-    // One more, so that what was kept before is kept on.
+    // Drop one more month: the messages kept earlier must stay.
     let tended = store
         .tend_archives(&lease(&store).await, &keep(month(&url, 1).await))
         .await
@@ -292,16 +294,17 @@ async fn a_month_that_nobody_keeps_goes_and_what_waits_of_it_stays() {
     );
 }
 
-/// Months are dropped as a whole, so nothing in them may be wanted by anybody.
+/// A month is dropped as a whole, so none of its messages may still be retained.
 #[tokio::test]
-async fn a_month_stays_while_anything_in_it_is_kept() {
+async fn partition_is_kept_while_any_of_its_messages_is_retained() {
     let url = PostgresServer::shared().database().await;
     let store = open(&url).await;
     let (romeo, juliet) = pair(&store).await;
     aged(&url, 3, (romeo, juliet)).await;
     let held = lease(&store).await;
     let all = month(&url, 0).await;
-    // One domain keeps everything; a month is not over; there are accounts of another domain.
+    // Nothing is dropped if a domain retains everything, if the month is not over, or if another
+    // domain has accounts.
     let keeps = Keep {
         before: None,
         ..keep(all)
@@ -325,7 +328,7 @@ async fn a_month_stays_while_anything_in_it_is_kept() {
         domains: vec!["example.org".to_owned(), "example.com".to_owned()],
         ..keep(all)
     };
-    // Its id says that it is old, and its time does not.
+    // A message whose ID is old but whose timestamp is recent.
     execute(
         &url,
         "UPDATE message SET time = now() WHERE id = (SELECT max(id) FROM message WHERE id < (
@@ -336,7 +339,7 @@ async fn a_month_stays_while_anything_in_it_is_kept() {
     assert_eq!(tended.dropped.len(), 1, "{tended:?}");
     assert_eq!(archive(&store, romeo).await.len(), 40);
 
-    // Who lost the lease drops nothing, whatever he was about to do.
+    // A node that has lost the lease drops nothing, even if it was about to.
     execute(
         &url,
         "UPDATE message SET time = to_timestamp((id >> 20) / 1000.0)",
@@ -349,7 +352,7 @@ async fn a_month_stays_while_anything_in_it_is_kept() {
         "{refused:?}"
     );
     assert_eq!(archive(&store, romeo).await.len(), 40);
-    // This month stays, even when a clock says that it is long ago.
+    // The current month is kept, even if a wrong clock puts it far in the past.
     let tended = store
         .tend_archives(
             &lease(&store).await,
@@ -363,9 +366,9 @@ async fn a_month_stays_while_anything_in_it_is_kept() {
     save(&store, &[juliet], "<message/>").await.expect("saves");
 }
 
-/// A server without archives must not have more and more parts.
+/// A server without archives must not accumulate partitions.
 #[tokio::test]
-async fn a_month_goes_when_no_archive_has_anything_of_it() {
+async fn partition_without_archived_messages_is_dropped() {
     let url = PostgresServer::shared().database().await;
     let store = open(&url).await;
     let (romeo, juliet) = pair(&store).await;
@@ -402,9 +405,10 @@ async fn a_month_goes_when_no_archive_has_anything_of_it() {
     assert_eq!(store.verify_archives().await.expect("reads").faults(), 0);
 }
 
-/// A month goes while messages come, are read and are taken: nobody is told more than to wait a moment.
+/// Drops months while messages are saved, read and acknowledged. Those operations may be delayed,
+/// but must not fail.
 #[tokio::test(flavor = "multi_thread", worker_threads = 4)]
-async fn messages_come_and_go_while_months_are_made_and_dropped() {
+async fn saves_and_reads_continue_while_partitions_are_created_and_dropped() {
     let url = PostgresServer::shared().database().await;
     let store = open(&url).await;
     let (romeo, juliet) = pair(&store).await;
@@ -444,7 +448,7 @@ async fn messages_come_and_go_while_months_are_made_and_dropped() {
             .await
             .expect("tends");
         assert_eq!(tended.dropped.len(), 1);
-        // Under the lock of those who save: a save that has begun would set the clock back.
+        // Take the lock that saves use, because a save in progress would set the clock back.
         let clock = "SELECT pg_advisory_xact_lock(19819, 1);
             SELECT setval('message_id', (meerkat_month(meerkat_now(), 1)).first)";
         execute(&url, clock).await;
@@ -463,9 +467,9 @@ async fn messages_come_and_go_while_months_are_made_and_dropped() {
     assert_eq!(seen.faults(), 0, "{seen:?}");
 }
 
-/// What is there becomes the first part, with its ids.
+/// The existing tables become the first partition and keep their IDs.
 #[tokio::test]
-async fn a_database_of_before_is_taken_over() {
+async fn unpartitioned_database_is_migrated() {
     let url = PostgresServer::shared().database().await;
     let folder =
         Path::new(env!("CARGO_MANIFEST_DIR")).join("../server/backends/src/postgres/migrations");

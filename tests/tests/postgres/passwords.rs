@@ -1,4 +1,4 @@
-//! Passwords on a database that servers of two releases share.
+//! Passwords in a database shared by servers of two releases.
 
 use meerkat_storage::{Store, Users, Write};
 use meerkat_tests::postgres::PostgresServer;
@@ -8,15 +8,16 @@ use xmpp_core::sasl::{ScramHash, ScramSecret};
 
 use crate::fixture::{bare, create, open};
 
-/// The statements are those of the first release, which knows keys of one form.
+/// Uses the statements of the first release, which stores credentials for only one normalization of
+/// a password.
 #[tokio::test]
-async fn a_password_set_by_an_older_server_leaves_nothing_of_the_one_before() {
+async fn password_set_by_an_older_server_replaces_all_previous_credentials() {
     let url = PostgresServer::shared().database().await;
     let (store, romeo) = (open(&url).await, bare("romeo@example.com"));
     let owner = create(&store, "romeo@example.com").await.expect("creates");
     let secret = |password| {
         ScramSecret::derive(ScramHash::Sha256, password, b"0123456789abcdef", 1)
-            .expect("a fair password")
+            .expect("a valid password")
     };
     let (before, new) = (secret("m²"), secret("m³"));
     let write = Write::SetSecrets {
@@ -34,7 +35,7 @@ async fn a_password_set_by_an_older_server_leaves_nothing_of_the_one_before() {
         [before]
     );
 
-    let mut older = PgConnection::connect(&url).await.expect("it is there");
+    let mut older = PgConnection::connect(&url).await.expect("connects");
     let mut transaction = older.begin().await.expect("begins");
     let forget = sqlx::query("DELETE FROM secret WHERE owner = $1").bind(owner.0 as i64);
     forget.execute(&mut *transaction).await.expect("deletes");

@@ -1,5 +1,5 @@
-//! How the database goes about each question to an archive, as it says itself (auto_explain): by indexes, one
-//! part after the other, and no further than the page goes.
+//! Query plans for archives, as logged by auto_explain. Queries must use indexes, visit partitions
+//! in order, and stop at the end of the page.
 
 use std::time::Duration;
 
@@ -12,7 +12,7 @@ use sqlx::{AssertSqlSafe, Connection};
 
 use crate::fixture::{create, options};
 
-/// Messages in each of these months, every tenth in the archive of one owner.
+/// Number of months with messages. Every tenth message is in the archive of the tested owner.
 const MONTHS: i64 = 8;
 const IN_A_MONTH: i64 = 5_000;
 const OWNED: i64 = MONTHS * IN_A_MONTH / 10;
@@ -30,7 +30,7 @@ struct Filled {
     server: PostgresServer,
     url: String,
     owner: AccountNumber,
-    /// Of the owner's messages, in order.
+    /// IDs of the owner's messages, in order.
     ids: Vec<MessageId>,
 }
 
@@ -65,7 +65,7 @@ impl Filled {
              SELECT setval('message_id', meerkat_now());
              ANALYZE"
         );
-        let mut connection = PgConnection::connect(&url).await.expect("it is there");
+        let mut connection = PgConnection::connect(&url).await.expect("connects");
         sqlx::raw_sql(AssertSqlSafe(sql))
             .execute(&mut connection)
             .await
@@ -85,7 +85,7 @@ impl Filled {
         }
     }
 
-    /// The plans of what was asked since the last look: each with its statement.
+    /// Returns the plans logged since the last call to `look`, each with its statement.
     fn plans(&self) -> Vec<String> {
         let log = self.server.log();
         let log = log.rsplit(LOOKED).next().unwrap_or_default();
@@ -102,7 +102,7 @@ impl Filled {
     }
 
     async fn execute(&self, sql: &str) {
-        let mut connection = PgConnection::connect(&self.url).await.expect("it is there");
+        let mut connection = PgConnection::connect(&self.url).await.expect("connects");
         sqlx::raw_sql(AssertSqlSafe(sql.to_owned()))
             .execute(&mut connection)
             .await
@@ -110,7 +110,7 @@ impl Filled {
     }
 }
 
-/// What is looked at is what is done, and not how long it takes.
+/// Opens a store with a long timeout: these tests check plans, not durations.
 async fn open(url: &str, full_text: bool) -> Postgres {
     let mut options = options(url);
     options.statement_limit = Duration::from_secs(60);
@@ -118,10 +118,10 @@ async fn open(url: &str, full_text: bool) -> Postgres {
     Postgres::open(options).await.expect("opens")
 }
 
-/// A line in the log between two questions. (What a statement is itself stands there too, but without this end.)
+/// Marker in the PostgreSQL log that separates two queries.
 const LOOKED: &str = "looked at until here";
 
-/// Rows of this table that a plan has read, over all its parts and rounds.
+/// Returns how many rows of `table` the plan read, over all partitions and loops.
 fn read(plan: &str, table: &str) -> u64 {
     let of_table = plan
         .lines()
@@ -135,7 +135,7 @@ fn read(plan: &str, table: &str) -> u64 {
             .parse()
             .unwrap_or(0)
     };
-    // Before `actual` are guesses.
+    // The numbers before `actual` are estimates.
     let actual = |line: &str| line.split("(actual").nth(1).unwrap_or_default().to_owned();
     of_table
         .map(actual)
@@ -149,7 +149,7 @@ fn page_questions(ids: &[MessageId]) -> Vec<(&'static str, Filter, u64)> {
     let time = |n: usize| Some(ids[n].0 >> 20);
     let middle = ids.len() / 2;
     let nurse = Some(RemoteJidHash(7));
-    // Times are not in the index: ten minutes' messages on either side are looked at.
+    // Timestamps are not indexed, so ten minutes of messages on either side are read too.
     let page = PAGE as u64;
     vec![
         ("all", all.clone(), page),
@@ -262,9 +262,9 @@ fn is_by_index(name: &str, plan: &str) {
 }
 
 #[tokio::test]
-async fn a_page_is_a_seek_and_its_rows() {
+async fn page_query_seeks_and_reads_only_its_rows() {
     let filled = Filled::new().await;
-    // A new statement, and one that was asked so often that its plan is for any values.
+    // First a new statement, then one that has run often enough to get a generic plan.
     for attempt in 0..2 {
         let store = open(&filled.url, false).await;
         for (name, filter, most) in page_questions(&filled.ids) {
@@ -299,7 +299,7 @@ async fn a_page_is_a_seek_and_its_rows() {
                     .filter(|plan| plan.contains("RECURSIVE search"))
                 {
                     is_by_index(name, plan);
-                    // Halving the ids.
+                    // Binary search over the IDs.
                     assert!(read(plan, "message") < 150, "{name}: {plan}");
                 }
             }
@@ -309,7 +309,7 @@ async fn a_page_is_a_seek_and_its_rows() {
 }
 
 #[tokio::test]
-async fn counting_waiting_and_purging_go_by_indexes_and_stop() {
+async fn count_queue_and_purge_queries_use_bounded_index_scans() {
     let filled = Filled::new().await;
     let store = open(&filled.url, false).await;
     let (owner, all) = (filled.owner, Filter::default());
@@ -357,7 +357,7 @@ async fn counting_waiting_and_purging_go_by_indexes_and_stop() {
         "{plan}"
     );
 
-    // Of these the archive needs half no more.
+    // Half of these messages have been purged from the archive.
     filled.look().await;
     filled.ids[..40]
         .iter()
@@ -371,9 +371,9 @@ async fn counting_waiting_and_purging_go_by_indexes_and_stop() {
     );
 }
 
-/// A look at everything is made of looks at a little.
+/// A full verification consists of small batches.
 #[tokio::test]
-async fn verifying_goes_slice_by_slice() {
+async fn verification_runs_in_batches() {
     let filled = Filled::new().await;
     let store = open(&filled.url, false).await;
     filled.look().await;
@@ -387,22 +387,22 @@ async fn verifying_goes_slice_by_slice() {
     for plan in plans.iter().filter(|plan| plan.contains("LIMIT $3")) {
         is_by_index("verify", plan);
         let rows = read(plan, "message") + read(plan, "archive");
-        // Each part is asked for its first; an entry has its message.
+        // The first row of each partition is read, and each entry is joined with its message.
         assert!(rows <= 2 * 5_000 + 100, "{rows}: {plan}");
     }
     store.close().await;
 }
 
-/// Words are found in an index, for their owner; what is found is read in order, and no further than the page goes.
+/// A search uses a per-owner index, reads the matches in order, and stops at the end of the page.
 #[tokio::test]
-async fn words_are_found_by_an_index() {
+async fn full_text_search_uses_an_index() {
     let filled = Filled::new().await;
     let store = open(&filled.url, true).await;
     let filter = Filter {
         text: Some("word10".to_owned()),
         ..Filter::default()
     };
-    // The first few searches find what is indexed by then.
+    // The first few searches see only the messages indexed so far.
     for _ in 0..200 {
         let count = store
             .count_archived(filled.owner, &filter, 9_999)
@@ -412,7 +412,7 @@ async fn words_are_found_by_an_index() {
             break;
         }
     }
-    // PostgreSQL does it by itself within a minute; until then it plans for empty tables.
+    // Autovacuum would do this within a minute. Until then PostgreSQL plans for empty tables.
     filled.execute("VACUUM ANALYZE message_text").await;
     filled.look().await;
     let found = store

@@ -1,4 +1,4 @@
-//! PgBouncer between the server and its database, with its defaults.
+//! PgBouncer, with its default settings, between the server and its database.
 
 use std::time::{Duration, Instant};
 
@@ -7,12 +7,13 @@ use meerkat_tests::postgres::PostgresServer;
 
 use crate::fixture::{create, open, save, waiting};
 
-/// PgBouncer looks for a server that was away each 15 seconds.
+/// Allows for PgBouncer retrying an unreachable server only every 15 seconds.
 const PATIENCE: Duration = Duration::from_secs(60);
 
-/// Its defaults refuse what most drivers send first, and it answers for a database that restarts with errors of its own.
+/// By default PgBouncer rejects the startup parameters that most drivers send. It also returns its
+/// own errors while the database restarts.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn behind_pgbouncer_a_database_that_restarts_is_waited_for() {
+async fn store_survives_a_database_restart_behind_pgbouncer() {
     let server = PostgresServer::start("fsync = off");
     let pooler = PgBouncer::before(&server);
     let store = open(&pooler.url("postgres")).await;
@@ -26,7 +27,7 @@ async fn behind_pgbouncer_a_database_that_restarts_is_waited_for() {
     while !pooler.log().contains("server login has been failing") {
         assert!(
             begun.elapsed() < PATIENCE,
-            "it refuses nobody: {}",
+            "PgBouncer has not rejected a login: {}",
             pooler.log()
         );
         tokio::time::sleep(Duration::from_millis(100)).await;

@@ -64,7 +64,7 @@ impl Node {
     }
 }
 
-/// Takes one value of every counter. Returns them by name, and the roster's version.
+/// Allocates one value from every counter. Returns the values by name, and the roster version.
 async fn take_identifiers(
     store: &Postgres,
     owner: AccountNumber,
@@ -163,7 +163,7 @@ async fn a_failover_that_loses_nothing_is_no_rollback() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_restarted_node_detects_the_rollback_and_passes_over_the_old_primary() {
+async fn a_restarted_node_detects_the_rollback_and_skips_the_old_primary() {
     let (databases, node) = (ReplicatedPair::start().await, Node::new());
     let store = node.open(&databases.url()).await;
     let romeo = create(&store, "romeo@example.com").await.expect("creates");

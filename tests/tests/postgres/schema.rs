@@ -1,4 +1,5 @@
-//! The schema: made once, by whoever comes first; never by an older server; and the same as `priv/` says.
+//! The schema is created once by the first server to start, is never changed by an older server,
+//! and matches the files in `priv/`.
 
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
@@ -46,7 +47,7 @@ async fn a_newer_schema_stops_the_start() {
     execute(&url, "UPDATE meerkat_schema SET version = 999").await;
     let said = refused(&url).await;
     let expected = format!(
-        "schema 999, which a newer Meerkat made; this one knows schemas up to {newest}: start the newer one"
+        "schema 999, created by a newer Meerkat; this release supports schemas up to {newest}: start the newer one"
     );
     assert!(said.contains(&expected), "{said}");
     assert!(said.contains("storage.postgres.url"), "{said}");
@@ -90,7 +91,7 @@ async fn wrong_credentials_and_a_wrong_database_stop_the_start() {
 }
 
 #[tokio::test]
-async fn a_certificate_of_an_unknown_authority_is_refused() {
+async fn certificate_from_an_unknown_ca_is_rejected() {
     let server = PostgresServer::shared();
     let url = server.database_over_tls().await;
     drop(open(&url).await);
@@ -111,7 +112,8 @@ async fn refused(url: &str) -> String {
     }
 }
 
-/// `MEERKAT_WRITE_SCHEMA=1 tests/run --cargo test --workspace --test postgres the_files_in_priv` writes the files.
+/// `MEERKAT_WRITE_SCHEMA=1 tests/run --cargo test --workspace --test postgres the_files_in_priv`
+/// regenerates the files.
 #[test]
 fn the_files_in_priv_are_the_schemas() {
     for (file, sql) in [("pgsql.sql", pgsql()), ("sqlite.sql", sqlite::schema())] {
@@ -128,7 +130,7 @@ fn the_files_in_priv_are_the_schemas() {
 }
 
 #[tokio::test]
-async fn a_database_made_with_psql_is_the_same_and_is_taken() {
+async fn database_created_with_psql_is_identical_and_accepted() {
     let server = PostgresServer::shared();
     let (by_psql, by_server) = (server.database().await, server.database().await);
     let made = Command::new("psql")
@@ -156,13 +158,14 @@ async fn a_database_made_with_psql_is_the_same_and_is_taken() {
     create(&store, "romeo@example.com").await.expect("creates");
 }
 
-/// Steps are made in another order there: first all that is added, and then all that is finished.
+/// An upgrade runs the migrations in a different order: first all additive steps, then all
+/// finishing steps.
 #[tokio::test]
-async fn an_upgraded_and_finished_database_is_as_a_new_one() {
+async fn finished_upgrade_has_the_same_schema_as_a_new_database() {
     let server = PostgresServer::shared();
     let (new, upgraded) = (server.database().await, server.database().await);
     drop(open(&new).await);
-    let mut connection = PgConnection::connect(&upgraded).await.expect("it is there");
+    let mut connection = PgConnection::connect(&upgraded).await.expect("connects");
     sqlx::raw_sql(AssertSqlSafe(released::postgres()))
         .execute(&mut connection)
         .await
@@ -196,7 +199,8 @@ async fn an_upgraded_and_finished_database_is_as_a_new_one() {
     );
 }
 
-/// Columns, constraints, indexes, sequences, functions, settings of tables, and the version.
+/// Describes the columns, constraints, indexes, sequences, functions, table options and schema
+/// version.
 async fn catalogue(url: &str) -> Vec<String> {
     rows(
         url,
@@ -218,7 +222,7 @@ async fn catalogue(url: &str) -> Vec<String> {
 }
 
 #[tokio::test]
-async fn an_sqlite_file_made_by_hand_is_the_same_and_is_taken() {
+async fn manually_created_sqlite_file_is_identical_and_accepted() {
     use sqlite::{Options, Sqlite};
     let folder = tempfile::TempDir::new().expect("a folder");
     let (by_hand, by_server) = (
@@ -281,7 +285,7 @@ async fn sqlite_catalogue(path: &Path) -> Vec<(String, String, Option<String>)> 
 }
 
 async fn rows(url: &str, sql: &'static str) -> Vec<String> {
-    let mut connection = PgConnection::connect(url).await.expect("it is there");
+    let mut connection = PgConnection::connect(url).await.expect("connects");
     sqlx::query_scalar(sql)
         .fetch_all(&mut connection)
         .await
@@ -289,7 +293,7 @@ async fn rows(url: &str, sql: &'static str) -> Vec<String> {
 }
 
 async fn execute(url: &str, sql: &'static str) {
-    let mut connection = PgConnection::connect(url).await.expect("it is there");
+    let mut connection = PgConnection::connect(url).await.expect("connects");
     sqlx::raw_sql(sql)
         .execute(&mut connection)
         .await

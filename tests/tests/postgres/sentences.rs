@@ -1,4 +1,5 @@
-//! What an operator reads when the database cannot be used: which one, where, which key says so, and what to do.
+//! Error messages for an unusable database name the database, its address, the configuration key
+//! and a remedy.
 
 use std::time::Duration;
 
@@ -7,7 +8,7 @@ use meerkat_backends::postgres::diagnose::examine;
 use meerkat_base::finding::Level;
 use meerkat_tests::postgres::PostgresServer;
 
-/// What is said of a database that cannot be used.
+/// Returns the text of the doctor finding for an unusable database.
 async fn said(url: &str) -> String {
     let mut options = Options::new(url).expect("a URL");
     options.connect_limit = Duration::from_secs(5);
@@ -19,7 +20,7 @@ async fn said(url: &str) -> String {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn each_names_the_host_the_port_and_the_key() {
+async fn errors_name_the_host_port_and_configuration_key() {
     let server = PostgresServer::shared();
     let port = server.port();
     let place = |database: &str, port: u16| {
@@ -33,7 +34,7 @@ async fn each_names_the_host_the_port_and_the_key() {
     assert_eq!(
         wrong,
         format!(
-            "{} cannot be used: password authentication failed for user \"meerkat\" (28P01): look at the URL's user and \
+            "{} cannot be used: password authentication failed for user \"meerkat\" (28P01): check the URL's user and \
              password",
             place("postgres", port)
         )
@@ -42,7 +43,7 @@ async fn each_names_the_host_the_port_and_the_key() {
     assert_eq!(
         unknown,
         format!(
-            "{} cannot be used: database \"nothing\" does not exist (3D000): make it with CREATE DATABASE, or correct the \
+            "{} cannot be used: database \"nothing\" does not exist (3D000): create it with CREATE DATABASE, or correct the \
              URL",
             place("nothing", port)
         )
@@ -63,17 +64,17 @@ async fn each_names_the_host_the_port_and_the_key() {
         "{nameless}"
     );
     assert!(
-        nameless.ends_with("does the resolver of this machine know it?"),
+        nameless.ends_with("check the host name and this machine's DNS resolver"),
         "{nameless}"
     );
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn tls_that_one_side_wants_and_the_other_does_not() {
+async fn tls_mismatch_errors_mention_sslmode() {
     let folder = tempfile::TempDir::new().expect("a folder");
     let rules = folder.path().join("hba.conf");
     std::fs::write(&rules, "hostssl all all 127.0.0.1/32 scram-sha-256\n").expect("a file");
-    // For the user who runs the database.
+    // Make the file readable for the user that runs PostgreSQL.
     for (path, mode) in [(folder.path(), 0o755), (rules.as_path(), 0o644)] {
         std::fs::set_permissions(path, std::os::unix::fs::PermissionsExt::from_mode(mode))
             .expect("its own");
@@ -82,7 +83,7 @@ async fn tls_that_one_side_wants_and_the_other_does_not() {
     let plain = said(&insists.url("postgres")).await;
     assert!(
         plain.contains("no encryption")
-            && plain.ends_with("put ?sslmode=require, or better verify-full, behind the URL"),
+            && plain.ends_with("append ?sslmode=require, or better verify-full, to the URL"),
         "{plain}"
     );
     assert_eq!(

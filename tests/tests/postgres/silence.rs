@@ -1,4 +1,4 @@
-//! Between a server and its database: firewalls and balancers that forget a connection nobody uses, and say nothing.
+//! Firewalls and load balancers that silently drop idle connections to the database.
 
 use std::net::SocketAddr;
 use std::time::{Duration, Instant};
@@ -12,7 +12,7 @@ use tokio::time::timeout;
 
 use crate::fixture::{bare, create, options, save};
 
-/// What a connection that was silent for so long is sent goes nowhere.
+/// Idle time after which the relay stops forwarding a connection's data.
 const FORGOTTEN_AFTER: Duration = Duration::from_secs(1);
 
 async fn forgetful(to: SocketAddr) -> SocketAddr {
@@ -41,7 +41,7 @@ async fn pass(mut client: TcpStream, to: SocketAddr) {
                 Ok((Ok(length), true)) if length > 0 => server.write_all(&there[..length]).await?,
                 Ok((Ok(length), false)) if length > 0 => client.write_all(&back[..length]).await?,
                 Ok(_) => return Ok(()),
-                // Both stay open, and nobody reads.
+                // Keep both sockets open without reading from them.
                 Err(_) => std::future::pending::<()>().await,
             }
         }
@@ -50,7 +50,7 @@ async fn pass(mut client: TcpStream, to: SocketAddr) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_message_after_a_quiet_time_is_saved_at_once() {
+async fn save_after_an_idle_period_is_not_delayed() {
     let server = PostgresServer::shared();
     let url = server.database().await;
     let relay = forgetful(([127, 0, 0, 1], server.port()).into()).await;

@@ -19,7 +19,7 @@ use crate::fixture::{bare, create, open, save, waiting};
 const SENDERS: usize = 8;
 const EACH: usize = 200;
 
-/// Who reads on behind the last id that it saw misses nothing (delivery: commit-order).
+/// A reader that continues after the last ID it saw misses no message (delivery: commit-order).
 #[tokio::test(flavor = "multi_thread", worker_threads = 4)]
 async fn ids_increase_in_commit_order_over_two_servers() {
     let url = PostgresServer::prepared().await;
@@ -38,7 +38,7 @@ async fn ids_increase_in_commit_order_over_two_servers() {
                 let id = save(&store, &[romeo], &format!("{sender}.{number}"))
                     .await
                     .expect("saves");
-                assert!(id > newest, "{id:?} comes after {newest:?}");
+                assert!(id > newest, "{id:?} is not greater than {newest:?}");
                 newest = id;
             }
         });
@@ -50,7 +50,8 @@ async fn ids_increase_in_commit_order_over_two_servers() {
     assert_eq!(waiting(&stores[1], romeo).await.len(), SENDERS * EACH);
 }
 
-/// How many come, page by page, each behind the last of the page before.
+/// Reads the queue page by page, each after the last ID of the previous page, and returns the
+/// number of messages.
 async fn read_on(store: Arc<Postgres>, owner: AccountNumber, written: Arc<AtomicBool>) -> usize {
     let (mut after, mut count) = (MessageId(0), 0);
     loop {
@@ -65,9 +66,9 @@ async fn read_on(store: Arc<Postgres>, owner: AccountNumber, written: Arc<Atomic
     }
 }
 
-/// Two sessions, on two servers, take the last two entries of each message at the same time.
+/// Two sessions on two servers acknowledge the last two entries of each message concurrently.
 #[tokio::test(flavor = "multi_thread", worker_threads = 4)]
-async fn a_message_goes_when_both_its_owners_took_it_at_once() {
+async fn message_is_deleted_when_both_owners_acknowledge_it_concurrently() {
     let url = PostgresServer::prepared().await;
     let stores = [open(&url).await, open(&url).await];
     let romeo = create(&stores[0], "romeo@example.com")
@@ -93,7 +94,7 @@ async fn a_message_goes_when_both_its_owners_took_it_at_once() {
     }
     stores[0].close().await;
     stores[1].close().await;
-    let mut connection = PgConnection::connect(&url).await.expect("it is there");
+    let mut connection = PgConnection::connect(&url).await.expect("connects");
     let left: (i64, i64) =
         sqlx::query_as("SELECT (SELECT count(*) FROM waiting), (SELECT count(*) FROM message)")
             .fetch_one(&mut connection)
@@ -103,7 +104,7 @@ async fn a_message_goes_when_both_its_owners_took_it_at_once() {
 }
 
 #[tokio::test]
-async fn what_one_server_does_the_other_sees() {
+async fn saves_and_acknowledgements_are_visible_to_the_other_server() {
     let url = PostgresServer::prepared().await;
     let (one, other) = (open(&url).await, open(&url).await);
     let romeo = create(&one, "romeo@example.com").await.expect("creates");
@@ -113,7 +114,8 @@ async fn what_one_server_does_the_other_sees() {
     assert_eq!(waiting(&other, romeo).await.len(), 2);
     other.acknowledged(romeo, first);
     assert_eq!(waiting(&other, romeo).await.len(), 1);
-    // A little after the fact (delivery: waits-until-acknowledged); a count may be as old as that.
+    // Acknowledgements are written with a short delay (delivery: waits-until-acknowledged), and a
+    // count may be stale by as much.
     for _ in 0..100 {
         if waiting(&one, romeo).await.len() == 1 && one.count_waiting(romeo).await == Ok(1) {
             assert_eq!(other.count_waiting(romeo).await, Ok(1));
@@ -121,12 +123,13 @@ async fn what_one_server_does_the_other_sees() {
         }
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
-    panic!("the other server never learned of it");
+    panic!("the other server never saw the acknowledgement");
 }
 
-/// A session that goes on on another server brings along what that one cannot read yet (delivery: never-twice).
+/// A session that is resumed on another server carries the acknowledgements that are not written
+/// yet (delivery: never-twice).
 #[tokio::test]
-async fn what_one_server_took_a_moment_ago_it_can_tell_the_other() {
+async fn unwritten_acknowledgements_can_be_passed_to_another_server() {
     let url = PostgresServer::prepared().await;
     let (one, other) = (open(&url).await, open(&url).await);
     let romeo = create(&one, "romeo@example.com").await.expect("creates");
@@ -147,7 +150,7 @@ async fn what_one_server_took_a_moment_ago_it_can_tell_the_other() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 4)]
-async fn an_account_is_made_once() {
+async fn concurrent_account_creation_succeeds_once() {
     let url = PostgresServer::prepared().await;
     let stores = [open(&url).await, open(&url).await];
     for round in 0..20 {
@@ -161,9 +164,10 @@ async fn an_account_is_made_once() {
     }
 }
 
-/// Each asks the other at the same time, on two servers, while a third party comes and goes.
+/// Two accounts subscribe to each other concurrently on two servers. Then one is deleted while the
+/// other subscribes to it.
 #[tokio::test(flavor = "multi_thread", worker_threads = 4)]
-async fn two_who_become_friends_at_once_both_are() {
+async fn concurrent_subscriptions_become_mutual() {
     let url = PostgresServer::prepared().await;
     let stores = [open(&url).await, open(&url).await];
     let names = ["romeo@example.com", "juliet@example.com"];
@@ -221,9 +225,9 @@ async fn send(store: &Postgres, verb: Verb, [from, to]: [&str; 2]) -> Result<(),
     store.write(write).await.map(|_| ())
 }
 
-/// The maintenance of a minute later, some entries at a time.
+/// Runs the maintenance that would follow a minute later, in small batches.
 #[tokio::test]
-async fn what_an_account_left_goes_and_what_others_need_stays() {
+async fn sweep_of_a_deleted_account_keeps_shared_messages() {
     let url = PostgresServer::prepared().await;
     let store = open(&url).await;
     let romeo = create(&store, "romeo@example.com").await.expect("creates");
@@ -260,7 +264,7 @@ async fn what_an_account_left_goes_and_what_others_need_stays() {
         })
         .await
         .expect("removes");
-    let mut connection = PgConnection::connect(&url).await.expect("it is there");
+    let mut connection = PgConnection::connect(&url).await.expect("connects");
     let mut slices = 0;
     loop {
         let forget = sqlx::query_scalar("SELECT meerkat_forget(number, 3) FROM account_removed");

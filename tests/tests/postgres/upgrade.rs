@@ -1,4 +1,5 @@
-//! Servers of two releases on one database (docs/operate/upgrade.md), as only PostgreSQL has them: at the same time.
+//! Servers of two releases that use one database at the same time (docs/operate/upgrade.md), which
+//! only PostgreSQL allows.
 
 use std::time::Duration;
 
@@ -12,7 +13,7 @@ use tokio::task::JoinSet;
 
 use crate::fixture::{create, open, options, save, waiting};
 
-/// A database that the first release made.
+/// Creates a database with the schema of the first release.
 async fn released() -> String {
     let url = PostgresServer::shared().database().await;
     execute(&mut connect(&url).await, &released::postgres()).await;
@@ -20,7 +21,7 @@ async fn released() -> String {
 }
 
 async fn connect(url: &str) -> PgConnection {
-    PgConnection::connect(url).await.expect("it is there")
+    PgConnection::connect(url).await.expect("connects")
 }
 
 async fn execute(connection: &mut PgConnection, sql: &str) {
@@ -38,7 +39,7 @@ async fn version(connection: &mut PgConnection) -> i32 {
 }
 
 #[tokio::test]
-async fn servers_that_start_at_once_prepare_it_once() {
+async fn concurrent_starts_prepare_the_schema_once() {
     let url = released().await;
     let mut starts = JoinSet::new();
     for _ in 0..8 {
@@ -52,9 +53,10 @@ async fn servers_that_start_at_once_prepare_it_once() {
     assert_eq!(version(&mut connect(&url).await).await, 9);
 }
 
-/// As a backup does. And whoever gives up meanwhile, as a process that is killed, leaves nothing behind.
+/// The table is locked as by a backup. A start that is aborted meanwhile, as by a kill, leaves no
+/// changes behind.
 #[tokio::test]
-async fn a_start_waits_for_who_uses_the_tables_and_may_be_cut_off() {
+async fn migration_waits_for_table_locks_and_can_be_aborted() {
     let url = released().await;
     let mut backup = connect(&url).await;
     execute(
@@ -77,7 +79,7 @@ async fn a_start_waits_for_who_uses_the_tables_and_may_be_cut_off() {
     {
         tokio::task::yield_now().await;
     }
-    // Others who only read are let pass, again and again.
+    // Readers get through between the attempts to take the lock.
     assert_eq!(version(&mut beside).await, 9);
     start.abort();
     assert!(start.await.is_err_and(|error| error.is_cancelled()));
@@ -90,11 +92,11 @@ async fn a_start_waits_for_who_uses_the_tables_and_may_be_cut_off() {
 }
 
 #[tokio::test]
-async fn it_is_not_finished_while_an_older_server_lives() {
+async fn upgrade_cannot_be_finished_while_an_older_server_runs() {
     let url = released().await;
     let store = open(&url).await;
     let romeo = create(&store, "romeo@example.com").await.expect("creates");
-    // As the first release noted every few seconds that it could write.
+    // The first release records a write probe every few seconds.
     let mut older = connect(&url).await;
     let older = tokio::spawn(async move {
         for number in 1.. {
@@ -116,10 +118,10 @@ async fn it_is_not_finished_while_an_older_server_lives() {
         tokio::task::yield_now().await;
     }
     let Err(StoreError::Conflict(said)) = store.finish_schema(Finish::Now).await else {
-        panic!("it is finished")
+        panic!("the upgrade was finished despite an older server")
     };
     assert!(
-        said.contains("an older Meerkat on chat2, which knows schemas up to 9"),
+        said.contains("an older Meerkat on chat2, which supports schemas up to 9"),
         "{said}"
     );
     let said = tools::finish(&options(&url)).await;
@@ -133,15 +135,15 @@ async fn it_is_not_finished_while_an_older_server_lives() {
     )
     .await;
     tools::finish(&options(&url)).await.expect("finishes");
-    // The server that runs learns of it, and goes on.
+    // The running server notices the change and keeps working.
     assert!(store.schema().await.expect("reads").is_finished());
     save(&store, &[romeo], "one").await.expect("saves");
     assert_eq!(waiting(&store, romeo).await.len(), 1);
 }
 
-/// His rights are of before the tables that an upgrade adds.
+/// The user's privileges were granted before the upgrade added its tables.
 #[tokio::test]
-async fn a_user_who_may_only_read_sees_how_far_it_is() {
+async fn read_only_user_can_query_the_schema_status() {
     let url = released().await;
     let reader = url
         .rsplit('/')
@@ -160,7 +162,7 @@ async fn a_user_who_may_only_read_sees_how_far_it_is() {
     let after = tools::status(&reading).await.expect("reads");
     assert_eq!(after.schema_status(), store.schema().await.expect("reads"));
     assert!(after.schema_status().can_be_finished());
-    // And cannot use it.
+    // The user cannot run a server on the database.
     let refused = Postgres::open(reading).await.map(|_| ());
     assert!(
         matches!(refused, Err(StoreError::Unavailable(_))),

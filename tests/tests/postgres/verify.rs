@@ -1,4 +1,4 @@
-//! What `mam verify` finds in a database that somebody meddled with.
+//! Findings of `mam verify` in a database that was modified by hand.
 
 use meerkat_storage::{
     Archive, Draft, Owner, RemoteJidHash, Role, Store, Verified, Write, Written,
@@ -21,7 +21,7 @@ const WAITS: Role = Role {
 };
 
 #[tokio::test]
-async fn each_fault_is_found_once() {
+async fn each_inconsistency_is_reported_once() {
     let url = PostgresServer::prepared().await;
     let store = open(&url).await;
     let romeo = create(&store, "romeo@example.com").await.expect("creates");
@@ -51,11 +51,11 @@ async fn each_fault_is_found_once() {
     };
     assert_eq!(store.verify_archives().await, Ok(sound));
 
-    let mut connection = PgConnection::connect(&url).await.expect("it is there");
+    let mut connection = PgConnection::connect(&url).await.expect("connects");
     let shared = "(SELECT id FROM message WHERE owners IS NOT NULL ORDER BY id";
     let alone = "(SELECT id FROM message WHERE owners IS NULL ORDER BY id";
     for (sql, seen) in [
-        // Three entries of it are left.
+        // Three entries of the deleted message remain.
         (
             format!("DELETE FROM message WHERE id = {shared} LIMIT 1)"),
             Verified {
@@ -91,7 +91,7 @@ async fn each_fault_is_found_once() {
                 messages: 19,
                 waiting: 19,
                 without_message: 3,
-                // None of those whom it names has an entry.
+                // None of the message's listed owners has an entry.
                 without_entry: 2,
                 unreadable: 1,
                 not_named: 3,
@@ -107,9 +107,9 @@ async fn each_fault_is_found_once() {
     }
 }
 
-/// What was said goes with its message, from the words too.
+/// Deleting a message also deletes its text from the search index.
 #[tokio::test]
-async fn words_go_with_their_message() {
+async fn search_index_rows_are_deleted_with_their_message() {
     let url = PostgresServer::prepared().await;
     let mut searchable = options(&url);
     searchable.full_text = true;
@@ -143,7 +143,7 @@ async fn words_go_with_their_message() {
         .save((0..20).map(draft).collect())
         .await
         .expect("saves");
-    let mut connection = PgConnection::connect(&url).await.expect("it is there");
+    let mut connection = PgConnection::connect(&url).await.expect("connects");
     let filter = meerkat_storage::archive::Filter {
         text: Some("wherefore".to_owned()),
         ..Default::default()

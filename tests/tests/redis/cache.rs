@@ -1,4 +1,5 @@
-//! What `storage/cache.rs` promises, on a Redis without and with TLS and password, and on a Redis Cluster.
+//! The contract of the shared cache, tested on plain Redis, on Redis with TLS and a password, and
+//! on Redis Cluster.
 
 use std::collections::HashSet;
 use std::sync::Arc;
@@ -28,14 +29,14 @@ fn options(url: &str, cluster: bool, authority: Option<&RedisServer>) -> Options
         sentinels: None,
         authority: authority.map(|server| std::fs::read(server.authority()).expect("reads")),
         cluster,
-        // These tests are about what is answered; those of time limits are elsewhere.
+        // These tests check results. Timeouts are tested separately.
         timeout: Duration::from_secs(2),
         prefix: "meerkat:test:".to_owned(),
         watch: Arc::new(Metrics::default()),
     }
 }
 
-/// The cache that it is connected to, which may take a while.
+/// Waits for the connection and returns the cache's identity.
 async fn identity(redis: &Redis) -> Identity {
     let began = Instant::now();
     loop {
@@ -57,7 +58,7 @@ async fn redis_without_tls() {
 async fn redis_with_tls_and_a_password() {
     let server = RedisServer::shared();
     suite(&open(&server.url(), false, Some(&server))).await;
-    // Neither with another password, nor without the authority that signed its certificate.
+    // The connection fails with a wrong password, or without the CA that signed the certificate.
     let wrong = open(
         &server.url().replace("secret", "other"),
         false,
@@ -68,9 +69,9 @@ async fn redis_with_tls_and_a_password() {
     assert_eq!((wrong.identity(), strange.identity()), (None, None));
 }
 
-/// The manual says what it needs, and so does whoever misses something.
+/// The manual lists the required ACL rights, and so does the finding for a user who lacks some.
 #[tokio::test]
-async fn a_user_with_no_more_rights_than_it_needs() {
+async fn documented_acl_rights_are_sufficient() {
     let server = RedisServer::start(Kind::Plain);
     let manual = include_str!("../../../docs/configure/redis.md");
     let needs = manual
@@ -103,9 +104,10 @@ async fn a_user_with_no_more_rights_than_it_needs() {
     assert!(said.contains(needs), "{said}");
 }
 
-/// The one that can be written is found, whichever is named first, and again when they change places.
+/// The client finds the writable server regardless of the order in the URL, and again after a role
+/// swap.
 #[tokio::test]
-async fn a_replica_is_not_taken_for_the_cache() {
+async fn replica_is_not_used_as_the_cache() {
     let [one, other] = [
         RedisServer::start(Kind::Plain),
         RedisServer::start(Kind::Plain),
@@ -131,7 +133,7 @@ async fn a_replica_is_not_taken_for_the_cache() {
         let _ = redis.look(of, EPOCH, "account", None).await;
         assert!(
             began.elapsed() < Duration::from_secs(30),
-            "it stays with what is a replica now"
+            "the client still uses the demoted primary"
         );
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
@@ -142,12 +144,12 @@ async fn a_redis_cluster() {
     let cluster = RedisCluster::start();
     let redis = open(&cluster.url(), true, None);
     suite(&redis).await;
-    // Keys lie on all of its servers, and are cleared on all.
+    // Keys are spread over all servers, and are cleared on all of them.
     let of = identity(&redis).await;
     for number in 0..100 {
         let key = format!("account{number}");
         let Ok(Look::Absent(token)) = redis.look(of, EPOCH, &key, None).await else {
-            panic!("it is there")
+            panic!("expected a cache miss")
         };
         redis
             .put(of, EPOCH, &key, token, Some("value".into()), LIFETIME)
@@ -169,7 +171,7 @@ async fn a_redis_cluster() {
             .await;
         assert!(matches!(look, Ok(Look::Absent(_))), "{look:?}");
     }
-    // One of them is another one now, and so is the cluster.
+    // Restarting one server changes the identity of the whole cluster.
     cluster.servers[1].stop();
     let lost = redis.look(of, EPOCH, "account1", None).await;
     let _ = lost;
@@ -178,7 +180,7 @@ async fn a_redis_cluster() {
     while identity(&redis).await == of {
         assert!(
             began.elapsed() < Duration::from_secs(30),
-            "it is the same still"
+            "the identity has not changed"
         );
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
@@ -202,7 +204,7 @@ async fn values(redis: &Redis, of: Identity) {
     let Ok(Look::Absent(token)) = absent else {
         panic!("{absent:?}")
     };
-    // Who else looks gets the same token, and the first who puts is not the last.
+    // A second lookup gets the same token, which stays valid after the first put.
     assert_eq!(redis.look(of, EPOCH, "juliet", None).await, absent);
     let value = Bytes::from_static(b"\0\xff value\r\n");
     for _ in 0..2 {
@@ -223,9 +225,9 @@ async fn values(redis: &Redis, of: Identity) {
         redis.look(of, EPOCH, "juliet", Some(Token(7))).await,
         Ok(Look::Value(token, value))
     );
-    // A version without its value is one all the same.
+    // A version can be stored without its value.
     let Ok(Look::Absent(token)) = redis.look(of, EPOCH, "large", None).await else {
-        panic!("it is there")
+        panic!("expected a cache miss")
     };
     redis
         .put(of, EPOCH, "large", token, None, LIFETIME)
@@ -239,7 +241,7 @@ async fn values(redis: &Redis, of: Identity) {
         redis.look(of, EPOCH, "large", None).await,
         Ok(Look::Absent(token))
     );
-    // In another epoch nothing of it is there, and the old token is worth nothing.
+    // In another epoch the entry is absent, and the old token is invalid.
     let Ok(Look::Absent(next)) = redis.look(of, Token(2), "juliet", Some(token)).await else {
         panic!()
     };
@@ -276,7 +278,7 @@ async fn changes(redis: &Redis, of: Identity) {
         other => panic!("{other:?}"),
     };
     let mut tokens = HashSet::new();
-    // Read before a change, put at any moment of it.
+    // A value read before a change is never cached, at whichever step of the change it is put.
     for moment in 0..4 {
         let token = absent().await;
         assert!(tokens.insert(token.0), "{moment}: a token came twice");
@@ -296,7 +298,7 @@ async fn changes(redis: &Redis, of: Identity) {
             "{moment}"
         );
     }
-    // Of two changes at one time the second end is the end.
+    // With two concurrent changes, the entry is unusable until both have ended.
     begin(1).await;
     begin(2).await;
     end(1).await;
@@ -305,11 +307,12 @@ async fn changes(redis: &Redis, of: Identity) {
     let token = absent().await;
     put(token).await.expect("puts");
     assert!(matches!(look().await, Ok(Look::Value(..))));
-    // An end alone, as of an account that only the commit knew of. Said twice, it does no harm.
+    // An end without a begin, as for an account that was identified only during the commit.
+    // Repeating it is harmless.
     end(3).await;
     end(3).await;
     assert_ne!(absent().await, token);
-    // What is cleared is gone, but for a change that is under way.
+    // Clearing removes everything except the markers of changes in progress.
     begin(4).await;
     redis.clear(of).await.expect("clears");
     assert_eq!(look().await, Ok(Look::Changing));
@@ -320,7 +323,7 @@ async fn changes(redis: &Redis, of: Identity) {
 async fn lifetimes(redis: &Redis, of: Identity) {
     let short = Duration::from_millis(50);
     let Ok(Look::Absent(token)) = redis.look(of, EPOCH, "nurse", None).await else {
-        panic!("it is there")
+        panic!("expected a cache miss")
     };
     redis
         .put(of, EPOCH, "nurse", token, Some("value".into()), short)
@@ -383,7 +386,7 @@ async fn failures(redis: &Redis) {
             .await,
         counts(1, 1, 1)
     );
-    // They are forgotten when their time is over.
+    // Failures expire at the end of their window.
     let soon = Failures {
         within: Duration::from_millis(160),
         ..of("padua", "kate")
@@ -396,9 +399,9 @@ async fn failures(redis: &Redis) {
     assert_eq!(redis.failures(&soon, Attempt::Check).await, counts(0, 0, 0));
 }
 
-/// An answer is not waited for longer than was said, and one that is silent is left alone until it speaks again.
+/// Requests time out as configured, and an unresponsive server is skipped until it responds again.
 #[tokio::test]
-async fn a_paused_redis_costs_little_time() {
+async fn paused_redis_adds_little_latency() {
     let server = RedisServer::start(Kind::Plain);
     let url = RedisUrl::parse(&server.url()).expect("a URL");
     let redis = Redis::open(Options {
@@ -427,7 +430,7 @@ async fn a_paused_redis_costs_little_time() {
     );
     assert_eq!(redis.identity(), None);
     server.resume();
-    // The same one: it did not go.
+    // The server did not restart, so its identity is unchanged.
     assert_eq!(identity(&redis).await, of);
     server.stop();
     assert!(redis.look(of, EPOCH, "juliet", None).await.is_err());

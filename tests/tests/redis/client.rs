@@ -1,4 +1,4 @@
-//! A client that logs in with a password, and hears stanzas.
+//! A client that logs in with a password and receives stanzas.
 
 use std::time::Duration;
 
@@ -10,7 +10,7 @@ use meerkat_tests::xml::{Heard, Node, STREAM};
 
 const SASL: &str = "urn:ietf:params:xml:ns:xmpp-sasl";
 const BIND: &str = "urn:ietf:params:xml:ns:xmpp-bind";
-/// On a machine that is busy with other things.
+/// Timeout that is long enough for a busy machine.
 const PATIENCE: Duration = Duration::from_secs(30);
 
 pub struct Client {
@@ -33,7 +33,7 @@ impl Client {
             .expect("it reads");
     }
 
-    /// The next element, or nothing within the time.
+    /// Returns the next element, or `None` on timeout.
     pub async fn hear(&mut self, within: Duration) -> Option<Node> {
         loop {
             match self
@@ -49,7 +49,7 @@ impl Client {
         }
     }
 
-    /// The next one that is like this. Others are passed over.
+    /// Returns the next element that matches, skipping the others.
     pub async fn until(&mut self, is: impl Fn(&Node) -> bool) -> Node {
         loop {
             let node = self.hear(PATIENCE).await.expect("something comes");
@@ -59,7 +59,7 @@ impl Client {
         }
     }
 
-    /// Up to the features behind the login, or the name of the failure.
+    /// Authenticates and reads the new stream's features. The error is the SASL failure element.
     pub async fn log_in(&mut self, name: &str, password: &str) -> Result<(), String> {
         self.open_stream().await;
         let plain = BASE64.encode(format!("\0{name}\0{password}"));
@@ -94,7 +94,7 @@ impl Client {
         .await;
     }
 
-    /// An IQ that is answered with a result.
+    /// Sends an IQ and asserts that the reply is a result.
     pub async fn request(&mut self, type_: &str, payload: &str) {
         self.requests += 1;
         let id = format!("request{}", self.requests);

@@ -1,4 +1,5 @@
-//! A Redis that is stopped, paused and flushed under load: slower, and never wrong.
+//! Stopping, pausing and flushing Redis under load may slow the servers down, but never causes a
+//! wrong result.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
@@ -10,11 +11,12 @@ use crate::client::Client;
 use crate::fixture::{Fixture, PASSWORD};
 
 const PAIRS: usize = 4;
-/// What a change may take while Redis is away: until no server uses it any more, and what a busy machine adds.
+/// Longest time a change may take while Redis is down: until every node stops using Redis, plus a
+/// margin for a busy machine.
 const CHANGE_MOST: Duration = Duration::from_secs(4);
 const MESSAGE_MOST: Duration = Duration::from_secs(4);
 
-/// What was done, and how long it took at most.
+/// Operation counts, and the worst latencies in milliseconds.
 #[derive(Default)]
 struct Done {
     blocked: AtomicUsize,
@@ -25,7 +27,7 @@ struct Done {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_redis_that_goes_and_comes_makes_nothing_wrong() {
+async fn redis_outages_cause_no_wrong_results() {
     let redis = Arc::new(RedisServer::start(Kind::Secure));
     let fixture =
         Arc::new(Fixture::new(&redis, |config| config.storage.redis.timeout_ms = 10).await);
@@ -55,7 +57,7 @@ async fn a_redis_that_goes_and_comes_makes_nothing_wrong() {
         off_the_reactor(&redis, RedisServer::stop).await;
         seconds(0.2 + 2.0 * f64::from(round)).await;
         off_the_reactor(&redis, RedisServer::start_again).await;
-        // So long that it is used again.
+        // Long enough for the nodes to use Redis again.
         seconds(5.0).await;
         off_the_reactor(&redis, RedisServer::flush).await;
         for _ in 0..3 {
@@ -88,7 +90,7 @@ async fn a_redis_that_goes_and_comes_makes_nothing_wrong() {
         count(&done.slowest_message),
     );
     assert!(count(&done.blocked) > 20 && count(&done.delivered) > 20 && count(&done.logins) > 20);
-    assert!(hits > 0.0, "the cache was of no use");
+    assert!(hits > 0.0, "the cache had no hits");
     assert!(Duration::from_millis(count(&done.slowest_change) as u64) < CHANGE_MOST);
     assert!(Duration::from_millis(count(&done.slowest_message) as u64) < MESSAGE_MOST);
 }
@@ -100,8 +102,8 @@ async fn off_the_reactor(redis: &Arc<RedisServer>, what: fn(&RedisServer)) {
         .expect("done");
 }
 
-/// She blocks him through one server and the other in turn, and he writes through one and the other: what he writes
-/// while he is blocked never arrives, what he writes afterwards does.
+/// Juliet blocks and unblocks Romeo while he writes to her, and both alternate between the nodes.
+/// Messages sent while he is blocked must never arrive; later ones must.
 async fn quarrel(fixture: Arc<Fixture>, pair: usize, done: Arc<Done>, over: Arc<AtomicBool>) {
     let (his_name, her_name) = (format!("romeo{pair}"), format!("juliet{pair}"));
     let mut his = [
@@ -135,7 +137,7 @@ async fn quarrel(fixture: Arc<Fixture>, pair: usize, done: Arc<Done>, over: Arc<
         let id = format!("open{round}");
         let arrived = async {
             write(&mut his[writing], &her_name, &id, false).await;
-            // A session that has just logged in may be given an earlier one once more, out of what waited.
+            // A new session may receive an earlier message again, from the offline queue.
             let is_again = |before: &str| before.starts_with("open") && before != id;
             hers[writing]
                 .until(|node| node.name == "message" && !node.attribute("id").is_some_and(is_again))
@@ -147,7 +149,7 @@ async fn quarrel(fixture: Arc<Fixture>, pair: usize, done: Arc<Done>, over: Arc<
     }
 }
 
-/// `refused`: until its error came.
+/// Sends a message. If `refused` is true, waits for its error.
 async fn write(client: &mut Client, to: &str, id: &str, refused: bool) {
     client
         .say(&format!(

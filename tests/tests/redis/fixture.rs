@@ -1,4 +1,4 @@
-//! Servers in this process that share a database and a Redis.
+//! In-process servers that share a database and a Redis server.
 
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -34,7 +34,8 @@ impl Fixture {
             config.storage.main = MainStore::Postgres;
             config.storage.postgres.url = Some(Secret::new(database.clone()));
             config.storage.redis.url = Some(Secret::new(redis.url()));
-            // These tests are of what is answered, however busy the machine is; those of time limits set their own.
+            // These tests check results, however busy the machine is. Timeout tests set their own
+            // limits.
             config.storage.redis.timeout_ms = 1_000;
             config.storage.redis.authority = Some(redis.authority());
             config.auth.plain_without_tls = true;
@@ -59,7 +60,7 @@ impl Fixture {
         jid
     }
 
-    /// A connection to one of the nodes.
+    /// Connects to one of the nodes from the given IP address.
     pub fn connect(&self, node: usize, address: &str) -> Client {
         let (server, client) = pair(SocketAddr::new(
             address.parse().expect("an address"),
@@ -74,7 +75,7 @@ impl Fixture {
         Client::new(client)
     }
 
-    /// An available session.
+    /// Logs in and sends initial presence.
     pub async fn log_in(&self, node: usize, name: &str, resource: &str) -> Client {
         let mut client = self.connect(node, "192.0.2.1");
         client
@@ -101,7 +102,7 @@ impl Fixture {
         }
     }
 
-    /// Lines of a node's metrics that begin so, added up.
+    /// Returns the sum of the node's metric samples that start with `begin`.
     pub fn metric(&self, node: usize, begin: &str) -> f64 {
         let text = self.nodes[node].metrics.exposition();
         let lines = text.lines().filter(|line| line.starts_with(begin));

@@ -1,4 +1,5 @@
-//! Redis: the cache as it is (`cache.rs`), and servers that share one and a PostgreSQL (`together.rs`, `faults.rs`).
+//! Redis: the cache itself (`cache.rs`), and servers that share Redis and PostgreSQL
+//! (`together.rs`, `faults.rs`).
 
 mod cache;
 mod client;

@@ -1,4 +1,4 @@
-//! A primary that is found through Redis Sentinel, and its failovers.
+//! Discovery of the primary through Redis Sentinel, and failovers.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -33,7 +33,7 @@ fn options(primary: &RedisServer, sentinels: &str) -> Options {
 async fn until(what: &str, is_so: impl Fn() -> bool) {
     let end = Instant::now() + Duration::from_secs(90);
     while !is_so() {
-        assert!(Instant::now() < end, "never: {what}");
+        assert!(Instant::now() < end, "timed out waiting for: {what}");
         tokio::time::sleep(Duration::from_millis(100)).await;
     }
 }
@@ -59,10 +59,10 @@ async fn sentinels_have_their_own_password_and_the_newest_view_wins() {
     let old = RedisServer::start(Kind::Secure);
     let new = old.replica();
     assert_eq!(new.ask(&["REPLICAOF", "NO", "ONE"]), "OK");
-    // Sentinels of unrelated primaries never hear of each other, as in a network partition.
+    // Sentinels of unrelated primaries never discover each other, as in a network partition.
     let sentinels = [old.sentinel(1, 0), new.sentinel(1, 3), old.sentinel(1, 0)];
     let right = options(&old, &sentinel_url(&sentinels));
-    // On a busy machine a Sentinel may miss its time limit.
+    // On a busy machine a Sentinel may time out.
     let end = Instant::now() + Duration::from_secs(60);
     loop {
         let found = examine(&right).await;
@@ -104,7 +104,7 @@ async fn sentinels_have_their_own_password_and_the_newest_view_wins() {
 }
 
 #[tokio::test]
-async fn an_old_primary_is_left_although_it_still_accepts_writes() {
+async fn old_primary_is_abandoned_although_it_still_accepts_writes() {
     let (old, new) = (
         RedisServer::start(Kind::Plain),
         RedisServer::start(Kind::Plain),
@@ -123,7 +123,7 @@ async fn an_old_primary_is_left_although_it_still_accepts_writes() {
 
 /// The same process is the primary again, with other data.
 #[tokio::test]
-async fn a_primary_that_was_a_replica_in_between_has_another_identity() {
+async fn primary_that_was_briefly_a_replica_gets_a_new_identity() {
     let primary = RedisServer::start(Kind::Plain);
     let sentinels = [primary.sentinel(1, 0)];
     let cache = Redis::open(options(&primary, &sentinel_url(&sentinels)));
@@ -187,7 +187,7 @@ async fn stays_blocked_until_used(
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_failover_to_a_replica_that_lost_writes_makes_nothing_wrong() {
+async fn failover_to_a_stale_replica_causes_no_wrong_results() {
     let first = RedisServer::start(Kind::Secure);
     let second = first.replica();
     until("replication", || has_synced(&second)).await;

@@ -1,4 +1,4 @@
-//! Two servers on one database that share a Redis, when all is well.
+//! Two servers that share a database and Redis, without faults.
 
 use meerkat_config::Limit;
 use meerkat_tests::redis::{Kind, RedisServer};
@@ -8,7 +8,7 @@ use crate::fixture::{Fixture, PASSWORD};
 const BLOCKING: &str = "urn:xmpp:blocking";
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn what_one_server_changes_the_other_obeys_at_once() {
+async fn block_list_change_applies_on_the_other_node_immediately() {
     let redis = RedisServer::shared();
     let fixture = Fixture::new(&redis, |_| {}).await;
     fixture.create("romeo").await;
@@ -30,7 +30,7 @@ async fn what_one_server_changes_the_other_obeys_at_once() {
             .request("set", &format!("<unblock xmlns='{BLOCKING}'/>"))
             .await;
         romeo.say(&message(&format!("open{round}"))).await;
-        // Nothing was in between.
+        // The blocked message did not arrive first.
         let heard = juliet[1].until(|node| node.name == "message").await;
         assert_eq!(
             heard.attribute("id"),
@@ -38,7 +38,7 @@ async fn what_one_server_changes_the_other_obeys_at_once() {
             "{heard}"
         );
     }
-    // What is shared is of use.
+    // Both nodes get hits from the shared cache.
     for node in [0, 1] {
         let hits = fixture.metric(
             node,
@@ -69,9 +69,9 @@ fn message(id: &str) -> String {
     format!("<message to='juliet@localhost' type='chat' id='{id}'><body>{id}</body></message>")
 }
 
-/// An account's existence, its ban, its preferences and its roster too.
+/// Covers an account's existence, ban, archiving preferences and roster.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn accounts_appear_change_and_go_for_both_servers_and_leave_no_trace() {
+async fn account_changes_reach_both_nodes_and_deletion_leaves_no_trace() {
     let redis = RedisServer::shared();
     let fixture = Fixture::new(&redis, |_| {}).await;
     let romeo = fixture.create("romeo").await;
@@ -109,7 +109,7 @@ async fn accounts_appear_change_and_go_for_both_servers_and_leave_no_trace() {
             .await
             .expect("lifts it");
         assert!(!find(1, &juliet).await.expect("there is one").banned);
-        // They become contacts, through both servers.
+        // They become contacts, each through a different node.
         let mut his = fixture.log_in(0, "romeo", "x").await;
         let mut hers = fixture.log_in(1, "juliet", "x").await;
         for client in [&mut his, &mut hers] {
@@ -148,7 +148,7 @@ async fn accounts_appear_change_and_go_for_both_servers_and_leave_no_trace() {
         assert!(!archived);
         assert!(
             redis.everything().contains("juliet"),
-            "nothing of her is there: {}",
+            "Juliet is not cached: {}",
             redis.everything()
         );
         fixture.nodes[round % 2]
@@ -156,7 +156,7 @@ async fn accounts_appear_change_and_go_for_both_servers_and_leave_no_trace() {
             .remove(&juliet)
             .await
             .expect("removes");
-        // What is left is an item of his, as in the database; he removes it too.
+        // Only Romeo's roster item for Juliet remains, as in the database. He removes that too.
         let left = redis.everything();
         assert!(!left.contains("\"jid\":\"juliet"), "{left}");
         for node in [0, 1] {
@@ -178,14 +178,14 @@ async fn accounts_appear_change_and_go_for_both_servers_and_leave_no_trace() {
         .await;
         let left = redis.everything();
         assert!(!left.contains("juliet"), "{left}");
-        // That there is no such account is kept as well, without her address.
+        // The account's absence is cached as well, without storing its JID.
         assert!(find(0, &juliet).await.is_none());
         let left = redis.everything();
         assert!(!left.contains("juliet"), "{left}");
     }
 }
 
-/// The same bounds over two servers.
+/// The limits apply to the sum over both nodes.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn failed_logins_count_for_both_servers_together() {
     let redis = RedisServer::start(Kind::Plain);
@@ -207,7 +207,8 @@ async fn failed_logins_count_for_both_servers_together() {
             .await
             .expect_err("a wrong password");
         assert!(answer.contains("not-authorized"), "{failed}: {answer}");
-        // Neither is another's login from there refused, nor the owner's from elsewhere.
+        // Other users at the same IP address can still log in, and so can the owner from another
+        // address.
         attempt(failed % 2, here, "juliet", PASSWORD)
             .await
             .expect("her own password");
@@ -228,7 +229,7 @@ async fn failed_logins_count_for_both_servers_together() {
             1.0
         );
     }
-    // Without Redis each counts its own, of which there were three.
+    // Without Redis, each node uses its own count, which is three.
     redis.stop();
     for node in [0, 1] {
         attempt(node, here, "romeo", PASSWORD)
@@ -247,7 +248,7 @@ async fn failed_logins_count_for_both_servers_together() {
             .await
             .expect("her own password");
     }
-    // And with it again they share what fails from then on.
+    // Once Redis is back, new failures are shared again.
     redis.start_again();
     fixture.is_shared().await;
     for failed in 0..6 {

@@ -1,4 +1,4 @@
-//! Accounts, their secrets, bans and last logout; what is shared.
+//! Accounts, their SCRAM credentials, bans and last logout, and shared secrets.
 
 use meerkat_storage::{Account, Secrets, StoreError, Write, Written};
 use xmpp_core::sasl::{ScramHash, ScramSecret};
@@ -68,7 +68,7 @@ async fn secrets_are_one_for_each_hash(fixture: Fixture) {
         roster_epoch: 0,
     };
     fixture.done(write).await;
-    // There are no others to be taken for these.
+    // Another account's lookup does not return these credentials.
     assert_eq!(
         fixture.store.secrets(&bare("juliet@example.com")).await,
         Ok(None)
@@ -156,7 +156,7 @@ async fn numbers_are_never_given_again(fixture: Fixture) {
         Ok(None)
     );
     let second = fixture.create("romeo@example.com").await;
-    assert!(second > first, "{second:?} comes after {first:?}");
+    assert!(second > first, "{second:?} is not greater than {first:?}");
 }
 
 async fn a_ban_has_a_reason_and_an_end(fixture: Fixture) {

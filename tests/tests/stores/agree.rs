@@ -1,4 +1,5 @@
-//! Two stores that are told the same say the same: scenarios rely on the one in memory.
+//! Differential test: the same writes produce the same results in each durable store and in the
+//! memory store, on which the scenarios rely.
 
 use bytes::Bytes;
 use meerkat_storage::subscription::Verb;
@@ -20,14 +21,14 @@ const NAMES: [&str; 5] = [
 const STEPS: u64 = 400;
 
 #[tokio::test]
-async fn sqlite_does_as_memory_does() {
+async fn sqlite_matches_the_memory_store() {
     for seed in 1..=3 {
         agree(seed, Fixture::sqlite().await).await;
     }
 }
 
 #[tokio::test]
-async fn postgres_does_as_memory_does() {
+async fn postgres_matches_the_memory_store() {
     for seed in 1..=3 {
         agree(seed, Fixture::postgres().await).await;
     }
@@ -50,7 +51,7 @@ async fn agree(seed: u64, mut durable: Fixture) {
             memory.queue(owner, &body).await;
             durable.queue(owner, &body).await;
         }
-        // One of the first ones is taken, each by its own id.
+        // Acknowledge one of the first messages. Each store has its own ID for it.
         let place = chance.below(3) as usize;
         let owner = chance.owner();
         for fixture in [&memory, &durable] {
@@ -60,7 +61,7 @@ async fn agree(seed: u64, mut durable: Fixture) {
         }
         if chance.below(100) == 0 {
             durable = durable.restarted().await;
-            // Who went before it started is nobody that a draft of the server could name.
+            // The server never creates a draft for an account that was deleted before it started.
             chance.owners = living(&memory).await;
         }
         if step % 50 == 0 {
@@ -79,7 +80,7 @@ async fn living(fixture: &Fixture) -> Vec<AccountNumber> {
     accounts.iter().map(|account| account.number).collect()
 }
 
-/// Everything that can be read.
+/// Compares all readable state of the two stores.
 async fn compare(memory: &Fixture, durable: &Fixture, chance: &Chance) {
     let (one, other) = (&memory.store, &durable.store);
     for name in NAMES {
@@ -145,7 +146,7 @@ async fn compare(memory: &Fixture, durable: &Fixture, chance: &Chance) {
     }
 }
 
-/// The sentences may differ; what is refused, and how, may not.
+/// Returns the error's kind, which must be the same in all stores. The messages may differ.
 fn kind(error: StoreError) -> &'static str {
     match error {
         StoreError::Unavailable(_) => "unavailable",
@@ -156,7 +157,7 @@ fn kind(error: StoreError) -> &'static str {
     }
 }
 
-/// The same choices for the same seed (xorshift64*).
+/// A deterministic random generator (xorshift64*).
 struct Chance {
     state: u64,
     owners: Vec<AccountNumber>,
@@ -181,7 +182,7 @@ impl Chance {
         all[self.below(all.len() as u64) as usize]
     }
 
-    /// One that is there, one that went, or one that never was.
+    /// Picks an account that exists, was deleted, or never existed.
     fn owner(&mut self) -> AccountNumber {
         let number = self.below(self.owners.len() as u64 + 1) as usize;
         self.owners

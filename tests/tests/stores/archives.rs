@@ -1,4 +1,5 @@
-//! Archives: each question is asked of the store and of a plain list, and has the same answer.
+//! MAM archives. Each query runs against the store and against a reference list, and the results
+//! must match.
 
 use meerkat_base::time::Millis;
 use meerkat_storage::archive::{End, Filter, RemoteJidHash};
@@ -27,10 +28,11 @@ const SENT: Role = Role {
     sent: true,
 };
 const NOON: Millis = 1_795_261_800_000;
-/// More than the store indexes at once, so that a page may lie across that border.
+/// More than the store indexes in one batch, so that a page can span indexed and unindexed
+/// messages.
 const MESSAGES: u64 = 5_000;
 
-/// A message as the plain list knows it.
+/// A message in the reference list.
 struct Known {
     id: MessageId,
     time: Millis,
@@ -38,7 +40,8 @@ struct Known {
     sent: bool,
 }
 
-/// Of ten messages six are to or from the nurse, three Romeo's, one of nobody's archive.
+/// Builds message `n`. Out of ten, six are exchanged with the nurse, three with Romeo, and one is
+/// not in the owner's archive.
 fn message(n: u64, owner: AccountNumber) -> (Draft, Option<(RemoteJidHash, bool)>) {
     let peer = match n % 10 {
         0..6 => Some("nurse@example.com"),
@@ -58,7 +61,7 @@ fn message(n: u64, owner: AccountNumber) -> (Draft, Option<(RemoteJidHash, bool)
         role,
         peer,
     });
-    // Every second another message is a little late.
+    // Messages are one second apart, and every seventh has a slightly earlier timestamp.
     let time = NOON + n * 1_000 - if n % 7 == 3 { 2_500 } else { 0 };
     let owners = own.into_iter().chain([other]).collect();
     (
@@ -374,7 +377,7 @@ async fn the_oldest_go_first_and_leave_no_hole(fixture: Fixture) {
         compare(&fixture, owner, &known, &Filter::default()).await;
         compare(&fixture, friend, &others, &Filter::default()).await;
     }
-    // Ids are not given again, even when the newest went.
+    // IDs are not reused, even after the newest message is deleted.
     let newest = others[others.len() - 1].id;
     for owner in [owner, friend] {
         purge(&fixture, owner, NOON * 2, 10_000).await;
@@ -414,7 +417,7 @@ async fn what_was_purged_waits_on_until_it_is_taken(fixture: Fixture) {
         assert_eq!(
             archived,
             [false],
-            "it waits, and is in no archive of its owner's any more"
+            "the message is still queued, but not in its owner's archive"
         );
         assert_eq!(
             fixture

@@ -1,4 +1,4 @@
-//! Rows of uploaded files.
+//! Database records of uploaded files.
 
 use meerkat_storage::{AccountNumber, File, FileQuota, StoreError, Usage, Write, Written};
 
@@ -78,7 +78,7 @@ async fn a_file_is_granted_stored_and_forgotten(fixture: Fixture) {
         ..granted
     };
     assert_eq!(fixture.store.file("a").await, Ok(Some(stored)));
-    // What the slot said stands.
+    // The media type from the slot request takes precedence.
     assert_eq!(
         fixture.store.file("b").await,
         Ok(Some(File {

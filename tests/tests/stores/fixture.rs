@@ -1,4 +1,4 @@
-//! A store with nothing in it, and the few words that most tests need.
+//! An empty store, and the helpers that most tests need.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -22,7 +22,7 @@ use tempfile::TempDir;
 use xmpp_core::BareJid;
 use xmpp_core::sasl::{ScramHash, ScramSecret};
 
-/// How long a database may take that has much to do.
+/// Timeout that is long enough for a busy database.
 const PATIENCE: Duration = Duration::from_secs(60);
 
 pub struct Fixture {
@@ -31,7 +31,7 @@ pub struct Fixture {
     outbox: Option<Bounds>,
 }
 
-/// Where the store is, if it outlives its process.
+/// Location of the store's data.
 enum Home {
     Memory,
     Sqlite(TempDir),
@@ -65,21 +65,22 @@ impl Fixture {
         .await
     }
 
-    /// On a file that the first release made.
+    /// Opens a SQLite file created by the first release.
     pub async fn released_sqlite() -> Fixture {
         let folder = TempDir::new().expect("a temporary folder");
         execute_sqlite(folder.path(), &released::sqlite()).await;
         Fixture::at(Home::Sqlite(folder), (false, None)).await
     }
 
-    /// On a database that the first release made.
+    /// Opens a PostgreSQL database created by the first release.
     pub async fn released_postgres() -> Fixture {
         let url = PostgresServer::shared().database().await;
         execute_postgres(&url, &released::postgres()).await;
         Fixture::at(Home::Postgres { url }, (false, None)).await
     }
 
-    /// Changes the database past the store, as another program does. What lives in memory has none.
+    /// Runs SQL directly, bypassing the store as another program would. Does nothing for the memory
+    /// store.
     pub async fn execute(&self, postgres: &str, sqlite: &str) {
         match &self.home {
             Home::Memory => {}
@@ -88,7 +89,7 @@ impl Fixture {
         }
     }
 
-    /// The schema's version, by the question that the first release asked.
+    /// Returns the schema version, using the first release's query.
     pub async fn version_for_released(&self) -> i64 {
         match &self.home {
             Home::Memory => 0,
@@ -100,7 +101,7 @@ impl Fixture {
                 version.expect("reads")
             }
             Home::Postgres { url } => {
-                let mut connection = PgConnection::connect(url).await.expect("it is there");
+                let mut connection = PgConnection::connect(url).await.expect("connects");
                 let version = sqlx::query_scalar("SELECT version FROM meerkat_schema");
                 let version: i32 = version.fetch_one(&mut connection).await.expect("reads");
                 version.into()
@@ -108,7 +109,7 @@ impl Fixture {
         }
     }
 
-    /// With a certificate that is looked at.
+    /// Opens a PostgreSQL store over TLS, with certificate verification.
     pub async fn postgres_over_tls() -> Fixture {
         Fixture::at(
             Home::Postgres {
@@ -124,7 +125,8 @@ impl Fixture {
         let store: Arc<dyn Store> = match &home {
             Home::Memory => Arc::new(Memory::with_outbox(gate)),
             Home::Sqlite(folder) => {
-                // Small bulks, so that messages of a test are in the tail and beyond it.
+                // Small batches, so that a test has messages both in the unindexed tail and before
+                // it.
                 let options = sqlite::Options::new(folder.path().join("meerkat.db"));
                 let options = sqlite::Options {
                     full_text,
@@ -138,7 +140,8 @@ impl Fixture {
                 let mut options = postgres::Options::new(url).expect("a URL");
                 options.full_text = full_text;
                 options.outbox = gate;
-                // These tests are of what is answered, however busy the machine is; those of time limits set their own.
+                // These tests check results, however busy the machine is. Timeout tests set their
+                // own limits.
                 options.acquire_limit = PATIENCE;
                 options.connect_limit = PATIENCE;
                 options.statement_limit = PATIENCE;
@@ -152,18 +155,19 @@ impl Fixture {
         }
     }
 
-    /// The store after a restart with an event stream. What lives in memory alone begins anew.
+    /// Restarts the store with an outbox. The memory store loses its contents.
     pub async fn with_outbox(self, bounds: Bounds) -> Fixture {
         self.store.close().await;
         Fixture::at(self.home, (false, Some(bounds))).await
     }
 
-    /// The store after a restart; what lives in memory alone is not restarted.
+    /// Restarts the store. Does nothing for the memory store.
     pub async fn restarted(self) -> Fixture {
         self.searchable(false).await
     }
 
-    /// After a restart with full-text search switched on, or off. (In memory it is always on.)
+    /// Restarts the store with full-text search enabled or disabled. The memory store always has it
+    /// enabled.
     pub async fn searchable(self, full_text: bool) -> Fixture {
         if matches!(self.home, Home::Memory) {
             return self;
@@ -189,7 +193,7 @@ impl Fixture {
         };
         match self.done(write).await {
             Written::Account(number) => number,
-            other => panic!("{other:?} is no account"),
+            other => panic!("expected an account, got {other:?}"),
         }
     }
 
@@ -214,7 +218,7 @@ impl Fixture {
             .expect("the store reads")
     }
 
-    /// The bodies that wait for the owner, and that their number is what is counted.
+    /// Returns the bodies in the owner's offline queue, after checking their count and order.
     pub async fn bodies(&self, owner: AccountNumber) -> Vec<String> {
         let waiting = self.waiting(owner).await;
         let count = self
@@ -248,7 +252,7 @@ async fn execute_sqlite(folder: &Path, sql: &str) {
 }
 
 async fn execute_postgres(url: &str, sql: &str) {
-    let mut connection = PgConnection::connect(url).await.expect("it is there");
+    let mut connection = PgConnection::connect(url).await.expect("connects");
     sqlx::raw_sql(AssertSqlSafe(sql.to_owned()))
         .execute(&mut connection)
         .await
@@ -277,5 +281,5 @@ pub fn draft<const N: usize>(owners: [(AccountNumber, Role); N], body: &str) -> 
 }
 
 pub fn secret(hash: ScramHash) -> ScramSecret {
-    ScramSecret::derive(hash, "pencil", b"0123456789abcdef", 1).expect("a fair password")
+    ScramSecret::derive(hash, "pencil", b"0123456789abcdef", 1).expect("a valid password")
 }

@@ -1,4 +1,4 @@
-//! Block lists, collections of an account, and values that belong to none.
+//! Block lists, per-account collections, and shared values.
 
 use bytes::Bytes;
 use meerkat_storage::refusal::KEY_BYTES;
@@ -51,7 +51,7 @@ async fn a_block_list_says_what_changed(fixture: Fixture) {
         fixture.done(block(list[..2].to_vec())).await,
         Written::Jids(list[..2].to_vec())
     );
-    // What was there already is not new.
+    // JIDs that were already blocked are not reported.
     assert_eq!(
         fixture.done(block(list.clone())).await,
         Written::Jids(list[2..].to_vec())
@@ -143,7 +143,7 @@ async fn a_collection_is_bounded_in_bytes(fixture: Fixture) {
         fixture.write(set(romeo, "k2", b"123456789", 20)).await,
         Err(StoreError::Full(_))
     ));
-    // A value is replaced by one of its size.
+    // Replacing a value with one of the same size stays within the limit.
     fixture.done(set(romeo, "k2", b"abcdefgh", 20)).await;
     assert_eq!(
         fixture.store.item(romeo, "private", "k2").await,
@@ -151,7 +151,7 @@ async fn a_collection_is_bounded_in_bytes(fixture: Fixture) {
     );
 }
 
-/// What does not compress, as letters that are all the same would.
+/// Returns pseudo-random letters, which compress poorly.
 fn random(length: usize) -> String {
     let mut state = 7_u64;
     let letter = |_| {
@@ -163,7 +163,7 @@ fn random(length: usize) -> String {
     (0..length).map(letter).collect()
 }
 
-/// A refusal, and no outage that a client should wait for.
+/// An oversized key is a permanent error, not an outage that a client should retry.
 async fn long_keys_are_refused_alike(fixture: Fixture) {
     let romeo = fixture.create("romeo@example.com").await;
     let refused = |written| {
@@ -200,7 +200,7 @@ async fn long_keys_are_refused_alike(fixture: Fixture) {
         };
         assert_eq!(fixture.write(swap).await.is_ok(), is_taken);
     }
-    // Each character of such a domain has four bytes here, and one in DNS.
+    // Each character of this domain takes four bytes in UTF-8, and one in DNS.
     let domain = vec!["\u{20000}".repeat(54); 4].join(".");
     let bare = Jid::new(Some(&random(1_023)), &domain, None).expect("an address");
     let full = bare.with_resource(&random(1_023)).expect("an address");
@@ -250,7 +250,7 @@ async fn shared_values_go_the_oldest_first(fixture: Fixture) {
                 .is_some(),
         );
     }
-    // "a" was set again, so that "b" was the oldest.
+    // "a" was set again, which made "b" the oldest.
     assert_eq!(kept, [true, false, true]);
 }
 
@@ -280,7 +280,7 @@ async fn a_shared_value_is_swapped_by_who_knows_it(fixture: Fixture) {
         fixture.store.shared_item("cache", "agreement").await,
         Ok(Some(Bytes::from("two")))
     );
-    // Of those who know the same, one is the first.
+    // Exactly one of several concurrent swaps with the same expected value succeeds.
     let swaps = tokio::join!(
         swap(Some("two"), "three"),
         swap(Some("two"), "four"),

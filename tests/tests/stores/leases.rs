@@ -1,4 +1,4 @@
-//! Leases of jobs: one holder at a time, and nothing is done under a lease that is another's by now.
+//! Job leases have one holder at a time, and writes under a lost lease are rejected.
 
 use std::time::Duration;
 
@@ -14,7 +14,7 @@ crate::on_every_store![
 ];
 
 const LONG: Duration = Duration::from_secs(3600);
-/// As short as a lease can be: it has run out when its holder hears of it.
+/// The shortest lease, which has expired by the time it is returned.
 const NO_TIME: Duration = Duration::ZERO;
 
 async fn lease(fixture: &Fixture, holder: &str, time: Duration) -> Option<Lease> {
@@ -35,7 +35,7 @@ fn write(jid: &str) -> Box<Write> {
 }
 
 async fn a_lease_is_one_holders_until_it_is_released(fixture: Fixture) {
-    let first = lease(&fixture, "one", LONG).await.expect("nobody had it");
+    let first = lease(&fixture, "one", LONG).await.expect("the lease is free");
     assert_eq!(lease(&fixture, "another", LONG).await, None);
     assert_eq!(
         lease(&fixture, "one", LONG).await,
@@ -47,7 +47,7 @@ async fn a_lease_is_one_holders_until_it_is_released(fixture: Fixture) {
         .await
         .expect("it was released");
     assert!(second.epoch > first.epoch);
-    // It is another's by now.
+    // The lease has another holder, so the stale release has no effect.
     fixture.store.release(&first).await.expect("it is ignored");
     assert_eq!(lease(&fixture, "one", LONG).await, None);
 }
@@ -66,7 +66,7 @@ async fn one_that_ran_out_goes_to_whoever_asks_with_a_higher_epoch(fixture: Fixt
 }
 
 async fn nothing_is_done_under_a_lease_that_was_lost(fixture: Fixture) {
-    let first = lease(&fixture, "one", LONG).await.expect("nobody had it");
+    let first = lease(&fixture, "one", LONG).await.expect("the lease is free");
     let done = fixture
         .done(Write::Under {
             lease: first.clone(),

@@ -1,4 +1,4 @@
-//! One suite over every store: what the server asks of `storage`, each store does.
+//! Conformance suite that every implementation of the storage traits must pass.
 
 mod accounts;
 mod agree;

@@ -1,4 +1,5 @@
-//! Messages: saved in order, waiting until taken, gone with their last owner (delivery: waits-until-acknowledged).
+//! Messages are saved in order, queued until acknowledged, and deleted with their last owner
+//! (delivery: waits-until-acknowledged).
 
 use meerkat_storage::{AccountNumber, MessageId, Role, StoreError};
 
@@ -39,7 +40,7 @@ async fn ids_increase_and_are_never_given_again(fixture: Fixture) {
             let id = fixture.queue(romeo, "x").await;
             assert!(
                 id > newest,
-                "{id:?} comes after {newest:?} in round {round}"
+                "{id:?} is not greater than {newest:?} in round {round}"
             );
             newest = id;
             fixture.store.acknowledged(romeo, id);
@@ -200,7 +201,7 @@ async fn a_draft_for_an_account_that_went_is_nobodys(fixture: Fixture) {
     assert_eq!(fixture.bodies(juliet).await, ["late"]);
 }
 
-/// Long enough for a store that makes its entries in bulk to have made some of them, and not others.
+/// The queue is long enough that a store that indexes in batches has indexed only part of it.
 async fn a_long_queue_stays_right(fixture: Fixture) {
     const MESSAGES: usize = 5000;
     let romeo = fixture.create("romeo@example.com").await;
@@ -210,7 +211,7 @@ async fn a_long_queue_stays_right(fixture: Fixture) {
         let owner = |n: usize| if n.is_multiple_of(5) { juliet } else { romeo };
         let drafts = (first..first + 50).map(|n| draft([(owner(n), Role::QUEUED)], &n.to_string()));
         ids.extend(fixture.save(drafts.collect()).await);
-        // Romeo takes some at once, and some long after.
+        // Romeo acknowledges some messages immediately and others much later.
         for n in (first..first + 50).filter(|n| n % 5 == 1) {
             fixture.store.acknowledged(romeo, ids[n]);
             if n > 2000 {
@@ -228,7 +229,7 @@ async fn a_long_queue_stays_right(fixture: Fixture) {
     let fixture = fixture.restarted().await;
     assert_eq!(fixture.bodies(romeo).await, romeos);
     assert_eq!(fixture.bodies(juliet).await, juliets);
-    // A page over both kinds of entries.
+    // A page that spans indexed and unindexed entries.
     let page = fixture
         .store
         .waiting(juliet, ids[1000], 700)
@@ -266,7 +267,7 @@ async fn savings_at_once_are_each_in_one_piece(fixture: Fixture) {
             let message = waiting
                 .iter()
                 .find(|message| message.id == *id)
-                .expect("it waits");
+                .expect("the message is queued");
             assert_eq!(message.stanza, format!("{task}.{n}"));
         }
     }

@@ -1,4 +1,4 @@
-//! Who begins the cluster, and which id a node has.
+//! Cluster bootstrap and allocation of node IDs.
 
 use meerkat_storage::NodeState;
 
@@ -18,7 +18,7 @@ async fn one_begins_and_ids_are_given_once(fixture: Fixture) {
     assert_eq!(
         store.begin_cluster("00bb", first).await,
         Ok(begun.clone()),
-        "the first stands"
+        "the first bootstrap wins"
     );
     assert_eq!(store.cluster().await, Ok(Some(begun)));
 
@@ -33,7 +33,7 @@ async fn one_begins_and_ids_are_given_once(fixture: Fixture) {
         Ok(false)
     );
     let again = store.draw_node("meerkat@a", "a:4369").await.expect("draws");
-    assert!(again > second, "an id is never given again");
+    assert!(again > second, "an ID is never reused");
     let nodes = store.nodes().await.expect("reads");
     let seen: Vec<_> = nodes
         .iter()
@@ -49,7 +49,7 @@ async fn one_begins_and_ids_are_given_once(fixture: Fixture) {
     );
     assert_eq!(nodes[0].address, "a:99");
 
-    // Begun anew by one of them, and by nobody else who was in it.
+    // One member forces a new cluster, after which no other former member can.
     assert_eq!(
         store.note_node(second, "b:4369", NodeState::Member).await,
         Ok(true)
@@ -62,7 +62,7 @@ async fn one_begins_and_ids_are_given_once(fixture: Fixture) {
     assert_eq!(
         store.force_new_cluster("00bb", "00cc", again).await,
         Ok(false),
-        "of another cluster"
+        "the cluster identity does not match"
     );
     assert_eq!(
         store.force_new_cluster("00aa", "00cc", again).await,
@@ -71,12 +71,12 @@ async fn one_begins_and_ids_are_given_once(fixture: Fixture) {
     assert_eq!(
         store.force_new_cluster("00aa", "00dd", second).await,
         Ok(false),
-        "another was quicker"
+        "another node forced a new cluster first"
     );
     assert_eq!(
         store.force_new_cluster("00aa", "00cc", again).await,
         Ok(true),
-        "behind a crash"
+        "a retry after a crash succeeds"
     );
     let cluster = store.cluster().await.expect("reads").expect("it is there");
     assert_eq!(
@@ -95,6 +95,6 @@ async fn one_begins_and_ids_are_given_once(fixture: Fixture) {
     assert_eq!(
         state(third),
         Some(NodeState::Joining),
-        "it was not in yet, and asks again"
+        "a node that had not joined yet can retry"
     );
 }

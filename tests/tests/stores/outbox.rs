@@ -1,5 +1,5 @@
-//! The outbox: what the event stream must not miss is there with the commit that made it, and goes when it was
-//! confirmed.
+//! The outbox. A durable event is written in the same commit as its cause, and deleted once the
+//! event stream has confirmed it.
 
 use meerkat_storage::outbox::{AccountChange, Bounds, Item, WhenFull};
 use meerkat_storage::{
@@ -49,7 +49,8 @@ async fn rows(fixture: &Fixture) -> Vec<OutboxRow> {
     rows
 }
 
-/// Bodies with their ids, and accounts with what became of them, in the order in which they are told.
+/// Returns the message events (body and ID) and the account events (JID and change), in outbox
+/// order.
 async fn told(fixture: &Fixture) -> (Vec<(String, MessageId)>, Vec<(String, AccountChange)>) {
     let (mut messages, mut accounts) = (Vec::new(), Vec::new());
     for item in rows(fixture)
@@ -73,7 +74,7 @@ async fn told(fixture: &Fixture) -> (Vec<(String, MessageId)>, Vec<(String, Acco
 async fn deleted(fixture: &Fixture, write: Write) -> Deleted {
     match fixture.done(write).await {
         Written::Deleted(deleted) => deleted,
-        other => panic!("{other:?} says not what was deleted"),
+        other => panic!("expected a deletion report, got {other:?}"),
     }
 }
 
@@ -148,7 +149,7 @@ async fn what_becomes_of_an_account_is_told(fixture: Fixture) {
             secrets: vec![secret(ScramHash::Sha256)],
         })
         .await;
-    // No change of it, and so no event.
+    // The password stays the same, so there is no event.
     let (expected, secrets) = (
         secret(ScramHash::Sha256).stored_key,
         vec![secret(ScramHash::Sha256)],
@@ -245,7 +246,7 @@ async fn exactly_what_was_confirmed_goes(fixture: Fixture) {
             bytes
         }
     );
-    // Said twice, or of what never was: nothing happens.
+    // Confirming a row twice, or a row that never existed, has no effect.
     assert_eq!(deleted(&fixture, confirm).await, Deleted::default());
     let never = Write::ConfirmEvents {
         places: vec![OutboxPosition(1 << 40)],
@@ -253,7 +254,7 @@ async fn exactly_what_was_confirmed_goes(fixture: Fixture) {
     assert_eq!(deleted(&fixture, never).await, Deleted::default());
     let left: Vec<OutboxPosition> = rows(&fixture).await.iter().map(|row| row.place).collect();
     assert_eq!(left, [all[1].place, all[2].place, all[4].place]);
-    // A place is not given again, not even when everything is gone.
+    // Positions are not reused, even after the outbox is emptied.
     deleted(
         &fixture,
         Write::ConfirmEvents {
@@ -292,13 +293,13 @@ async fn rows_are_read_up_to_a_bound(fixture: Fixture) {
             .expect("reads")
             .len()
     };
-    // The account's row is a small one.
+    // The row of the account event is small.
     assert_eq!(read(1, 100).await, 1);
     assert_eq!(read(1_000, 100).await, 2);
     assert_eq!(read(2_000, 100).await, 3);
     assert_eq!(read(u64::MAX, 100).await, 6);
     assert_eq!(read(u64::MAX, 4).await, 4);
-    // From a place on, whose row need not be there any more.
+    // Reading can continue after a position whose row has been deleted.
     let all = rows(&fixture).await;
     deleted(
         &fixture,
@@ -350,7 +351,7 @@ async fn the_oldest_are_thrown_away(fixture: Fixture) {
         .filter_map(|told| told.0.chars().next())
         .collect();
     assert_eq!(left, ['3', '4', '5']);
-    // By age: everything was written before the end of time.
+    // Discard by age, with a cutoff far in the future.
     let old = |limit| Write::DiscardEvents {
         bytes: 0,
         before: 32_503_680_000_000,
@@ -372,7 +373,7 @@ async fn messages_wait_where_the_outbox_is_full(fixture: Fixture) {
     let body = "x".repeat(1_500);
     fixture.queue(romeo, &body).await;
     fixture.queue(romeo, &body).await;
-    // Also after a restart, when nobody has counted yet.
+    // The limit also applies after a restart, when the size must be measured again.
     let fixture = fixture.restarted().await;
     fixture.store.outbox_size().await.expect("reads");
     let refused = fixture
@@ -383,7 +384,7 @@ async fn messages_wait_where_the_outbox_is_full(fixture: Fixture) {
         matches!(&refused, Err(StoreError::Full(why)) if why.contains("outbox.max_bytes")),
         "{refused:?}"
     );
-    // What is not a message goes on: an operator must be able to ban.
+    // Other writes still succeed: an operator must be able to ban an account.
     fixture
         .done(Write::SetBan {
             jid: bare("romeo@example.com"),

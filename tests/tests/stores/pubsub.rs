@@ -1,4 +1,4 @@
-//! PubSub: every store does as the one in memory, and gives no sequence twice.
+//! PubSub. Every store behaves like the memory store and never reuses a sequence number.
 
 use futures_util::future::join_all;
 use meerkat_storage::pubsub::*;
@@ -67,7 +67,8 @@ fn random_change(at: NodeRef, time: u64, chance: &mut StdRng) -> NodeChange {
     change
 }
 
-/// Without the numbers of nodes, of which a store may skip some.
+/// Applies random changes and returns a log of the results. The log omits PubSub node numbers,
+/// because a store may skip some.
 async fn history(fixture: Fixture) -> Vec<String> {
     let juliet = [bare(JULIET)];
     let romeo = bare(ROMEO);
@@ -87,7 +88,8 @@ async fn history(fixture: Fixture) -> Vec<String> {
                 });
             changes.push(random_change(at, time, &mut chance));
         }
-        // The memory store does not count a removal for a node that is made beside it.
+        // The memory store does not credit a removal to the quota of a node created in the same
+        // write.
         changes.truncate(
             if changes.iter().any(|change| change.removal == Removal::Node) {
                 1
@@ -208,7 +210,7 @@ async fn publishers_at_once_share_no_sequence(fixture: Fixture) {
         [38, 40, 42]
     );
 
-    // ejabberd#1320, #1563: no item turns up in a later node.
+    // ejabberd#1320, #1563: an item must not appear in a node that is re-created later.
     write(NodeChange {
         removal: Removal::Node,
         ..NodeChange::of(at.clone(), 3)

@@ -1,4 +1,5 @@
-//! Rooms: their items, their archives, and the fence that keeps a former owner node from writing.
+//! MUC rooms: their items, their archives, and the fencing that rejects writes from a former owner
+//! node.
 
 use bytes::Bytes;
 use meerkat_storage::archive::{End, Filter};
@@ -45,7 +46,7 @@ async fn create(fixture: &Fixture, jid: &str, more: ItemChange) -> Fence {
         .await
     {
         Written::Account(room) => Fence { room, epoch: 0 },
-        other => panic!("{other:?} is no room"),
+        other => panic!("expected a room, got {other:?}"),
     }
 }
 
@@ -170,7 +171,7 @@ async fn rooms_are_found_by_domain_and_by_member(fixture: Fixture) {
 async fn a_tombstone_has_the_place_of_its_message(fixture: Fixture) {
     let fixture = fixture.searchable(true).await;
     let fence = create(&fixture, HALL, item(LISTING, "")).await;
-    // So many that some have left SQLite's tail.
+    // Enough messages that some have left SQLite's unindexed tail.
     let mut ids = Vec::new();
     for _ in 0..5 {
         ids.extend(
@@ -222,9 +223,9 @@ async fn a_tombstone_has_the_place_of_its_message(fixture: Fixture) {
     );
 }
 
-/// Only stores that nodes share have epochs.
+/// Only stores that several nodes can share have epochs.
 #[tokio::test]
-async fn a_passed_fence_refuses_the_writes_of_its_room_alone() {
+async fn stale_fence_rejects_writes_of_its_room_only() {
     for fixture in [Fixture::memory(), Fixture::postgres().await] {
         let old = create(&fixture, HALL, item(LISTING, "")).await;
         let store = &fixture.store;

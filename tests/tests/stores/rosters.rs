@@ -39,7 +39,7 @@ fn remove(owner: &str, contact: &str) -> Write {
     }
 }
 
-/// The changes as short lines.
+/// Returns the changes after version `counter`, one short line each.
 async fn since(fixture: &Fixture, owner: AccountNumber, counter: u64) -> Option<Vec<String>> {
     let version = RosterVersion { epoch: 7, counter };
     let changes = fixture
@@ -68,7 +68,7 @@ async fn an_item_is_set_and_set_again(fixture: Fixture) {
         .await;
     assert_eq!(first, Written::Item(item.clone(), version(1)));
 
-    // A set that changes nothing is pushed, too, and a version is of one push only (section 2.6.3).
+    // A set that changes nothing is pushed too, and each push has its own version (section 2.6.3).
     fixture
         .done(set(romeo, "juliet@example.com", "Juliet", &groups))
         .await;
@@ -183,7 +183,7 @@ async fn a_version_of_another_life_says_nothing(fixture: Fixture) {
 
 async fn removals_are_forgotten_some_day(fixture: Fixture) {
     let romeo = fixture.create("romeo@example.com").await;
-    // Each round moves the version by two: set, then removed.
+    // Each round advances the version by two: one set and one removal.
     for round in 0..REMEMBERED_REMOVALS + 1 {
         let contact = format!("c{round}@example.com");
         fixture.done(set(romeo, &contact, "", &[])).await;
@@ -237,7 +237,7 @@ async fn the_operators_hand_sets_a_state_of_the_tables(fixture: Fixture) {
         listed: false,
         ..RosterItem::new(bare("juliet@example.com"))
     };
-    // Nothing is pending where everything is granted, and an item that was put is one.
+    // A mutual subscription has no pending request, and a put item is always listed.
     let put = RosterItem {
         ask: false,
         request: None,

@@ -1,4 +1,4 @@
-//! Subscriptions as a store keeps them; the tables themselves are tested where they stand.
+//! Storage of presence subscriptions. The state tables are tested in the module that defines them.
 
 use bytes::Bytes;
 use meerkat_storage::subscription::{Effect, Verb};
@@ -39,7 +39,7 @@ fn send(from: &str, verb: Verb, to: &str) -> Write {
 async fn effects(fixture: &Fixture, write: Write) -> Vec<Effect> {
     match fixture.done(write).await {
         Written::Effects(effects, _) => effects,
-        other => panic!("{other:?} are no effects"),
+        other => panic!("expected effects, got {other:?}"),
     }
 }
 
@@ -142,7 +142,7 @@ async fn a_request_waits_over_a_restart_and_is_no_item(fixture: Fixture) {
         fixture.create(asker).await;
         effects(&fixture, send(asker, Verb::Subscribe, JULIET)).await;
     }
-    // A client's own entry for who asks does not answer the request.
+    // Adding the requester to the roster does not answer the request.
     let (name, groups) = ("Paris".to_owned(), vec![]);
     let contact = bare("paris@example.com");
     fixture
@@ -175,7 +175,7 @@ async fn a_request_waits_over_a_restart_and_is_no_item(fixture: Fixture) {
             (ROMEO.to_owned(), false)
         ]
     );
-    // Nothing was pushed for a request alone.
+    // A request alone causes no roster push.
     assert_eq!(roster.version.counter, 1);
     let version = RosterVersion {
         epoch: 7,
@@ -230,7 +230,7 @@ async fn requests_are_bounded_apart_from_the_roster(fixture: Fixture) {
             .len(),
         3
     );
-    // Whoever floods her with requests does not fill her roster.
+    // A flood of requests does not fill Juliet's roster.
     effects(&fixture, send(JULIET, Verb::Subscribe, ROMEO)).await;
     for number in 0..2 {
         effects(

@@ -1,4 +1,4 @@
-//! Archives searched by words (XEP-0431): what is found is what has them all, whichever store it is.
+//! Full-text search in MAM (XEP-0431). Every store finds the messages that contain all the words.
 
 use meerkat_base::time::Millis;
 use meerkat_storage::archive::{End, Filter, RemoteJidHash};
@@ -24,7 +24,7 @@ const BODIES: [&str; 5] = [
     "<subject>secret</subject>",
 ];
 
-/// The text, and which of the five bodies have it.
+/// Search texts, each with the indices of the matching `BODIES`.
 const QUESTIONS: [(&str, &[u64]); 14] = [
     ("thou", &[0, 1]),
     ("ART thou", &[0, 1]),
@@ -99,7 +99,8 @@ impl Filled {
         }
     }
 
-    /// Numbers of messages in an archive with one of these bodies.
+    /// Returns the IDs of the owner's archived messages that have one of these bodies, starting at
+    /// message `from`.
     fn expected(&self, owner: AccountNumber, bodies: &[u64], from: u64) -> Vec<MessageId> {
         let own = |n: &u64| !n.is_multiple_of(13) && (owner == self.romeo || !n.is_multiple_of(7));
         let said = (from..MESSAGES)
@@ -162,7 +163,7 @@ impl Filled {
 async fn what_has_all_the_words_is_found(fixture: Fixture) {
     let filled = Filled::new(fixture.searchable(true).await).await;
     filled.compare(0).await;
-    // And is from whom, when, and among which it is asked for.
+    // A search can be combined with filters on peer, time and ID.
     let (text, ids) = (Some("thou art".to_owned()), &filled.ids);
     let all = filled.expected(filled.romeo, &[0, 1], 0);
     let number =
@@ -228,7 +229,7 @@ async fn what_was_there_before_is_found_once_it_is_switched_on(fixture: Fixture)
         ..filled
     };
     filled.compare(0).await;
-    // Off, and on again after a while.
+    // Disable search, then enable it again.
     for on in [false, true] {
         filled.fixture = filled.fixture.searchable(on).await;
     }

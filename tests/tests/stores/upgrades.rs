@@ -1,5 +1,5 @@
-//! A database that the first release made, and that servers of both releases use in turn (docs/operate/upgrade.md). What the first
-//! release does is done here by the SQL that it ran.
+//! A database created by the first release and used alternately by servers of both releases
+//! (docs/operate/upgrade.md). The first release is simulated by running its SQL.
 
 use std::time::Duration;
 
@@ -7,7 +7,7 @@ use meerkat_storage::{Finish, SchemaStatus};
 
 use crate::fixture::{Fixture, bare};
 
-/// The newest schema that the first release knew.
+/// The newest schema version that the first release supports.
 const RELEASED: u32 = 9;
 const DAY: Duration = Duration::from_secs(24 * 60 * 60);
 
@@ -34,7 +34,7 @@ async fn status(fixture: &Fixture) -> SchemaStatus {
     fixture.store.schema().await.expect("reads")
 }
 
-/// What the first release did to make an account.
+/// Creates an account the way the first release does.
 async fn create_by_released(fixture: &Fixture, name: &str) {
     let insert = format!(
         "INSERT INTO account (jid, domain, created, roster_epoch) VALUES ('{name}@example.com', 'example.com',"
@@ -47,14 +47,14 @@ async fn create_by_released(fixture: &Fixture, name: &str) {
         .await;
 }
 
-/// What it did every five seconds.
+/// Writes the health probe that the first release writes every five seconds.
 async fn probe_by_released(fixture: &Fixture) {
     let postgres = "SELECT meerkat_note(77, 1, 'old', coalesce((SELECT max(number) + 1 FROM committed), 1), NULL)";
     let sqlite = "UPDATE progress SET probed = strftime('%Y-%m-%dT%H:%M:%fZ', 'now', '+1 second')";
     fixture.execute(postgres, sqlite).await;
 }
 
-/// Everything that is noted was noted 25 hours earlier.
+/// Moves all recorded timestamps 25 hours into the past.
 async fn let_a_day_pass(fixture: &Fixture) {
     let postgres = "UPDATE committed SET time = time - interval '25 hours';
         UPDATE meerkat_schema SET since = since - interval '25 hours'";
@@ -118,7 +118,7 @@ async fn servers_of_both_releases_take_turns_until_it_is_finished(fixture: Fixtu
         fixture.version_for_released().await > i64::from(RELEASED),
         "the first release refuses it"
     );
-    // Who was there goes on, and so does who comes.
+    // Both the running server and a restarted one keep working.
     let nurse = fixture.create("nurse@example.com").await;
     fixture.queue(nurse, "one").await;
     let fixture = fixture.restarted().await;
@@ -139,12 +139,12 @@ async fn it_is_finished_by_itself_a_day_after_the_last_older_server(fixture: Fix
     assert!(!finish(&fixture).await, "it was prepared just now");
     let_a_day_pass(&fixture).await;
     fixture.store.health().await.expect("writes");
-    // Back to the first release, and on again.
+    // Roll back to the first release, then upgrade again.
     fixture.store.close().await;
     probe_by_released(&fixture).await;
     let fixture = fixture.restarted().await;
     fixture.store.health().await.expect("writes");
-    assert!(!finish(&fixture).await, "an older server was there");
+    assert!(!finish(&fixture).await, "an older server ran recently");
     let_a_day_pass(&fixture).await;
     assert!(finish(&fixture).await);
 }
@@ -176,7 +176,8 @@ async fn what_a_newer_release_has_prepared_is_left_alone(fixture: Fixture) {
             newest
         }
     );
-    // What is known here can be finished; the rest is the newer one's.
+    // This release finishes the migrations that it supports, and leaves the rest to the newer
+    // release.
     let finished = fixture
         .store
         .finish_schema(Finish::Now)
