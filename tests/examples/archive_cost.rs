@@ -52,7 +52,9 @@ async fn main() {
     }
     let made = Path::new(&folder).join("meerkat.db");
     if made.exists() {
-        let store = Sqlite::open(Options::new(made)).await.expect("failed to open the store");
+        let store = Sqlite::open(Options::new(made))
+            .await
+            .expect("failed to open the store");
         pages(&store, messages, (MessageId(0), MessageId(messages))).await;
         return store.close().await;
     }
@@ -95,7 +97,10 @@ async fn in_postgres(url: &str, messages: u64) {
         }
     };
     let size = sqlx::query_scalar("SELECT pg_database_size(current_database()) >> 20");
-    let size: i64 = size.fetch_one(&mut connection).await.expect("failed to read the size");
+    let size: i64 = size
+        .fetch_one(&mut connection)
+        .await
+        .expect("failed to read the size");
     println!("the database has {size} MiB");
     pages(&store, messages, ids).await;
     store.close().await;

@@ -47,9 +47,11 @@ async fn main() {
         (
             "PostgreSQL",
             Arc::new(
-                Postgres::open(meerkat_backends::postgres::Options::new(&url).expect("invalid URL"))
-                    .await
-                    .expect("failed to open PostgreSQL"),
+                Postgres::open(
+                    meerkat_backends::postgres::Options::new(&url).expect("invalid URL"),
+                )
+                .await
+                .expect("failed to open PostgreSQL"),
             ),
             database.pid(),
         ),
@@ -240,7 +242,14 @@ async fn shared(store: Arc<dyn Store>, contacts: u64, reads: u64) {
     let nobody = async |accounts: &Accounts, read: u64| {
         let jid =
             BareJid::parse(&format!("nobody{}@localhost", read % ACCOUNTS)).expect("invalid JID");
-        assert!(accounts.find(&jid).get().await.expect("read failed").is_none());
+        assert!(
+            accounts
+                .find(&jid)
+                .get()
+                .await
+                .expect("read failed")
+                .is_none()
+        );
     };
     measure("nobody, database alone", service, reads, async |read| {
         nobody(&alone, read).await

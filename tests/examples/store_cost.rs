@@ -114,7 +114,10 @@ async fn senders(folder: &str, messages: u64) {
             for number in 0..messages / SENDERS {
                 let draft = draft(sender * 1000 + number);
                 let owner = draft.owners[0].account;
-                let ids: Vec<MessageId> = store.save(vec![draft]).await.expect("failed to save a message");
+                let ids: Vec<MessageId> = store
+                    .save(vec![draft])
+                    .await
+                    .expect("failed to save a message");
                 store.acknowledged(owner, ids[0]);
             }
         });

@@ -41,7 +41,10 @@ impl Response {
 /// Serves until the process ends, and returns "http://127.0.0.1:PORT".
 pub fn serve(answer: impl Fn(&Request) -> Response + Send + Sync + 'static) -> String {
     let listener = TcpListener::bind("127.0.0.1:0").expect("failed to bind a port");
-    let url = format!("http://{}", listener.local_addr().expect("the listener is bound"));
+    let url = format!(
+        "http://{}",
+        listener.local_addr().expect("the listener is bound")
+    );
     let answer = Arc::new(answer);
     std::thread::spawn(move || {
         for stream in listener.incoming().flatten() {

@@ -198,7 +198,9 @@ impl KafkaServer {
         let mut places = TopicPartitionList::new();
         for partition in 0..PARTITIONS {
             let ask = || consumer.fetch_watermarks(topic, partition, Duration::from_secs(30));
-            let (_, end) = ask().or_else(|_| ask()).expect("failed to fetch watermarks");
+            let (_, end) = ask()
+                .or_else(|_| ask())
+                .expect("failed to fetch watermarks");
             if end > 0 {
                 ends.insert(partition, end);
                 places
@@ -206,7 +208,9 @@ impl KafkaServer {
                     .expect("failed to set the partition offset");
             }
         }
-        consumer.assign(&places).expect("failed to assign partitions");
+        consumer
+            .assign(&places)
+            .expect("failed to assign partitions");
         let mut found: BTreeMap<i32, Vec<Consumed>> = BTreeMap::new();
         let until = Instant::now() + Duration::from_secs(60);
         while !ends.is_empty() {
@@ -249,12 +253,17 @@ fn certificate(folder: &Path, address: &str) -> String {
         &mut authority,
     );
     authority.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
-    let authority = CertifiedIssuer::self_signed(authority, KeyPair::generate().expect("failed to generate a key"))
-        .expect("failed to sign the CA certificate");
+    let authority = CertifiedIssuer::self_signed(
+        authority,
+        KeyPair::generate().expect("failed to generate a key"),
+    )
+    .expect("failed to sign the CA certificate");
     std::fs::write(folder.join("authority.pem"), authority.pem()).expect("failed to write the CA");
     let key = KeyPair::generate().expect("failed to generate a key");
     let mut leaf = CertificateParams::new(vec![address.to_owned()]).expect("invalid name");
     named("Kafka", &mut leaf);
-    let leaf = leaf.signed_by(&key, &authority).expect("failed to sign the certificate");
+    let leaf = leaf
+        .signed_by(&key, &authority)
+        .expect("failed to sign the certificate");
     format!("{}{}", key.serialize_pem(), leaf.pem())
 }

@@ -48,8 +48,8 @@ fn parse_range(text: &str) -> RangeInclusive<u16> {
 /// The reservation is an abstract Unix socket. Like the port, its name is unique in the network namespace, for all users.
 /// The kernel releases it however the process ends.
 fn reserve(port: u16) -> bool {
-    let name =
-        SocketAddr::from_abstract_name(format!("meerkat-tests/port/{port}")).expect("socket name too long");
+    let name = SocketAddr::from_abstract_name(format!("meerkat-tests/port/{port}"))
+        .expect("socket name too long");
     match UnixDatagram::bind_addr(&name) {
         Ok(reservation) => {
             let _open_until_exit = reservation.into_raw_fd();

@@ -294,7 +294,10 @@ impl PostgresServer {
             .execute(&mut connection)
             .await
             .expect("failed to execute SQL");
-        connection.close().await.expect("failed to close the connection");
+        connection
+            .close()
+            .await
+            .expect("failed to close the connection");
     }
 }
 
@@ -426,14 +429,19 @@ pub(crate) fn keeper() -> Command {
 pub(crate) fn certificate(folder: &Path, address: &str) -> (String, String) {
     let mut authority = CertificateParams::default();
     authority.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
-    let authority = CertifiedIssuer::self_signed(authority, KeyPair::generate().expect("failed to generate a key"))
-        .expect("failed to sign the CA certificate");
+    let authority = CertifiedIssuer::self_signed(
+        authority,
+        KeyPair::generate().expect("failed to generate a key"),
+    )
+    .expect("failed to sign the CA certificate");
     std::fs::write(folder.join("authority.pem"), authority.pem()).expect("failed to write the CA");
     let key = KeyPair::generate().expect("failed to generate a key");
     let names = vec![address.to_owned(), "localhost".to_owned()];
     let mut leaf = CertificateParams::new(names).expect("invalid names");
     // OpenSSL treats a certificate with the same name as its CA as self-signed.
     leaf.distinguished_name.push(DnType::CommonName, address);
-    let leaf = leaf.signed_by(&key, &authority).expect("failed to sign the certificate");
+    let leaf = leaf
+        .signed_by(&key, &authority)
+        .expect("failed to sign the certificate");
     (leaf.pem(), key.serialize_pem())
 }

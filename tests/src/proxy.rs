@@ -76,8 +76,11 @@ struct Armed {
 
 impl Proxy {
     pub fn start(target: u16) -> Proxy {
-        let listener = std::net::TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).expect("failed to bind a port");
-        listener.set_nonblocking(true).expect("failed to set non-blocking mode");
+        let listener =
+            std::net::TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).expect("failed to bind a port");
+        listener
+            .set_nonblocking(true)
+            .expect("failed to set non-blocking mode");
         let port = listener.local_addr().expect("the listener is bound").port();
         let shared = Arc::new(Shared {
             route: watch::Sender::new(Route::To(target)),

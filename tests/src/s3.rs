@@ -36,7 +36,9 @@ impl S3Server {
     pub fn shared() -> &'static S3Server {
         static SHARED: LazyLock<S3Server> = LazyLock::new(|| match shared::service("S3") {
             Some(place) => {
-                let (port, folder) = place.split_once(' ').expect("expected a port and a directory");
+                let (port, folder) = place
+                    .split_once(' ')
+                    .expect("expected a port and a directory");
                 S3Server {
                     port: port.parse().expect("invalid port"),
                     over_tls: false,
@@ -136,7 +138,8 @@ impl S3Server {
             // The name must match the server's certificate.
             Some(_) => format!("bucket{}", self.buckets.fetch_add(1, Ordering::Relaxed)),
         };
-        std::fs::create_dir(self.folder.join("data").join(&name)).expect("failed to create the bucket");
+        std::fs::create_dir(self.folder.join("data").join(&name))
+            .expect("failed to create the bucket");
         name
     }
 
@@ -240,8 +243,11 @@ fn certify(folder: &Path) {
     authority
         .distinguished_name
         .push(DnType::CommonName, "The tests' authority");
-    let authority = CertifiedIssuer::self_signed(authority, KeyPair::generate().expect("failed to generate a key"))
-        .expect("failed to sign the CA certificate");
+    let authority = CertifiedIssuer::self_signed(
+        authority,
+        KeyPair::generate().expect("failed to generate a key"),
+    )
+    .expect("failed to sign the CA certificate");
     let key = KeyPair::generate().expect("failed to generate a key");
     // List each name, because clients reject a wildcard as broad as `*.localhost`.
     let mut names = vec!["127.0.0.1".to_owned(), "localhost".to_owned()];
@@ -250,7 +256,9 @@ fn certify(folder: &Path) {
         .expect("invalid names")
         .signed_by(&key, &authority)
         .expect("failed to sign the certificate");
-    let write = |name: &str, text: String| std::fs::write(folder.join(name), text).expect("failed to write a PEM file");
+    let write = |name: &str, text: String| {
+        std::fs::write(folder.join(name), text).expect("failed to write a PEM file")
+    };
     write("authority.pem", authority.pem());
     write("certificate.pem", leaf.pem());
     write("key.pem", key.serialize_pem());

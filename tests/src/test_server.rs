@@ -39,7 +39,8 @@ pub struct TestServer {
 impl TestServer {
     pub async fn new(mut config: Config, nodes: usize) -> Result<TestServer, String> {
         config.auth.plain_without_tls = true;
-        let folder = TempDir::new().map_err(|e| format!("failed to create the data directory: {e}"))?;
+        let folder =
+            TempDir::new().map_err(|e| format!("failed to create the data directory: {e}"))?;
         let (store, clock) = (Arc::new(Memory::new()), Clock::runtime());
         let connections = AtomicUsize::new(0);
         let mut server = TestServer {

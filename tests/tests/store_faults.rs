@@ -85,10 +85,7 @@ fn hear(said: &mut Said, line: &str, newest: u64) {
     match (kind, words.next()) {
         (Some("saved"), _) => {
             for id in ids {
-                assert!(
-                    id > newest && said.saved.insert(id),
-                    "{id} was reused"
-                );
+                assert!(id > newest && said.saved.insert(id), "{id} was reused");
             }
         }
         (Some("taking"), _) => said.taking.extend(ids),

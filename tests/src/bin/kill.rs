@@ -289,7 +289,9 @@ async fn note(book: &Book, stanza: &Stanza, last: &mut Option<u64>) {
     if let Some(before) = book.arrived.lock().await.insert(number, id.clone())
         && before != id
     {
-        faults.push(format!("{number} was redelivered with a different stanza-id"));
+        faults.push(format!(
+            "{number} was redelivered with a different stanza-id"
+        ));
     }
 }
 
@@ -297,11 +299,19 @@ async fn make_accounts(folder: &Path, database: Option<&str>) {
     let store: Box<dyn Store> = match database {
         Some(url) => {
             let options = postgres::Options::new(url).expect("invalid URL");
-            Box::new(Postgres::open(options).await.expect("failed to open the database"))
+            Box::new(
+                Postgres::open(options)
+                    .await
+                    .expect("failed to open the database"),
+            )
         }
         None => {
             let options = sqlite::Options::new(folder.join("meerkat.db"));
-            Box::new(Sqlite::open(options).await.expect("failed to open the database"))
+            Box::new(
+                Sqlite::open(options)
+                    .await
+                    .expect("failed to open the database"),
+            )
         }
     };
     for name in (0..PAIRS).flat_map(|pair| [format!("sender{pair}"), format!("receiver{pair}")]) {
@@ -314,7 +324,10 @@ async fn make_accounts(folder: &Path, database: Option<&str>) {
             time: 1,
             roster_epoch: 1,
         };
-        store.write(write).await.expect("failed to create an account");
+        store
+            .write(write)
+            .await
+            .expect("failed to create an account");
     }
     store.close().await;
 }
@@ -347,7 +360,10 @@ async fn start(binary: &str, config: &Path, port: u16) -> Child {
         let Err(error) = TcpStream::connect(("127.0.0.1", port)).await else {
             return child;
         };
-        let has_ended = child.try_wait().expect("failed to poll the server").is_some();
+        let has_ended = child
+            .try_wait()
+            .expect("failed to poll the server")
+            .is_some();
         if has_ended || began.elapsed() > PATIENCE {
             // Otherwise the server would outlive this program.
             let _ = child.kill();

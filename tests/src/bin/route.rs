@@ -25,7 +25,9 @@ async fn main() {
     // With MAM enabled, every message would be saved before delivery.
     config.modules.mam.enabled = false;
     config.limits.bytes_per_second = Limit::None;
-    let test_server = TestServer::new(config, 1).await.expect("failed to start the server");
+    let test_server = TestServer::new(config, 1)
+        .await
+        .expect("failed to start the server");
     let romeo = login(&test_server, "romeo").await;
     let juliet = login(&test_server, "juliet").await;
     let body = "x".repeat(300);
@@ -81,7 +83,9 @@ async fn send(client: &MemorySocket, text: &str) {
     while !bytes.is_empty() {
         match client.try_write(bytes) {
             Ok(taken) => bytes = &bytes[taken..],
-            Err(e) if e.kind() == ErrorKind::WouldBlock => client.writable().await.expect("socket error"),
+            Err(e) if e.kind() == ErrorKind::WouldBlock => {
+                client.writable().await.expect("socket error")
+            }
             Err(e) => panic!("{e}"),
         }
     }
@@ -93,9 +97,14 @@ async fn until(client: &MemorySocket, mark: &str, times: usize) {
     let mut buffer = vec![0; 16 * 1024];
     while memchr::memmem::find_iter(&heard, mark.as_bytes()).count() < times {
         match client.try_read(&mut buffer) {
-            Ok(0) => panic!("the server closed the connection: {}", String::from_utf8_lossy(&heard)),
+            Ok(0) => panic!(
+                "the server closed the connection: {}",
+                String::from_utf8_lossy(&heard)
+            ),
             Ok(read) => heard.extend_from_slice(&buffer[..read]),
-            Err(e) if e.kind() == ErrorKind::WouldBlock => client.readable().await.expect("socket error"),
+            Err(e) if e.kind() == ErrorKind::WouldBlock => {
+                client.readable().await.expect("socket error")
+            }
             Err(e) => panic!("{e}"),
         }
     }

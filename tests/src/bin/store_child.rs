@@ -48,9 +48,15 @@ async fn main() {
 /// creating accounts.
 async fn run(store: Arc<Sqlite>) {
     let jid = BareJid::parse("romeo@example.com").expect("invalid JID");
-    let romeo = match store.account(&jid).await.expect("failed to look up the account") {
+    let romeo = match store
+        .account(&jid)
+        .await
+        .expect("failed to look up the account")
+    {
         Some(account) => account.number,
-        None => create(&store, jid).await.expect("failed to create an account"),
+        None => create(&store, jid)
+            .await
+            .expect("failed to create an account"),
     };
     tokio::join!(
         save_and_take(&store, romeo),
@@ -108,7 +114,9 @@ async fn create_many(store: &Sqlite) {
     for number in 0u64.. {
         let jid =
             BareJid::parse(&format!("user{process}-{number}@example.com")).expect("invalid JID");
-        create(store, jid.clone()).await.expect("failed to create an account");
+        create(store, jid.clone())
+            .await
+            .expect("failed to create an account");
         say(&format!("created {jid}"));
     }
 }
@@ -128,7 +136,10 @@ async fn talk(store: &Sqlite) {
                     .map(|number| format!("account {}", number.0))
             }
             ["save", owner, count, bytes] => {
-                let (owner, body) = (account(owner), "x".repeat(bytes.parse().expect("invalid size")));
+                let (owner, body) = (
+                    account(owner),
+                    "x".repeat(bytes.parse().expect("invalid size")),
+                );
                 let count: u64 = count.parse().expect("invalid count");
                 let saved = store
                     .save((0..count).map(|_| draft(owner, &body)).collect())

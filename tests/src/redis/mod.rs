@@ -71,7 +71,10 @@ impl RedisServer {
             sentinel_file: None,
             bus_port: None,
             database: 0,
-            folder: authority.parent().expect("the CA path has no parent").to_owned(),
+            folder: authority
+                .parent()
+                .expect("the CA path has no parent")
+                .to_owned(),
             own_folder: None,
             process: Mutex::new(None),
         };
@@ -95,7 +98,8 @@ impl RedisServer {
         );
         let folder = TempDir::new().expect("failed to create a directory");
         let (certificate, key) = certificate(folder.path(), ADDRESS);
-        std::fs::write(folder.path().join("certificate.pem"), certificate).expect("failed to write the certificate");
+        std::fs::write(folder.path().join("certificate.pem"), certificate)
+            .expect("failed to write the certificate");
         std::fs::write(folder.path().join("key.pem"), key).expect("failed to write the key");
         RedisServer {
             port: free_port(),
@@ -167,8 +171,7 @@ impl RedisServer {
             .read_line(&mut line)
             .expect("failed to read the process ID");
         let id = line.trim().parse().expect("invalid process ID");
-        *self.process.lock().expect("lock poisoned") =
-            Some(Process { keeper, input, id });
+        *self.process.lock().expect("lock poisoned") = Some(Process { keeper, input, id });
         let began = Instant::now();
         while self.ask(&["PING"]) != "PONG" {
             assert!(
@@ -226,7 +229,11 @@ impl RedisServer {
 
     /// Runs a command with `redis-cli` and returns its output.
     pub fn ask(&self, words: &[&str]) -> String {
-        let output = self.cli().args(words).output().expect("failed to run redis-cli");
+        let output = self
+            .cli()
+            .args(words)
+            .output()
+            .expect("failed to run redis-cli");
         String::from_utf8_lossy(&output.stdout).trim().to_owned()
     }
 

@@ -69,7 +69,8 @@ impl RedisServer {
         assert_ne!(self.kind, Kind::Copying);
         let sibling = RedisServer::stopped(self.kind, false);
         for file in ["authority.pem", "certificate.pem", "key.pem"] {
-            std::fs::copy(self.folder.join(file), sibling.folder.join(file)).expect("failed to copy a PEM file");
+            std::fs::copy(self.folder.join(file), sibling.folder.join(file))
+                .expect("failed to copy a PEM file");
         }
         sibling
     }

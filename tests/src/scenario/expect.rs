@@ -275,9 +275,7 @@ impl Run {
                 continue;
             }
             if let Some(heard) = self.next_but_requests(&name).await? {
-                return Err(format!(
-                    "{name} received unexpected input:\n{heard}"
-                ));
+                return Err(format!("{name} received unexpected input:\n{heard}"));
             }
         }
         Ok(())

@@ -218,7 +218,8 @@ mod tests {
         "# It is so. RFC 6121 section 1\ncast: romeo/orchard, nurse = juliet/chamber\n";
 
     fn error(body: &str) -> (usize, String) {
-        let failure = parse(&format!("{HEAD}{body}"), "a.scenario").expect_err("parsing should fail");
+        let failure =
+            parse(&format!("{HEAD}{body}"), "a.scenario").expect_err("parsing should fail");
         (failure.line, failure.reason)
     }
 
@@ -274,8 +275,8 @@ mod tests {
             error("romeo connects\n").1,
             "the scenario has no expectation, so it cannot fail"
         );
-        let unsourced =
-            parse("cast: romeo\nromeo receives nothing\n", "a.scenario").expect_err("parsing should fail");
+        let unsourced = parse("cast: romeo\nromeo receives nothing\n", "a.scenario")
+            .expect_err("parsing should fail");
         assert!(unsourced.reason.contains("RFC or XEP section"));
     }
 }

@@ -98,7 +98,9 @@ fn value(expected: &str, found: Option<&str>, what: &str, known: &mut Known) -> 
         Wanted::Other(_) => Ok(()),
         Wanted::Date => match is_date(found) {
             true => Ok(()),
-            false => Err(format!("{what} is '{found}', which is not an XEP-0082 date")),
+            false => Err(format!(
+                "{what} is '{found}', which is not an XEP-0082 date"
+            )),
         },
         Wanted::Exactly(expected) if expected == found => Ok(()),
         Wanted::Exactly(expected) => Err(format!("{what} is '{found}', not '{expected}'")),

@@ -29,7 +29,12 @@ impl Run {
                 {
                     created |= statuses(&node).any(|code| code == "201");
                 }
-                other => return Err(unexpected("occupant presence or the subject", other.as_ref())),
+                other => {
+                    return Err(unexpected(
+                        "occupant presence or the subject",
+                        other.as_ref(),
+                    ));
+                }
             }
         }
         if created {

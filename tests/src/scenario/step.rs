@@ -147,7 +147,10 @@ pub enum OnServer {
 pub fn step(line: &str, block: Option<Block>) -> Result<Step, String> {
     let line = line.trim_end_matches(':').trim_end();
     let mut block = block;
-    let step = match line.split_once(' ').ok_or("expected a subject and an action")? {
+    let step = match line
+        .split_once(' ')
+        .ok_or("expected a subject and an action")?
+    {
         ("time", rest) => {
             let time = rest
                 .strip_prefix("passes:")
@@ -162,10 +165,7 @@ pub fn step(line: &str, block: Option<Block>) -> Result<Step, String> {
         _ => people(line, &mut block)?,
     };
     match block {
-        Some(block) => Err(format!(
-            "unexpected indented text at line {}",
-            block.line
-        )),
+        Some(block) => Err(format!("unexpected indented text at line {}", block.line)),
         None => Ok(step),
     }
 }
@@ -196,7 +196,9 @@ fn subjects(line: &str) -> Result<(Vec<String>, String), String> {
     let mut who = Vec::new();
     let mut rest = line;
     loop {
-        let (name, behind) = rest.split_once(' ').ok_or("expected a subject and an action")?;
+        let (name, behind) = rest
+            .split_once(' ')
+            .ok_or("expected a subject and an action")?;
         let listed = name.strip_suffix(',');
         let owner = name.strip_suffix("'s");
         who.push(listed.or(owner).unwrap_or(name).to_owned());

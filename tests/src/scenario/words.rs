@@ -38,7 +38,8 @@ pub fn fill(text: &str, known: &Known) -> Result<String, String> {
             continue;
         }
         let end = rest.find('}').filter(|_| brace == "{");
-        let end = end.ok_or_else(|| format!("unmatched {brace} (double it for a literal brace)"))?;
+        let end =
+            end.ok_or_else(|| format!("unmatched {brace} (double it for a literal brace)"))?;
         filled.push_str(&word(&rest[..end], known)?);
         rest = &rest[end + 1..];
     }
@@ -115,8 +116,11 @@ pub fn unescape(text: &str) -> Result<Vec<u8>, String> {
                 let code = u32::from_str_radix(digits, 16)
                     .ok()
                     .and_then(char::from_u32);
-                bytes
-                    .extend_from_slice(code.ok_or("\\u requires a valid character")?.to_string().as_bytes());
+                bytes.extend_from_slice(
+                    code.ok_or("\\u requires a valid character")?
+                        .to_string()
+                        .as_bytes(),
+                );
                 rest = behind;
             }
             other => return Err(format!("unknown escape \\{other}")),

@@ -28,7 +28,8 @@ fn commands(word: &str) -> String {
 /// Creates a directory that the database's system user can write to.
 fn folder() -> TempDir {
     let folder = TempDir::new().expect("a directory");
-    std::fs::set_permissions(folder.path(), PermissionsExt::from_mode(0o777)).expect("our directory");
+    std::fs::set_permissions(folder.path(), PermissionsExt::from_mode(0o777))
+        .expect("our directory");
     folder
 }
 

@@ -219,7 +219,11 @@ fn node_with_joining_disabled_accepts_nodes_that_join_it() {
     let mut third = Server::absent();
     crowd.run(&mut third, 2, &[("JOIN_CLUSTER", "false")]);
     third.started();
-    assert!(third.log().contains("runs outside that cluster"), "{}", third.log());
+    assert!(
+        third.log().contains("runs outside that cluster"),
+        "{}",
+        third.log()
+    );
     assert_eq!(up(&first).len(), 2);
 
     second.ctl(&["cluster", "leave"]).done();

@@ -171,10 +171,7 @@ fn node_removal_requires_a_quorum() {
     let said = servers[0]
         .ctl(&["cluster", "remove", "--force", &Crowd::name(2)])
         .refused();
-    assert!(
-        said.starts_with("the cluster has no quorum"),
-        "{said}"
-    );
+    assert!(said.starts_with("the cluster has no quorum"), "{said}");
     for number in [1, 2] {
         crowd.run(&mut servers[usize::from(number)], number, &[]);
     }

@@ -221,10 +221,7 @@ fn bootstrap_recreates_the_cluster_after_most_disks_are_lost() {
     let said = servers[0]
         .ctl(&["cluster", "bootstrap", "--force"])
         .refused();
-    assert!(
-        said.starts_with("the cluster has quorum and "),
-        "{said}"
-    );
+    assert!(said.starts_with("the cluster has quorum and "), "{said}");
     drop(romeo);
 
     let (left, lost) = servers.split_at_mut(1);
@@ -240,7 +237,10 @@ fn bootstrap_recreates_the_cluster_after_most_disks_are_lost() {
         "{said}"
     );
     let said = left.ctl(&["cluster", "bootstrap", "--force"]).done();
-    assert!(said.contains("is restarting to re-create the cluster as its only member"), "{said}");
+    assert!(
+        said.contains("is restarting to re-create the cluster as its only member"),
+        "{said}"
+    );
     until(left, |server| {
         server
             .log()
@@ -268,7 +268,10 @@ fn bootstrap_recreates_the_cluster_after_most_disks_are_lost() {
     let said = bootstrap_stopped(&crowd, left, 0, &[]).refused();
     assert!(said.contains("--force"), "{said}");
     let said = bootstrap_stopped(&crowd, left, 0, &["--force"]).done();
-    assert!(said.contains("has re-created the cluster as its only member"), "{said}");
+    assert!(
+        said.contains("has re-created the cluster as its only member"),
+        "{said}"
+    );
     crowd.run(left, 0, &[]);
     left.started();
     assert_eq!(up(left).len(), 1);

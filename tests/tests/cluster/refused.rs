@@ -54,7 +54,10 @@ fn with_sqlite_the_primary_runs_alone_and_cannot_be_joined() {
     let said = primary
         .ctl(&["join_cluster", "-f", "meerkat@elsewhere"])
         .refused();
-    assert!(said.contains("each node would keep its own accounts"), "{said}");
+    assert!(
+        said.contains("each node would keep its own accounts"),
+        "{said}"
+    );
     primary.started();
     let mut other = Server::absent();
     crowd.run(&mut other, 1, &sqlite);

@@ -100,7 +100,9 @@ fn a_trace_outlives_an_outage_of_the_collector_and_a_restart() {
     collector.answer_with(StatusCode::SERVICE_UNAVAILABLE);
     send(&server, "first");
     until(&server, |server| {
-        server.log().contains("failed to export spans to tracing.endpoint")
+        server
+            .log()
+            .contains("failed to export spans to tracing.endpoint")
     });
     collector.answer_with(StatusCode::OK);
     collector.expect("first", &["route message on one", "  save on one"]);

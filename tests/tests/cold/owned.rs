@@ -63,10 +63,7 @@ async fn a_removed_account_leaves_no_entry_in_any_file() {
         assert!(entries.iter().all(|entry| !said(entry, "only of Romeo")));
         let (objects, known) = fixture.objects().await;
         assert_eq!(objects, known);
-        assert!(
-            objects.is_disjoint(&old),
-            "the old files still exist"
-        );
+        assert!(objects.is_disjoint(&old), "the old files still exist");
         assert_eq!(
             all(
                 &*fixture.cold,

@@ -34,7 +34,10 @@ static SCHEMA: LazyLock<jsonschema::Validator> = LazyLock::new(|| {
 /// lot for a small machine, but they are mostly idle.
 pub async fn turn() -> tokio::sync::SemaphorePermit<'static> {
     static TURNS: tokio::sync::Semaphore = tokio::sync::Semaphore::const_new(2);
-    TURNS.acquire().await.expect("the semaphore is never closed")
+    TURNS
+        .acquire()
+        .await
+        .expect("the semaphore is never closed")
 }
 
 /// Creates all topics.

@@ -52,7 +52,9 @@ fn says_where(server: &Server, kafka: &KafkaServer) {
         assert!(trouble.contains(part), "{part} is not in {trouble}");
     }
     until(server, "logged", |_| {
-        server.log().contains("event stream unavailable; events are queued in the outbox")
+        server
+            .log()
+            .contains("event stream unavailable; events are queued in the outbox")
     });
 }
 
@@ -164,10 +166,7 @@ async fn wait_policy_rejects_messages_and_loses_no_events() {
         .iter()
         .map(|(_, event)| number(&body(event)))
         .collect();
-    assert_eq!(
-        found, saved,
-        "exactly the saved messages are published"
-    );
+    assert_eq!(found, saved, "exactly the saved messages are published");
 }
 
 /// An account's events from before its deletion are still published, and then leave the outbox.

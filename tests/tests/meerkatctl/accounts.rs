@@ -97,7 +97,10 @@ fn account_is_created_changed_banned_and_removed() {
     );
     assert_eq!(check("wherefore").refused(), gone);
     let said = ctl(&["account", "checkUser", juliet[0], juliet[1]]);
-    assert_eq!(said.refused(), "The account juliet@localhost does not exist");
+    assert_eq!(
+        said.refused(),
+        "The account juliet@localhost does not exist"
+    );
 }
 
 #[test]

@@ -245,11 +245,20 @@ fn export_contains_all_data_of_an_account() {
         document
     );
     assert_eq!(
-        file.metadata().expect("the file exists").permissions().mode() & 0o777,
+        file.metadata()
+            .expect("the file exists")
+            .permissions()
+            .mode()
+            & 0o777,
         0o600
     );
     // An existing file is not overwritten.
-    assert!(server.ctl(&into).wrong_usage().contains("failed to create "));
+    assert!(
+        server
+            .ctl(&into)
+            .wrong_usage()
+            .contains("failed to create ")
+    );
 
     let nobody = server.folder().join("nobody.json");
     let nobody_name = nobody.to_str().expect("UTF-8");

@@ -104,7 +104,10 @@ fn restored_server_keeps_acknowledged_data_without_redelivery() {
         assert!(said.contains(part), "{part} is not in {said}");
     }
     assert!(
-        said.contains(&format!("The backup was written to {} in ", backup.display())),
+        said.contains(&format!(
+            "The backup was written to {} in ",
+            backup.display()
+        )),
         "{said}"
     );
     assert_eq!(
@@ -322,7 +325,10 @@ fn a_restore_is_refused_with_a_reason() {
         "{newer}"
     );
     for damaged in [changed(4096, &[0xff; 64]), changed(0, b"hello")] {
-        assert!(damaged.contains("is damaged, or is not a backup"), "{damaged}");
+        assert!(
+            damaged.contains("is damaged, or is not a backup"),
+            "{damaged}"
+        );
     }
     fs::write(&file, &whole[..whole.len() / 2]).expect("written");
     let cut = restore(&empty, &backup).refused();

@@ -80,7 +80,11 @@ impl Client {
             }
             let mut buffer = [0; 4096];
             let read = self.stream.read(&mut buffer).expect("something to read");
-            assert_ne!(read, 0, "the stream ended with {:?}, without {what}", self.heard);
+            assert_ne!(
+                read, 0,
+                "the stream ended with {:?}, without {what}",
+                self.heard
+            );
             self.heard
                 .push_str(std::str::from_utf8(&buffer[..read]).expect("UTF-8"));
         }

@@ -162,8 +162,7 @@ fn cold_messages_stay_readable_after_the_setting_is_removed() {
 #[test]
 fn cold_commands_report_a_missing_cold_archive() {
     let server = Server::start();
-    let unset =
-        "there is no cold archive: modules.mam.cold.store is not set, or the main store does not support one";
+    let unset = "there is no cold archive: modules.mam.cold.store is not set, or the main store does not support one";
     assert_eq!(
         server
             .ctl(&["mam", "cold", "move", "--before", "2100-01-01"])

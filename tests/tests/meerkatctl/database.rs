@@ -86,7 +86,11 @@ fn an_upgrade_is_reported_and_finished_while_the_server_runs() {
     let runtime = tokio::runtime::Runtime::new().expect("a runtime");
     runtime.block_on(async {
         let file = SqliteConnectOptions::new().filename(server.data().join("meerkat.db"));
-        let mut file = file.create_if_missing(true).connect().await.expect("the file is created");
+        let mut file = file
+            .create_if_missing(true)
+            .connect()
+            .await
+            .expect("the file is created");
         sqlx::raw_sql(AssertSqlSafe(released::sqlite()))
             .execute(&mut file)
             .await

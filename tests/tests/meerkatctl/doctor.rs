@@ -157,7 +157,11 @@ fn healthy_deployment_passes() {
         "dns example.test",
         &format!("ok clients are sent to xmpp.example.test:{starttls} (127.0.0.1, ::1)"),
     );
-    expect(&report, "certificate example.test", "good.crt covers this domain");
+    expect(
+        &report,
+        "certificate example.test",
+        "good.crt covers this domain",
+    );
     expect(
         &report,
         &format!("c2s [::]:{starttls}"),
@@ -176,11 +180,7 @@ fn healthy_deployment_passes() {
         "configuration",
         "ok no file (using the defaults): valid, and in use by the server",
     );
-    expect(
-        &report,
-        "credentials",
-        "ok no default password is used",
-    );
+    expect(&report, "credentials", "ok no default password is used");
     expect(
         &report,
         &format!("c2s [::]:{starttls}"),
@@ -338,11 +338,7 @@ fn misconfigured_deployment_reports_every_problem() {
         "dns absent.test",
         "failed clients cannot find this domain: it has no SRV record and no address",
     );
-    expect(
-        &report,
-        "certificate",
-        "expired.crt (denied.test) expired",
-    );
+    expect(&report, "certificate", "expired.crt (denied.test) expired");
     expect(&report, "certificate", "failed tls.certificates[1].key: ");
     expect(
         &report,
@@ -390,11 +386,7 @@ fn misconfigured_deployment_reports_every_problem() {
         &[("MEERKAT__GENERAL__ENVIRONMENT", "development")],
         &["--config", config],
     );
-    assert!(
-        !allowed.out.contains("has a well-known"),
-        "{}",
-        allowed.out
-    );
+    assert!(!allowed.out.contains("has a well-known"), "{}", allowed.out);
 }
 
 /// `meerkat --check` rejects a well-known password, except in development or for a loopback

@@ -188,7 +188,10 @@ fn a_domain_without_an_address_has_dead_urls() {
         expect(
             &report,
             check,
-            &format!("failed https://example.test:{} is unreachable", deployment.https),
+            &format!(
+                "failed https://example.test:{} is unreachable",
+                deployment.https
+            ),
         );
         expect_advice(&report, check, &advice);
     }
@@ -231,7 +234,11 @@ fn a_domain_without_an_address_has_dead_urls() {
         "dns example.test",
         &format!("add to the zone: {record}"),
     );
-    expect(&report, "administrator", "warning no administrator is configured");
+    expect(
+        &report,
+        "administrator",
+        "warning no administrator is configured",
+    );
 }
 
 #[test]
@@ -285,7 +292,11 @@ fn localhost_has_no_failure() {
         "web client localhost",
         "warning the web client's files are not installed",
     );
-    expect(&report, "administrator", "ok no administrator is configured");
+    expect(
+        &report,
+        "administrator",
+        "ok no administrator is configured",
+    );
 }
 
 #[test]

@@ -229,7 +229,10 @@ fn mechanisms_without_credentials_are_reported() {
     let names = "username;server_host;password;serverkey;salt;iterationcount\n";
     let row = |name| format!("{names}{name};localhost;{stored_key};{server_key};{salt};4096\n");
     let said = server.ctl_with_input(&["account", "importUsers"], &row("romeo"));
-    assert_eq!((said.code, said.out.as_str()), (0, "1 account was created\n"));
+    assert_eq!(
+        (said.code, said.out.as_str()),
+        (0, "1 account was created\n")
+    );
     let missing = "1 account has no credentials for SCRAM-SHA-256, which the domain offers: see auth.mechanisms\n\
                    1 account has no credentials for SCRAM-SHA-512, which the domain offers: see auth.mechanisms\n";
     assert_eq!(said.error, missing);

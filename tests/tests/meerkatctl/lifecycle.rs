@@ -134,8 +134,13 @@ fn sigterm_stops_the_server() {
 #[test]
 fn control_socket_is_accessible_only_to_its_owner() {
     let server = Server::start();
-    let mode =
-        |path: &std::path::Path| path.metadata().expect("the path exists").permissions().mode() & 0o777;
+    let mode = |path: &std::path::Path| {
+        path.metadata()
+            .expect("the path exists")
+            .permissions()
+            .mode()
+            & 0o777
+    };
     assert_eq!(mode(&server.socket()), 0o600);
     assert_eq!(mode(&server.data()), 0o700);
 }

@@ -14,8 +14,8 @@ use crate::server::Server;
 /// salt and iteration count, although RFC 5802 section 5.1 requires clients to ignore them.
 fn log_in(server: &Server, domain: &str) -> Result<(), String> {
     let mut client = Client::connected(server.client_port(), domain);
-    let mut scram = Scram::<Sha256>::new("tybalt", "secret", ChannelBinding::None)
-        .expect("a random nonce");
+    let mut scram =
+        Scram::<Sha256>::new("tybalt", "secret", ChannelBinding::None).expect("a random nonce");
     let first = BASE64.encode(scram.initial());
     client.send(&format!(
         "<auth xmlns='urn:ietf:params:xml:ns:xmpp-sasl' mechanism='SCRAM-SHA-256'>{first}</auth>"

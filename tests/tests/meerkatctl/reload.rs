@@ -132,7 +132,10 @@ fn sighup_reloads_and_logs_like_the_reload_command() {
     server.file("meerkat.toml", "nonsense\n");
     server.signal("-HUP");
     for _ in 0..300 {
-        if server.log().contains("failed to reload the configuration: ") {
+        if server
+            .log()
+            .contains("failed to reload the configuration: ")
+        {
             return;
         }
         sleep(Duration::from_millis(100));

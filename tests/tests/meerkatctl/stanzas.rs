@@ -199,10 +199,7 @@ fn invalid_stanzas_and_jids_are_rejected() {
         "<presence/><presence/>",
         "<a/>",
     ] {
-        assert!(
-            stanza(bad).starts_with("invalid stanza: "),
-            "{bad}"
-        );
+        assert!(stanza(bad).starts_with("invalid stanza: "), "{bad}");
     }
     let large = format!(
         "<message from='localhost' to='juliet@localhost'><body>{}</body></message>",
@@ -270,10 +267,13 @@ fn a_client_answers_an_iq() {
     );
     for to in ["localhost", "juliet@localhost"] {
         assert!(
-            refused("localhost", to).starts_with("an IQ of type get or set must be addressed to a session"),
+            refused("localhost", to)
+                .starts_with("an IQ of type get or set must be addressed to a session"),
             "{to}"
         );
     }
     let in_the_name_of_a_session = refused("juliet@localhost/balcony", "juliet@localhost/balcony");
-    assert!(in_the_name_of_a_session.starts_with("the `from` of an IQ request must have no resource"));
+    assert!(
+        in_the_name_of_a_session.starts_with("the `from` of an IQ request must have no resource")
+    );
 }

@@ -103,7 +103,10 @@ async fn deadlocks_and_serialisation_failures() {
     let account = load.settle(&live).await;
     println!("{} serialisation failures, {} deadlocks", count.0, count.1);
     assert!(is_enough(count), "{count:?}");
-    assert_eq!(account.refused, 0, "every conflict should be retried: {account}");
+    assert_eq!(
+        account.refused, 0,
+        "every conflict should be retried: {account}"
+    );
 }
 
 /// Returns the numbers of provoked serialisation failures and of deadlocks.

@@ -94,7 +94,11 @@ async fn service_resumes_after_a_full_wal_disk() {
     let account = load.settle(&live).await;
     println!(
         "PostgreSQL itself {}",
-        if stopped { "had stopped" } else { "kept running" }
+        if stopped {
+            "had stopped"
+        } else {
+            "kept running"
+        }
     );
     assert!(account.refused > 10, "{account}");
 }

@@ -109,5 +109,9 @@ async fn creating_a_late_partition_does_not_block_saves() {
     server.execute("postgres", left).await;
     let empty = "DO $$ BEGIN ASSERT NOT EXISTS (SELECT FROM message_rest); END $$";
     server.execute("postgres", empty).await;
-    assert_eq!(make_months(&store).await, Ok(vec![]), "all partitions exist");
+    assert_eq!(
+        make_months(&store).await,
+        Ok(vec![]),
+        "all partitions exist"
+    );
 }

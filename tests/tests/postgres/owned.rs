@@ -77,10 +77,7 @@ async fn deleting_an_account_removes_its_data_from_every_table() {
             &format!("SELECT EXISTS (SELECT FROM {table})"),
         )
         .await;
-        assert!(
-            filled,
-            "{table} is empty, so its cleanup is not tested"
-        );
+        assert!(filled, "{table} is empty, so its cleanup is not tested");
     }
 
     store

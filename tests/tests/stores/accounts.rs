@@ -6,18 +6,18 @@ use xmpp_core::sasl::{ScramHash, ScramSecret};
 use crate::fixture::{Fixture, bare, secret};
 
 crate::on_every_store![
-    an_account_is_made_once,
-    secrets_are_one_for_each_hash,
-    keys_are_added_to_the_password_that_they_are_of,
-    numbers_are_never_given_again,
-    a_ban_has_a_reason_and_an_end,
+    duplicate_account_is_rejected,
+    one_credential_is_stored_per_hash,
+    credentials_are_swapped_only_if_the_password_is_unchanged,
+    account_numbers_are_never_reused,
+    ban_has_a_reason_and_can_be_lifted,
     accounts_are_listed_by_domain_in_pages,
     the_last_logout_is_remembered,
     a_shared_secret_is_the_first_one_proposed,
-    what_is_missing_is_refused,
+    writes_for_a_missing_account_are_rejected,
 ];
 
-async fn an_account_is_made_once(fixture: Fixture) {
+async fn duplicate_account_is_rejected(fixture: Fixture) {
     let romeo = bare("romeo@example.com");
     assert_eq!(fixture.store.account(&romeo).await, Ok(None));
     assert_eq!(fixture.store.secrets(&romeo).await, Ok(None));
@@ -58,7 +58,7 @@ async fn an_account_is_made_once(fixture: Fixture) {
     );
 }
 
-async fn secrets_are_one_for_each_hash(fixture: Fixture) {
+async fn one_credential_is_stored_per_hash(fixture: Fixture) {
     let romeo = bare("romeo@example.com");
     let all: Vec<_> = ScramHash::ALL.into_iter().map(secret).collect();
     let write = Write::CreateAccount {
@@ -100,7 +100,7 @@ async fn secrets_are_one_for_each_hash(fixture: Fixture) {
     );
 }
 
-async fn keys_are_added_to_the_password_that_they_are_of(fixture: Fixture) {
+async fn credentials_are_swapped_only_if_the_password_is_unchanged(fixture: Fixture) {
     let romeo = bare("romeo@example.com");
     let of = |hash, password| {
         ScramSecret::derive(hash, password, b"0123456789abcdef", 1).expect("a fair password")
@@ -147,7 +147,7 @@ async fn keys_are_added_to_the_password_that_they_are_of(fixture: Fixture) {
     assert_eq!(fixture.store.secrets(&romeo).await, kept(other));
 }
 
-async fn numbers_are_never_given_again(fixture: Fixture) {
+async fn account_numbers_are_never_reused(fixture: Fixture) {
     let first = fixture.create("romeo@example.com").await;
     fixture.remove("romeo@example.com").await;
     let fixture = fixture.restarted().await;
@@ -159,7 +159,7 @@ async fn numbers_are_never_given_again(fixture: Fixture) {
     assert!(second > first, "{second:?} is not greater than {first:?}");
 }
 
-async fn a_ban_has_a_reason_and_an_end(fixture: Fixture) {
+async fn ban_has_a_reason_and_can_be_lifted(fixture: Fixture) {
     let romeo = bare("romeo@example.com");
     fixture.create("romeo@example.com").await;
     for reason in [Some("duelling".to_owned()), None] {
@@ -256,7 +256,7 @@ async fn a_shared_secret_is_the_first_one_proposed(fixture: Fixture) {
     );
 }
 
-async fn what_is_missing_is_refused(fixture: Fixture) {
+async fn writes_for_a_missing_account_are_rejected(fixture: Fixture) {
     let nobody = bare("nobody@example.com");
     let gone = fixture.create("gone@example.com").await;
     fixture.remove("gone@example.com").await;

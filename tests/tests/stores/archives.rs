@@ -8,13 +8,13 @@ use meerkat_storage::{AccountNumber, Draft, MessageId, Owner, Role, Verified, Wr
 use crate::fixture::{Fixture, bare};
 
 crate::on_every_store![
-    every_question_has_the_answer_of_a_plain_list,
-    what_was_taken_stays_in_the_archive,
-    an_archive_goes_with_its_account,
-    what_waits_says_whether_it_is_archived,
-    the_oldest_go_first_and_leave_no_hole,
-    what_was_purged_waits_on_until_it_is_taken,
-    a_look_over_a_sound_store_finds_no_fault,
+    queries_match_a_reference_list,
+    acknowledged_message_stays_in_the_archive,
+    archive_is_deleted_with_its_account,
+    offline_message_reports_whether_it_is_archived,
+    purge_deletes_the_oldest_first_without_gaps,
+    purged_message_stays_queued_until_acknowledged,
+    verifying_a_consistent_store_finds_no_errors,
 ];
 
 const RECEIVED: Role = Role {
@@ -149,7 +149,7 @@ async fn compare(fixture: &Fixture, owner: AccountNumber, known: &[Known], filte
     }
 }
 
-async fn every_question_has_the_answer_of_a_plain_list(fixture: Fixture) {
+async fn queries_match_a_reference_list(fixture: Fixture) {
     let owner = fixture.create("juliet@example.com").await;
     let known = filled(&fixture, owner).await;
     let mut fixture = fixture;
@@ -263,7 +263,7 @@ fn questions(known: &[Known]) -> Vec<Filter> {
     questions
 }
 
-async fn what_was_taken_stays_in_the_archive(fixture: Fixture) {
+async fn acknowledged_message_stays_in_the_archive(fixture: Fixture) {
     let owner = fixture.create("juliet@example.com").await;
     let role = Role {
         waits: true,
@@ -301,7 +301,7 @@ async fn what_was_taken_stays_in_the_archive(fixture: Fixture) {
     );
 }
 
-async fn an_archive_goes_with_its_account(fixture: Fixture) {
+async fn archive_is_deleted_with_its_account(fixture: Fixture) {
     let owner = fixture.create("juliet@example.com").await;
     filled(&fixture, owner).await;
     fixture.remove("juliet@example.com").await;
@@ -340,7 +340,7 @@ async fn purge(fixture: &Fixture, owner: AccountNumber, before: Millis, limit: u
     }
 }
 
-async fn the_oldest_go_first_and_leave_no_hole(fixture: Fixture) {
+async fn purge_deletes_the_oldest_first_without_gaps(fixture: Fixture) {
     let owner = fixture.create("juliet@example.com").await;
     let friend = fixture.create("romeo@example.com").await;
     let mut known = filled(&fixture, owner).await;
@@ -386,7 +386,7 @@ async fn the_oldest_go_first_and_leave_no_hole(fixture: Fixture) {
     assert!(fixture.queue(owner, "x").await > newest);
 }
 
-async fn what_was_purged_waits_on_until_it_is_taken(fixture: Fixture) {
+async fn purged_message_stays_queued_until_acknowledged(fixture: Fixture) {
     let owner = fixture.create("juliet@example.com").await;
     let friend = fixture.create("romeo@example.com").await;
     let waits = Role {
@@ -454,7 +454,7 @@ async fn what_was_purged_waits_on_until_it_is_taken(fixture: Fixture) {
     );
 }
 
-async fn a_look_over_a_sound_store_finds_no_fault(fixture: Fixture) {
+async fn verifying_a_consistent_store_finds_no_errors(fixture: Fixture) {
     let owner = fixture.create("juliet@example.com").await;
     let friend = fixture.create("romeo@example.com").await;
     let waits = Role {
@@ -499,7 +499,7 @@ async fn a_look_over_a_sound_store_finds_no_fault(fixture: Fixture) {
     assert_eq!(all.faults(), 0);
 }
 
-async fn what_waits_says_whether_it_is_archived(fixture: Fixture) {
+async fn offline_message_reports_whether_it_is_archived(fixture: Fixture) {
     let owner = fixture.create("juliet@example.com").await;
     let role = Role {
         waits: true,

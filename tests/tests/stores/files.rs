@@ -5,11 +5,11 @@ use meerkat_storage::{AccountNumber, File, FileQuota, StoreError, Usage, Write, 
 use crate::fixture::Fixture;
 
 crate::on_every_store![
-    a_file_is_granted_stored_and_forgotten,
-    a_quota_counts_what_was_granted_since,
-    what_is_due_is_what_nobody_needs,
+    file_is_granted_stored_and_removed,
+    quota_counts_grants_within_its_window,
+    expired_files_and_unused_slots_are_due_for_removal,
     files_are_listed_a_page_at_a_time,
-    an_account_leaves_its_files_to_be_removed,
+    files_of_a_deleted_account_are_due_for_removal,
 ];
 
 const NONE: FileQuota = FileQuota {
@@ -42,7 +42,7 @@ fn store(name: &str) -> Write {
     }
 }
 
-async fn a_file_is_granted_stored_and_forgotten(fixture: Fixture) {
+async fn file_is_granted_stored_and_removed(fixture: Fixture) {
     let romeo = fixture.create("romeo@example.com").await;
     let granted = file("a", romeo, 5);
     assert_eq!(
@@ -113,7 +113,7 @@ async fn a_file_is_granted_stored_and_forgotten(fixture: Fixture) {
     }
 }
 
-async fn a_quota_counts_what_was_granted_since(fixture: Fixture) {
+async fn quota_counts_grants_within_its_window(fixture: Fixture) {
     let romeo = fixture.create("romeo@example.com").await;
     let juliet = fixture.create("juliet@example.com").await;
     let quota = FileQuota {
@@ -155,7 +155,7 @@ async fn a_quota_counts_what_was_granted_since(fixture: Fixture) {
     ));
 }
 
-async fn what_is_due_is_what_nobody_needs(fixture: Fixture) {
+async fn expired_files_and_unused_slots_are_due_for_removal(fixture: Fixture) {
     let romeo = fixture.create("romeo@example.com").await;
     for name in ["awaited", "kept", "stored"] {
         let expires = (name != "kept").then_some(9_000);
@@ -204,7 +204,7 @@ async fn files_are_listed_a_page_at_a_time(fixture: Fixture) {
     assert_eq!(names(Some(AccountNumber(999)), "", 10).await, "");
 }
 
-async fn an_account_leaves_its_files_to_be_removed(fixture: Fixture) {
+async fn files_of_a_deleted_account_are_due_for_removal(fixture: Fixture) {
     let romeo = fixture.create("romeo@example.com").await;
     for name in ["a", "b"] {
         fixture

@@ -8,16 +8,16 @@ use xmpp_core::Jid;
 use crate::fixture::{Fixture, bare};
 
 crate::on_every_store![
-    a_block_list_says_what_changed,
+    block_list_writes_return_the_changed_jids,
     a_block_list_is_bounded,
     a_collection_keeps_its_values,
     a_collection_is_bounded_in_bytes,
-    shared_values_go_the_oldest_first,
-    a_shared_value_is_swapped_by_who_knows_it,
-    a_value_is_swapped_by_who_knows_it,
-    a_login_finds_its_item_and_a_walk_all_owners,
-    an_account_takes_its_values_with_it,
-    long_keys_are_refused_alike,
+    oldest_shared_value_is_evicted_first,
+    shared_value_supports_compare_and_swap,
+    value_supports_compare_and_swap,
+    items_are_found_by_jid_and_owners_are_listed,
+    values_are_deleted_with_their_account,
+    oversized_keys_are_rejected,
 ];
 
 fn jids(texts: &[&str]) -> Vec<Jid> {
@@ -38,7 +38,7 @@ fn set(owner: AccountNumber, key: &str, value: &'static [u8], limit_bytes: u64) 
     }
 }
 
-async fn a_block_list_says_what_changed(fixture: Fixture) {
+async fn block_list_writes_return_the_changed_jids(fixture: Fixture) {
     let romeo = fixture.create("romeo@example.com").await;
     let other = fixture.create("juliet@example.com").await;
     let list = jids(&["example.net", "example.org/x", "tybalt@example.com"]);
@@ -164,7 +164,7 @@ fn random(length: usize) -> String {
 }
 
 /// An oversized key is a permanent error, not an outage that a client should retry.
-async fn long_keys_are_refused_alike(fixture: Fixture) {
+async fn oversized_keys_are_rejected(fixture: Fixture) {
     let romeo = fixture.create("romeo@example.com").await;
     let refused = |written| {
         assert!(
@@ -217,7 +217,7 @@ async fn long_keys_are_refused_alike(fixture: Fixture) {
     assert_eq!(fixture.store.blocked(romeo).await, Ok(vec![bare]));
 }
 
-async fn shared_values_go_the_oldest_first(fixture: Fixture) {
+async fn oldest_shared_value_is_evicted_first(fixture: Fixture) {
     let set = |key: &str| {
         let value = Bytes::from(key.to_owned());
         Write::SetSharedItem {
@@ -254,7 +254,7 @@ async fn shared_values_go_the_oldest_first(fixture: Fixture) {
     assert_eq!(kept, [true, false, true]);
 }
 
-async fn a_shared_value_is_swapped_by_who_knows_it(fixture: Fixture) {
+async fn shared_value_supports_compare_and_swap(fixture: Fixture) {
     let swap = |expected: Option<&'static str>, value: &'static str| {
         let (collection, key) = ("cache".to_owned(), "agreement".to_owned());
         let expected = expected.map(Bytes::from);
@@ -293,7 +293,7 @@ async fn a_shared_value_is_swapped_by_who_knows_it(fixture: Fixture) {
     assert_eq!(done, 1);
 }
 
-async fn an_account_takes_its_values_with_it(fixture: Fixture) {
+async fn values_are_deleted_with_their_account(fixture: Fixture) {
     let romeo = fixture.create("romeo@example.com").await;
     fixture.done(set(romeo, "prefs", b"his", 1000)).await;
     fixture
@@ -323,7 +323,7 @@ async fn an_account_takes_its_values_with_it(fixture: Fixture) {
     ));
 }
 
-async fn a_value_is_swapped_by_who_knows_it(fixture: Fixture) {
+async fn value_supports_compare_and_swap(fixture: Fixture) {
     let owner = fixture.create("romeo@example.com").await;
     let swap = |expected: Option<&'static str>, value: Option<&'static str>| Write::SwapItem {
         owner,
@@ -352,7 +352,7 @@ async fn a_value_is_swapped_by_who_knows_it(fixture: Fixture) {
     }
 }
 
-async fn a_login_finds_its_item_and_a_walk_all_owners(fixture: Fixture) {
+async fn items_are_found_by_jid_and_owners_are_listed(fixture: Fixture) {
     let (romeo, owner) = (
         bare("romeo@example.com"),
         fixture.create("romeo@example.com").await,

@@ -7,9 +7,9 @@ use meerkat_storage::{Job, Lease, StoreError, Write, Written};
 use crate::fixture::{Fixture, bare};
 
 crate::on_every_store![
-    a_lease_is_one_holders_until_it_is_released,
-    one_that_ran_out_goes_to_whoever_asks_with_a_higher_epoch,
-    nothing_is_done_under_a_lease_that_was_lost,
+    lease_is_exclusive_until_released,
+    expired_lease_is_granted_with_a_higher_epoch,
+    writes_under_a_lost_lease_are_rejected,
     each_job_has_a_lease_of_its_own,
 ];
 
@@ -34,8 +34,10 @@ fn write(jid: &str) -> Box<Write> {
     })
 }
 
-async fn a_lease_is_one_holders_until_it_is_released(fixture: Fixture) {
-    let first = lease(&fixture, "one", LONG).await.expect("the lease is free");
+async fn lease_is_exclusive_until_released(fixture: Fixture) {
+    let first = lease(&fixture, "one", LONG)
+        .await
+        .expect("the lease is free");
     assert_eq!(lease(&fixture, "another", LONG).await, None);
     assert_eq!(
         lease(&fixture, "one", LONG).await,
@@ -52,7 +54,7 @@ async fn a_lease_is_one_holders_until_it_is_released(fixture: Fixture) {
     assert_eq!(lease(&fixture, "one", LONG).await, None);
 }
 
-async fn one_that_ran_out_goes_to_whoever_asks_with_a_higher_epoch(fixture: Fixture) {
+async fn expired_lease_is_granted_with_a_higher_epoch(fixture: Fixture) {
     let mut newest = 0;
     for holder in ["one", "another", "another", "one"] {
         let lease = lease(&fixture, holder, NO_TIME).await.expect("it ran out");
@@ -65,8 +67,10 @@ async fn one_that_ran_out_goes_to_whoever_asks_with_a_higher_epoch(fixture: Fixt
     }
 }
 
-async fn nothing_is_done_under_a_lease_that_was_lost(fixture: Fixture) {
-    let first = lease(&fixture, "one", LONG).await.expect("the lease is free");
+async fn writes_under_a_lost_lease_are_rejected(fixture: Fixture) {
+    let first = lease(&fixture, "one", LONG)
+        .await
+        .expect("the lease is free");
     let done = fixture
         .done(Write::Under {
             lease: first.clone(),

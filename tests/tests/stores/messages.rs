@@ -6,18 +6,18 @@ use meerkat_storage::{AccountNumber, MessageId, Role, StoreError};
 use crate::fixture::{Fixture, bare, draft};
 
 crate::on_every_store![
-    ids_increase_and_are_never_given_again,
-    what_waits_comes_in_order_and_in_pages,
-    what_is_taken_waits_no_more,
-    a_taking_of_nothing_is_ignored,
-    each_owner_waits_for_itself,
-    what_was_sent_or_is_nobodys_never_waits,
+    ids_increase_and_are_never_reused,
+    offline_messages_are_paged_in_order,
+    acknowledged_message_leaves_the_queue,
+    unknown_acknowledgement_is_ignored,
+    each_owner_has_its_own_queue,
+    sent_and_ownerless_messages_are_not_queued,
     a_new_account_inherits_nothing,
-    a_draft_for_an_account_that_went_is_nobodys,
-    a_long_queue_stays_right,
-    savings_at_once_are_each_in_one_piece,
-    a_message_without_bounds_is_refused,
-    the_store_is_well_until_it_is_closed,
+    draft_is_not_queued_for_a_deleted_account,
+    long_queue_stays_consistent,
+    concurrent_saves_each_keep_their_order,
+    oversized_message_is_rejected,
+    store_is_healthy_until_closed,
 ];
 
 const ARCHIVED: Role = Role {
@@ -31,7 +31,7 @@ const SENT: Role = Role {
     sent: true,
 };
 
-async fn ids_increase_and_are_never_given_again(fixture: Fixture) {
+async fn ids_increase_and_are_never_reused(fixture: Fixture) {
     let romeo = fixture.create("romeo@example.com").await;
     let mut newest = MessageId(0);
     let mut fixture = fixture;
@@ -50,7 +50,7 @@ async fn ids_increase_and_are_never_given_again(fixture: Fixture) {
     assert_eq!(fixture.bodies(romeo).await, [""; 0]);
 }
 
-async fn what_waits_comes_in_order_and_in_pages(fixture: Fixture) {
+async fn offline_messages_are_paged_in_order(fixture: Fixture) {
     let romeo = fixture.create("romeo@example.com").await;
     let drafts = (0..10)
         .map(|n| draft([(romeo, Role::QUEUED)], &n.to_string()))
@@ -99,7 +99,7 @@ async fn what_waits_comes_in_order_and_in_pages(fixture: Fixture) {
     );
 }
 
-async fn what_is_taken_waits_no_more(fixture: Fixture) {
+async fn acknowledged_message_leaves_the_queue(fixture: Fixture) {
     let romeo = fixture.create("romeo@example.com").await;
     let drafts = ["a", "b", "c"].map(|body| draft([(romeo, Role::QUEUED)], body));
     let ids = fixture.save(drafts.into()).await;
@@ -113,7 +113,7 @@ async fn what_is_taken_waits_no_more(fixture: Fixture) {
     assert_eq!(fixture.bodies(romeo).await, [""; 0]);
 }
 
-async fn a_taking_of_nothing_is_ignored(fixture: Fixture) {
+async fn unknown_acknowledgement_is_ignored(fixture: Fixture) {
     let romeo = fixture.create("romeo@example.com").await;
     let juliet = fixture.create("juliet@example.com").await;
     let id = fixture.queue(romeo, "his").await;
@@ -133,7 +133,7 @@ async fn a_taking_of_nothing_is_ignored(fixture: Fixture) {
     assert_eq!(fixture.bodies(romeo).await, ["his"]);
 }
 
-async fn each_owner_waits_for_itself(fixture: Fixture) {
+async fn each_owner_has_its_own_queue(fixture: Fixture) {
     let romeo = fixture.create("romeo@example.com").await;
     let juliet = fixture.create("juliet@example.com").await;
     let both = [(romeo, Role::QUEUED), (juliet, Role::QUEUED)];
@@ -152,7 +152,7 @@ async fn each_owner_waits_for_itself(fixture: Fixture) {
     assert_eq!(fixture.bodies(juliet).await, [""; 0]);
 }
 
-async fn what_was_sent_or_is_nobodys_never_waits(fixture: Fixture) {
+async fn sent_and_ownerless_messages_are_not_queued(fixture: Fixture) {
     let romeo = fixture.create("romeo@example.com").await;
     let juliet = fixture.create("juliet@example.com").await;
     let ids = fixture
@@ -186,7 +186,7 @@ async fn a_new_account_inherits_nothing(fixture: Fixture) {
     assert_eq!(account.map(|account| account.number), Some(second));
 }
 
-async fn a_draft_for_an_account_that_went_is_nobodys(fixture: Fixture) {
+async fn draft_is_not_queued_for_a_deleted_account(fixture: Fixture) {
     let romeo = fixture.create("romeo@example.com").await;
     let juliet = fixture.create("juliet@example.com").await;
     fixture.remove("romeo@example.com").await;
@@ -202,7 +202,7 @@ async fn a_draft_for_an_account_that_went_is_nobodys(fixture: Fixture) {
 }
 
 /// The queue is long enough that a store that indexes in batches has indexed only part of it.
-async fn a_long_queue_stays_right(fixture: Fixture) {
+async fn long_queue_stays_consistent(fixture: Fixture) {
     const MESSAGES: usize = 5000;
     let romeo = fixture.create("romeo@example.com").await;
     let juliet = fixture.create("juliet@example.com").await;
@@ -246,7 +246,7 @@ async fn a_long_queue_stays_right(fixture: Fixture) {
     assert_eq!(fixture.bodies(romeo).await, romeos);
 }
 
-async fn savings_at_once_are_each_in_one_piece(fixture: Fixture) {
+async fn concurrent_saves_each_keep_their_order(fixture: Fixture) {
     let romeo = fixture.create("romeo@example.com").await;
     let mut savings = tokio::task::JoinSet::new();
     for task in 0..20 {
@@ -273,7 +273,7 @@ async fn savings_at_once_are_each_in_one_piece(fixture: Fixture) {
     }
 }
 
-async fn a_message_without_bounds_is_refused(fixture: Fixture) {
+async fn oversized_message_is_rejected(fixture: Fixture) {
     let romeo = fixture.create("romeo@example.com").await;
     let huge = draft([(romeo, Role::QUEUED)], &"x".repeat(5 << 20));
     let refused = fixture
@@ -291,7 +291,7 @@ async fn a_message_without_bounds_is_refused(fixture: Fixture) {
     assert_eq!(fixture.restarted().await.bodies(romeo).await, [large]);
 }
 
-async fn the_store_is_well_until_it_is_closed(fixture: Fixture) {
+async fn store_is_healthy_until_closed(fixture: Fixture) {
     assert_eq!(fixture.store.health().await, Ok(()));
     fixture.store.close().await;
     fixture.store.close().await;

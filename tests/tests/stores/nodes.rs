@@ -4,9 +4,9 @@ use meerkat_storage::NodeState;
 
 use crate::fixture::Fixture;
 
-crate::on_every_store![one_begins_and_ids_are_given_once];
+crate::on_every_store![one_node_bootstraps_and_ids_are_never_reused];
 
-async fn one_begins_and_ids_are_given_once(fixture: Fixture) {
+async fn one_node_bootstraps_and_ids_are_never_reused(fixture: Fixture) {
     let store = &fixture.store;
     assert_eq!(store.cluster().await, Ok(None));
     let first = store.draw_node("meerkat@a", "a:4369").await.expect("draws");

@@ -11,16 +11,16 @@ use crate::fixture::{Fixture, bare, draft, secret};
 
 crate::on_every_store![
     without_a_stream_nothing_is_written,
-    what_is_saved_is_told_in_the_order_of_ids,
-    what_becomes_of_an_account_is_told,
-    what_was_refused_is_not_told,
-    exactly_what_was_confirmed_goes,
-    it_survives_a_restart,
-    rows_are_read_up_to_a_bound,
-    the_oldest_are_thrown_away,
-    messages_wait_where_the_outbox_is_full,
-    a_large_saving_is_several_rows,
-    many_savers_at_once_leave_every_message_once,
+    saved_messages_produce_events_in_id_order,
+    account_changes_produce_events,
+    rejected_writes_produce_no_events,
+    only_confirmed_rows_are_deleted,
+    outbox_survives_a_restart,
+    rows_are_read_up_to_a_limit,
+    oldest_rows_are_discarded_first,
+    full_outbox_rejects_messages_under_the_wait_policy,
+    large_save_is_split_into_several_rows,
+    concurrent_saves_produce_one_event_per_message,
 ];
 
 const WIDE: Bounds = Bounds {
@@ -103,7 +103,7 @@ async fn without_a_stream_nothing_is_written(fixture: Fixture) {
     assert_eq!(none, Deleted::default());
 }
 
-async fn what_is_saved_is_told_in_the_order_of_ids(fixture: Fixture) {
+async fn saved_messages_produce_events_in_id_order(fixture: Fixture) {
     let fixture = fixture.with_outbox(WIDE).await;
     let romeo = fixture.create("romeo@example.com").await;
     let juliet = fixture.create("juliet@example.com").await;
@@ -139,7 +139,7 @@ async fn what_is_saved_is_told_in_the_order_of_ids(fixture: Fixture) {
     assert_eq!(owners, [(romeo, SENT), (juliet, RECEIVED)]);
 }
 
-async fn what_becomes_of_an_account_is_told(fixture: Fixture) {
+async fn account_changes_produce_events(fixture: Fixture) {
     let fixture = fixture.with_outbox(WIDE).await;
     let jid = bare("romeo@example.com");
     fixture.create("romeo@example.com").await;
@@ -201,7 +201,7 @@ async fn what_becomes_of_an_account_is_told(fixture: Fixture) {
     assert!(ban.time > 1_700_000_000_000, "it has a time");
 }
 
-async fn what_was_refused_is_not_told(fixture: Fixture) {
+async fn rejected_writes_produce_no_events(fixture: Fixture) {
     let fixture = fixture.with_outbox(WIDE).await;
     fixture.create("romeo@example.com").await;
     let again = Write::CreateAccount {
@@ -227,7 +227,7 @@ async fn what_was_refused_is_not_told(fixture: Fixture) {
     );
 }
 
-async fn exactly_what_was_confirmed_goes(fixture: Fixture) {
+async fn only_confirmed_rows_are_deleted(fixture: Fixture) {
     let fixture = fixture.with_outbox(WIDE).await;
     let romeo = fixture.create("romeo@example.com").await;
     for n in 0..4 {
@@ -267,7 +267,7 @@ async fn exactly_what_was_confirmed_goes(fixture: Fixture) {
     assert!(rows(&fixture).await[0].place > left[2]);
 }
 
-async fn it_survives_a_restart(fixture: Fixture) {
+async fn outbox_survives_a_restart(fixture: Fixture) {
     let fixture = fixture.with_outbox(WIDE).await;
     let romeo = fixture.create("romeo@example.com").await;
     let id = fixture.queue(romeo, "hi").await;
@@ -277,7 +277,7 @@ async fn it_survives_a_restart(fixture: Fixture) {
     assert_eq!(told(&fixture).await.0, [("hi".to_owned(), id)]);
 }
 
-async fn rows_are_read_up_to_a_bound(fixture: Fixture) {
+async fn rows_are_read_up_to_a_limit(fixture: Fixture) {
     let fixture = fixture.with_outbox(WIDE).await;
     let romeo = fixture.create("romeo@example.com").await;
     for n in 0..5 {
@@ -316,7 +316,7 @@ async fn rows_are_read_up_to_a_bound(fixture: Fixture) {
     assert_eq!(behind, all[4..]);
 }
 
-async fn the_oldest_are_thrown_away(fixture: Fixture) {
+async fn oldest_rows_are_discarded_first(fixture: Fixture) {
     let fixture = fixture.with_outbox(WIDE).await;
     let romeo = fixture.create("romeo@example.com").await;
     for n in 0..6 {
@@ -362,7 +362,7 @@ async fn the_oldest_are_thrown_away(fixture: Fixture) {
     assert_eq!(size(&fixture).await, OutboxSize::default());
 }
 
-async fn messages_wait_where_the_outbox_is_full(fixture: Fixture) {
+async fn full_outbox_rejects_messages_under_the_wait_policy(fixture: Fixture) {
     let fixture = fixture
         .with_outbox(Bounds {
             max_bytes: 3_000,
@@ -405,7 +405,7 @@ async fn messages_wait_where_the_outbox_is_full(fixture: Fixture) {
     );
 }
 
-async fn a_large_saving_is_several_rows(fixture: Fixture) {
+async fn large_save_is_split_into_several_rows(fixture: Fixture) {
     let fixture = fixture.with_outbox(WIDE).await;
     let romeo = fixture.create("romeo@example.com").await;
     let body = "\u{1f600}".repeat(60_000);
@@ -425,7 +425,7 @@ async fn a_large_saving_is_several_rows(fixture: Fixture) {
     );
 }
 
-async fn many_savers_at_once_leave_every_message_once(fixture: Fixture) {
+async fn concurrent_saves_produce_one_event_per_message(fixture: Fixture) {
     let fixture = fixture.with_outbox(WIDE).await;
     let romeo = fixture.create("romeo@example.com").await;
     let fixture = std::sync::Arc::new(fixture);

@@ -9,8 +9,8 @@ use rand::prelude::*;
 use crate::fixture::{Fixture, bare};
 
 crate::on_every_store![
-    random_changes_end_as_in_memory,
-    publishers_at_once_share_no_sequence,
+    random_changes_match_the_memory_store,
+    concurrent_publishers_get_distinct_sequence_numbers,
     rosters_and_block_lists_hide_accounts
 ];
 
@@ -165,7 +165,7 @@ async fn history(fixture: Fixture) -> Vec<String> {
     lines
 }
 
-async fn random_changes_end_as_in_memory(fixture: Fixture) {
+async fn random_changes_match_the_memory_store(fixture: Fixture) {
     let expected = history(Fixture::memory()).await;
     let found = history(fixture).await;
     expected
@@ -177,7 +177,7 @@ async fn random_changes_end_as_in_memory(fixture: Fixture) {
     }
 }
 
-async fn publishers_at_once_share_no_sequence(fixture: Fixture) {
+async fn concurrent_publishers_get_distinct_sequence_numbers(fixture: Fixture) {
     let create = furnished_node(&bare(JULIET), fixture.create(JULIET).await, "feed");
     fixture.done(create.clone()).await;
     let at = node(&fixture, "feed").await.expect("it was made").at;

@@ -11,9 +11,9 @@ use meerkat_storage::{
 use crate::fixture::{Fixture, bare, draft};
 
 crate::on_every_store![
-    a_claim_finds_what_was_written,
+    claim_returns_the_stored_room,
     rooms_are_found_by_domain_and_by_member,
-    a_tombstone_has_the_place_of_its_message
+    tombstone_replaces_its_message
 ];
 
 const HALL: &str = "hall@conference.example.com";
@@ -50,7 +50,7 @@ async fn create(fixture: &Fixture, jid: &str, more: ItemChange) -> Fence {
     }
 }
 
-async fn a_claim_finds_what_was_written(fixture: Fixture) {
+async fn claim_returns_the_stored_room(fixture: Fixture) {
     let fence = create(&fixture, HALL, item(AFFILIATION, "tybalt@example.com")).await;
     let again = fixture
         .write(Write::Room(RoomWrite::Create {
@@ -168,7 +168,7 @@ async fn rooms_are_found_by_domain_and_by_member(fixture: Fixture) {
     );
 }
 
-async fn a_tombstone_has_the_place_of_its_message(fixture: Fixture) {
+async fn tombstone_replaces_its_message(fixture: Fixture) {
     let fixture = fixture.searchable(true).await;
     let fence = create(&fixture, HALL, item(LISTING, "")).await;
     // Enough messages that some have left SQLite's unindexed tail.

@@ -12,12 +12,12 @@ use crate::fixture::{Fixture, bare};
 crate::on_every_store![
     an_item_is_set_and_set_again,
     a_roster_is_bounded,
-    changes_behind_a_version_come_in_order,
-    a_version_of_another_life_says_nothing,
-    removals_are_forgotten_some_day,
-    an_item_that_came_back_is_not_removed,
+    changes_since_a_version_are_returned_in_order,
+    version_from_another_epoch_is_unknown,
+    oldest_removals_are_forgotten,
+    re_added_item_is_not_reported_as_removed,
     an_unknown_item_cannot_be_removed,
-    the_operators_hand_sets_a_state_of_the_tables,
+    put_item_is_normalized_to_a_valid_state,
 ];
 
 fn set(owner: AccountNumber, contact: &str, name: &str, groups: &[&str]) -> Write {
@@ -120,7 +120,7 @@ async fn a_roster_is_bounded(fixture: Fixture) {
     );
 }
 
-async fn changes_behind_a_version_come_in_order(fixture: Fixture) {
+async fn changes_since_a_version_are_returned_in_order(fixture: Fixture) {
     let romeo = fixture.create("romeo@example.com").await;
     for (contact, name) in [("a", "1"), ("b", "2"), ("c", "3"), ("a", "4")] {
         fixture
@@ -145,7 +145,7 @@ async fn changes_behind_a_version_come_in_order(fixture: Fixture) {
     assert_eq!(since(&fixture, romeo, 7).await, None);
 }
 
-async fn a_version_of_another_life_says_nothing(fixture: Fixture) {
+async fn version_from_another_epoch_is_unknown(fixture: Fixture) {
     let first = fixture.create("romeo@example.com").await;
     fixture.done(set(first, "a@example.com", "", &[])).await;
     fixture.remove("romeo@example.com").await;
@@ -181,7 +181,7 @@ async fn a_version_of_another_life_says_nothing(fixture: Fixture) {
     );
 }
 
-async fn removals_are_forgotten_some_day(fixture: Fixture) {
+async fn oldest_removals_are_forgotten(fixture: Fixture) {
     let romeo = fixture.create("romeo@example.com").await;
     // Each round advances the version by two: one set and one removal.
     for round in 0..REMEMBERED_REMOVALS + 1 {
@@ -197,7 +197,7 @@ async fn removals_are_forgotten_some_day(fixture: Fixture) {
     );
 }
 
-async fn an_item_that_came_back_is_not_removed(fixture: Fixture) {
+async fn re_added_item_is_not_reported_as_removed(fixture: Fixture) {
     let romeo = fixture.create("romeo@example.com").await;
     fixture.done(set(romeo, "a@example.com", "1", &[])).await;
     fixture
@@ -228,7 +228,7 @@ async fn an_unknown_item_cannot_be_removed(fixture: Fixture) {
     );
 }
 
-async fn the_operators_hand_sets_a_state_of_the_tables(fixture: Fixture) {
+async fn put_item_is_normalized_to_a_valid_state(fixture: Fixture) {
     let romeo = fixture.create("romeo@example.com").await;
     let item = RosterItem {
         subscription: Subscription::Both,

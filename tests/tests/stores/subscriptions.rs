@@ -10,12 +10,12 @@ use meerkat_storage::{
 use crate::fixture::{Fixture, bare};
 
 crate::on_every_store![
-    two_accounts_become_friends_and_part,
-    a_request_waits_over_a_restart_and_is_no_item,
+    two_accounts_subscribe_mutually_and_unsubscribe,
+    pending_request_survives_a_restart_and_is_not_listed,
     requests_are_bounded_apart_from_the_roster,
-    half_a_subscription_with_another_server,
+    remote_subscription_updates_only_the_local_side,
     a_removed_account_leaves_the_rosters_of_others,
-    nobody_there_is_silence,
+    subscription_stanzas_of_missing_accounts_are_ignored,
 ];
 
 const REQUEST: Bytes = Bytes::from_static(b"<presence type='subscribe'><nick>R</nick></presence>");
@@ -52,7 +52,7 @@ async fn only_item(fixture: &Fixture, owner: AccountNumber) -> RosterItem {
 const ROMEO: &str = "romeo@example.com";
 const JULIET: &str = "juliet@example.com";
 
-async fn two_accounts_become_friends_and_part(fixture: Fixture) {
+async fn two_accounts_subscribe_mutually_and_unsubscribe(fixture: Fixture) {
     let (romeo, juliet) = (fixture.create(ROMEO).await, fixture.create(JULIET).await);
     let asked = effects(&fixture, send(ROMEO, Verb::Subscribe, JULIET)).await;
     let (from, to) = (bare(ROMEO), bare(JULIET));
@@ -136,7 +136,7 @@ async fn two_accounts_become_friends_and_part(fixture: Fixture) {
     assert_eq!(changes.len(), 1);
 }
 
-async fn a_request_waits_over_a_restart_and_is_no_item(fixture: Fixture) {
+async fn pending_request_survives_a_restart_and_is_not_listed(fixture: Fixture) {
     let juliet = fixture.create(JULIET).await;
     for asker in [ROMEO, "paris@example.com"] {
         fixture.create(asker).await;
@@ -251,7 +251,7 @@ async fn requests_are_bounded_apart_from_the_roster(fixture: Fixture) {
     assert_eq!(roster.items.iter().filter(|item| item.listed).count(), 3);
 }
 
-async fn half_a_subscription_with_another_server(fixture: Fixture) {
+async fn remote_subscription_updates_only_the_local_side(fixture: Fixture) {
     let romeo = fixture.create(ROMEO).await;
     let remote = "juliet@example.net";
     let asked = effects(&fixture, send(ROMEO, Verb::Subscribe, remote)).await;
@@ -307,7 +307,7 @@ async fn a_removed_account_leaves_the_rosters_of_others(fixture: Fixture) {
     );
 }
 
-async fn nobody_there_is_silence(fixture: Fixture) {
+async fn subscription_stanzas_of_missing_accounts_are_ignored(fixture: Fixture) {
     fixture.create(ROMEO).await;
     assert_eq!(
         effects(&fixture, send("nobody@example.com", Verb::Subscribe, ROMEO)).await,

@@ -7,9 +7,9 @@ use meerkat_storage::{AccountNumber, Draft, MessageId, Owner, Role, Write};
 use crate::fixture::Fixture;
 
 crate::on_every_store![
-    what_has_all_the_words_is_found,
-    what_was_there_before_is_found_once_it_is_switched_on,
-    what_goes_is_found_no_more,
+    search_finds_messages_with_all_words,
+    enabling_search_indexes_existing_messages,
+    deleted_messages_are_not_found,
     a_retraction_replaces_a_message_for_all_its_owners,
 ];
 
@@ -160,7 +160,7 @@ impl Filled {
     }
 }
 
-async fn what_has_all_the_words_is_found(fixture: Fixture) {
+async fn search_finds_messages_with_all_words(fixture: Fixture) {
     let filled = Filled::new(fixture.searchable(true).await).await;
     filled.compare(0).await;
     // A search can be combined with filters on peer, time and ID.
@@ -222,7 +222,7 @@ async fn what_has_all_the_words_is_found(fixture: Fixture) {
     }
 }
 
-async fn what_was_there_before_is_found_once_it_is_switched_on(fixture: Fixture) {
+async fn enabling_search_indexes_existing_messages(fixture: Fixture) {
     let filled = Filled::new(fixture).await;
     let mut filled = Filled {
         fixture: filled.fixture.searchable(true).await,
@@ -236,7 +236,7 @@ async fn what_was_there_before_is_found_once_it_is_switched_on(fixture: Fixture)
     filled.compare(0).await;
 }
 
-async fn what_goes_is_found_no_more(fixture: Fixture) {
+async fn deleted_messages_are_not_found(fixture: Fixture) {
     let filled = Filled::new(fixture.searchable(true).await).await;
     filled.compare(0).await;
     let write = Write::PurgeArchive {

@@ -11,7 +11,7 @@ use crate::fixture::{Fixture, bare};
 const RELEASED: u32 = 9;
 const DAY: Duration = Duration::from_secs(24 * 60 * 60);
 
-crate::on_every_store![a_new_store_begins_finished];
+crate::on_every_store![new_store_has_a_finished_schema];
 
 macro_rules! on_released_databases {
     ($($test:ident),* $(,)?) => {
@@ -24,10 +24,10 @@ macro_rules! on_released_databases {
     };
 }
 on_released_databases![
-    servers_of_both_releases_take_turns_until_it_is_finished,
-    it_is_finished_by_itself_a_day_after_the_last_older_server,
+    both_releases_can_run_until_the_upgrade_is_finished,
+    upgrade_finishes_a_day_after_the_last_older_server,
     a_day_without_any_server_does_not_count,
-    what_a_newer_release_has_prepared_is_left_alone,
+    migrations_prepared_by_a_newer_release_are_left_alone,
 ];
 
 async fn status(fixture: &Fixture) -> SchemaStatus {
@@ -64,14 +64,14 @@ async fn let_a_day_pass(fixture: &Fixture) {
     fixture.execute(postgres, sqlite).await;
 }
 
-async fn a_new_store_begins_finished(fixture: Fixture) {
+async fn new_store_has_a_finished_schema(fixture: Fixture) {
     let begun = status(&fixture).await;
     assert!(begun.is_finished() && !begun.can_be_finished(), "{begun:?}");
     assert_eq!(begun.prepared, begun.version);
     assert_eq!(fixture.store.finish_schema(Finish::Now).await, Ok(begun));
 }
 
-async fn servers_of_both_releases_take_turns_until_it_is_finished(fixture: Fixture) {
+async fn both_releases_can_run_until_the_upgrade_is_finished(fixture: Fixture) {
     let prepared = status(&fixture).await;
     assert_eq!(
         prepared,
@@ -126,7 +126,7 @@ async fn servers_of_both_releases_take_turns_until_it_is_finished(fixture: Fixtu
     assert_eq!(status(&fixture).await, finished);
 }
 
-async fn it_is_finished_by_itself_a_day_after_the_last_older_server(fixture: Fixture) {
+async fn upgrade_finishes_a_day_after_the_last_older_server(fixture: Fixture) {
     let finish = async |fixture: &Fixture| {
         let schema = fixture
             .store
@@ -162,7 +162,7 @@ async fn a_day_without_any_server_does_not_count(fixture: Fixture) {
     assert!(!schema.is_finished());
 }
 
-async fn what_a_newer_release_has_prepared_is_left_alone(fixture: Fixture) {
+async fn migrations_prepared_by_a_newer_release_are_left_alone(fixture: Fixture) {
     let newest = status(&fixture).await.newest;
     let prepare = format!("UPDATE meerkat_schema SET prepared = {}", newest + 1);
     fixture.execute(&prepare, &prepare).await;

@@ -28,10 +28,14 @@ async fn connections_are_limited() {
     .await;
     let mut held = Vec::new();
     for _ in 0..2 {
-        let stream = TcpStream::connect(fixture.plain).await.expect("a connection");
+        let stream = TcpStream::connect(fixture.plain)
+            .await
+            .expect("a connection");
         held.push(stream);
     }
-    let mut third = TcpStream::connect(fixture.plain).await.expect("a connection");
+    let mut third = TcpStream::connect(fixture.plain)
+        .await
+        .expect("a connection");
     assert!(
         matches!(third.read(&mut [0]).await, Ok(0) | Err(_)),
         "the connection is closed without a response"
@@ -40,7 +44,9 @@ async fn connections_are_limited() {
     // The slot is released once the server notices the closed connection.
     let free = async {
         loop {
-            let mut stream = TcpStream::connect(fixture.plain).await.expect("a connection");
+            let mut stream = TcpStream::connect(fixture.plain)
+                .await
+                .expect("a connection");
             let request = b"GET / HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n";
             let _ = tokio::io::AsyncWriteExt::write_all(&mut stream, request).await;
             let mut answer = String::new();
@@ -70,7 +76,9 @@ async fn stalled_connection_times_out() {
     );
     for (said, seconds) in [("", 30), ("GET / HT", 30), (put.as_str(), 75)] {
         let begun = tokio::time::Instant::now();
-        let mut stream = TcpStream::connect(fixture.plain).await.expect("a connection");
+        let mut stream = TcpStream::connect(fixture.plain)
+            .await
+            .expect("a connection");
         tokio::io::AsyncWriteExt::write_all(&mut stream, said.as_bytes())
             .await
             .expect("sent");
@@ -92,7 +100,9 @@ async fn stalled_connection_times_out() {
 async fn keep_alive_outlasts_the_idle_timeout_of_load_balancers() {
     use tokio::io::AsyncWriteExt;
     let fixture = Fixture::new().await;
-    let mut stream = TcpStream::connect(fixture.plain).await.expect("a connection");
+    let mut stream = TcpStream::connect(fixture.plain)
+        .await
+        .expect("a connection");
     for _ in 0..3 {
         stream
             .write_all(b"GET / HTTP/1.1\r\nHost: x\r\n\r\n")

@@ -24,7 +24,9 @@ async fn files_are_served_with_safe_headers() {
             .is_some_and(|text| text.starts_with("inline; "))
     );
     // Thirty days, minus the time since the upload.
-    let cache = answer.header("cache-control").expect("a Cache-Control header");
+    let cache = answer
+        .header("cache-control")
+        .expect("a Cache-Control header");
     let age: u64 = cache
         .strip_prefix("public, max-age=")
         .and_then(|rest| rest.split(',').next()?.parse().ok())

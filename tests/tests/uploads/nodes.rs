@@ -41,7 +41,11 @@ async fn two_nodes_fill_a_slot_in_s3() {
     let bucket = S3Server::shared().bucket();
     one_of_two_wins(in_bucket(S3Server::shared().settings(&bucket))).await;
     let objects = S3Server::shared().objects(&bucket);
-    assert_eq!(objects.len(), 5, "the rejected uploads are deleted: {objects:?}");
+    assert_eq!(
+        objects.len(),
+        5,
+        "the rejected uploads are deleted: {objects:?}"
+    );
 }
 
 /// Files in the previous backend are still served, counted and removed.

@@ -171,7 +171,9 @@ async fn a_slot_without_a_type_accepts_any_type() {
 async fn an_interrupted_upload_is_never_served_partially() {
     let fixture = Fixture::new().await;
     let slot = fixture.slot("a.bin", 1 << 20, None).await;
-    let mut stream = TcpStream::connect(fixture.plain).await.expect("a connection");
+    let mut stream = TcpStream::connect(fixture.plain)
+        .await
+        .expect("a connection");
     let head = format!(
         "PUT {} HTTP/1.1\r\nHost: x\r\nContent-Length: 1048576\r\n\r\n",
         slot.put
@@ -205,7 +207,9 @@ async fn expect_continue_is_answered_before_the_body() {
             .status,
         413
     );
-    let mut stream = TcpStream::connect(fixture.plain).await.expect("a connection");
+    let mut stream = TcpStream::connect(fixture.plain)
+        .await
+        .expect("a connection");
     let head = format!(
         "PUT {} HTTP/1.1\r\nHost: x\r\nConnection: close\r\nContent-Length: 4\r\nExpect: 100-continue\r\n\r\n",
         slot.put
@@ -272,7 +276,9 @@ async fn shutdown_waits_for_uploads_until_the_drain_timeout() {
     for (in_time, seconds) in [(true, 20), (false, 1)] {
         let fixture = Fixture::configured(|config| config.general.drain_seconds = seconds).await;
         let slot = fixture.slot("a.bin", 8, None).await;
-        let mut stream = TcpStream::connect(fixture.plain).await.expect("a connection");
+        let mut stream = TcpStream::connect(fixture.plain)
+            .await
+            .expect("a connection");
         let head = format!(
             "PUT {} HTTP/1.1\r\nHost: x\r\nContent-Length: 8\r\n\r\ntoto",
             slot.put

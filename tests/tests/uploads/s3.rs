@@ -163,7 +163,9 @@ async fn an_interrupted_upload_leaves_nothing_in_the_bucket() {
     let bucket = server.bucket();
     let fixture = Fixture::configured(in_bucket(server.settings(&bucket))).await;
     let slot = fixture.slot("a.bin", 1 << 20, None).await;
-    let mut stream = TcpStream::connect(fixture.plain).await.expect("a connection");
+    let mut stream = TcpStream::connect(fixture.plain)
+        .await
+        .expect("a connection");
     let head = format!(
         "PUT {} HTTP/1.1\r\nHost: x\r\nContent-Length: 1048576\r\n\r\n",
         slot.put
@@ -246,7 +248,10 @@ async fn download_is_redirected_to_a_signed_url() {
             (302, Some("no-store"))
         );
         answer.check_security();
-        let url = answer.header("location").expect("a Location header").to_owned();
+        let url = answer
+            .header("location")
+            .expect("a Location header")
+            .to_owned();
         assert!(
             url.contains("X-Amz-Expires=300") && url.contains("X-Amz-Signature="),
             "{url}"

@@ -132,7 +132,8 @@ async fn short_pages_and_empty_ones_hide_nothing() {
     names
         .iter()
         .for_each(|name| _ = put(format!("incoming/{name}")));
-    let s3 = s3::S3::open(Options::configured(&settings).expect("complete settings")).expect("an S3 client");
+    let s3 = s3::S3::open(Options::configured(&settings).expect("complete settings"))
+        .expect("an S3 client");
 
     let (mut arrived, mut from) = (Vec::new(), None);
     loop {

@@ -18,7 +18,7 @@ const LISTED: usize = 2_000;
 type Field = (&'static str, &'static str, &'static str);
 const ACCOUNT: Field = ("jid-single", "accountjid", "Account JID");
 const ACCOUNTS: Field = ("jid-multi", "accountjids", "Account JIDs");
-const PASSWORD: Field = ("Password", "password", "The password");
+const PASSWORD: Field = ("text-private", "password", "Password");
 const MAX_ITEMS: Field = ("text-single", "max_items", "Maximum number of items");
 
 const ALL: [(&str, &str, &[Field]); 11] = [

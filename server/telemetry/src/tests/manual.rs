@@ -15,7 +15,7 @@ const NAMED_VALUES: usize = 8;
 
 /// The sections of the page in reverse order, with the name prefixes of their metrics. The last
 /// entry takes all remaining metrics.
-const HEADINGS: [(&str, &[&str]); 6] = [
+const HEADINGS: [(&str, &[&str]); 10] = [
     (
         "Process, certificates and tracing",
         &[
@@ -40,7 +40,11 @@ const HEADINGS: [(&str, &[&str]); 6] = [
         ],
     ),
     ("Federation and components", &["meerkat_s2s_"]),
-    ("Clients, MUC, PubSub, push and uploads", &[""]),
+    ("Uploads", &["meerkat_upload"]),
+    ("Push notifications", &["meerkat_push_"]),
+    ("PubSub", &["meerkat_pubsub_"]),
+    ("Group chat", &["meerkat_muc_"]),
+    ("Clients and routing", &[""]),
 ];
 
 /// Regenerate the tables with `MEERKAT_WRITE_METRICS=1 tests/run --cargo test --workspace --lib

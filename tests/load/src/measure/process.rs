@@ -76,8 +76,7 @@ impl Process {
             children.entry(line.parent).or_default().push(line);
         }
         let root = table.iter().find(|line| line.pid == self.0);
-        let root =
-            root.ok_or_else(|| LoadError::File(format!("no such process: {}", self.0)))?;
+        let root = root.ok_or_else(|| LoadError::File(format!("no such process: {}", self.0)))?;
         let mut tree = vec![root];
         let mut visited = 0;
         while let Some(line) = tree.get(visited) {

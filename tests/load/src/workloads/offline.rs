@@ -269,12 +269,7 @@ fn count(stanza: &[u8], recipient: usize, sequence: &mut Sequence, meter: &Meter
     match mark::find(stanza) {
         Some(mark) if mark.run != meter.run => meter.count_stale(),
         Some(mark) if mark.flow as usize != recipient => {
-            meter.trouble(|| {
-                format!(
-                    "recipient {recipient} received a message for {}",
-                    mark.flow
-                )
-            });
+            meter.trouble(|| format!("recipient {recipient} received a message for {}", mark.flow));
         }
         Some(mark) => {
             sequence.arrived(mark.number);

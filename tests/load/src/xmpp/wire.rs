@@ -85,9 +85,8 @@ impl Wire {
         let Transport::Plain(socket) = self.transport else {
             return Err(LoadError::Framing("TLS is already active"));
         };
-        let name = rustls::pki_types::ServerName::try_from(domain.to_string()).map_err(|_| {
-            LoadError::Options(format!("{domain} is not a valid TLS server name"))
-        })?;
+        let name = rustls::pki_types::ServerName::try_from(domain.to_string())
+            .map_err(|_| LoadError::Options(format!("{domain} is not a valid TLS server name")))?;
         let stream = connector.connect(name, socket).await?;
         Ok(Wire::new(Transport::Tls(Box::new(stream.into()))))
     }

@@ -46,7 +46,11 @@ pub fn make_accounts(nodes: &Nodes, folder: &Path, pairs: usize) {
         ],
     );
     let count = made.map(|made| made["data"]["account"]["importUsers"]["created"].as_u64());
-    assert_eq!(count, Ok(Some(pairs as u64 * 2 + 1)), "failed to import the accounts");
+    assert_eq!(
+        count,
+        Ok(Some(pairs as u64 * 2 + 1)),
+        "failed to import the accounts"
+    );
 }
 
 pub async fn account(database: &str, books: &[Arc<Book>]) -> Account {
@@ -71,7 +75,8 @@ pub async fn account(database: &str, books: &[Arc<Book>]) -> Account {
         account.lost += lost.len();
         if !lost.is_empty() {
             let (count, some) = (lost.len(), &lost[..lost.len().min(10)]);
-            let fault = format!("pair {pair}: {count} acknowledged messages were lost, including {some:?}");
+            let fault =
+                format!("pair {pair}: {count} acknowledged messages were lost, including {some:?}");
             account.faults.push(fault);
         }
         for owner in [format!("sender{pair}"), format!("receiver{pair}")] {

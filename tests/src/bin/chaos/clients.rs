@@ -282,6 +282,8 @@ fn note(book: &Book, stanza: &Stanza, session: &mut Held) {
     if let Some(before) = book.arrived.lock().insert(number, id.clone())
         && before != id
     {
-        faults.push(format!("{number} was redelivered with a different stanza-id"));
+        faults.push(format!(
+            "{number} was redelivered with a different stanza-id"
+        ));
     }
 }

@@ -247,10 +247,8 @@ fn is_cut(nodes: &Nodes, from: usize, to: usize, seen: &mut Seen) {
 async fn refuses_binds(nodes: &Nodes, node: usize, seen: &mut Seen) {
     let login = Client::login(nodes.client_address(node), "prober");
     if let Ok(Some(_)) = timeout(Duration::from_secs(6), login).await {
-        seen.notes.push(format!(
-            "node {} accepted a login without quorum",
-            node + 1
-        ));
+        seen.notes
+            .push(format!("node {} accepted a login without quorum", node + 1));
     }
 }
 

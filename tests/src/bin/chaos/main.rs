@@ -234,7 +234,10 @@ fn arguments() -> Arguments {
         keep: None,
         faults: Vec::new(),
     };
-    let number = |text: Option<String>| text.and_then(|text| text.parse().ok()).expect("expected a number");
+    let number = |text: Option<String>| {
+        text.and_then(|text| text.parse().ok())
+            .expect("expected a number")
+    };
     while let Some(word) = given.next() {
         match word.as_str() {
             "--nodes" => arguments.nodes = number(given.next()) as usize,

@@ -155,7 +155,11 @@ impl Nodes {
         };
         signal(process.id(), "TERM");
         for _ in 0..600 {
-            if process.try_wait().expect("failed to poll the server").is_some() {
+            if process
+                .try_wait()
+                .expect("failed to poll the server")
+                .is_some()
+            {
                 return;
             }
             sleep(Duration::from_millis(100)).await;
@@ -169,7 +173,9 @@ impl Nodes {
     pub async fn end(&mut self, node: usize, within: Duration) -> Option<ExitStatus> {
         let began = Instant::now();
         while began.elapsed() < within {
-            let process = self.processes[node].as_mut().expect("the node is not running");
+            let process = self.processes[node]
+                .as_mut()
+                .expect("the node is not running");
             if let Some(status) = process.try_wait().expect("failed to poll the server") {
                 self.processes[node] = None;
                 return Some(status);
@@ -180,7 +186,9 @@ impl Nodes {
     }
 
     pub fn pause(&self, node: usize, goes_on: bool) {
-        let process = self.processes[node].as_ref().expect("the node is not running");
+        let process = self.processes[node]
+            .as_ref()
+            .expect("the node is not running");
         signal(process.id(), if goes_on { "CONT" } else { "STOP" });
     }
 
