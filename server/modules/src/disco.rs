@@ -8,13 +8,12 @@ use meerkat_router::hooks::registry::{self, Identity, Module, RegistryBuilder, S
 use meerkat_router::hooks::{Answer, AnswerIq, Iq, IqResult, Target, ad_hoc};
 use xmpp_core::{Element, ErrorType, StanzaError, ns};
 
-use crate::offline::retrieval::{self, FLEXIBLE_OFFLINE};
 use crate::pubsub::{Pubsub, Request};
 
 pub struct Disco {
     pub pep: Option<Arc<Pubsub>>,
-    /// Whether accounts have the offline message node (XEP-0013).
-    pub has_offline_node: bool,
+    /// The name and handler of the accounts' offline message node (XEP-0013), if they have one.
+    pub offline_node: Option<(&'static str, Box<dyn AnswerIq>)>,
 }
 
 impl Module for Disco {
@@ -61,8 +60,11 @@ impl AnswerIq for Disco {
             return Answer::Now(Ok(Some(answer)));
         }
         let is_for_domain = matches!(iq.target, Target::Server(_) | Target::Service(_));
-        if self.has_offline_node && node == Some(FLEXIBLE_OFFLINE) && !is_for_domain {
-            return Answer::later(retrieval::disco(iq, router));
+        if let Some((name, handler)) = &self.offline_node
+            && node == Some(name)
+            && !is_for_domain
+        {
+            return handler.answer(iq, router);
         }
         let own = iq.is_get().and_then(|()| {
             let answer = match iq.query.ns() == ns::DISCO_INFO {

@@ -177,7 +177,7 @@ pub fn install(parts: &Parts) -> Result<ModuleRegistry, Vec<String>> {
         true,
         Arc::new(disco::Disco {
             pep: pep(),
-            has_offline_node: on.offline.enabled,
+            offline_node: on.offline.enabled.then(offline::retrieval::disco_node),
         }),
     );
     add(true, Arc::new(contact::Contact { live: live() }));

@@ -9,7 +9,7 @@ use meerkat_router::account_cache::AccountInfo;
 use meerkat_router::account_cache::privacy::Traffic;
 use meerkat_router::backlog::OfflineCursor;
 use meerkat_router::hooks::registry::{Identity, info};
-use meerkat_router::hooks::{Iq, IqResult};
+use meerkat_router::hooks::{Answer, AnswerIq, Iq, IqResult};
 use meerkat_router::session::{Delivery, Session};
 use meerkat_router::{Router, stanza_error};
 use meerkat_services::archive::put_results;
@@ -37,8 +37,21 @@ struct OfflineMessage {
     stanza: Stanza,
 }
 
+struct DiscoNode;
+
+/// Returns the name and handler of the accounts' service discovery node.
+pub fn disco_node() -> (&'static str, Box<dyn AnswerIq>) {
+    (FLEXIBLE_OFFLINE, Box::new(DiscoNode))
+}
+
+impl AnswerIq for DiscoNode {
+    fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> Answer<'a, IqResult> {
+        Answer::later(disco(iq, router))
+    }
+}
+
 /// Answers service discovery requests for the node [`FLEXIBLE_OFFLINE`] (sections 2.2 and 2.3).
-pub async fn disco(iq: &Iq<'_>, router: &Arc<Router>) -> IqResult {
+async fn disco(iq: &Iq<'_>, router: &Arc<Router>) -> IqResult {
     iq.is_get()?;
     let mut retrieval = Retrieval::open(iq, None, router).await?;
     let (mut count, mut headers) = (0, Vec::new());
