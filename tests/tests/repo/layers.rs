@@ -5,6 +5,8 @@ use std::path::{Path, PathBuf};
 
 use meerkat_tests::files::files_below;
 
+use crate::root;
+
 /// In files below `layer`, no line of code may contain any of `never`.
 struct Rule {
     layer: &'static str,
@@ -301,10 +303,4 @@ fn source_files(directory: &Path) -> Vec<PathBuf> {
     let mut files = files_below(directory, &is_test);
     files.retain(|file| file.extension().is_some_and(|ending| ending == "rs") && !is_test(file));
     files
-}
-
-fn root() -> &'static Path {
-    Path::new(env!("CARGO_MANIFEST_DIR"))
-        .parent()
-        .expect("the workspace")
 }

@@ -3,9 +3,11 @@
 
 use std::collections::BTreeSet;
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use meerkat_tests::files::files_below;
+
+use crate::root;
 
 /// Prefix of a citation such as `delivery: saved-first`. Several promises are separated by commas.
 const CITATION: &str = "delivery: ";
@@ -132,16 +134,10 @@ fn names(citation: &str) -> Vec<String> {
     first_words.take_while(|name| name.contains('-')).collect()
 }
 
-fn root() -> &'static Path {
-    Path::new(env!("CARGO_MANIFEST_DIR"))
-        .parent()
-        .expect("the workspace")
-}
-
 /// Returns the name and text of each file with one of these extensions. Lines are joined, without
 /// comment markers.
 fn texts(endings: &[&str]) -> Vec<(String, String)> {
-    let own = "tests/tests/citations.rs";
+    let own = "tests/tests/repo/citations.rs";
     let mut texts = Vec::new();
     for file in files() {
         let name = file
