@@ -1,4 +1,4 @@
-//! Server dialback (XEP-0220), with keys that need no memory (XEP-0185).
+//! Server Dialback (XEP-0220), with stateless keys (XEP-0185).
 
 use hmac::{Hmac, KeyInit, Mac};
 use sha2::{Digest, Sha256};
@@ -9,52 +9,70 @@ use crate::stream_error::printable;
 use crate::xml::escape;
 use crate::{Condition, Element, StanzaError, StreamCondition, StreamError, hex, ns};
 
-/// Keys in use have 40 or 64 characters. A received one is sent on to a third party.
+/// Maximum key length, since a received key is forwarded to a third party. Real keys have 40 or 64
+/// characters.
 const KEY_MAX_BYTES: usize = 1024;
 
-/// The secret behind all keys. Every node that has it can verify the keys of every other.
+/// The secret from which all keys are derived. Nodes that share it can verify each other's keys.
 #[derive(Clone)]
 pub struct Secret(String);
 
-/// An element of dialback. `pair` is as this server sees it, whoever sends it.
+/// A dialback element. `pair` is always from this server's point of view, regardless of the sender.
 #[derive(Debug, Clone, PartialEq)]
 pub enum Dialback {
     /// `<db:result/>`: the initiating server claims its domain.
     Claim {
+        /// The local and remote domains.
         pair: Pair,
+        /// The dialback key.
         key: String,
     },
+    /// `<db:result/>` with a `type`: the receiving server's response to a claim.
     ClaimAnswer {
+        /// The local and remote domains.
         pair: Pair,
+        /// Whether the claim was accepted.
         verdict: Verdict,
     },
-    /// `<db:verify/>`: the receiving server asks the authoritative one about the key of a stream.
+    /// `<db:verify/>`: the receiving server requests verification of a key from the authoritative
+    /// server.
     Verify {
+        /// The local and remote domains.
         pair: Pair,
+        /// ID of the stream on which the key was presented.
         id: String,
+        /// The key to verify.
         key: String,
     },
+    /// `<db:verify/>` with a `type`: the authoritative server's response.
     VerifyAnswer {
+        /// The local and remote domains.
         pair: Pair,
+        /// The stream ID from the request.
         id: String,
+        /// Whether the key is valid.
         verdict: Verdict,
     },
 }
 
+/// The result of verifying a dialback key.
 #[derive(Debug, Clone, PartialEq)]
 pub enum Verdict {
+    /// The authoritative server generated the key.
     Valid,
+    /// The key is wrong, or the response has an unknown `type`.
     Invalid,
-    /// The key could not be checked (section 2.4), and why in words.
+    /// The key could not be verified (section 2.4). Holds the error condition and its description.
     Error(Condition, String),
 }
 
 impl Secret {
+    /// Derives the HMAC key from a configured secret (XEP-0185).
     pub fn new(secret: &[u8]) -> Secret {
         Secret(hex(&Sha256::digest(secret)))
     }
 
-    /// The key with which `pair.ours` claims its domain on the stream of this id.
+    /// Generates the key with which `pair.ours` claims its domain on the stream with this ID.
     pub fn key(&self, pair: &Pair, id: &str) -> String {
         let mut mac = Hmac::<Sha256>::new_from_slice(self.0.as_bytes())
             .expect("HMAC takes keys of any length");
@@ -62,6 +80,7 @@ impl Secret {
         hex(&mac.finalize().into_bytes())
     }
 
+    /// Checks in constant time whether this secret generated `key` for the pair and stream ID.
     pub fn verify(&self, pair: &Pair, id: &str, key: &str) -> Verdict {
         match bool::from(self.key(pair, id).as_bytes().ct_eq(key.as_bytes())) {
             true => Verdict::Valid,
@@ -71,7 +90,7 @@ impl Secret {
 }
 
 impl Dialback {
-    /// Reads a received element of the namespace.
+    /// Parses a received element in the dialback namespace.
     pub fn read(element: &Element) -> Result<Dialback, StreamError> {
         let pair = element.attribute("to").zip(element.attribute("from"));
         let Some(pair) = pair.and_then(|(ours, theirs)| Pair::new(ours, theirs)) else {
@@ -97,7 +116,7 @@ impl Dialback {
         }
     }
 
-    /// For a server that knows its own domain only in A-labels.
+    /// Converts the remote domain to A-labels, for a server that recognises it only in that form.
     pub fn use_a_labels(&mut self) {
         let (Dialback::Claim { pair, .. }
         | Dialback::ClaimAnswer { pair, .. }
@@ -106,6 +125,7 @@ impl Dialback {
         *pair = pair.with_a_labels();
     }
 
+    /// Appends the serialized element to `out`.
     pub fn write(&self, out: &mut Vec<u8>) {
         let (name, pair, id, key, verdict) = match self {
             Dialback::Claim { pair, key } => ("result", pair, None, key.as_str(), None),
@@ -166,10 +186,11 @@ impl Verdict {
     }
 }
 
-/// The error for an answer to nothing (section 3.1): taking it would let anybody vouch for any domain.
+/// Returns the error for an unsolicited response (section 3.1). Accepting one would let any peer
+/// vouch for any domain.
 pub fn unsolicited() -> StreamError {
     error(
         StreamCondition::NotAuthorized,
-        "a dialback answer that nobody asked for",
+        "unsolicited dialback response",
     )
 }

@@ -1,21 +1,24 @@
-//! The features of a server stream under TLS, read and written.
+//! Parsing and serialization of the features of an encrypted server-to-server stream.
 
 use crate::stream::{Announced, features};
 use crate::{Element, ns};
 
-/// RFC 6120 section 13.12: no server takes less.
+/// The smallest stanza size limit that a server may have (RFC 6120 section 13.12).
 const LEAST_MAX_BYTES: usize = 10_000;
 
+/// The stream features that a receiving server advertises after TLS.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Features {
+    /// SASL EXTERNAL (XEP-0178).
     pub external: bool,
-    /// A refused pair does not end the stream, so that several may share it (XEP-0220 section 2.4.2).
+    /// Dialback errors: a rejected pair does not close the stream, so several pairs may share it
+    /// (XEP-0220 section 2.4.2).
     pub dialback_errors: bool,
-    /// XEP-0288.
+    /// Bidirectional connections (XEP-0288).
     pub bidi: bool,
-    /// XEP-0198.
+    /// Stream Management (XEP-0198).
     pub stream_management: bool,
-    /// The largest stanza (XEP-0478).
+    /// Maximum stanza size, if advertised (XEP-0478).
     pub max_bytes: Option<usize>,
 }
 

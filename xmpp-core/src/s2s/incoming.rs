@@ -1,4 +1,4 @@
-//! The negotiation of a stream that another server opens.
+//! Negotiation of an incoming server-to-server stream.
 //!
 //! ```text
 //! Header > StartTls > [TLS] > Header > Auth -+-> (Response) > Header > authenticated by EXTERNAL
@@ -14,27 +14,30 @@ use crate::stream::features;
 use crate::stream::header::is_supported_version;
 use crate::{Element, Frame, Jid, StreamCondition, StreamError, StreamHeader, ns};
 
-/// The answers that a negotiation needs from its server.
+/// The policy decisions and stream IDs that the negotiation needs from the server.
 pub trait Host {
-    /// Refuses a stream to a domain that is not this server's, or from one that is not welcome.
+    /// Rejects a stream to a domain that is not local, or from a domain that is not allowed.
     fn admit(&self, ours: &str, theirs: Option<&str>) -> Result<(), StreamError>;
-    /// Is the certificate of the other end valid for this domain?
+    /// Returns whether the peer's certificate is valid for this domain.
     fn is_certified(&self, theirs: &str) -> bool;
-    /// An id that nobody can guess: dialback rests on it.
+    /// Generates a stream ID. It must be unpredictable, because the security of dialback depends on
+    /// it.
     fn stream_id(&self) -> String;
 }
 
+/// The state machine that negotiates an incoming stream.
 pub struct Incoming {
     expects: Expect,
     is_encrypted: bool,
     max_bytes: usize,
     /// The pair to which EXTERNAL was offered.
     certified: Option<Pair>,
-    /// The id of the newest response header.
+    /// The stream ID in the latest response header.
     pub id: String,
-    /// The other server takes stanzas on this stream, too (XEP-0288).
+    /// Whether the remote server also accepts stanzas on this stream (XEP-0288).
     pub is_bidi: bool,
-    /// The other server spells its internationalized domain in A-labels, and may know it by no other name.
+    /// Whether the remote server writes its internationalized domain in A-labels. It may not
+    /// recognise any other form.
     pub uses_a_labels: bool,
 }
 
@@ -47,25 +50,29 @@ enum Expect {
     HeaderOf(Pair),
 }
 
-/// The caller's next move, once it has sent the bytes.
+/// The action that the caller takes after sending the output.
 #[derive(Debug, PartialEq)]
 pub enum Step {
+    /// Read the next frame.
     Read,
-    /// Shake hands with the certificate of this domain, and reset the scanner.
+    /// Perform the TLS handshake and reset the scanner.
     StartTls {
+        /// The local domain whose certificate to present.
         ours: Jid,
     },
     /// Reset the scanner.
     Restart,
-    /// The negotiation is over, and EXTERNAL has authenticated this pair.
+    /// The negotiation is complete: EXTERNAL has authenticated this pair.
     Authenticated(Pair),
-    /// The other server has chosen dialback, and nothing is authenticated by that.
+    /// The remote server chose dialback. No domain is authenticated yet.
     Dialback(Dialback),
-    /// The other server ended the stream, with this error or without one.
+    /// The remote server closed the stream, possibly with an error.
     Ended(Option<StreamError>),
 }
 
 impl Incoming {
+    /// Starts a negotiation. `is_encrypted` is true for direct TLS; `max_bytes` is the stanza size
+    /// limit to advertise.
     pub fn new(is_encrypted: bool, max_bytes: usize) -> Incoming {
         Incoming {
             expects: Expect::Header,
@@ -78,6 +85,8 @@ impl Incoming {
         }
     }
 
+    /// Processes a frame and appends the response to `out`. On error, the caller closes the stream
+    /// with that error.
     pub fn handle_frame(
         &mut self,
         frame: Frame,
@@ -95,7 +104,8 @@ impl Incoming {
         }
     }
 
-    /// Writes a response header if one is due: a stream error needs it before itself (RFC 6120 section 4.9.1.2).
+    /// Writes the response header if it is still outstanding, since it must precede a stream error
+    /// (RFC 6120 section 4.9.1.2).
     pub fn prepare_error(&self, host: &impl Host, out: &mut Vec<u8>) {
         if matches!(self.expects, Expect::Header | Expect::HeaderOf(_)) {
             write_header(None, None, Some(&host.stream_id()), out);
@@ -152,7 +162,8 @@ impl Incoming {
             self.expects = Expect::StartTls { ours };
             return Ok(Step::Read);
         }
-        // Dialback has no restart, so the features of an authenticated stream are offered before it too.
+        // Dialback does not restart the stream, so post-authentication features are advertised
+        // before it too.
         let max_bytes = Some(self.max_bytes);
         let offer = Features {
             dialback_errors: true,
@@ -170,7 +181,7 @@ impl Incoming {
             offer.write(out);
             return Ok(Step::Authenticated(pair));
         }
-        // Many servers give up when EXTERNAL fails, so it is offered only where it will succeed.
+        // Many servers do not fall back when EXTERNAL fails, so offer it only if it will succeed.
         let theirs = theirs.filter(|theirs| host.is_certified(theirs.as_str()));
         self.certified = theirs.map(|theirs| Pair { ours, theirs });
         Features {

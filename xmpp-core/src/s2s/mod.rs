@@ -1,5 +1,5 @@
-//! Streams between servers (RFC 6120, XEP-0178, XEP-0220, XEP-0288): frames in, bytes and steps out. Sockets, DNS and
-//! certificates are the caller's.
+//! Server-to-server streams (RFC 6120, XEP-0178, XEP-0220, XEP-0288). The state machines take
+//! frames and return bytes and steps. The caller handles sockets, DNS and certificates.
 
 pub mod dialback;
 mod features;
@@ -13,24 +13,26 @@ pub use features::Features;
 use crate::xml::escape;
 use crate::{Jid, Stanza, StreamCondition, StreamError};
 
-/// A domain of this server and one of another. A stream carries the stanzas of the pairs that were authenticated on it.
+/// A local and a remote domain. A stream carries stanzas only for the pairs authenticated on it.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub struct Pair {
+    /// The local domain.
     pub ours: Jid,
+    /// The remote domain.
     pub theirs: Jid,
 }
 
-/// How the initiating server proved its domain.
+/// The method by which the initiating server authenticated its domain.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Proof {
-    /// By its certificate (XEP-0178).
+    /// SASL EXTERNAL with its certificate (XEP-0178).
     External,
-    /// By a key that the server behind its DNS records confirmed (XEP-0220).
+    /// A dialback key, confirmed by the server that the domain's DNS records point to (XEP-0220).
     Dialback,
 }
 
 impl Pair {
-    /// `None` unless both are domains.
+    /// Parses both domains. Returns `None` unless both are valid domain JIDs.
     pub fn new(ours: &str, theirs: &str) -> Option<Pair> {
         Some(Pair {
             ours: domain(ours)?,
@@ -38,7 +40,7 @@ impl Pair {
         })
     }
 
-    /// The pair as it is written to a server that knows its own domain only in A-labels. See [`Jid::with_a_labels`].
+    /// Returns the pair with the remote domain in A-labels. See [`Jid::with_a_labels`].
     pub fn with_a_labels(&self) -> Pair {
         Pair {
             ours: self.ours.clone(),
@@ -48,6 +50,7 @@ impl Pair {
 }
 
 impl Proof {
+    /// Returns the method's display name.
     pub fn as_str(self) -> &'static str {
         match self {
             Proof::External => "EXTERNAL",
@@ -56,7 +59,8 @@ impl Proof {
     }
 }
 
-/// Finds the pair that a received stanza belongs to (RFC 6120 sections 8.1.1.2 and 8.1.2.2), as its place in `pairs`.
+/// Returns the index in `pairs` of the pair that a received stanza belongs to (RFC 6120 sections
+/// 8.1.1.2 and 8.1.2.2).
 pub fn find_pair<'a>(
     pairs: impl Iterator<Item = &'a Pair>,
     stanza: &Stanza,
@@ -108,7 +112,8 @@ fn error(
     StreamError::new(condition).with_text(text)
 }
 
-/// Older servers understand dialback under the prefix `db` alone (XEP-0220 section 2.1.1).
+/// Writes a stream header. It declares `db`, the only dialback prefix that older servers accept
+/// (XEP-0220 section 2.1.1).
 fn write_header(from: Option<&Jid>, to: Option<&Jid>, id: Option<&str>, out: &mut Vec<u8>) {
     out.extend_from_slice(
         b"<?xml version='1.0'?><stream:stream xmlns='jabber:server' \

@@ -1,4 +1,4 @@
-//! The negotiation of a stream that this server opens.
+//! Negotiation of an outgoing server-to-server stream.
 //!
 //! ```text
 //! Header > Features > Proceed > [TLS] > Header > Features -+-> Sasl > Header > Features > established
@@ -14,6 +14,7 @@ use crate::stream::header::is_supported_version;
 use crate::stream_error::printable;
 use crate::{Element, Frame, StreamCondition, StreamError, ns};
 
+/// The state machine that negotiates an outgoing stream.
 pub struct Outgoing {
     pair: Pair,
     /// The spelling of `pair` on this stream.
@@ -22,17 +23,28 @@ pub struct Outgoing {
     expects: Expect,
     is_encrypted: bool,
     is_authenticated: bool,
-    /// The stream's id, which the other server gave.
+    /// The stream ID assigned by the remote server.
     id: String,
     features: Features,
 }
 
+/// The reason for opening an outgoing stream.
 #[derive(Clone)]
 pub enum Purpose {
-    /// To send stanzas. With `Proof::External` dialback remains for a server that does not offer it.
-    Send { preferred: Proof, secret: Secret },
-    /// To ask whether the other server made this key for the incoming stream of this id.
-    Verify { id: String, key: String },
+    /// Send stanzas.
+    Send {
+    /// The preferred authentication method. Dialback is the fallback if EXTERNAL is not offered.
+    preferred: Proof,
+    /// The secret for dialback keys.
+    secret: Secret,
+    },
+    /// Verify a dialback key with the authoritative server.
+    Verify {
+    /// ID of the incoming stream on which the key was presented.
+    id: String,
+    /// The key to verify.
+    key: String,
+    },
 }
 
 #[derive(Clone, Copy)]
@@ -44,39 +56,49 @@ enum Expect {
     Dialback,
 }
 
-/// The caller's next move, once it has sent the bytes.
+/// The action that the caller takes after sending the output.
 #[derive(Debug, PartialEq)]
 pub enum Step {
+    /// Read the next frame.
     Read,
-    /// Shake hands, check the certificate, then as `Restart`.
+    /// Perform the TLS handshake, verify the certificate, then continue as for `Restart`.
     StartTls,
     /// Reset the scanner and call [`Outgoing::open`].
     Restart,
+    /// The negotiation succeeded.
     Done(Established),
 }
 
-/// The other server has accepted this one's domain, or has confirmed the key.
+/// The result of a successful negotiation: the remote server accepted the local domain or confirmed
+/// the key.
 #[derive(Debug, PartialEq)]
 pub struct Established {
+    /// The stream ID assigned by the remote server.
     pub id: String,
+    /// The authentication method used.
     pub proof: Proof,
+    /// The features that the remote server advertised.
     pub features: Features,
 }
 
+/// The reason why an outgoing negotiation failed.
 #[derive(Debug, Clone, PartialEq)]
 pub enum Failure {
-    /// The other server ended the stream, with this error or without one.
+    /// The remote server closed the stream, possibly with an error.
     Ended(Option<StreamError>),
-    /// It broke the protocol, and is to be told so.
+    /// The remote server violated the protocol. The caller sends it this error.
     Protocol(StreamError),
+    /// The remote server does not support STARTTLS, or refused it.
     NoTls,
-    /// It refused this server's certificate, in these words.
+    /// The remote server rejected this server's certificate, with this text or condition.
     External(String),
-    /// Its answer to dialback is not `Valid`.
+    /// The dialback response was not `Valid`.
     Dialback(Verdict),
 }
 
 impl Outgoing {
+    /// Creates a negotiation, which [`Outgoing::open`] starts. `is_encrypted` is true for direct
+    /// TLS.
     pub fn new(pair: Pair, purpose: Purpose, is_encrypted: bool) -> Outgoing {
         let (id, features) = Default::default();
         Outgoing {
@@ -96,7 +118,7 @@ impl Outgoing {
         self.written = self.pair.with_a_labels();
     }
 
-    /// Writes the stream header: at first, and at each restart.
+    /// Writes the stream header. Call it initially and after each restart.
     pub fn open(&mut self, out: &mut Vec<u8>) {
         self.expects = Expect::Header;
         write_header(
@@ -107,6 +129,7 @@ impl Outgoing {
         );
     }
 
+    /// Processes a frame and appends the response to `out`.
     pub fn handle_frame(&mut self, frame: Frame, out: &mut Vec<u8>) -> Result<Step, Failure> {
         match (self.expects, frame) {
             (Expect::Header, Frame::Header(header)) => {
@@ -167,7 +190,8 @@ impl Outgoing {
 
     fn handle_features(&mut self, features: Features, out: &mut Vec<u8>) -> Step {
         if !self.is_encrypted {
-            // RFC 7590 section 3.1: also where it is not offered, since somebody may have stripped the offer.
+            // Try STARTTLS even if it is not offered: an attacker may have stripped the offer
+            // (RFC 7590 section 3.1).
             Element::new("starttls", ns::TLS).write(ns::SERVER, out);
             self.expects = Expect::Proceed;
             return Step::Read;

@@ -8,7 +8,7 @@ const HEADER: &str = "<stream:stream xmlns='jabber:server' xmlns:stream='http://
     xmlns:db='jabber:server:dialback' from='capulet.lit' to='montague.lit' id='65b3' version='1.0'>";
 const AUTH: &str = "<auth xmlns='urn:ietf:params:xml:ns:xmpp-sasl' mechanism='EXTERNAL'>";
 
-/// Serves `montague.lit`, and has seen a certificate of this domain.
+/// A host that serves `montague.lit`. The peer's certificate is valid for the given domain.
 struct Montague(&'static str);
 
 impl Host for Montague {
@@ -33,7 +33,8 @@ fn pair() -> Pair {
     Pair::new("montague.lit", "capulet.lit").unwrap()
 }
 
-/// Plays streams, one after each restart. Gives the last step or the first error, and all that was written.
+/// Feeds each stream in turn, as after a restart. Returns the last step or first error, and all
+/// output.
 fn play<S, E>(
     streams: &[&str],
     mut handle: impl FnMut(crate::Frame, &mut Vec<u8>) -> Result<S, E>,
@@ -78,7 +79,7 @@ fn to_send() -> Purpose {
 }
 
 #[test]
-fn the_key_is_that_of_the_example_of_xep_0185() {
+fn key_matches_xep_0185_example() {
     let secret = Secret::new(b"s3cr3tf0rd14lb4ck");
     let pair = Pair::new("example.org", "xmpp.example.com").unwrap();
     let key = "37c69b1cf07a3f67c04a5ef5902fa5114f2c76fe4a2686482ba5b89323075643";
@@ -128,7 +129,7 @@ fn external_authenticates_the_certified_domain_and_no_other() {
 }
 
 #[test]
-fn nothing_happens_without_tls() {
+fn tls_is_required_in_both_directions() {
     let (step, written) = initiate(
         to_send(),
         false,
@@ -159,7 +160,7 @@ fn nothing_happens_without_tls() {
 }
 
 #[test]
-fn a_verdict_counts_only_for_the_key_that_was_asked_about() {
+fn dialback_response_must_match_the_request() {
     let ask = |answer: &str| {
         let purpose = Purpose::Verify {
             id: "7".into(),
@@ -186,7 +187,7 @@ fn a_verdict_counts_only_for_the_key_that_was_asked_about() {
 }
 
 #[test]
-fn a_stanza_belongs_to_one_pair_and_not_to_halves_of_two() {
+fn stanza_must_match_both_domains_of_one_pair() {
     let pairs = [pair(), Pair::new("mantua.lit", "verona.lit").unwrap()];
     let find = |addresses: &str| {
         let stanza = Stanza::read(format!("<message {addresses}/>").as_bytes()).unwrap();

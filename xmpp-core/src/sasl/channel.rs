@@ -1,4 +1,4 @@
-//! What TLS lends to SASL: channel bindings.
+//! TLS channel bindings for SASL.
 
 /// A channel binding type that the server can check.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
@@ -10,10 +10,10 @@ pub enum BindingType {
 }
 
 impl BindingType {
-    /// The strongest first.
+    /// All types, strongest first.
     pub const ALL: [BindingType; 2] = [BindingType::TlsExporter, BindingType::TlsServerEndPoint];
 
-    /// The unique prefix, as registered.
+    /// Returns the name registered with IANA.
     pub fn name(self) -> &'static str {
         match self {
             BindingType::TlsExporter => "tls-exporter",
@@ -21,6 +21,7 @@ impl BindingType {
         }
     }
 
+    /// Parses a registered name. Returns `None` for unsupported types.
     pub fn from_name(name: &str) -> Option<BindingType> {
         BindingType::ALL
             .into_iter()
@@ -28,10 +29,12 @@ impl BindingType {
     }
 }
 
-/// What the stream must know of the TLS connection below it.
+/// The properties of the underlying TLS connection that a stream needs.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct TlsInfo {
+    /// Whether TLS 1.3 was negotiated.
     pub version_1_3: bool,
+    /// Whether a reverse proxy terminates TLS.
     pub ends_at_proxy: bool,
     /// 32 bytes of keying material for the label `EXPORTER-Channel-Binding` and an empty context
     /// (RFC 9266 section 2). `None` where TLS ends before this server.
@@ -42,7 +45,7 @@ pub struct TlsInfo {
 }
 
 impl TlsInfo {
-    /// TLS that ends at a proxy: nothing more is known of it.
+    /// Describes TLS terminated by a proxy, for which no details are available.
     pub fn of_proxy() -> TlsInfo {
         TlsInfo {
             ends_at_proxy: true,
@@ -50,15 +53,15 @@ impl TlsInfo {
         }
     }
 
-    /// As XEP-0515 writes it.
+    /// Returns the TLS version in the notation of XEP-0515, or `None` behind a proxy.
     pub(crate) fn version(&self) -> Option<&'static str> {
         (!self.ends_at_proxy).then_some(if self.version_1_3 { "0304" } else { "0303" })
     }
 
-    /// The data to bind to, if this channel has that type.
+    /// Returns the channel binding data, if the connection supports that type.
     ///
-    /// On TLS 1.2 there is none: a client that sees `-PLUS` there chooses `tls-unique`, which rustls
-    /// does not have, and would fail where it could have logged in.
+    /// Always `None` on TLS 1.2: a client that is offered `-PLUS` there chooses `tls-unique`, which
+    /// rustls does not support, and its login would fail needlessly.
     pub fn binding(&self, binding: BindingType) -> Option<&[u8]> {
         match binding {
             _ if !self.version_1_3 => None,
@@ -76,6 +79,7 @@ impl TlsInfo {
         }
     }
 
+    /// Returns the types for which [`TlsInfo::binding`] has data, strongest first.
     pub fn bindings(&self) -> Vec<BindingType> {
         BindingType::ALL
             .into_iter()

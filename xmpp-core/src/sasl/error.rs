@@ -1,25 +1,36 @@
-//! Why a login failed: what the client is told, and what we know besides.
+//! Authentication errors: the conditions sent to the client, and the more detailed internal causes.
 
 use std::fmt;
 
 /// The conditions of RFC 6120 section 6.5.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum SaslFailure {
+    /// The client aborted the exchange.
     Aborted,
+    /// The account is disabled.
     AccountDisabled,
+    /// The credentials have expired.
     CredentialsExpired,
+    /// The mechanism requires TLS.
     EncryptionRequired,
+    /// The data is not valid base64.
     IncorrectEncoding,
+    /// The authorization identity is malformed or not permitted.
     InvalidAuthzid,
+    /// The mechanism is missing or unsupported.
     InvalidMechanism,
+    /// The request violates the mechanism's syntax.
     MalformedRequest,
+    /// The mechanism is weaker than the server's policy permits.
     MechanismTooWeak,
+    /// The credentials are wrong.
     NotAuthorized,
+    /// A temporary server error; the client may retry later.
     TemporaryAuthFailure,
 }
 
 impl SaslFailure {
-    /// The name of the element inside `<failure/>`.
+    /// Returns the name of the element inside `<failure/>`.
     pub fn as_str(self) -> &'static str {
         match self {
             SaslFailure::Aborted => "aborted",
@@ -37,50 +48,50 @@ impl SaslFailure {
     }
 }
 
-/// Why an exchange ended without success. Finer than what the client is told: several of these look
-/// the same to it, on purpose.
+/// The cause of a failed exchange. It is more detailed than [`SaslFailure`]: several causes are
+/// deliberately indistinguishable to the client.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum AuthError {
-    /// The client gave up by `<abort/>`, or by another `<auth/>` before this one was over.
+    /// The client sent `<abort/>`, or another `<auth/>` before the exchange finished.
     Aborted,
     /// `<auth/>` names no mechanism, or one that this stream does not offer.
     InvalidMechanism,
-    /// The mechanism is on, but not on a channel without TLS.
+    /// The mechanism is enabled, but requires TLS.
     EncryptionRequired,
     /// The content of the element is not base64 (RFC 6120 section 6.3.5).
     BadEncoding,
-    /// The message breaks the mechanism's syntax, is too long, or comes out of turn.
+    /// The message violates the mechanism's syntax, is too long, or is out of sequence.
     Malformed,
-    /// SCRAM's `m=`, or a mandatory extension that nobody has specified (RFC 5802 section 5.1).
+    /// SCRAM's `m=`, or another unknown mandatory extension (RFC 5802 section 5.1).
     UnknownExtension,
-    /// A channel binding type that this stream does not have. Clients try it where XEP-0440 is
-    /// unknown to them, so it is not counted as a failed login.
+    /// The stream does not support the channel binding type. Clients without XEP-0440 cause this,
+    /// so it does not count as a failed login.
     UnsupportedBinding,
-    /// `y`: the client saw no `-PLUS` although this stream offered one; somebody removed it on the
-    /// way (RFC 5802 section 6).
+    /// The client sent `y` (it saw no `-PLUS`) although `-PLUS` was offered, so the offer was
+    /// tampered with (RFC 5802 section 6).
     Downgrade,
-    /// `c=` is not what client and channel say it must be (RFC 5802 section 6).
+    /// `c=` does not match the GS2 header and the channel binding data (RFC 5802 section 6).
     BindingMismatch,
-    /// The nonce is not the one of this exchange: a message was replayed.
+    /// The nonce does not belong to this exchange, which indicates a replay.
     NonceMismatch,
-    /// The name cannot be a local part (RFC 7622 section 3.3).
+    /// The username is not a valid localpart (RFC 7622 section 3.3).
     BadUsername,
-    /// The authorization identity is malformed or somebody else's (RFC 6120 section 6.3.8).
+    /// The authorization identity is malformed or names another user (RFC 6120 section 6.3.8).
     InvalidAuthzid,
     /// There is no such account, or it has no secret for this mechanism.
     UnknownAccount,
     /// The password or the proof made from it is wrong.
     WrongPassword,
-    /// The credentials are right, and the account is disabled.
+    /// The credentials are correct, but the account is disabled.
     AccountDisabled,
-    /// The credentials are right, and no longer valid.
+    /// The credentials are correct, but have expired.
     CredentialsExpired,
-    /// Nobody could say whether the credentials are right.
+    /// The authentication backend could not check the credentials.
     Unavailable,
 }
 
 impl AuthError {
-    /// What the client is told.
+    /// Returns the condition that is sent to the client.
     pub fn failure(self) -> SaslFailure {
         match self {
             AuthError::Aborted => SaslFailure::Aborted,
@@ -103,8 +114,8 @@ impl AuthError {
         }
     }
 
-    /// Did somebody try to log in and could not show the right? Such failures are what the limits
-    /// per address and account count; a slip in the protocol or an outage of ours is none.
+    /// Returns whether the error counts towards the limits on failed logins per IP address and
+    /// account. Protocol errors and server outages do not.
     pub fn is_failed_login(self) -> bool {
         match self {
             AuthError::Downgrade
@@ -128,7 +139,7 @@ impl AuthError {
     }
 }
 
-/// A word for a log line or a metric's label.
+/// A short description for logs and metric labels.
 impl fmt::Display for AuthError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {

@@ -9,19 +9,22 @@ use sha2::{Digest, Sha256, Sha512};
 #[cfg(target_arch = "x86_64")]
 use super::lanes;
 
-/// The hash of a SCRAM mechanism and of the secret that serves it.
+/// The hash function of a SCRAM mechanism and of its stored secret.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum ScramHash {
+    /// SHA-1 (RFC 5802).
     Sha1,
+    /// SHA-256 (RFC 7677).
     Sha256,
+    /// SHA-512 (draft-melnikov-scram-sha-512).
     Sha512,
 }
 
 impl ScramHash {
-    /// All of them, the strongest first.
+    /// All hash functions, strongest first.
     pub const ALL: [ScramHash; 3] = [ScramHash::Sha512, ScramHash::Sha256, ScramHash::Sha1];
 
-    /// As in the mechanism's name: `SHA-256`.
+    /// Returns the name used in mechanism names, such as `SHA-256`.
     pub fn name(self) -> &'static str {
         match self {
             ScramHash::Sha1 => "SHA-1",
@@ -30,10 +33,12 @@ impl ScramHash {
         }
     }
 
+    /// Parses a name returned by [`ScramHash::name`].
     pub fn from_name(name: &str) -> Option<ScramHash> {
         ScramHash::ALL.into_iter().find(|hash| hash.name() == name)
     }
 
+    /// Returns the digest length in bytes.
     pub fn output_bytes(self) -> usize {
         match self {
             ScramHash::Sha1 => 20,
@@ -60,7 +65,8 @@ impl ScramHash {
         }
     }
 
-    /// `Hi(str, salt, i)` of RFC 5802 section 2.2. It takes milliseconds: not on the reactor's threads.
+    /// `Hi(str, salt, i)` of RFC 5802 section 2.2. It takes milliseconds, so do not call it on the
+    /// async runtime's threads.
     pub(crate) fn salted_password(self, password: &[u8], salt: &[u8], iterations: u32) -> Vec<u8> {
         let mut salted = vec![0; self.output_bytes()];
         match self {
@@ -75,7 +81,7 @@ impl ScramHash {
         salted
     }
 
-    /// The same of several passwords, each with its salt.
+    /// Computes `Hi` for several pairs of password and salt.
     pub(crate) fn salted_passwords(
         self,
         inputs: &[(&[u8], &[u8])],
@@ -100,8 +106,8 @@ fn hmac<M: Mac + KeyInit>(key: &[u8], data: &[u8]) -> Vec<u8> {
             mac.update(data);
             mac.finalize().into_bytes().to_vec()
         }
-        // HMAC takes a key of any length (RFC 2104 section 2), so this arm is never taken. An empty
-        // code equals no code of the right length, hence it could only ever refuse.
+        // Unreachable: HMAC accepts keys of any length (RFC 2104 section 2). An empty MAC matches
+        // no valid one, so this would fail closed.
         Err(_) => Vec::new(),
     }
 }

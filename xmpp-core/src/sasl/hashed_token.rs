@@ -12,7 +12,7 @@ pub struct TokenProof {
 }
 
 impl TokenProof {
-    /// Gives the username too.
+    /// Parses the client's message into the username and the proof.
     pub(crate) fn parse(message: &[u8], binding: &[u8]) -> Result<(String, TokenProof), AuthError> {
         let end = memchr::memchr(0, message).ok_or(AuthError::Malformed)?;
         let username = str::from_utf8(&message[..end]).map_err(|_| AuthError::Malformed)?;
@@ -25,7 +25,7 @@ impl TokenProof {
         ))
     }
 
-    /// The server's own proof, if it was made with this token. All wrong tokens take the same time.
+    /// Verifies the proof against `token` in constant time. Returns the server's proof on success.
     pub fn verify(&self, token: &str) -> Option<Vec<u8>> {
         let sign =
             |side: &[u8]| ScramHash::Sha256.hmac(token.as_bytes(), &[side, &self.binding].concat());
@@ -33,7 +33,7 @@ impl TokenProof {
     }
 }
 
-/// Without a binding it is as good as the token.
+/// Redacted: without channel binding, the proof is as sensitive as the token.
 impl std::fmt::Debug for TokenProof {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.write_str("TokenProof(..)")

@@ -1,5 +1,5 @@
-//! Salted passwords, several at once: each has a lane of the processor's wide registers (AVX2), which takes a quarter of the
-//! time that they take one after the other.
+//! Batched PBKDF2 with AVX2. Each password uses one SIMD lane, which takes a quarter of the time of
+//! sequential derivation.
 //!
 //! The rounds are those of FIPS 180-4, sections 6.1.2, 6.2.2 and 6.4.2.
 
@@ -8,7 +8,8 @@ use std::array::from_fn;
 
 use super::ScramHash;
 
-/// `Hi(str, salt, i)` of RFC 5802 section 2.2 for each password with its salt; nothing where the processor has no AVX2.
+/// Computes `Hi(str, salt, i)` (RFC 5802 section 2.2) for each password and salt. Returns `None` if
+/// the CPU lacks AVX2.
 pub fn salted_passwords(
     hash: ScramHash,
     inputs: &[(&[u8], &[u8])],
@@ -17,10 +18,10 @@ pub fn salted_passwords(
     if !is_x86_feature_detected!("avx2") {
         return None;
     }
-    // SAFETY: the processor has AVX2, which is all that the function asks for.
+    // SAFETY: the CPU supports AVX2, which is the function's only requirement.
     #[expect(
         unsafe_code,
-        reason = "only the line above can tell that the processor has what the function needs"
+        reason = "AVX2 support can only be checked at run time"
     )]
     let salted = unsafe { with_avx2(hash, inputs, iterations) };
     Some(salted)
@@ -47,7 +48,7 @@ fn with_avx2(hash: ScramHash, inputs: &[(&[u8], &[u8])], iterations: u32) -> Vec
     }
 }
 
-/// What a hash begins with (FIPS 180-4 section 5.3).
+/// Initial hash values (FIPS 180-4 section 5.3).
 const SHA_1: [u32; 5] = [0x67452301, 0xefcdab89, 0x98badcfe, 0x10325476, 0xc3d2e1f0];
 const SHA_256: [u32; 8] = [
     0x6a09e667, 0xbb67ae85, 0x3c6ef372, 0xa54ff53a, 0x510e527f, 0x9b05688c, 0x1f83d9ab, 0x5be0cd19,
@@ -58,7 +59,8 @@ const SHA_512: [u64; 8] = [
     0x510e527fade682d1, 0x9b05688c2b3e6c1f, 0x1f83d9abfb41bd6b, 0x5be0cd19137e2179,
 ];
 
-/// SHA-512's constant of each round (section 4.2.3). The first halves of the first 64 are SHA-256's (section 4.2.2).
+/// SHA-512's round constants (section 4.2.3). The upper halves of the first 64 are SHA-256's
+/// (section 4.2.2).
 #[rustfmt::skip]
 const ROUNDS: [u64; 80] = [
     0x428a2f98d728ae22, 0x7137449123ef65cd, 0xb5c0fbcfec4d3b2f, 0xe9b5dba58189dbbc, 0x3956c25bf348b538,
@@ -79,8 +81,8 @@ const ROUNDS: [u64; 80] = [
     0x431d67c49c100d4c, 0x4cc5d4becb3e42b6, 0x597f299cfc657e2a, 0x5fcb6fab3ad6faec, 0x6c44198c4a475817,
 ];
 
-/// What a width of words has: its lanes, and PBKDF2 and SHA-2 in them. Only the names of instructions and the amounts of
-/// shifts differ, and Rust has no trait for functions that need a processor's feature.
+/// Defines SIMD PBKDF2 and SHA-2 for one word size. Only the intrinsics and shift amounts differ.
+/// This is a macro because Rust has no trait for functions that require a target feature.
 macro_rules! lanes {
     (
         $word:ty as $signed:ty, lanes: [$($lane:literal)*],
@@ -112,14 +114,14 @@ macro_rules! lanes {
             [$($store::<$lane>(words) as $word),*]
         }
 
-        /// The second amount is what is left of the word.
+        /// Rotates each word by `BY` bits. `REST` must be `BITS - BY`.
         #[target_feature(enable = "avx2")]
         #[inline]
         fn rotate_right<const BY: i32, const REST: i32>(words: __m256i) -> __m256i {
             _mm256_or_si256($right::<BY>(words), $left::<REST>(words))
         }
 
-        /// Words as a hash reads them, with zeros behind the end.
+        /// Converts bytes to big-endian words, padded with zeros.
         fn words<const COUNT: usize>(bytes: &[u8]) -> [$word; COUNT] {
             let mut words = [0; COUNT];
             for (word, bytes) in words.iter_mut().zip(bytes.chunks(BYTES)) {
@@ -140,7 +142,7 @@ macro_rules! lanes {
         ) -> Vec<Vec<u8>> {
             let mut salted = Vec::with_capacity(inputs.len());
             for inputs in inputs.chunks(LANES) {
-                // A lane without a password does the work of the last one that has.
+                // Unused lanes repeat the last password.
                 let input = |lane: usize| inputs[lane.min(inputs.len() - 1)];
                 let keys: [[$word; 16]; LANES] = from_fn(|lane| match input(lane).0 {
                     // RFC 2104 section 2.
@@ -158,8 +160,9 @@ macro_rules! lanes {
             salted
         }
 
-        /// All iterations but the first. Both halves of an HMAC begin with a block that only the key decides: it is hashed
-        /// once. What they then take is one block, too: the hash before, padded as section 5.1 says.
+        /// Runs all iterations but the first. The inner and outer hash of an HMAC each begin with a
+        /// block that depends only on the key, so it is hashed once. Their remaining input is also
+        /// one block: the previous hash, padded as in section 5.1.
         #[target_feature(enable = "avx2")]
         fn iterate<const STATE: usize>(
             initial: [$word; STATE],

@@ -1,12 +1,12 @@
-//! Our exchange behind the `sasl` crate's trait, for callers that have every secret at hand: its
-//! `respond` cannot ask and wait.
+//! An adapter from `Exchange` to the `sasl` crate's server trait. The trait's `respond` is
+//! synchronous, so the caller must be able to look up secrets synchronously.
 
 use sasl::common::Identity;
 use sasl::server::{Mechanism, MechanismError, ProviderError, Response, ValidatorError};
 
 use crate::sasl::{AuthError, Exchange, Offer, ScramSecret, Step};
 
-/// An exchange with the answers in hand. `lookup` finds the secret of a username, or a fake one.
+/// An exchange with synchronous secret lookup. `lookup` returns a user's secret, or a fake one.
 pub struct InHand<L, C> {
     exchange: Exchange,
     offer: Offer,
@@ -20,6 +20,7 @@ where
     L: FnMut(&str) -> ScramSecret,
     C: FnMut(&mut [u8]),
 {
+    /// Wraps an exchange. `chance` fills its argument with random bytes.
     pub fn new(exchange: Exchange, offer: Offer, lookup: L, chance: C) -> InHand<L, C> {
         InHand {
             exchange,
@@ -33,7 +34,7 @@ where
     fn finish(&mut self, mut step: Step) -> Result<Response, MechanismError> {
         loop {
             step = match step {
-                // The trait has no place for somebody else's name.
+                // The trait cannot express an authorization identity.
                 Step::Ask {
                     authzid: Some(_), ..
                 } => return Err(mechanism_error(AuthError::InvalidAuthzid)),
@@ -66,14 +67,14 @@ where
         self.exchange.mechanism().name()
     }
 
-    /// Costs what `ScramSecret::verify_password` costs where the mechanism is PLAIN.
+    /// For PLAIN, this blocks as long as `ScramSecret::verify_password`.
     fn respond(&mut self, payload: &[u8]) -> Result<Response, MechanismError> {
         let step = self.exchange.respond(payload, &self.offer);
         self.finish(step)
     }
 }
 
-/// The nearest word that the crate has.
+/// Maps an error to the closest error of the `sasl` crate.
 fn mechanism_error(error: AuthError) -> MechanismError {
     match error {
         AuthError::BadEncoding | AuthError::Malformed | AuthError::UnknownExtension => {

@@ -1,9 +1,9 @@
 //! The server's side of SASL (RFC 6120 section 6): SCRAM with its `-PLUS` variants, PLAIN, hashed tokens, OAUTHBEARER
 //! and ANONYMOUS.
 //!
-//! An [`Exchange`] takes what the client says and answers with a [`Step`]: it asks for the account's
-//! secret, challenges, is done, or has failed. It looks nothing up, and nonces are given to it. What
-//! may be offered on a stream is an [`Offer`].
+//! An [`Exchange`] takes the client's messages and returns a [`Step`]: a request for the account's
+//! secret, a challenge, success or failure. The caller performs lookups and supplies randomness. An
+//! [`Offer`] lists the mechanisms available on a stream.
 
 mod channel;
 mod error;
@@ -32,23 +32,28 @@ pub use plain::Password;
 pub use prepared::{BadPassword, PreparedPassword};
 pub use secret::{MIN_ITERATIONS, SALT_BYTES, ScramKeys, ScramSecret, fake_secret};
 
-/// A SASL mechanism that this server can speak.
+/// A supported SASL mechanism.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum Mechanism {
-    /// RFC 5802, RFC 7677; `plus` binds the login to the TLS channel.
-    Scram { hash: ScramHash, plus: bool },
-    /// RFC 4616.
+    /// SCRAM (RFC 5802, RFC 7677).
+    Scram {
+    /// The hash function.
+    hash: ScramHash,
+    /// Whether the login is bound to the TLS channel (`-PLUS`).
+    plus: bool,
+    },
+    /// PLAIN (RFC 4616).
     Plain,
-    /// The hashed token of a device (XEP-0484), bound to the channel or not.
+    /// A device's hashed token (XEP-0484), with optional channel binding.
     Token(Option<BindingType>),
-    /// RFC 7628.
+    /// OAUTHBEARER (RFC 7628).
     OAuthBearer,
-    /// RFC 4505, XEP-0175.
+    /// ANONYMOUS (RFC 4505, XEP-0175).
     Anonymous,
 }
 
 impl Mechanism {
-    /// All of those that prove a password, in the order in which a server prefers them.
+    /// All password-based mechanisms, in order of preference.
     pub const ALL: [Mechanism; 7] = [
         Mechanism::Scram {
             hash: ScramHash::Sha512,
@@ -77,7 +82,7 @@ impl Mechanism {
         Mechanism::Plain,
     ];
 
-    /// The registered name, as in `<mechanism/>` and in the configuration.
+    /// Returns the registered name, as used in `<mechanism/>` and in the configuration.
     pub fn name(self) -> &'static str {
         match self {
             Mechanism::Scram {
@@ -113,13 +118,15 @@ impl Mechanism {
         }
     }
 
+    /// Finds a mechanism of [`Mechanism::ALL`] by its case-sensitive name.
     pub fn from_name(name: &str) -> Option<Mechanism> {
         Mechanism::ALL
             .into_iter()
             .find(|mechanism| mechanism.name() == name)
     }
 
-    /// The hash that the account's secret must have; `None` where any secret serves.
+    /// Returns the hash that the account's secret must use, or `None` if the mechanism is not
+    /// SCRAM.
     pub fn hash(self) -> Option<ScramHash> {
         match self {
             Mechanism::Scram { hash, .. } => Some(hash),
@@ -127,10 +134,12 @@ impl Mechanism {
         }
     }
 
+    /// Returns whether this is a hashed token mechanism (XEP-0484).
     pub fn is_token(self) -> bool {
         matches!(self, Mechanism::Token(_))
     }
 
+    /// Returns whether this is SCRAM with channel binding.
     pub fn is_plus(self) -> bool {
         matches!(self, Mechanism::Scram { plus: true, .. })
     }
@@ -141,7 +150,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn names_lead_back_to_their_mechanisms() {
+    fn mechanism_names_round_trip() {
         for mechanism in Mechanism::ALL {
             assert_eq!(Mechanism::from_name(mechanism.name()), Some(mechanism));
             assert_eq!(mechanism.name().ends_with("-PLUS"), mechanism.is_plus());

@@ -1,11 +1,12 @@
-//! OAUTHBEARER (RFC 7628 section 3.1): `n,a=authzid,` and pairs between U+0001, of which `auth` has the token.
+//! OAUTHBEARER (RFC 7628 section 3.1): `n,a=authzid,` followed by key-value pairs separated by
+//! U+0001. The `auth` pair holds the token.
 
 use crate::sasl::{AuthError, Password};
 
 /// The challenge that comes before a failure (section 3.2.2).
 pub(crate) const INVALID_TOKEN: &[u8] = br#"{"status":"invalid_token"}"#;
 
-/// The authorization identity, and the token.
+/// Parses a message into the authorization identity and the token.
 pub(crate) fn parse(message: &[u8]) -> Result<(Option<String>, Password), AuthError> {
     let mut parts = str::from_utf8(message)
         .map_err(|_| AuthError::Malformed)?

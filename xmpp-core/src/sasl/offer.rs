@@ -1,5 +1,5 @@
-//! Which mechanisms a stream offers: what is configured, what the domain's credentials can answer,
-//! and what the channel allows, all three.
+//! The mechanisms that a stream offers: those that are configured, supported by the domain's
+//! authentication backend, and allowed on the channel.
 
 use std::borrow::Cow;
 
@@ -8,26 +8,27 @@ use base64::engine::general_purpose::STANDARD as BASE64;
 
 use crate::sasl::{AuthError, BindingType, Mechanism, ScramHash, TlsInfo};
 
-/// What a domain can say about its accounts' credentials.
+/// The kind of credentials that a domain's authentication backend supports.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Credentials {
-    /// It hands out secrets of these hashes. The first is also the one that a fake has for PLAIN: name
-    /// the one that a real account would be checked with.
+    /// The backend provides SCRAM secrets for these hashes. Fake secrets for PLAIN use the first,
+    /// so list first the hash that a real account would be checked with.
     Secrets(Vec<ScramHash>),
-    /// It only checks a password that it is shown (HTTP, LDAP): PLAIN alone serves.
+    /// The backend only verifies passwords (HTTP, LDAP), so only PLAIN works.
     Verify,
-    /// It checks tokens that another service has signed: as passwords of PLAIN, or by OAUTHBEARER.
+    /// The backend verifies tokens signed by another service, sent as PLAIN passwords or with
+    /// OAUTHBEARER.
     Bearer,
-    /// It has guests, who prove nothing.
+    /// The domain has anonymous users, who need no credentials.
     Anonymous,
 }
 
 /// The channel that a stream runs on.
 #[derive(Debug, Clone, Copy)]
 pub struct Channel<'a> {
-    /// `None` without TLS.
+    /// The TLS connection, or `None` if the stream is unencrypted.
     pub tls: Option<&'a TlsInfo>,
-    /// Let PLAIN pass without TLS: behind a proxy that ends TLS, or in tests.
+    /// Allows PLAIN without TLS, for use behind a TLS-terminating proxy or in tests.
     pub plain_without_tls: bool,
 }
 
@@ -36,9 +37,9 @@ pub struct Channel<'a> {
 pub struct Offer {
     mechanisms: Vec<Mechanism>,
     bindings: Vec<(BindingType, Vec<u8>)>,
-    /// PLAIN is on and would serve, were the channel encrypted.
+    /// PLAIN is enabled and would be offered if the channel were encrypted.
     plain_needs_tls: bool,
-    /// SCRAM's challenge says what was offered (XEP-0474).
+    /// The SCRAM challenge includes downgrade protection (XEP-0474).
     is_protected: bool,
     tls_version: Option<&'static str>,
     has_tokens: bool,
@@ -49,7 +50,7 @@ pub struct Offer {
 }
 
 impl Offer {
-    /// `configured` is in order of preference; the offer keeps the order.
+    /// Creates the offer for a stream, keeping the order of preference of `configured`.
     pub fn new(configured: &[Mechanism], credentials: &Credentials, channel: Channel<'_>) -> Offer {
         Offer::for_stream(configured, credentials, channel, false)
     }
@@ -99,8 +100,8 @@ impl Offer {
             }
             offer.plain_needs_tls |= mechanism == Mechanism::Plain && !plain_allowed;
         }
-        // A client that sees bindings without a mechanism to use them must take it for an attack
-        // (XEP-0440 section 3), so they are announced together or not at all.
+        // A client must treat bindings without a mechanism that uses them as an attack (XEP-0440
+        // section 3), so advertise both or neither.
         if offer.has_plus() {
             offer.bindings = bindings;
         }
@@ -119,7 +120,7 @@ impl Offer {
         offer
     }
 
-    /// What no channel gives: the bindings of a specification's example.
+    /// Creates an offer with arbitrary binding data, for a specification's examples.
     #[cfg(test)]
     pub(crate) fn of(mechanisms: &[Mechanism], bindings: &[(BindingType, &[u8])]) -> Offer {
         let bindings = bindings
@@ -138,7 +139,8 @@ impl Offer {
         }
     }
 
-    /// For clients that fail on attributes that they do not know, which RFC 5802 section 5.1 tells them to ignore.
+    /// Enables or disables downgrade protection (XEP-0474). Some clients fail on unknown
+    /// attributes, although RFC 5802 section 5.1 requires ignoring them.
     pub fn protected(self, is_protected: bool) -> Offer {
         Offer {
             is_protected,
@@ -150,11 +152,12 @@ impl Offer {
         self.is_protected
     }
 
+    /// Enables or disables the token mechanisms of FAST (XEP-0484).
     pub fn with_tokens(self, has_tokens: bool) -> Offer {
         Offer { has_tokens, ..self }
     }
 
-    /// The mechanisms of XEP-0484, which are offered apart from the others.
+    /// Returns the token mechanisms (XEP-0484), which are advertised separately.
     pub fn tokens(&self) -> impl Iterator<Item = Mechanism> + '_ {
         self.bindings()
             .map(Some)
@@ -163,24 +166,27 @@ impl Offer {
             .map(Mechanism::Token)
     }
 
+    /// Finds an offered token mechanism by name.
     pub fn find_token(&self, name: &str) -> Option<Mechanism> {
         self.tokens().find(|mechanism| mechanism.name() == name)
     }
 
+    /// Returns the offered mechanisms in order of preference, excluding token mechanisms.
     pub fn mechanisms(&self) -> &[Mechanism] {
         &self.mechanisms
     }
 
-    /// The channel binding types of XEP-0440.
+    /// Returns the advertised channel binding types (XEP-0440).
     pub fn bindings(&self) -> impl Iterator<Item = BindingType> + '_ {
         self.bindings.iter().map(|(binding, _)| *binding)
     }
 
+    /// Returns whether any `-PLUS` mechanism is offered.
     pub fn has_plus(&self) -> bool {
         self.mechanisms.iter().any(|mechanism| mechanism.is_plus())
     }
 
-    /// The mechanism of an `<auth mechanism='...'/>`, if this stream offers it.
+    /// Finds the mechanism named in `<auth/>`. Fails if this stream does not offer it.
     pub fn find(&self, name: &str) -> Result<Mechanism, AuthError> {
         match self
             .mechanisms
@@ -195,7 +201,7 @@ impl Offer {
         }
     }
 
-    /// What a client that binds to the type of this name must have bound to.
+    /// Returns the channel binding data that a client must use for the named type.
     pub(crate) fn binding_data(&self, name: &str) -> Option<&[u8]> {
         let wanted = BindingType::from_name(name)?;
         let (_, data) = self
@@ -205,8 +211,9 @@ impl Offer {
         Some(data)
     }
 
-    /// The `h` attribute of XEP-0474 section 5.1: what was announced, in the order of its bytes, so
-    /// that a client finds out when somebody on the way took something away. Behind it the `t` of XEP-0515.
+    /// Returns the value of the `h` attribute (XEP-0474 section 5.1), followed by the `t` attribute
+    /// (XEP-0515). `h` is a hash of the offer sorted bytewise, which lets the client detect
+    /// tampering.
     pub(crate) fn downgrade_protection(&self, hash: ScramHash) -> String {
         let mechanisms = || self.mechanisms.iter().map(|mechanism| mechanism.name());
         let digest = |text: String| BASE64.encode(hash.digest(text.as_bytes()));
@@ -284,7 +291,7 @@ mod tests {
     }
 
     #[test]
-    fn the_channel_decides() {
+    fn offer_depends_on_the_channel() {
         let all = Credentials::Secrets(ScramHash::ALL.to_vec());
         let offered = offer(&all, Some(&tls(true)));
         assert_eq!(offered.mechanisms(), Mechanism::ALL);
@@ -316,7 +323,7 @@ mod tests {
     }
 
     #[test]
-    fn the_credentials_decide() {
+    fn offer_depends_on_the_credentials() {
         let one = Credentials::Secrets(vec![ScramHash::Sha256]);
         assert_eq!(
             names(&offer(&one, Some(&tls(true)))),
@@ -336,7 +343,7 @@ mod tests {
     }
 
     #[test]
-    fn the_configuration_decides_and_orders() {
+    fn offer_follows_the_configured_mechanisms_and_order() {
         let configured = ["PLAIN", "SCRAM-SHA-1", "PLAIN"]
             .map(|name| Mechanism::from_name(name).expect("known"));
         let credentials = Credentials::Secrets(ScramHash::ALL.to_vec());
@@ -359,7 +366,7 @@ mod tests {
         assert_eq!(offered.find("PLAIN"), Err(AuthError::InvalidMechanism));
     }
 
-    /// The example of XEP-0474 section 5.3, as XEP-0515 has it.
+    /// The example of XEP-0474 section 5.3, as extended by XEP-0515.
     #[test]
     fn downgrade_protection_of_the_specification() {
         let configured = [true, false].map(|plus| Mechanism::Scram {

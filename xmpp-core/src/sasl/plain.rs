@@ -2,15 +2,17 @@
 
 use crate::sasl::AuthError;
 
-/// A password in the clear, on its way to whoever can check it. It is never printed.
+/// A plaintext password. Its `Debug` output is redacted.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Password(String);
 
 impl Password {
+    /// Wraps a password without normalising it.
     pub fn new(text: impl Into<String>) -> Password {
         Password(text.into())
     }
 
+    /// Returns the plaintext.
     pub fn as_str(&self) -> &str {
         &self.0
     }
@@ -54,7 +56,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn three_parts_of_which_the_first_may_be_empty() {
+    fn authzid_is_optional() {
         let message = PlainMessage::parse(b"\0tim\0tanstaaftanstaaf").expect("RFC 4616 section 4");
         assert_eq!((message.authzid, message.username.as_str()), (None, "tim"));
         assert_eq!(message.password.as_str(), "tanstaaftanstaaf");
@@ -66,7 +68,7 @@ mod tests {
     }
 
     #[test]
-    fn anything_else_is_malformed() {
+    fn malformed_messages_are_rejected() {
         for bad in [
             b"".as_slice(),
             b"\0",

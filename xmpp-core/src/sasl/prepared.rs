@@ -1,27 +1,28 @@
 //! The two forms of a password that clients derive keys from.
 //!
-//! RFC 5802 section 2.2 has a password prepared by SASLprep, and some clients do so; others take what was typed, which is
-//! what OpaqueString (RFC 8265 section 4.2) makes of it. They differ where a character has a compatibility form: `²`, `µ`,
-//! `´`, `™`, fullwidth letters.
+//! RFC 5802 section 2.2 requires SASLprep, and some clients apply it. Others use the password as
+//! typed, which matches OpaqueString (RFC 8265 section 4.2). The forms differ if a character has a
+//! compatibility form: `²`, `µ`, `´`, `™`, fullwidth letters.
 
 use stringprep::tables::{commonly_mapped_to_nothing, non_ascii_space_character};
 use unicode_normalization::UnicodeNormalization;
 
 use crate::jid::prepare_password;
 
-/// The password has a character that OpaqueString excludes, or none at all (RFC 8265 section 4.2).
+/// The password is empty or contains a character that OpaqueString excludes (RFC 8265 section 4.2).
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct BadPassword;
 
-/// A password as keys are derived from it. It is never printed.
+/// A password normalised for key derivation. Its `Debug` output is redacted.
 #[derive(Clone, PartialEq, Eq)]
 pub struct PreparedPassword {
     opaque: String,
-    /// Only where it is another text, which is seldom.
+    /// Set only if it differs from `opaque`, which is rare.
     saslprep: Option<String>,
 }
 
 impl PreparedPassword {
+    /// Validates a password and computes both forms.
     pub fn new(password: &str) -> Result<PreparedPassword, BadPassword> {
         let opaque = prepare_password(password).map_err(|_| BadPassword)?;
         let saslprep = (!password.is_ascii()).then(|| saslprep(password));
@@ -29,12 +30,12 @@ impl PreparedPassword {
         Ok(PreparedPassword { opaque, saslprep })
     }
 
-    /// By OpaqueString.
+    /// Returns the OpaqueString form.
     pub fn opaque(&self) -> &str {
         &self.opaque
     }
 
-    /// By SASLprep, where that makes another text of it.
+    /// Returns the SASLprep form, if it differs from the OpaqueString form.
     pub fn saslprep(&self) -> Option<&str> {
         self.saslprep.as_deref()
     }
@@ -46,9 +47,9 @@ impl std::fmt::Debug for PreparedPassword {
     }
 }
 
-/// The mappings and the normalization of SASLprep (RFC 4013 sections 2.1 and 2.2), without its prohibitions. A client that
-/// obeys those cannot log in with such a password at all; most leave some of them out, and so emoji, which Unicode 3.2 does
-/// not know, come here as they are.
+/// Applies the mappings and normalization of SASLprep (RFC 4013 sections 2.1 and 2.2), without its
+/// prohibitions. A client that enforces those cannot log in with such a password at all. Most
+/// clients omit some, so emoji, which are unassigned in Unicode 3.2, arrive unchanged.
 fn saslprep(password: &str) -> String {
     let kept = password
         .chars()
@@ -69,14 +70,14 @@ mod tests {
     use super::*;
 
     fn forms(password: &str) -> (String, Option<String>) {
-        let prepared = PreparedPassword::new(password).expect("a fair password");
+        let prepared = PreparedPassword::new(password).expect("a valid password");
         (
             prepared.opaque().to_owned(),
             prepared.saslprep().map(str::to_owned),
         )
     }
 
-    /// Those of RFC 4013 section 3 that give a text.
+    /// The examples of RFC 4013 section 3 that do not fail.
     #[test]
     fn the_examples_of_saslprep() {
         for (text, prepared) in [
@@ -90,9 +91,9 @@ mod tests {
         }
     }
 
-    /// The second column is what slixmpp's SASLprep makes of the first.
+    /// The second column is the output of slixmpp's SASLprep.
     #[test]
-    fn characters_with_a_compatibility_form_have_two() {
+    fn compatibility_characters_give_two_forms() {
         for (password, saslprep) in [
             ("m²", "m2"),
             ("10 µs", "10 \u{3bc}s"),
@@ -109,7 +110,7 @@ mod tests {
     }
 
     #[test]
-    fn others_have_one() {
+    fn other_passwords_have_one_form() {
         for (password, opaque) in [
             ("pencil", "pencil"),
             ("caf\u{e9} noir", "caf\u{e9} noir"),
@@ -122,14 +123,14 @@ mod tests {
     }
 
     #[test]
-    fn what_opaque_string_excludes_is_no_password() {
+    fn invalid_opaque_strings_are_rejected() {
         for bad in ["", "a\u{7}b", "a\0"] {
             assert_eq!(PreparedPassword::new(bad), Err(BadPassword), "{bad:?}");
         }
     }
 
     #[test]
-    fn it_is_not_printed() {
+    fn debug_output_is_redacted() {
         assert_eq!(
             format!("{:?}", PreparedPassword::new("m²")),
             "Ok(PreparedPassword(..))"

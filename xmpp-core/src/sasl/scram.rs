@@ -1,4 +1,4 @@
-//! The server's side of SCRAM (RFC 5802 section 3) as states that consume themselves.
+//! The server side of SCRAM (RFC 5802 section 3). Each transition consumes its state.
 //!
 //! ```text
 //! client-first -> Asked { username } -- challenge(secret, nonce) --> ExpectProof -- finish(client-final) --> v=...
@@ -11,7 +11,7 @@ use subtle::ConstantTimeEq;
 use crate::sasl::scram_message::{BindingFlag, ClientFinal, ClientFirst};
 use crate::sasl::{AuthError, Offer, ScramHash, ScramSecret};
 
-/// The client has said who it is; its secret is wanted.
+/// The state after the client-first message, which needs the account's secret.
 #[derive(Debug)]
 pub(crate) struct Asked {
     pub username: String,
@@ -19,11 +19,11 @@ pub(crate) struct Asked {
     hash: ScramHash,
     client_nonce: String,
     client_first_bare: String,
-    /// The GS2 header and the channel's data: what `c=` must be.
+    /// The expected value of `c=`: the GS2 header and the channel binding data.
     channel_binding: Vec<u8>,
 }
 
-/// The challenge is out; the client must prove that it has the password.
+/// The state after the challenge, which expects the client's proof.
 #[derive(Debug)]
 pub(crate) struct ExpectProof {
     hash: ScramHash,
@@ -67,7 +67,8 @@ impl Asked {
         })
     }
 
-    /// The server-first-message. `server_nonce` is printable, without a comma, and never used before.
+    /// Builds the server-first-message. `server_nonce` must be printable, unique and without
+    /// commas.
     pub(crate) fn challenge(
         self,
         secret: ScramSecret,
@@ -100,7 +101,7 @@ impl Asked {
 }
 
 impl ExpectProof {
-    /// Checks the client-final-message and gives the server-final-message.
+    /// Verifies the client-final-message and returns the server-final-message.
     pub(crate) fn finish(self, client_final: &[u8]) -> Result<String, AuthError> {
         let message = ClientFinal::parse(client_final)?;
         if !bool::from(message.channel_binding.ct_eq(&self.channel_binding)) {
@@ -116,8 +117,8 @@ impl ExpectProof {
             saslprep,
             ..
         } = &self.secret;
-        // Always two keys, the first one twice where there is no second: the time must tell neither whose password has two
-        // forms nor that nobody is there.
+        // Always check two keys, repeating the first if there is no second. Timing must reveal
+        // neither that a password has two forms nor that the account does not exist.
         let second = saslprep
             .as_ref()
             .map_or(stored_key, |keys| &keys.stored_key);
@@ -133,7 +134,8 @@ impl ExpectProof {
     }
 }
 
-/// Whether the proof was made with the key that this StoredKey is the hash of (RFC 5802 section 3).
+/// Returns whether the proof was computed from the ClientKey that hashes to `stored_key` (RFC 5802
+/// section 3).
 fn is_proof(hash: ScramHash, proof: &[u8], stored_key: &[u8], signed: &str) -> bool {
     let client_signature = hash.hmac(stored_key, signed.as_bytes());
     if proof.len() != client_signature.len() {

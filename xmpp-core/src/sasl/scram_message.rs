@@ -14,9 +14,9 @@ use crate::sasl::AuthError;
 
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) enum BindingFlag<'a> {
-    /// `n`: the client knows no channel binding.
+    /// `n`: the client does not support channel binding.
     No,
-    /// `y`: the client knows it and believes that the server does not.
+    /// `y`: the client supports channel binding, but believes that the server does not.
     NotOffered,
     /// `p=NAME`: the client binds to this type.
     Bound(&'a str),
@@ -28,9 +28,9 @@ pub(crate) struct ClientFirst<'a> {
     pub authzid: Option<String>,
     pub username: String,
     pub nonce: &'a str,
-    /// With both of its commas, as it comes back in `c=`.
+    /// The GS2 header including both commas, as repeated in `c=`.
     pub gs2_header: &'a str,
-    /// As received: it is a part of what is signed.
+    /// Verbatim, because it is part of the signed AuthMessage.
     pub bare: &'a str,
 }
 
@@ -39,7 +39,7 @@ pub(crate) struct ClientFinal<'a> {
     pub channel_binding: Vec<u8>,
     pub nonce: &'a str,
     pub proof: Vec<u8>,
-    /// As received: it is a part of what is signed.
+    /// Verbatim, because it is part of the signed AuthMessage.
     pub without_proof: &'a str,
 }
 
@@ -113,7 +113,7 @@ fn is_binding_name_byte(byte: u8) -> bool {
     byte.is_ascii_alphanumeric() || matches!(byte, b'.' | b'-')
 }
 
-/// The value of the attribute that must come here. `m=` in its place is a mandatory extension, which
+/// Returns the value of a required attribute. `m=` in its place is a mandatory extension, which
 /// must fail the login (RFC 5802 section 5.1).
 fn expect<'a>(attribute: Option<&'a str>, name: &str) -> Result<&'a str, AuthError> {
     let attribute = attribute.ok_or(AuthError::Malformed)?;
@@ -181,7 +181,7 @@ mod tests {
     }
 
     #[test]
-    fn a_first_message_with_everything() {
+    fn first_message_with_all_fields_is_parsed() {
         let message =
             first("p=tls-exporter,a=u=2C=3D@x,n=us=3Der,r=abc,x=1,yy=z=,q=").expect("parses");
         assert_eq!(message.flag, BindingFlag::Bound("tls-exporter"));
@@ -192,7 +192,7 @@ mod tests {
     }
 
     #[test]
-    fn first_messages_that_are_none() {
+    fn malformed_first_messages_are_rejected() {
         for bad in [
             "",
             ",",
@@ -224,7 +224,7 @@ mod tests {
     }
 
     #[test]
-    fn a_mandatory_extension_is_refused_wherever_it_stands() {
+    fn mandatory_extension_is_rejected_in_any_position() {
         for bad in [
             "n,,m=x,n=u,r=a",
             "n,,n=u,m=x,r=a",
@@ -254,7 +254,7 @@ mod tests {
     }
 
     #[test]
-    fn final_messages_that_are_none() {
+    fn malformed_final_messages_are_rejected() {
         for bad in [
             "",
             ",",

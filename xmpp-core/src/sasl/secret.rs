@@ -1,35 +1,45 @@
-//! What the server keeps of a password: enough to check a proof, not enough to log in with.
+//! Stored SCRAM credentials, which can verify a proof but cannot be used to log in.
 
 use serde::{Deserialize, Serialize};
 use subtle::ConstantTimeEq;
 
 use crate::sasl::{BadPassword, PreparedPassword, ScramHash};
 
-/// Length of a salt in bytes. All salts have it, so that a fake one looks like the others; but those of accounts that came
-/// with keys of another server.
+/// Salt length in bytes. It is fixed so that fake salts look like real ones. Only credentials
+/// imported from another server may differ.
 pub const SALT_BYTES: usize = 16;
 
-/// The fewest iterations that a server should announce (RFC 5802 section 5.1, RFC 7677 section 3).
+/// The minimum iteration count that a server should announce (RFC 5802 section 5.1, RFC 7677
+/// section 3).
 pub const MIN_ITERATIONS: u32 = 4096;
 
-/// StoredKey and ServerKey of RFC 5802 section 3, with the salt and the count they were made with.
+/// SCRAM credentials: StoredKey and ServerKey (RFC 5802 section 3), with their salt and iteration
+/// count.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ScramSecret {
+    /// The hash function that the keys were derived with.
     pub hash: ScramHash,
+    /// The PBKDF2 salt.
     pub salt: Vec<u8>,
+    /// The PBKDF2 iteration count.
     pub iterations: u32,
+    /// StoredKey, which verifies the client's proof.
     pub stored_key: Vec<u8>,
+    /// ServerKey, which signs the server's final message.
     pub server_key: Vec<u8>,
-    /// Those of the password as SASLprep writes it, where that is another text. Salt and count are the same: the server
-    /// announces them before it can know which form the client takes.
+    /// The keys for the SASLprep form of the password, if that form differs. They share the salt
+    /// and iteration count, which the server announces before it can know which form the client
+    /// uses.
     #[serde(default)]
     pub saslprep: Option<ScramKeys>,
 }
 
-/// What a password comes to with a salt and a count.
+/// The keys derived from one form of a password.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ScramKeys {
+    /// StoredKey, which verifies the client's proof.
     pub stored_key: Vec<u8>,
+    /// ServerKey, which signs the server's final message.
     pub server_key: Vec<u8>,
 }
 
@@ -49,7 +59,7 @@ impl ScramSecret {
         ))
     }
 
-    /// As `derive`.
+    /// Like [`ScramSecret::derive`], for a password that is already prepared.
     pub fn derive_prepared(
         hash: ScramHash,
         password: &PreparedPassword,
@@ -65,7 +75,8 @@ impl ScramSecret {
         )
     }
 
-    /// As `derive_prepared`, of several passwords, each with its salt: together they take less time.
+    /// Like [`ScramSecret::derive_prepared`], for a batch of passwords and salts. Faster than
+    /// deriving them one by one.
     pub fn derive_all(
         hash: ScramHash,
         passwords: &[(&PreparedPassword, &[u8])],
@@ -88,7 +99,7 @@ impl ScramSecret {
         passwords.iter().filter_map(secret).collect()
     }
 
-    /// Of the SaltedPassword that a client has made (XEP-0480).
+    /// Creates a secret from a SaltedPassword that the client computed (XEP-0480).
     pub(crate) fn of_salted(
         hash: ScramHash,
         salted: &[u8],
@@ -116,15 +127,16 @@ impl ScramSecret {
         }
     }
 
-    /// Is this the password, in either of its forms? Wrong ones take the same time, whatever the secret.
+    /// Returns whether the password is correct, in either of its forms. The time to reject a
+    /// password does not depend on the secret.
     pub fn verify_password(&self, password: &str) -> bool {
         PreparedPassword::new(password).is_ok_and(|password| self.verify_prepared(&password))
     }
 
-    /// As `verify_password`.
+    /// Like [`ScramSecret::verify_password`], for a password that is already prepared.
     pub fn verify_prepared(&self, password: &PreparedPassword) -> bool {
-        // A client that prepares passwords does so for PLAIN too, and keys that came from another server are often of that
-        // form alone. So each form may fit each of the keys.
+        // A client that applies SASLprep does so for PLAIN too, and imported keys often exist only
+        // for that form. So compare each form with each key.
         let fits = |form: &str| {
             let derived =
                 ScramKeys::derive(self.hash, form, &self.salt, self.iterations).stored_key;
@@ -155,7 +167,7 @@ impl ScramKeys {
     }
 }
 
-/// No key in a log line.
+/// Omits the keys, to keep them out of logs.
 impl std::fmt::Debug for ScramSecret {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         write!(
@@ -173,11 +185,11 @@ impl std::fmt::Debug for ScramKeys {
     }
 }
 
-/// What an account that does not exist answers with: the same salt each time and on each node that
-/// shares `server_key`, and keys that no password has, so that neither the challenge nor the work
-/// tells that nobody is there (RFC 5802 section 9).
+/// Returns a fake secret for a nonexistent account, so that neither the challenge nor the timing
+/// reveals that the account does not exist (RFC 5802 section 9). The salt is the same on every
+/// attempt and on every node that shares `server_key`. No password matches the keys.
 ///
-/// `account` is the prepared bare JID; `iterations` what existing accounts have.
+/// `account` is the normalised bare JID. `iterations` is the iteration count of real accounts.
 pub fn fake_secret(
     server_key: &[u8; 32],
     account: &str,
@@ -208,11 +220,11 @@ mod tests {
     use super::*;
 
     fn secret(password: &str) -> ScramSecret {
-        ScramSecret::derive(ScramHash::Sha256, password, b"salt", 1).expect("a fair password")
+        ScramSecret::derive(ScramHash::Sha256, password, b"salt", 1).expect("a valid password")
     }
 
     #[test]
-    fn the_right_password_alone_is_right() {
+    fn only_the_correct_password_verifies() {
         for hash in ScramHash::ALL {
             let secret =
                 ScramSecret::derive(hash, "pencil", b"0123456789abcdef", 10).expect("derives");
@@ -223,16 +235,16 @@ mod tests {
         }
     }
 
-    /// RFC 8265 section 4.2.2: other spaces become the ASCII space, the rest is NFC; both SASLprep
-    /// and OpaqueString say so.
+    /// RFC 8265 section 4.2.2: non-ASCII spaces map to the ASCII space, and the text is normalised
+    /// to NFC. SASLprep and OpaqueString agree on this.
     #[test]
-    fn spellings_of_one_password_are_one() {
+    fn equivalent_unicode_forms_verify() {
         assert!(secret("caf\u{e9} noir").verify_password("cafe\u{301}\u{a0}noir"));
         assert!(!secret("caf\u{e9} noir").verify_password("cafe noir"));
     }
 
     #[test]
-    fn what_is_no_password_has_no_secret() {
+    fn invalid_password_is_rejected() {
         assert_eq!(
             ScramSecret::derive(ScramHash::Sha1, "a\u{7}b", b"salt", 1),
             Err(BadPassword)
@@ -243,13 +255,13 @@ mod tests {
     #[test]
     fn a_password_with_two_forms_has_two_pairs_of_keys() {
         for hash in ScramHash::ALL {
-            let secret = ScramSecret::derive(hash, "m²", b"salt", 3).expect("a fair password");
+            let secret = ScramSecret::derive(hash, "m²", b"salt", 3).expect("a valid password");
             let second = secret
                 .saslprep
                 .as_ref()
-                .expect("SASLprep makes another text of it");
+                .expect("the SASLprep form differs");
             let of_other_form =
-                ScramSecret::derive(hash, "m2", b"salt", 3).expect("a fair password");
+                ScramSecret::derive(hash, "m2", b"salt", 3).expect("a valid password");
             assert_eq!(second.stored_key, of_other_form.stored_key);
             assert_eq!(second.server_key, of_other_form.server_key);
             assert_eq!(of_other_form.saslprep, None);
@@ -262,14 +274,15 @@ mod tests {
                     "{hash:?} {password}"
                 );
             }
-            // As another server may have made it.
+            // Keys imported from another server may have only this form.
             assert!(of_other_form.verify_password("m²"));
         }
     }
 
-    /// As many as do not fill their lanes, and texts on either side of a hash's block.
+    /// The batch leaves SIMD lanes unused, and the password lengths straddle the hashes' block
+    /// sizes.
     #[test]
-    fn several_are_derived_as_one_is() {
+    fn batch_derivation_matches_single_derivation() {
         let lengths = [1, 55, 56, 63, 64, 65, 111, 127, 128, 129, 300];
         let texts = ["pencil", "m²", "´", "art thou"]
             .map(str::to_owned)
@@ -280,7 +293,7 @@ mod tests {
             .enumerate()
             .map(|(at, text)| {
                 (
-                    PreparedPassword::new(&text).expect("fair"),
+                    PreparedPassword::new(&text).expect("a valid password"),
                     "salt".repeat(at),
                 )
             })
@@ -311,7 +324,7 @@ mod tests {
     }
 
     #[test]
-    fn a_fake_is_stable_and_of_one_account() {
+    fn fake_secret_is_stable_and_unique_per_account() {
         let key = [7; 32];
         for hash in ScramHash::ALL {
             let fake = fake_secret(&key, "nobody@localhost", hash, 4096);

@@ -1,4 +1,5 @@
-//! The elements of XEP-0198, read and written. None of them is a stanza, so none is counted.
+//! Parsing and serialization of the elements of XEP-0198. They are not stanzas, so they are not
+//! counted.
 //!
 //! ```text
 //! client  <enable resume='true' max='300'/>       server  <enabled id='...' resume='true' max='...' location='...'/>
@@ -12,35 +13,38 @@ use crate::stanza_error::Condition;
 use crate::xml::element::Element;
 use crate::xml::escape;
 
-/// `<enable/>`: what the client wishes.
+/// `<enable/>`: the client's request to enable stream management.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Enable {
+    /// Whether the client wants the stream to be resumable.
     pub resume: bool,
-    /// For how many seconds it would like to be able to resume.
+    /// The client's preferred resumption timeout, in seconds.
     pub max: Option<u32>,
 }
 
-/// `<enabled/>`: what the client gets.
+/// `<enabled/>`: the server's response to `<enable/>`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Enabled<'a> {
-    /// The id to resume by; without it the stream cannot be resumed.
+    /// The resumption ID, or `None` if the stream cannot be resumed.
     pub id: Option<&'a str>,
-    /// For how many seconds it can.
+    /// The resumption timeout, in seconds.
     pub max: Option<u32>,
-    /// Where to connect to first: `host:port`, an IPv6 address in brackets (XEP-0198 section 3).
+    /// The preferred address for resumption: `host:port`, with an IPv6 address in brackets
+    /// (XEP-0198 section 3).
     pub location: Option<&'a str>,
 }
 
-/// `<resume/>`.
+/// `<resume/>`: the client's request to resume a session.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Resume {
+    /// The resumption ID from the earlier `<enabled/>`.
     pub previd: String,
-    /// What the client has handled.
+    /// The number of stanzas that the client has handled, modulo 2^32.
     pub h: u32,
 }
 
 impl Enable {
-    /// An attribute that makes no sense is taken for one that is not there.
+    /// Parses `<enable/>`. Invalid attributes are treated as absent.
     pub fn parse(element: &Element) -> Enable {
         let resume = element
             .attribute("resume")
@@ -54,7 +58,7 @@ impl Enable {
 }
 
 impl Resume {
-    /// `None` without both attributes.
+    /// Parses `<resume/>`. Returns `None` if either attribute is missing or invalid.
     pub fn parse(element: &Element) -> Option<Resume> {
         let previd = element
             .attribute("previd")
@@ -67,21 +71,24 @@ impl Resume {
     }
 }
 
-/// The `h` of an `<a/>`.
+/// Returns the `h` of an `<a/>`, or `None` if it is missing or invalid.
 pub fn parse_a(element: &Element) -> Option<u32> {
     element.attribute("h").and_then(parse_number)
 }
 
+/// Appends `<r/>`, a request for an acknowledgement.
 pub fn write_r(out: &mut Vec<u8>) {
     out.extend_from_slice(b"<r xmlns='urn:xmpp:sm:3'/>");
 }
 
+/// Appends `<a/>`, which acknowledges `h` stanzas.
 pub fn write_a(h: u32, out: &mut Vec<u8>) {
     out.extend_from_slice(b"<a xmlns='urn:xmpp:sm:3'");
     escape::attribute("h", &h.to_string(), out);
     out.extend_from_slice(b"/>");
 }
 
+/// Appends `<enabled/>`.
 pub fn write_enabled(enabled: Enabled<'_>, out: &mut Vec<u8>) {
     let max = enabled.max.map(|max| max.to_string());
     out.extend_from_slice(b"<enabled xmlns='urn:xmpp:sm:3'");
@@ -98,6 +105,7 @@ pub fn write_enabled(enabled: Enabled<'_>, out: &mut Vec<u8>) {
     out.extend_from_slice(b"/>");
 }
 
+/// Appends `<resumed/>`. `h` is the number of stanzas that the server has handled.
 pub fn write_resumed(previd: &str, h: u32, out: &mut Vec<u8>) {
     out.extend_from_slice(b"<resumed xmlns='urn:xmpp:sm:3'");
     escape::attribute("previd", previd, out);
@@ -105,8 +113,8 @@ pub fn write_resumed(previd: &str, h: u32, out: &mut Vec<u8>) {
     out.extend_from_slice(b"/>");
 }
 
-/// The answer to an `<enable/>` or `<resume/>` that cannot be had. `h`: what was handled of a session that
-/// is over, where that is known.
+/// Returns the `<failed/>` response to `<enable/>` or `<resume/>`. `h` is the number of stanzas
+/// handled in the ended session, if known.
 pub fn failed(condition: Condition, h: Option<u32>) -> Vec<u8> {
     let mut out = Vec::new();
     Element::new("failed", ns::SM)
@@ -116,7 +124,7 @@ pub fn failed(condition: Condition, h: Option<u32>) -> Vec<u8> {
     out
 }
 
-/// `xs:unsignedInt`, with the white space around it that the type allows.
+/// Parses an `xs:unsignedInt`, which may be surrounded by white space.
 fn parse_number(text: &str) -> Option<u32> {
     text.trim_matches([' ', '\t', '\r', '\n']).parse().ok()
 }
@@ -136,7 +144,7 @@ mod tests {
     }
 
     #[test]
-    fn enable_is_read_kindly() {
+    fn enable_ignores_invalid_attributes() {
         let enable = |attributes: &str| {
             Enable::parse(&element(&format!(
                 "<enable xmlns='urn:xmpp:sm:3' {attributes}/>"
@@ -213,7 +221,7 @@ mod tests {
     }
 
     #[test]
-    fn answers() {
+    fn responses_are_serialized() {
         assert_eq!(
             text(|out| write_enabled(Enabled::default(), out)),
             "<enabled xmlns='urn:xmpp:sm:3'/>"

@@ -1,4 +1,4 @@
-//! The id by which a client resumes a stream. Opaque to the client, it tells the server where to look, and
+//! The stream resumption ID. It is opaque to the client, lets the server locate the session, and
 //! cannot be guessed (delivery: resume-after-death).
 //!
 //! ```text
@@ -12,15 +12,15 @@ use subtle::ConstantTimeEq;
 const RANDOM_BYTES: usize = 16;
 const BYTES: usize = 4 + 8 + 8 + RANDOM_BYTES;
 
-/// Names a session of one start of one node. Compare the one that a client shows with the one that the
-/// session has by `==`, which takes the same time wherever the two differ.
+/// A resumption ID, which identifies a session within one boot of one node. Compare a client's ID
+/// with the session's using `==`, which runs in constant time.
 #[derive(Clone, Copy, Eq)]
 pub struct SmId {
     bytes: [u8; BYTES],
 }
 
 impl SmId {
-    /// `chance` fills its argument with random bytes.
+    /// Generates the ID of a session. `chance` fills its argument with random bytes.
     pub fn new(node: u32, boot: u64, number: u64, chance: &mut dyn FnMut(&mut [u8])) -> SmId {
         let mut bytes = [0; BYTES];
         let (place, random) = bytes.split_at_mut(BYTES - RANDOM_BYTES);
@@ -36,16 +36,18 @@ impl SmId {
         SmId { bytes }
     }
 
-    /// `None` for what no server of ours has given out.
+    /// Decodes an ID. Returns `None` if the text does not have this format.
     pub fn parse(text: &str) -> Option<SmId> {
         let bytes = BASE64_URL.decode(text).ok()?.try_into().ok()?;
         Some(SmId { bytes })
     }
 
+    /// Encodes the ID as 48 characters of base64url.
     pub fn encode(&self) -> String {
         BASE64_URL.encode(self.bytes)
     }
 
+    /// Returns the ID of the node that issued this ID.
     pub fn node(&self) -> u32 {
         self.bytes
             .iter()
@@ -53,11 +55,12 @@ impl SmId {
             .fold(0, |number, byte| number << 8 | u32::from(*byte))
     }
 
+    /// Returns the boot of the node in which this ID was issued.
     pub fn boot(&self) -> u64 {
         self.number_at(4)
     }
 
-    /// The session's number among those of its node and boot.
+    /// Returns the session's number, which is unique within its node and boot.
     pub fn number(&self) -> u64 {
         self.number_at(12)
     }
@@ -77,7 +80,7 @@ impl PartialEq for SmId {
     }
 }
 
-/// Without the part that nobody may learn.
+/// Omits the secret random part.
 impl std::fmt::Debug for SmId {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         write!(f, "SmId({}.{}.{})", self.node(), self.boot(), self.number())
@@ -89,7 +92,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn it_comes_back_as_it_went() {
+    fn encoding_round_trips() {
         let id = SmId::new(7, 1 << 40, u64::MAX, &mut |bytes| bytes.fill(0xff));
         assert_eq!((id.node(), id.boot(), id.number()), (7, 1 << 40, u64::MAX));
         assert_eq!(id.encode().len(), 48);
@@ -101,7 +104,7 @@ mod tests {
     }
 
     #[test]
-    fn chance_is_a_part_of_it() {
+    fn random_bytes_affect_equality() {
         let zeros = SmId::new(1, 2, 3, &mut |bytes| bytes.fill(0));
         let ones = SmId::new(1, 2, 3, &mut |bytes| bytes.fill(1));
         assert_ne!(zeros, ones);
@@ -112,7 +115,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_none_of_ours_is_none() {
+    fn malformed_ids_are_rejected() {
         let id = SmId::new(1, 2, 3, &mut |bytes| bytes.fill(1)).encode();
         let longer = format!("{id}AAAA");
         for bad in ["", "some-long-sm-id", &id[1..], &longer, "é"] {

@@ -1,5 +1,5 @@
-//! Stream management (XEP-0198) as bookkeeping: who has counted what, what is not acknowledged yet, and
-//! the elements by which both sides say so. Whoever owns the socket and the session does the rest.
+//! Stream Management (XEP-0198): stanza counters, the queue of unacknowledged stanzas, and the
+//! protocol elements. The caller owns the socket and the session.
 
 mod elements;
 mod id;
@@ -11,24 +11,25 @@ pub use elements::{
 pub use id::SmId;
 pub use outgoing::{HandledTooHigh, Outgoing};
 
-/// Handled stanzas of the peer (delivery: handled-once): `h` as we say it. Messages, presence and IQs count, nothing
-/// else does (XEP-0198 section 4).
+/// The count of the peer's stanzas that were handled, reported as `h` (delivery: handled-once).
+/// Only messages, presence and IQs count (XEP-0198 section 4).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Incoming {
     handled: u32,
 }
 
 impl Incoming {
-    /// From zero, when `<enable/>` came.
+    /// Creates a counter at zero. Call it when `<enable/>` is received.
     pub fn new() -> Incoming {
         Incoming::default()
     }
 
-    /// One more stanza is handled. Behind 2^32 - 1 comes zero.
+    /// Counts one handled stanza. The count wraps from 2^32 - 1 to zero.
     pub fn decided(&mut self) {
         self.handled = self.handled.wrapping_add(1);
     }
 
+    /// Returns the count, modulo 2^32.
     pub fn h(&self) -> u32 {
         self.handled
     }

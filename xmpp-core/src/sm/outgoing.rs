@@ -1,4 +1,4 @@
-//! What was written and not acknowledged.
+//! The queue of sent but unacknowledged stanzas.
 
 use std::collections::VecDeque;
 
@@ -6,41 +6,44 @@ use crate::ns;
 use crate::stream_error::{StreamCondition, StreamError};
 use crate::xml::element::Element;
 
-/// With so many stanzas behind the last `<r/>` another is due, even while there is more to write.
+/// Number of stanzas after which another `<r/>` is due, even if more output is pending.
 const REQUEST_AFTER_STANZAS: usize = 32;
-/// Likewise with so many bytes.
+/// Number of bytes after which another `<r/>` is due.
 const REQUEST_AFTER_BYTES: usize = 64 * 1024;
 
-/// The stanzas that the peer has not acknowledged, in order, each with its number: the first one written
-/// behind `<enabled/>` is 1. A number is given when a stanza is written (delivery: numbered-when-written).
+/// The stanzas that the peer has not acknowledged, in order. Stanzas are numbered when they are
+/// written, starting with 1 after `<enabled/>` (delivery: numbered-when-written).
 ///
-/// Generic over what is kept; its weight is told by the caller.
+/// The item type is generic, and the caller supplies each item's size.
 #[derive(Debug)]
 pub struct Outgoing<T> {
     queue: VecDeque<(T, usize)>,
     bytes: usize,
     /// `h` of the last acknowledgement: the number of the stanza before the first in the queue.
     acknowledged: u32,
-    /// How many were ever acknowledged, to tell an old `h` from one that is too high.
+    /// Total number of acknowledged stanzas, which distinguishes an old `h` from one that is too
+    /// high.
     ever_acknowledged: u64,
     max_stanzas: usize,
     max_bytes: usize,
-    /// Written behind the last `<r/>`.
+    /// Stanzas written since the last `<r/>`.
     unrequested: usize,
     unrequested_bytes: usize,
-    /// An `<r/>` is out.
+    /// Whether an `<r/>` is outstanding.
     requested: bool,
 }
 
-/// The peer says it has handled what it was never sent (XEP-0198 section 6).
+/// The error that the peer acknowledged more stanzas than were sent (XEP-0198 section 6).
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct HandledTooHigh {
+    /// The count that the peer reported.
     pub h: u32,
+    /// The number of stanzas sent, modulo 2^32.
     pub sent: u32,
 }
 
 impl<T> Outgoing<T> {
-    /// Bounds of the queue, in stanzas and bytes.
+    /// Creates an empty queue with limits in stanzas and bytes.
     pub fn new(max_stanzas: usize, max_bytes: usize) -> Outgoing<T> {
         Outgoing {
             queue: VecDeque::new(),
@@ -55,7 +58,8 @@ impl<T> Outgoing<T> {
         }
     }
 
-    /// One that was kept elsewhere so far, with the counts of `counts`; what was in it is pushed once more.
+    /// Creates an empty queue that continues from another queue's [`Outgoing::counts`]. The caller
+    /// pushes the unacknowledged stanzas again.
     pub fn continued(max_stanzas: usize, max_bytes: usize, counts: (u32, u64)) -> Outgoing<T> {
         let (acknowledged, ever_acknowledged) = counts;
         Outgoing {
@@ -65,18 +69,18 @@ impl<T> Outgoing<T> {
         }
     }
 
-    /// The `h` of the last acknowledgement, and how many stanzas were ever acknowledged.
+    /// Returns the `h` of the last acknowledgement, and the total number of acknowledged stanzas.
     pub fn counts(&self) -> (u32, u64) {
         (self.acknowledged, self.ever_acknowledged)
     }
 
-    /// A bound is reached: write no stanza until something is acknowledged.
+    /// Returns whether a limit is reached. If so, write no stanza until some are acknowledged.
     pub fn is_full(&self) -> bool {
         self.queue.len() >= self.max_stanzas || self.bytes >= self.max_bytes
     }
 
-    /// A stanza is being written; gives its number. Ask `is_full` before: only the last one may exceed
-    /// the bound of bytes.
+    /// Queues a stanza that is being written, and returns its number. Check `is_full` first: only
+    /// the last stanza may exceed the byte limit.
     pub fn push(&mut self, item: T, bytes: usize) -> u32 {
         self.queue.push_back((item, bytes));
         self.bytes += bytes;
@@ -85,13 +89,13 @@ impl<T> Outgoing<T> {
         self.sent()
     }
 
-    /// Takes an `h` of `<a/>` or `<resume/>` and gives what it acknowledges, in order. One that was said
-    /// before, or an older one, acknowledges nothing.
+    /// Removes and returns, in order, the stanzas that the `h` of `<a/>` or `<resume/>`
+    /// acknowledges. A repeated or older `h` acknowledges nothing.
     pub fn acked(&mut self, h: u32) -> Result<Vec<T>, HandledTooHigh> {
         let newly = h.wrapping_sub(self.acknowledged) as usize;
         if newly > self.queue.len() {
             let behind = self.acknowledged.wrapping_sub(h);
-            // Where counts wrap, the nearer half is the past.
+            // Counts wrap, so a value up to half the range earlier is treated as old.
             let is_old = u64::from(behind) <= self.ever_acknowledged.min(1 << 31);
             return if is_old {
                 Ok(Vec::new())
@@ -114,8 +118,8 @@ impl<T> Outgoing<T> {
         Ok(taken.into_iter().map(|(item, _)| item).collect())
     }
 
-    /// Another connection goes on: what `h` acknowledges is given back, what remains (`iter`) is to be
-    /// sent again, under the numbers it has.
+    /// Resumes on a new connection, and returns the stanzas that `h` acknowledges. The caller
+    /// resends the rest (`iter`), which keep their numbers.
     pub fn resume(&mut self, h: u32) -> Result<Vec<T>, HandledTooHigh> {
         let taken = self.acked(h)?;
         self.requested = false;
@@ -124,9 +128,11 @@ impl<T> Outgoing<T> {
         Ok(taken)
     }
 
-    /// Is an `<r/>` to be written now? If so, it counts as written. `idle`: there is nothing more to
-    /// write for the moment; then one is asked for unless one is out already, so that a busy stream
-    /// carries one per batch and a silent peer is not asked again and again.
+    /// Returns whether an `<r/>` is due, and if so records it as sent.
+    ///
+    /// `idle` means that there is no more output for the moment. A request is then due unless one
+    /// is outstanding, so a busy stream carries one per batch and a silent peer gets no repeated
+    /// requests.
     pub fn take_request(&mut self, idle: bool) -> bool {
         let many = self.unrequested >= REQUEST_AFTER_STANZAS
             || self.unrequested_bytes >= REQUEST_AFTER_BYTES;
@@ -139,36 +145,39 @@ impl<T> Outgoing<T> {
         many || last
     }
 
-    /// The number of the last stanza written.
+    /// Returns the number of the last stanza written.
     pub fn sent(&self) -> u32 {
         self.acknowledged.wrapping_add(self.queue.len() as u32)
     }
 
+    /// Returns the number of unacknowledged stanzas.
     pub fn len(&self) -> usize {
         self.queue.len()
     }
 
+    /// Returns the total size of the unacknowledged stanzas.
     pub fn bytes(&self) -> usize {
         self.bytes
     }
 
+    /// Returns whether all stanzas are acknowledged.
     pub fn is_empty(&self) -> bool {
         self.queue.is_empty()
     }
 
-    /// What is not acknowledged, in order.
+    /// Iterates over the unacknowledged stanzas, oldest first.
     pub fn iter(&self) -> impl Iterator<Item = &T> {
         self.queue.iter().map(|(item, _)| item)
     }
 
-    /// The same, when the session ends.
+    /// Consumes the queue when the session ends, yielding the unacknowledged stanzas in order.
     pub fn into_items(self) -> impl Iterator<Item = T> {
         self.queue.into_iter().map(|(item, _)| item)
     }
 }
 
 impl HandledTooHigh {
-    /// The error that ends the stream (XEP-0198 section 6).
+    /// Returns the error that closes the stream (XEP-0198 section 6).
     pub fn stream_error(self) -> StreamError {
         let HandledTooHigh { h, sent } = self;
         let extra = Element::new("handled-count-too-high", ns::SM)
@@ -215,13 +224,13 @@ mod tests {
             (outgoing.len(), outgoing.bytes(), outgoing.sent()),
             (1, 3, 3)
         );
-        assert_eq!(outgoing.acked(2), Ok(vec![]), "said twice");
+        assert_eq!(outgoing.acked(2), Ok(vec![]), "a repeated acknowledgement");
         assert_eq!(outgoing.acked(1), Ok(vec![]), "an older one");
         assert_eq!(outgoing.into_items().collect::<Vec<_>>(), ['c']);
     }
 
     #[test]
-    fn what_was_never_sent_cannot_be_handled() {
+    fn acknowledging_unsent_stanzas_fails() {
         let mut outgoing = outgoing(&[1, 2, 3]);
         assert_eq!(outgoing.acked(4), Err(HandledTooHigh { h: 4, sent: 3 }));
         assert_eq!(
@@ -234,7 +243,7 @@ mod tests {
         assert_eq!(
             outgoing.acked(3),
             Ok(vec![1, 2, 3]),
-            "an error takes nothing"
+            "an error leaves the queue unchanged"
         );
         assert_eq!(outgoing.acked(4), Err(HandledTooHigh { h: 4, sent: 3 }));
         assert_eq!(
@@ -255,7 +264,7 @@ mod tests {
     }
 
     #[test]
-    fn one_that_goes_on_elsewhere_counts_on() {
+    fn transferred_queue_keeps_its_numbering() {
         let mut here = outgoing(&[1, 2, 3]);
         assert_eq!(here.resume(1), Ok(vec![1]));
         let mut there = Outgoing::continued(10, 1_000, here.counts());
@@ -290,7 +299,7 @@ mod tests {
     }
 
     #[test]
-    fn both_bounds_hold() {
+    fn stanza_and_byte_limits_are_enforced() {
         let mut by_count = Outgoing::new(2, 1_000);
         by_count.push((), 1);
         assert!(!by_count.is_full());
@@ -310,7 +319,7 @@ mod tests {
         assert!(outgoing.take_request(true));
         assert!(!outgoing.take_request(true), "nothing was written since");
         outgoing.push(3, 10);
-        assert!(!outgoing.take_request(true), "one is out");
+        assert!(!outgoing.take_request(true), "a request is outstanding");
         assert_eq!(outgoing.acked(2), Ok(vec![1, 2]));
         assert!(outgoing.take_request(true));
         outgoing.push(4, REQUEST_AFTER_BYTES);
@@ -330,14 +339,14 @@ mod tests {
     }
 
     #[test]
-    fn resumption_keeps_numbers_and_asks_anew() {
+    fn resumption_keeps_numbers_and_repeats_the_request() {
         let mut outgoing = outgoing(&[1, 2, 3]);
         assert!(outgoing.take_request(true));
         assert_eq!(outgoing.resume(1), Ok(vec![1]));
         assert_eq!(outgoing.iter().copied().collect::<Vec<_>>(), [2, 3]);
         assert!(
             outgoing.take_request(true),
-            "the old connection took the request with it"
+            "the request was lost with the old connection"
         );
         assert_eq!(outgoing.push(4, 10), 4);
         assert_eq!(outgoing.acked(4), Ok(vec![2, 3, 4]));
@@ -345,9 +354,10 @@ mod tests {
     }
 
     proptest! {
-        /// Against a model that never wraps: begin anywhere, write and acknowledge at will.
+        /// Compares the queue with a model that never wraps, for any initial count and any sequence
+        /// of writes and acknowledgements.
         #[test]
-        fn as_the_model_says(start in any::<u32>(), steps in prop::collection::vec((0..6u32, 0..8u32), 0..60)) {
+        fn queue_matches_the_model(start in any::<u32>(), steps in prop::collection::vec((0..6u32, 0..8u32), 0..60)) {
             let mut outgoing = outgoing(&[]);
             outgoing.acknowledged = start;
             let mut model: VecDeque<u64> = VecDeque::new();

@@ -16,30 +16,30 @@ use crate::stream_error::{StreamCondition, StreamError};
 use crate::xml::element::Element;
 use crate::xml::{Frame, StreamHeader};
 
-/// Requests on a stream where only the invited may register.
+/// Maximum registration requests per stream when registration is by invitation only.
 const INVITED_REQUESTS: u32 = 20;
 
-/// Waits for a stream header: the first, or one that replaces a stream.
+/// The state that expects a stream header, initially or after a restart.
 #[derive(Debug)]
 pub(super) struct ExpectHeader {
     login: Option<Login>,
 }
 
-/// TLS is required, and not there.
+/// The state in which TLS is required but not yet established.
 #[derive(Debug)]
 pub(super) struct ExpectTls {
     host: Arc<Host>,
 }
 
-/// Mechanisms are offered.
+/// The state in which SASL mechanisms have been offered.
 #[derive(Debug)]
 pub(super) struct ExpectAuth {
     pub host: Arc<Host>,
     pub offer: Offer,
-    /// Who the client says it is in a header that TLS protected (RFC 6120 section 6.4.6).
+    /// The account in the `from` of a TLS-protected stream header (RFC 6120 section 6.4.6).
     pub claimed: Option<BareJid>,
     pub lang: Option<String>,
-    /// The name that the client gets if it comes as a guest.
+    /// The localpart that the client gets if it logs in anonymously.
     pub guest: String,
 }
 
@@ -76,8 +76,8 @@ impl ExpectHeader {
                     let error = StreamError::new(StreamCondition::NotAuthorized);
                     return Err(error.with_text("authenticated for another domain"));
                 }
-                // RFC 6120 section 4.9.3.9: another account's. What is nobody's address is a hint that says nothing; some
-                // clients put the server's domain there.
+                // Reject another account's JID (RFC 6120 section 4.9.3.9). Ignore a `from` that
+                // names no account: some clients put the server's domain there.
                 let named = claimed
                     .and_then(Result::ok)
                     .filter(|from| from.local().is_some());
@@ -138,7 +138,7 @@ fn offer(
         &features::before_auth(core, &host, &offer, start_tls),
         chance,
     );
-    // Only an address with a local part can be anybody's.
+    // Only a JID with a localpart can name an account.
     let claimed = claimed
         .map(|from| from.bare())
         .filter(|from| core.tls.is_some() && !from.is_domain());
@@ -166,7 +166,7 @@ impl ExpectTls {
                 core.send_element(&failure(element.ns(), AuthError::EncryptionRequired));
                 Ok(State::ExpectTls(self))
             }
-            // A password would cross in the clear.
+            // The password would be sent in plaintext.
             Early::Registration(request) => {
                 let error = StanzaError::policy_violation().with_text("TLS is required.");
                 answer_registration(&request, &error, &self.host, core)?;
@@ -221,7 +221,7 @@ impl ExpectAuth {
     }
 }
 
-/// What may come before authentication.
+/// The elements that are allowed before authentication.
 enum Early {
     StartTls,
     Sasl(Element),
@@ -247,7 +247,8 @@ fn sort(frame: Frame, host: &Host) -> Result<Early, StreamError> {
     }
 }
 
-/// The stanzas that may come before a login (XEP-0077 section 3.1, XEP-0445).
+/// Returns whether the stanza is a registration request, which is allowed before login (XEP-0077
+/// section 3.1, XEP-0445).
 fn is_registration(stanza: &Stanza, host: &Host) -> bool {
     let to_host = stanza.to.as_ref().is_none_or(|to| to.as_str() == host.name);
     stanza.kind == Kind::Iq
@@ -270,7 +271,7 @@ fn answer_registration(
     Ok(())
 }
 
-/// XEP-0198 section 3: not before authentication.
+/// Rejects stream management before authentication (XEP-0198 section 3).
 fn refuse_stream_management(core: &mut Core) -> Result<(), StreamError> {
     core.count_aside()?;
     core.send(crate::sm::failed(Condition::UnexpectedRequest, None));
@@ -284,7 +285,7 @@ fn start_tls(core: &mut Core) -> State {
     State::WaitTls
 }
 
-/// RFC 6120 section 5.4.2.2: the failure ends the stream.
+/// Sends a STARTTLS failure and closes the stream (RFC 6120 section 5.4.2.2).
 fn refuse_tls(core: &mut Core) -> State {
     core.send_element(&Element::new("failure", ns::TLS));
     core.end()

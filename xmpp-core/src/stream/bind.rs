@@ -1,5 +1,5 @@
-//! The authenticated stream until it has a resource, or is another one's continuation (RFC 6120 section 7,
-//! XEP-0198 section 5).
+//! The states of an authenticated stream until it binds a resource or resumes a session (RFC 6120
+//! section 7, XEP-0198 section 5).
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD as BASE64_URL;
@@ -18,7 +18,8 @@ use crate::xml::element::Element;
 
 /// RFC 7622 section 3.4.
 const MAX_RESOURCE_BYTES: usize = 1023;
-/// Chance in a resource that the server makes up: nobody guesses it (RFC 6120 section 7.5).
+/// Number of random bytes in a server-generated resource, which must be unguessable (RFC 6120
+/// section 7.5).
 const RESOURCE_BYTES: usize = 12;
 
 #[derive(Debug)]
@@ -27,7 +28,7 @@ pub(super) struct ExpectBind {
     lang: Option<String>,
 }
 
-/// Somebody is asked whether the resource can be had.
+/// The state that awaits the result of `Action::Bind`.
 #[derive(Debug)]
 pub(super) struct WaitBind {
     expect: ExpectBind,
@@ -56,14 +57,14 @@ impl ExpectBind {
         }
     }
 
-    /// `Action::Resume` is answered.
+    /// Handles the success of `Action::Resume`.
     pub(super) fn resumed(self, core: &mut Core) -> State {
         let account = self.login.account.jid();
         self.establish(account, true, core)
     }
 
     fn stanza(self, mut stanza: Stanza, core: &mut Core, chance: Chance<'_>) -> Transition {
-        // Whatever it says, there is no address yet that it could come from.
+        // Ignore `from`: the client has no full JID yet.
         stanza.from = None;
         if !self.is_to_us(&stanza) {
             // RFC 6120 section 7.1.
@@ -80,7 +81,8 @@ impl ExpectBind {
         Ok(State::ExpectBind(self))
     }
 
-    /// To the server or the client's own account. Presence without an address is to all contacts.
+    /// Returns whether the stanza is addressed to the server or the client's own account. Presence
+    /// without `to` is a broadcast to contacts.
     fn is_to_us(&self, stanza: &Stanza) -> bool {
         match &stanza.to {
             None => stanza.kind != Kind::Presence,
@@ -96,7 +98,7 @@ impl ExpectBind {
         chance: Chance<'_>,
     ) -> Transition {
         let account = &self.login.account;
-        // RFC 6120 section 7.7.2.1: of one that is none the server may make one.
+        // The server may replace an invalid resource with a valid one (RFC 6120 section 7.7.2.1).
         let wanted =
             bind.find("resource", ns::BIND)
                 .map(Element::content)
@@ -132,7 +134,7 @@ impl ExpectBind {
                 refuse(Condition::UnexpectedRequest, core)?;
                 Ok(State::ExpectBind(self))
             }
-            // XEP-0352: nothing is held yet, and a bound session begins as active.
+            // XEP-0352: no stanzas are buffered yet, and a bound session starts as active.
             (ns::CSI, "active" | "inactive") => {
                 core.count_aside()?;
                 Ok(State::ExpectBind(self))
@@ -203,7 +205,8 @@ fn refuse(condition: Condition, core: &mut Core) -> Result<(), StreamError> {
     Ok(())
 }
 
-/// What of it may stand in a resource: people name their devices with emoji, whose joiners may not, and at any length.
+/// Removes invalid characters from a resource and truncates it. Device names can have any length
+/// and contain emoji, whose joiners are not allowed.
 pub(super) fn conforming(account: &BareJid, resource: &str) -> String {
     let mut conforming = String::new();
     for character in resource.chars() {

@@ -1,4 +1,5 @@
-//! What all states of a negotiation share: where actions are put, and how a stream begins and ends.
+//! The data shared by all negotiation states: the action queue, counters, and opening and closing
+//! the stream.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -11,11 +12,13 @@ use crate::stream::{Action, Chance, Settings, State};
 use crate::stream_error::{Exceeded, StreamCondition, StreamError};
 use crate::xml::element::Element;
 
-/// Exchanges of any outcome for each login that may fail, those included that are not counted as failures.
+/// SASL exchanges allowed per permitted failed login, including exchanges that do not count as
+/// failures.
 const EXCHANGES_PER_LOGIN: u32 = 4;
-/// Refused binds on one stream (RFC 6120 section 7.7.3: 5 to 10).
+/// Maximum rejected binds per stream (RFC 6120 section 7.7.3: 5 to 10).
 const BINDS_MAX: u32 = 10;
-/// Answers to what is out of place but does no harm: elements that come too early, registration where there is none.
+/// Maximum harmless but unexpected requests per stream, such as premature elements or registration
+/// while it is disabled.
 const ASIDES_MAX: u32 = 30;
 
 #[derive(Debug)]
@@ -23,11 +26,12 @@ pub(super) struct Core {
     pub settings: Arc<Settings>,
     pub tls: Option<TlsInfo>,
     pub actions: VecDeque<Action>,
-    /// What the next response header says.
+    /// The contents of the next response header.
     pub greeting: ResponseHeader,
-    /// The id of the next stream. Drawn ahead, so that a stream can be ended without chance at hand.
+    /// The next stream ID. It is generated in advance, so that closing a stream needs no random
+    /// source.
     next_id: u64,
-    /// The response header of this stream is written.
+    /// Whether the response header of this stream has been written.
     is_open: bool,
     /// The client has sent a header on this connection.
     pub header_seen: bool,
@@ -37,7 +41,7 @@ pub(super) struct Core {
     binds: u32,
     asides: u32,
     registrations: u32,
-    /// What ended the stream.
+    /// The error that closed the stream.
     pub error: Option<StreamError>,
 }
 
@@ -82,7 +86,7 @@ impl Core {
         self.send(out);
     }
 
-    /// The response header with its features, in one piece.
+    /// Sends the response header and the features in one write.
     pub(super) fn open(&mut self, features: &Element, chance: Chance<'_>) {
         let mut out = Vec::new();
         self.greeting.write(self.next_id, &mut out);
@@ -92,7 +96,7 @@ impl Core {
         self.send(out);
     }
 
-    /// The stream is replaced: the next header finds none open (RFC 6120 section 4.3.3).
+    /// Prepares for a stream restart, which needs a new response header (RFC 6120 section 4.3.3).
     pub(super) fn restart(&mut self) {
         self.is_open = false;
         self.greeting = ResponseHeader::of(&self.settings.hosts.default().name);
@@ -103,7 +107,7 @@ impl Core {
         self.restart();
     }
 
-    /// Ends the stream without an error, and silently where none was open.
+    /// Closes the stream without an error. Sends nothing if no stream is open.
     pub(super) fn end(&mut self) -> State {
         if self.is_open {
             self.send(b"</stream:stream>".to_vec());
@@ -112,13 +116,13 @@ impl Core {
         State::Closed
     }
 
-    /// Ends the stream with an error, behind a header of our own if none was sent yet (RFC 6120 section
-    /// 4.9.1.2), all in one piece.
+    /// Closes the stream with an error, in one write. Sends a response header first if none was
+    /// sent yet (RFC 6120 section 4.9.1.2).
     pub(super) fn fail(&mut self, error: &StreamError) -> State {
         let mut out = Vec::new();
         let is_no_stream = !self.header_seen && error.condition == StreamCondition::NotWellFormed;
         if !self.is_open {
-            // Health checks compare these bytes: there is no language in them.
+            // Health checks compare these bytes, and expect no `xml:lang`.
             self.greeting.lang = self.greeting.lang.take().filter(|_| !is_no_stream);
             self.greeting.write(self.next_id, &mut out);
         }
@@ -134,11 +138,11 @@ impl Core {
         State::Closed
     }
 
-    /// A login failed. Is it one too many?
+    /// Counts a failed exchange. Fails if a limit is reached.
     pub(super) fn count_login(&mut self, error: AuthError) -> Result<(), StreamError> {
         self.exchanges += 1;
-        // RFC 5802 section 6 has a client try the binding types it knows where XEP-0440 is unknown to it,
-        // and a fault of ours is not the client's.
+        // Neither is the client's fault: without XEP-0440 a client tries the binding types it
+        // supports (RFC 5802 section 6), and an outage is a server error.
         if !matches!(
             error,
             AuthError::UnsupportedBinding | AuthError::Unavailable
@@ -175,7 +179,7 @@ impl Core {
     pub(super) fn count_aside(&mut self) -> Result<(), StreamError> {
         self.asides += 1;
         if self.asides >= ASIDES_MAX {
-            Err(too_many("nothing to the purpose"))
+            Err(too_many("too many unexpected requests"))
         } else {
             Ok(())
         }
@@ -186,7 +190,8 @@ fn too_many(text: &'static str) -> StreamError {
     StreamError::new(StreamCondition::PolicyViolation).with_text(text)
 }
 
-/// The answer to bytes that cannot begin a stream. RFC 6120 has another name for it than RFC 3920 had.
+/// Returns the error for input that cannot begin a stream. RFC 3920 and RFC 6120 name the condition
+/// differently.
 fn no_stream(rfc3920_name: bool) -> &'static [u8] {
     match rfc3920_name {
         true => {
@@ -198,7 +203,8 @@ fn no_stream(rfc3920_name: bool) -> &'static [u8] {
     }
 }
 
-/// Unpredictable and in decimal digits, as health checks expect (RFC 6120 section 4.7.3).
+/// Generates an unpredictable stream ID (RFC 6120 section 4.7.3). It is a number, because health
+/// checks expect decimal digits.
 fn random_id(chance: Chance<'_>) -> u64 {
     let mut bytes = [0; 8];
     chance(&mut bytes);

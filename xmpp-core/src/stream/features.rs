@@ -6,7 +6,8 @@ use crate::stream::core::Core;
 use crate::stream::{Announced, Host, Settings, sasl2};
 use crate::xml::element::Element;
 
-/// TLS first: no mechanism is shown in the clear (RFC 6120 section 5.3.1).
+/// Returns the features for mandatory TLS, which advertise no mechanism in plaintext (RFC 6120
+/// section 5.3.1).
 pub(crate) fn tls_only() -> Element {
     let starttls = Element::new("starttls", ns::TLS).child(Element::new("required", ns::TLS));
     features().child(starttls)
@@ -45,7 +46,8 @@ pub(super) fn before_auth(core: &Core, host: &Host, offer: &Offer, start_tls: bo
 }
 
 pub(super) fn after_auth(settings: &Settings, host: &Host) -> Element {
-    // The session of RFC 3921 does nothing, and old clients ask for it unless it is optional.
+    // Session establishment (RFC 3921) is a no-op, and old clients request it unless it is marked
+    // optional.
     let session = Element::new("session", ns::SESSION).child(Element::new("optional", ns::SESSION));
     features()
         .child(Element::new("bind", ns::BIND))
@@ -59,7 +61,7 @@ pub(crate) fn write(features: &Element, out: &mut Vec<u8>) {
 }
 
 pub(super) fn write_without(features: &Element, namespaces: &[&str], out: &mut Vec<u8>) {
-    // The prefix is declared by the header, which a stand-alone element cannot know.
+    // Written manually, because `Element` cannot use the prefix that the stream header declares.
     out.extend_from_slice(b"<stream:features>");
     for feature in features
         .elements()
@@ -74,7 +76,7 @@ fn features() -> Element {
     Element::new("features", ns::STREAM)
 }
 
-/// XEP-0478.
+/// Returns the `<limits/>` feature (XEP-0478), or `None` if no limit is advertised.
 pub(crate) fn limits(announced: Announced) -> Option<Element> {
     let limit = |name, value: String| Element::new(name, ns::STREAM_LIMITS).text(&value);
     let max_bytes = announced

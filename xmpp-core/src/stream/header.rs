@@ -1,4 +1,5 @@
-//! The response stream header, and what of the client's header decides it (RFC 6120 section 4.7).
+//! The response stream header, and the attributes of the client's header that affect it (RFC 6120
+//! section 4.7).
 
 use crate::jid::BareJid;
 use crate::xml::escape;
@@ -6,7 +7,7 @@ use crate::xml::escape;
 pub(crate) const BEGINNING: &[u8] = b"<?xml version='1.0'?><stream:stream xmlns='jabber:client' xmlns:stream='http://etherx.jabber.org/streams'";
 /// The language of the texts that this server writes.
 const OWN_LANG: &str = "en";
-/// Enough for any tag that is in use (RFC 5646 section 4.4.1).
+/// Maximum length of a language tag, enough for any tag in use (RFC 5646 section 4.4.1).
 const LANG_MAX_BYTES: usize = 35;
 
 #[derive(Debug, Clone)]
@@ -25,7 +26,7 @@ impl ResponseHeader {
         }
     }
 
-    /// Takes the client's preferred language if it is one that this server speaks (section 4.7.4).
+    /// Uses the client's preferred language if the server supports it (section 4.7.4).
     pub(super) fn set_lang(&mut self, preferred: Option<&str>) {
         let ours = preferred.filter(|lang| {
             let primary = lang.split('-').next().unwrap_or_default();
@@ -49,14 +50,14 @@ impl ResponseHeader {
     }
 }
 
-/// The client's `xml:lang`, if it looks like a language tag (RFC 5646 section 2.1): it goes on stanzas to
-/// others.
+/// Returns the client's `xml:lang` if it looks like a language tag (RFC 5646 section 2.1). It is
+/// validated because it is added to outgoing stanzas.
 pub(super) fn language_tag(lang: Option<&str>) -> Option<&str> {
     let is_tag_byte = |byte: u8| byte.is_ascii_alphanumeric() || byte == b'-';
     lang.filter(|lang| matches!(lang.len(), 1..=LANG_MAX_BYTES) && lang.bytes().all(is_tag_byte))
 }
 
-/// At least 1.0, compared as numbers (section 4.7.5).
+/// Returns whether the version is at least 1.0, compared numerically (section 4.7.5).
 pub(crate) fn is_supported_version(version: Option<&str>) -> bool {
     let major = version
         .and_then(|version| version.split_once('.'))

@@ -30,20 +30,20 @@ pub(super) struct Login {
 /// A login under way.
 #[derive(Debug)]
 pub(super) struct Attempt {
-    /// What the stream goes back to when it fails.
+    /// The state to return to if the login fails.
     auth: ExpectAuth,
     exchange: Exchange,
-    /// Known once the client has said who it is.
+    /// Set once the client has sent its username.
     account: Option<BareJid>,
-    /// Decided before the exchange is over, and told behind its end, so that nobody learns it sooner or
-    /// faster than that a password is wrong.
+    /// A rejection that is decided early but reported only when the exchange ends, so that its
+    /// timing is the same as for a wrong password.
     refusal: Option<AuthError>,
-    /// With SASL2.
+    /// The inline requests; `Some` if and only if the login uses SASL2.
     inline: Option<Box<Inline>>,
 }
 
 impl ExpectAuth {
-    /// An element of SASL while no exchange is under way.
+    /// Handles a SASL element while no exchange is in progress.
     pub(super) fn sasl(self, element: &Element, core: &mut Core) -> Transition {
         match element.name() {
             _ if element.ns() == ns::SASL2 && core.tls.is_none() => {
@@ -80,17 +80,17 @@ impl ExpectAuth {
             Some(auth)
         };
         match initial.map_or(Ok(None), decode) {
-            // XEP-0175 section 4: a guest has nothing to say.
+            // ANONYMOUS needs no initial response (XEP-0175 section 4).
             Ok(None) if mechanism == Mechanism::Anonymous => attempt.respond(&[], core),
-            // The client speaks first in all our mechanisms: without an initial response it is asked to
-            // by an empty challenge (RFC 4422 section 3.3).
+            // All supported mechanisms are client-first, so a missing initial response is requested
+            // with an empty challenge (RFC 4422 section 3.3).
             Ok(None) => attempt.step(Step::Challenge(Vec::new()), core),
             Ok(Some(message)) => attempt.respond(&message, core),
             Err(error) => attempt.fail(error, core),
         }
     }
 
-    /// A failure before there is an exchange.
+    /// Reports a failure that occurs before an exchange starts.
     fn refuse(self, request: &Element, error: AuthError, core: &mut Core) -> Transition {
         core.act(Action::AuthFailed {
             account: None,
@@ -130,7 +130,7 @@ impl Attempt {
         }
     }
 
-    /// `Action::Secret` is answered.
+    /// Handles the result of `Action::Secret`.
     pub(super) fn found(
         mut self,
         lookup: Lookup,
@@ -146,7 +146,7 @@ impl Attempt {
             Lookup::Found(_) | Lookup::Refused { .. } | Lookup::Missing => None,
             Lookup::Unavailable => return self.fail(AuthError::Unavailable, core),
         };
-        // Made in any case, so that it takes no time that tells.
+        // Always computed, so that timing does not reveal whether the account exists.
         let fake = self.fake(core);
         let secret = secret.unwrap_or_else(|| {
             self.refusal = Some(AuthError::UnknownAccount);
@@ -160,7 +160,7 @@ impl Attempt {
         self.step(step, core)
     }
 
-    /// `Action::CheckPassword` or `Action::VerifyPassword` is answered.
+    /// Handles the result of `Action::CheckPassword` or `Action::VerifyPassword`.
     pub(super) fn checked(mut self, verdict: Verdict, core: &mut Core) -> Transition {
         match verdict {
             Verdict::Right | Verdict::Wrong => {
@@ -172,7 +172,7 @@ impl Attempt {
         }
     }
 
-    /// `Action::VerifyToken` or `Action::VerifyBearer` is answered.
+    /// Handles the result of `Action::VerifyToken` or `Action::VerifyBearer`.
     pub(super) fn verified(
         mut self,
         result: Result<(BareJid, Vec<u8>), AuthError>,
@@ -265,7 +265,7 @@ impl Attempt {
         BareJid::new(Some(username), &self.auth.host.name).map_err(|_| AuthError::BadUsername)
     }
 
-    /// The namespace of its elements.
+    /// Returns the namespace of the SASL profile in use.
     fn profile(&self) -> &'static str {
         if self.inline.is_some() {
             ns::SASL2
@@ -289,7 +289,7 @@ impl Attempt {
                 (None, Some(account)) => Ok(self.succeed(account, &data, core)),
                 (refusal, _) => self.fail(refusal.unwrap_or(AuthError::UnknownAccount), core),
             },
-            // For the log; the client is told the same.
+            // The distinction is only for the log; the client gets the same failure.
             Step::Failed(AuthError::WrongPassword)
                 if self.refusal == Some(AuthError::UnknownAccount) =>
             {
@@ -304,12 +304,13 @@ impl Attempt {
             return self.fail(AuthError::BadUsername, core);
         };
         self.account = Some(account.clone());
-        // RFC 6120 sections 6.3.8 and 6.4.6: nobody acts for another here.
+        // Acting on behalf of another user is not supported (RFC 6120 sections 6.3.8 and 6.4.6).
         let is_own = authzid.is_none_or(|authzid| BareJid::parse(authzid).as_ref() == Ok(&account));
         if !is_own {
             return self.fail(AuthError::InvalidAuthzid, core);
         }
-        // Said in the header, and so of no authorization identity: to its client it is a login that fails.
+        // The header's `from` is not an authorization identity, so a mismatch is reported as an
+        // ordinary failed login.
         if self
             .auth
             .claimed
@@ -331,7 +332,7 @@ impl Attempt {
                     core.act(Action::VerifyPassword { account, password });
                     Ok(State::WaitCheck(self))
                 }
-                // Nothing but PLAIN is offered there.
+                // Such a backend offers only PLAIN.
                 None => self.fail(AuthError::InvalidMechanism, core),
             },
         }
@@ -360,7 +361,7 @@ impl Attempt {
             inline,
             data: data.to_vec(),
         };
-        // With a stolen token somebody could set a password of their own.
+        // No upgrade after a token login: an attacker with a stolen token could set a new password.
         if proved.inline.upgrades.is_empty() || mechanism.is_token() {
             return proved.ask_for_session(core);
         }
@@ -414,8 +415,9 @@ impl Attempt {
     }
 }
 
-/// The element's content: nothing, `=` for data of no length (RFC 6120 section 6.4.2), or base64, in which
-/// nothing else may stand (section 13.9.1). The examples of XEP-0388 have white space around it.
+/// Decodes the element's content: empty, `=` for zero-length data (RFC 6120 section 6.4.2), or
+/// strict base64 (section 13.9.1). SASL2 allows surrounding white space, as in the examples of
+/// XEP-0388.
 pub(super) fn decode(element: &Element) -> Result<Option<Vec<u8>>, AuthError> {
     let text = element.content();
     match if element.ns() == ns::SASL {

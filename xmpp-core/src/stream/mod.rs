@@ -1,14 +1,14 @@
-//! The server's side of a client's stream, from its first byte to a bound resource (RFC 6120 sections 4
-//! to 7), without I/O: frames go in, [`Action`]s come out.
+//! The server side of client stream negotiation, from the first byte to a bound resource (RFC 6120
+//! sections 4 to 7). It performs no I/O: it takes frames and returns [`Action`]s.
 //!
-//! Whoever drives it scans bytes into frames, passes a frame on while [`Negotiation::wants_frame`], does
-//! every action in order, and answers those that ask something. Bytes behind the current frame stay in
-//! the scanner meanwhile: a whole login in one segment works.
+//! The driver scans bytes into frames, passes them in while [`Negotiation::wants_frame`] is true,
+//! performs every action in order, and reports the results of those that need one. Meanwhile, later
+//! bytes stay in the scanner, so a client can pipeline a whole login in one segment.
 //!
 //! ```text
 //!                 +-- starttls: WaitTls --+
 //!                 v                       |
-//!  header: ExpectHeader ------------> ExpectTls            TLS is required and not there
+//!  header: ExpectHeader ------------> ExpectTls            TLS is required first
 //!                 |                       ^ optional
 //!                 |-----------------> ExpectAuth <-> WaitRegister
 //!                 |                    | ^
@@ -53,116 +53,168 @@ pub use settings::{Announced, Fakes, Host, Hosts, Sasl2, Settings, StartTls};
 
 use self::core::Core;
 
-/// What the driver is to do, in order.
+/// An action for the driver. Actions must be performed in order.
 #[derive(Debug)]
 pub enum Action {
     /// Write these bytes.
     Send(Vec<u8>),
-    /// Look at what the scanner holds behind `<starttls/>`. More than white space: `handle_injection`,
-    /// and go on with its actions. Else drop the scanner, write `proceed` in the clear, shake hands, and
-    /// tell `tls_established`. A handshake that fails ends the connection without a word.
-    StartTls { proceed: &'static [u8] },
-    /// The stream is replaced by a new one (RFC 6120 section 4.3.3): reset the scanner, which keeps the
-    /// bytes behind the last frame.
+    /// Upgrade the connection to TLS.
+    ///
+    /// If the scanner holds anything but white space after `<starttls/>`, call `handle_injection`
+    /// and perform the resulting actions. Otherwise drop the scanner, write `proceed`, perform the
+    /// handshake and call `tls_established`. If the handshake fails, close the connection without
+    /// sending anything.
+    StartTls {
+    /// The `<proceed/>` element, to be written in plaintext.
+    proceed: &'static [u8],
+    },
+    /// The stream restarts (RFC 6120 section 4.3.3). Reset the scanner, which keeps the bytes after
+    /// the last frame.
     NewStream,
-    /// Look the account's secret up and tell `answer_secret`: the one of the mechanism's hash, or where
-    /// that is `None` (PLAIN) any, preferably of the first hash of the host's `Credentials::Secrets`.
+    /// Look up the account's secret for the mechanism's hash, and call `answer_secret`. PLAIN
+    /// accepts any secret, preferably for the first hash of the host's `Credentials::Secrets`.
     Secret {
+        /// The account that is logging in.
         account: BareJid,
+        /// The mechanism that the client selected.
         mechanism: Mechanism,
     },
-    /// Run this where it may take milliseconds, and tell `answer_checked`.
+    /// Run this check on a thread that may block for milliseconds, and call `answer_checked`.
     CheckPassword(PasswordCheck),
-    /// Ask whoever checks passwords of this account's domain, and tell `answer_checked`.
+    /// Verify the password with the domain's authentication backend, and call `answer_checked`.
     VerifyPassword {
+        /// The account that is logging in.
         account: BareJid,
+        /// The password that the client sent.
         password: Password,
     },
-    /// Find the device's token that this proves, and tell `answer_verified`.
+    /// Find the device's token that matches the proof, and call `answer_verified`.
     VerifyToken {
+        /// The account that is logging in.
         account: BareJid,
+        /// The device that the token was issued to.
         agent: UserAgent,
+        /// The token mechanism that the client selected.
         mechanism: Mechanism,
+        /// The client's proof that it has the token.
         proof: TokenProof,
     },
-    /// Find the account that this token names, and tell `answer_verified`.
-    VerifyBearer { host: Arc<Host>, token: Password },
-    /// Tell `answer_hashes` those of which the account has keys.
-    StoredHashes { account: BareJid },
-    /// Do what the client has asked for with its login, and tell `answer_inline`.
+    /// Find the account that a bearer token identifies, and call `answer_verified`.
+    VerifyBearer {
+    /// The domain of the stream.
+    host: Arc<Host>,
+    /// The OAuth bearer token.
+    token: Password,
+    },
+    /// Call `answer_hashes` with the hashes for which the account has SCRAM credentials.
+    StoredHashes {
+    /// The authenticated account.
+    account: BareJid,
+    },
+    /// Execute the inline requests of a SASL2 login, and call `answer_inline`.
     Inline {
+        /// The authenticated account.
         account: BareJid,
+        /// The client's requests.
         inline: Box<Inline>,
     },
-    /// A fact to count and to log.
+    /// A login succeeded. This is for metrics and logs, and needs no response.
     Authenticated {
+        /// The authenticated account.
         account: BareJid,
+        /// The mechanism used.
         mechanism: Mechanism,
     },
-    /// A fact to count and to log; `error.is_failed_login()` says whether limits count it.
+    /// A login failed. This is for metrics and logs; `error.is_failed_login()` determines whether
+    /// it counts towards limits.
     AuthFailed {
+        /// The account, if the client had named one.
         account: Option<BareJid>,
+        /// The mechanism, if an exchange had started.
         mechanism: Option<Mechanism>,
+        /// The cause, which may be more detailed than the failure sent to the client.
         error: AuthError,
     },
-    /// An IQ of `jabber:iq:register` before authentication (XEP-0077 section 3.1), to this host. Tell
-    /// the reply by `answer_register`.
-    Register { host: Arc<Host>, request: Stanza },
-    /// Bind this resource, which the server has made up if the client named none, and tell `bound` or
-    /// `bind_refused`.
-    Bind { jid: Jid, by_server: bool },
-    /// Find the session and tell `resumed` or `resume_failed`. It must be one of this account.
-    Resume { account: BareJid, resume: Resume },
-    /// The negotiation is over, and can be dropped.
+    /// Handle a registration IQ received before authentication (XEP-0077 section 3.1), and pass the
+    /// reply to `answer_register`.
+    Register {
+    /// The domain of the stream.
+    host: Arc<Host>,
+    /// The client's IQ.
+    request: Stanza,
+    },
+    /// Bind a resource, and call `bound` or `bind_refused`.
+    Bind {
+    /// The full JID to bind.
+    jid: Jid,
+    /// Whether the server generated the resource, because the client requested no usable one.
+    by_server: bool,
+    },
+    /// Find the session to resume, and call `resumed` or `resume_failed`.
+    Resume {
+    /// The authenticated account, to which the session must belong.
+    account: BareJid,
+    /// The client's request.
+    resume: Resume,
+    },
+    /// The negotiation is complete and can be dropped.
     Established(Established),
-    /// Close the connection when everything before this is written.
+    /// Close the connection after all earlier output is written.
     Close,
 }
 
-/// What the negotiation leaves to the session.
+/// The result of a successful negotiation.
 #[derive(Debug, Clone)]
 pub struct Established {
-    /// The account; the bound full address unless a session was resumed.
+    /// The bound full JID, or the account's bare JID if a session was resumed.
     pub jid: Jid,
+    /// The domain of the stream.
     pub host: Arc<Host>,
+    /// The mechanism that the client authenticated with.
     pub mechanism: Mechanism,
     /// The stream's `xml:lang`, to be stamped on stanzas without one (RFC 6120 section 8.1.5).
     pub lang: Option<String>,
-    /// A former session goes on; unless `<success/>` had it, `<resumed/>` is the session's to say.
+    /// Whether a session was resumed. The session must send `<resumed/>`, unless `<success/>`
+    /// contained it.
     pub resumed: bool,
 }
 
-/// What became of `Action::Secret`.
+/// The result of `Action::Secret`.
 #[derive(Debug)]
 pub enum Lookup {
+    /// The account exists and has this secret.
     Found(ScramSecret),
-    /// The account may not log in, which only those learn who show the right password.
+    /// The account may not log in. This is revealed only to a client with the correct password.
     Refused {
+        /// The secret to verify the client's credentials against.
         secret: ScramSecret,
+        /// The error to report if the credentials are correct.
         error: AuthError,
     },
     /// There is no such account, or none with a secret for this mechanism. The client cannot tell this
     /// from a wrong password.
     Missing,
-    /// Nobody can say now: the store is away, or a limit is reached.
+    /// The lookup failed temporarily: the store is unavailable, or a limit is reached.
     Unavailable,
 }
 
-/// What became of `Action::CheckPassword` or `Action::VerifyPassword`.
+/// The result of `Action::CheckPassword` or `Action::VerifyPassword`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Verdict {
+    /// The password is correct.
     Right,
+    /// The password is incorrect.
     Wrong,
-    /// The password is right, and the account may not log in.
+    /// The password is correct, but the account may not log in.
     Refused(AuthError),
-    /// Nobody can say now.
+    /// The password could not be checked because of a temporary error.
     Unavailable,
 }
 
-/// Fills its argument with unpredictable bytes.
+/// A random source: a function that fills its argument with unpredictable bytes.
 pub type Chance<'a> = &'a mut dyn FnMut(&mut [u8]);
 
-/// A client's stream until it is established.
+/// The state machine that negotiates a client's stream.
 #[derive(Debug)]
 pub struct Negotiation {
     core: Core,
@@ -193,7 +245,8 @@ enum State {
 type Transition = Result<State, StreamError>;
 
 impl Negotiation {
-    /// A connection has come; `tls` if it began with TLS.
+    /// Starts the negotiation on a new connection. `tls` is `Some` if the connection is already
+    /// encrypted.
     pub fn new(settings: Arc<Settings>, tls: Option<TlsInfo>, chance: Chance<'_>) -> Negotiation {
         let state = State::ExpectHeader(before_auth::ExpectHeader::first());
         Negotiation {
@@ -202,12 +255,14 @@ impl Negotiation {
         }
     }
 
-    /// Somebody is invited: registration is announced, without which clients do not show their token.
+    /// Advertises registration for a pending invitation. Clients do not present their token
+    /// otherwise.
     pub fn expect_invited(&mut self) {
         self.core.expects_invited = true;
     }
 
-    /// Can a frame be handled now? Not while an answer is awaited, nor when it is over.
+    /// Returns whether a frame can be handled. False while an action's result is pending, and after
+    /// the negotiation ends.
     pub fn wants_frame(&self) -> bool {
         match self.state {
             State::ExpectHeader(_)
@@ -229,17 +284,17 @@ impl Negotiation {
         }
     }
 
-    /// The error that ended the stream.
+    /// Returns the error that closed the stream, if any.
     pub fn error(&self) -> Option<&StreamError> {
         self.core.error.as_ref()
     }
 
-    /// What is to be done next; `None` until something else happens.
+    /// Returns the next action, or `None` until there is more input.
     pub fn poll_action(&mut self) -> Option<Action> {
         self.core.actions.pop_front()
     }
 
-    /// Takes the next frame, if `wants_frame`.
+    /// Processes the next frame. Call it only while `wants_frame` is true.
     pub fn handle_frame(&mut self, frame: Frame, chance: Chance<'_>) {
         if matches!(frame, Frame::Close) {
             return self.handle_eof();
@@ -251,40 +306,43 @@ impl Negotiation {
             State::ExpectSaslReply(state) => state.frame(frame, core),
             State::ExpectTask(state) => state.frame(frame, core, chance),
             State::ExpectBind(state) => state.frame(frame, core, chance),
-            // A driver that does not ask `wants_frame`.
+            // The driver did not check `wants_frame`.
             _ => Err(StreamCondition::InternalServerError.into()),
         });
     }
 
-    /// The scanner found an error, or the driver has a reason of its own to end the stream.
+    /// Closes the stream with an error from the scanner or the driver.
     pub fn handle_error(&mut self, error: StreamError) {
         self.advance(|_, _| Err(error));
     }
 
-    /// There was something behind `<starttls/>`. It was sent in the clear, by the client or by somebody
-    /// on the way, and must not be taken for a part of the encrypted stream (RFC 6120 section 5.4.3.3).
+    /// Closes the stream because data followed `<starttls/>`. The client or an attacker sent that
+    /// data in plaintext, so it must not be treated as part of the encrypted stream (RFC 6120
+    /// section 5.4.3.3).
     pub fn handle_injection(&mut self) {
         let error =
-            StreamError::new(StreamCondition::PolicyViolation).with_text("data behind <starttls/>");
+            StreamError::new(StreamCondition::PolicyViolation).with_text("data after <starttls/>");
         self.handle_error(error);
     }
 
-    /// The client closed the connection or, by `</stream:stream>`, the stream (RFC 6120 section 4.4). A
-    /// connection without a word, of a load balancer that looks whether we are there, is closed without one.
+    /// Handles the end of the connection, or `</stream:stream>` (RFC 6120 section 4.4). A
+    /// connection that sent nothing, such as a load balancer's health check, is closed without
+    /// output.
     pub fn handle_eof(&mut self) {
         self.advance(|_, core| Ok(core.end()));
     }
 
-    /// The client took too long (RFC 6120 section 4.9.3.4).
+    /// Closes the stream with `connection-timeout` (RFC 6120 section 4.9.3.4).
     pub fn handle_timeout(&mut self) {
         self.handle_error(StreamCondition::ConnectionTimeout.into());
     }
 
+    /// Closes the stream with `system-shutdown` (RFC 6120 section 4.9.3.20).
     pub fn handle_shutdown(&mut self) {
         self.handle_error(StreamCondition::SystemShutdown.into());
     }
 
-    /// The handshake behind `Action::StartTls` is done. A new stream begins.
+    /// Reports that the handshake for `Action::StartTls` succeeded. A new stream begins.
     pub fn tls_established(&mut self, tls: TlsInfo) {
         self.advance(|state, core| match state {
             State::WaitTls => {
@@ -349,7 +407,7 @@ impl Negotiation {
         });
     }
 
-    /// Answers `Action::Bind`: the session is there, under this address.
+    /// Answers `Action::Bind`: the session was created with this JID.
     pub fn bound(&mut self, jid: &Jid) {
         self.advance(|state, core| match state {
             State::WaitBind(wait) => Ok(wait.bound(jid, core)),
@@ -365,8 +423,8 @@ impl Negotiation {
         });
     }
 
-    /// Answers `Action::Resume`: the session takes the connection over and says `<resumed/>` itself, when
-    /// its former reader has come to rest (delivery: resume-whole).
+    /// Answers `Action::Resume`: the session takes over the connection, and sends `<resumed/>`
+    /// itself once its previous reader has stopped (delivery: resume-whole).
     pub fn resumed(&mut self) {
         self.advance(|state, core| match state {
             State::WaitResume(expect) => Ok(expect.resumed(core)),
@@ -374,8 +432,8 @@ impl Negotiation {
         });
     }
 
-    /// Answers `Action::Resume`: `item-not-found`, with `h` for a session that timed out here, or what
-    /// else is in the way. The client may bind.
+    /// Answers `Action::Resume` with a failure, such as `item-not-found`. `h` is set for a session
+    /// that timed out on this node. The client may then bind a resource.
     pub fn resume_failed(&mut self, condition: Condition, h: Option<u32>) {
         self.advance(|state, core| match state {
             State::WaitResume(expect) => {
@@ -388,7 +446,7 @@ impl Negotiation {
 
     fn advance(&mut self, step: impl FnOnce(State, &mut Core) -> Transition) {
         let state = std::mem::replace(&mut self.state, State::Closed);
-        // What happens behind the end changes nothing any more.
+        // Ignore input after the negotiation has ended.
         if matches!(state, State::Established | State::Closed) {
             self.state = state;
             return;

@@ -1,5 +1,5 @@
-//! A login with all that follows it in one request: SASL2 (XEP-0388) with resumption (XEP-0198 section 9), Bind 2
-//! (XEP-0386) and tokens (XEP-0484).
+//! Login and session setup in one request: SASL2 (XEP-0388) with resumption (XEP-0198 section 9),
+//! Bind 2 (XEP-0386) and FAST tokens (XEP-0484).
 
 use crate::forms::parse_boolean;
 use crate::jid::{BareJid, Jid};
@@ -13,54 +13,69 @@ use crate::stream::login::{Login, with_data};
 use crate::stream::{Action, Sasl2, Settings, State, features, upgrade};
 use crate::xml::element::Element;
 
-/// Of a tag, and of the names of a device and its software. The rest is cut off.
+/// Maximum length of a Bind 2 tag, a device name and a software name. Longer values are truncated.
 const NAME_CHARACTERS: usize = 64;
 
-/// The wishes of `<authenticate/>`, which count once the client has proved who it is.
+/// The inline requests of `<authenticate/>`, which take effect once the client is authenticated.
 #[derive(Debug, Default)]
 pub struct Inline {
-    /// Only one with an id.
+    /// The client's `<user-agent/>`, if it has an ID.
     pub agent: Option<UserAgent>,
+    /// A request to resume a session.
     pub resume: Option<Resume>,
+    /// A request to bind a resource.
     pub bind: Option<Bind2>,
-    /// A token for this mechanism, which the stream offers.
+    /// A request for a token for this mechanism. Set only if the stream offers the mechanism.
     pub token: Option<Mechanism>,
-    /// The tokens that the device has are to end.
+    /// Whether to invalidate the device's existing tokens.
     pub invalidate: bool,
-    /// The keys that upgrade tasks have made.
+    /// The SCRAM credentials that upgrade tasks have produced.
     pub secrets: Vec<ScramSecret>,
     pub(super) upgrades: Vec<ScramHash>,
 }
 
+/// The client's `<user-agent/>` (XEP-0388).
 #[derive(Debug, Clone)]
 pub struct UserAgent {
+    /// The stable identifier of the client installation. Never empty.
     pub id: String,
+    /// The name of the client software; may be empty.
     pub software: String,
+    /// The name of the device; may be empty.
     pub device: String,
 }
 
+/// A Bind 2 request (XEP-0386).
 #[derive(Debug, Default)]
 pub struct Bind2 {
-    /// Fit for a resource; it may be empty.
+    /// The client's tag, sanitized for use in a resource; may be empty.
     pub tag: String,
+    /// Whether to enable Message Carbons (XEP-0280).
     pub carbons: bool,
+    /// A request to enable Stream Management (XEP-0198).
     pub enable: Option<Enable>,
+    /// Whether the session starts as inactive (XEP-0352).
     pub inactive: bool,
 }
 
-/// The session that a login came to.
+/// The session that results from a SASL2 login.
 #[derive(Debug)]
 pub enum InlineSession {
+    /// The session with this JID was resumed.
     Resumed(Jid),
+    /// A new session was bound.
     Bound {
+        /// The session's full JID.
         jid: Jid,
+        /// Whether Stream Management was enabled inline.
         is_managed: bool,
     },
-    /// None was asked for, or none can be had: the bind of RFC 6120 is offered, and says why.
+    /// No session was requested, or none could be created. The resource binding of RFC 6120 is
+    /// offered instead, and reports the reason.
     None,
 }
 
-/// The client has proved who it is, and has not been told yet.
+/// The state in which the client is authenticated but `<success/>` has not been sent.
 #[derive(Debug)]
 pub(super) struct Proved {
     pub auth: ExpectAuth,
@@ -103,7 +118,7 @@ impl Inline {
             inactive: bind.find("inactive", ns::CSI).is_some(),
         });
         let of_fast = |name, attribute| authenticate.find(name, ns::FAST)?.attribute(attribute);
-        // One that cannot be read is answered as one of a session that is not there.
+        // A malformed request is answered like one for an unknown session.
         let resume = |resume| {
             Resume::parse(resume).unwrap_or(Resume {
                 previd: String::new(),
@@ -138,7 +153,8 @@ impl Proved {
         State::WaitInline(self)
     }
 
-    /// The stream goes on without a new header. A resumed one has no features (XEP-0198 section 9).
+    /// Sends `<success/>` and continues without a stream restart. A resumed stream gets no features
+    /// (XEP-0198 section 9).
     pub(super) fn succeed(
         mut self,
         session: InlineSession,
@@ -160,7 +176,8 @@ impl Proved {
         let expect = ExpectBind::new(self.login, self.auth.lang);
         let is_on: &[&str] = match session {
             InlineSession::Resumed(_) => return expect.resumed(core),
-            // A client that is offered it again enables it twice, which ends the stream.
+            // If stream management is offered again, the client enables it twice, which closes the
+            // stream.
             InlineSession::Bound {
                 is_managed: true, ..
             } => &[ns::BIND, ns::SESSION, ns::SM],
@@ -187,7 +204,8 @@ impl Proved {
     }
 }
 
-/// The same for every `from`, so that it betrays no account.
+/// Returns the SASL2 stream feature. It does not depend on `from`, so it does not reveal whether an
+/// account exists.
 pub(super) fn feature(settings: &Settings, sasl2: &Sasl2, offer: &Offer) -> Element {
     let named =
         |ns| move |mechanism: Mechanism| Element::new("mechanism", ns).text(mechanism.name());

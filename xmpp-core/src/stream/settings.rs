@@ -1,4 +1,4 @@
-//! What a listener tells its streams.
+//! The settings that a listener passes to its streams.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -6,80 +6,87 @@ use std::sync::Arc;
 use crate::sasl::{Credentials, Mechanism};
 use crate::xml::element::Element;
 
-/// Shared by all streams of a listener; a reload makes another one.
+/// The settings shared by all streams of a listener. A configuration reload creates a new instance.
 #[derive(Debug)]
 pub struct Settings {
+    /// The served domains.
     pub hosts: Hosts,
+    /// The STARTTLS policy.
     pub start_tls: StartTls,
-    /// Let PLAIN pass without TLS.
+    /// Allows PLAIN without TLS.
     pub plain_without_tls: bool,
-    /// Logins that fail on one connection before it is closed (RFC 6120 section 6.4.5).
+    /// Number of failed logins after which a connection is closed (RFC 6120 section 6.4.5).
     pub login_attempts: u32,
+    /// The parameters of fake secrets for nonexistent accounts.
     pub fakes: Fakes,
-    /// What XEP-0478 announces until the client is authenticated, and then.
+    /// The limits advertised before authentication (XEP-0478).
     pub limits_before_login: Announced,
+    /// The limits advertised after authentication (XEP-0478).
     pub limits: Announced,
-    /// Can a session be resumed (XEP-0198 section 5)?
+    /// Whether sessions can be resumed (XEP-0198 section 5).
     pub resumption: bool,
     /// Bytes that cannot begin a stream are answered with RFC 3920's `xml-not-well-formed`, which health
     /// checks compare, in place of RFC 6120's `not-well-formed`.
     pub rfc3920_error_name: bool,
 }
 
-/// Limits that are told; `None` is not.
+/// The limits to advertise (XEP-0478). A limit that is `None` is omitted.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Announced {
-    /// The largest first-level element.
+    /// Maximum size of a first-level element.
     pub max_bytes: Option<u64>,
-    /// After how long without traffic a client is asked whether it lives, or thrown out.
+    /// Idle time after which a client is pinged or disconnected.
     pub idle_seconds: Option<u64>,
 }
 
-/// TLS on a connection that did not begin with it.
+/// The STARTTLS policy for connections that begin unencrypted.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum StartTls {
-    /// Nothing but `<starttls/>` before it (RFC 6120 section 5.3.1).
+    /// The client must negotiate TLS before anything else (RFC 6120 section 5.3.1).
     Required,
+    /// STARTTLS is offered, but the client may authenticate without it.
     Optional,
-    /// Not offered: the listener speaks TLS from the first byte, or not at all.
+    /// STARTTLS is not offered: the listener uses direct TLS, or no TLS.
     Off,
 }
 
-/// What accounts that do not exist answer with (RFC 5802 section 9).
+/// The parameters of fake secrets for nonexistent accounts (RFC 5802 section 9).
 #[derive(Clone)]
 pub struct Fakes {
-    /// From the store, shared by all nodes, so that a fake salt is the same everywhere.
+    /// A key from the store. All nodes share it, so that they generate the same fake salts.
     pub key: [u8; 32],
-    /// What the secrets of accounts have.
+    /// The PBKDF2 iteration count of real accounts.
     pub iterations: u32,
 }
 
-/// A served domain, as its streams see it.
+/// The stream settings of a served domain.
 #[derive(Debug)]
 pub struct Host {
-    /// Prepared.
+    /// The normalised domain name.
     pub name: String,
-    /// What is offered of these, in order of preference.
+    /// The enabled mechanisms, in order of preference. A stream offers those that it can support.
     pub mechanisms: Vec<Mechanism>,
+    /// The kind of credentials that the authentication backend supports.
     pub credentials: Credentials,
-    /// Whether SCRAM's challenge says what was offered (XEP-0474).
+    /// Whether the SCRAM challenge includes downgrade protection (XEP-0474).
     pub downgrade_protection: bool,
-    /// In-band registration is on, for so many requests on a stream: announced, and passed on (XEP-0077).
+    /// Maximum in-band registration requests per stream (XEP-0077). If set, registration is
+    /// advertised and requests are passed to the driver.
     pub registration: Option<u32>,
-    /// Those who are invited may register, also where nobody else may (XEP-0445).
+    /// Whether invited users may register, even if open registration is disabled (XEP-0445).
     pub invitations: bool,
-    /// Offered under TLS.
+    /// The SASL2 settings, or `None` if disabled. SASL2 is offered only over TLS.
     pub sasl2: Option<Sasl2>,
-    /// The features of modules, announced when the client is authenticated.
+    /// The modules' stream features, advertised after authentication.
     pub features: Vec<Element>,
 }
 
-/// The features that a client may ask for with its login (XEP-0388).
+/// The features that a client may request inline with a SASL2 login (XEP-0388).
 #[derive(Debug, Clone)]
 pub struct Sasl2 {
-    /// Tokens (XEP-0484).
+    /// Whether FAST tokens are enabled (XEP-0484).
     pub fast: bool,
-    /// The namespaces of those that come with the bind (XEP-0386).
+    /// The namespaces of the features that Bind 2 can enable (XEP-0386).
     pub bind_features: Vec<&'static str>,
 }
 
@@ -91,6 +98,7 @@ pub struct Hosts {
 }
 
 impl Hosts {
+    /// Creates the set of domains. `default` replaces another host of the same name.
     pub fn new(default: Host, others: impl IntoIterator<Item = Host>) -> Hosts {
         let default = Arc::new(default);
         let mut by_name: HashMap<_, _> = others
@@ -101,18 +109,18 @@ impl Hosts {
         Hosts { default, by_name }
     }
 
-    /// Of streams that name no domain, or none that is served.
+    /// Returns the host for streams that name no domain, or an unknown one.
     pub fn default(&self) -> &Arc<Host> {
         &self.default
     }
 
-    /// By its prepared name.
+    /// Finds a host by its normalised name.
     pub fn find(&self, name: &str) -> Option<&Arc<Host>> {
         self.by_name.get(name)
     }
 }
 
-/// Without the key.
+/// Omits the key.
 impl std::fmt::Debug for Fakes {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         write!(f, "Fakes({} iterations)", self.iterations)

@@ -1,4 +1,5 @@
-//! Upgrade tasks (XEP-0480): a client that has shown its password gives the server the keys of hashes that it lacks.
+//! SASL upgrade tasks (XEP-0480): a client that has authenticated with its password supplies the
+//! SCRAM credentials that the server lacks.
 
 use crate::ns;
 use crate::sasl::{AuthError, Offer, SALT_BYTES, ScramHash, ScramSecret};
@@ -13,7 +14,7 @@ use crate::xml::element::Element;
 const UPGRADE: &str = "urn:xmpp:sasl:upgrade:0";
 const SCRAM_UPGRADE: &str = "urn:xmpp:scram-upgrade:0";
 
-/// Waits for `<next/>`, and once the salt is sent for the salted password.
+/// The state that expects `<next/>` and then, after sending the salt, the salted password.
 #[derive(Debug)]
 pub(super) struct ExpectTask {
     proved: Proved,
@@ -71,7 +72,7 @@ impl ExpectTask {
             (ns::SASL2, "abort", _) => AuthError::Aborted,
             _ => return Err(StreamCondition::UnsupportedStanzaType.into()),
         };
-        // XEP-0388 allows no other `<authenticate/>` behind `<continue/>`.
+        // XEP-0388 allows no further `<authenticate/>` after `<continue/>`.
         core.send_element(&failure(ns::SASL2, error));
         Ok(core.end())
     }

@@ -1,4 +1,4 @@
-//! One exchange of a mechanism that proves a password, from `<auth/>` to success or failure.
+//! The exchange of a password-based mechanism, from `<auth/>` to success or failure.
 //!
 //! ```text
 //!              respond            answer             respond
@@ -14,34 +14,38 @@ use base64::engine::general_purpose::URL_SAFE_NO_PAD as BASE64_URL;
 use crate::sasl::plain::PlainMessage;
 use crate::sasl::{AuthError, Mechanism, Offer, Password, ScramSecret, scram};
 
-/// The server adds this much chance to the client's nonce.
+/// Number of random bytes that the server adds to the client's nonce.
 const NONCE_BYTES: usize = 24;
 
-/// Two names of 1023 bytes with each byte escaped, and room for a nonce: no message needs more.
+/// Maximum size of a SCRAM message: two fully escaped names of 1023 bytes, plus room for a nonce.
 pub(crate) const MAX_MESSAGE_BYTES: usize = 8_192;
-/// The password may be a JWT: one from Microsoft Entra with 200 groups has about 11 kB.
+/// Maximum size of a PLAIN message. The password may be a JWT: one from Microsoft Entra with 200
+/// groups has about 11 kB.
 pub(crate) const MAX_PLAIN_BYTES: usize = 32_768;
 
-/// What is to be done next.
+/// The caller's next action in an exchange.
 #[derive(Debug)]
 pub enum Step {
-    /// Find the secret of this account and `answer` with it, with a fake one if there is none. The
-    /// names are as the client sent them: unprepared, and the second not yet checked.
+    /// Look up the account's secret and pass it to `answer`. Pass a fake secret if there is none.
     Ask {
+        /// The username as the client sent it, not normalised.
         username: String,
+        /// The authorization identity as the client sent it, neither normalised nor checked.
         authzid: Option<String>,
     },
-    /// Send this and `respond` to what comes back.
+    /// Send this challenge and pass the client's reply to `respond`.
     Challenge(Vec<u8>),
-    /// Run this where it may take milliseconds, and tell `checked`.
+    /// Run this check on a thread that may block for milliseconds, and pass the result to
+    /// `checked`.
     Check(PasswordCheck),
-    /// The client has shown that it is the one it said; send this with the success.
+    /// The client is authenticated. Send this data with `<success/>`.
     Done(Vec<u8>),
-    /// The exchange is over.
+    /// The exchange failed.
     Failed(AuthError),
 }
 
-/// Compares a password with a secret: pure, and as slow as the secret's iterations make it.
+/// A deferred comparison of a password with a secret. It has no side effects; its cost depends on
+/// the PBKDF2 iterations.
 #[derive(Debug)]
 pub struct PasswordCheck {
     secret: ScramSecret,
@@ -49,16 +53,18 @@ pub struct PasswordCheck {
 }
 
 impl PasswordCheck {
+    /// Returns whether the password is correct. Blocks while it derives the keys.
     pub fn run(&self) -> bool {
         self.secret.verify_password(self.password.as_str())
     }
 
-    /// What the client has shown.
+    /// Returns the password that the client sent.
     pub fn into_password(self) -> Password {
         self.password
     }
 }
 
+/// The server's state machine for one SCRAM or PLAIN exchange.
 #[derive(Debug)]
 pub struct Exchange {
     mechanism: Mechanism,
@@ -76,6 +82,7 @@ enum State {
 }
 
 impl Exchange {
+    /// Starts an exchange that expects the client's initial response.
     pub fn new(mechanism: Mechanism) -> Exchange {
         Exchange {
             mechanism,
@@ -83,12 +90,13 @@ impl Exchange {
         }
     }
 
+    /// Returns the mechanism that the client selected.
     pub fn mechanism(&self) -> Mechanism {
         self.mechanism
     }
 
-    /// Takes a message of the client: the initial response, or the answer to a challenge. `offer` is
-    /// what this stream announced.
+    /// Processes the client's initial response or its response to a challenge. `offer` is the offer
+    /// advertised on this stream.
     pub fn respond(&mut self, message: &[u8], offer: &Offer) -> Step {
         let limit = if self.mechanism == Mechanism::Plain {
             MAX_PLAIN_BYTES
@@ -109,7 +117,8 @@ impl Exchange {
         }
     }
 
-    /// Gives the secret that was asked for. `chance` fills its argument with random bytes.
+    /// Supplies the secret requested by [`Step::Ask`]. `chance` fills its argument with random
+    /// bytes.
     pub fn answer(
         &mut self,
         secret: ScramSecret,
@@ -123,8 +132,8 @@ impl Exchange {
         self.answer_with(secret, &BASE64_URL.encode(bytes), protection.as_deref())
     }
 
-    /// Takes the password away, for somebody who keeps no secrets but can check it. `None` where the
-    /// client has shown none.
+    /// Takes the password, for a backend that verifies passwords but provides no secrets. Returns
+    /// `None` if the client has not sent one.
     pub fn take_password(&mut self) -> Option<Password> {
         match std::mem::replace(&mut self.state, State::Over) {
             State::AskedPlain(password) => {
@@ -138,7 +147,7 @@ impl Exchange {
         }
     }
 
-    /// Tells whether the password was right.
+    /// Supplies the result of the password check.
     pub fn checked(&mut self, right: bool) -> Step {
         match std::mem::replace(&mut self.state, State::Over) {
             State::Checking if right => Step::Done(Vec::new()),
@@ -160,7 +169,7 @@ impl Exchange {
                 (username, authzid) = (message.username, message.authzid);
                 self.state = State::AskedPlain(message.password);
             }
-            // They are one message each, which the stream reads.
+            // These mechanisms have a single message, which the stream handles itself.
             Mechanism::Token(_) | Mechanism::OAuthBearer | Mechanism::Anonymous => {
                 return Err(AuthError::InvalidMechanism);
             }

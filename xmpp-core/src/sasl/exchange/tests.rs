@@ -1,4 +1,4 @@
-//! The `sasl` crate's clients as peers, and clients that do it wrong.
+//! Tests against the `sasl` crate's clients and against misbehaving clients.
 
 use proptest::prelude::*;
 use sasl::client::Mechanism as Client;
@@ -20,10 +20,10 @@ pub(super) fn mechanism(name: &str) -> Mechanism {
 
 pub(super) fn secret(hash: ScramHash, password: &str, salt: &str, iterations: u32) -> ScramSecret {
     let salt = STANDARD.decode(salt).expect("base64");
-    ScramSecret::derive(hash, password, &salt, iterations).expect("a fair password")
+    ScramSecret::derive(hash, password, &salt, iterations).expect("a valid password")
 }
 
-/// What TLS 1.3 lets this server offer.
+/// Returns the full offer, as on TLS 1.3.
 fn full_offer() -> Offer {
     let tls = TlsInfo {
         ends_at_proxy: false,
@@ -54,7 +54,7 @@ pub(super) fn plain_offer() -> Offer {
     )
 }
 
-/// Chance that is not, but differs from call to call.
+/// Returns a deterministic stand-in for a random source, whose output differs between calls.
 fn counting() -> impl FnMut(&mut [u8]) {
     let mut next = 0u8;
     move |bytes: &mut [u8]| {
@@ -65,7 +65,7 @@ fn counting() -> impl FnMut(&mut [u8]) {
     }
 }
 
-/// Runs a client of the `sasl` crate against our side behind the same crate's server trait.
+/// Runs a client of the `sasl` crate against an `Exchange`, through that crate's server trait.
 fn meet(
     name: &str,
     client: &mut dyn Client,
@@ -102,7 +102,7 @@ fn meet(
 }
 
 fn scram_client<S: ScramProvider>(binding: ChannelBinding) -> ScramClient<S> {
-    ScramClient::new("user", "pencil", binding).expect("there is chance enough")
+    ScramClient::new("user", "pencil", binding).expect("randomness is available")
 }
 
 #[test]
@@ -156,14 +156,14 @@ fn clients_of_the_sasl_crate_are_refused() {
     assert!(meet("PLAIN", &mut client, full_offer(), "pencil").is_err());
 }
 
-/// A client whose every piece can be made wrong.
+/// A SCRAM client in which every input can be falsified.
 struct Scripted {
     hash: ScramHash,
     gs2_header: &'static str,
     bound_to: &'static [u8],
-    /// In place of the nonce that the server sent.
+    /// Overrides the nonce that the server sent.
     nonce: Option<&'static str>,
-    /// In place of the iterations that the server sent.
+    /// Overrides the iteration count that the server sent.
     iterations: Option<u32>,
     password: &'static str,
 }
@@ -182,7 +182,7 @@ impl Scripted {
         format!("{}n=user,r=clientnonce", self.gs2_header)
     }
 
-    /// The client's last message, and the server's that is right for it.
+    /// Returns the client-final message and the expected server-final message.
     fn finals(&self, server_first: &str) -> (String, String) {
         let value = |name: &str| {
             let attribute = server_first
@@ -219,7 +219,7 @@ impl Scripted {
         )
     }
 
-    /// Plays it against a server that has the secret of "pencil", to its end.
+    /// Runs the whole exchange against a server that stores the secret of "pencil".
     fn outcome(&self, name: &str, offer: &Offer) -> Result<(), AuthError> {
         self.outcome_with(name, offer, "pencil")
     }
@@ -248,7 +248,7 @@ impl Scripted {
     }
 }
 
-/// RFC 5802 section 2.2 has clients prepare a password by SASLprep, and not all do.
+/// RFC 5802 section 2.2 requires clients to apply SASLprep to the password, but not all do.
 #[test]
 fn both_forms_of_a_password_log_in_by_every_mechanism() {
     let binding = |plus| -> (&'static str, &'static [u8]) {
@@ -310,7 +310,7 @@ fn both_forms_of_a_password_log_in_by_every_mechanism() {
 }
 
 #[test]
-fn each_binding_binds() {
+fn channel_binding_data_must_match_its_type() {
     let exporter = Scripted {
         gs2_header: "p=tls-exporter,,",
         bound_to: &EXPORTER,
@@ -363,7 +363,7 @@ fn each_binding_binds() {
 }
 
 #[test]
-fn wrong_flags_fail_before_any_secret_is_asked_for() {
+fn invalid_gs2_flags_fail_before_secret_lookup() {
     let fails = |gs2_header, name, offer: &Offer| {
         Scripted {
             gs2_header,
@@ -398,7 +398,7 @@ fn wrong_flags_fail_before_any_secret_is_asked_for() {
 }
 
 #[test]
-fn wrong_proofs_are_all_the_same_to_the_client() {
+fn all_invalid_proofs_fail_with_not_authorized() {
     let replayed = Scripted {
         nonce: Some("clientnonceAAECAwQFBgcICQoLDA0ODxAREhMUFRYW"),
         ..HONEST
@@ -428,7 +428,7 @@ fn wrong_proofs_are_all_the_same_to_the_client() {
 }
 
 #[test]
-fn a_secret_of_another_hash_lets_nobody_in() {
+fn secret_with_another_hash_fails_authentication() {
     let mut exchange = Exchange::new(mechanism("SCRAM-SHA-512"));
     exchange.respond(HONEST.client_first().as_bytes(), &full_offer());
     let other = secret(ScramHash::Sha1, "pencil", "c2FsdA==", 64);
@@ -444,7 +444,7 @@ fn a_secret_of_another_hash_lets_nobody_in() {
 }
 
 #[test]
-fn plain_shows_its_password_to_whom_asks() {
+fn plain_password_can_be_verified_externally() {
     let mut exchange = Exchange::new(Mechanism::Plain);
     assert_eq!(exchange.take_password(), None);
     let step = exchange.respond(b"user@localhost\0user\0token", &full_offer());
@@ -455,12 +455,12 @@ fn plain_shows_its_password_to_whom_asks() {
     assert!(matches!(exchange.checked(true), Step::Done(data) if data.is_empty()));
     assert!(
         matches!(exchange.checked(true), Step::Failed(_)),
-        "once is enough"
+        "the exchange succeeds only once"
     );
 }
 
 #[test]
-fn nothing_is_done_out_of_turn() {
+fn out_of_sequence_calls_fail() {
     let mut exchange = Exchange::new(mechanism("SCRAM-SHA-1"));
     assert!(matches!(
         exchange.checked(true),
@@ -481,7 +481,7 @@ fn nothing_is_done_out_of_turn() {
 }
 
 #[test]
-fn a_message_is_bounded() {
+fn oversized_message_is_rejected() {
     for mechanism in Mechanism::ALL {
         let name = "u".repeat(if mechanism == Mechanism::Plain {
             MAX_PLAIN_BYTES
@@ -498,7 +498,7 @@ fn a_message_is_bounded() {
     }
 }
 
-/// Pieces that SCRAM is made of, so that garbage gets further than the first byte.
+/// Generates strings from SCRAM fragments, so that random input gets past the first byte.
 fn near_scram() -> impl Strategy<Value = String> {
     let piece = prop::sample::select(vec![
         "n",
@@ -530,7 +530,7 @@ fn near_scram() -> impl Strategy<Value = String> {
 }
 
 proptest! {
-    /// Nothing a client sends makes the server panic, or lets in one who has not the password.
+    /// No input causes a panic, or authenticates a client without the password.
     #[test]
     fn garbage_never_logs_in(
         which in 0..Mechanism::ALL.len(),

@@ -1,4 +1,4 @@
-//! Exchanges whose every byte is known from elsewhere.
+//! SCRAM test vectors from independent sources.
 
 use super::tests::{mechanism, plain_offer, secret};
 use super::*;
@@ -32,7 +32,7 @@ fn plays(vector: &Vector, offer: &Offer) {
         Step::Done(data) => assert_eq!(String::from_utf8_lossy(&data), vector.server_final),
         other => panic!("{other:?}"),
     }
-    // A repeated message finds the exchange over.
+    // Repeating the message fails, because the exchange has finished.
     let step = exchange.respond(vector.client_final.as_bytes(), offer);
     assert!(
         matches!(step, Step::Failed(AuthError::Malformed)),
@@ -72,8 +72,8 @@ fn rfc_7677_section_3() {
     plays(&vector, &plain_offer());
 }
 
-/// No RFC has one for SHA-512: the same exchange, computed with Python's `hashlib` and `hmac` by a
-/// program that also gave the two above.
+/// No RFC has a vector for SHA-512. This is the same exchange, computed with Python's `hashlib` and
+/// `hmac` by a program that also reproduced the two vectors above.
 #[test]
 fn sha_512() {
     let vector = Vector {
