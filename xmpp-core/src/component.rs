@@ -1,4 +1,4 @@
-//! The beginning of a component's stream (XEP-0114 section 3).
+//! Stream header and handshake of an external component (XEP-0114 section 3).
 
 use sha1::{Digest, Sha1};
 use subtle::ConstantTimeEq;
@@ -6,7 +6,7 @@ use subtle::ConstantTimeEq;
 use crate::xml::escape;
 use crate::{Element, hex, ns};
 
-/// The answer to a handshake that is right.
+/// The response to a valid handshake.
 pub const ACCEPTED: &[u8] = b"<handshake/>";
 
 /// Writes the response header. It has no `version`, since no features follow.
@@ -21,7 +21,7 @@ pub fn write_header(name: Option<&str>, id: &str, out: &mut Vec<u8>) {
     out.push(b'>');
 }
 
-/// Is it the handshake of somebody who knows the secret, for the stream of this id?
+/// Returns whether `element` is a valid handshake for this stream ID and shared secret.
 pub fn is_handshake(element: &Element, id: &str, secret: &str) -> bool {
     let expected = hex(&Sha1::new().chain_update(id).chain_update(secret).finalize());
     let given = element.content().trim().to_ascii_lowercase();

@@ -1,12 +1,13 @@
-//! Times as XEP-0082 writes them: UTC, ISO 8601, with milliseconds.
+//! Timestamps in the format of XEP-0082: UTC, ISO 8601, with milliseconds.
 //!
-//! A time is a count of milliseconds since 1970-01-01T00:00:00Z; what lies before is not needed here.
+//! A time is a number of milliseconds since 1970-01-01T00:00:00Z. Earlier times are not supported.
 
 const MILLIS_PER_DAY: u64 = 86_400_000;
-/// The first millisecond of the year 10000, which four digits cannot write.
+/// The first millisecond of the year 10000, which does not fit in four digits.
 const END: u64 = 253_402_300_800_000;
 
-/// `2026-11-21T11:50:00.123Z`. A time past the year 9999 is written as its last millisecond.
+/// Formats a time as `2026-11-21T11:50:00.123Z`. Later times than the year 9999 are clamped to its
+/// last millisecond.
 pub fn format_utc(millis_since_epoch: u64) -> String {
     let millis = millis_since_epoch.min(END - 1);
     let (year, month, day) = date_of(millis / MILLIS_PER_DAY);
@@ -14,7 +15,8 @@ pub fn format_utc(millis_since_epoch: u64) -> String {
     let (seconds, fraction) = (rest / 1000, rest % 1000);
     let (hour, minute, second) = (seconds / 3600, seconds / 60 % 60, seconds % 60);
     let mut text = String::with_capacity(24);
-    // By hand: each saved message and each event has a time, and `format!` takes ten times as long.
+    // Formatted manually: every saved message and event has a timestamp, and `format!` is ten times
+    // slower.
     let parts = [
         (year, 4, '-'),
         (month, 2, '-'),
@@ -32,7 +34,7 @@ pub fn format_utc(millis_since_epoch: u64) -> String {
     text
 }
 
-/// So many digits of a number, from thousands on.
+/// Appends the last `digits` decimal digits of `number`, at most four.
 fn push_digits(text: &mut String, number: u64, digits: usize) {
     let all = [
         number / 1000 % 10,
@@ -45,8 +47,10 @@ fn push_digits(text: &mut String, number: u64, digits: usize) {
         .for_each(|digit| text.push(char::from(b'0' + *digit as u8)));
 }
 
-/// A DateTime of XEP-0082 section 3.2: fraction optional and of any length (cut to milliseconds), `Z` or an
-/// offset such as `-06:00`. None for anything else and for times before 1970.
+/// Parses a DateTime (XEP-0082 section 3.2).
+///
+/// The fraction is optional, may have any length and is truncated to milliseconds. The zone is `Z`
+/// or an offset such as `-06:00`. Returns `None` for other formats and for times before 1970.
 pub fn parse_utc(text: &str) -> Option<u64> {
     let bytes = text.as_bytes();
     let fixed = bytes.get(..19)?;
@@ -93,7 +97,7 @@ fn fraction(bytes: &[u8]) -> Option<(u64, &[u8])> {
     Some((millis, zone))
 }
 
-/// Milliseconds that the zone is ahead of UTC.
+/// Returns the zone's offset from UTC in milliseconds, positive east of Greenwich.
 fn offset_millis(zone: &[u8]) -> Option<i64> {
     let (sign, rest) = match zone {
         b"Z" => return Some(0),
@@ -115,8 +119,8 @@ fn digits(bytes: &[u8]) -> Option<u64> {
     })
 }
 
-/// Days from 1970-01-01 to a date of the proleptic Gregorian calendar. Years begin in March, so that the
-/// leap day is the last of its year.
+/// Returns the days from 1970-01-01 to a date of the proleptic Gregorian calendar. The calculation
+/// starts years in March, so that the leap day is the last day of its year.
 fn days_until(year: u64, month: u64, day: u64) -> Option<i64> {
     let leap = year.is_multiple_of(4) && (!year.is_multiple_of(100) || year.is_multiple_of(400));
     let length = match month {
@@ -142,7 +146,7 @@ fn days_until(year: u64, month: u64, day: u64) -> Option<i64> {
     )
 }
 
-/// The date that lies so many days behind 1970-01-01.
+/// Returns the year, month and day that is `days` days after 1970-01-01.
 fn date_of(days: u64) -> (u64, u64, u64) {
     let days = days + 719_468;
     let (era, day_of_era) = (days / 146_097, days % 146_097);
@@ -202,7 +206,7 @@ mod tests {
     }
 
     #[test]
-    fn not_times() {
+    fn invalid_timestamps_are_rejected() {
         for text in [
             "",
             "2002",

@@ -5,14 +5,14 @@ use std::str::FromStr;
 
 use crate::{Element, StanzaError, ns};
 
-/// `type_` is `form`, `submit` or `result`.
+/// Creates a form with a hidden `FORM_TYPE` field. `type_` is `form`, `submit` or `result`.
 pub fn form(type_: &str, form_type: &str) -> Element {
     Element::new("x", ns::DATA_FORMS)
         .attr("type", type_)
         .child(field("hidden", "FORM_TYPE", "").child(value(form_type)))
 }
 
-/// An empty label is left out.
+/// Creates a field without a value. An empty label is omitted.
 pub fn field(type_: &str, var: &str, label: &str) -> Element {
     let label = Some(label).filter(|label| !label.is_empty());
     Element::new("field", ns::DATA_FORMS)
@@ -21,28 +21,34 @@ pub fn field(type_: &str, var: &str, label: &str) -> Element {
         .attr_opt("label", label)
 }
 
+/// Creates a `text-single` field with a value.
 pub fn text_field(var: &str, label: &str, text: impl ToString) -> Element {
     field("text-single", var, label).child(value(text))
 }
 
+/// Creates a `boolean` field with the value `1` or `0`.
 pub fn boolean_field(var: &str, label: &str, is_set: bool) -> Element {
     field("boolean", var, label).child(value(u8::from(is_set)))
 }
 
+/// Creates the `<value/>` child of a field or option.
 pub fn value(text: impl ToString) -> Element {
     Element::new("value", ns::DATA_FORMS).text(&text.to_string())
 }
 
+/// Creates an `<option/>` of a list field, with `text` as both label and value.
 pub fn option(text: impl ToString) -> Element {
     Element::new("option", ns::DATA_FORMS)
         .attr("label", text.to_string())
         .child(value(text))
 }
 
+/// Creates the `<required/>` child of a field.
 pub fn required() -> Element {
     Element::new("required", ns::DATA_FORMS)
 }
 
+/// Parses the value of a boolean field. An empty value is false; an invalid one gives `None`.
 pub fn parse_boolean(text: &str) -> Option<bool> {
     match text.trim() {
         "1" | "true" => Some(true),
@@ -51,7 +57,7 @@ pub fn parse_boolean(text: &str) -> Option<bool> {
     }
 }
 
-/// A form that was filled in. An error names its field.
+/// A submitted form. Errors name the offending field.
 ///
 /// Elements are matched by local name, because XML libraries write `xmlns=''` on children that were created without a
 /// namespace. Skipping such a value would read the field as empty, which turns a switch off.
@@ -59,6 +65,7 @@ pub fn parse_boolean(text: &str) -> Option<bool> {
 pub struct Submitted<'a>(pub &'a Element);
 
 impl<'a> Submitted<'a> {
+    /// Finds the form among the children of `parent`, tolerating a missing namespace.
     pub fn within(parent: &'a Element) -> Option<Submitted<'a>> {
         let is_form = |x: &&Element| {
             x.name() == "x"
@@ -98,31 +105,36 @@ impl<'a> Submitted<'a> {
         Ok(form)
     }
 
+    /// Returns whether the form has the type `cancel`.
     pub fn is_cancelled(self) -> bool {
         self.0.attribute("type") == Some("cancel")
     }
 
-    /// `None`: the form has no such field, or the field is malformed. Call [`Submitted::normalized`] first to reject those.
+    /// Returns the values of a field, or `None` if it is absent or malformed. Call
+    /// [`Submitted::normalized`] first to reject malformed fields.
     pub fn values(self, var: &str) -> Option<Vec<String>> {
         self.checked_values(var).ok().flatten()
     }
 
-    /// The values of a field, a line each.
+    /// Returns the values of a field, joined by newlines.
     pub fn text(self, var: &str) -> Option<String> {
         self.values(var).map(|values| values.join("\n"))
     }
 
+    /// Reads a boolean field. Returns `None` if it is absent, and `bad-request` if it is invalid.
     pub fn boolean(self, var: &str) -> Result<Option<bool>, StanzaError> {
         let text = self.checked_values(var)?.map(|values| values.join("\n"));
         text.map(|text| parse_boolean(&text).ok_or_else(|| unreadable(var)))
             .transpose()
     }
 
+    /// Like [`Submitted::read`], converting the value with `FromStr`.
     pub fn parse<T: FromStr>(self, var: &str) -> Result<Option<T>, StanzaError> {
         self.read(var, |text| text.parse().ok())
     }
 
-    /// An empty field counts as absent.
+    /// Converts a field's trimmed text with `read`. Returns `None` if the field is absent or empty,
+    /// and `bad-request` if the conversion fails.
     pub fn read<T>(
         self,
         var: &str,
@@ -134,6 +146,7 @@ impl<'a> Submitted<'a> {
             .transpose()
     }
 
+    /// Like [`Submitted::read`], but an absent or empty field is a `bad-request`.
     pub fn require<T>(
         self,
         var: &str,
@@ -159,7 +172,7 @@ impl<'a> Submitted<'a> {
     }
 }
 
-/// `None`: the field has content that cannot be read as values.
+/// Returns the values of a field, or `None` if its content is malformed.
 fn values_of(field: &Element) -> Option<Vec<String>> {
     let values: Vec<_> = field
         .elements()
@@ -177,6 +190,7 @@ fn values_of(field: &Element) -> Option<Vec<String>> {
     (field.content().trim().is_empty() && field.elements().all(is_echoed)).then(Vec::new)
 }
 
+/// Returns the `bad-request` error for an invalid value of the field `var`.
 pub fn unreadable(var: &str) -> StanzaError {
     StanzaError::bad_request().with_text(format!("the value of {var} cannot be read"))
 }

@@ -1,25 +1,30 @@
-//! A stream as a row of elements that each stand alone, as WebSocket (RFC 7395 section 3.3) and BOSH (XEP-0206) carry it.
+//! Framing of a stream as standalone elements, for WebSocket (RFC 7395 section 3.3) and BOSH
+//! (XEP-0206).
 //!
-//! Everything is written as for TCP, and cut here: no writer knows its transport.
+//! Output is serialized as for TCP and split here, so writers are independent of the transport.
 
 use memchr::{memchr, memchr2};
 
-/// Stands behind each WebSocket message in the bytes for a [`crate::Scanner::framed`]. No XML has it.
+/// The byte that terminates each WebSocket message in the input of [`crate::Scanner::framed`]. It
+/// is not valid in XML.
 pub const BOUNDARY: u8 = 0x1E;
 
-/// Strophe.js compares the bytes of the end, and the first six of the header.
+/// Strophe.js compares all bytes of the closing frame, and the first six of the opening frame.
 const CLOSE: &[u8] = br#"<close xmlns="urn:ietf:params:xml:ns:xmpp-framing" />"#;
 const OPEN: &[u8] = b"<open xmlns='urn:ietf:params:xml:ns:xmpp-framing'";
 
+/// A top-level part of a serialized stream.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Piece<'a> {
-    /// The attributes of the response header, behind its namespaces.
+    /// The attributes of the response header that follow its namespace declarations.
     Header(&'a [u8]),
+    /// A complete top-level element.
     Element(&'a [u8]),
+    /// The stream's closing tag.
     End,
 }
 
-/// Cuts whole elements that this server has written.
+/// Splits this server's own output into pieces. `bytes` must contain only complete elements.
 pub fn pieces(mut bytes: &[u8]) -> impl Iterator<Item = Piece<'_>> {
     std::iter::from_fn(move || {
         if let Some(rest) = bytes.strip_prefix(crate::stream::header::BEGINNING) {
@@ -38,7 +43,8 @@ pub fn pieces(mut bytes: &[u8]) -> impl Iterator<Item = Piece<'_>> {
 }
 
 impl<'a> Piece<'a> {
-    /// Its bytes, with the namespace that it had from the stream's header.
+    /// Returns the slices that form the piece as a standalone element, declaring the namespace it
+    /// inherited from the stream header.
     pub fn standing_alone(self) -> [&'a [u8]; 3] {
         let element = match self {
             Piece::Header(attributes) => return [OPEN, attributes, b"/>"],
@@ -79,7 +85,7 @@ fn element_length(bytes: &[u8]) -> Option<usize> {
     }
 }
 
-/// Canonical values stand in apostrophes, and may have a `>`.
+/// Finds the `>` that ends a tag. Canonical attribute values are single-quoted and may contain `>`.
 fn tag_end(bytes: &[u8], mut at: usize) -> Option<usize> {
     loop {
         at += memchr2(b'>', b'\'', &bytes[at..])?;
@@ -96,7 +102,7 @@ mod tests {
     use crate::{Element, Frame, Limits, Scanner, Stanza, StreamCondition, ns};
 
     #[test]
-    fn each_element_stands_alone_whatever_its_values_look_like() {
+    fn elements_are_split_despite_markup_in_values() {
         let stanza = r#"<message id="'/>"><x xmlns='urn:x' a='/>"' b="'>">it's /> <y/><![CDATA[</x>]]></x></message>"#;
         let mut written = Vec::new();
         Stanza::read(stanza.as_bytes()).unwrap().write(&mut written);
@@ -126,7 +132,7 @@ mod tests {
 
     /// RFC 7395 section 3.3.3.
     #[test]
-    fn a_message_is_a_document() {
+    fn websocket_message_must_be_a_complete_document() {
         assert!(matches!(
             behind_open(b"<?xml version='1.0'?><presence xmlns='jabber:client'/>"),
             Ok(Some(Frame::Stanza(_)))

@@ -1,6 +1,7 @@
-//! XMPP without I/O: bytes and `now` go in, events and bytes come out.
+//! A sans-I/O XMPP implementation: it takes bytes and the current time, and returns events and
+//! bytes.
 //!
-//! Nothing in this crate knows a socket, a task, a clock, a source of chance or a file.
+//! This crate uses no sockets, tasks, clocks, random number generators or files.
 
 pub mod component;
 pub mod date;
@@ -25,7 +26,7 @@ pub use stream_error::{Exceeded, StreamCondition, StreamError};
 pub use xml::element::Element;
 pub use xml::{Frame, Limits, Malformed, Scanner, StreamHeader};
 
-/// Lower-case hexadecimal, as dialback keys and component handshakes are written.
+/// Encodes bytes as lower-case hexadecimal, as used in dialback keys and component handshakes.
 fn hex(bytes: &[u8]) -> String {
     bytes.iter().map(|byte| format!("{byte:02x}")).collect()
 }

@@ -1,4 +1,4 @@
-//! Stanzas, elements and errors as fields of what is stored, or sent between nodes.
+//! Serde support for stanzas, elements and errors, for storage and for messages between nodes.
 
 use bytes::Bytes;
 use serde::de::Error;
@@ -6,7 +6,8 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::{Element, Stanza, StanzaError};
 
-/// XML in a format for people. Else the internal codec, which is for nodes that trust each other.
+/// Uses XML in human-readable formats, and otherwise the internal codec, which is only for trusted
+/// nodes.
 impl Serialize for Stanza {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let mut out = Vec::new();

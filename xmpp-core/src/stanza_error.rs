@@ -11,29 +11,29 @@ pub enum Condition {
     BadRequest,
     /// A resource or session of that name exists already.
     Conflict,
-    /// What is asked for is not implemented here.
+    /// The requested feature is not implemented.
     FeatureNotImplemented,
-    /// The sender lacks the right to do this.
+    /// The sender lacks the required permissions.
     Forbidden,
-    /// The addressee moved for good; `address` may say where.
+    /// The recipient has moved permanently; `address` may hold the new address.
     Gone,
-    /// A fault of the server.
+    /// An internal error of the server.
     InternalServerError,
     /// The addressed item does not exist.
     ItemNotFound,
-    /// An address breaks the rules of RFC 7622.
+    /// A JID is not valid under RFC 7622.
     JidMalformed,
     /// The recipient's criteria are not met.
     NotAcceptable,
-    /// Nobody may do this.
+    /// No entity is allowed to perform the action.
     NotAllowed,
     /// Credentials are needed first.
     NotAuthorized,
-    /// A rule of the service was broken.
+    /// The sender violated a policy of the service.
     PolicyViolation,
-    /// The recipient is away for a while.
+    /// The recipient is temporarily unavailable.
     RecipientUnavailable,
-    /// The request goes elsewhere for a while; `address` says where.
+    /// The request is temporarily redirected to `address`.
     Redirect,
     /// Registration is needed first.
     RegistrationRequired,
@@ -41,26 +41,26 @@ pub enum Condition {
     RemoteServerNotFound,
     /// The domain of the address cannot be reached.
     RemoteServerTimeout,
-    /// The server or recipient lacks what it needs.
+    /// The server or recipient lacks the resources to serve the request.
     ResourceConstraint,
-    /// The service is not offered to the sender, for reasons not told.
+    /// The service is not available to the sender, for undisclosed reasons.
     ServiceUnavailable,
     /// A subscription is needed first.
     SubscriptionRequired,
-    /// None of the others: an application-specific condition says more.
+    /// No other condition applies; an application-specific condition gives details.
     UndefinedCondition,
-    /// The request came at the wrong moment.
+    /// The request was not expected at this time.
     UnexpectedRequest,
 }
 
-/// What the sender can do about it (RFC 6120 section 8.3.2).
+/// The error type, which indicates how the sender should react (RFC 6120 section 8.3.2).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum ErrorType {
     /// Try again with credentials.
     Auth,
     /// Do not try again.
     Cancel,
-    /// Go on: it was only a warning.
+    /// Proceed: the condition is only a warning.
     Continue,
     /// Try again with other data.
     Modify,
@@ -68,19 +68,23 @@ pub enum ErrorType {
     Wait,
 }
 
+/// The `<error/>` child of an error stanza.
 #[derive(Debug, Clone, PartialEq)]
 pub struct StanzaError {
+    /// Whether and how the sender may retry.
     pub type_: ErrorType,
+    /// The defined condition.
     pub condition: Condition,
-    /// Where else to go, inside `<gone/>` and `<redirect/>`.
+    /// The alternative address inside `<gone/>` or `<redirect/>`.
     pub address: Option<String>,
-    /// A sentence in English.
+    /// A human-readable description, in English.
     pub text: Option<String>,
     /// An application-specific condition.
     pub extra: Option<Box<Element>>,
-    /// Who found the error, where it is not the address in `from`.
+    /// The entity that generated the error, if it differs from the stanza's `from`.
     pub by: Option<Jid>,
-    /// The number of XEP-0086, for a client that goes by nothing else. It is written, and never read.
+    /// The legacy error code (XEP-0086), for clients that depend on it. It is serialized but never
+    /// parsed.
     pub legacy_code: Option<u16>,
 }
 
@@ -111,6 +115,7 @@ impl Condition {
         Condition::UnexpectedRequest,
     ];
 
+    /// Returns the condition's element name.
     pub fn as_str(self) -> &'static str {
         match self {
             Condition::BadRequest => "bad-request",
@@ -138,13 +143,15 @@ impl Condition {
         }
     }
 
+    /// Parses a condition's element name.
     pub fn from_name(name: &str) -> Option<Condition> {
         Condition::ALL
             .into_iter()
             .find(|condition| condition.as_str() == name)
     }
 
-    /// The type that the RFC names for this condition, the first where it names several.
+    /// Returns the type that the RFC recommends for this condition, or the first if it lists
+    /// several.
     pub fn default_type(self) -> ErrorType {
         use Condition::*;
         match self {
@@ -171,6 +178,7 @@ impl Condition {
 }
 
 impl ErrorType {
+    /// Returns the value of the `type` attribute.
     pub fn as_str(self) -> &'static str {
         match self {
             ErrorType::Auth => "auth",
@@ -181,6 +189,7 @@ impl ErrorType {
         }
     }
 
+    /// Parses the value of the `type` attribute.
     pub fn from_name(name: &str) -> Option<ErrorType> {
         use ErrorType::*;
         [Auth, Cancel, Continue, Modify, Wait]
@@ -190,7 +199,7 @@ impl ErrorType {
 }
 
 impl StanzaError {
-    /// With the condition's own type.
+    /// Creates an error with the condition's default type.
     pub fn new(condition: Condition) -> StanzaError {
         let type_ = condition.default_type();
         StanzaError {
@@ -204,106 +213,128 @@ impl StanzaError {
         }
     }
 
+    /// Overrides the error type.
     pub fn with_type(mut self, type_: ErrorType) -> StanzaError {
         self.type_ = type_;
         self
     }
 
+    /// Sets the human-readable description.
     pub fn with_text(mut self, text: impl Into<String>) -> StanzaError {
         self.text = Some(text.into());
         self
     }
 
+    /// Sets the application-specific condition.
     pub fn with_extra(mut self, extra: Element) -> StanzaError {
         self.extra = Some(Box::new(extra));
         self
     }
 
+    /// Sets the entity that generated the error.
     pub fn with_by(mut self, by: Jid) -> StanzaError {
         self.by = Some(by);
         self
     }
 
-    /// Where else to go, for `gone` and `redirect`.
+    /// Sets the alternative address, for `gone` and `redirect`.
     pub fn with_address(mut self, address: impl Into<String>) -> StanzaError {
         self.address = Some(address.into());
         self
     }
 
+    /// Creates `bad-request`, of type `modify`.
     pub fn bad_request() -> StanzaError {
         StanzaError::new(Condition::BadRequest)
     }
 
+    /// Creates `conflict`, of type `cancel`.
     pub fn conflict() -> StanzaError {
         StanzaError::new(Condition::Conflict)
     }
 
+    /// Creates `feature-not-implemented`, of type `cancel`.
     pub fn feature_not_implemented() -> StanzaError {
         StanzaError::new(Condition::FeatureNotImplemented)
     }
 
+    /// Creates `forbidden`, of type `auth`.
     pub fn forbidden() -> StanzaError {
         StanzaError::new(Condition::Forbidden)
     }
 
+    /// Creates `internal-server-error`, of type `cancel`.
     pub fn internal_server_error() -> StanzaError {
         StanzaError::new(Condition::InternalServerError)
     }
 
+    /// Creates `item-not-found`, of type `cancel`.
     pub fn item_not_found() -> StanzaError {
         StanzaError::new(Condition::ItemNotFound)
     }
 
+    /// Creates `jid-malformed`, of type `modify`.
     pub fn jid_malformed() -> StanzaError {
         StanzaError::new(Condition::JidMalformed)
     }
 
+    /// Creates `not-acceptable`, of type `modify`.
     pub fn not_acceptable() -> StanzaError {
         StanzaError::new(Condition::NotAcceptable)
     }
 
+    /// Creates `not-allowed`, of type `cancel`.
     pub fn not_allowed() -> StanzaError {
         StanzaError::new(Condition::NotAllowed)
     }
 
+    /// Creates `not-authorized`, of type `auth`.
     pub fn not_authorized() -> StanzaError {
         StanzaError::new(Condition::NotAuthorized)
     }
 
+    /// Creates `policy-violation`, of type `modify`.
     pub fn policy_violation() -> StanzaError {
         StanzaError::new(Condition::PolicyViolation)
     }
 
+    /// Creates `recipient-unavailable`, of type `wait`.
     pub fn recipient_unavailable() -> StanzaError {
         StanzaError::new(Condition::RecipientUnavailable)
     }
 
+    /// Creates `registration-required`, of type `auth`.
     pub fn registration_required() -> StanzaError {
         StanzaError::new(Condition::RegistrationRequired)
     }
 
+    /// Creates `remote-server-not-found`, of type `cancel`.
     pub fn remote_server_not_found() -> StanzaError {
         StanzaError::new(Condition::RemoteServerNotFound)
     }
 
+    /// Creates `remote-server-timeout`, of type `wait`.
     pub fn remote_server_timeout() -> StanzaError {
         StanzaError::new(Condition::RemoteServerTimeout)
     }
 
+    /// Creates `service-unavailable`, of type `cancel`.
     pub fn service_unavailable() -> StanzaError {
         StanzaError::new(Condition::ServiceUnavailable)
     }
 
+    /// Creates `unexpected-request`, of type `wait`.
     pub fn unexpected_request() -> StanzaError {
         StanzaError::new(Condition::UnexpectedRequest)
     }
 
-    /// `resource-constraint`: what the store or a bound cannot take now, it may take later.
+    /// Creates `resource-constraint`, of type `wait`: the store is unavailable or a limit is
+    /// reached, and a retry may succeed.
     pub fn resource_constraint_wait() -> StanzaError {
         StanzaError::new(Condition::ResourceConstraint)
     }
 
-    /// `<error/>`, in the namespace of the stanza that it goes into.
+    /// Returns the `<error/>` element, which inherits the namespace of its stanza.
     pub fn to_element(&self) -> Element {
         let mut condition = Element::new(self.condition.as_str(), ns::STANZAS);
         if let Some(address) = &self.address {
@@ -327,8 +358,8 @@ impl StanzaError {
         error
     }
 
-    /// Reads `<error/>` as tolerantly as RFC 6120 section 8.3.2 wants it: an unknown condition becomes
-    /// `undefined-condition`, a missing or unknown type the condition's own.
+    /// Parses `<error/>` leniently (RFC 6120 section 8.3.2). An unknown condition becomes
+    /// `undefined-condition`, and a missing or unknown type becomes the condition's default.
     pub fn from_element(element: &Element) -> Option<StanzaError> {
         if element.name() != "error" {
             return None;

@@ -9,47 +9,47 @@ use crate::xml::element::Element;
 /// The conditions of RFC 6120 section 4.9.3, and one older name.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum StreamCondition {
-    /// XML that cannot be processed, where no other condition is more exact.
+    /// XML that cannot be processed, if no more specific condition applies.
     BadFormat,
     /// A namespace prefix that is not supported.
     BadNamespacePrefix,
-    /// A new stream of the same full address replaces this one.
+    /// A new stream with the same full JID replaces this one.
     Conflict,
-    /// The other side was silent for too long.
+    /// The peer was idle for too long.
     ConnectionTimeout,
-    /// The host in `to` is served here no longer.
+    /// The host in `to` is no longer served here.
     HostGone,
     /// The host in `to` is not served here.
     HostUnknown,
     /// A stanza between servers lacks `to` or `from`.
     ImproperAddressing,
-    /// A misconfiguration or other fault of this server.
+    /// A misconfiguration or other internal error.
     InternalServerError,
     /// The `from` of a stanza is not one that this stream was authenticated for.
     InvalidFrom,
-    /// The stream namespace or the content namespace is a wrong one.
+    /// The stream namespace or the content namespace is wrong.
     InvalidNamespace,
     /// XML that a validating server finds invalid.
     InvalidXml,
-    /// Data before authentication, or without a right to it.
+    /// The peer sent data before authenticating, or is not authorized.
     NotAuthorized,
     /// XML that breaks the rules of XML or of its namespaces.
     NotWellFormed,
-    /// A rule of this service was broken, such as the size of a stanza.
+    /// A policy of this service was violated, such as the stanza size limit.
     PolicyViolation,
     /// Another server that is needed cannot be reached.
     RemoteConnectionFailed,
-    /// The stream must be negotiated anew.
+    /// The stream must be renegotiated.
     Reset,
-    /// This server lacks what it needs to serve the stream.
+    /// This server lacks the resources to serve the stream.
     ResourceConstraint,
     /// A comment, processing instruction, DTD or foreign entity (RFC 6120 section 11.1).
     RestrictedXml,
-    /// The client shall connect to another host: `StreamError::see_other_host`.
+    /// The client must connect to another host: see `StreamError::see_other_host`.
     SeeOtherHost,
-    /// This server stops.
+    /// This server is shutting down.
     SystemShutdown,
-    /// None of the others: an application-specific condition says more.
+    /// No other condition applies; an application-specific condition gives details.
     UndefinedCondition,
     /// The stream is not UTF-8.
     UnsupportedEncoding,
@@ -93,6 +93,7 @@ impl StreamCondition {
         StreamCondition::UnsupportedVersion,
     ];
 
+    /// Returns the condition's element name.
     pub fn as_str(self) -> &'static str {
         match self {
             StreamCondition::BadFormat => "bad-format",
@@ -125,28 +126,29 @@ impl StreamCondition {
     }
 }
 
-/// Why a stream ends.
+/// An error that closes a stream.
 #[derive(Debug, Clone, PartialEq)]
 pub struct StreamError {
+    /// The defined condition.
     pub condition: StreamCondition,
-    /// The content of `<see-other-host/>`; nothing for other conditions.
+    /// The content of `<see-other-host/>`; `None` for other conditions.
     pub host: Option<Box<str>>,
-    /// A sentence in English for whoever reads the log at the other end.
+    /// A description in English, intended for the peer's log.
     pub text: Option<Cow<'static, str>>,
     /// An application-specific condition.
     pub extra: Option<Box<Element>>,
-    /// The configured bound that was exceeded, if that is why. For who counts; it is not written.
+    /// The configured limit that was exceeded, if any. It is for metrics and is not serialized.
     pub exceeded: Option<Exceeded>,
 }
 
-/// A bound of a stream that ends it.
+/// A limit that closes the stream when it is exceeded.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum Exceeded {
     /// Bytes of a first-level element.
     Bytes,
     /// Elements in a first-level element.
     Elements,
-    /// Elements within one another.
+    /// Nesting depth of elements.
     Depth,
     /// Attributes of an element.
     Attributes,
@@ -155,6 +157,7 @@ pub enum Exceeded {
 }
 
 impl StreamError {
+    /// Creates an error with only a condition.
     pub fn new(condition: StreamCondition) -> StreamError {
         StreamError {
             condition,
@@ -165,7 +168,7 @@ impl StreamError {
         }
     }
 
-    /// Reads a peer's `<stream:error/>`. A condition that is not known counts as undefined.
+    /// Parses a peer's `<stream:error/>`. An unknown condition becomes `undefined-condition`.
     pub fn from_element(element: &Element) -> Option<StreamError> {
         if !element.is("error", ns::STREAM) {
             return None;
@@ -184,17 +187,20 @@ impl StreamError {
         })
     }
 
+    /// Sets the human-readable description.
     pub fn with_text(mut self, text: impl Into<Cow<'static, str>>) -> StreamError {
         self.text = Some(text.into());
         self
     }
 
+    /// Sets the application-specific condition.
     pub fn with_extra(mut self, extra: Element) -> StreamError {
         self.extra = Some(Box::new(extra));
         self
     }
 
-    /// A configured bound is exceeded: XEP-0205 section 3, RFC 6120 sections 4.9.3.14 and 6.4.5.
+    /// Creates the error for an exceeded limit (XEP-0205 section 3, RFC 6120 sections 4.9.3.14 and
+    /// 6.4.5).
     pub(crate) fn exceeded(bound: Exceeded) -> StreamError {
         let error = match bound {
             Exceeded::Bytes => StreamError::stanza_too_big("the stanza is too big"),
@@ -210,7 +216,8 @@ impl StreamError {
         }
     }
 
-    /// RFC 6120 section 4.9.3.19; `address` is a host name or IP address, with or without port.
+    /// Creates a redirect (RFC 6120 section 4.9.3.19). `address` is a host name or IP address, with
+    /// an optional port.
     pub fn see_other_host(address: &str) -> StreamError {
         StreamError {
             host: Some(address.into()),
@@ -218,22 +225,25 @@ impl StreamError {
         }
     }
 
-    /// XEP-0205 section 3, RFC 6120 section 4.9.3.14: over a limit of bytes, elements, depth or attributes.
+    /// Creates the error for exceeding a limit on bytes, elements, depth or attributes (XEP-0205
+    /// section 3, RFC 6120 section 4.9.3.14).
     pub fn stanza_too_big(text: impl Into<Cow<'static, str>>) -> StreamError {
         StreamError::new(StreamCondition::PolicyViolation)
             .with_text(text)
             .with_extra(Element::new("stanza-too-big", ns::ERRORS))
     }
 
+    /// Creates `not-well-formed` with a description.
     pub fn not_well_formed(text: impl Into<Cow<'static, str>>) -> StreamError {
         StreamError::new(StreamCondition::NotWellFormed).with_text(text)
     }
 
+    /// Creates `restricted-xml` with a description.
     pub fn restricted_xml(text: impl Into<Cow<'static, str>>) -> StreamError {
         StreamError::new(StreamCondition::RestrictedXml).with_text(text)
     }
 
-    /// The whole `<stream:error/>`, for a stream that has declared the prefix `stream`.
+    /// Serializes the `<stream:error/>`, for a stream that declares the prefix `stream`.
     pub fn to_xml(&self) -> Vec<u8> {
         let mut condition = Element::new(self.condition.as_str(), ns::STREAMS);
         if let Some(host) = &self.host {
@@ -255,7 +265,8 @@ impl StreamError {
     }
 }
 
-/// A peer's words, fit for one line of a log.
+/// Sanitizes a peer's text for a log line: at most 200 characters, with control characters replaced
+/// by spaces.
 pub fn printable(text: &str) -> String {
     text.trim()
         .chars()

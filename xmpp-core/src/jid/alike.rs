@@ -1,8 +1,9 @@
 //! The comparison that bans and block lists use. A part that PRECIS rejects was not normalised, so it matches all its
 //! spellings.
 //!
-//! The comparison runs for each entry of a list and each stanza, and case folding is slow. A long address is therefore
-//! folded once, when it is created: its allocation holds the fingerprints of its parts after the text of the address.
+//! The comparison runs for each entry of a list and each stanza, and case folding is slow. A long
+//! JID is therefore folded once, when it is created: its allocation holds the fingerprints of its
+//! parts after the text of the JID.
 
 use std::borrow::Cow;
 
@@ -20,10 +21,10 @@ const DIGEST_BYTES: usize = 16;
 const FINGERPRINT_BYTES: usize = 2 * DIGEST_BYTES + 1;
 const VALID: char = '+';
 const KEPT: char = '-';
-/// Precedes the fingerprints. No address contains it.
+/// The character before the fingerprints. No JID contains it.
 const SEPARATOR: char = '\0';
 
-/// In the order of their fingerprints.
+/// The parts of a JID that have fingerprints, in storage order.
 #[derive(Clone, Copy)]
 enum Part {
     Local,
@@ -31,15 +32,16 @@ enum Part {
 }
 
 impl Jid {
-    /// Whether a ban or block of one address covers the other. It does if they are equal, or if they differ only in a part
-    /// that PRECIS rejects and whose case-folded forms are equal: such a part was not normalised.
+    /// Returns whether a ban or block of one JID covers the other. It does if they are equal, or if
+    /// they differ only in a part that PRECIS rejects and whose case-folded forms are equal: such a
+    /// part was not normalised.
     #[inline]
     pub fn is_alike(&self, other: &Jid) -> bool {
         self == other
             || (!(self.as_str().is_ascii() && other.as_str().is_ascii()) && self.folds_to(other))
     }
 
-    /// As [`Jid::is_alike`], for the bare addresses.
+    /// Like [`Jid::is_alike`], but compares the bare JIDs.
     #[inline]
     pub fn is_alike_bare(&self, other: &Jid) -> bool {
         let (one, two) = (self.bare_str(), other.bare_str());
@@ -47,7 +49,7 @@ impl Jid {
             || (!(one.is_ascii() && two.is_ascii()) && self.to_bare().folds_to(&other.to_bare()))
     }
 
-    /// Stores the fingerprints of a new address, if it is long and not ASCII.
+    /// Stores the fingerprints of a new JID, if it is long and not ASCII.
     #[inline]
     pub(super) fn with_fingerprints(self) -> Jid {
         if self.as_str().len() <= SHORT_BYTES || self.as_str().is_ascii() {

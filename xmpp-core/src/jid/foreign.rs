@@ -1,8 +1,8 @@
 //! Localparts and resources that PRECIS rejects and other servers allow.
 //!
-//! Prosody and ejabberd prepare addresses with stringprep (RFC 6122), and gateways derive them from the names of other
-//! networks. RFC 7622 section 1 warns that the rules differ. Such a part is kept byte for byte, so that a reply finds its
-//! way back.
+//! Prosody and ejabberd prepare JIDs with stringprep (RFC 6122), and gateways derive them from the
+//! names of other networks. RFC 7622 section 1 warns that the rules differ. Such a part is kept
+//! byte for byte, so that replies reach the sender.
 
 use std::borrow::Cow;
 
@@ -14,7 +14,8 @@ use unicode_normalization::UnicodeNormalization;
 
 use super::precis::{self, Unicode};
 
-/// Whether a localpart can be kept. It must not pass for another address, and is written into XML without escaping.
+/// Returns whether a localpart can be kept. It must not be mistakable for another JID, and must be
+/// safe to write into XML without escaping.
 pub fn is_local(local: &str) -> bool {
     let is_excluded = |character: char| {
         is_control(character)
@@ -25,7 +26,7 @@ pub fn is_local(local: &str) -> bool {
     !local.chars().chain(local.nfkc()).any(is_excluded) && folded(local).next().is_some()
 }
 
-/// Whether a resource can be kept.
+/// Returns whether a resource can be kept.
 pub fn is_resource(resource: &str) -> bool {
     !resource.chars().any(is_control)
 }
@@ -53,7 +54,8 @@ pub fn conform_resource(resource: &str) -> Cow<'_, str> {
     )
 }
 
-/// Stringprep turns the Korean letter `ㅋ` into a conjoining jamo, which PRECIS rejects. This is the way back.
+/// Reverses stringprep's mapping of a Korean letter such as `ㅋ` to a conjoining jamo, which PRECIS
+/// rejects.
 fn compatibility_jamo(jamo: char) -> Option<char> {
     if !matches!(jamo, '\u{1100}'..='\u{11ff}') {
         return None;
@@ -62,8 +64,8 @@ fn compatibility_jamo(jamo: char) -> Option<char> {
         .find(|letter| !is_invisible(*letter) && std::iter::once(*letter).nfkc().eq([jamo]))
 }
 
-/// The form in which parts are equal that differ only in case, compatibility forms and invisible characters, as they are
-/// to stringprep.
+/// Folds case and compatibility forms and removes invisible characters, so that parts that
+/// stringprep considers equal compare equal.
 pub fn folded(part: &str) -> impl Iterator<Item = char> {
     let visible = part.chars().filter(|character| !is_invisible(*character));
     visible

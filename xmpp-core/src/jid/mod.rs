@@ -1,7 +1,7 @@
-//! Addresses by RFC 7622: prepared when parsed, so that equal addresses are equal bytes.
+//! JIDs (RFC 7622). They are normalised when parsed, so equal JIDs have equal bytes.
 //!
-//! `parse` reads an address that may be another server's, and keeps a localpart or resource that PRECIS rejects. `new`,
-//! `with_resource` and the `prepare_*` functions create names, and are strict.
+//! `parse` accepts JIDs of other servers, and keeps a localpart or resource that PRECIS rejects.
+//! `new`, `with_resource` and the `prepare_*` functions create names, and are strict.
 
 mod alike;
 mod foreign;
@@ -26,31 +26,32 @@ pub use rules::LegacyAddresses;
 
 use rules::Rules;
 
-/// The longest a part may be, in bytes after preparation (RFC 7622 sections 3.2 to 3.4).
+/// Maximum length of each part, in bytes after preparation (RFC 7622 sections 3.2 to 3.4).
 pub const PART_MAX_BYTES: usize = 1023;
 
-/// A prepared address, with or without resource. A clone counts a reference.
+/// A normalised JID, bare or full. Cloning only increments a reference count.
 #[derive(Clone)]
 pub struct Jid {
-    /// A long address may be followed by fingerprints (`alike.rs`).
+    /// The JID's text. A long JID may be followed by fingerprints (`alike.rs`).
     text: Arc<str>,
-    /// Where the domain begins: 0 without a local part.
+    /// Byte offset of the domain; 0 if there is no localpart.
     domain_at: u16,
-    /// Where the bare address ends.
+    /// Length of the bare JID.
     bare_len: u16,
-    /// Where this address ends: less than the text's length when it was taken from a full one.
+    /// Length of this JID. Less than the length of `text` if it was derived from a full JID.
     len: u16,
 }
 
-/// An address without resource. It may share the text of the full address it was taken from.
+/// A JID without a resource. It may share its allocation with the full JID it was derived from.
 #[derive(Clone)]
 pub struct BareJid(Jid);
 
+/// The reason why a JID is invalid.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum JidError {
     /// The domain is missing.
     NoDomain,
-    /// A part before `@` or behind `/` is there, and empty.
+    /// The part before `@` or after `/` is empty.
     EmptyPart,
     /// A part is longer than 1023 bytes (RFC 7622 section 3).
     TooLong,
@@ -63,15 +64,18 @@ pub enum JidError {
 }
 
 impl Jid {
-    /// Splits by RFC 7622 section 3.2 (the first `/` begins the resource, the first `@` before it ends the
-    /// local part) and prepares each part. What is prepared already costs one allocation.
+    /// Parses a JID and prepares each part. Input that is already normalised costs one allocation.
+    ///
+    /// The first `/` starts the resource, and the first `@` before it ends the localpart (RFC 7622
+    /// section 3.2).
     ///
     /// A localpart or resource that PRECIS rejects is kept as it is, unless it has control or separating characters.
     pub fn parse(text: &str) -> Result<Jid, JidError> {
         Jid::parse_by(text, Rules::Received)
     }
 
-    /// As [`Jid::parse`], for text from the database or another node: [`LegacyAddresses`] does not apply.
+    /// Like [`Jid::parse`], for text from the database or another node: [`LegacyAddresses`] does
+    /// not apply.
     pub fn parse_stored(text: &str) -> Result<Jid, JidError> {
         Jid::parse_by(text, Rules::Stored)
     }
@@ -94,7 +98,7 @@ impl Jid {
         Jid::prepare(local, domain, resource, rules)
     }
 
-    /// Prepares each part and puts them together. A part that PRECIS rejects is an error.
+    /// Creates a JID from its parts, preparing each. Fails if PRECIS rejects a part.
     pub fn new(local: Option<&str>, domain: &str, resource: Option<&str>) -> Result<Jid, JidError> {
         Jid::prepare(local, domain, resource, Rules::New)
     }
@@ -132,45 +136,50 @@ impl Jid {
         }
     }
 
+    /// Returns the normalised text.
     pub fn as_str(&self) -> &str {
         &self.text[..usize::from(self.len)]
     }
 
+    /// Returns the localpart, which precedes `@`.
     pub fn local(&self) -> Option<&str> {
         usize::from(self.domain_at)
             .checked_sub(1)
             .map(|end| &self.text[..end])
     }
 
+    /// Returns the domainpart, in Unicode if it is internationalized.
     pub fn domain(&self) -> &str {
         &self.text[usize::from(self.domain_at)..usize::from(self.bare_len)]
     }
 
+    /// Returns the resourcepart, or `None` for a bare JID.
     pub fn resource(&self) -> Option<&str> {
         self.is_full()
             .then(|| &self.text[usize::from(self.bare_len) + 1..usize::from(self.len)])
     }
 
-    /// Without a resource.
+    /// Returns whether the JID has no resource.
     pub fn is_bare(&self) -> bool {
         self.len == self.bare_len
     }
 
-    /// With a resource.
+    /// Returns whether the JID has a resource.
     pub fn is_full(&self) -> bool {
         self.len > self.bare_len
     }
 
-    /// Only a domain: no local part, no resource.
+    /// Returns whether the JID has neither a localpart nor a resource.
     pub fn is_domain(&self) -> bool {
         self.domain_at == 0 && self.is_bare()
     }
 
+    /// Returns the bare JID, without allocating.
     pub fn bare(&self) -> BareJid {
         BareJid(self.to_bare())
     }
 
-    /// The same address without its resource.
+    /// Like [`Jid::bare`], but returns a `Jid`.
     pub fn to_bare(&self) -> Jid {
         Jid {
             len: self.bare_len,
@@ -178,12 +187,12 @@ impl Jid {
         }
     }
 
-    /// The bare part as text, without a count.
+    /// Returns the text of the bare JID, without touching the reference count.
     pub fn bare_str(&self) -> &str {
         &self.text[..usize::from(self.bare_len)]
     }
 
-    /// The bare address with this resource, which is prepared here.
+    /// Returns the JID with its resource set to `resource`, which is prepared first.
     pub fn with_resource(&self, resource: &str) -> Result<Jid, JidError> {
         let resource = prepare::resource(resource, Rules::New)?;
         let mut text = String::with_capacity(usize::from(self.bare_len) + 1 + resource.len());
@@ -198,8 +207,9 @@ impl Jid {
         Ok(jid.with_fingerprints())
     }
 
-    /// The address with its domain in A-labels (`xn--`), for a server that knows itself only by that spelling. The result is
-    /// for writing only: it is not prepared, and so not equal to this address.
+    /// Returns the JID with its domain in A-labels (`xn--`), for a server that recognises its
+    /// domain only in that form. Use the result for output only: it is not normalised, so it does
+    /// not equal `self`.
     pub fn with_a_labels(&self) -> Jid {
         if self.domain().is_ascii() {
             return self.clone();
@@ -219,7 +229,7 @@ impl Jid {
 }
 
 impl BareJid {
-    /// An address with a resource is refused as a bad resource.
+    /// Parses a bare JID. A full JID fails with [`JidError::BadResource`].
     pub fn parse(text: &str) -> Result<BareJid, JidError> {
         BareJid::without_resource(Jid::parse(text)?)
     }
@@ -237,28 +247,33 @@ impl BareJid {
         }
     }
 
+    /// Creates a bare JID from its parts. See [`Jid::new`].
     pub fn new(local: Option<&str>, domain: &str) -> Result<BareJid, JidError> {
         Jid::new(local, domain, None).map(BareJid)
     }
 
+    /// Returns the localpart, which precedes `@`.
     pub fn local(&self) -> Option<&str> {
         self.0.local()
     }
 
+    /// Returns the domainpart, in Unicode if it is internationalized.
     pub fn domain(&self) -> &str {
         self.0.domain()
     }
 
+    /// Returns the normalised text.
     pub fn as_str(&self) -> &str {
         self.0.as_str()
     }
 
-    /// Only a domain, no local part.
+    /// Returns whether the JID has no localpart.
     pub fn is_domain(&self) -> bool {
         self.0.is_domain()
     }
 
-    /// Whether an account or room of this name may be created: its localpart is valid by PRECIS.
+    /// Returns whether the localpart is valid under PRECIS, as required to create an account or
+    /// room.
     pub fn is_strict(&self) -> bool {
         self.local()
             .is_none_or(|local| prepare::username(local, Rules::New).is_ok())
@@ -269,10 +284,12 @@ impl BareJid {
         self.0.is_alike(&other.0)
     }
 
+    /// Converts to a [`Jid`], without allocating.
     pub fn jid(&self) -> Jid {
         self.0.clone()
     }
 
+    /// Returns the full JID with `resource`, which is prepared first.
     pub fn with_resource(&self, resource: &str) -> Result<Jid, JidError> {
         self.0.with_resource(resource)
     }
@@ -333,7 +350,7 @@ macro_rules! address_by_text {
 address_by_text!(Jid);
 address_by_text!(BareJid);
 
-/// True only if the address has no resource.
+/// A full JID never equals a bare JID.
 impl PartialEq<BareJid> for Jid {
     fn eq(&self, other: &BareJid) -> bool {
         self.as_str() == other.as_str()
@@ -350,12 +367,12 @@ impl fmt::Display for JidError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
             JidError::NoDomain => "the domain is missing",
-            JidError::EmptyPart => "a part before '@' or behind '/' is empty",
+            JidError::EmptyPart => "a part before '@' or after '/' is empty",
             JidError::TooLong => "a part is longer than 1023 bytes",
             JidError::BadLocal => "the part before '@' has a character that is not allowed there",
             JidError::BadDomain => "the domain is neither a host name nor an IP address",
             JidError::BadResource => {
-                "the part behind '/' has a character that is not allowed there"
+                "the part after '/' has a character that is not allowed there"
             }
         })
     }

@@ -1,7 +1,8 @@
 //! The PRECIS profiles of RFC 8265 for the current version of Unicode.
 //!
-//! The string classes of `precis-core` have the tables of Unicode 6.3. Their verdict stands for every character of that
-//! version, so names and passwords that were valid stay valid. Later characters are classified here with ICU's tables.
+//! The string classes of `precis-core` use the tables of Unicode 6.3. They decide for every
+//! character of that version, so names and passwords that were valid stay valid. Later characters
+//! are classified here with ICU's tables.
 
 use std::borrow::Cow;
 
@@ -38,8 +39,8 @@ pub fn username(text: &str, unicode: Unicode) -> Option<Cow<'_, str>> {
     let text = profile
         .normalization_rule(profile.case_mapping_rule(text).ok()?)
         .ok()?;
-    // Case mapping uses the compiler's tables, which can be older than ICU's. A name with a capital that they do not know
-    // would change with the next compiler.
+    // Case mapping uses the compiler's tables, which can be older than ICU's. A name with an
+    // upper-case letter missing from them would change with the next compiler.
     if text.chars().any(ChangesWhenLowercased::for_char) {
         return None;
     }
@@ -52,7 +53,8 @@ pub fn opaque_string(text: &str, unicode: Unicode) -> Option<Cow<'_, str>> {
     map_opaque_string(text)
 }
 
-/// Enforces OpaqueString, but allows the invisible parts of emoji: a keyboard inserts them, and its user cannot know.
+/// Enforces OpaqueString, but allows the invisible parts of emoji, which keyboards insert without
+/// the user noticing.
 pub fn password(text: &str) -> Option<Cow<'_, str>> {
     let class = Class::Freeform(Unicode::Current);
     let visible: String = text

@@ -9,29 +9,32 @@ use idna::uts46::{AsciiDenyList, DnsLength, Hyphens, Uts46};
 use super::rules::Rules;
 use super::{JidError, PART_MAX_BYTES, foreign, precis};
 
-/// The longest text that is looked at. Composition can shorten a text, but hardly to a quarter.
+/// Maximum input length. Composition can shorten a text, but hardly to a quarter.
 const INPUT_MAX_BYTES: usize = 4 * PART_MAX_BYTES;
 
+/// Normalises and validates a localpart (RFC 7622 section 3.3).
 pub fn prepare_local(local: &str) -> Result<String, JidError> {
     self::local(local, Rules::New).map(Cow::into_owned)
 }
 
+/// Normalises and validates a domainpart (RFC 7622 section 3.2).
 pub fn prepare_domain(domain: &str) -> Result<String, JidError> {
     self::domain(domain).map(Cow::into_owned)
 }
 
+/// Normalises and validates a resourcepart (RFC 7622 section 3.4).
 pub fn prepare_resource(resource: &str) -> Result<String, JidError> {
     self::resource(resource, Rules::New).map(Cow::into_owned)
 }
 
-/// The OpaqueString profile (RFC 8265 section 4.2) without the length limit of an address. Every emoji is allowed, also
-/// one with joiners or variation selectors.
+/// Applies the OpaqueString profile (RFC 8265 section 4.2) without the length limit of a JID. All
+/// emoji are allowed, including those with joiners or variation selectors.
 pub fn prepare_password(password: &str) -> Result<String, JidError> {
     opaque(password, precis::password).map(Cow::into_owned)
 }
 
-/// Whether all parts are ASCII as preparation would leave them. An error is one that preparation would
-/// find too; what is neither goes the long way.
+/// Returns whether all parts are already normalised ASCII. `Ok(false)` means that the slow path is
+/// needed. Preparation would report the same errors.
 pub fn is_prepared(
     local: Option<&str>,
     domain: &str,
@@ -70,7 +73,7 @@ pub fn username(local: &str, rules: Rules) -> Result<Cow<'_, str>, JidError> {
             precis::username(text, rules.unicode())
         })?
     };
-    // Excluded characters are looked for behind the mappings: a fullwidth '@' becomes one.
+    // Check for excluded characters after mapping: a fullwidth '@' maps to '@'.
     if prepared
         .bytes()
         .any(|byte| byte.is_ascii() && CLASSES[usize::from(byte)] & LOCAL == 0)
@@ -80,7 +83,7 @@ pub fn username(local: &str, rules: Rules) -> Result<Cow<'_, str>, JidError> {
     bounded(prepared)
 }
 
-/// An IDNA name in Unicode, or an IP address (RFC 7622 section 3.2).
+/// Prepares a domain: an IDNA name in Unicode, or an IP address (RFC 7622 section 3.2).
 pub fn domain(domain: &str) -> Result<Cow<'_, str>, JidError> {
     if is_prepared_domain(domain) {
         return bounded(Cow::Borrowed(domain));
@@ -152,8 +155,8 @@ fn opaque(
     stable(text, JidError::BadResource, enforce)
 }
 
-/// Applies a profile until the text no longer changes (RFC 8264 section 7: rules can leave something that
-/// they would change again); what does not settle is refused.
+/// Applies a profile until the text stops changing, since the rules are not idempotent (RFC 8264
+/// section 7). Rejects text that does not stabilize.
 fn stable<'t>(
     text: &'t str,
     error: JidError,
@@ -184,8 +187,8 @@ fn bounded(part: Cow<'_, str>) -> Result<Cow<'_, str>, JidError> {
     }
 }
 
-/// Host names of letters, digits and hyphens in small letters (IPv4 addresses look the same). Labels that
-/// begin with `xn--` are left to the long way, which turns them into Unicode.
+/// Returns whether `domain` consists of lower-case letters, digits and hyphens, which includes IPv4
+/// addresses. Labels that begin with `xn--` take the slow path, which converts them to Unicode.
 fn is_prepared_domain(domain: &str) -> bool {
     if domain.is_empty() || domain.len() > 253 {
         return false;
@@ -200,7 +203,7 @@ fn is_prepared_domain(domain: &str) -> bool {
     domain.split('.').all(is_prepared_label)
 }
 
-/// Bits of `CLASSES`: in which prepared part an ASCII character may stand.
+/// Bits of `CLASSES`: the prepared parts in which an ASCII character is allowed.
 const LOCAL: u8 = 1;
 const DOMAIN: u8 = 2;
 const RESOURCE: u8 = 4;

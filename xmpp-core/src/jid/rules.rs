@@ -11,22 +11,25 @@ static LEGACY: AtomicUsize = AtomicUsize::new(0);
 pub enum Rules {
     /// For a name that is created here: PRECIS.
     New,
-    /// For an address that may be another server's: PRECIS, and a part that it rejects is kept as it is.
+    /// For a JID that may belong to another server: PRECIS, but a rejected part is kept unchanged.
     Received,
     /// As `Received`, whether or not [`LegacyAddresses`] exists.
     Stored,
 }
 
-/// While a value of this type exists, this process accepts only addresses that are valid by PRECIS with Unicode 6.3.
+/// A guard that, while it exists, restricts this process to JIDs that are valid under PRECIS with
+/// Unicode 6.3.
 ///
-/// Earlier releases cannot read any other address, so none may reach their database or their cluster during an upgrade.
-/// The switch is global because addresses are parsed from input in every module, and one that was missed would leave a
-/// record that those releases cannot load. [`Jid::parse_stored`](super::Jid::parse_stored) is exempt: nodes do not learn of
-/// the end of an upgrade at the same instant.
+/// Earlier releases cannot read any other JID, so none may reach their database or their cluster
+/// during an upgrade. The switch is global because every module parses JIDs from input, and missing
+/// one would leave a record that those releases cannot load.
+/// [`Jid::parse_stored`](super::Jid::parse_stored) is exempt, because nodes do not all observe the
+/// end of an upgrade at the same instant.
 #[derive(Debug)]
 pub struct LegacyAddresses(());
 
 impl LegacyAddresses {
+    /// Enforces the restriction until the returned guard is dropped.
     #[must_use]
     pub fn enforce() -> LegacyAddresses {
         LEGACY.fetch_add(1, Ordering::Relaxed);

@@ -1,4 +1,5 @@
-//! Addresses as text in what is stored or sent between nodes; read back with the same checks.
+//! Serde support for JIDs, which are stored and sent between nodes as strings and validated when
+//! deserialized.
 
 use std::borrow::Cow;
 

@@ -8,7 +8,7 @@ fn parse(text: &str) -> Result<String, JidError> {
 
 /// RFC 7622 section 3.5, table 1.
 #[test]
-fn examples_that_are_addresses() {
+fn valid_rfc_examples_are_accepted() {
     for text in [
         "juliet@example.com",
         "juliet@example.com/foo",
@@ -40,7 +40,7 @@ fn examples_that_are_addresses() {
 /// Table 2. Its example 18, a resource that begins with a space, breaks no rule of section 3.4: a message to
 /// such an address is delivered.
 #[test]
-fn examples_that_are_none() {
+fn invalid_rfc_examples_are_rejected() {
     for (text, error) in [
         ("\"juliet\"@example.com", JidError::BadLocal),
         ("foo bar@example.com", JidError::BadLocal),
@@ -50,7 +50,7 @@ fn examples_that_are_none() {
     ] {
         assert_eq!(parse(text), Err(error), "{text}");
     }
-    // No such name is created here, but another server may have it.
+    // These names cannot be created locally, but may exist on another server.
     for local in ["henry\u{2163}", "\u{265a}"] {
         assert_eq!(
             Jid::new(Some(local), "example.com", None),
@@ -93,7 +93,8 @@ fn parts() {
     assert_eq!(BareJid::parse("a@b/c"), Err(JidError::BadResource));
 }
 
-/// A map of bare addresses is searched by text, and by an address that shares the text of a full one.
+/// A map keyed by bare JIDs supports lookup by string, also if the key shares the text of a full
+/// JID.
 #[test]
 fn equal_by_text() {
     let mut map = HashMap::new();
@@ -114,7 +115,7 @@ fn sorted_pad() -> Jid {
     Jid::parse("a@b").unwrap()
 }
 
-/// RFC 7622 section 3.3: width and case mapping, and what is excluded besides.
+/// RFC 7622 section 3.3: width mapping, case mapping and excluded characters.
 #[test]
 fn local_parts() {
     for (text, prepared) in [
@@ -145,7 +146,7 @@ fn local_parts() {
         assert_eq!(prepare_local(text), Err(JidError::BadLocal), "{text}");
     }
     assert_eq!(prepare_local(""), Err(JidError::EmptyPart));
-    // Right to left with left to right (RFC 5893), and with the digits that belong to neither.
+    // Mixing right-to-left and left-to-right text is invalid (RFC 5893).
     assert_eq!(prepare_local("אa"), Err(JidError::BadLocal));
     assert_eq!(prepare_local("אב").as_deref(), Ok("אב"));
 }
@@ -232,7 +233,7 @@ fn resources() {
     );
 }
 
-/// Each part has 1023 bytes, counted behind preparation.
+/// Each part is limited to 1023 bytes after preparation.
 #[test]
 fn lengths() {
     let longest = "a".repeat(PART_MAX_BYTES);
@@ -263,7 +264,7 @@ fn lengths() {
         Err(JidError::TooLong)
     );
     assert!(parse(&format!("{}@example.com", "é".repeat(511))).is_ok());
-    // Three bytes before and two behind composition.
+    // Three bytes before composition, two after.
     assert!(parse(&format!("{}@example.com", "e\u{301}".repeat(511))).is_ok());
     assert_eq!(
         parse(&format!("a@{}", "a.".repeat(127) + "aa")),
@@ -278,7 +279,7 @@ fn lengths() {
 }
 
 #[test]
-fn kept_parts_of_any_length_are_alike_in_every_spelling() {
+fn non_precis_parts_of_any_length_match_case_insensitively() {
     let jid = |text: String| Jid::parse(&text).unwrap();
     for length in [1, 46, 47, 48, 500] {
         let (small, capital) = ("ж".repeat(length), "Ж".repeat(length));

@@ -1,11 +1,11 @@
-//! A stanza as bytes between servers that trust each other: what one of them has read and checked, the other
-//! one does not read again.
+//! The binary encoding of a stanza between trusted nodes. The receiver does not parse the XML
+//! again, since the sender has validated it.
 //!
 //! ```text
-//! kind and type (1 byte) | which of the next four are there (1 byte) | from? to? id? lang?
+//! kind and type (1 byte) | flags for the optional fields (1 byte) | from? to? id? lang?
 //! number of children | start, end, length of name, length of namespace, of each | the children
 //! ```
-//! A text has its length before it. Numbers have four bytes, big-endian.
+//! Strings are length-prefixed. Numbers have four bytes, big-endian.
 
 use std::sync::Arc;
 
@@ -17,7 +17,7 @@ use super::{Kind, Payload, Stanza, Type};
 use crate::jid::Jid;
 
 const KINDS: [Kind; 3] = [Kind::Message, Kind::Presence, Kind::Iq];
-/// Their places are in the bytes: a new one comes at the end.
+/// The indices are part of the encoding, so append new types at the end.
 const TYPES: [Type; 15] = [
     Type::None,
     Type::Normal,
@@ -35,11 +35,11 @@ const TYPES: [Type; 15] = [
     Type::Result,
     Type::Error,
 ];
-/// A type takes the lower half of a byte.
+/// The type occupies the low four bits of the first byte.
 const TYPE_BITS: u8 = 4;
 
 impl Stanza {
-    /// Appends it in the form that `decode_internal` reads.
+    /// Appends the stanza in the encoding that `decode_internal` reads.
     pub fn encode_internal(&self, out: &mut Vec<u8>) {
         let texts = [
             self.from.as_ref().map(Jid::as_str),
@@ -66,9 +66,10 @@ impl Stanza {
         out.extend_from_slice(self.payload.bytes());
     }
 
-    /// Reads what `encode_internal` wrote, and nothing else; the payload shares these bytes. Only for what comes from
-    /// who is trusted: that the children lie where they are said to is checked, and that they are text, but not that
-    /// they are XML.
+    /// Decodes exactly one stanza written by `encode_internal`. The payload shares `bytes`.
+    ///
+    /// Use it only for trusted input: it checks the children's offsets and UTF-8, but not that they
+    /// are well-formed XML.
     pub fn decode_internal(mut bytes: Bytes) -> Option<Stanza> {
         let (what, there) = (bytes.try_get_u8().ok()?, bytes.try_get_u8().ok()?);
         let kind = *KINDS.get(usize::from(what >> TYPE_BITS))?;
@@ -171,7 +172,7 @@ mod tests {
     ];
 
     #[test]
-    fn a_stanza_comes_back_with_its_children() {
+    fn stanza_round_trips_with_its_children() {
         for xml in STANZAS {
             let stanza = Stanza::read(xml.as_bytes()).unwrap();
             let again = Stanza::decode_internal(encoded(&stanza)).unwrap();
@@ -194,7 +195,7 @@ mod tests {
     }
 
     #[test]
-    fn each_type_has_its_place() {
+    fn table_indices_match_discriminants() {
         for (place, type_) in TYPES.into_iter().enumerate() {
             assert_eq!(place, type_ as usize);
         }
@@ -204,7 +205,7 @@ mod tests {
     }
 
     #[test]
-    fn any_byte_may_be_wrong_and_nothing_panics() {
+    fn corrupt_input_never_panics() {
         for xml in STANZAS {
             let bytes = encoded(&Stanza::read(xml.as_bytes()).unwrap());
             for place in 0..bytes.len() {
@@ -225,7 +226,7 @@ mod tests {
     }
 
     #[test]
-    fn children_that_lie_elsewhere_are_refused() {
+    fn invalid_child_offsets_are_rejected() {
         let stanza = Stanza::read(b"<message><a/><b xmlns='urn:b'/></message>").unwrap();
         let bytes = encoded(&stanza);
         let first = 2 + 4;

@@ -14,46 +14,74 @@ use crate::xml::escape;
 
 pub use payload::{ChildRef, Payload};
 
+/// The three kinds of stanza (RFC 6120 section 8.2).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum Kind {
+    /// `<message/>`.
     Message,
+    /// `<presence/>`.
     Presence,
+    /// `<iq/>`, a request or its response.
     Iq,
 }
 
 /// The `type` attribute of all three kinds.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum Type {
-    /// No `type` (or one that a message may not have): a normal message, or available presence.
+    /// A normal message or available presence: `type` is absent, or is not valid for a message.
     None,
+    /// A standalone message.
     Normal,
+    /// A message in a one-to-one conversation.
     Chat,
+    /// A message in a MUC room.
     Groupchat,
+    /// A transient notification message, which expects no reply.
     Headline,
+    /// Presence: the sender is no longer available.
     Unavailable,
+    /// Presence: a request to subscribe to the recipient's presence.
     Subscribe,
+    /// Presence: the sender approves the recipient's subscription.
     Subscribed,
+    /// Presence: the sender unsubscribes from the recipient's presence.
     Unsubscribe,
+    /// Presence: the sender denies or cancels the recipient's subscription.
     Unsubscribed,
+    /// Presence: a request for the recipient's current presence.
     Probe,
+    /// An IQ that requests information.
     Get,
+    /// An IQ that provides data or requests a change.
     Set,
+    /// The successful response to an IQ.
     Result,
+    /// An error response, valid for all three kinds.
     Error,
 }
 
+/// A message, presence or IQ. Clones share the JIDs and the payload.
 #[derive(Debug, Clone)]
 pub struct Stanza {
+    /// The element name.
     pub kind: Kind,
+    /// The `type` attribute.
     pub type_: Type,
+    /// The sender (RFC 6120 section 8.1.2).
     pub from: Option<Jid>,
+    /// The recipient. If absent, the server handles the stanza on the sender's behalf (RFC 6120
+    /// section 10.3).
     pub to: Option<Jid>,
+    /// The `id` attribute, which matches a response to its request.
     pub id: Option<Arc<str>>,
+    /// The `xml:lang` attribute.
     pub lang: Option<Arc<str>>,
+    /// The child elements and text.
     pub payload: Payload,
 }
 
 impl Kind {
+    /// Returns the element name.
     pub fn as_str(self) -> &'static str {
         match self {
             Kind::Message => "message",
@@ -64,7 +92,7 @@ impl Kind {
 }
 
 impl Type {
-    /// As written; nothing for `Type::None`.
+    /// Returns the attribute value, or `None` for `Type::None`.
     pub fn as_str(self) -> Option<&'static str> {
         Some(match self {
             Type::None => return None,
@@ -85,7 +113,7 @@ impl Type {
         })
     }
 
-    /// None where this kind of stanza has no such type.
+    /// Parses a `type` attribute. Returns `None` if it is not valid for this kind of stanza.
     pub fn of(kind: Kind, name: &str) -> Option<Type> {
         Some(match (kind, name) {
             (_, "error") => Type::Error,
@@ -109,6 +137,7 @@ impl Type {
 
 /// Building.
 impl Stanza {
+    /// Creates a stanza without addresses, ID or children.
     pub fn new(kind: Kind, type_: Type) -> Stanza {
         Stanza {
             kind,
@@ -121,18 +150,22 @@ impl Stanza {
         }
     }
 
+    /// Creates an empty message.
     pub fn message(type_: Type) -> Stanza {
         Stanza::new(Kind::Message, type_)
     }
 
+    /// Creates an empty presence.
     pub fn presence(type_: Type) -> Stanza {
         Stanza::new(Kind::Presence, type_)
     }
 
+    /// Creates an empty IQ with this ID.
     pub fn iq(type_: Type, id: &str) -> Stanza {
         Stanza::new(Kind::Iq, type_).with_id(id)
     }
 
+    /// Sets the recipient.
     pub fn with_to(self, to: Jid) -> Stanza {
         Stanza {
             to: Some(to),
@@ -140,6 +173,7 @@ impl Stanza {
         }
     }
 
+    /// Sets the sender.
     pub fn with_from(self, from: Jid) -> Stanza {
         Stanza {
             from: Some(from),
@@ -147,6 +181,7 @@ impl Stanza {
         }
     }
 
+    /// Sets the `id` attribute.
     pub fn with_id(self, id: &str) -> Stanza {
         Stanza {
             id: Some(id.into()),
@@ -154,6 +189,7 @@ impl Stanza {
         }
     }
 
+    /// Sets the `xml:lang` attribute.
     pub fn with_lang(self, lang: &str) -> Stanza {
         Stanza {
             lang: Some(lang.into()),
@@ -161,22 +197,25 @@ impl Stanza {
         }
     }
 
+    /// Appends a child element. This copies the existing payload.
     pub fn with_child(mut self, child: &Element) -> Stanza {
         self.payload.push(child);
         self
     }
 
-    /// The IQ result without content, back to the sender.
+    /// Returns an empty IQ result, addressed to the sender.
     pub fn result(&self) -> Stanza {
         self.reply(Type::Result)
     }
 
+    /// Returns an IQ result with one child, addressed to the sender.
     pub fn result_with(&self, child: &Element) -> Stanza {
         self.result().with_child(child)
     }
 
-    /// RFC 6120 section 8.3: back to the sender, with the same `id`. Nothing for what must not be answered
-    /// with an error: an error, or the result of an IQ. What the sender sent is not echoed.
+    /// Returns an error reply with the same `id`, without echoing the payload (RFC 6120
+    /// section 8.3). Returns `None` for an error or an IQ result, which must not be answered with
+    /// an error.
     pub fn error_reply(&self, error: &StanzaError) -> Option<Stanza> {
         match self.type_ {
             Type::Error | Type::Result => None,
@@ -196,11 +235,12 @@ impl Stanza {
 
 /// Reading.
 impl Stanza {
+    /// Returns whether the stanza has the type `error`.
     pub fn is_error(&self) -> bool {
         self.type_ == Type::Error
     }
 
-    /// The `<error/>` of a stanza of type error.
+    /// Parses the `<error/>` child, if the stanza has the type `error`.
     pub fn error(&self) -> Option<StanzaError> {
         let error = self
             .is_error()
@@ -208,9 +248,9 @@ impl Stanza {
         StanzaError::from_element(&error?)
     }
 
-    /// Reads one whole stanza element, with or without `xmlns='jabber:client'`: from storage, a command line,
-    /// a test. Checks everything but the size; a fault that a stream would answer with a stanza error is an
-    /// error here.
+    /// Parses one complete stanza, with or without `xmlns='jabber:client'`, for example from
+    /// storage, the command line or a test. Validates everything but the size. A stanza that would
+    /// get a stanza error on a stream fails here.
     pub fn read(xml: &[u8]) -> Result<Stanza, StreamError> {
         crate::xml::read_stanza(xml)
     }
@@ -218,24 +258,25 @@ impl Stanza {
 
 /// Writing.
 impl Stanza {
-    /// As in a stream whose content namespace is declared.
+    /// Serializes the stanza without `xmlns`, for a stream that declares the content namespace.
     pub fn write(&self, out: &mut Vec<u8>) {
         self.write_with(None, self.to.as_ref(), out);
     }
 
-    /// With this recipient: for a stanza that many share.
+    /// Serializes the stanza with another recipient, for a stanza that is shared by many
+    /// recipients.
     pub fn write_to(&self, to: &Jid, out: &mut Vec<u8>) {
         self.write_with(None, Some(to), out);
     }
 
-    /// With `xmlns` on the stanza: for `<forwarded/>` and for storage.
+    /// Serializes the stanza with `xmlns`, for `<forwarded/>` and for storage.
     pub fn write_in(&self, content_ns: &str, out: &mut Vec<u8>) {
         self.write_with(Some(content_ns), self.to.as_ref(), out);
     }
 
     fn write_with(&self, namespace: Option<&str>, to: Option<&Jid>, out: &mut Vec<u8>) {
         let name = self.kind.as_str();
-        // Room for the addresses, the id and the type of an ordinary stanza besides.
+        // Also reserve room for the JIDs, ID and type of a typical stanza.
         out.reserve(self.payload.len_bytes() + 256);
         out.push(b'<');
         out.extend_from_slice(name.as_bytes());
@@ -271,7 +312,8 @@ impl Stanza {
     }
 }
 
-/// RFC 7622 section 3.3.1 keeps all that would need escaping out of a local part, and no domain has it.
+/// Appends a JID attribute. Only the resource needs escaping: localparts (RFC 7622 section 3.3.1)
+/// and domains cannot contain special characters.
 fn write_address(attribute: &[u8], address: &Jid, out: &mut Vec<u8>) {
     out.extend_from_slice(attribute);
     out.extend_from_slice(address.bare_str().as_bytes());
@@ -384,7 +426,7 @@ mod tests {
     }
 
     #[test]
-    fn read_alone() {
+    fn read_accepts_exactly_one_stanza() {
         for xml in [
             "<message xmlns='jabber:client'/>",
             " <message/>\n",

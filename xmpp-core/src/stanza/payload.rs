@@ -1,4 +1,4 @@
-//! The children of a stanza: canonical bytes, and where each first-level element lies in them.
+//! The children of a stanza: canonical bytes, with the offset of each first-level element.
 
 use std::sync::{Arc, LazyLock};
 
@@ -8,8 +8,9 @@ use smallvec::SmallVec;
 use crate::ns;
 use crate::xml::element::Element;
 
-/// The children of a stanza in canonical bytes: valid, unchanged, in a client stream, a server stream,
-/// `<forwarded/>`, the database and a node link. A clone counts a reference.
+/// The children of a stanza, as canonical bytes. They are valid without change in a client stream,
+/// a server stream, `<forwarded/>`, the database and a link between nodes. Cloning only increments
+/// a reference count.
 #[derive(Debug, Clone, Default)]
 pub struct Payload(Option<Arc<Inner>>);
 
@@ -19,7 +20,7 @@ struct Inner {
     children: SmallVec<[Child; 6]>,
 }
 
-/// Where one first-level child lies. Its name follows its `<`, and ` xmlns='...'` its name.
+/// The location of a first-level child. The name follows `<`, and ` xmlns='...'` follows the name.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Child {
     start: u32,
@@ -34,14 +35,16 @@ const INHERITS: u32 = u32::MAX;
 /// One first-level child.
 #[derive(Debug, Clone, Copy)]
 pub struct ChildRef<'p> {
+    /// The element's local name.
     pub name: &'p str,
-    /// As written, hence escaped; `jabber:client` where the child inherits the stanza's namespace.
+    /// The namespace, still escaped; `jabber:client` if the child inherits the stanza's namespace.
     pub ns: &'p str,
     raw: &'p [u8],
 }
 
 impl Child {
-    /// Of an element whose end is not known yet. Limits keep payloads below 4 GiB.
+    /// Creates the entry for an element whose end is not known yet. Limits keep payloads below 4
+    /// GiB.
     pub(crate) fn new(start: usize, name_length: usize, namespace_length: Option<usize>) -> Child {
         Child {
             start: start as u32,
@@ -55,7 +58,7 @@ impl Child {
         self.end = end as u32;
     }
 
-    /// All there is to know of it, for `of_numbers`.
+    /// Returns all fields, in the order that `of_numbers` expects.
     pub(super) fn numbers(&self) -> [u32; 4] {
         [
             self.start,
@@ -74,7 +77,8 @@ impl Child {
         }
     }
 
-    /// Where it ends, if it begins no earlier than there and has room for its name and namespace.
+    /// Returns the end offset, if the child begins at or after `start` and is long enough for its
+    /// name and namespace.
     pub(super) fn end_behind(&self, start: u32) -> Option<u32> {
         let namespace = match self.namespace_length {
             INHERITS => 0,
@@ -114,29 +118,34 @@ impl Child {
 }
 
 impl ChildRef<'_> {
+    /// Returns whether the child has this name and namespace.
     pub fn is(&self, name: &str, ns: &str) -> bool {
         self.name == name && self.ns == ns
     }
 
-    /// The whole element in canonical bytes.
+    /// Returns the whole element as canonical bytes.
     pub fn raw(&self) -> &[u8] {
         self.raw
     }
 
+    /// Parses the child into a tree.
     pub fn element(&self) -> Element {
         parse(self.raw).unwrap_or_else(|| Element::new(self.name, self.ns))
     }
 }
 
 impl Payload {
+    /// Returns an empty payload, without allocating.
     pub fn empty() -> Payload {
         Payload(None)
     }
 
+    /// Creates a payload with one child.
     pub fn from_element(element: &Element) -> Payload {
         Payload::from_elements(std::slice::from_ref(element))
     }
 
+    /// Creates a payload with these children, in order.
     pub fn from_elements(elements: &[Element]) -> Payload {
         let mut builder = Builder::default();
         for element in elements {
@@ -145,12 +154,12 @@ impl Payload {
         builder.finish()
     }
 
-    /// From bytes that `xml/canonical.rs` wrote, and their index.
+    /// Creates a payload from the output of `xml/canonical.rs` and its index.
     pub(crate) fn from_canonical(bytes: &[u8], children: SmallVec<[Child; 6]>) -> Payload {
         Payload::from_shared(Bytes::copy_from_slice(bytes), children)
     }
 
-    /// As `from_canonical`, of bytes that are not copied.
+    /// Like `from_canonical`, without copying the bytes.
     pub(super) fn from_shared(bytes: Bytes, children: SmallVec<[Child; 6]>) -> Payload {
         if bytes.is_empty() {
             return Payload::empty();
@@ -158,6 +167,7 @@ impl Payload {
         Payload(Some(Arc::new(Inner { bytes, children })))
     }
 
+    /// Returns the canonical bytes of all children and text.
     pub fn bytes(&self) -> &Bytes {
         static NOTHING: LazyLock<Bytes> = LazyLock::new(Bytes::new);
         match &self.0 {
@@ -166,19 +176,22 @@ impl Payload {
         }
     }
 
+    /// Returns the serialized size in bytes.
     pub fn len_bytes(&self) -> usize {
         self.bytes().len()
     }
 
-    /// Neither children nor text.
+    /// Returns whether the payload has neither children nor text.
     pub fn is_empty(&self) -> bool {
         self.0.is_none()
     }
 
+    /// Returns the number of first-level elements.
     pub fn child_count(&self) -> usize {
         self.index().len()
     }
 
+    /// Iterates over the first-level elements, without parsing them.
     pub fn children(&self) -> impl Iterator<Item = ChildRef<'_>> {
         let bytes: &[u8] = self.bytes();
         self.index().iter().map(|child| ChildRef {
@@ -188,24 +201,26 @@ impl Payload {
         })
     }
 
-    /// The first child: what an IQ asks.
+    /// Returns the first child, which in an IQ is the request.
     pub fn first(&self) -> Option<ChildRef<'_>> {
         self.children().next()
     }
 
+    /// Returns whether a child has this name and namespace.
     pub fn has(&self, name: &str, ns: &str) -> bool {
         self.index()
             .iter()
             .any(|child| child.is(self.bytes(), name, ns))
     }
 
+    /// Returns whether any child is in this namespace.
     pub fn has_ns(&self, ns: &str) -> bool {
         self.index()
             .iter()
             .any(|child| child.namespace(self.bytes()) == ns.as_bytes())
     }
 
-    /// Parses the first child of that name, and only that.
+    /// Parses only the first child with this name and namespace.
     pub fn get(&self, name: &str, ns: &str) -> Option<Element> {
         let child = self
             .index()
@@ -214,31 +229,33 @@ impl Payload {
         parse(child.raw(self.bytes()))
     }
 
-    /// The text directly inside the first child of that name.
+    /// Returns the text directly inside the first child with this name and namespace.
     pub fn text_of(&self, name: &str, ns: &str) -> Option<String> {
         self.get(name, ns).map(|element| element.content())
     }
 
-    /// With one more child at the end.
+    /// Returns a copy with `element` appended.
     pub fn with(&self, element: &Element) -> Payload {
         let mut builder = self.to_builder();
         builder.push(element);
         builder.finish()
     }
 
+    /// Appends a child. This copies the existing bytes.
     pub fn push(&mut self, element: &Element) {
         *self = self.with(element);
     }
 
-    /// Appends one element in canonical bytes that this server wrote, as `ChildRef::raw` gives them.
+    /// Appends one element, given as canonical bytes that this server wrote, such as from
+    /// `ChildRef::raw`.
     pub fn push_raw(&mut self, xml: &[u8]) {
         let mut builder = self.to_builder();
         builder.push_raw(xml);
         *self = builder.finish();
     }
 
-    /// Leaves out the children that `keep` refuses; rewrites the bytes only if there are any. Text between
-    /// children stays.
+    /// Removes the children for which `keep` returns false, and keeps the text between children.
+    /// Copies the bytes only if a child is removed.
     pub fn retain(&mut self, mut keep: impl FnMut(&ChildRef) -> bool) {
         let kept: SmallVec<[bool; 16]> = self.children().map(|child| keep(&child)).collect();
         if kept.iter().all(|keep| *keep) {
@@ -296,7 +313,7 @@ impl Builder {
         self.note(start);
     }
 
-    /// Notes the child that reaches from there to the end.
+    /// Indexes the child that spans from `start` to the end of the buffer.
     fn note(&mut self, start: usize) {
         let name = self.bytes.get(start + 1..).unwrap_or_default();
         let name_length = name
@@ -411,7 +428,7 @@ mod tests {
     }
 
     #[test]
-    fn children_are_left_out() {
+    fn retain_removes_children() {
         let original = payload("1<a/>2<b xmlns='urn:b'/>3<c/>4");
         let mut kept = original.clone();
         kept.retain(|_| true);

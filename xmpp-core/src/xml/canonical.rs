@@ -1,9 +1,10 @@
-//! Canonical bytes: what may travel on, written once from checked tokens.
+//! Canonical serialization: the form in which payloads are forwarded, written once from validated
+//! tokens.
 //!
-//! Elements carry no prefix but a default `xmlns` where their namespace differs from their parent's; a
-//! prefixed attribute brings its declaration along on its own element; values stand between apostrophes;
-//! CDATA is text; an element without content is `<name/>`. Elements in the content namespace directly
-//! inside the stanza carry no `xmlns`: they inherit it wherever the stanza goes.
+//! Elements have no prefix, and declare a default `xmlns` if their namespace differs from their
+//! parent's. A prefixed attribute has its declaration on the same element. Values are
+//! single-quoted, CDATA becomes text, and an empty element is `<name/>`. Direct children of the
+//! stanza in the content namespace have no `xmlns`, so they inherit the namespace of any stream.
 
 use smallvec::SmallVec;
 
@@ -17,9 +18,9 @@ use crate::stream_error::{Exceeded, StreamError};
 pub struct Canonical<'o> {
     out: &'o mut Vec<u8>,
     children: SmallVec<[Child; 6]>,
-    /// Namespaces of the elements that are open, the stanza's first.
+    /// Namespaces of the open elements, starting with the stanza's.
     open: SmallVec<[NamespaceId; 16]>,
-    /// A start tag that lacks its end, because `/>` may follow.
+    /// Whether the last start tag is still unterminated, because `/>` may follow.
     tag_is_open: bool,
     max_bytes: usize,
 }
@@ -42,7 +43,7 @@ impl<'o> Canonical<'o> {
         }
     }
 
-    /// Writes everything up to the end of the element that surrounds it.
+    /// Writes all tokens up to the end of the enclosing element.
     pub fn write(mut self, tokens: &mut Tokens) -> Result<Payload, StreamError> {
         while let Some(token) = tokens.next()? {
             match token {
@@ -57,7 +58,7 @@ impl<'o> Canonical<'o> {
                 }
                 Token::End(name) => self.end(name),
             }
-            // Prefixes with long namespaces and characters to escape can make more of it than came in.
+            // Expanding prefixes and escaping characters can make the output larger than the input.
             if self.out.len() > self.max_bytes {
                 return Err(StreamError::exceeded(Exceeded::Bytes));
             }
@@ -155,7 +156,7 @@ impl<'o> Canonical<'o> {
         self.end_child();
     }
 
-    /// Notes where a first-level child ends, if it is one that just did.
+    /// Records the end offset if the element that just ended is a first-level child.
     fn end_child(&mut self) {
         if self.open.len() == 1
             && let Some(child) = self.children.last_mut()

@@ -1,14 +1,15 @@
-//! Which characters and names XML 1.0 and its namespaces allow.
+//! The characters and names that XML 1.0 and Namespaces in XML allow.
 
 use super::names;
 
-/// Text that can be copied as it is: no markup, no line end to normalise, no character to look at twice.
+/// Bytes that can be copied verbatim in text: they need no escaping, normalisation or further
+/// validation.
 const PLAIN_TEXT: u8 = 1;
-/// The same for an attribute value, whatever its quotes.
+/// Bytes that can be copied verbatim in an attribute value, with either kind of quotes.
 const PLAIN_VALUE: u8 = 2;
-/// May begin a name; bytes of characters beyond ASCII are not decided here.
+/// ASCII bytes that may begin a name. Other characters are checked separately.
 pub const NAME_START: u8 = 4;
-/// May stand in a name.
+/// ASCII bytes that may occur in a name.
 pub const NAME: u8 = 8;
 
 const CLASSES: [u8; 256] = {
@@ -39,7 +40,8 @@ pub fn is(byte: u8, class: u8) -> bool {
     CLASSES[usize::from(byte)] & class != 0
 }
 
-/// How many bytes at the beginning belong to the class. For short things; see `plain_text` for long ones.
+/// Returns the number of leading bytes in the class. Intended for short input; see `plain_text` for
+/// long input.
 pub fn span(bytes: &[u8], class: u8) -> usize {
     bytes
         .iter()
@@ -47,7 +49,7 @@ pub fn span(bytes: &[u8], class: u8) -> usize {
         .unwrap_or(bytes.len())
 }
 
-/// How many bytes at the beginning are `PLAIN_TEXT`.
+/// Returns the number of leading bytes that are `PLAIN_TEXT`.
 pub fn plain_text(text: &str) -> usize {
     let special = |byte: u8| {
         (byte < b' ') & (byte != b'\t') & (byte != b'\n')
@@ -59,7 +61,7 @@ pub fn plain_text(text: &str) -> usize {
     skip_plain(text.as_bytes(), special, PLAIN_TEXT)
 }
 
-/// How many bytes at the beginning are `PLAIN_VALUE`.
+/// Returns the number of leading bytes that are `PLAIN_VALUE`.
 pub fn plain_value(text: &str) -> usize {
     let special = |byte: u8| {
         (byte < b' ')
@@ -72,7 +74,8 @@ pub fn plain_value(text: &str) -> usize {
     skip_plain(text.as_bytes(), special, PLAIN_VALUE)
 }
 
-/// Goes on behind characters that only begin like the ones that XML excludes.
+/// Skips plain bytes, including valid characters that share their first byte with U+FFFE and
+/// U+FFFF.
 fn skip_plain(bytes: &[u8], special: impl Fn(u8) -> bool, class: u8) -> usize {
     let mut at = skip_blocks(bytes, &special, class);
     while let Some([0xEF, second, third, ..]) = bytes.get(at..)
@@ -84,8 +87,8 @@ fn skip_plain(bytes: &[u8], special: impl Fn(u8) -> bool, class: u8) -> usize {
     at
 }
 
-/// Skips blocks without a special byte first: comparisons without branches over a fixed length become
-/// vector instructions.
+/// Skips whole blocks without a special byte first: branch-free comparisons over a fixed length
+/// compile to vector instructions.
 fn skip_blocks(bytes: &[u8], special: impl Fn(u8) -> bool, class: u8) -> usize {
     let (blocks, _) = bytes.as_chunks::<16>();
     let clean =

@@ -1,4 +1,4 @@
-//! Writing text and attribute values so that any XML parser reads the same back.
+//! Escaping of text and attribute values, so that any XML parser reads them back unchanged.
 
 use super::chars;
 
@@ -24,7 +24,7 @@ pub fn text(text: &str, out: &mut Vec<u8>) {
     }
 }
 
-/// Appends an attribute value, for apostrophes around it.
+/// Appends an attribute value, escaped for use inside single quotes.
 pub fn value(value: &str, out: &mut Vec<u8>) {
     let mut rest = value;
     loop {
@@ -42,7 +42,7 @@ pub fn value(value: &str, out: &mut Vec<u8>) {
             '&' => out.extend_from_slice(b"&amp;"),
             '\'' => out.extend_from_slice(b"&apos;"),
             '"' => out.push(b'"'),
-            // As they are they would be read back as spaces (XML 1.0 section 3.3.3).
+            // Unescaped, these would be read back as spaces (XML 1.0 section 3.3.3).
             '\t' => out.extend_from_slice(b"&#x9;"),
             '\n' => out.extend_from_slice(b"&#xA;"),
             '\r' => out.extend_from_slice(b"&#xD;"),
@@ -61,7 +61,8 @@ pub fn attribute(name: &str, attribute_value: &str, out: &mut Vec<u8>) {
     out.push(b'\'');
 }
 
-/// What XML has no way to write becomes U+FFFD, so that no peer's parser stumbles over us.
+/// Appends a character. Characters that XML forbids become U+FFFD, so that the peer's parser does
+/// not fail.
 fn push_character(character: char, out: &mut Vec<u8>) {
     let written = if chars::is_char(character) {
         character

@@ -7,25 +7,31 @@ use super::{Frame, Limits};
 use crate::ns;
 use crate::stream_error::{StreamCondition, StreamError};
 
-/// The attributes of `<stream:stream>` as they came, and its content namespace.
+/// The unvalidated attributes of `<stream:stream>`, and its content namespace.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct StreamHeader {
+    /// The receiving entity (RFC 6120 section 4.7.2).
     pub to: Option<String>,
+    /// The sending entity (RFC 6120 section 4.7.1).
     pub from: Option<String>,
+    /// The stream ID, set in a response header (RFC 6120 section 4.7.3).
     pub id: Option<String>,
+    /// The XMPP version (RFC 6120 section 4.7.5).
     pub version: Option<String>,
+    /// The `xml:lang` attribute (RFC 6120 section 4.7.4).
     pub lang: Option<String>,
-    /// The default namespace; where none is declared (RFC 6120 section 4.8.2) the one that was expected.
+    /// The default namespace, or the expected one if none is declared (RFC 6120 section 4.8.2).
     pub content_ns: String,
 }
 
-/// What the header leaves behind for the elements of its stream.
+/// The parts of the header that are needed to parse the rest of the stream.
 #[derive(Debug, Clone, Default)]
 pub struct StreamScope {
     /// The opening tag's name as written; None for `stream:stream`.
     name: Option<Box<str>>,
-    /// Declarations, where there are others than the default namespace that was expected and
-    /// `xmlns:stream`: few streams have any, and each costs memory for as long as the stream lives.
+    /// The namespace declarations, unless they are just the expected default namespace and
+    /// `xmlns:stream`. Few streams have others, and storing them costs memory for the stream's
+    /// lifetime.
     declarations: Option<Box<[Declaration]>>,
 }
 
@@ -37,7 +43,7 @@ impl StreamScope {
         self.name.as_deref().unwrap_or("stream:stream")
     }
 
-    /// The declarations in force for a first-level element.
+    /// Returns the declarations in scope for a first-level element.
     pub fn scope<'a>(&'a self, content: &'static str) -> Result<Scope<'a>, StreamError> {
         let Some(declarations) = &self.declarations else {
             return Ok(Scope::of_stream(content));
@@ -98,7 +104,7 @@ pub fn read(
     ))
 }
 
-/// `<open/>` and `<close/>` are a stream's header and its end (RFC 7395 sections 3.3.2 and 3.6).
+/// Maps `<open/>` and `<close/>` to the stream's header and end (RFC 7395 sections 3.3.2 and 3.6).
 pub fn of_framing(frame: Frame, header_seen: &mut bool) -> Result<Frame, StreamError> {
     match frame {
         Frame::Element(open) if open.is("open", ns::FRAMING) => {
@@ -137,7 +143,7 @@ fn others(scope: &Scope, content: &str) -> Option<Box<[Declaration]>> {
     })
 }
 
-/// Whether an opening tag inside a stream is that of a stream.
+/// Returns whether an opening tag inside a stream is another stream header.
 pub fn is_header<'a>(tag: &'a str, scope: Scope<'a>) -> Result<bool, StreamError> {
     let mut tokens = Tokens::new(tag, scope, Limits::TRUSTED);
     match tokens.next()? {
@@ -161,11 +167,11 @@ pub fn check_declaration(declaration: &str) -> Result<(), StreamError> {
     }
     let mut rest = ["encoding", "standalone"].into_iter();
     while let Some((name, value)) = tag.attribute()? {
-        // Each once, in this order.
+        // Each may occur once, in this order.
         match rest.find(|expected| name.is(expected)) {
             Some("encoding") if value.text.eq_ignore_ascii_case("UTF-8") => {}
             Some("encoding") => return Err(StreamCondition::UnsupportedEncoding.into()),
-            // RFC 6120 section 11.5 lets us ignore it.
+            // RFC 6120 section 11.5 allows ignoring it.
             Some("standalone") if matches!(&*value.text, "yes" | "no") => {}
             _ => return Err(malformed()),
         }

@@ -1,31 +1,31 @@
-//! The bytes of a stream that are not done with, as text, and how far they were looked at. UTF-8 is checked
-//! once, when bytes come in, wherever they were cut.
+//! The buffer of a stream's unprocessed input, with the scan position. UTF-8 is validated once, on
+//! arrival, even if a character is split across reads.
 
 use crate::stream_error::{StreamCondition, StreamError};
 
 #[derive(Default)]
 pub struct Inbox {
     text: String,
-    /// Where the frame begins that is being scanned; before it lies what is done with.
+    /// Offset of the frame being scanned. Earlier text has been processed.
     frame_at: usize,
-    /// Up to where the text was scanned.
+    /// Offset up to which the text has been scanned.
     scanned: usize,
-    /// The beginning of a character that is not complete, or, behind an error, all that came since.
+    /// The start of an incomplete character or, after an error, all bytes received since.
     tail: Vec<u8>,
-    /// Why nothing can be added to the text.
+    /// The encoding error that prevents appending to `text`.
     broken: Option<Box<StreamError>>,
 }
 
-/// All bytes that there are.
+/// Accessors.
 impl Inbox {
-    /// The frame up to where it was scanned.
+    /// Returns the scanned part of the current frame.
     pub fn frame(&self) -> &str {
         self.text
             .get(self.frame_at..self.scanned)
             .unwrap_or_default()
     }
 
-    /// The frame and what is behind it, but no more bytes than that.
+    /// Returns at most `max` bytes, starting at the current frame.
     pub fn frame_on(&self, max: usize) -> &str {
         let text = self.text.get(self.frame_at..).unwrap_or_default();
         if text.len() <= max {
@@ -43,23 +43,23 @@ impl Inbox {
         self.scanned == self.text.len()
     }
 
-    /// The bytes after the text: an incomplete character, or no UTF-8.
+    /// Returns the bytes after the text: an incomplete character, or invalid UTF-8.
     pub fn tail(&self) -> &[u8] {
         &self.tail
     }
 
-    /// Whether bytes that are no UTF-8 follow the text.
+    /// Returns the error if invalid UTF-8 follows the text.
     pub fn broken(&self) -> Option<&StreamError> {
         self.broken.as_deref()
     }
 
-    /// Bytes of memory that are kept.
+    /// Returns the allocated memory in bytes.
     pub fn memory(&self) -> usize {
         self.text.capacity() + self.tail.capacity()
     }
 }
 
-/// The next step with it.
+/// Mutation.
 impl Inbox {
     pub fn push(&mut self, bytes: &[u8]) {
         if self.tail.is_empty() {
@@ -76,18 +76,18 @@ impl Inbox {
         self.scanned += length;
     }
 
-    /// The next frame begins where scanning stands.
+    /// Starts the next frame at the scan position.
     pub fn end_frame(&mut self) {
         self.frame_at = self.scanned;
     }
 
-    /// The scanned part of the frame is to be scanned again.
+    /// Moves the scan position back to the start of the frame.
     pub fn rewind(&mut self) {
         self.scanned = self.frame_at;
     }
 
-    /// Drops what is done with: an incomplete frame moves to the front, once, and the memory that it does not
-    /// need is given back.
+    /// Drops processed text. An incomplete frame is moved to the front, once, and unneeded memory
+    /// is freed.
     pub fn compact(&mut self) {
         if self.frame_at == self.text.len() {
             self.text = String::new();
@@ -98,7 +98,7 @@ impl Inbox {
         self.frame_at = 0;
     }
 
-    /// Gives everything away from the frame on.
+    /// Takes all bytes from the start of the current frame, leaving the buffer empty.
     pub fn take_rest(&mut self) -> Vec<u8> {
         let mut rest = self.text.split_off(self.frame_at).into_bytes();
         rest.append(&mut self.tail);
@@ -119,8 +119,9 @@ impl Inbox {
     }
 }
 
-/// RFC 6120 section 4.9.3.22 calls broken UTF-8 an unsupported encoding. Surrogates are characters that XML
-/// excludes, written where UTF-8 has none: they count as not well-formed.
+/// Returns the error for invalid UTF-8, which is `unsupported-encoding` (RFC 6120
+/// section 4.9.3.22). An encoded surrogate is `not-well-formed` instead, because XML excludes these
+/// characters.
 pub fn not_utf8(rest: &[u8]) -> StreamError {
     match rest {
         [0xED, 0xA0..=0xBF, ..] => StreamError::not_well_formed("a surrogate"),

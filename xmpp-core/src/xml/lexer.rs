@@ -1,4 +1,5 @@
-//! Where markup begins and ends, across any cut of the bytes. Knows neither depth nor names.
+//! An incremental lexer that finds where markup begins and ends, however the input is split. It
+//! tracks neither depth nor names.
 //!
 //! ```text
 //!         '<'           name            '>'
@@ -18,41 +19,41 @@ use super::chars;
 #[derive(Debug)]
 pub struct Lexer {
     lexeme: Lexeme,
-    /// Where the last tag began.
+    /// Offset at which the last tag began.
     pub tag_at: usize,
-    /// Attributes of that tag.
+    /// Number of attributes seen in that tag.
     attributes: usize,
 }
 
-/// Which piece of markup the next byte belongs to.
+/// The kind of markup that the next byte belongs to.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Lexeme {
     Text,
-    /// Behind `<`.
+    /// After `<`.
     Opened,
-    /// Behind so many bytes of `<![CDATA[`.
+    /// After this many bytes of `<![CDATA[`.
     Bang(u8),
-    /// Behind so many bytes of `<?xml`.
+    /// After this many bytes of `<?xml`.
     Question(u8),
-    /// In an XML declaration; whether the byte before was `?`.
+    /// In an XML declaration. `question` is true if the previous byte was `?`.
     Declaration {
         question: bool,
     },
-    /// In a start tag; whether the byte before was `/`.
+    /// In a start tag. `slash` is true if the previous byte was `/`.
     Tag {
         slash: bool,
     },
-    /// In an attribute value between these quotes.
+    /// In an attribute value delimited by this quote.
     Value(u8),
     EndTag,
-    /// So many `]`, two at most, were the bytes before.
+    /// In CDATA, after this many consecutive `]`, at most two.
     CData(u8),
 }
 
-/// What is behind the bytes that were taken.
+/// The event at which the lexer stopped.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Mark {
-    /// The end of the bytes, and of nothing else.
+    /// The input is exhausted.
     Nothing,
     /// `<?`
     QuestionBegins,
@@ -64,11 +65,11 @@ pub enum Mark {
     EndTagBegins,
     EndTagEnds,
     CDataBegins,
-    /// The value of one attribute more than allowed begins.
+    /// The tag exceeds the attribute limit.
     TooManyAttributes,
-    /// What RFC 6120 section 11.1 forbids begins.
+    /// The start of markup that RFC 6120 section 11.1 forbids.
     Restricted,
-    /// What XML has no rule for.
+    /// Markup that is not well-formed.
     Malformed,
 }
 
@@ -88,7 +89,7 @@ impl Lexer {
         self.lexeme == Lexeme::Text
     }
 
-    /// Goes on in `bytes` from `at`, which it moves behind what it took: to the next mark or to the end.
+    /// Lexes `bytes` from `at`, and advances `at` to the next mark or to the end.
     pub fn run(&mut self, bytes: &[u8], at: &mut usize, max_attributes: usize) -> Mark {
         while let Some(rest) = bytes.get(*at..)
             && let Some(&first) = rest.first()
@@ -127,7 +128,7 @@ impl Lexer {
 
     fn opened(&mut self, byte: u8) -> Mark {
         match byte {
-            // Whether a byte beyond ASCII can begin a name is decided when the tag is whole.
+            // A non-ASCII first character is validated when the tag is complete.
             b'A'..=b'Z' | b'a'..=b'z' | b'_' | 0x80.. => {
                 self.lexeme = Lexeme::Tag { slash: false };
                 self.attributes = 0;
@@ -149,7 +150,7 @@ impl Lexer {
         }
     }
 
-    /// Goes through names and whole values to the end of the tag, or to what is not whole.
+    /// Consumes names and complete values, up to the end of the tag or of the input.
     fn tag(&mut self, mut slash: bool, rest: &[u8], max_attributes: usize) -> (usize, Mark) {
         let mut at = 0;
         while let Some(&byte) = rest.get(at) {
@@ -179,7 +180,8 @@ impl Lexer {
         (at, Mark::Nothing)
     }
 
-    /// A missing quote is found at the next tag, not at the next quote: XML 1.0, production 10.
+    /// Consumes an attribute value. A missing quote is detected at the next `<`, which values
+    /// cannot contain (XML 1.0, production 10).
     fn value(&mut self, quote: u8, rest: &[u8]) -> (usize, Mark) {
         match memchr2(quote, b'<', rest) {
             Some(at) if rest.get(at) == Some(&quote) => {
@@ -205,7 +207,7 @@ impl Lexer {
         at + 1
     }
 
-    /// `<!` begins a CDATA section, and nothing else that is allowed.
+    /// Continues after `<!`, where only a CDATA section is allowed.
     fn bang(&mut self, seen: u8, byte: u8) -> Mark {
         if seen == 2 && matches!(byte, b'-' | b'D') {
             return Mark::Restricted;
@@ -221,7 +223,7 @@ impl Lexer {
         Mark::Nothing
     }
 
-    /// `<?` begins an XML declaration, and nothing else that is allowed.
+    /// Continues after `<?`, where only an XML declaration is allowed.
     fn question(&mut self, seen: u8, byte: u8) -> Mark {
         match DECLARATION.get(usize::from(seen)) {
             Some(expected) if *expected == byte => self.lexeme = Lexeme::Question(seen + 1),

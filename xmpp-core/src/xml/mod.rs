@@ -1,9 +1,14 @@
-//! XML as XMPP restricts it (RFC 6120 section 11): bytes in, checked frames and canonical bytes out.
+//! The restricted XML of XMPP (RFC 6120 section 11). Parses bytes into validated frames and
+//! canonical bytes.
 //!
-//! `scan` finds where a first-level element ends (with `inbox` and `lexer`), `read` makes a frame of it (with `header` for
-//! the first), `tokens` checks every rule over quick-xml's events (with `tag`, `scope` and `chars`), `canonical`
-//! writes what may travel on, `element` is the small tree for what must be understood or built, `escape`
-//! writes text. No byte is forwarded that `canonical` or `element` did not write.
+//! - `scan` finds the end of each first-level element, using `input_buffer` and `lexer`.
+//! - `read` turns the element into a frame; `header` parses the stream header.
+//! - `tokens` validates quick-xml's events, using `tag`, `scope` and `chars`.
+//! - `canonical` serializes payloads for forwarding.
+//! - `element` is a small tree for XML that the server inspects or builds.
+//! - `escape` escapes text.
+//!
+//! Only bytes written by `canonical` or `element` are forwarded.
 
 mod canonical;
 mod chars;
@@ -29,22 +34,23 @@ pub use scan::Scanner;
 
 pub(crate) use read::read_stanza;
 
-/// What a peer may send at most. Checked while bytes come in, so that memory stays within them.
+/// Limits on a peer's input. They are checked as bytes arrive, so they also limit memory use.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Limits {
-    /// A first-level element, as sent and in canonical form.
+    /// Maximum size of a first-level element, both as received and in canonical form.
     pub stanza_bytes: usize,
-    /// The XML declaration and the stream header together.
+    /// Maximum combined size of the XML declaration and the stream header.
     pub header_bytes: usize,
-    /// Elements inside a first-level element, itself included.
+    /// Maximum number of elements in a first-level element, including itself.
     pub elements: usize,
-    /// Nested elements, the first-level element counted as one. At most `DEPTH_MAX` takes effect.
+    /// Maximum nesting depth, where a first-level element has depth one. Capped at `DEPTH_MAX`.
     pub depth: usize,
-    /// Attributes of one element, namespace declarations included.
+    /// Maximum number of attributes per element, including namespace declarations.
     pub attributes: usize,
 }
 
-/// Trees are dropped and written by recursion, which must not exhaust a stack whatever a configuration says.
+/// Hard limit on nesting depth. Trees are dropped and serialized recursively, so no configuration
+/// may allow a stack overflow.
 pub const DEPTH_MAX: usize = 1000;
 
 impl Default for Limits {
@@ -60,7 +66,7 @@ impl Default for Limits {
 }
 
 impl Limits {
-    /// For bytes that this server wrote itself or that a bound held before: the depth alone is limited.
+    /// Limits for input that this server wrote or has already checked. Only the depth is limited.
     pub const TRUSTED: Limits = Limits {
         stanza_bytes: usize::MAX,
         header_bytes: usize::MAX,
@@ -70,32 +76,36 @@ impl Limits {
     };
 }
 
-/// What a stream consists of, in order.
+/// A top-level unit of a stream.
 #[derive(Debug, Clone)]
 pub enum Frame {
     /// The stream's opening tag.
     Header(StreamHeader),
     /// A message, presence or IQ in the stream's content namespace.
     Stanza(Stanza),
-    /// A stanza that is well-formed and yet must be answered with an error.
+    /// A stanza that is well-formed but invalid, and must be answered with an error.
     Malformed(Malformed),
-    /// Any other first-level element: of TLS, SASL, stream management, or nothing known.
+    /// Any other first-level element: TLS, SASL, stream management, or an unknown one.
     Element(Element),
-    /// The stream's closing tag. Nothing behind it is read.
+    /// The stream's closing tag. Later input is ignored.
     Close,
 }
 
-/// A stanza with a fault, without the part at fault. Of a `to` with an invalid resource the bare JID remains.
+/// A stanza that is well-formed but invalid.
 #[derive(Debug, Clone)]
 pub struct Malformed {
+    /// The stanza without its invalid part. If the resource in `to` is invalid, the bare JID
+    /// remains.
     pub stanza: Stanza,
-    /// What the sender is told (RFC 6120 section 8.3.3).
+    /// The condition to send to the sender (RFC 6120 section 8.3.3).
     pub condition: Condition,
+    /// The part that is invalid.
     pub fault: Fault,
 }
 
 impl Malformed {
-    /// The error for the sender, with a text that names the fault. `None` for a stanza that is never answered.
+    /// Returns the error reply, with a text that describes the problem, or `None` if the stanza
+    /// must not be answered.
     pub fn error_reply(&self) -> Option<Stanza> {
         let is_join = self.stanza.kind == Kind::Presence && self.stanza.payload.has("x", ns::MUC);
         let has_valid_account = self
@@ -129,14 +139,14 @@ impl Malformed {
     }
 }
 
-/// Which part of a stanza is at fault. The first that is found counts, in this order.
+/// The invalid part of a stanza. If there are several, the first in this order is reported.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Fault {
-    /// `from` is no address.
+    /// `from` is not a valid JID.
     From,
-    /// `to` is no address.
+    /// `to` is not a valid JID.
     To,
-    /// `type` is missing or none that this kind of stanza has.
+    /// `type` is missing, or is not valid for this kind of stanza.
     Type,
     /// An IQ without `id`.
     Id,

@@ -1,16 +1,18 @@
-//! Names beyond ASCII.
+//! Non-ASCII characters in XML names.
 //!
-//! XML 1.0 had a list of letters, of Unicode 2.0, up to its fourth edition; the fifth allows almost anything in
-//! names. Expat keeps to the list, and with it many clients and servers: a name that they do not take would
-//! end the stream of whoever we forward it to. So the list is what we take, and the fifth edition with it,
-//! of which the list is a part.
+//! Up to its fourth edition, XML 1.0 listed the allowed letters, based on Unicode 2.0. The fifth
+//! edition allows almost any character. Expat, and therefore many clients and servers, still uses
+//! the list, so forwarding another name would close the recipient's stream. Only the list is
+//! accepted here; it is a subset of the fifth edition.
 
-/// Whether a character beyond ASCII may begin a name: `Letter` of XML 1.0, fourth edition, appendix B.
+/// Returns whether a non-ASCII character may begin a name: `Letter` of XML 1.0, fourth edition,
+/// appendix B.
 pub fn begins(character: char) -> bool {
     contains(&LETTERS, character)
 }
 
-/// Whether a character beyond ASCII may stand in a name: `Letter`, `Digit`, `CombiningChar`, `Extender`.
+/// Returns whether a non-ASCII character may occur in a name: `Letter`, `Digit`, `CombiningChar` or
+/// `Extender`.
 pub fn continues(character: char) -> bool {
     begins(character) || contains(&OTHERS, character)
 }
@@ -26,7 +28,7 @@ fn contains(ranges: &[(u16, u16)], character: char) -> bool {
         .is_some_and(|(_, last)| code <= *last)
 }
 
-/// First and last of each run of letters.
+/// Inclusive ranges of letters.
 #[rustfmt::skip]
 const LETTERS: [(u16, u16); 202] = [
     (0x00c0, 0x00d6), (0x00d8, 0x00f6), (0x00f8, 0x0131), (0x0134, 0x013e), (0x0141, 0x0148),
@@ -72,7 +74,7 @@ const LETTERS: [(u16, u16); 202] = [
     (0x4e00, 0x9fa5), (0xac00, 0xd7a3),
 ];
 
-/// First and last of each run of the others.
+/// Inclusive ranges of digits, combining characters and extenders.
 #[rustfmt::skip]
 const OTHERS: [(u16, u16); 108] = [
     (0x00b7, 0x00b7), (0x02d0, 0x02d1), (0x0300, 0x0345), (0x0360, 0x0361), (0x0387, 0x0387),

@@ -1,4 +1,4 @@
-//! Frames from the text of first-level elements.
+//! Parsing of first-level elements into frames.
 
 use smallvec::SmallVec;
 
@@ -20,14 +20,14 @@ pub struct Read {
     pub frame: Frame,
     /// Bytes of text that were read.
     pub length: usize,
-    /// Bytes and comparisons that it took.
+    /// The parsing cost, in bytes read plus comparisons.
     pub work: u64,
     /// The frame is a presence, and preparation changed the resource of its `to`.
     pub has_normalized_resource: bool,
 }
 
-/// Reads the first-level element that the text begins with. `content` is the stream's content namespace,
-/// `scratch` a buffer to write in.
+/// Parses the first-level element at the start of `text`. `content` is the stream's content
+/// namespace, and `scratch` is a reusable buffer.
 pub fn frame<'a>(
     text: &'a str,
     scope: Scope<'a>,
@@ -84,19 +84,20 @@ fn valid_part_of(to: &str, kind: Kind) -> Option<Jid> {
     Jid::parse(bare).ok().or_else(|| Jid::parse(domain?.1).ok())
 }
 
-/// RFC 6120 does not say what a stream inside a stream is; as a first-level element it is not supported.
+/// Returns the error for a nested stream header. RFC 6120 does not define this case, so it is an
+/// unsupported first-level element.
 pub fn second_header() -> StreamError {
     StreamError::new(StreamCondition::UnsupportedStanzaType).with_text("a second stream header")
 }
 
-/// Reads a stanza that stands alone, with or without `xmlns='jabber:client'`.
+/// Parses a standalone stanza, with or without `xmlns='jabber:client'`.
 pub(crate) fn read_stanza(xml: &[u8]) -> Result<Stanza, StreamError> {
     let mut scope = Scope::new(usize::MAX);
     scope.declare("", Value::plain(ns::CLIENT))?;
     let text = standing_alone(xml)?;
     let read = frame(text, scope, ns::CLIENT, Limits::TRUSTED, &mut Vec::new())?;
     if read.length != text.len() {
-        return Err(StreamError::not_well_formed("something behind the stanza"));
+        return Err(StreamError::not_well_formed("unexpected data after the stanza"));
     }
     match read.frame {
         Frame::Stanza(stanza) => Ok(stanza),
@@ -108,7 +109,7 @@ pub(crate) fn read_stanza(xml: &[u8]) -> Result<Stanza, StreamError> {
     }
 }
 
-/// An element in bytes of its own, which may have white space around it.
+/// Validates the UTF-8 of a standalone element, and trims surrounding white space.
 pub fn standing_alone(xml: &[u8]) -> Result<&str, StreamError> {
     let text = str::from_utf8(xml)
         .map_err(|error| not_utf8(xml.get(error.valid_up_to()..).unwrap_or_default()))?;
@@ -154,7 +155,7 @@ fn stanza(
     })
 }
 
-/// The header of a stanza. Attributes that RFC 6120 section 8.1 does not know have no meaning and stay here.
+/// Parses a stanza's attributes. Those that RFC 6120 section 8.1 does not define are dropped.
 fn envelope(
     kind: Kind,
     attributes: &SmallVec<[Attribute; 8]>,

@@ -8,18 +8,18 @@ use super::tag::Value;
 use crate::ns;
 use crate::stream_error::StreamError;
 
-/// Declarations of a peer that are in force at once, at most: prefixes are looked up one by one, and the
-/// work must stay in proportion to the bytes.
+/// Maximum number of a peer's declarations in scope at once. Prefix lookup is linear, and the work
+/// must stay proportional to the input size.
 pub const DECLARATIONS_MAX: usize = 128;
 
 pub struct Scope<'a> {
     bindings: SmallVec<[Binding<'a>; 4]>,
     /// The default namespace in force.
     default: NamespaceId,
-    /// Elements that are open.
+    /// Number of open elements.
     depth: usize,
     max: usize,
-    /// Prefixes compared, ever.
+    /// Total number of prefix comparisons.
     work: u64,
 }
 
@@ -27,8 +27,8 @@ struct Binding<'a> {
     /// Empty for the default namespace.
     prefix: &'a str,
     uri: Value<'a>,
-    /// The same again, once a tree needs it: its elements share it, or a long namespace on top would be
-    /// copied into each of the short elements below.
+    /// A shared copy of `uri`, created when a tree needs it. Otherwise a long namespace would be
+    /// copied into each of many short descendants.
     shared: Option<Arc<str>>,
     /// The depth of the element that declares it.
     depth: usize,
@@ -43,7 +43,7 @@ pub struct NamespaceId(u32);
 impl NamespaceId {
     /// No namespace.
     const NONE: NamespaceId = NamespaceId(u32::MAX);
-    /// That of `xml:lang`, bound without a declaration.
+    /// The namespace of `xml:lang`, which is bound without a declaration.
     pub const XML: NamespaceId = NamespaceId(u32::MAX - 1);
 }
 
@@ -58,7 +58,7 @@ impl<'a> Scope<'a> {
         }
     }
 
-    /// What an ordinary stream header declares.
+    /// Returns the scope that a typical stream header declares.
     pub fn of_stream(content: &'a str) -> Scope<'a> {
         let mut scope = Scope::new(DECLARATIONS_MAX);
         scope.push("", Value::plain(content));
@@ -80,10 +80,11 @@ impl<'a> Scope<'a> {
         }
     }
 
-    /// Takes a declaration of the element that was entered last; an empty prefix is the default namespace.
+    /// Adds a declaration to the current element. An empty prefix declares the default namespace.
     pub fn declare(&mut self, prefix: &'a str, uri: Value<'a>) -> Result<(), StreamError> {
         let name = &*uri.text;
-        // Namespaces in XML 1.0 section 3: `xml` and `xmlns` are taken, and a prefix cannot be undeclared.
+        // Namespaces in XML 1.0 section 3: `xml` and `xmlns` are reserved, and a prefix cannot be
+        // undeclared.
         let allowed = match prefix {
             "xml" => name == ns::XML,
             "xmlns" => false,
@@ -101,7 +102,7 @@ impl<'a> Scope<'a> {
             .take_while(|binding| binding.depth == self.depth);
         if own.any(|binding| binding.prefix == prefix) {
             return Err(StreamError::not_well_formed(
-                "a namespace declaration that is there twice",
+                "a duplicate namespace declaration",
             ));
         }
         if self.bindings.len() >= self.max {
@@ -128,7 +129,7 @@ impl<'a> Scope<'a> {
         });
     }
 
-    /// What elements without a prefix are in.
+    /// Returns the namespace of unprefixed elements.
     pub fn default_namespace(&self) -> NamespaceId {
         self.default
     }

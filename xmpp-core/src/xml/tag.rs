@@ -1,4 +1,5 @@
-//! The inside of a start tag, and of an XML declaration: names, attributes, their values (XML 1.0 section 3.1).
+//! Parsing of the names and attributes inside a start tag or an XML declaration (XML 1.0
+//! section 3.1).
 
 use std::borrow::Cow;
 
@@ -8,7 +9,7 @@ use super::chars::{self, NAME, NAME_START};
 use super::tokens::{legal, reference};
 use crate::stream_error::StreamError;
 
-/// Reads from the front, each byte once.
+/// A single-pass reader of a tag's contents.
 pub struct TagReader<'a> {
     tag: &'a str,
     at: usize,
@@ -37,13 +38,13 @@ impl Name<'_> {
 }
 
 impl<'a> TagReader<'a> {
-    /// What is between the angle brackets.
+    /// Creates a reader for the text between the angle brackets.
     pub fn new(tag: &'a str) -> TagReader<'a> {
         TagReader { tag, at: 0 }
     }
 
-    /// The next attribute; None at the end. White space stands before each, and around the equals sign where
-    /// one likes.
+    /// Returns the next attribute, or `None` at the end. White space is required before each
+    /// attribute, and optional around the equals sign.
     pub fn attribute(&mut self) -> Result<Option<(Name<'a>, Value<'a>)>, StreamError> {
         let before = self.at;
         self.skip_space();
@@ -98,7 +99,7 @@ impl<'a> TagReader<'a> {
             is_name = chars::is_name(&rest[..end]);
         }
         if !is_name {
-            return Err(StreamError::not_well_formed("a name that is none"));
+            return Err(StreamError::not_well_formed("an invalid name"));
         }
         self.at += end;
         Ok(&rest[..end])
@@ -139,7 +140,7 @@ impl<'a> TagReader<'a> {
 }
 
 impl<'a> Value<'a> {
-    /// One that we know to need no escaping.
+    /// Wraps a value that is known to need no escaping.
     pub fn plain(text: &'a str) -> Value<'a> {
         Value {
             text: Cow::Borrowed(text),
@@ -147,7 +148,7 @@ impl<'a> Value<'a> {
         }
     }
 
-    /// One that may need it.
+    /// Wraps a value that may need escaping.
     pub fn any(text: &'a str) -> Value<'a> {
         Value {
             text: Cow::Borrowed(text),
@@ -156,7 +157,7 @@ impl<'a> Value<'a> {
     }
 }
 
-/// The name in a start tag: what is behind `<` and not shorter than that.
+/// Returns the name in a start tag, skipping the check of its first `at_least` bytes.
 pub fn tag_name(tag: &str, at_least: usize) -> &str {
     let behind = tag.get(1..).unwrap_or_default();
     let rest = behind.as_bytes().get(at_least..).unwrap_or_default();

@@ -1,5 +1,5 @@
-//! Checked tokens: quick-xml finds the markup, and here every rule of XML, of namespaces and of RFC 6120
-//! section 11 is applied to what lies in it. What comes out is well-formed and legal.
+//! A validating tokenizer. quick-xml finds the markup, and this module enforces the rules of XML,
+//! of namespaces and of RFC 6120 section 11. All returned tokens are well-formed and allowed.
 
 use std::borrow::Cow;
 
@@ -21,19 +21,19 @@ pub struct Tokens<'a> {
     limits: Limits,
     depth: usize,
     elements: usize,
-    /// The token before ended an element, whose declarations were in force until now.
+    /// Whether the previous token ended an element, whose declarations are still in scope.
     ended: bool,
-    /// Attribute names compared, ever.
+    /// Total number of attribute name comparisons.
     work: u64,
 }
 
 pub enum Token<'a> {
-    /// Its attributes are in `Tokens::attributes`, without declarations.
+    /// A start tag. Its attributes, excluding declarations, are in `Tokens::attributes`.
     Start(Start<'a>),
     Text(Text<'a>),
-    /// A character reference or one of the five entities.
+    /// A character reference or one of the five predefined entities.
     Character(char),
-    /// Ends what the last unfinished `Start` began; carries its name without prefix.
+    /// The end of the innermost open element, with its local name.
     End(&'a str),
 }
 
@@ -54,7 +54,7 @@ pub struct Attribute<'a> {
     /// Empty without a prefix.
     pub prefix: &'a str,
     pub name: &'a str,
-    /// Of the prefix; attributes without a prefix have no namespace.
+    /// The namespace of the prefix; `None` for an unprefixed attribute.
     pub namespace: Option<NamespaceId>,
     pub value: Cow<'a, str>,
     /// Nothing in the value needs to be escaped.
@@ -87,7 +87,7 @@ impl<'a> Tokens<'a> {
         }
     }
 
-    /// None at the end of the input, even inside an element.
+    /// Returns the next token, or `None` at the end of the input, even inside an element.
     pub fn next(&mut self) -> Result<Option<Token<'a>>, StreamError> {
         if std::mem::take(&mut self.ended) {
             self.scope.leave();
@@ -129,12 +129,12 @@ impl<'a> Tokens<'a> {
         }
     }
 
-    /// Bytes that were read, and comparisons that were needed for them.
+    /// Returns the number of bytes read plus the comparisons made.
     pub fn work(&self) -> u64 {
         self.position() as u64 + self.work + self.scope.work()
     }
 
-    /// How much of the input was read.
+    /// Returns the number of bytes read.
     pub fn position(&self) -> usize {
         self.reader.buffer_position() as usize
     }
@@ -177,7 +177,8 @@ impl<'a> Tokens<'a> {
         Token::End(name.split_once(':').map_or(name, |(_, local)| local))
     }
 
-    /// Sorts declarations from attributes, and resolves prefixes when all declarations are known.
+    /// Separates declarations from attributes, and resolves prefixes once all declarations are
+    /// known.
     fn read_attributes(&mut self, tag: &mut TagReader<'a>) -> Result<(), StreamError> {
         self.attributes.clear();
         let mut count = 0;
@@ -215,7 +216,7 @@ impl<'a> Tokens<'a> {
                 .any(|other| same_attribute(&self.scope, other, attribute))
             {
                 return Err(StreamError::not_well_formed(
-                    "an attribute that is there twice",
+                    "a duplicate attribute",
                 ));
             }
         }
@@ -223,7 +224,7 @@ impl<'a> Tokens<'a> {
     }
 }
 
-/// What the markup around an event is, without the event's borrow.
+/// The kind of a quick-xml event, without the event's borrow.
 enum Kind {
     Start,
     Empty,
@@ -233,7 +234,8 @@ enum Kind {
     Reference,
 }
 
-/// Namespaces in XML 1.0 section 6.3: neither the same name nor the same namespace and local name.
+/// Returns whether two attributes have the same local name and namespace, which Namespaces in XML
+/// 1.0 section 6.3 forbids.
 fn same_attribute(scope: &Scope, left: &Attribute, right: &Attribute) -> bool {
     left.name == right.name
         && match (left.namespace, right.namespace) {
@@ -243,7 +245,7 @@ fn same_attribute(scope: &Scope, left: &Attribute, right: &Attribute) -> bool {
         }
 }
 
-/// Without so many bytes at the beginning and the end.
+/// Strips the given numbers of bytes from the start and the end.
 fn inside(raw: &str, before: usize, behind: usize) -> &str {
     raw.len()
         .checked_sub(behind)
@@ -273,7 +275,7 @@ fn text(raw: &str, outside: bool) -> Result<Text<'_>, StreamError> {
     Ok(Text { text, plain: false })
 }
 
-/// A character that XML allows.
+/// Returns the character if XML allows it, and an error otherwise.
 pub fn legal(character: char) -> Result<char, StreamError> {
     match chars::is_char(character) {
         true => Ok(character),
@@ -283,7 +285,7 @@ pub fn legal(character: char) -> Result<char, StreamError> {
     }
 }
 
-/// The character that a reference stands for, given what is between `&` and `;`.
+/// Resolves a reference, given the text between `&` and `;`.
 pub fn reference(name: &str) -> Result<char, StreamError> {
     match name {
         "lt" => return Ok('<'),
@@ -295,15 +297,15 @@ pub fn reference(name: &str) -> Result<char, StreamError> {
     }
     let Some(number) = name.strip_prefix('#') else {
         return match name.split(':').all(chars::is_name) {
-            true => Err(StreamError::restricted_xml("an entity other than the five")),
-            false => Err(StreamError::not_well_formed("a reference that is none")),
+            true => Err(StreamError::restricted_xml("only predefined entities are allowed")),
+            false => Err(StreamError::not_well_formed("an invalid reference")),
         };
     };
     let (digits, radix) = match number.strip_prefix('x') {
         Some(digits) => (digits, 16),
         None => (number, 10),
     };
-    // `from_str_radix` would take a sign.
+    // `from_str_radix` would accept a sign.
     let is_number = !digits.is_empty() && digits.chars().all(|digit| digit.is_digit(radix));
     is_number
         .then(|| u32::from_str_radix(digits, radix).ok())

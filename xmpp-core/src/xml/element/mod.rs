@@ -1,4 +1,5 @@
-//! A small tree, for what must be understood or built. What only passes through stays bytes.
+//! A small element tree, for XML that the server inspects or builds. Payloads that are only
+//! forwarded remain bytes.
 
 use std::sync::Arc;
 
@@ -10,6 +11,7 @@ use super::tokens::{Start, Token, Tokens};
 use crate::ns;
 use crate::stream_error::StreamError;
 
+/// An XML element with its namespace, attributes and content.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Element {
     name: Box<str>,
@@ -26,15 +28,18 @@ struct Attribute {
     value: Box<str>,
 }
 
-/// What an element contains.
+/// A child node of an element.
 #[derive(Debug, Clone, PartialEq)]
 pub enum Node {
+    /// A child element.
     Element(Element),
+    /// Character data, unescaped.
     Text(String),
 }
 
 /// Building.
 impl Element {
+    /// Creates an empty element. `name` is not validated.
     pub fn new(name: &str, ns: &str) -> Element {
         Element {
             name: name.into(),
@@ -50,6 +55,7 @@ impl Element {
         self
     }
 
+    /// Like [`Element::attr`], but does nothing if `value` is `None`.
     pub fn attr_opt(self, name: &str, value: Option<impl AsRef<str>>) -> Self {
         match value {
             Some(value) => self.attr(name, value),
@@ -57,16 +63,19 @@ impl Element {
         }
     }
 
+    /// Appends text, which is escaped when the element is serialized.
     pub fn text(mut self, text: &str) -> Self {
         self.push_text(text);
         self
     }
 
+    /// Appends a child element.
     pub fn child(mut self, child: Element) -> Self {
         self.push(child);
         self
     }
 
+    /// Appends several child elements.
     pub fn children(mut self, children: impl IntoIterator<Item = Element>) -> Self {
         self.nodes.extend(children.into_iter().map(Node::Element));
         self
@@ -94,11 +103,12 @@ impl Element {
         }
     }
 
+    /// Appends a child element in place.
     pub fn push(&mut self, child: Element) {
         self.nodes.push(Node::Element(child));
     }
 
-    /// Text that follows text becomes one with it.
+    /// Appends text in place, merging it with a preceding text node.
     pub fn push_text(&mut self, text: &str) {
         match self.nodes.last_mut() {
             _ if text.is_empty() => {}
@@ -116,19 +126,22 @@ impl Element {
 
 /// Reading.
 impl Element {
+    /// Returns the local name.
     pub fn name(&self) -> &str {
         &self.name
     }
 
+    /// Returns the namespace, which is empty if the element has none.
     pub fn ns(&self) -> &str {
         &self.namespace
     }
 
+    /// Returns whether the element has this name and namespace.
     pub fn is(&self, name: &str, ns: &str) -> bool {
         *self.name == *name && *self.namespace == *ns
     }
 
-    /// An attribute without prefix.
+    /// Returns the value of an unprefixed attribute.
     pub fn attribute(&self, name: &str) -> Option<&str> {
         let attribute = self
             .attributes
@@ -137,7 +150,7 @@ impl Element {
         Some(&attribute.value)
     }
 
-    /// An attribute with a prefix, by its namespace.
+    /// Returns the value of the attribute with this local name and namespace.
     pub fn attribute_ns(&self, name: &str, ns: &str) -> Option<&str> {
         let is = |it: &&Attribute| {
             *it.name == *name && it.namespace.as_ref().is_some_and(|(uri, _)| **uri == *ns)
@@ -148,7 +161,7 @@ impl Element {
             .map(|attribute| &*attribute.value)
     }
 
-    /// Names and values of the attributes without prefix.
+    /// Iterates over the names and values of the unprefixed attributes.
     pub fn attributes(&self) -> impl Iterator<Item = (&str, &str)> {
         self.attributes
             .iter()
@@ -156,7 +169,7 @@ impl Element {
             .map(|it| (&*it.name, &*it.value))
     }
 
-    /// Namespace (empty without a prefix), name and value of all attributes.
+    /// Iterates over all attributes as namespace (empty if unprefixed), name and value.
     pub fn all_attributes(&self) -> impl Iterator<Item = (&str, &str, &str)> {
         self.attributes.iter().map(|it| {
             (
@@ -167,16 +180,17 @@ impl Element {
         })
     }
 
-    /// Elements and text in their order.
+    /// Returns the child elements and text, in document order.
     pub fn nodes(&self) -> &[Node] {
         &self.nodes
     }
 
-    /// `xml:lang` of this element itself.
+    /// Returns the element's own `xml:lang`, ignoring its ancestors.
     pub fn lang(&self) -> Option<&str> {
         self.attribute_ns("lang", ns::XML)
     }
 
+    /// Iterates over the child elements, skipping text.
     pub fn elements(&self) -> impl Iterator<Item = &Element> {
         self.nodes.iter().filter_map(|node| match node {
             Node::Element(element) => Some(element),
@@ -184,11 +198,12 @@ impl Element {
         })
     }
 
+    /// Returns the first child with this name and namespace.
     pub fn find(&self, name: &str, ns: &str) -> Option<&Element> {
         self.elements().find(|element| element.is(name, ns))
     }
 
-    /// All text directly inside, put together.
+    /// Returns the concatenated text directly inside the element.
     pub fn content(&self) -> String {
         let texts = self.nodes.iter().filter_map(|node| match node {
             Node::Text(text) => Some(text.as_str()),
@@ -197,13 +212,13 @@ impl Element {
         texts.collect()
     }
 
-    /// Reads one element that stands alone, with white space around it at most. Checks everything that a
-    /// stream's scanner checks but the size.
+    /// Parses one standalone element, which may be surrounded by white space. Applies the same
+    /// checks as a stream's scanner, except for the size.
     pub fn parse(xml: &[u8]) -> Result<Element, StreamError> {
         Element::parse_in(super::read::standing_alone(xml)?, "")
     }
 
-    /// The same inside an element of that default namespace.
+    /// Like `parse`, with `parent_ns` as the default namespace.
     pub(crate) fn parse_in(xml: &str, parent_ns: &str) -> Result<Element, StreamError> {
         let mut scope = Scope::new(usize::MAX);
         scope.declare("", Value::any(parent_ns))?;
@@ -224,7 +239,7 @@ impl Element {
         if start.empty {
             return Ok(element);
         }
-        // Not by recursion: what a peer sends decides the depth.
+        // Iterative, because the peer controls the depth.
         let mut around: Vec<Element> = Vec::new();
         while let Some(token) = tokens.next()? {
             match token {
@@ -271,9 +286,10 @@ impl Element {
     }
 }
 
-/// Writing, in the canonical form of `canonical`.
+/// Serialization, in the form that `canonical` defines.
 impl Element {
-    /// Inside an element of that namespace: `xmlns` only where it differs from the parent's.
+    /// Serializes the element as a child in `parent_ns`, writing `xmlns` only if its namespace
+    /// differs.
     pub fn write(&self, parent_ns: &str, out: &mut Vec<u8>) {
         out.push(b'<');
         out.extend_from_slice(self.name.as_bytes());
@@ -297,7 +313,7 @@ impl Element {
         out.push(b'>');
     }
 
-    /// Stand-alone, with `xmlns`.
+    /// Serializes the element as a standalone document, with `xmlns`.
     pub fn to_xml(&self) -> String {
         let mut out = Vec::new();
         self.write("", &mut out);

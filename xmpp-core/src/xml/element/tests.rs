@@ -79,9 +79,9 @@ fn changed() {
     );
 }
 
-/// What no parser would take is not written, wherever it came from.
+/// Characters that XML forbids are never written, regardless of their source.
 #[test]
-fn characters_that_xml_has_not() {
+fn invalid_xml_characters_are_replaced() {
     let element = Element::new("a", "")
         .attr("b", "\0\u{ffff}")
         .text("\u{1}\u{b}");
@@ -99,7 +99,7 @@ fn deep_trees() {
 }
 
 #[test]
-fn one_element_and_nothing_else() {
+fn parse_accepts_exactly_one_element() {
     for xml in [
         "",
         " ",

@@ -1,8 +1,9 @@
-//! Finds where the header and each first-level element of a stream ends. Bytes come in cut anywhere; what is
-//! incomplete is kept, within the limits, and scanning goes on where it stopped when the rest comes.
+//! An incremental scanner that finds the end of the stream header and of each first-level element.
+//! Input may be split anywhere: incomplete input is buffered, within the limits, and scanning
+//! resumes when more arrives.
 //!
-//! An element that seems to be there as a whole, as most are, is read at once, and reading finds its end. Only
-//! where that fails it is scanned, which alone decides what is an error.
+//! Most elements arrive complete, so the fast path parses them directly, which also finds their
+//! end. If that fails, the element is scanned, and only this slow path reports errors.
 
 use std::fmt;
 
@@ -16,43 +17,44 @@ use crate::framing::BOUNDARY;
 use crate::ns;
 use crate::stream_error::{Exceeded, StreamCondition, StreamError};
 
-/// One per stream: bytes in, frames out.
+/// An incremental parser that turns the bytes of one stream into frames.
 pub struct Scanner {
     limits: Limits,
     /// The content namespace that this side expects.
     content: &'static str,
     phase: Phase,
     header_seen: bool,
-    /// Its header and its end are elements like the others, and [`BOUNDARY`] stands between them.
+    /// WebSocket framing: the header and the end are ordinary elements, and [`BOUNDARY`] separates
+    /// messages.
     is_framed: bool,
     has_normalized_resource: bool,
     lexer: Lexer,
     inbox: Inbox,
-    /// Where the tags of the elements that are open inside the stream began, from the beginning of the frame.
+    /// Offsets of the start tags of the open elements, relative to the start of the frame.
     open: Vec<u32>,
-    /// Elements that began since the last frame.
+    /// Number of elements started since the last frame.
     elements: usize,
-    /// What the stream header declared.
+    /// The declarations of the stream header.
     scope: StreamScope,
-    /// Where canonical bytes are written before they are copied to their exact size.
+    /// Buffer for canonical bytes, which are then copied to an allocation of the exact size.
     scratch: Vec<u8>,
     work: u64,
 }
 
-/// Where in a stream the next frame is.
+/// The scanner's position in the stream.
 #[derive(Debug, Clone, PartialEq)]
 enum Phase {
-    /// Before the header; whether nothing came at all, not even space.
+    /// Before the header. `fresh` is true until any input arrives, including white space.
     Start {
         fresh: bool,
     },
-    /// Behind the XML declaration.
+    /// After the XML declaration.
     Declared,
     /// Inside the stream.
     Open,
     /// The header was `<stream:stream/>`.
     OpenedEmpty,
-    /// Behind the closing tag.
+    /// After the closing tag.
     Closed,
     Failed(Box<StreamError>),
 }
@@ -60,12 +62,12 @@ enum Phase {
 const BYTE_ORDER_MARK: char = '\u{FEFF}';
 
 impl Scanner {
-    /// For a stream of clients.
+    /// Creates a scanner for a client stream.
     pub fn new(limits: Limits) -> Scanner {
         Scanner::with_content(limits, ns::CLIENT)
     }
 
-    /// For a client's stream over WebSocket (RFC 7395).
+    /// Creates a scanner for a client stream over WebSocket (RFC 7395).
     pub fn framed(limits: Limits) -> Scanner {
         Scanner {
             is_framed: true,
@@ -74,17 +76,19 @@ impl Scanner {
         }
     }
 
+    /// Returns whether the scanner was created by [`Scanner::framed`].
     pub fn is_framed(&self) -> bool {
         self.is_framed
     }
 
-    /// Whether the last frame was a presence whose `to` had a resource that preparation changed. For a MUC room that means
-    /// another nick than the client requested.
+    /// Returns whether the last frame was a presence whose `to` resource was changed by
+    /// normalisation. In a MUC room, the nick then differs from the one that the client requested.
     pub fn has_normalized_resource(&self) -> bool {
         self.has_normalized_resource
     }
 
-    /// For a stream of another content namespace: `jabber:server`, `jabber:component:accept`.
+    /// Creates a scanner for another content namespace, such as `jabber:server` or
+    /// `jabber:component:accept`.
     pub fn with_content(limits: Limits, content: &'static str) -> Scanner {
         Scanner {
             limits,
@@ -103,15 +107,15 @@ impl Scanner {
         }
     }
 
-    /// Takes bytes. Pull frames until there are none before feeding again: what is fed is kept whole.
+    /// Appends input. All of it is buffered, so drain the frames with `next` before feeding more.
     pub fn feed(&mut self, bytes: &[u8]) {
         if !matches!(self.phase, Phase::Closed | Phase::Failed(_)) {
             self.inbox.push(bytes);
         }
     }
 
-    /// The next frame; None when more bytes are needed. An error ends the stream: it comes again when asked
-    /// again, and bytes that are fed then are dropped.
+    /// Returns the next frame, or `None` if more input is needed. Errors are fatal: later calls
+    /// return the same error, and further input is dropped.
     #[allow(clippy::should_implement_trait)]
     pub fn next(&mut self) -> Result<Option<Frame>, StreamError> {
         let result = match &self.phase {
@@ -136,15 +140,17 @@ impl Scanner {
         result
     }
 
-    /// Takes what lies behind the last frame: bytes that came too early, or that belong to another stream.
+    /// Takes the input after the last frame, which arrived too early or belongs to another stream.
     pub fn take_rest(&mut self) -> Vec<u8> {
         self.forget_frame();
         self.inbox.take_rest()
     }
 
-    /// Another stream begins behind the last frame, as after SASL: its header is expected next, and what lies
-    /// there already is part of it. Pull no frame between the element that ended the old stream and this:
-    /// the new stream's bytes would be read as the old one's.
+    /// Restarts the stream after the last frame, as after SASL. A header is expected next, and
+    /// buffered input belongs to the new stream.
+    ///
+    /// Do not call `next` between the old stream's last element and this call, or the new stream's
+    /// bytes are parsed as part of the old one.
     pub fn reset(&mut self) {
         self.forget_frame();
         self.phase = if self.is_framed {
@@ -156,28 +162,29 @@ impl Scanner {
         self.scope = StreamScope::default();
     }
 
-    /// Nothing is kept, not even an empty buffer's memory.
+    /// Returns whether the scanner holds no buffer memory.
     pub fn is_idle(&self) -> bool {
         self.memory() == 0
     }
 
-    /// Bytes of memory that are kept for what is incomplete.
+    /// Returns the memory held for incomplete input, in bytes.
     pub fn memory(&self) -> usize {
         self.inbox.memory() + self.scratch.capacity() + self.open.capacity() * size_of::<u32>()
     }
 
-    /// Whether a valid header of this stream came: an error before it is told in another way than one behind
-    /// it.
+    /// Returns whether a valid stream header was received. Errors before the header are reported
+    /// differently.
     pub fn header_seen(&self) -> bool {
         self.header_seen
     }
 
-    /// Other limits from now on, as after authentication.
+    /// Changes the limits for further input, for example after authentication.
     pub fn set_limits(&mut self, limits: Limits) {
         self.limits = limits;
     }
 
-    /// Work so far, to compare with the bytes that came: bytes looked at, and comparisons of names.
+    /// Returns the work done so far, for comparison with the input size: bytes examined plus name
+    /// comparisons.
     pub fn work(&self) -> u64 {
         self.work
     }
@@ -204,7 +211,8 @@ impl Scanner {
         self.open.is_empty() && self.lexer.in_text()
     }
 
-    /// Reads an element whose `<` is next. Nothing when it is not whole, or is in error.
+    /// The fast path: parses the element at the scan position. Returns `None` if it is incomplete
+    /// or invalid.
     fn read_whole(&mut self) -> Option<Frame> {
         if self.phase != Phase::Open {
             return None;
@@ -226,7 +234,7 @@ impl Scanner {
         }
     }
 
-    /// What follows the text: an incomplete character, or bytes that are no UTF-8.
+    /// Checks the bytes after the text: an incomplete character, or invalid UTF-8.
     fn check_tail(&self) -> Result<(), StreamError> {
         if self.header_seen || !self.is_between_frames() {
             return self.inbox.broken().cloned().map_or(Ok(()), Err);
@@ -234,7 +242,7 @@ impl Scanner {
         match self.inbox.tail().first() {
             // The beginning of a byte order mark.
             None | Some(0xEF) if self.inbox.broken().is_none() => Ok(()),
-            // That of UTF-16, either way.
+            // A UTF-16 byte order mark, of either endianness.
             Some(0xFE | 0xFF) if self.phase == Phase::Start { fresh: true } => {
                 Err(StreamCondition::UnsupportedEncoding.into())
             }
@@ -242,8 +250,8 @@ impl Scanner {
         }
     }
 
-    /// Goes on to the next mark. What lies past the limit is not looked at, so that the same bytes give the
-    /// same error however they are cut.
+    /// Advances to the next mark. Input beyond the limit is not examined, so the error does not
+    /// depend on how the input is split.
     fn lex(&mut self) -> Result<Mark, StreamError> {
         let open = self.phase == Phase::Open;
         let limit = if open {
@@ -255,7 +263,8 @@ impl Scanner {
         let from = self.inbox.frame().len();
         let mut at = from;
         let mark = self.lexer.run(bytes, &mut at, self.limits.attributes);
-        // Whoever sends control characters first is no XMPP client and hears so at once, without an end tag.
+        // A peer that starts with control characters is not an XMPP client. Fail without waiting
+        // for the end of the tag.
         let control = |byte: &u8| *byte < b' ' && !chars::is_space(*byte);
         if !open && bytes.get(from..at).unwrap_or_default().iter().any(control) {
             return Err(StreamError::not_well_formed("a control character"));
@@ -276,9 +285,9 @@ impl Scanner {
         Ok(mark)
     }
 
-    /// Whether `<` is next. White space before it is dropped (RFC 6120 section 11.7), so that a connection
-    /// that is kept alive by it holds no memory; before the header it may also be left over from the stream
-    /// before.
+    /// Skips white space and returns whether `<` is next. Dropping white space (RFC 6120
+    /// section 11.7) means that keepalives use no memory. Before the header, it may be left over
+    /// from the previous stream.
     fn frame_begins(&mut self) -> Result<bool, StreamError> {
         let text = self.inbox.unscanned();
         let spaces = text
@@ -286,7 +295,7 @@ impl Scanner {
             .take_while(|byte| chars::is_space(*byte) || (self.is_framed && *byte == BOUNDARY))
             .count();
         let next = text.as_bytes().get(spaces).copied();
-        // A byte order mark is one only as the very first character.
+        // A byte order mark is valid only as the very first character.
         let mark = if text.starts_with(BYTE_ORDER_MARK) {
             BYTE_ORDER_MARK.len_utf8()
         } else {
@@ -313,7 +322,8 @@ impl Scanner {
         self.work += length as u64;
     }
 
-    /// RFC 6120 has no condition of its own for text between stanzas; before the header it is no XML.
+    /// Returns the error for text between stanzas, for which RFC 6120 has no specific condition.
+    /// Before the header, text is not well-formed.
     fn text_between_frames(&self) -> StreamError {
         match self.phase {
             Phase::Open => {
@@ -340,7 +350,7 @@ impl Scanner {
                 "comments, processing instructions and DTDs are not allowed",
             )),
             Mark::EndTagBegins | Mark::Malformed => {
-                Err(StreamError::not_well_formed("markup that is none"))
+                Err(StreamError::not_well_formed("invalid markup"))
             }
         }
     }
@@ -363,7 +373,8 @@ impl Scanner {
         Ok(None)
     }
 
-    /// The name is compared at once. A missing end tag would otherwise only be found when the stream ends.
+    /// Checks an end tag's name immediately. Otherwise a missing end tag would be detected only
+    /// when the stream ends.
     fn end_tag(&mut self) -> Result<Option<Frame>, StreamError> {
         let frame = self.inbox.frame();
         let tag = frame.get(self.lexer.tag_at..).unwrap_or_default();
@@ -389,7 +400,7 @@ impl Scanner {
         }
     }
 
-    /// A first-level `<stream:stream>` would go on for ever, so its opening tag is looked at alone.
+    /// Rejects a nested `<stream:stream>` at its opening tag, since the element would never end.
     fn refuse_second_header(&self) -> Result<(), StreamError> {
         let tag = self.inbox.frame();
         if !tag_name(tag, 0).ends_with("stream") {
@@ -444,7 +455,7 @@ impl Scanner {
         self.elements = 0;
     }
 
-    /// What was scanned of an incomplete frame is to be scanned again, as something else.
+    /// Discards the scan state of an incomplete frame, so that its bytes are scanned again.
     fn forget_frame(&mut self) {
         self.inbox.rewind();
         self.next_frame();
@@ -459,7 +470,7 @@ impl Scanner {
     }
 }
 
-/// Passwords and messages pass through here and shall not come into a log.
+/// Omits the buffer, to keep passwords and messages out of logs.
 impl fmt::Debug for Scanner {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Scanner")

@@ -16,9 +16,10 @@ fn is_element(frame: Result<Option<Frame>, StreamError>, name: &str) -> bool {
     matches!(frame, Ok(Some(Frame::Element(element))) if element.name() == name)
 }
 
-/// A whole login in one segment: what is behind `<auth/>` belongs to the new stream (RFC 6120 section 6.4.6).
+/// In a pipelined login, the bytes after `<auth/>` belong to the new stream (RFC 6120
+/// section 6.4.6).
 #[test]
-fn a_new_stream_in_the_same_bytes() {
+fn restart_keeps_pipelined_input() {
     let mut scanner = open();
     let mut bytes = b"<auth/>\n<?xml version='1.0'?>".to_vec();
     bytes.extend_from_slice(HEADER);
@@ -35,9 +36,9 @@ fn a_new_stream_in_the_same_bytes() {
     assert!(matches!(scanner.next(), Ok(None)) && scanner.is_idle());
 }
 
-/// What an incomplete frame was scanned as is forgotten with its stream.
+/// A restart discards the scan state of an incomplete frame.
 #[test]
-fn a_new_stream_cut_in_the_middle() {
+fn restart_rescans_a_partial_header() {
     let mut scanner = open();
     scanner.feed(b"<auth/><stream:str");
     assert!(is_element(scanner.next(), "auth"));
@@ -47,9 +48,9 @@ fn a_new_stream_cut_in_the_middle() {
     assert!(matches!(scanner.next(), Ok(Some(Frame::Header(_)))));
 }
 
-/// RFC 6120 section 5.4.3.3: bytes behind `<starttls/>` are seen, whatever they are, and never read.
+/// RFC 6120 section 5.4.3.3: any bytes after `<starttls/>` are detected, and never parsed.
 #[test]
-fn bytes_behind_starttls() {
+fn bytes_after_starttls_are_returned_unparsed() {
     for behind in [
         &b"<presence/>"[..],
         b"\x16\x03\x01\xff\xfe",
@@ -91,9 +92,9 @@ fn nothing_is_kept_between_stanzas() {
     assert!(!scanner.is_idle());
 }
 
-/// Somebody who sends a stanza and one byte more keeps that byte, not a whole segment's memory.
+/// After a stanza and one more byte, only that byte is buffered, not the whole segment.
 #[test]
-fn little_is_kept_of_a_large_segment() {
+fn buffer_shrinks_after_a_large_segment() {
     let mut scanner = open();
     scanner.feed(format!("<message><body>{}</body></message><", "x".repeat(16_000)).as_bytes());
     while let Ok(Some(_)) = scanner.next() {}
@@ -105,7 +106,7 @@ fn little_is_kept_of_a_large_segment() {
 }
 
 #[test]
-fn nothing_is_kept_behind_the_end() {
+fn input_after_the_end_is_dropped() {
     let mut scanner = open();
     scanner.feed(b"</stream:stream><presence/>");
     assert!(matches!(scanner.next(), Ok(Some(Frame::Close))));
@@ -153,7 +154,7 @@ fn other_content_namespaces() {
     let Ok(Some(Frame::Stanza(stanza))) = scanner.next() else {
         panic!("a stanza")
     };
-    // What inherits the namespace of a server's stream inherits that of a client's.
+    // A child that inherits the namespace of a server stream also inherits that of a client stream.
     assert_eq!(
         stanza.payload.get("body", ns::CLIENT),
         Some(Element::new("body", ns::CLIENT).text("x"))
@@ -161,7 +162,7 @@ fn other_content_namespaces() {
     assert!(is_element(scanner.next(), "result"));
 }
 
-/// A session that sends nothing keeps this much besides the connection.
+/// This is the memory cost of an idle session, besides its connection.
 #[test]
 fn small_when_idle() {
     assert!(size_of::<Scanner>() <= 320, "{}", size_of::<Scanner>());
