@@ -1,4 +1,5 @@
-//! What a stanza costs on its way: scanned and read once, written once for each recipient.
+//! Benchmarks of the cost of a stanza, which is scanned and parsed once and serialized once per
+//! recipient.
 
 use std::hint::black_box;
 
@@ -11,7 +12,7 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 const HEADER: &[u8] = b"<?xml version='1.0'?><stream:stream to='montague.example' version='1.0' \
                         xmlns='jabber:client' xmlns:stream='http://etherx.jabber.org/streams'>";
 
-/// 441 bytes, five children: what a chat client sends.
+/// A typical message from a chat client: 441 bytes, five children.
 const MESSAGE: &str = "<message to='romeo@montague.example/orchard' id='b4d7a2c1-5e6f-4a3b-9c8d-7e6f5a4b3c2d' \
 type='chat' xml:lang='en'><body>Wherefore art thou Romeo? Deny thy father &amp; refuse thy name; oh, Romeo!</body>\
 <active xmlns='http://jabber.org/protocol/chatstates'/><request xmlns='urn:xmpp:receipts'/>\
@@ -46,7 +47,7 @@ fn read(bencher: Bencher) {
     });
 }
 
-/// Sixteen stanzas in one segment, per sixteen.
+/// Sixteen stanzas in one segment. The time is for all sixteen.
 #[divan::bench]
 fn read_sixteen(bencher: Bencher) {
     let mut scanner = open_scanner();
@@ -59,7 +60,7 @@ fn read_sixteen(bencher: Bencher) {
     });
 }
 
-/// What comes first of a stanza that is cut: tried to be read, then scanned and kept.
+/// An incomplete stanza: parsing is attempted, then the bytes are scanned and buffered.
 #[divan::bench]
 fn read_a_part(bencher: Bencher) {
     let mut scanner = open_scanner();
@@ -83,7 +84,7 @@ fn write(bencher: Bencher) {
     });
 }
 
-/// The envelope with another `to`, the payload shared.
+/// Clones the envelope with another `to`, sharing the payload.
 #[divan::bench]
 fn address_anew(bencher: Bencher) {
     let stanza = message();

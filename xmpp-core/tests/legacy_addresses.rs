@@ -1,4 +1,4 @@
-//! `LegacyAddresses` applies to a whole process, so this test has one of its own.
+//! `LegacyAddresses` applies to a whole process, so this test runs in its own binary.
 
 use xmpp_core::jid::LegacyAddresses;
 use xmpp_core::{Jid, Stanza};

@@ -1,10 +1,11 @@
-//! Streams as they come in, and the frames they must give: whole, byte by byte, and cut at every position.
+//! Input streams and their expected frames. Each stream is fed whole, byte by byte, and split at
+//! every position.
 //!
-//! A file in `transcripts/` holds many. `== title` begins one; then come lines of input, and lines that begin
-//! with a tab for the frames that are expected. Input lines are joined without their line ends. In the
-//! input `\n`, `\r`, `\t`, `\\` and `\xNN` stand for those bytes, and `$H` for an ordinary stream header, whose
-//! frame is then expected without being written down. `limits NAME=NUMBER ...` before the input sets limits.
-//! Lines that begin with `#` are comments.
+//! Each file in `transcripts/` holds many transcripts. A transcript starts with `== title`,
+//! followed by input lines and by the expected frames on lines that begin with a tab. Input lines
+//! are joined without their line ends. In the input, `\n`, `\r`, `\t`, `\\` and `\xNN` are escapes,
+//! and `$H` is an ordinary stream header, whose frame is expected implicitly.
+//! `limits NAME=NUMBER ...` before the input sets limits. Lines that begin with `#` are comments.
 
 use xmpp_core::xml::escape;
 use xmpp_core::{Frame, Limits, Scanner, Stanza, StreamHeader};
@@ -124,7 +125,7 @@ fn unescape(line: &str) -> Vec<u8> {
     bytes
 }
 
-/// Feeds the pieces and describes what comes out. What is left at the end is described too.
+/// Feeds the pieces, and describes the resulting frames and any leftover input.
 fn pull(transcript: &Transcript, pieces: &[&[u8]]) -> Vec<String> {
     let mut scanner = Scanner::new(transcript.limits);
     let mut described = Vec::new();
@@ -141,7 +142,7 @@ fn pull(transcript: &Transcript, pieces: &[&[u8]]) -> Vec<String> {
                         " before the header"
                     };
                     described.push(format!("error {}{place}", error.condition));
-                    assert_eq!(scanner.next().err(), Some(error), "an error stays");
+                    assert_eq!(scanner.next().err(), Some(error), "the error is repeated");
                     assert!(scanner.is_idle(), "an error keeps no memory");
                     return described;
                 }
@@ -153,7 +154,7 @@ fn pull(transcript: &Transcript, pieces: &[&[u8]]) -> Vec<String> {
     assert_eq!(
         idle,
         rest.is_empty(),
-        "memory is given back when nothing is kept"
+        "memory is freed when no input is buffered"
     );
     if !rest.is_empty() {
         described.push(format!("kept {}", rest.len()));
@@ -188,7 +189,7 @@ fn attributes(header: &StreamHeader) -> String {
         .collect()
 }
 
-/// Canonical bytes read again are the same canonical bytes, whatever they are written in.
+/// Serializes a stanza, and checks that its canonical bytes round-trip with and without `xmlns`.
 fn written(stanza: &Stanza) -> String {
     let xml = xml(stanza);
     let again = Stanza::read(xml.as_bytes()).expect("what was written is read");

@@ -118,7 +118,7 @@ fn parts_that_precis_rejects_are_kept_and_can_be_read_again() {
             Some(from)
         );
     }
-    // Each part by itself: the valid ones are normalised.
+    // Parts are handled independently: the valid ones are normalised.
     assert_eq!(
         jid("Anna♥@EXAMPLE.net/e\u{301}").as_str(),
         "Anna♥@example.net/\u{e9}"
@@ -177,7 +177,7 @@ fn kept_parts_are_compared_in_folded_form() {
         ("anna♥@a", "anna♥@b", false),
         ("anna♥@a", "anna@a", false),
         ("anna♥@a", "anna♥@a/phone", false),
-        // Valid names stay apart (RFC 7622 section 3.5).
+        // Valid names remain distinct (RFC 7622 section 3.5).
         ("fußball@a", "fussball@a", false),
         ("room@a/É", "room@a/é", false),
     ] {

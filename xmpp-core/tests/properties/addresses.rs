@@ -1,10 +1,10 @@
-//! An address is prepared once: reading what was written changes nothing, and equal addresses are equal bytes.
+//! JID normalisation is idempotent, and equal JIDs have equal bytes.
 
 use proptest::prelude::*;
 use xmpp_core::jid::{PART_MAX_BYTES, prepare_domain, prepare_local};
 use xmpp_core::{BareJid, Jid};
 
-/// Characters that addresses treat differently from each other.
+/// Representative characters that JID preparation treats differently.
 const CHARACTERS: &[char] = &[
     'a',
     'b',
@@ -90,7 +90,7 @@ proptest! {
     #![proptest_config(crate::cases(5000))]
 
     #[test]
-    fn what_is_prepared_stays(text in text(0..12)) {
+    fn normalisation_is_idempotent(text in text(0..12)) {
         if let Ok(jid) = Jid::parse(&text) {
             check(&jid)?;
             match Jid::new(jid.local(), jid.domain(), jid.resource()) {
@@ -101,7 +101,7 @@ proptest! {
     }
 
     #[test]
-    fn parts_go_together(local in text(0..5), domain in text(1..6), resource in text(0..5)) {
+    fn building_from_parts_matches_parsing(local in text(0..5), domain in text(1..6), resource in text(0..5)) {
         let jid = Jid::new(Some(&local), &domain, Some(&resource));
         let written = Jid::parse(&format!("{local}@{domain}/{resource}"));
         if let Ok(jid) = &jid {
@@ -113,7 +113,7 @@ proptest! {
             prop_assert_eq!(&bare.with_resource(&resource).expect("the resource is valid"), jid);
             prop_assert!(jid.to_bare() == bare && *jid != bare);
         }
-        // Separators inside a part make a difference; without any, both ways are the same.
+        // `new` and `parse` agree unless a part contains a separator.
         let separators = |part: &str| part.contains(['@', '/']);
         // Only `parse` keeps parts that PRECIS rejects, and those are never ASCII.
         let is_foreign = jid.is_err() && !(local.is_ascii() && resource.is_ascii());
@@ -122,7 +122,7 @@ proptest! {
         }
     }
 
-    /// The fast path and the long way do the same.
+    /// The fast path and the slow path agree.
     #[test]
     fn case_makes_no_difference(local in "[a-z0-9._=+-]{1,10}", domain in "[a-z][a-z0-9]{0,8}", resource in "[ -~]{1,10}") {
         let small = Jid::parse(&format!("{local}@{domain}.example/{resource}"));
@@ -142,7 +142,7 @@ fn check(jid: &Jid) -> Result<(), TestCaseError> {
             .flatten()
             .all(|part| !part.is_empty() && part.len() <= PART_MAX_BYTES)
     );
-    // What is written into XML without escaping must not need it (see `Stanza::write`).
+    // The bare JID is serialized without escaping, so it must not need any (see `Stanza::write`).
     let bare = jid.bare();
     let needs_escaping = ['<', '&', '\'', '"', '>', '/', '\u{fffe}', '\u{ffff}'];
     let is_plain =

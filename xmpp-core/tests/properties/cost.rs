@@ -1,4 +1,4 @@
-//! Work stays in proportion to the bytes that came, and memory within the limits, whatever the bytes are.
+//! For any input, work is linear in the input size and memory stays within the limits.
 
 use proptest::prelude::*;
 use xmpp_core::{Limits, Scanner};
@@ -8,8 +8,8 @@ use crate::tape::{self, Tape};
 const HEADER: &str =
     "<stream:stream xmlns='jabber:client' xmlns:stream='http://etherx.jabber.org/streams'>";
 
-/// Bytes looked at and names compared, for each byte that came: an element is looked at once when it seems
-/// whole, once when it is scanned, once when it is read; names are compared with those in scope.
+/// Maximum bytes examined plus names compared, per input byte. An element is examined up to three
+/// times: on the fast path, when scanned and when parsed. Names are compared with those in scope.
 const WORK_PER_BYTE: u64 = 20;
 
 /// Feeds in pieces and returns the work, having checked the memory after each piece.
@@ -18,7 +18,7 @@ fn work(limits: Limits, bytes: &[u8], piece: usize) -> u64 {
     scanner.feed(HEADER.as_bytes());
     scanner.next().expect("a valid header");
     let before = scanner.work();
-    // A vector doubles, and canonical bytes may be as long again.
+    // A vector's capacity doubles, and the canonical copy may be as large as the input.
     let allowed = 2 * (limits.stanza_bytes + piece) * 2 + 1024;
     for piece in bytes.chunks(piece) {
         scanner.feed(piece);
@@ -46,7 +46,7 @@ fn assert_linear(name: &str, bytes: &[u8]) {
 }
 
 #[test]
-fn a_huge_stanza() {
+fn huge_stanzas_take_linear_work() {
     let body = "0123456789".repeat(26_000);
     assert_linear(
         "text",
@@ -97,7 +97,7 @@ fn a_huge_stanza() {
 }
 
 #[test]
-fn many_small_things() {
+fn many_small_items_take_linear_work() {
     assert_linear(
         "elements",
         format!("<message>{}</message>", "<a/>".repeat(9_999)).as_bytes(),
@@ -168,7 +168,7 @@ fn namespaces() {
 
 proptest! {
     #[test]
-    fn anything(tape in proptest::collection::vec(any::<u8>(), 0..2000), piece in 1usize..100) {
+    fn random_input_takes_linear_work(tape in proptest::collection::vec(any::<u8>(), 0..2000), piece in 1usize..100) {
         let bytes = tape::soup(&mut Tape(&tape));
         let limits = Limits { stanza_bytes: 1000, ..Limits::default() };
         let work = work(limits, &bytes, piece);

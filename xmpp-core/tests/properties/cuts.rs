@@ -1,4 +1,4 @@
-//! A stream gives the same frames and the same error however its bytes are cut.
+//! A stream yields the same frames and the same error however its bytes are split.
 
 use proptest::prelude::*;
 use xmpp_core::{Frame, Limits, Scanner};
@@ -12,7 +12,7 @@ proptest! {
     #![proptest_config(crate::cases(3000))]
 
     #[test]
-    fn any_cut_gives_the_same(
+    fn frames_do_not_depend_on_how_input_is_split(
         tape in proptest::collection::vec(any::<u8>(), 0..60),
         cuts in proptest::collection::vec(1usize..20, 1..20),
         kind in 0..4,
@@ -74,7 +74,7 @@ fn describe(frame: &Frame, limits: Limits) -> String {
     if let Frame::Stanza(stanza) = frame {
         assert!(
             stanza.payload.len_bytes() <= limits.stanza_bytes,
-            "canonical bytes keep the limit"
+            "canonical bytes stay within the limit"
         );
     }
     format!("{frame:?}")

@@ -1,6 +1,7 @@
-//! Properties that hold for any bytes: what is accepted, what it means, what it costs.
+//! Property tests of parsing: which input is accepted, how it is interpreted, and what it costs.
 //!
-//! Inputs are made from a tape of random bytes (`tape`), so that the fuzz targets can make the same ones.
+//! Inputs are generated from a tape of random bytes (`tape`), so that the fuzz targets can share
+//! the generators.
 
 mod addresses;
 mod cost;
@@ -9,7 +10,7 @@ mod oracle;
 mod rxml;
 mod tape;
 
-/// So many cases, or as many as `PROPTEST_CASES` wants.
+/// Returns a configuration for `count` cases, unless `PROPTEST_CASES` overrides it.
 fn cases(count: u32) -> proptest::test_runner::Config {
     let config = proptest::test_runner::Config::default();
     match std::env::var_os("PROPTEST_CASES") {

@@ -1,18 +1,23 @@
-//! rxml, a strict parser of restricted XML that was made for XMPP, agrees on what is well-formed and on what
-//! it means.
+//! Differential tests against rxml, a strict parser of restricted XML written for XMPP. Both
+//! parsers must accept the same documents and produce the same trees.
 //!
-//! Differences that are meant:
-//! * We refuse elements with the prefix `xml`: nothing has any, and in canonical form they would need it.
-//! * We take the names that both editions of XML 1.0 allow which are in use, rxml those of the newer alone.
-//! * We bound attributes, declarations, elements and depth; the inputs here stay below the bounds.
+//! Intended differences:
+//! * This crate rejects elements with the prefix `xml`: none exist, and the canonical form would
+//!   need the prefix.
+//! * This crate accepts names that the fourth and fifth editions of XML 1.0 both allow; rxml
+//!   follows only the fifth.
+//! * This crate limits attributes, declarations, elements and depth; the inputs here stay below the
+//!   limits.
 //!
 //! Differences where rxml 0.14 is wrong:
-//! * It takes white space, or nothing, in CDATA or by reference around the element (XML 1.0 section 2.8: before and
-//!   behind its element a document has comments, processing instructions and plain white space).
-//! * It takes no character reference of more than eight characters, zeros in front included.
-//! * It takes a default namespace that one tag declares twice (XML 1.0 section 3.1: unique attributes).
-//! * It loses carriage returns that no line feed follows, and behind a bracket in CDATA keeps those that one
-//!   follows (XML 1.0 section 2.11), so the inputs here have none; the transcripts have.
+//! * It accepts white space, or nothing, in CDATA or as a reference around the root element (XML
+//!   1.0 section 2.8 allows only comments, processing instructions and literal white space there).
+//! * It rejects character references of more than eight characters, including leading zeros.
+//! * It accepts a tag that declares the default namespace twice (XML 1.0 section 3.1: unique
+//!   attributes).
+//! * It drops a carriage return without a line feed, and keeps one with a line feed after a bracket
+//!   in CDATA (XML 1.0 section 2.11). The inputs here therefore have none; the transcripts cover
+//!   them.
 
 use proptest::prelude::*;
 use xmpp_core::{Element, Frame, Limits, Scanner, Stanza};
@@ -42,7 +47,7 @@ proptest! {
         }
     }
 
-    /// What travels on means what came in, wherever it goes.
+    /// The canonical form is equivalent to the input, in any stream.
     #[test]
     fn canonical_bytes_mean_the_same(tape in proptest::collection::vec(any::<u8>(), 0..300)) {
         let content = with_line_feeds(&tape::content(&mut Tape(&tape)));

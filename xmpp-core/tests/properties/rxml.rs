@@ -1,5 +1,5 @@
-//! rxml, a strict parser of restricted XML, says what a document means: for the property tests and for the fuzz
-//! targets, each of which uses a part of it.
+//! A reference parser based on rxml, a strict parser of restricted XML. The property tests and the
+//! fuzz targets each use a part of this module.
 #![allow(dead_code)]
 
 use ::rxml::{Event, Parse, Parser};
@@ -85,8 +85,8 @@ fn push_text(tree: &mut Tree, more: &str) {
     }
 }
 
-/// We take fewer of them than rxml, prefixes included: see xmpp-core/src/xml/names.rs. Inside a tag and outside
-/// its quotes there are names and nothing else.
+/// Returns whether a name or prefix has non-ASCII characters, of which this crate accepts fewer
+/// than rxml: see xmpp-core/src/xml/names.rs. Inside a tag, all unquoted text consists of names.
 pub fn has_names_beyond_ascii(document: &str) -> bool {
     let mut tags = document
         .split('<')
@@ -107,7 +107,7 @@ pub fn has_names_beyond_ascii(document: &str) -> bool {
     })
 }
 
-/// rxml 0.14 takes no character reference of more than eight characters, zeros in front included.
+/// rxml 0.14 rejects character references of more than eight characters, including leading zeros.
 pub fn has_long_reference(document: &str) -> bool {
     let references = document.split("&#").skip(1);
     references
@@ -115,7 +115,7 @@ pub fn has_long_reference(document: &str) -> bool {
         .any(|digits| digits.len() > 6)
 }
 
-/// rxml 0.14 takes a default namespace that one tag declares twice.
+/// rxml 0.14 accepts a tag that declares the default namespace twice.
 pub fn declares_twice(document: &str) -> bool {
     let declares = |rest: &str| rest.trim_start().starts_with('=');
     document.split('<').any(|tag| {

@@ -1,6 +1,7 @@
-//! XML made from a tape of bytes: documents that are mostly well-formed, and soup that mostly is not.
+//! XML generated from a tape of bytes: mostly well-formed documents, and mostly malformed tag soup.
 
-/// Choices, read from the front; zeros when it ends, which make everything come to an end.
+/// A sequence of random choices. Once exhausted it yields zeros, which make every generator
+/// terminate.
 pub struct Tape<'a>(pub &'a [u8]);
 
 impl Tape<'_> {
@@ -17,21 +18,21 @@ impl Tape<'_> {
     }
 }
 
-/// One element, with all that XML can do and a stray mistake now and then.
+/// Generates one element, using any feature of XML and an occasional error.
 pub fn element(tape: &mut Tape) -> String {
     let mut out = String::new();
     write_element(tape, &mut out, 0);
     out
 }
 
-/// What an element may contain: text, references, CDATA, elements.
+/// Generates element content: text, references, CDATA and elements.
 pub fn content(tape: &mut Tape) -> String {
     let mut out = String::new();
     write_content(tape, &mut out, 0);
     out
 }
 
-/// Pieces of markup in any order.
+/// Generates markup fragments in random order.
 pub fn soup(tape: &mut Tape) -> Vec<u8> {
     let mut out = Vec::new();
     while !tape.0.is_empty() {
@@ -76,7 +77,7 @@ const TEXTS: &[&str] = &[
     "\u{feff}",
     "\u{fffd}",
 ];
-/// What may stand in text and values but seldom should.
+/// Invalid fragments, inserted occasionally into text and values.
 const MISTAKES: &[&str] = &[
     "]]>", "<", "&", "&foo;", "&#0;", "\u{1}", "\u{ffff}", "&#xD800;", "&#;", "<!---->", "<?p?>",
 ];

@@ -1,4 +1,4 @@
-//! Drives a negotiation as a server does, with everything answered on the spot.
+//! A test driver that runs a negotiation like a server, answering every action synchronously.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -12,7 +12,7 @@ use xmpp_core::stream::{
 };
 use xmpp_core::{Condition, Element, Limits, Scanner, StanzaError};
 
-/// Few, so that a test is quick.
+/// A low PBKDF2 iteration count, to keep the tests fast.
 pub const ITERATIONS: u32 = 16;
 pub const EXPORTER: [u8; 32] = [9; 32];
 pub const END_POINT: [u8; 32] = [5; 32];
@@ -49,11 +49,11 @@ pub fn tls_1_3() -> TlsInfo {
     }
 }
 
-/// What the server is, and how it answers.
+/// The configuration and scripted behaviour of the test server.
 #[derive(Debug, Clone)]
 pub struct Setup {
     pub start_tls: StartTls,
-    /// TLS from the first byte.
+    /// Set for direct TLS.
     pub tls: Option<TlsInfo>,
     pub mechanisms: Vec<Mechanism>,
     pub plain_without_tls: bool,
@@ -61,19 +61,19 @@ pub struct Setup {
     pub resumption: bool,
     pub rfc3920_error_name: bool,
     pub credentials: Credentials,
-    /// What the store says instead of the truth.
+    /// Makes every secret lookup fail as unavailable.
     pub unavailable: bool,
     /// Accounts that may not log in.
     pub disabled: Vec<&'static str>,
-    /// How binding is refused.
+    /// The error with which binds are rejected, if any.
     pub bind_error: Option<StanzaError>,
-    /// How resumption ends: `None` with success.
+    /// The failure of resumption; `None` for success.
     pub resume_error: Option<(Condition, Option<u32>)>,
     pub limits: Announced,
 }
 
 impl Setup {
-    /// Mechanisms are offered at once: the channel is protected by something that we know nothing of.
+    /// A setup that offers PLAIN without TLS, as if the channel were protected externally.
     pub fn open() -> Setup {
         Setup {
             start_tls: StartTls::Off,
@@ -92,7 +92,7 @@ impl Setup {
         }
     }
 
-    /// As a server is configured if nobody configures it.
+    /// The server's default configuration.
     pub fn usual() -> Setup {
         Setup {
             start_tls: StartTls::Required,
@@ -142,17 +142,17 @@ pub struct Server {
     negotiation: Negotiation,
     scanner: Scanner,
     chance: u64,
-    /// Written and not yet looked at.
+    /// Output that the test has not read yet.
     out: Vec<u8>,
-    /// Ids of streams, taken out of what was written.
+    /// The stream IDs extracted from the output.
     pub ids: Vec<String>,
-    /// What was counted and asked, in order.
+    /// A log of the negotiation's requests and login events, in order.
     pub facts: Vec<String>,
     pub established: Option<Established>,
     pub closed: bool,
 }
 
-/// Not chance, but never twice the same.
+/// A deterministic pseudo-random source.
 fn chance(state: &mut u64) -> impl FnMut(&mut [u8]) + '_ {
     move |bytes| {
         for byte in bytes {
@@ -199,7 +199,7 @@ impl Server {
         self.run();
     }
 
-    /// What the server has written since the last time, with `#` for a stream's id.
+    /// Returns the output since the last call, with `#` in place of each stream ID.
     pub fn said(&mut self) -> String {
         let mut rest = String::from_utf8(std::mem::take(&mut self.out)).expect("text");
         let mut said = String::new();
@@ -212,7 +212,7 @@ impl Server {
             );
             assert!(
                 !self.ids.contains(&rest[from..to].to_owned()),
-                "an id comes twice"
+                "duplicate stream ID"
             );
             self.ids.push(rest[from..to].to_owned());
             said.push_str(&rest[..from]);
@@ -222,7 +222,7 @@ impl Server {
         said + &rest
     }
 
-    /// Bytes that nobody has looked at.
+    /// Takes the unprocessed input.
     pub fn rest(&mut self) -> String {
         String::from_utf8(self.scanner.take_rest()).expect("text")
     }
@@ -230,7 +230,7 @@ impl Server {
     fn run(&mut self) {
         loop {
             while let Some(action) = self.negotiation.poll_action() {
-                assert!(!self.closed, "nothing comes behind the end: {action:?}");
+                assert!(!self.closed, "action after close: {action:?}");
                 self.act(action);
             }
             if self.closed || !self.negotiation.wants_frame() {
@@ -299,7 +299,7 @@ impl Server {
             Action::Bind { jid, by_server } => match &self.setup.bind_error {
                 Some(error) => self.negotiation.bind_refused(error),
                 None => {
-                    // Nobody else's has the length of chance.
+                    // Only a generated resource has this length.
                     assert_eq!(
                         by_server,
                         jid.resource().is_some_and(|resource| resource.len() == 16),
@@ -324,7 +324,7 @@ impl Server {
         }
     }
 
-    /// Everybody whose name begins with "r" or "j" has an account here, with the password "pencil".
+    /// Every name that begins with "r" or "j" is an account with the password "pencil".
     fn look_up(&mut self, account: &str, mechanism: Mechanism) -> Lookup {
         if self.setup.unavailable {
             return Lookup::Unavailable;
@@ -357,7 +357,7 @@ pub enum Line<'a> {
 
 pub use Line::{C, S};
 
-/// Plays a transcript, and once more byte by byte. Gives the server of the first time.
+/// Plays a transcript, then again byte by byte. Returns the server of the first run.
 pub fn play(setup: &Setup, lines: &[Line]) -> Server {
     let once = |by_byte: bool| {
         let mut server = Server::new(setup);
@@ -368,7 +368,7 @@ pub fn play(setup: &Setup, lines: &[Line]) -> Server {
                 S(text) => assert_eq!(server.said(), **text, "byte by byte: {by_byte}"),
             }
         }
-        assert_eq!(server.said(), "", "the transcript says all");
+        assert_eq!(server.said(), "", "output not covered by the transcript");
         server
     };
     let (server, slow) = (once(false), once(true));

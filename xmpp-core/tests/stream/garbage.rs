@@ -1,11 +1,11 @@
-//! Whatever comes, in whatever order and however cut: no panic, no way in without the password, and an
-//! end behind which nothing is said.
+//! For any input, in any order and however it is split: no panic, no login without the password,
+//! and no output after the stream is closed.
 
 use proptest::prelude::*;
 
 use crate::driver::*;
 
-/// Pieces of streams, right ones and wrong ones, so that every state is reached.
+/// Generates valid and invalid stream fragments, so that every state is reached.
 fn pieces() -> impl Strategy<Value = Vec<&'static str>> {
     let piece = prop::sample::select(vec![
         CLIENT_HEADER,
@@ -34,7 +34,7 @@ fn pieces() -> impl Strategy<Value = Vec<&'static str>> {
     prop::collection::vec(piece, 0..12)
 }
 
-/// SCRAM that is quick enough to be tried often.
+/// Generates setups that are fast enough for many SCRAM attempts.
 fn setups() -> impl Strategy<Value = Setup> {
     (any::<bool>(), any::<bool>(), any::<bool>()).prop_map(|(required, registration, tls)| {
         let setup = if required {
@@ -53,7 +53,7 @@ fn setups() -> impl Strategy<Value = Setup> {
 
 proptest! {
     #[test]
-    fn nobody_comes_in_by_accident(setup in setups(), pieces in pieces(), cut in 1..40usize) {
+    fn random_input_never_authenticates(setup in setups(), pieces in pieces(), cut in 1..40usize) {
         let mut server = Server::new(&setup);
         for bytes in pieces.concat().as_bytes().chunks(cut) {
             server.feed(bytes);
@@ -68,7 +68,7 @@ proptest! {
     }
 
     #[test]
-    fn behind_a_login_nothing_panics(pieces in pieces(), cut in 1..40usize) {
+    fn random_input_after_login_never_panics(pieces in pieces(), cut in 1..40usize) {
         let mut server = Server::new(&Setup { unavailable: false, ..Setup::open() });
         server.feed(format!("{CLIENT_HEADER}{ROMEO}{CLIENT_HEADER}").as_bytes());
         prop_assert!(!server.closed);

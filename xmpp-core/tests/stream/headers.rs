@@ -1,4 +1,4 @@
-//! How streams begin and end: headers, errors in place of them, TLS.
+//! Opening and closing streams: headers, errors instead of headers, and TLS.
 
 use xmpp_core::StreamCondition;
 use xmpp_core::stream::{Announced, StartTls};
@@ -10,13 +10,13 @@ const TLS_ONLY: &str = "<stream:features><starttls xmlns='urn:ietf:params:xml:ns
 const STARTTLS: &str = "<starttls xmlns='urn:ietf:params:xml:ns:xmpp-tls'/>";
 const PROCEED: &str = "<proceed xmlns='urn:ietf:params:xml:ns:xmpp-tls'/>";
 
-/// What a health check compares, byte for byte, but for the id.
+/// The response that health checks compare byte for byte, except for the ID.
 const NO_STREAM: &str = "<?xml version='1.0'?><stream:stream xmlns='jabber:client' \
     xmlns:stream='http://etherx.jabber.org/streams' id='#' from='localhost' version='1.0'><stream:error>\
     <xml-not-well-formed xmlns='urn:ietf:params:xml:ns:xmpp-streams'/></stream:error></stream:stream>";
 
 #[test]
-fn what_cannot_begin_a_stream_is_told_so_at_once() {
+fn non_xml_input_is_rejected_immediately() {
     for bytes in ["\x04", "GET / HTTP/1.1\r\n", "\x16\x03\x01", "hello"] {
         let mut server = Server::new(&Setup::usual());
         server.feed(bytes.as_bytes());
@@ -32,7 +32,7 @@ fn what_cannot_begin_a_stream_is_told_so_at_once() {
         &modern,
         &[C("\x04"), S(&NO_STREAM.replace("xml-not", "not"))],
     );
-    // TLS from the first byte changes nothing.
+    // Direct TLS gives the same result.
     play(
         &Setup {
             tls: Some(tls_1_3()),
@@ -43,7 +43,7 @@ fn what_cannot_begin_a_stream_is_told_so_at_once() {
 }
 
 #[test]
-fn behind_a_header_the_error_has_its_present_name() {
+fn error_after_a_header_uses_the_rfc_6120_name() {
     let mut server = Server::new(&Setup::usual());
     server.feed(CLIENT_HEADER.as_bytes());
     server.said();
@@ -69,7 +69,7 @@ fn behind_a_header_the_error_has_its_present_name() {
 }
 
 #[test]
-fn a_probe_without_a_word_is_closed_without_one() {
+fn silent_probe_is_closed_without_output() {
     let mut server = Server::new(&Setup::usual());
     server.with(|negotiation| negotiation.handle_eof());
     assert_eq!(
@@ -151,7 +151,7 @@ fn the_response_header_answers_the_clients() {
     );
     answers("from='@' version='1.0'", "localhost", "", "en");
     answers("version='1.0' xml:lang='en-GB'", "localhost", "", "en-GB");
-    // No text of ours is in German (RFC 6120 section 4.7.4).
+    // The server has no German texts (RFC 6120 section 4.7.4).
     answers("version='1.0' xml:lang='de'", "localhost", "", "en");
 }
 
@@ -202,7 +202,7 @@ fn a_restricted_feature_is_an_error_in_place_of_a_header() {
 }
 
 #[test]
-fn nothing_but_tls_is_shown_where_it_is_required() {
+fn only_starttls_is_offered_when_tls_is_required() {
     let tls_only = format!("{HEADER}{TLS_ONLY}");
     let mechanisms = format!(
         "{HEADER}<stream:features><mechanisms xmlns='urn:ietf:params:xml:ns:xmpp-sasl'>\
@@ -247,7 +247,7 @@ fn nothing_but_tls_is_shown_where_it_is_required() {
 }
 
 #[test]
-fn optional_tls_stands_beside_the_mechanisms() {
+fn optional_starttls_is_offered_with_the_mechanisms() {
     let setup = Setup {
         start_tls: StartTls::Optional,
         ..Setup::usual()
@@ -291,7 +291,7 @@ fn tls_on_tls_ends_the_stream() {
 }
 
 #[test]
-fn nothing_is_carried_from_the_clear_into_tls() {
+fn plaintext_injected_after_starttls_is_rejected() {
     let injected = format!("{STARTTLS}{CLIENT_HEADER}{ROMEO}");
     let mut server = Server::new(&Setup::usual());
     server.feed(CLIENT_HEADER.as_bytes());
@@ -309,7 +309,7 @@ fn nothing_is_carried_from_the_clear_into_tls() {
     server.feed(CLIENT_HEADER.as_bytes());
     server.said();
     server.feed(format!("{STARTTLS} \n").as_bytes());
-    assert_eq!(server.said(), PROCEED, "white space says nothing");
+    assert_eq!(server.said(), PROCEED, "white space is ignored");
 }
 
 #[test]
@@ -344,6 +344,6 @@ fn the_server_ends_streams_in_every_state() {
         );
         assert!(server.closed);
         server.with(|negotiation| negotiation.handle_error(StreamCondition::Reset.into()));
-        assert_eq!(server.said(), "", "the first end counts");
+        assert_eq!(server.said(), "", "a stream is closed only once");
     }
 }

@@ -1,4 +1,4 @@
-//! SASL on the stream: what is offered, what fails and how, who comes in.
+//! SASL on the stream: offered mechanisms, failures and successful logins.
 
 use xmpp_core::sasl::{Credentials, Mechanism, ScramHash, TlsInfo};
 
@@ -23,7 +23,7 @@ fn response(data: &str) -> String {
     format!("<response xmlns='urn:ietf:params:xml:ns:xmpp-sasl'>{data}</response>")
 }
 
-/// Behind the features of a stream that offers PLAIN.
+/// Plays `lines` after the features of a stream that offers PLAIN.
 fn offered(setup: &Setup, lines: &[Line]) -> Server {
     let features = format!("{HEADER}{MECHANISMS}");
     let mut all = vec![C(CLIENT_HEADER), S(&features)];
@@ -35,7 +35,7 @@ fn offered(setup: &Setup, lines: &[Line]) -> Server {
 }
 
 #[test]
-fn a_login_from_the_first_byte_to_the_last() {
+fn plain_login_and_bind_succeed() {
     let server = with_romeo(
         &Setup::open(),
         &[
@@ -90,13 +90,13 @@ fn a_whole_login_in_one_segment() {
     assert_eq!(
         server.rest(),
         "<presence/><r xmlns='urn:xmpp:sm:3'/>",
-        "the session's to read"
+        "left for the session to read"
     );
     assert_eq!(jid.resource().map(str::len), Some(16));
 }
 
 #[test]
-fn mistakes_have_their_names() {
+fn each_failure_has_its_condition() {
     let fails = |element: &str, condition: &str, fact: &str| {
         let server = offered(&Setup::open(), &[C(element), S(&failure(condition))]);
         assert_eq!(
@@ -184,7 +184,7 @@ fn mistakes_have_their_names() {
 }
 
 #[test]
-fn one_may_say_who_one_is() {
+fn own_authzid_is_accepted() {
     let server = offered(
         &Setup::open(),
         &[C(&plain("Romeo@LOCALHOST\0ROMEO\0pencil")), S(SUCCESS)],
@@ -256,7 +256,7 @@ fn five_logins_may_fail() {
 }
 
 #[test]
-fn aborting_again_and_again_ends_too() {
+fn repeated_aborts_close_the_stream() {
     let mut server = Server::new(&Setup::open());
     server.feed(CLIENT_HEADER.as_bytes());
     for _ in 0..5 {
@@ -269,7 +269,7 @@ fn aborting_again_and_again_ends_too() {
 
 /// RFC 5802 section 9: the same answers, and the same work, as for a wrong password.
 #[test]
-fn an_unknown_account_works_as_hard_as_a_known_one() {
+fn unknown_account_costs_as_much_as_a_wrong_password() {
     let known = offered(
         &Setup::open(),
         &[C(&plain("\0romeo\0wrong")), S(&failure("not-authorized"))],
@@ -283,7 +283,7 @@ fn an_unknown_account_works_as_hard_as_a_known_one() {
 }
 
 #[test]
-fn that_an_account_is_disabled_is_told_to_its_owner_alone() {
+fn account_disabled_is_revealed_only_with_the_correct_password() {
     let setup = Setup {
         disabled: vec!["romeo@localhost"],
         ..Setup::open()
@@ -304,7 +304,7 @@ fn that_an_account_is_disabled_is_told_to_its_owner_alone() {
 }
 
 #[test]
-fn a_store_that_is_away_is_nobodys_fault() {
+fn store_outage_does_not_count_as_a_failed_login() {
     let setup = Setup {
         unavailable: true,
         ..Setup::open()
@@ -359,7 +359,7 @@ fn a_domain_that_only_verifies_offers_plain() {
 }
 
 #[test]
-fn tls_1_2_binds_nothing() {
+fn tls_1_2_offers_no_channel_binding() {
     let tls = TlsInfo {
         version_1_3: false,
         ..tls_1_3()
@@ -378,9 +378,10 @@ fn tls_1_2_binds_nothing() {
     );
 }
 
-/// RFC 6120 section 6.4.6: over TLS, who one says one is in the header is who one must be.
+/// RFC 6120 section 6.4.6: over TLS, the client must authenticate as the account in its header's
+/// `from`.
 #[test]
-fn the_header_names_the_one_who_logs_in() {
+fn login_must_match_the_header_from() {
     let header = CLIENT_HEADER.replace(" to=", " from='juliet@localhost' to=");
     let features =
         format!("{HEADER}{MECHANISMS}").replace(" version", " to='juliet@localhost' version");
@@ -403,7 +404,7 @@ fn the_header_names_the_one_who_logs_in() {
 }
 
 #[test]
-fn before_a_login_hardly_anything_is_answered() {
+fn unexpected_input_before_login_is_rejected() {
     let ends = |text: &str, condition: &str| {
         let server = offered(&Setup::open(), &[C(text), S(&stream_error(condition))]);
         assert!(server.closed);
@@ -457,7 +458,7 @@ fn before_a_login_hardly_anything_is_answered() {
 }
 
 #[test]
-fn registration_is_passed_on_where_it_is_on() {
+fn registration_is_forwarded_only_if_enabled() {
     let request = "<iq type='get' id='r1' to='localhost'><query xmlns='jabber:iq:register'/></iq>";
     offered(
         &Setup::open(),
@@ -494,7 +495,7 @@ fn registration_is_passed_on_where_it_is_on() {
 }
 
 #[test]
-fn asides_are_bounded() {
+fn unexpected_requests_are_limited() {
     let mut server = Server::new(&Setup::open());
     server.feed(CLIENT_HEADER.as_bytes());
     for _ in 0..40 {
@@ -506,7 +507,7 @@ fn asides_are_bounded() {
 
 /// Tools that provision accounts never log in.
 #[test]
-fn registrations_have_a_bound_of_their_own() {
+fn registrations_have_a_separate_limit() {
     let setup = Setup {
         registration: true,
         ..Setup::open()

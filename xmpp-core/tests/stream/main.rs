@@ -1,5 +1,5 @@
-//! Transcripts of clients' streams against `xmpp_core::stream`. Each is played as written and again byte
-//! by byte, which must give the same.
+//! Transcripts of client streams against `xmpp_core::stream`. Each is played as written and again
+//! byte by byte, with the same expected result.
 
 mod driver;
 mod garbage;

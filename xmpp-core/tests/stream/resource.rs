@@ -1,4 +1,4 @@
-//! The authenticated stream: its header, binding, resumption, and what comes too early.
+//! The authenticated stream: its header, binding, resumption, and premature requests.
 
 use xmpp_core::{Condition, StanzaError};
 
@@ -18,7 +18,7 @@ fn refusal(id: &str, type_: &str, condition: &str) -> String {
 }
 
 #[test]
-fn the_server_makes_up_what_the_client_leaves_open() {
+fn server_generates_a_missing_resource() {
     for nothing in [
         "",
         "<resource/>",
@@ -35,7 +35,7 @@ fn the_server_makes_up_what_the_client_leaves_open() {
 }
 
 #[test]
-fn of_a_resource_that_is_none_the_server_makes_one() {
+fn invalid_resource_is_sanitized() {
     let (long, longest) = ("x".repeat(1100), "x".repeat(1023));
     let all = [
         ("a&#x9;b", "ab"),
@@ -86,7 +86,7 @@ fn ten_binds_may_be_refused() {
 }
 
 #[test]
-fn the_header_behind_a_login_is_the_accounts() {
+fn header_after_login_must_match_the_account() {
     let second = |header: &str, said: &str| {
         let mut server = Server::new(&Setup::open());
         server.feed(CLIENT_HEADER.as_bytes());
@@ -115,7 +115,7 @@ fn the_header_behind_a_login_is_the_accounts() {
         &with(" from='juliet@localhost'"),
         &format!("{to_juliet}{}", stream_error("invalid-from")),
     );
-    // Nobody's: a hint that says nothing.
+    // A `from` that names no account is ignored.
     second(&with(" from='@'"), &features);
     let to_domain = to_romeo.replace("romeo@", "");
     second(
@@ -136,7 +136,7 @@ fn the_header_behind_a_login_is_the_accounts() {
 }
 
 #[test]
-fn before_binding_only_the_server_and_the_account_can_be_spoken_to() {
+fn before_binding_only_the_server_and_own_account_are_addressable() {
     let unexpected = |id: &str, from: &str, kind: &str| {
         format!(
             "<{kind}{from} id='{id}' type='error'><error type='wait'>\
@@ -175,7 +175,7 @@ fn before_binding_only_the_server_and_the_account_can_be_spoken_to() {
 }
 
 #[test]
-fn what_comes_too_early_or_not_at_all() {
+fn premature_and_unsupported_elements_are_rejected() {
     let failed = |condition: &str| {
         format!(
             "<failed xmlns='urn:xmpp:sm:3'><{condition} xmlns='urn:ietf:params:xml:ns:xmpp-stanzas'/></failed>"
@@ -213,7 +213,7 @@ fn what_comes_too_early_or_not_at_all() {
 }
 
 #[test]
-fn a_session_goes_on() {
+fn resumption_succeeds_or_falls_back_to_bind() {
     let resume = "<resume xmlns='urn:xmpp:sm:3' previd='some-long-sm-id' h='7'/>";
     let server = with_romeo(&Setup::open(), &[C(resume)]);
     let established = server.established.expect("established");

@@ -40,7 +40,7 @@ fn tls_server() -> Server {
     server
 }
 
-/// Plays the client's part; gives what the server said last.
+/// Runs the client's side of the exchange, and returns the server's last output.
 fn log_in(server: &mut Server, client: &mut dyn Mechanism) -> String {
     let message = client.initial();
     let first = auth(client.name(), &message);
@@ -51,7 +51,7 @@ fn log_in(server: &mut Server, client: &mut dyn Mechanism) -> String {
     }
     let last = client
         .response(&content(&said, "challenge"))
-        .expect("a fair challenge");
+        .expect("a valid challenge");
     server.feed_by_byte(response(&last).as_bytes());
     let said = server.said();
     if said.starts_with("<success") {
@@ -63,7 +63,7 @@ fn log_in(server: &mut Server, client: &mut dyn Mechanism) -> String {
 }
 
 fn client(name: &str, password: &str) -> Scram<Sha256> {
-    Scram::new(name, password, ChannelBinding::None).expect("there is chance enough")
+    Scram::new(name, password, ChannelBinding::None).expect("randomness is available")
 }
 
 #[test]
@@ -78,7 +78,7 @@ fn another_implementation_logs_in() {
     let exporter = ChannelBinding::TlsExporter(EXPORTER.to_vec());
     let mut server = tls_server();
     let mut bound =
-        Scram::<Sha1>::new("romeo", "pencil", exporter).expect("there is chance enough");
+        Scram::<Sha1>::new("romeo", "pencil", exporter).expect("randomness is available");
     assert!(log_in(&mut server, &mut bound).starts_with("<success"));
     assert_eq!(
         server.facts.last().map(String::as_str),
@@ -108,14 +108,15 @@ fn a_failed_login_may_be_repeated() {
     assert!(log_in(&mut server, &mut client("romeo", "pencil")).starts_with("<success"));
 }
 
-/// RFC 5802 section 5.1: a client that does not know XEP-0440 tries what it has, and that is no failed login.
+/// RFC 5802 section 5.1: a client without XEP-0440 tries the binding types it supports, which is
+/// not a failed login.
 #[test]
 fn unsupported_bindings_are_not_counted() {
     let mut server = tls_server();
     for _ in 0..10 {
         let unique = ChannelBinding::TlsUnique(vec![1; 12]);
         let mut client =
-            Scram::<Sha256>::new("romeo", "pencil", unique).expect("there is chance enough");
+            Scram::<Sha256>::new("romeo", "pencil", unique).expect("randomness is available");
         assert_eq!(
             log_in(&mut server, &mut client),
             failure("malformed-request")
@@ -124,13 +125,13 @@ fn unsupported_bindings_are_not_counted() {
     assert!(log_in(&mut server, &mut client("romeo", "pencil")).starts_with("<success"));
 }
 
-/// RFC 5802 section 5.1: somebody took the -PLUS mechanisms out of what the client saw.
+/// RFC 5802 section 5.1: an attacker removed the -PLUS mechanisms from the offer.
 #[test]
-fn a_downgrade_is_found_out() {
+fn downgrade_is_detected() {
     let mut server = tls_server();
     let fooled = ChannelBinding::Unsupported;
     let mut client =
-        Scram::<Sha256>::new("romeo", "pencil", fooled).expect("there is chance enough");
+        Scram::<Sha256>::new("romeo", "pencil", fooled).expect("randomness is available");
     assert_eq!(log_in(&mut server, &mut client), failure("not-authorized"));
     assert_eq!(
         server.facts.last().map(String::as_str),
@@ -138,9 +139,9 @@ fn a_downgrade_is_found_out() {
     );
 }
 
-/// RFC 5802 section 9: the challenge for nobody is as stable as one for somebody, and looks like it.
+/// RFC 5802 section 9: the challenge for a nonexistent account is stable and looks like a real one.
 #[test]
-fn a_fake_challenge_looks_real_and_stays() {
+fn fake_challenge_is_stable_and_looks_real() {
     let challenge = |name: &str| {
         let mut server = tls_server();
         server.feed(auth("SCRAM-SHA-256", format!("n,,n={name},r=nonce").as_bytes()).as_bytes());
@@ -162,13 +163,13 @@ fn a_fake_challenge_looks_real_and_stays() {
 }
 
 #[test]
-fn a_recorded_login_is_worth_nothing() {
+fn replayed_login_is_rejected() {
     let mut server = tls_server();
     let mut honest = client("romeo", "pencil");
     let first = auth("SCRAM-SHA-256", &honest.initial());
     server.feed(first.as_bytes());
     let challenge = content(&server.said(), "challenge");
-    let last = response(&honest.response(&challenge).expect("a fair challenge"));
+    let last = response(&honest.response(&challenge).expect("a valid challenge"));
     server.feed(b"<abort xmlns='urn:ietf:params:xml:ns:xmpp-sasl'/>");
     assert_eq!(server.said(), failure("aborted"));
     server.feed(first.as_bytes());
