@@ -49,23 +49,23 @@ LONGEST = {
 # Rust tests that only the long form runs, by program. Each takes 20 seconds or more.
 SLOW_TESTS = {
     "tests/kafka": ["kill::two_servers_on_postgres", "secure::every_mechanism_over_tls",
-                    "full::the_oldest_events_are_lost_and_chat_goes_on", "logins::a_client_certificate_is_the_login",
-                    "logins::tokens_of_an_endpoint_are_refreshed_and_its_outage_blocks_no_chat",
-                    "logins::a_token_file_is_read_again", "full::senders_wait_and_nothing_is_lost"],
-    "tests/postgres": ["pooler::behind_pgbouncer_a_database_that_restarts_is_waited_for"],
-    "tests/redis": ["sentinel::a_failover_to_a_replica_that_lost_writes_makes_nothing_wrong"],
+                    "full::drop_policy_discards_the_oldest_events_and_chat_continues", "logins::client_certificate_authenticates_to_the_broker",
+                    "logins::tokens_are_refreshed_and_an_endpoint_outage_does_not_block_chat",
+                    "logins::a_token_file_is_read_again", "full::wait_policy_rejects_messages_and_loses_no_events"],
+    "tests/postgres": ["pooler::store_survives_a_database_restart_behind_pgbouncer"],
+    "tests/redis": ["sentinel::failover_to_a_stale_replica_causes_no_wrong_results"],
     "tests/meerkatctl": ["aws_credentials::temporary_credentials_are_refreshed_and_outlast_an_outage_of_their_source",
                          "aws_credentials::every_source_signs_requests_that_s3_accepts"],
     "tests/cluster": ["backup::another_identity_is_final_only_when_no_other_node_is_joining",
                       "directories::separate_directories_are_reported",
-                      "joining::an_address_that_nobody_can_look_up_is_named_on_both_sides",
-                      "lost::of_two_nodes_whichever_dies_the_other_takes_logins_again",
+                      "joining::unresolvable_address_is_reported_on_both_nodes",
+                      "lost::survivor_of_two_nodes_accepts_logins_again",
                       "cookie::the_cookie_changes_with_a_stop_of_all_nodes",
                       "directories::a_shared_directory_stays_shared_until_a_node_gets_a_copy",
                       "failover::a_node_that_finds_only_the_old_primary_is_not_ready",
-                      "lost::when_all_come_back_without_a_disk_they_are_a_cluster_again",
-                      "operator::when_most_disks_are_lost_one_begins_anew_and_the_others_join_it"],
-    "tests/outages": ["away::a_database_that_hangs_and_goes_on", "conflicts::deadlocks_and_serialisation_failures",
+                      "lost::cluster_is_recreated_when_all_nodes_return_without_disks",
+                      "operator::bootstrap_recreates_the_cluster_after_most_disks_are_lost"],
+    "tests/outages": ["away::service_resumes_after_a_database_hang", "conflicts::deadlocks_and_serialisation_failures",
                       "conflicts::connections_killed_in_mid_transaction"],
 }
 
@@ -257,7 +257,7 @@ def storms(_source, programs, _binaries, _is_long):
     program = next(program for program in programs if program.name == "simulation")
     server = next(program for program in programs if program.name == "server")
     return [Job("storms", [program.path], 2, {"MEERKAT_SEEDS": "100"}, program.package, limit=3600),
-            Job("storms/servers", [server.path, "rooms_outlive", "events_outlive", "messages_outlive"], 2, {"MEERKAT_SEEDS": "60"}, server.package, limit=3600)]
+            Job("storms/servers", [server.path, "rooms_survive", "notifications_survive", "messages_survive"], 2, {"MEERKAT_SEEDS": "60"}, server.package, limit=3600)]
 
 
 def fuzz(source, _programs, _binaries, _is_long):

@@ -371,9 +371,7 @@ impl fmt::Display for JidError {
             JidError::TooLong => "a part is longer than 1023 bytes",
             JidError::BadLocal => "the part before '@' has a character that is not allowed there",
             JidError::BadDomain => "the domain is neither a host name nor an IP address",
-            JidError::BadResource => {
-                "the part after '/' has a character that is not allowed there"
-            }
+            JidError::BadResource => "the part after '/' has a character that is not allowed there",
         })
     }
 }

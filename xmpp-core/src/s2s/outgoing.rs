@@ -33,17 +33,17 @@ pub struct Outgoing {
 pub enum Purpose {
     /// Send stanzas.
     Send {
-    /// The preferred authentication method. Dialback is the fallback if EXTERNAL is not offered.
-    preferred: Proof,
-    /// The secret for dialback keys.
-    secret: Secret,
+        /// The preferred authentication method. Dialback is the fallback if EXTERNAL is not offered.
+        preferred: Proof,
+        /// The secret for dialback keys.
+        secret: Secret,
     },
     /// Verify a dialback key with the authoritative server.
     Verify {
-    /// ID of the incoming stream on which the key was presented.
-    id: String,
-    /// The key to verify.
-    key: String,
+        /// ID of the incoming stream on which the key was presented.
+        id: String,
+        /// The key to verify.
+        key: String,
     },
 }
 

@@ -19,10 +19,7 @@ pub fn salted_passwords(
         return None;
     }
     // SAFETY: the CPU supports AVX2, which is the function's only requirement.
-    #[expect(
-        unsafe_code,
-        reason = "AVX2 support can only be checked at run time"
-    )]
+    #[expect(unsafe_code, reason = "AVX2 support can only be checked at run time")]
     let salted = unsafe { with_avx2(hash, inputs, iterations) };
     Some(salted)
 }

@@ -37,10 +37,10 @@ pub use secret::{MIN_ITERATIONS, SALT_BYTES, ScramKeys, ScramSecret, fake_secret
 pub enum Mechanism {
     /// SCRAM (RFC 5802, RFC 7677).
     Scram {
-    /// The hash function.
-    hash: ScramHash,
-    /// Whether the login is bound to the TLS channel (`-PLUS`).
-    plus: bool,
+        /// The hash function.
+        hash: ScramHash,
+        /// Whether the login is bound to the TLS channel (`-PLUS`).
+        plus: bool,
     },
     /// PLAIN (RFC 4616).
     Plain,

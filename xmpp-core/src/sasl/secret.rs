@@ -256,10 +256,7 @@ mod tests {
     fn a_password_with_two_forms_has_two_pairs_of_keys() {
         for hash in ScramHash::ALL {
             let secret = ScramSecret::derive(hash, "m²", b"salt", 3).expect("a valid password");
-            let second = secret
-                .saslprep
-                .as_ref()
-                .expect("the SASLprep form differs");
+            let second = secret.saslprep.as_ref().expect("the SASLprep form differs");
             let of_other_form =
                 ScramSecret::derive(hash, "m2", b"salt", 3).expect("a valid password");
             assert_eq!(second.stored_key, of_other_form.stored_key);

@@ -65,8 +65,8 @@ pub enum Action {
     /// handshake and call `tls_established`. If the handshake fails, close the connection without
     /// sending anything.
     StartTls {
-    /// The `<proceed/>` element, to be written in plaintext.
-    proceed: &'static [u8],
+        /// The `<proceed/>` element, to be written in plaintext.
+        proceed: &'static [u8],
     },
     /// The stream restarts (RFC 6120 section 4.3.3). Reset the scanner, which keeps the bytes after
     /// the last frame.
@@ -101,15 +101,15 @@ pub enum Action {
     },
     /// Find the account that a bearer token identifies, and call `answer_verified`.
     VerifyBearer {
-    /// The domain of the stream.
-    host: Arc<Host>,
-    /// The OAuth bearer token.
-    token: Password,
+        /// The domain of the stream.
+        host: Arc<Host>,
+        /// The OAuth bearer token.
+        token: Password,
     },
     /// Call `answer_hashes` with the hashes for which the account has SCRAM credentials.
     StoredHashes {
-    /// The authenticated account.
-    account: BareJid,
+        /// The authenticated account.
+        account: BareJid,
     },
     /// Execute the inline requests of a SASL2 login, and call `answer_inline`.
     Inline {
@@ -138,24 +138,24 @@ pub enum Action {
     /// Handle a registration IQ received before authentication (XEP-0077 section 3.1), and pass the
     /// reply to `answer_register`.
     Register {
-    /// The domain of the stream.
-    host: Arc<Host>,
-    /// The client's IQ.
-    request: Stanza,
+        /// The domain of the stream.
+        host: Arc<Host>,
+        /// The client's IQ.
+        request: Stanza,
     },
     /// Bind a resource, and call `bound` or `bind_refused`.
     Bind {
-    /// The full JID to bind.
-    jid: Jid,
-    /// Whether the server generated the resource, because the client requested no usable one.
-    by_server: bool,
+        /// The full JID to bind.
+        jid: Jid,
+        /// Whether the server generated the resource, because the client requested no usable one.
+        by_server: bool,
     },
     /// Find the session to resume, and call `resumed` or `resume_failed`.
     Resume {
-    /// The authenticated account, to which the session must belong.
-    account: BareJid,
-    /// The client's request.
-    resume: Resume,
+        /// The authenticated account, to which the session must belong.
+        account: BareJid,
+        /// The client's request.
+        resume: Resume,
     },
     /// The negotiation is complete and can be dropped.
     Established(Established),

@@ -97,7 +97,9 @@ pub(crate) fn read_stanza(xml: &[u8]) -> Result<Stanza, StreamError> {
     let text = standing_alone(xml)?;
     let read = frame(text, scope, ns::CLIENT, Limits::TRUSTED, &mut Vec::new())?;
     if read.length != text.len() {
-        return Err(StreamError::not_well_formed("unexpected data after the stanza"));
+        return Err(StreamError::not_well_formed(
+            "unexpected data after the stanza",
+        ));
     }
     match read.frame {
         Frame::Stanza(stanza) => Ok(stanza),

@@ -215,9 +215,7 @@ impl<'a> Tokens<'a> {
                 .iter()
                 .any(|other| same_attribute(&self.scope, other, attribute))
             {
-                return Err(StreamError::not_well_formed(
-                    "a duplicate attribute",
-                ));
+                return Err(StreamError::not_well_formed("a duplicate attribute"));
             }
         }
         Ok(())
@@ -297,7 +295,9 @@ pub fn reference(name: &str) -> Result<char, StreamError> {
     }
     let Some(number) = name.strip_prefix('#') else {
         return match name.split(':').all(chars::is_name) {
-            true => Err(StreamError::restricted_xml("only predefined entities are allowed")),
+            true => Err(StreamError::restricted_xml(
+                "only predefined entities are allowed",
+            )),
             false => Err(StreamError::not_well_formed("an invalid reference")),
         };
     };

@@ -229,7 +229,9 @@ impl Element {
         let element = Element::read(&start, &mut tokens)?;
         match tokens.next()? {
             None => Ok(element),
-            Some(_) => Err(StreamError::not_well_formed("something behind the element")),
+            Some(_) => Err(StreamError::not_well_formed(
+                "unexpected data after the element",
+            )),
         }
     }
 
