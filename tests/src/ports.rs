@@ -1,9 +1,11 @@
-//! Ports for the servers that tests start. `tests/shared/ports.py` implements the same protocol for Python.
+//! Ports for the servers that tests start. `tests/shared/ports.py` implements the same protocol for
+//! Python.
 //!
-//! A server that keeps its socket can bind port 0. Use [`free_port`] when the port must be known before the server starts,
-//! must survive a restart, or must stay closed.
+//! A server that keeps its socket can bind port 0. Use [`free_port`] when the port must be known
+//! before the server starts, must survive a restart, or must stay closed.
 //!
-//! The tests of the `cluster` crate include this file by path, so it depends only on `std` and `tokio`.
+//! The tests of the `cluster` crate include this file by path, so it depends only on `std` and
+//! `tokio`.
 
 use std::io::ErrorKind;
 use std::net::{Ipv4Addr, Ipv6Addr};
@@ -18,10 +20,11 @@ use tokio::net::TcpSocket;
 /// `docker/compose.yml` are below it.
 const ALL_PORTS: RangeInclusive<u16> = 20_000..=65_535;
 
-/// Reserves a TCP port on all addresses until this process exits. No other thread or test process gets the same port.
+/// Reserves a TCP port on all addresses until this process exits. No other thread or test process
+/// gets the same port.
 ///
-/// The port is in the range `MEERKAT_PORTS` (`FIRST-LAST`), and never in the ephemeral range, where the kernel could give it
-/// to another socket while its server is down.
+/// The port is in the range `MEERKAT_PORTS` (`FIRST-LAST`), and never in the ephemeral range, where
+/// the kernel could give it to another socket while its server is down.
 pub fn free_port() -> u16 {
     let range = std::env::var("MEERKAT_PORTS").map_or(ALL_PORTS, |text| parse_range(&text));
     let ephemeral = ephemeral_range();
@@ -45,8 +48,8 @@ fn parse_range(text: &str) -> RangeInclusive<u16> {
     range.unwrap_or_else(|| panic!("{text:?} is not a port range (FIRST-LAST)"))
 }
 
-/// The reservation is an abstract Unix socket. Like the port, its name is unique in the network namespace, for all users.
-/// The kernel releases it however the process ends.
+/// The reservation is an abstract Unix socket. Like the port, its name is unique in the network
+/// namespace, for all users. The kernel releases it however the process ends.
 fn reserve(port: u16) -> bool {
     let name = SocketAddr::from_abstract_name(format!("meerkat-tests/port/{port}"))
         .expect("socket name too long");
@@ -60,8 +63,8 @@ fn reserve(port: u16) -> bool {
     }
 }
 
-/// Detects programs that take no reservations. The probe does not listen: a child that another thread is spawning holds a
-/// copy of it until `exec`, and a listening copy would block the server.
+/// Detects programs that take no reservations. The probe does not listen: a child that another
+/// thread is spawning holds a copy of it until `exec`, and a listening copy would block the server.
 fn is_unused(port: u16) -> bool {
     let probes = [
         (TcpSocket::new_v4(), (Ipv4Addr::UNSPECIFIED, port).into()),

@@ -147,7 +147,8 @@ impl Trap {
         self.until(Stage::Triggered).await;
     }
 
-    /// Forwards the delayed request, and waits until the server has answered it or closed the connection.
+    /// Forwards the delayed request, and waits until the server has answered it or closed the
+    /// connection.
     pub async fn release(&self) {
         self.0.send_replace(Stage::Released);
         self.until(Stage::Answered).await;

@@ -1,4 +1,5 @@
-//! `free_port` never hands out a port twice: not to threads, not to other processes, and not to the Python harnesses.
+//! `free_port` never hands out a port twice: not to threads, not to other processes, and not to the
+//! Python harnesses.
 
 use std::collections::BTreeSet;
 use std::io::{BufRead, BufReader};

@@ -59,8 +59,9 @@ pub fn parse_boolean(text: &str) -> Option<bool> {
 
 /// A submitted form. Errors name the offending field.
 ///
-/// Elements are matched by local name, because XML libraries write `xmlns=''` on children that were created without a
-/// namespace. Skipping such a value would read the field as empty, which turns a switch off.
+/// Elements are matched by local name, because XML libraries write `xmlns=''` on children that were
+/// created without a namespace. Skipping such a value would read the field as empty, which turns a
+/// switch off.
 #[derive(Clone, Copy)]
 pub struct Submitted<'a>(pub &'a Element);
 
@@ -79,8 +80,8 @@ impl<'a> Submitted<'a> {
 
     /// Returns the form with each field once and all elements in the data forms namespace.
     ///
-    /// Fails with `bad-request` if a field is malformed, is nested in another element, or is repeated with other values
-    /// (XEP-0004 section 3.2).
+    /// Fails with `bad-request` if a field is malformed, is nested in another element, or is
+    /// repeated with other values (XEP-0004 section 3.2).
     pub fn normalized(self) -> Result<Element, StanzaError> {
         let mut form = Element::new("x", ns::DATA_FORMS).attr_opt("type", self.0.attribute("type"));
         let mut seen = HashMap::new();
@@ -182,7 +183,8 @@ fn values_of(field: &Element) -> Option<Vec<String>> {
         let text = |value: &Element| value.elements().next().is_none().then(|| value.content());
         return values.into_iter().map(text).collect();
     }
-    // Clients echo the rest of the field that they were sent, including extensions such as XEP-0122.
+    // Clients echo the rest of the field that they were sent, including extensions such as
+    // XEP-0122.
     let is_echoed = |child: &Element| {
         matches!(child.name(), "desc" | "required" | "option")
             || !["", ns::DATA_FORMS, field.ns()].contains(&child.ns())

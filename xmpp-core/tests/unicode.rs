@@ -26,7 +26,8 @@ fn characters_after_unicode_6_3_are_valid() {
     ] {
         assert_eq!(prepare_local(local).as_deref(), Ok(prepared));
     }
-    // A symbol, a letter with a compatibility form, an invisible mark, a format character, an unassigned code point.
+    // A symbol, a letter with a compatibility form, an invisible mark, a format character, an
+    // unassigned code point.
     for local in ["🦊", "\u{ab5c}", "a\u{180f}", "a\u{8e2}", "\u{50000}"] {
         assert_eq!(prepare_local(local), Err(JidError::BadLocal), "{local:?}");
     }

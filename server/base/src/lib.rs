@@ -1,4 +1,5 @@
-//! Small utilities that the other server crates share: time, futures, randomness, rate limiters and text encodings.
+//! Small utilities that the other server crates share: time, futures, randomness, rate limiters and
+//! text encodings.
 //!
 //! This crate does not depend on the configuration, storage or XMPP.
 

@@ -3,7 +3,8 @@
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-/// Lets all tasks run until they are idle. Paused time advances only when no task can make progress.
+/// Lets all tasks run until they are idle. Paused time advances only when no task can make
+/// progress.
 pub async fn settle() {
     tokio::time::sleep(Duration::from_millis(1)).await;
 }

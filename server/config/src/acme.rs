@@ -7,7 +7,8 @@ use crate::{Secret, Uri};
 const LETS_ENCRYPT: &str = "https://acme-v02.api.letsencrypt.org/directory";
 
 settings! {
-    /// Automatic certificates (ACME, RFC 8555) for the domains that no entry of `tls.certificates` covers (docs/configure/tls.md).
+    /// Automatic certificates (ACME, RFC 8555) for the domains that no entry of `tls.certificates`
+    /// covers (docs/configure/tls.md).
     pub struct Acme {
         /// Order and renew certificates. By enabling this, you accept the CA's terms of service.
         now enabled: bool = false;

@@ -24,8 +24,9 @@ settings! {
         restart certificate: Option<PathBuf> = None, like "\"/etc/meerkat/kafka.crt\"";
         /// The PEM file with the private key of `certificate`, without a passphrase.
         restart key: Option<PathBuf> = None, like "\"/etc/meerkat/kafka.key\"";
-        /// The SASL mechanism: "PLAIN", "SCRAM-SHA-256" or "SCRAM-SHA-512" (with `username` and `password`),
-        /// "OAUTHBEARER" (with `oauth`), or "AWS_MSK_IAM" (with the AWS credential chain). Default: no SASL.
+        /// The SASL mechanism: "PLAIN", "SCRAM-SHA-256" or "SCRAM-SHA-512" (with `username` and
+        /// `password`), "OAUTHBEARER" (with `oauth`), or "AWS_MSK_IAM" (with the AWS credential
+        /// chain). Default: no SASL.
         restart sasl: Option<KafkaSasl> = None, like "\"SCRAM-SHA-512\"";
         /// The user name for PLAIN and SCRAM.
         restart username: String = String::new();

@@ -123,7 +123,8 @@ settings! {
         /// The TLS mode: "direct" (HTTPS, with the same certificates as client listeners) or
         /// "none". If any HTTP listener has TLS, generated URLs never point to one without it.
         restart tls: HttpTls = HttpTls::None;
-        /// Serve only ACME challenges, and redirect all other requests to HTTPS. Use it for port 80.
+        /// Serve only ACME challenges, and redirect all other requests to HTTPS. Use it for port
+        /// 80.
         restart redirect: bool = false;
         /// The IP addresses or networks of reverse proxies whose X-Forwarded-For, X-Forwarded-Proto
         /// and Forwarded headers are trusted. Without this, all clients of a proxy share its IP

@@ -85,10 +85,11 @@ settings! {
 settings! {
     /// The "http" authentication backend: a web service checks passwords.
     pub struct HttpDirectory {
-        /// The base URL of the endpoints check_password and user_exists, which receive `user`, `server` and `pass`.
+        /// The base URL of the endpoints check_password and user_exists, which receive `user`,
+        /// `server` and `pass`.
         restart url: Option<Uri> = None, like "\"https://accounts.example.com/xmpp\"";
-        /// "post" sends the fields as a form. "get" sends them in the query string, as MongooseIM does; passwords may then
-        /// appear in the service's access log.
+        /// "post" sends the fields as a form. "get" sends them in the query string, as MongooseIM
+        /// does; passwords may then appear in the service's access log.
         restart method: HttpAuthMethod = HttpAuthMethod::Post;
         /// The value of the Authorization header in requests to the service.
         restart authorization: Option<Secret> = None, like "\"Bearer a-long-random-text\"";
@@ -191,8 +192,8 @@ settings! {
         /// The claim that contains the account's JID or its localpart. Users must not be able to
         /// change this claim.
         restart claim: String = "sub".to_owned();
-        /// With `claim = "email"`: "required" accepts only tokens whose `email_verified` is true, "if-present" also those
-        /// without that claim, and "ignored" all of them.
+        /// With `claim = "email"`: "required" accepts only tokens whose `email_verified` is true,
+        /// "if-present" also those without that claim, and "ignored" all of them.
         restart email_verification: EmailVerification = EmailVerification::Required;
     }
 }

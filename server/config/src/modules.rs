@@ -77,10 +77,11 @@ settings! {
 settings! {
     /// In-Band Registration (XEP-0077).
     pub struct Register {
-        /// Let clients create accounts without an invitation. Setting this to false explicitly also changes the default of
-        /// `self_service` to false.
+        /// Let clients create accounts without an invitation. Setting this to false explicitly also
+        /// changes the default of `self_service` to false.
         restart enabled: bool = false;
-        /// Let users change their password and delete their account from a client, also while registration is disabled.
+        /// Let users change their password and delete their account from a client, also while
+        /// registration is disabled.
         restart self_service: bool = true;
         /// With `enabled`, let anyone register. If false, registration requires an invitation.
         /// Invited users can always register.

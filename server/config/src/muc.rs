@@ -21,7 +21,8 @@ settings! {
         now persistent: bool = false;
         /// List new rooms in service discovery.
         now public: bool = true;
-        /// Lock a new room until its owner configures it, sends a message to it or invites a user, for at most five minutes.
+        /// Lock a new room until its owner configures it, sends a message to it or invites a user,
+        /// for at most five minutes.
         now lock_new_rooms: bool = true;
         /// The maximum number of rooms that an account may create per day, counted on each node.
         /// With 0, only the operator can create rooms.

@@ -1,4 +1,5 @@
-//! Explains why this process cannot use the data directory: the owner and mode of the path, and the user of the process.
+//! Explains why this process cannot use the data directory: the owner and mode of the path, and the
+//! user of the process.
 
 use std::fmt;
 use std::os::unix::fs::MetadataExt;
@@ -10,7 +11,8 @@ use rustix::process::{getegid, geteuid};
 
 use crate::Config;
 
-/// The entries of the data directory that the server writes, besides those that the configuration can move.
+/// The entries of the data directory that the server writes, besides those that the configuration
+/// can move.
 const WRITTEN: [&str; 3] = ["cluster", "cluster/node.json", "tls"];
 /// The entries that the server only reads.
 const READ: [&str; 4] = [
@@ -41,7 +43,8 @@ enum Cause {
 pub fn audit(config: &Config, data_dir: &Path) -> Option<Denied> {
     let [system, fallback] = crate::usual_data_dirs();
     if let Some(denied) = Denied::writing(data_dir) {
-        // The fallback is only chosen when the system's directory is not writable, so that is the one to fix.
+        // The fallback is only chosen when the system's directory is not writable, so that is the
+        // one to fix.
         let skipped = (data_dir == fallback && system.exists()).then(|| Denied::writing(&system));
         return skipped.flatten().or(Some(denied));
     }

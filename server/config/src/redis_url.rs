@@ -1,4 +1,5 @@
-//! The URL of `storage.redis.url`: `redis[s]://[USER[:PASSWORD]@]HOST[:PORT][,HOST[:PORT]...][/DATABASE]`.
+//! The URL of `storage.redis.url`:
+//! `redis[s]://[USER[:PASSWORD]@]HOST[:PORT][,HOST[:PORT]...][/DATABASE]`.
 
 use meerkat_base::percent;
 

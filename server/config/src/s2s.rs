@@ -16,11 +16,13 @@ settings! {
         /// The PEM file with the CA certificates to trust for remote servers. Default: the system's
         /// CAs.
         restart ca: Option<PathBuf> = None, like "\"/etc/meerkat/tls/partners-ca.pem\"";
-        /// Accept a DNSSEC-validated `TLSA 3 1 1` record in place of a CA (DANE). See `dane_resolver`.
+        /// Accept a DNSSEC-validated `TLSA 3 1 1` record in place of a CA (DANE). See
+        /// `dane_resolver`.
         now dane: bool = false;
-        /// The validating resolver that DANE trusts. The network path to it must be secure. Default: the first loopback
-        /// address of `general.name_servers`, or of /etc/resolv.conf if that has `options trust-ad`; never Docker's
-        /// 127.0.0.11. Without a resolver, DANE accepts no certificate.
+        /// The validating resolver that DANE trusts. The network path to it must be secure.
+        /// Default: the first loopback address of `general.name_servers`, or of /etc/resolv.conf if
+        /// that has `options trust-ad`; never Docker's 127.0.0.11. Without a resolver, DANE accepts
+        /// no certificate.
         now dane_resolver: Option<SocketAddr> = None, like "\"127.0.0.1:53\"";
         /// Allow connections to private, loopback and link-local addresses found in DNS, and to
         /// ports below 1024 other than 443.

@@ -194,7 +194,8 @@ settings! {
         /// configured, the server generates a self-signed certificate on first start. Changed files
         /// are reloaded without a restart; a certificate that does not match its key is rejected.
         now certificates: Tables<Certificate> = Tables::default();
-        /// Automatic certificates (ACME, RFC 8555) for the domains that no entry of `tls.certificates` covers (docs/configure/tls.md).
+        /// Automatic certificates (ACME, RFC 8555) for the domains that no entry of
+        /// `tls.certificates` covers (docs/configure/tls.md).
         section acme: Acme = Acme::default();
     }
 }

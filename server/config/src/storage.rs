@@ -92,7 +92,8 @@ impl Storage {
         }
     }
 
-    /// Completes the choice of the store once the data directory is known. A URL alone never hides existing data.
+    /// Completes the choice of the store once the data directory is known. A URL alone never hides
+    /// existing data.
     pub fn choose_main(&mut self, data_dir: &Path, sqlite_has_data: fn(&Path) -> bool) {
         if self.main_is_implied.0
             && self.main == MainStore::Postgres

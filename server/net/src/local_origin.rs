@@ -2,7 +2,8 @@
 
 use std::fmt;
 
-/// A plain HTTP origin on the client's own machine. It is small because every session has room for one.
+/// A plain HTTP origin on the client's own machine. It is small because every session has room for
+/// one.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct LocalOrigin {
     /// An index into [`LOCAL_HOSTS`].

@@ -1,4 +1,5 @@
-//! The open-file limit (`RLIMIT_NOFILE`): raising it, and dividing it between public connections and the server's own needs.
+//! The open-file limit (`RLIMIT_NOFILE`): raising it, and dividing it between public connections
+//! and the server's own needs.
 
 use meerkat_config::{Config, MainStore};
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
@@ -28,7 +29,8 @@ pub struct Budget {
     database: u64,
 }
 
-/// Raises the soft limit to the hard one. A failure is harmless: a system call filter may forbid the change.
+/// Raises the soft limit to the hard one. A failure is harmless: a system call filter may forbid
+/// the change.
 pub fn raise() {
     let Limits { soft, hard } = Limits::current();
     if soft >= hard {

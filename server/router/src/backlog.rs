@@ -21,8 +21,8 @@ const READ_AGAIN: Duration = Duration::from_secs(1);
 /// Timeout for another node to report its sessions' unacknowledged messages.
 const HELD: Duration = Duration::from_secs(1);
 
-/// A pass over an account's offline messages. It omits those that a session has received and not yet acknowledged
-/// (delivery: waits-until-acknowledged).
+/// A pass over an account's offline messages. It omits those that a session has received and not
+/// yet acknowledged (delivery: waits-until-acknowledged).
 pub struct OfflineCursor {
     account: BareJid,
     owner: AccountNumber,
@@ -138,7 +138,8 @@ impl Router {
                         .sessions_of(&account)
                         .iter()
                         .any(|s| s.id != session.id && s.has_unacknowledged(waiting.id));
-                // XEP-0013 section 2.2. Newer messages may be live ones that found no room in the mailbox.
+                // XEP-0013 section 2.2. Newer messages may be live ones that found no room in the
+                // mailbox.
                 let is_left_to_client =
                     session.retrieves_offline() && waiting.time <= session.opened;
                 if held || is_left_to_client || session.was_delivered(waiting.id) {
@@ -151,7 +152,8 @@ impl Router {
                 if let Some((info, from)) = info.as_ref().zip(stanza.from.as_ref())
                     && info.denies(session.jid.resource(), Traffic::Message, from)
                 {
-                    // A message that only this session's active list denies is kept for another session.
+                    // A message that only this session's active list denies is kept for another
+                    // session.
                     if info.denies(None, Traffic::Message, from) {
                         self.store.acknowledged(session.account, waiting.id);
                     }

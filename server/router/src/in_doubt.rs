@@ -104,7 +104,8 @@ impl Router {
         }
     }
 
-    /// Makes the client send its uncounted stanzas again: after resuming if it can, or else on a new session.
+    /// Makes the client send its uncounted stanzas again: after resuming if it can, or else on a
+    /// new session.
     pub(crate) fn disconnect(&self, session: &Session) {
         match session.sm_id.get() {
             Some(_) => session

@@ -68,8 +68,9 @@ impl Router {
     pub fn to_available(&self, account: &BareJid, stanza: Stanza) {
         let _fence = self.peers.fence.hold();
         let entries = self.cluster.find(account);
-        // The answer to a probe can arrive before this node's table shows that the prober is available. So presence goes to
-        // all sessions of other nodes, and their own node checks whether they are available.
+        // The answer to a probe can arrive before this node's table shows that the prober is
+        // available. So presence goes to all sessions of other nodes, and their own node checks
+        // whether they are available.
         let is_presence = stanza.kind == Kind::Presence;
         let may_be_available = |entry: &&Entry| {
             entry.presence != Presence::None || is_presence && entry.session.node != self.node

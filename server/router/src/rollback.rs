@@ -1,4 +1,5 @@
-//! The database has started a new generation, and may have lost commits (delivery: unique-identifiers).
+//! The database has started a new generation, and may have lost commits
+//! (delivery: unique-identifiers).
 
 use std::sync::Arc;
 

@@ -17,7 +17,8 @@ use crate::peers::PeerMessage;
 use crate::session::Session;
 use crate::{Handled, Router, in_doubt, until_handled, wait};
 
-/// A stanza that a service decides later. `h` does not count it until then (delivery: handled-once).
+/// A stanza that a service decides later. `h` does not count it until then
+/// (delivery: handled-once).
 pub struct Undecided(Box<RoutedStanza>);
 
 impl Undecided {

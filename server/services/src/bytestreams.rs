@@ -1,5 +1,6 @@
-//! The proxy of SOCKS5 Bytestreams (XEP-0065 section 6). It opens no connections: it pairs two incoming connections with the
-//! same hash, and relays between them once an account activates the stream.
+//! The proxy of SOCKS5 Bytestreams (XEP-0065 section 6). It opens no connections: it pairs two
+//! incoming connections with the same hash, and relays between them once an account activates the
+//! stream.
 
 use std::io::{self, ErrorKind};
 use std::net::SocketAddr;
@@ -91,8 +92,8 @@ impl Proxy {
         ))
     }
 
-    /// Holds a connection until its stream is activated or expires. `name` is the address and port of its CONNECT request;
-    /// `permit` is dropped with the connection.
+    /// Holds a connection until its stream is activated or expires. `name` is the address and port
+    /// of its CONNECT request; `permit` is dropped with the connection.
     pub async fn offer(&self, stream: TcpStream, name: [u8; 42], permit: Box<dyn Send + Sync>) {
         let hash = String::from_utf8_lossy(&name[..40]).to_ascii_lowercase();
         let until = Instant::now() + ACTIVATION;

@@ -269,7 +269,8 @@ impl Invites {
     /// Requests or approves a subscription on behalf of a local account.
     pub async fn subscribe(&self, verb: Verb, from: &BareJid, to: &BareJid, router: &Arc<Router>) {
         let (config, mut request) = (self.config.load_full(), Vec::new());
-        // Only a request is stored. Without a stanza, the router generates the presence of the verb's type.
+        // Only a request is stored. Without a stanza, the router generates the presence of the
+        // verb's type.
         if verb == Verb::Subscribe {
             Stanza::presence(Type::Subscribe)
                 .with_from(from.jid())

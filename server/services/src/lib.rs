@@ -1,5 +1,5 @@
-//! State that modules, transports and the admin interface share: accounts, devices, invitations, uploads, archives,
-//! events and ACME.
+//! State that modules, transports and the admin interface share: accounts, devices, invitations,
+//! uploads, archives, events and ACME.
 //!
 //! Services use the router and the storage traits. They depend on no module, listener or backend.
 

@@ -64,7 +64,8 @@ If a password is not on the command line, meerkatctl prompts for it or reads it 
 
 #[derive(Subcommand)]
 enum Task {
-    /// Set up a server for a real domain: configuration, DNS records, certificate and the first administrator
+    /// Set up a server for a real domain: configuration, DNS records, certificate and the first
+    /// administrator
     Setup(Box<crate::setup::Options>),
     #[command(flatten)]
     Ask(Command),

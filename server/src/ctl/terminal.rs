@@ -1,7 +1,8 @@
 //! Escapes untrusted text, so that it cannot control the operator's terminal.
 
-/// Replaces control characters, line separators and bidirectional overrides with `\uXXXX`, except for line feeds.
-/// Applied to compact JSON, it leaves the value unchanged: there, these characters occur only inside strings.
+/// Replaces control characters, line separators and bidirectional overrides with `\uXXXX`, except
+/// for line feeds. Applied to compact JSON, it leaves the value unchanged: there, these characters
+/// occur only inside strings.
 pub fn escape(text: &str) -> String {
     let mut escaped = String::with_capacity(text.len());
     for char in text.chars() {

@@ -422,8 +422,9 @@ pub(super) fn told(other: &Other) -> String {
 /// is still joining.
 fn is_final(reason: Reason, is_forming: bool) -> bool {
     match reason {
-        // Such a node presents the identity that it last read, which is outdated when the cluster has just been re-created.
-        // A refusal does not name its sender, and a seed's address need not be the one in the database.
+        // Such a node presents the identity that it last read, which is outdated when the cluster
+        // has just been re-created. A refusal does not name its sender, and a seed's address need
+        // not be the one in the database.
         Reason::OtherCluster => !is_forming,
         Reason::OtherCookie
         | Reason::TakenId

@@ -110,7 +110,8 @@ async fn reload_on_new_generation(node: Weak<Node>, mut generation: watch::Recei
     }
 }
 
-/// Announces this node's lineage, and makes the store follow the newest one of the cluster (delivery: one-database).
+/// Announces this node's lineage, and makes the store follow the newest one of the cluster
+/// (delivery: one-database).
 async fn agree_on_database(router: Weak<Router>, stopping: watch::Receiver<bool>) {
     let mut own: Option<Announcement> = None;
     let (mut is_starting, started, mut last_connected) = (true, Instant::now(), Instant::now());
@@ -175,7 +176,8 @@ fn is_contested(own: Lineage, statements: Vec<Statement>) -> bool {
             .any(|statement| statement.lineage() == Some(own))
 }
 
-/// Claims the statement, and then withdraws this node's other claims. Returns whether the table has the claim.
+/// Claims the statement, and then withdraws this node's other claims. Returns whether the table has
+/// the claim.
 async fn announce(router: &Router, own: &mut Option<Announcement>, statement: Statement) -> bool {
     let cluster = &router.cluster;
     own.take_if(|own| own.statement != statement);

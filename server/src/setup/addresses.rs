@@ -4,7 +4,8 @@ use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, UdpSocket};
 
 use meerkat_net::dns::is_public;
 
-/// Documentation addresses (RFC 5737, RFC 3849). Connecting a UDP socket selects a route and sends nothing.
+/// Documentation addresses (RFC 5737, RFC 3849). Connecting a UDP socket selects a route and sends
+/// nothing.
 const ROUTE_PROBES: [IpAddr; 2] = [
     IpAddr::V4(Ipv4Addr::new(203, 0, 113, 1)),
     IpAddr::V6(Ipv6Addr::new(0x2001, 0xdb8, 0, 0, 0, 0, 0, 1)),

@@ -39,7 +39,8 @@ pub struct Options {
     /// A public IP address of this machine; repeat it for IPv4 and IPv6 [default: detected]
     #[arg(long, value_name = "IP")]
     pub address: Vec<IpAddr>,
-    /// The local port that receives ACME challenges, if a web server or NAT forwards them from port 80 [default: 80]
+    /// The local port that receives ACME challenges, if a web server or NAT forwards them from port
+    /// 80 [default: 80]
     #[arg(long, value_name = "PORT", value_parser = clap::value_parser!(u16).range(1..), conflicts_with = "dns_hook")]
     pub http_port: Option<u16>,
     /// Validate with DNS-01 through this web service (lego's httpreq protocol) instead of on port

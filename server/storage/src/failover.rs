@@ -1,4 +1,5 @@
-//! Databases that can be replaced under a running server, by a failover or a restore (docs/development/design/failover.md).
+//! Databases that can be replaced under a running server, by a failover or a restore
+//! (docs/development/design/failover.md).
 
 use std::fmt;
 use std::str::FromStr;
@@ -13,7 +14,8 @@ use tokio::sync::watch;
 pub struct Lineage {
     /// The generation that the last `meerkatctl db accept` created, or 0.
     pub accepted: u64,
-    /// PostgreSQL's system identifier, which a primary shares with its physical replicas. 0 if it is not available.
+    /// PostgreSQL's system identifier, which a primary shares with its physical replicas. 0 if it
+    /// is not available.
     pub system: u64,
     /// The object id of the database, which distinguishes it from a copy on the same server.
     pub database: u32,
@@ -63,7 +65,8 @@ pub trait Failover: Send + Sync {
     /// Returns the generation in use. When it changes, anything cached from the database may be
     /// wrong.
     fn generation(&self) -> watch::Receiver<u64>;
-    /// Resolves when [`Store::health`](crate::Store::health) may give another result than before this call.
+    /// Resolves when [`Store::health`](crate::Store::health) may give another result than before
+    /// this call.
     fn health_changed(&self) -> Fut<'static, ()>;
 }
 

@@ -1,5 +1,6 @@
 #![no_main]
-//! WebSocket frames: the parser never panics, and its result does not depend on how reads split the input.
+//! WebSocket frames: the parser never panics, and its result does not depend on how reads split the
+//! input.
 //!
 //! The first byte of the input is the size of a read.
 

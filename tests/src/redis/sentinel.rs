@@ -37,7 +37,8 @@ impl RedisServer {
         replica
     }
 
-    /// Starts a Sentinel that monitors this server, with a password of its own. It has seen `epoch` failovers.
+    /// Starts a Sentinel that monitors this server, with a password of its own. It has seen `epoch`
+    /// failovers.
     pub fn sentinel(&self, quorum: u32, epoch: u32) -> RedisServer {
         let mut sentinel = self.sibling();
         let mut text = format!(

@@ -1,4 +1,5 @@
-//! Nodes that lose their database or find the wrong one (delivery: unanswered-commit, one-database).
+//! Nodes that lose their database or find the wrong one (delivery: unanswered-commit,
+//! one-database).
 
 use meerkat_tests::postgres::{PostgresServer, ReplicatedPair};
 use meerkat_tests::proxy::{Fault, Proxy, Route};

@@ -35,7 +35,8 @@ fn old_postgres_database_opens_with_all_data() {
         if text(&version, "postgres.sql").contains("CREATE TABLE public.lineage") {
             accept(&url);
         }
-        // The stored configuration has a fixed port. The advertised address stays, as it is part of the stored data.
+        // The stored configuration has a fixed port. The advertised address stays, as it is part of
+        // the stored data.
         let listen = format!("127.0.0.1:{}", free_port());
         let variables = [
             ("MEERKAT__STORAGE__POSTGRES__URL", &*url),

@@ -1,4 +1,5 @@
-//! A filter in `general.log_filters` that named a module of an earlier release still selects that module.
+//! A filter in `general.log_filters` that named a module of an earlier release still selects that
+//! module.
 
 use std::path::Path;
 

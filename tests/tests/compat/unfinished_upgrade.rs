@@ -1,4 +1,5 @@
-//! Records that an earlier release would misread are refused until the upgrade is finished (docs/operate/upgrade.md).
+//! Records that an earlier release would misread are refused until the upgrade is finished
+//! (docs/operate/upgrade.md).
 
 use std::path::Path;
 

@@ -107,7 +107,8 @@ fn until(server: &Server, mut is_so: impl FnMut() -> bool) {
     }
 }
 
-/// versitygw checks the signatures. It rejects session tokens that it did not issue, so they are empty here.
+/// versitygw checks the signatures. It rejects session tokens that it did not issue, so they are
+/// empty here.
 #[test]
 fn every_source_signs_requests_that_s3_accepts() {
     let (s3, folder) = (

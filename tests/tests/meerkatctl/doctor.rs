@@ -124,7 +124,8 @@ fn healthy_deployment_passes() {
         ("MEERKAT__LISTEN__C2S__0__TLS", "starttls".to_owned()),
         ("MEERKAT__LISTEN__C2S__1__PORT", text(&direct)),
         ("MEERKAT__LISTEN__S2S__0__PORT", text(&s2s)),
-        // Without a server, `doctor` binds every configured port. Another program may have the default ones.
+        // Without a server, `doctor` binds every configured port. Another program may have the
+        // default ones.
         ("MEERKAT__LISTEN__S2S__1__PORT", "0".to_owned()),
         ("MEERKAT__LISTEN__COMPONENT__0__PORT", "0".to_owned()),
         ("MEERKAT__LISTEN__HTTP__0__PORT", "0".to_owned()),

@@ -1,4 +1,5 @@
-//! The checks of `meerkatctl doctor` that reach a running server by its DNS names (docs/operate/doctor.md).
+//! The checks of `meerkatctl doctor` that reach a running server by its DNS names
+//! (docs/operate/doctor.md).
 
 use std::io::{BufRead, BufReader, Write};
 use std::net::TcpListener;
@@ -22,8 +23,8 @@ const ALL_NAMES: [&str; 4] = [
     "pubsub.example.test",
 ];
 
-/// A server for example.test on the machine xmpp.example.test. It listens on 127.0.0.1 only, so any other loopback address
-/// stands for a machine that refuses connections.
+/// A server for example.test on the machine xmpp.example.test. It listens on 127.0.0.1 only, so any
+/// other loopback address stands for a machine that refuses connections.
 struct Deployment {
     c2s: u16,
     s2s: u16,

@@ -1,4 +1,5 @@
-//! Upload URLs for the web client at http://localhost, where a browser would refuse the self-signed certificate.
+//! Upload URLs for the web client at http://localhost, where a browser would refuse the self-signed
+//! certificate.
 
 use std::io::{Read, Write};
 use std::net::TcpStream;

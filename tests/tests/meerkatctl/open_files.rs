@@ -1,4 +1,5 @@
-//! The open-file limit: the server raises it, and keeps a reserve of descriptors when connections reach it.
+//! The open-file limit: the server raises it, and keeps a reserve of descriptors when connections
+//! reach it.
 
 use std::io::{Read, Write};
 use std::net::{SocketAddr, TcpStream};

@@ -1,4 +1,5 @@
-//! A PostgreSQL URL without `storage.main` selects PostgreSQL, unless that would hide data in SQLite.
+//! A PostgreSQL URL without `storage.main` selects PostgreSQL, unless that would hide data in
+//! SQLite.
 
 use std::process::Command;
 

@@ -1,4 +1,5 @@
-//! A room whose commit waits for a synchronous standby (delivery: unanswered-commit, room-survives).
+//! A room whose commit waits for a synchronous standby (delivery: unanswered-commit,
+//! room-survives).
 
 use std::time::Duration;
 

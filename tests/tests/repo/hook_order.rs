@@ -7,7 +7,8 @@ use meerkat_tests::test_server::TestServer;
 
 use crate::assert_generated;
 
-/// Regenerate the table with `MEERKAT_WRITE_HOOK_ORDER=1 tests/run --cargo test --workspace --test repo`.
+/// Regenerate the table with `MEERKAT_WRITE_HOOK_ORDER=1 tests/run --cargo test --workspace --test
+/// repo`.
 #[tokio::test(start_paused = true)]
 async fn the_architecture_lists_the_hook_order() {
     let mut config = Config::default();

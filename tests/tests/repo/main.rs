@@ -1,4 +1,5 @@
-//! Checks of the repository itself: its layers, its references, and the generated parts of its documents.
+//! Checks of the repository itself: its layers, its references, and the generated parts of its
+//! documents.
 
 mod citations;
 mod hook_order;

@@ -1,5 +1,5 @@
-//! The comparison that bans and block lists use. A part that PRECIS rejects was not normalised, so it matches all its
-//! spellings.
+//! The comparison that bans and block lists use. A part that PRECIS rejects was not normalised, so
+//! it matches all its spellings.
 //!
 //! The comparison runs for each entry of a list and each stanza, and case folding is slow. A long
 //! JID is therefore folded once, when it is created: its allocation holds the fingerprints of its

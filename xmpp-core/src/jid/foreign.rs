@@ -31,8 +31,8 @@ pub fn is_resource(resource: &str) -> bool {
     !resource.chars().any(is_control)
 }
 
-/// Removes from a resource the characters that OpaqueString rejects: `❤️` loses its variation selector. A valid resource
-/// is returned unchanged. The result can be empty.
+/// Removes from a resource the characters that OpaqueString rejects: `❤️` loses its variation
+/// selector. A valid resource is returned unchanged. The result can be empty.
 pub fn conform_resource(resource: &str) -> Cow<'_, str> {
     let is_valid = |text: &str| precis::opaque_string(text, Unicode::Current).is_some();
     if resource.is_ascii() || is_valid(resource) {

@@ -69,7 +69,8 @@ impl Jid {
     /// The first `/` starts the resource, and the first `@` before it ends the localpart (RFC 7622
     /// section 3.2).
     ///
-    /// A localpart or resource that PRECIS rejects is kept as it is, unless it has control or separating characters.
+    /// A localpart or resource that PRECIS rejects is kept as it is, unless it has control or
+    /// separating characters.
     pub fn parse(text: &str) -> Result<Jid, JidError> {
         Jid::parse_by(text, Rules::Received)
     }

@@ -1,5 +1,5 @@
-//! Preparation and enforcement of the three parts (RFC 7622 sections 3.2 to 3.4), with a fast path for
-//! ASCII that is prepared already.
+//! Preparation and enforcement of the three parts (RFC 7622 sections 3.2 to 3.4), with a fast path
+//! for ASCII that is prepared already.
 
 use std::borrow::Cow;
 use std::net::Ipv6Addr;

@@ -37,8 +37,8 @@ fn valid_rfc_examples_are_accepted() {
     );
 }
 
-/// Table 2. Its example 18, a resource that begins with a space, breaks no rule of section 3.4: a message to
-/// such an address is delivered.
+/// Table 2. Its example 18, a resource that begins with a space, breaks no rule of section 3.4: a
+/// message to such an address is delivered.
 #[test]
 fn invalid_rfc_examples_are_rejected() {
     for (text, error) in [

@@ -237,7 +237,8 @@ impl Incoming {
         })
     }
 
-    /// XEP-0178 section 3: the authorization identity is empty, or the domain of the stream's header.
+    /// XEP-0178 section 3: the authorization identity is empty, or the domain of the stream's
+    /// header.
     fn authorize(&mut self, response: &str, out: &mut Vec<u8>) -> Step {
         let Ok(identity) = STANDARD.decode(if response == "=" { "" } else { response }) else {
             return self.refuse("incorrect-encoding", out);

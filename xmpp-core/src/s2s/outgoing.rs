@@ -33,7 +33,8 @@ pub struct Outgoing {
 pub enum Purpose {
     /// Send stanzas.
     Send {
-        /// The preferred authentication method. Dialback is the fallback if EXTERNAL is not offered.
+        /// The preferred authentication method. Dialback is the fallback if EXTERNAL is not
+        /// offered.
         preferred: Proof,
         /// The secret for dialback keys.
         secret: Secret,

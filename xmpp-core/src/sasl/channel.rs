@@ -39,8 +39,8 @@ pub struct TlsInfo {
     /// 32 bytes of keying material for the label `EXPORTER-Channel-Binding` and an empty context
     /// (RFC 9266 section 2). `None` where TLS ends before this server.
     pub exporter: Option<[u8; 32]>,
-    /// The hash of the server's certificate (RFC 5929 section 4.1: with the hash of its signature, or
-    /// SHA-256 in place of MD5 and SHA-1).
+    /// The hash of the server's certificate (RFC 5929 section 4.1: with the hash of its signature,
+    /// or SHA-256 in place of MD5 and SHA-1).
     pub server_end_point: Option<Vec<u8>>,
 }
 
@@ -70,8 +70,8 @@ impl TlsInfo {
         }
     }
 
-    /// Like [`TlsInfo::binding`], for SASL2. Its clients choose among the announced types (XEP-0440), so
-    /// `tls-server-end-point` is usable on TLS 1.2 too.
+    /// Like [`TlsInfo::binding`], for SASL2. Its clients choose among the announced types
+    /// (XEP-0440), so `tls-server-end-point` is usable on TLS 1.2 too.
     pub(crate) fn sasl2_binding(&self, binding: BindingType) -> Option<&[u8]> {
         match binding {
             BindingType::TlsExporter => self.binding(binding),

@@ -1,5 +1,5 @@
-//! HT-SHA-256 (draft-schmaus-kitten-sasl-ht): `authcid NUL HMAC(token, "Initiator" binding)`, answered by
-//! `HMAC(token, "Responder" binding)`.
+//! HT-SHA-256 (draft-schmaus-kitten-sasl-ht): `authcid NUL HMAC(token, "Initiator" binding)`,
+//! answered by `HMAC(token, "Responder" binding)`.
 
 use subtle::ConstantTimeEq;
 

@@ -1,5 +1,5 @@
-//! The server's side of SASL (RFC 6120 section 6): SCRAM with its `-PLUS` variants, PLAIN, hashed tokens, OAUTHBEARER
-//! and ANONYMOUS.
+//! The server's side of SASL (RFC 6120 section 6): SCRAM with its `-PLUS` variants, PLAIN, hashed
+//! tokens, OAUTHBEARER and ANONYMOUS.
 //!
 //! An [`Exchange`] takes the client's messages and returns a [`Step`]: a request for the account's
 //! secret, a challenge, success or failure. The caller performs lookups and supplies randomness. An

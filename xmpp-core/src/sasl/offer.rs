@@ -55,7 +55,8 @@ impl Offer {
         Offer::for_stream(configured, credentials, channel, false)
     }
 
-    /// With `has_sasl2` this is the offer under SASL2; [`Offer::for_profile`] derives the other one.
+    /// With `has_sasl2` this is the offer under SASL2; [`Offer::for_profile`] derives the other
+    /// one.
     pub(crate) fn for_stream(
         configured: &[Mechanism],
         credentials: &Credentials,
@@ -108,7 +109,8 @@ impl Offer {
         offer
     }
 
-    /// The offer under SASL2, or under the SASL of RFC 6120. The binding types are one stream feature for both.
+    /// The offer under SASL2, or under the SASL of RFC 6120. The binding types are one stream
+    /// feature for both.
     pub(crate) fn for_profile(&self, is_sasl2: bool) -> Cow<'_, Offer> {
         let mut offer = Cow::Borrowed(self);
         if self.plus_needs_sasl2 && !is_sasl2 {
@@ -227,8 +229,8 @@ impl Offer {
             attributes.push_str(",t=");
             attributes.push_str(version);
         }
-        // Older versions of Monal treat SASL2 without channel binding as an attack and disable the account, unless the
-        // `d` attribute of XEP-0474 version 0.3 confirms the offer.
+        // Older versions of Monal treat SASL2 without channel binding as an attack and disable the
+        // account, unless the `d` attribute of XEP-0474 version 0.3 confirms the offer.
         if self.has_sasl2 && self.bindings.is_empty() {
             attributes.push_str(",d=");
             attributes.push_str(&digest(sorted(mechanisms(), ",")));

@@ -135,7 +135,8 @@ fn skip_extensions<'a>(attributes: impl Iterator<Item = &'a str>) -> Result<(), 
     Ok(())
 }
 
-/// `=2C` is a comma and `=3D` an equals sign; any other `=` must fail the login (RFC 5802 section 5.1).
+/// `=2C` is a comma and `=3D` an equals sign; any other `=` must fail the login (RFC 5802
+/// section 5.1).
 fn parse_saslname(name: &str) -> Result<String, AuthError> {
     let mut pieces = name.split('=');
     let mut plain = pieces.next().unwrap_or_default().to_owned();

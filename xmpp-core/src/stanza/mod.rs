@@ -1,4 +1,5 @@
-//! A stanza: the header is parsed, the children are canonical bytes with an index of the first level.
+//! A stanza: the header is parsed, the children are canonical bytes with an index of the first
+//! level.
 
 mod internal_codec;
 pub mod payload;

@@ -100,7 +100,8 @@ impl ExpectHeader {
         }
     }
 
-    /// RFC 6120 section 4.9.3.6; a client that names no domain gets the default one (section 4.7.2).
+    /// RFC 6120 section 4.9.3.6; a client that names no domain gets the default one
+    /// (section 4.7.2).
     fn find_host(&self, header: &StreamHeader, core: &Core) -> Result<Arc<Host>, StreamError> {
         let hosts = &core.settings.hosts;
         let host = match (&header.to, &self.login) {

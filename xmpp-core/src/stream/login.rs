@@ -376,8 +376,8 @@ impl Attempt {
             mechanism,
             error,
         });
-        // SASL2 clients treat every `<failure/>` as permanent: they drop their token, and Monal disables the account.
-        // After a stream error they reconnect.
+        // SASL2 clients treat every `<failure/>` as permanent: they drop their token, and Monal
+        // disables the account. After a stream error they reconnect.
         if error == AuthError::Unavailable && self.inline.is_some() {
             return Err(StreamError::new(StreamCondition::ResourceConstraint)
                 .with_text("the credentials cannot be checked now; try again later"));

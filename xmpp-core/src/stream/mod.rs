@@ -191,8 +191,8 @@ pub enum Lookup {
         /// The error to report if the credentials are correct.
         error: AuthError,
     },
-    /// There is no such account, or none with a secret for this mechanism. The client cannot tell this
-    /// from a wrong password.
+    /// There is no such account, or none with a secret for this mechanism. The client cannot tell
+    /// this from a wrong password.
     Missing,
     /// The lookup failed temporarily: the store is unavailable, or a limit is reached.
     Unavailable,
@@ -369,7 +369,8 @@ impl Negotiation {
         });
     }
 
-    /// Answers `Action::VerifyToken` and `Action::VerifyBearer`: the account, and the server's own proof if it has one.
+    /// Answers `Action::VerifyToken` and `Action::VerifyBearer`: the account, and the server's own
+    /// proof if it has one.
     pub fn answer_verified(&mut self, result: Result<(BareJid, Vec<u8>), AuthError>) {
         self.advance(|state, core| match state {
             State::WaitCheck(attempt) => attempt.verified(result, core),

@@ -25,8 +25,8 @@ pub struct Settings {
     pub limits: Announced,
     /// Whether sessions can be resumed (XEP-0198 section 5).
     pub resumption: bool,
-    /// Bytes that cannot begin a stream are answered with RFC 3920's `xml-not-well-formed`, which health
-    /// checks compare, in place of RFC 6120's `not-well-formed`.
+    /// Bytes that cannot begin a stream are answered with RFC 3920's `xml-not-well-formed`, which
+    /// health checks compare, in place of RFC 6120's `not-well-formed`.
     pub rfc3920_error_name: bool,
 }
 

@@ -26,8 +26,8 @@ pub struct Canonical<'o> {
 }
 
 impl<'o> Canonical<'o> {
-    /// Writes to `out`, which is emptied first. `content` is the namespace that the outermost elements
-    /// inherit.
+    /// Writes to `out`, which is emptied first. `content` is the namespace that the outermost
+    /// elements inherit.
     pub fn new(content: NamespaceId, out: &'o mut Vec<u8>, max_bytes: usize) -> Canonical<'o> {
         out.clear();
         // Most payloads need no more.

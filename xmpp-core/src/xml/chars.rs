@@ -17,7 +17,8 @@ const CLASSES: [u8; 256] = {
     let mut at = 0;
     while at < 256 {
         let byte = at as u8;
-        // 0xEF begins U+FFFE and U+FFFF, which XML excludes; '>' may end "]]>", which text must not have.
+        // 0xEF begins U+FFFE and U+FFFF, which XML excludes; '>' may end "]]>", which text must not
+        // have.
         let plain = byte >= 0x20 && !matches!(byte, b'&' | b'<' | 0xEF);
         if (plain && byte != b'>') || byte == b'\t' || byte == b'\n' {
             classes[at] |= PLAIN_TEXT;

@@ -1,4 +1,5 @@
-//! The stream header: the XML declaration and the opening tag (RFC 6120 sections 4.7, 4.8 and 11.5).
+//! The stream header: the XML declaration and the opening tag (RFC 6120 sections 4.7, 4.8 and
+//! 11.5).
 
 use super::scope::{DECLARATIONS_MAX, Scope};
 use super::tag::{TagReader, Value};
@@ -154,7 +155,8 @@ pub fn is_header<'a>(tag: &'a str, scope: Scope<'a>) -> Result<bool, StreamError
     }
 }
 
-/// Checks an XML declaration, `<?xml` to `?>` (XML 1.0 section 2.8, productions 23 to 26, 32 and 80).
+/// Checks an XML declaration, `<?xml` to `?>` (XML 1.0 section 2.8, productions 23 to 26, 32 and
+/// 80).
 pub fn check_declaration(declaration: &str) -> Result<(), StreamError> {
     let malformed = || StreamError::not_well_formed("a malformed XML declaration");
     let inside = declaration

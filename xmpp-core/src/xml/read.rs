@@ -75,8 +75,9 @@ fn has_unprepared_resource(to: &str) -> bool {
     resource.is_some() && Jid::parse(to).is_ok_and(|prepared| prepared.resource() != resource)
 }
 
-/// The sender of the error for a malformed `to`, which must not be echoed (RFC 6120 section 8.3.1): its bare JID if that is
-/// valid. Clients match a presence error by its sender rather than its ID, so presence falls back to the domain.
+/// The sender of the error for a malformed `to`, which must not be echoed (RFC 6120 section 8.3.1):
+/// its bare JID if that is valid. Clients match a presence error by its sender rather than its ID,
+/// so presence falls back to the domain.
 #[cold]
 fn valid_part_of(to: &str, kind: Kind) -> Option<Jid> {
     let bare = to.split_once('/').map_or(to, |(bare, _)| bare);
@@ -206,7 +207,8 @@ fn envelope(
     )
 }
 
-/// A stored stanza stays readable while [`LegacyAddresses`](crate::jid::LegacyAddresses) restricts input.
+/// A stored stanza stays readable while [`LegacyAddresses`](crate::jid::LegacyAddresses) restricts
+/// input.
 #[cold]
 fn stored_address(text: &str, limits: &Limits) -> Option<Jid> {
     (*limits == Limits::TRUSTED).then(|| Jid::parse_stored(text).ok())?

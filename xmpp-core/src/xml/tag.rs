@@ -190,7 +190,8 @@ fn normalised(raw: &str) -> Result<Cow<'_, str>, StreamError> {
                 rest = behind;
             }
             '\r' => {
-                // Line ends are normalised first: both characters are one line end, hence one space.
+                // Line ends are normalised first: both characters are one line end, hence one
+                // space.
                 rest = rest.strip_prefix('\n').unwrap_or(rest);
                 value.push(' ');
             }

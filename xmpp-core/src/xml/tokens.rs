@@ -251,7 +251,8 @@ fn inside(raw: &str, before: usize, behind: usize) -> &str {
         .unwrap_or_default()
 }
 
-/// Checks text and normalises its line ends (XML 1.0 section 2.11). `]]>` is not allowed outside of CDATA.
+/// Checks text and normalises its line ends (XML 1.0 section 2.11). `]]>` is not allowed outside of
+/// CDATA.
 fn text(raw: &str, outside: bool) -> Result<Text<'_>, StreamError> {
     let plain = chars::plain_text(raw);
     if plain == raw.len() {

@@ -9,7 +9,8 @@ use aws_smithy_http_client::tls::{Provider, TlsContext, TrustStore};
 use aws_smithy_runtime_api::client::dns::{DnsFuture, ResolveDns, ResolveDnsError};
 use aws_smithy_runtime_api::client::http::SharedHttpClient;
 
-/// Idle connections are closed before S3 closes them, so that no request uses one that is being closed.
+/// Idle connections are closed before S3 closes them, so that no request uses one that is being
+/// closed.
 const IDLE: Duration = Duration::from_secs(4);
 
 /// Builds the client. `authorities` holds valid PEM CA certificates to trust in addition to the

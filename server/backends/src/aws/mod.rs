@@ -20,9 +20,11 @@ use tokio::time::{Instant, timeout};
 pub use http::http_client;
 pub use sources::{ChainError, Source, region_of_environment};
 
-/// Temporary credentials are refreshed this long before they expire, or at half of their lifetime if that is later.
+/// Temporary credentials are refreshed this long before they expire, or at half of their lifetime
+/// if that is later.
 const REFRESH_BEFORE: Duration = Duration::from_secs(15 * 60);
-/// Credentials without an expiry are read again, because other programs rotate the keys in profiles.
+/// Credentials without an expiry are read again, because other programs rotate the keys in
+/// profiles.
 const RELOAD_AFTER: Duration = Duration::from_secs(5 * 60);
 /// The shortest time between two loads.
 const RETRY_AFTER: Duration = Duration::from_secs(1);

@@ -1,5 +1,5 @@
-//! The SDK's credential providers, in the order of its default chain. That chain itself reports neither which provider
-//! supplied the credentials nor why each one had none.
+//! The SDK's credential providers, in the order of its default chain. That chain itself reports
+//! neither which provider supplied the credentials nor why each one had none.
 
 use std::error::Error;
 use std::fmt;

@@ -161,8 +161,8 @@ fn set_token(admin: &AdminClient<DefaultClientContext>, token: &Token) -> bool {
         return false;
     };
     let mut error = [0; 256];
-    // SAFETY: the client lives as long as `admin`. The function copies both strings, reads no extension, and writes at
-    // most `error.len()` bytes.
+    // SAFETY: the client lives as long as `admin`. The function copies both strings, reads no
+    // extension, and writes at most `error.len()` bytes.
     #[expect(
         unsafe_code,
         reason = "rdkafka's admin client never calls the token callback, and has no setter"

@@ -1,5 +1,6 @@
-//! IAM access control of Amazon MSK. The OAUTHBEARER token is a URL for the action `kafka-cluster:Connect`, presigned
-//! with Signature Version 4 and encoded as base64url, as in aws/aws-msk-iam-sasl-signer-go.
+//! IAM access control of Amazon MSK. The OAUTHBEARER token is a URL for the action
+//! `kafka-cluster:Connect`, presigned with Signature Version 4 and encoded as base64url, as in
+//! aws/aws-msk-iam-sasl-signer-go.
 
 use std::error::Error;
 use std::time::{Duration, SystemTime};

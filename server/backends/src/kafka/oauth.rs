@@ -15,7 +15,8 @@ use super::token::{TOKEN_LIMIT, Token, TokenError, is_token, jwt_expiry};
 const RESPONSE_MAX_BYTES: usize = 64 << 10;
 /// The assumed lifetime of a token that states none.
 const DEFAULT_LIFETIME: Duration = Duration::from_secs(300);
-/// A token that the brokers no longer accept, as after a key rotation, is replaced within this time.
+/// A token that the brokers no longer accept, as after a key rotation, is replaced within this
+/// time.
 const MAX_LIFETIME: Duration = Duration::from_secs(3600);
 const ERROR_CODE_MAX_BYTES: usize = 64;
 

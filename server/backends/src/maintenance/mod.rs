@@ -1,4 +1,5 @@
-//! Operations on a database outside a running server: status, migration, diagnosis, backup and copy.
+//! Operations on a database outside a running server: status, migration, diagnosis, backup and
+//! copy.
 
 #[cfg(feature = "sqlite")]
 pub mod backup;

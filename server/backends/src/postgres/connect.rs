@@ -101,7 +101,8 @@ pub async fn connect(options: &Options) -> Result<PgConnection, Opening> {
     Ok(find_primaries(options).await?.swap_remove(0).connection)
 }
 
-/// Tries all hosts at once. Returns at least one writable primary: the highest timeline first, then in the URL's order.
+/// Tries all hosts at once. Returns at least one writable primary: the highest timeline first, then
+/// in the URL's order.
 pub async fn find_primaries(options: &Options) -> Result<Vec<Session>, Opening> {
     let mut attempts: FuturesUnordered<_> = (0..options.hosts.len())
         .map(|host| open(options, host))
@@ -190,7 +191,8 @@ pub fn read_only(named: &Named) -> StoreError {
 /// once the table has filled, and planning across all partitions takes longer than executing the
 /// statements.
 ///
-/// Returns the major version, the encoding, the backend's process id, and whether the session is read-only.
+/// Returns the major version, the encoding, the backend's process id, and whether the session is
+/// read-only.
 async fn set_up(
     connection: &mut PgConnection,
     limit: Duration,
@@ -234,7 +236,8 @@ impl Server {
             "SELECT (extract(epoch FROM pg_postmaster_start_time()) * 1000000)::bigint, oid::bigint
             FROM pg_database WHERE datname = current_database() AND NOT pg_is_in_recovery()";
         const SYSTEM: &str = "SELECT system_identifier FROM pg_control_system()";
-        // The control file has the new timeline only after the first checkpoint; the name of the WAL file has it at once.
+        // The control file has the new timeline only after the first checkpoint; the name of the
+        // WAL file has it at once.
         const TIMELINE: &str =
             "SELECT ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::bigint";
         let Some((started, database)) = sqlx::query_as::<_, (i64, i64)>(STARTED)

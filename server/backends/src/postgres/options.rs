@@ -35,8 +35,8 @@ pub struct Options {
     pub connect_limit: Duration,
     /// The timeout for one statement, and for an idle transaction.
     pub statement_limit: Duration,
-    /// A connection that was idle for this long is pinged before use: firewalls and load balancers drop idle connections
-    /// silently.
+    /// A connection that was idle for this long is pinged before use: firewalls and load balancers
+    /// drop idle connections silently.
     pub silence_limit: Duration,
     /// The maximum number of queued writes and saves. Further requests are rejected.
     pub waiting_writes: usize,
@@ -47,7 +47,8 @@ pub struct Options {
     pub outbox: Option<Arc<Gate>>,
     /// Whether archives have full-text search.
     pub full_text: bool,
-    /// Records which database this node used, so that it recognises an old primary or a rollback after a restart.
+    /// Records which database this node used, so that it recognises an old primary or a rollback
+    /// after a restart.
     pub state_file: Option<PathBuf>,
 }
 

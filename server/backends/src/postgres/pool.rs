@@ -170,7 +170,8 @@ impl Pool {
             let meaning = meaning(&error);
             match meaning {
                 Meaning::Lost => self.forget_idle(),
-                // A background write to a read-only database must not cost the readers their connections.
+                // A background write to a read-only database must not cost the readers their
+                // connections.
                 Meaning::Reconnect if self.primary.is_read_only() => {
                     self.give_back(taken);
                     return Err(self.named().counted(self.named().error(&error)));

@@ -1,7 +1,7 @@
 //! The PEM files that a PostgreSQL URL names.
 //!
-//! sqlx reads them again for every connection, so a renewed certificate needs no restart. A file that its parser would
-//! misread is passed to it as clean text instead.
+//! sqlx reads them again for every connection, so a renewed certificate needs no restart. A file
+//! that its parser would misread is passed to it as clean text instead.
 
 use std::path::PathBuf;
 

@@ -118,7 +118,8 @@ pub async fn accept(options: &Options) -> Result<Accepted, StoreError> {
     session.connection = schema::migrate(session.connection, &options.named)
         .await
         .map_err(Opening::error)?;
-    // The file only guards against a clock that is far behind, and the command may run on any machine.
+    // The file only guards against a clock that is far behind, and the command may run on any
+    // machine.
     let known = State::load(options).unwrap_or_default().lineage.generation;
     let accepted = history::accept(&mut session.connection, server, known).await;
     let Lineage {

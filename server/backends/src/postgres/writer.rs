@@ -360,8 +360,8 @@ impl Writer {
         })
     }
 
-    /// Reports the commit as in doubt, and looks it up for as long as that takes. No other commit may start meanwhile,
-    /// since it would overwrite the record of this one.
+    /// Reports the commit as in doubt, and looks it up for as long as that takes. No other commit
+    /// may start meanwhile, since it would overwrite the record of this one.
     async fn resolve(
         &mut self,
         savings: Vec<Saving>,

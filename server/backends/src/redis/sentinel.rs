@@ -1,7 +1,7 @@
 //! Discovery of the primary through Redis Sentinel.
 //!
-//! All Sentinels are queried, and the highest configuration epoch wins: a Sentinel on the minority side of a network
-//! partition still names the old primary.
+//! All Sentinels are queried, and the highest configuration epoch wins: a Sentinel on the minority
+//! side of a network partition still names the old primary.
 
 use std::collections::HashMap;
 use std::time::Duration;
@@ -104,8 +104,8 @@ impl Sentinels {
     }
 }
 
-/// During a failover `SENTINEL MASTER` already has the new epoch but still the old address, so the address is queried
-/// separately, and second.
+/// During a failover `SENTINEL MASTER` already has the new epoch but still the old address, so the
+/// address is queried separately, and second.
 async fn query(sentinel: &mut MultiplexedConnection, name: &str) -> Result<Primary, RedisError> {
     let mut queries = pipe();
     for subcommand in ["MASTER", "GET-MASTER-ADDR-BY-NAME"] {

@@ -1,4 +1,5 @@
-//! The credentials that sign requests: the configured keys, or else those of the AWS credential chain.
+//! The credentials that sign requests: the configured keys, or else those of the AWS credential
+//! chain.
 
 use std::time::{Duration, SystemTime};
 

@@ -68,7 +68,8 @@ impl Options {
         let keys = settings
             .key_pair()
             .map(|(access_key, secret_key)| (access_key.to_owned(), secret_key.to_owned()));
-        // With configured keys the AWS environment is ignored altogether: it may be meant for another service.
+        // With configured keys the AWS environment is ignored altogether: it may be meant for
+        // another service.
         let of_environment = || keys.is_none().then(aws::region_of_environment).flatten();
         let region = settings
             .region

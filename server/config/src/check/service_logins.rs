@@ -56,7 +56,8 @@ impl Check<'_> {
                 return self.malformed(URL, "unset when storage.kafka.oauth.token_path is set");
             }
         };
-        // RFC 6749 section 3.2: the request carries the client's secret. A password in the URL would be logged.
+        // RFC 6749 section 3.2: the request carries the client's secret. A password in the URL
+        // would be logged.
         let is_usable = url.parse::<hyper::Uri>().is_ok_and(|url| {
             let authority = url.authority().map_or("@", |authority| authority.as_str());
             let is_local = url.scheme_str() == Some("http") && is_this_machine(authority);

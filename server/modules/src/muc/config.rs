@@ -171,7 +171,8 @@ impl RoomConfig {
         let mut switches = SWITCHES
             .map(|(name, label, place)| boolean_field(&var(name), label, *place(&mut self)))
             .to_vec();
-        // Directly after `enablearchiving`: scripts compare the output of `getRoomConfig`, which has this order.
+        // Directly after `enablearchiving`: scripts compare the output of `getRoomConfig`, which
+        // has this order.
         let logging = boolean_field(
             &var("enablelogging"),
             "Warn occupants that the room is logged",
@@ -262,8 +263,8 @@ impl RoomConfig {
         {
             new.logged = (is_set != new.archived).then_some(is_set);
         }
-        // Siskin never submits `persistentroom`, and a temporary private group would lose its members and its archive as
-        // soon as all phones are offline.
+        // Siskin never submits `persistentroom`, and a temporary private group would lose its
+        // members and its archive as soon as all phones are offline.
         if new.members_only && !self.members_only && form.values(&var("persistentroom")).is_none() {
             new.persistent = true;
         }

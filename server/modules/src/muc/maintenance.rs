@@ -115,8 +115,8 @@ impl Rooms {
         Ok(())
     }
 
-    /// Removes all occupants, with status 332, from this node's rooms of the matching served domains. Returns whether
-    /// there was such a room.
+    /// Removes all occupants, with status 332, from this node's rooms of the matching served
+    /// domains. Returns whether there was such a room.
     async fn shut_down_where(&self, is_host: impl Fn(&str) -> bool, router: &Arc<Router>) -> bool {
         let mut rooms: Vec<BareJid> = self.owned.lock().keys().cloned().collect();
         rooms.retain(|room| {

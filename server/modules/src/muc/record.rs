@@ -80,7 +80,8 @@ pub struct Member {
     /// The room's newest message when the membership began. No message up to this one counts as
     /// unread.
     pub since: MessageId,
-    /// The member's choice of push notifications while not in the room. Default: on in members-only rooms.
+    /// The member's choice of push notifications while not in the room. Default: on in members-only
+    /// rooms.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub offline: Option<bool>,
 }

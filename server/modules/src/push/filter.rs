@@ -114,7 +114,8 @@ impl Filter<'_> {
             (Some(rule), _) => rule.notify,
             // Anyone can make the user a member of a room.
             (None, None) if self.extensions.ignores_unknown && is_from_stranger => Notify::Never,
-            // An unlisted room is muted, unless the account has become its member since the list was sent.
+            // An unlisted room is muted, unless the account has become its member since the list
+            // was sent.
             (None, _) if has_list && member.is_none() => Notify::Never,
             (None, _) => Notify::Always,
         })

@@ -1,4 +1,5 @@
-//! Push notifications (XEP-0357; docs/development/design/clients.md) for devices that are offline or do not respond.
+//! Push notifications (XEP-0357; docs/development/design/clients.md) for devices that are offline
+//! or do not respond.
 //!
 //! ```text
 //! delivered message, rooms/ or store -> summary.rs -> pending.rs (delays, retries)

@@ -11,7 +11,8 @@ use super::summary::{News, Priority, Topic};
 /// The origin id, and the stanza ids of a room and an account.
 const STABLE_IDS: usize = 3;
 
-/// Hashes of the ids by which a read marker may name a message (XEP-0333 section 4). An id can have any length.
+/// Hashes of the ids by which a read marker may name a message (XEP-0333 section 4). An id can have
+/// any length.
 #[derive(Clone, Default)]
 pub struct MessageIds(SmallVec<[u64; 1 + STABLE_IDS]>);
 

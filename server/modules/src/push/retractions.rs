@@ -1,4 +1,5 @@
-//! Keeps the text of retracted messages (XEP-0424) out of notifications that have not been sent yet.
+//! Keeps the text of retracted messages (XEP-0424) out of notifications that have not been sent
+//! yet.
 //!
 //! Such a text can be in a room's round, in a pending notification, or in a notification that
 //! awaits a retry. It is therefore removed just before sending. The check is per conversation, so

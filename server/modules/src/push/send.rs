@@ -20,7 +20,8 @@ use super::pending::Unacknowledged;
 use super::summary::{News, Priority, Topic, truncated};
 use super::{Push, session_of, tigase};
 
-/// Some push services treat a notification without a body as unimportant, and deliver it late or silently.
+/// Some push services treat a notification without a body as unimportant, and deliver it late or
+/// silently.
 const NEW_MESSAGE: &str = "New message";
 /// Maximum length of the body, so that the JSON with the sender fits in one WebPush record
 /// (RFC 8291 section 4).

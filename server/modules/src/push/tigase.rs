@@ -1,5 +1,5 @@
-//! Tigase's extensions of XEP-0357, which Siskin and Snikket for iOS use: reads them from `<enable/>`, and adds
-//! their elements to a notification. `filter.rs` applies the filters.
+//! Tigase's extensions of XEP-0357, which Siskin and Snikket for iOS use: reads them from
+//! `<enable/>`, and adds their elements to a notification. `filter.rs` applies the filters.
 
 use aws_lc_rs::aead::{AES_128_GCM, Aad, LessSafeKey, Nonce, UnboundKey};
 use base64::Engine;

@@ -20,7 +20,8 @@ const MAX_ALIASES: usize = 8;
 
 /// A resolver that queries authoritative name servers, without a cache.
 pub struct Zone {
-    /// `general.name_servers`. They may have their own view of the zone, so no other server is queried.
+    /// `general.name_servers`. They may have their own view of the zone, so no other server is
+    /// queried.
     configured: Vec<SocketAddr>,
 }
 
@@ -97,7 +98,8 @@ impl Zone {
 
     /// Returns one answer per name server, and at least one.
     async fn answers(&self, name: &str, kind: RecordType) -> Result<Vec<Vec<RData>>, DnsError> {
-        // A new resolver has an empty cache. /etc/hosts often maps the machine's own name to a loopback address.
+        // A new resolver has an empty cache. /etc/hosts often maps the machine's own name to a
+        // loopback address.
         let dns = Dns {
             resolver: resolver(&self.configured, ResolveHosts::Never)?,
             validator: None,
@@ -154,7 +156,8 @@ async fn ask(server: IpAddr, name: &str, kind: RecordType) -> Option<Vec<RData>>
                 .map(|record| record.data.clone())
                 .collect(),
         ),
-        // RFC 2308 section 3: an authoritative negative answer has the SOA record, and a referral does not.
+        // RFC 2308 section 3: an authoritative negative answer has the SOA record, and a referral
+        // does not.
         Err(DnsError::Dns(Response::NoRecordsFound(negative))) if negative.soa.is_some() => {
             Some(Vec::new())
         }

@@ -1,4 +1,5 @@
-//! The TCP connections of the HTTP client: direct, or tunnelled through a proxy with CONNECT (RFC 9110 section 9.3.6).
+//! The TCP connections of the HTTP client: direct, or tunnelled through a proxy with CONNECT
+//! (RFC 9110 section 9.3.6).
 
 use std::io;
 use std::net::{IpAddr, SocketAddr};

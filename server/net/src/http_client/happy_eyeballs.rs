@@ -1,5 +1,5 @@
-//! Staggered connection attempts (RFC 8305), so that an unresponsive host delays a connection only briefly.
-//! Callers limit the total time.
+//! Staggered connection attempts (RFC 8305), so that an unresponsive host delays a connection only
+//! briefly. Callers limit the total time.
 
 use std::io;
 use std::net::SocketAddr;
@@ -33,7 +33,8 @@ pub async fn connect(addresses: Vec<SocketAddr>, port: u16) -> io::Result<TcpStr
     Ok(stream)
 }
 
-/// Starts each attempt when the one before it has failed or is slow. Returns the first success, or else the last error.
+/// Starts each attempt when the one before it has failed or is slow. Returns the first success, or
+/// else the last error.
 pub async fn race<T, E, F>(attempts: Vec<F>) -> Result<T, E>
 where
     T: Send + 'static,

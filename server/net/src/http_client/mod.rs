@@ -105,9 +105,9 @@ impl HttpClient {
         })
     }
 
-    /// Like [`HttpClient::reaching`], for services that penalise frequent reconnects, such as APNs. Concurrent requests to
-    /// an `https` URL wait for one HTTP/2 connection, which stays open for hours. They fail if the service lacks HTTP/2.
-    /// Requests to an `http` URL use HTTP/1.1.
+    /// Like [`HttpClient::reaching`], for services that penalise frequent reconnects, such as APNs.
+    /// Concurrent requests to an `https` URL wait for one HTTP/2 connection, which stays open for
+    /// hours. They fail if the service lacks HTTP/2. Requests to an `http` URL use HTTP/1.1.
     pub fn http2_only(
         reach: Reach,
         authorities: Option<&Path>,

@@ -1,4 +1,5 @@
-//! The choice of a proxy for HTTPS requests, from `HTTPS_PROXY` and `NO_PROXY`. The rules follow curl and Go.
+//! The choice of a proxy for HTTPS requests, from `HTTPS_PROXY` and `NO_PROXY`. The rules follow
+//! curl and Go.
 
 use std::io;
 use std::net::IpAddr;
@@ -33,7 +34,8 @@ impl ProxySettings {
                 .find(|value| !value.trim().is_empty())
                 .unwrap_or_default()
         };
-        // A proxy outside the cluster cannot reach the Kubernetes API, and few NO_PROXY lists name its address.
+        // A proxy outside the cluster cannot reach the Kubernetes API, and few NO_PROXY lists name
+        // its address.
         let exceptions = format!(
             "{},{}",
             variable("NO_PROXY"),

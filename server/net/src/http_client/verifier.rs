@@ -1,7 +1,8 @@
-//! Certificate verification against an operator's CA file that also accepts a certificate listed in that file.
+//! Certificate verification against an operator's CA file that also accepts a certificate listed in
+//! that file.
 //!
-//! `openssl req -x509` marks a self-signed certificate as a CA, and webpki rejects a CA certificate as a server's own
-//! (`CaUsedAsEndEntity`). curl and OpenLDAP accept it.
+//! `openssl req -x509` marks a self-signed certificate as a CA, and webpki rejects a CA certificate
+//! as a server's own (`CaUsedAsEndEntity`). curl and OpenLDAP accept it.
 
 use std::sync::Arc;
 
@@ -90,7 +91,8 @@ fn verify_pinned(
     if now > certificate.validity().not_after.timestamp() {
         return Err(CertificateError::Expired.into());
     }
-    // `openssl req -x509` adds no subjectAltName by default; the common name counts only then (RFC 6125 section 6.4.4).
+    // `openssl req -x509` adds no subjectAltName by default; the common name counts only then
+    // (RFC 6125 section 6.4.4).
     let is_common_name = matches!(certificate.subject_alternative_name(), Ok(None))
         && certificate.subject().iter_common_name().any(|common| {
             common

@@ -96,8 +96,9 @@ impl ClientCertVerifier for AnyCertificate {
     }
 }
 
-/// webpki cannot parse every certificate: not one of X.509 version 1, as `openssl x509 -req` creates it. The signature is
-/// then checked against the bare key. Such a certificate passes no CA check later, but it suffices for dialback and DANE.
+/// webpki cannot parse every certificate: not one of X.509 version 1, as `openssl x509 -req`
+/// creates it. The signature is then checked against the bare key. Such a certificate passes no CA
+/// check later, but it suffices for dialback and DANE.
 impl AnyCertificate {
     fn verify_tls12(
         &self,

@@ -155,7 +155,8 @@ fn names(host: &Domain, certificates: &[Certificate]) -> Finding {
     }
 }
 
-/// Checks the name as clients do. [`Certificate::covers`] only selects a certificate, and is more lenient.
+/// Checks the name as clients do. [`Certificate::covers`] only selects a certificate, and is more
+/// lenient.
 fn is_for(certificate: &Certificate, host: &Domain) -> bool {
     let Ok(name) = ServerName::try_from(ascii(host.as_str()).into_owned()) else {
         return false;

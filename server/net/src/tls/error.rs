@@ -3,7 +3,8 @@
 use std::path::PathBuf;
 use std::{fmt, io};
 
-/// A certificate or key that cannot be used. Its text names the configuration key, the file and the reason.
+/// A certificate or key that cannot be used. Its text names the configuration key, the file and the
+/// reason.
 #[derive(Debug)]
 pub struct CertificateError {
     /// The full configuration key, such as `tls.certificates[0].key`.

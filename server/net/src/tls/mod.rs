@@ -211,7 +211,8 @@ impl Tls {
         self.watched.lock().stored = stored;
     }
 
-    /// Puts the certificates from ACME into use. Open connections keep the previous ones. May block.
+    /// Puts the certificates from ACME into use. Open connections keep the previous ones. May
+    /// block.
     pub fn set_issued(&self, issued: Vec<StoredIdentity>) {
         let mut watched = self.watched.lock();
         watched.issued = issued;

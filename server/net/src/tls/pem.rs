@@ -1,8 +1,9 @@
 //! The reader of all PEM files (RFC 7468), which people often assemble by hand.
 //!
-//! It accepts files joined without a final newline, any line endings, byte order marks, UTF-16, indentation, lines of any
-//! length, and `\n` written as two characters. A section is never skipped because it is damaged: that is an error, with
-//! its line number. Libraries that parse PEM themselves get the output of [`read_clean`].
+//! It accepts files joined without a final newline, any line endings, byte order marks, UTF-16,
+//! indentation, lines of any length, and `\n` written as two characters. A section is never skipped
+//! because it is damaged: that is an error, with its line number. Libraries that parse PEM
+//! themselves get the output of [`read_clean`].
 
 use std::fs::File;
 use std::io::Read;
@@ -57,7 +58,8 @@ pub fn certificates(pem: &[u8]) -> Result<Vec<CertificateDer<'static>>, Certific
     for section in sections(&text)? {
         match section.label {
             "CERTIFICATE" | "X509 CERTIFICATE" => certificates.push(section.certificate()?),
-            // Its trust settings can mark the certificate as distrusted, so they cannot just be cut off.
+            // Its trust settings can mark the certificate as distrusted, so they cannot just be cut
+            // off.
             "TRUSTED CERTIFICATE" => return Err(section.unsupported("openssl x509")),
             "PKCS7" => return Err(section.unsupported("openssl pkcs7 -print_certs")),
             _ => {}
@@ -130,8 +132,8 @@ pub(super) fn read(file: &Path, max_bytes: u64) -> Result<Vec<u8>, CertificateFa
     }
 }
 
-/// PEM is ASCII. Dropping all other bytes removes byte order marks, no-break spaces and the zeros of UTF-16, also where
-/// files in different encodings were joined.
+/// PEM is ASCII. Dropping all other bytes removes byte order marks, no-break spaces and the zeros
+/// of UTF-16, also where files in different encodings were joined.
 fn ascii_text(bytes: &[u8]) -> String {
     let text: String = bytes
         .iter()
@@ -184,7 +186,8 @@ fn split_label(text: &str) -> Option<(&str, &str)> {
     is_label.then_some((label.trim(), rest))
 }
 
-/// Whether a BEGIN marker is only quoted by a comment: other text precedes it on its line, and no base64 follows it.
+/// Whether a BEGIN marker is only quoted by a comment: other text precedes it on its line, and no
+/// base64 follows it.
 fn is_mentioned(before: &str, after: &str) -> bool {
     let body = after.split(DASHES).nth(1).unwrap_or_default();
     !last_line(before).is_empty()
@@ -201,7 +204,8 @@ fn is_base64(character: char) -> bool {
     character.is_ascii_alphanumeric() || "+/=".contains(character)
 }
 
-/// Whether only comment signs precede a BEGIN marker on its line. A CA that was commented out must not be trusted again.
+/// Whether only comment signs precede a BEGIN marker on its line. A CA that was commented out must
+/// not be trusted again.
 fn is_commented_out(before: &str) -> bool {
     let start = last_line(before);
     !start.is_empty() && start.chars().all(|character| "#;/ \t".contains(character))

@@ -240,7 +240,8 @@ pub fn ascii(host: &str) -> Cow<'_, str> {
     idna::domain_to_ascii(host).map_or(Cow::Borrowed(host), Cow::Owned)
 }
 
-/// Whether a CA can validate the name: it has a parent domain, and is not an IP address or a name of this machine (RFC 6761).
+/// Whether a CA can validate the name: it has a parent domain, and is not an IP address or a name
+/// of this machine (RFC 6761).
 pub fn is_public_name(host: &str) -> bool {
     let name = ascii(host);
     name.contains('.') && name.parse::<std::net::IpAddr>().is_err() && !name.ends_with(".localhost")

@@ -229,9 +229,10 @@ impl fmt::Display for Distrust {
     }
 }
 
-/// Whether the certificate has the subject and public key of a trust anchor. webpki rejects such a certificate if it is
-/// marked as a CA, as `openssl req -x509` does. The handshake proves that the peer holds the private key, with which it could
-/// issue itself any certificate, unless the trust anchor has name constraints.
+/// Whether the certificate has the subject and public key of a trust anchor. webpki rejects such a
+/// certificate if it is marked as a CA, as `openssl req -x509` does. The handshake proves that the
+/// peer holds the private key, with which it could issue itself any certificate, unless the trust
+/// anchor has name constraints.
 pub fn is_pinned(roots: &RootCertStore, certificate: &CertificateDer<'_>) -> bool {
     let mut own = RootCertStore::empty();
     own.add(certificate.clone()).is_ok()

@@ -507,8 +507,8 @@ impl AccountInfo {
     }
 }
 
-/// Whether an entry of a block list or privacy list matches `jid` (XEP-0191 section 6): as the full JID, the bare JID,
-/// the domain with the resource, or the domain.
+/// Whether an entry of a block list or privacy list matches `jid` (XEP-0191 section 6): as the full
+/// JID, the bare JID, the domain with the resource, or the domain.
 fn covers(entry: &Jid, jid: &Jid) -> bool {
     entry.domain() == jid.domain()
         && match (entry.local(), entry.resource()) {

@@ -1,7 +1,8 @@
 //! Privacy lists (XEP-0016): their stored form, and the evaluation of their rules.
 //!
-//! All lists of an account are one JSON item. The block list (XEP-0191) stays in its own table, and decides which JIDs
-//! the default list blocks outright: [`PrivacyLists::merge_block_list`] applies it whenever the item is read.
+//! All lists of an account are one JSON item. The block list (XEP-0191) stays in its own table, and
+//! decides which JIDs the default list blocks outright: [`PrivacyLists::merge_block_list`] applies
+//! it whenever the item is read.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,7 +17,8 @@ use super::{AccountInfo, covers};
 pub const COLLECTION: &str = "privacy";
 /// The key of the [`PrivacyLists`] item in [`COLLECTION`].
 pub const KEY: &str = "lists";
-/// The block list appears under this name if the account has no default list. Psi+ keeps its blocked contacts there.
+/// The block list appears under this name if the account has no default list. Psi+ keeps its
+/// blocked contacts there.
 const BLOCK_LIST_NAME: &str = "blocked";
 
 /// The stored item.
@@ -26,8 +28,9 @@ pub struct PrivacyLists {
     pub lists: BTreeMap<String, Vec<Rule>>,
     /// The name of the default list, if one is set.
     pub default: Option<String>,
-    /// The active list of each resource. It is stored because the node that accepts a stanza must know the lists of
-    /// sessions on other nodes. An entry outlives its session, and is removed when the resource is bound again.
+    /// The active list of each resource. It is stored because the node that accepts a stanza must
+    /// know the lists of sessions on other nodes. An entry outlives its session, and is removed
+    /// when the resource is bound again.
     pub active: BTreeMap<String, String>,
 }
 
@@ -70,7 +73,8 @@ pub enum Traffic {
     PresenceIn,
     /// Outgoing available and unavailable presence.
     PresenceOut,
-    /// Subscriptions, probes, and outgoing messages and IQs. Only a rule for all stanzas matches these.
+    /// Subscriptions, probes, and outgoing messages and IQs. Only a rule for all stanzas matches
+    /// these.
     Other,
 }
 
@@ -158,7 +162,8 @@ impl Privacy {
 }
 
 impl PrivacyLists {
-    /// The list that applies to a session, or with `None` to the account. An active list replaces the default list.
+    /// The list that applies to a session, or with `None` to the account. An active list replaces
+    /// the default list.
     pub fn name_in_use(&self, resource: Option<&str>) -> Option<&String> {
         resource
             .and_then(|resource| self.active.get(resource))
@@ -176,7 +181,8 @@ impl PrivacyLists {
             .collect()
     }
 
-    /// Makes the default list block exactly these JIDs outright. New entries come first (XEP-0191 section 5).
+    /// Makes the default list block exactly these JIDs outright. New entries come first (XEP-0191
+    /// section 5).
     pub fn merge_block_list(&mut self, blocked: &[Jid]) {
         if self.default.is_none() && !blocked.is_empty() {
             self.default = Some(self.unused_name());
@@ -225,8 +231,9 @@ impl PrivacyLists {
     }
 }
 
-/// For each rule, the JID that it blocks outright: for all stanzas, and with no earlier rule that could allow one of
-/// them. A block list cannot express exceptions, so the other rules are not part of it.
+/// For each rule, the JID that it blocks outright: for all stanzas, and with no earlier rule that
+/// could allow one of them. A block list cannot express exceptions, so the other rules are not part
+/// of it.
 fn outright_blocks(rules: &[Rule]) -> impl Iterator<Item = Option<&Jid>> {
     let mut allowed: Vec<&Subject> = Vec::new();
     rules.iter().map(move |rule| {

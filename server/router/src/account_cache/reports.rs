@@ -1,5 +1,6 @@
-//! Spam and abuse reports (XEP-0377) as they are stored: one JSON item of the reporting account. An account therefore
-//! cannot displace the reports of others, and its reports are exported and deleted with it.
+//! Spam and abuse reports (XEP-0377) as they are stored: one JSON item of the reporting account. An
+//! account therefore cannot displace the reports of others, and its reports are exported and
+//! deleted with it.
 
 use std::cmp::Reverse;
 use std::fmt;
@@ -31,7 +32,8 @@ pub struct Report {
     pub stanza_ids: Vec<String>,
 }
 
-/// Stores an account's reports, and keeps its newest `limit`. A report replaces an earlier one about the same JID.
+/// Stores an account's reports, and keeps its newest `limit`. A report replaces an earlier one
+/// about the same JID.
 pub async fn add(
     store: &dyn Store,
     owner: AccountNumber,
@@ -49,8 +51,8 @@ pub async fn add(
     collection(store, owner).update(KEY, add).await
 }
 
-/// The newest `limit` reports of all accounts with their reporters, oldest first. With `about`, only the reports about
-/// JIDs that it covers as an entry of a block list would.
+/// The newest `limit` reports of all accounts with their reporters, oldest first. With `about`,
+/// only the reports about JIDs that it covers as an entry of a block list would.
 pub async fn newest(
     store: &dyn Store,
     about: Option<&Jid>,
@@ -116,7 +118,8 @@ fn collection(store: &dyn Store, owner: AccountNumber) -> Collection<'_> {
     }
 }
 
-/// One line. The reporter chose every part of it, so line breaks and control characters are escaped.
+/// One line. The reporter chose every part of it, so line breaks and control characters are
+/// escaped.
 impl fmt::Display for Report {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(

@@ -37,7 +37,8 @@ impl Router {
             back: Vec::new(),
             seen: Vec::new(),
         };
-        // With privacy lists the difference depends on the session, and `apply_visibility` finds it.
+        // With privacy lists the difference depends on the session, and `apply_visibility` finds
+        // it.
         if before.privacy.is_none() && after.privacy.is_none() {
             self.compare_block_lists(before, after, &mut sight).await;
         }

@@ -1,5 +1,6 @@
-//! The effects of a change of privacy lists on sessions: pushes, and the presence that becomes hidden or visible
-//! (XEP-0016 sections 2.6, 2.10 and 2.11). Each session can have its own list, so its own node compares the rules.
+//! The effects of a change of privacy lists on sessions: pushes, and the presence that becomes
+//! hidden or visible (XEP-0016 sections 2.6, 2.10 and 2.11). Each session can have its own list, so
+//! its own node compares the rules.
 
 use std::sync::Arc;
 
@@ -58,7 +59,8 @@ impl Router {
         }
     }
 
-    /// Adjusts a session's outgoing and incoming presence, if its rules have changed since the last call.
+    /// Adjusts a session's outgoing and incoming presence, if its rules have changed since the last
+    /// call.
     pub async fn apply_privacy_change(&self, session: &Session) {
         let Some(after) = session.info.load_full() else {
             return;

@@ -1,5 +1,6 @@
-//! Stanzas whose commit is in doubt (delivery: unanswered-commit). They stay uncounted until the outcome is known, and are
-//! delivered late if they were committed. Later stanzas of their senders are held too, since `h` counts in order.
+//! Stanzas whose commit is in doubt (delivery: unanswered-commit). They stay uncounted until the
+//! outcome is known, and are delivered late if they were committed. Later stanzas of their senders
+//! are held too, since `h` counts in order.
 
 use std::sync::Arc;
 
@@ -98,9 +99,11 @@ impl Held {
         self.stanzas.extract_if(.., is_countable).collect()
     }
 
-    /// Acts on the outcome. Returns the stanzas that still have to pass through a commit, in their order.
+    /// Acts on the outcome. Returns the stanzas that still have to pass through a commit, in their
+    /// order.
     ///
-    /// Unsaved stanzas of clients and operators are not among them: their senders may have sent them again elsewhere.
+    /// Unsaved stanzas of clients and operators are not among them: their senders may have sent
+    /// them again elsewhere.
     pub async fn resolve(mut self, outcome: Outcome, router: &Arc<Router>) -> Vec<Pending> {
         match outcome {
             Outcome::Aborted => router.decide_batch(&mut self.take_delivered(), Vec::new()),

@@ -38,7 +38,8 @@ pub struct RegistryBuilder {
 pub struct ModuleRegistry {
     /// Hooks for stanzas from local senders.
     pub sent: Vec<(&'static str, Arc<dyn OnSent>)>,
-    /// Called after `sent`, for messages of type `normal` only, so that they cost a chat message nothing.
+    /// Called after `sent`, for messages of type `normal` only, so that they cost a chat message
+    /// nothing.
     pub sent_normal: Vec<Arc<dyn OnSent>>,
     /// Hooks for stanzas to served domains.
     pub received: Vec<(&'static str, Arc<dyn OnReceived>)>,

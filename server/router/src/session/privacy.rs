@@ -1,4 +1,5 @@
-//! The block list and the privacy lists of an account, as they apply to one of its sessions (XEP-0016, XEP-0191).
+//! The block list and the privacy lists of an account, as they apply to one of its sessions
+//! (XEP-0016, XEP-0191).
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -19,8 +20,8 @@ impl Session {
         info.has_filters() && info.denies(self.jid.resource(), Traffic::inbound(stanza), from)
     }
 
-    /// As `denies`, for a stanza that was already checked against the block list. Only tests a flag if the account has
-    /// no privacy lists.
+    /// As `denies`, for a stanza that was already checked against the block list. Only tests a flag
+    /// if the account has no privacy lists.
     #[inline]
     pub fn privacy_list_denies(&self, stanza: &Stanza) -> bool {
         self.flags.load(Ordering::Relaxed) & HAS_PRIVACY_LISTS != 0 && self.denies(stanza)

@@ -1,6 +1,7 @@
 //! Closes the sessions of accounts that an authentication backend has deleted or disabled.
 //!
-//! Only a login consults the backend, and a session can outlast it indefinitely: connected, or hibernating with push.
+//! Only a login consults the backend, and a session can outlast it indefinitely: connected, or
+//! hibernating with push.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -14,8 +15,8 @@ use crate::devices::push;
 const REASON: &str = "the account is disabled or deleted";
 
 impl Directory {
-    /// Checks the accounts that have sessions on this node, until the server stops. It sends one query at a time, so that
-    /// logins are not delayed.
+    /// Checks the accounts that have sessions on this node, until the server stops. It sends one
+    /// query at a time, so that logins are not delayed.
     pub async fn recheck_sessions(self: Arc<Self>) {
         let seconds = self.config.load().auth.recheck_seconds.at_most();
         let Some(seconds) = seconds.filter(|_| self.has_external()) else {
@@ -52,7 +53,8 @@ impl Directory {
         let Some(owner) = sessions.first().map(|session| session.account) else {
             return Ok(());
         };
-        // Push notifications can carry messages. They stop first, because a closed session's queue would trigger them.
+        // Push notifications can carry messages. They stop first, because a closed session's queue
+        // would trigger them.
         let unregistered =
             push::change(&router, jid, owner, &|record| record.remove(|_| true)).await;
         for session in &sessions {

@@ -37,7 +37,8 @@ impl Solver<'_> {
             await_validation(order).await
         };
         let result = Box::pin(result).await;
-        // The CA may still be validating after a transport error, and the next attempt resumes the order.
+        // The CA may still be validating after a transport error, and the next attempt resumes the
+        // order.
         let is_final = matches!(result, Ok(()) | Err(AcmeError::Rejected(_)));
         match self {
             Solver::Http(records) if is_final => records.remove_challenges().await?,
@@ -108,7 +109,8 @@ impl Solver<'_> {
                 continue;
             }
             match challenge.set_ready().await.map_err(AcmeError::from) {
-                // A CA that validates at once reports the failure here, and again in the authorization.
+                // A CA that validates at once reports the failure here, and again in the
+                // authorization.
                 Err(error)
                     if matches!(
                         error.problem_type(),
@@ -128,7 +130,8 @@ impl Solver<'_> {
     }
 }
 
-/// Waits for every authorization, not only for the first failure, so that one retry drops all failing names.
+/// Waits for every authorization, not only for the first failure, so that one retry drops all
+/// failing names.
 async fn await_validation(order: &mut Order) -> Result<(), AcmeError> {
     let (deadline, mut pause) = (Instant::now() + VALIDATION_TIMEOUT, FIRST_POLL);
     let mut rejected = BTreeMap::new();

@@ -1,4 +1,5 @@
-//! TXT records for DNS-01, created by a web service that speaks the protocol of lego's `httpreq` provider.
+//! TXT records for DNS-01, created by a web service that speaks the protocol of lego's `httpreq`
+//! provider.
 //!
 //! ```text
 //! POST HOOK/present   {"fqdn": "_acme-challenge.example.org.", "value": "..."}
@@ -33,7 +34,8 @@ pub struct TextRecord {
 }
 
 impl DnsHook<'_> {
-    /// Follows CNAME records as the CA does, so that the challenge can be delegated to another zone.
+    /// Follows CNAME records as the CA does, so that the challenge can be delegated to another
+    /// zone.
     pub async fn record(&self, domain: &str, value: String) -> TextRecord {
         TextRecord {
             name: self

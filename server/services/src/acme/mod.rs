@@ -1,8 +1,10 @@
 //! Automatic certificates (ACME, RFC 8555).
 //!
-//! Each domain has one record in the store (`record.rs`), with its certificate, its sealed key and the time of the next step.
-//! Every node reads the records and serves their certificates. A node that finds a step due takes the lease of
-//! [`Job::Certificates`](meerkat_storage::Job::Certificates) and performs it (`renewal.rs`), so a cluster places each order once.
+//! Each domain has one record in the store (`record.rs`), with its certificate, its sealed key and
+//! the time of the next step. Every node reads the records and serves their certificates. A node
+//! that finds a step due takes the lease of
+//! [`Job::Certificates`](meerkat_storage::Job::Certificates) and performs it (`renewal.rs`), so a
+//! cluster places each order once.
 
 mod account;
 mod challenge;
@@ -45,7 +47,8 @@ pub use transport::terms_of_service;
 /// The timeout for announcing a new certificate. A node that misses it loads the certificate within
 /// [`ASK_EVERY`].
 const ANNOUNCE_TIMEOUT: Duration = Duration::from_secs(3);
-/// The pause before a step that is due is tried again, while another node has the lease or the store is unavailable.
+/// The pause before a step that is due is tried again, while another node has the lease or the
+/// store is unavailable.
 const BUSY_PAUSE: Duration = Duration::from_secs(5);
 /// How long [`Acme::renew`] waits for its order, and how often it reads the record.
 const RENEW_TIMEOUT: Duration = Duration::from_secs(540);
@@ -163,7 +166,8 @@ impl Acme {
             .map_err(|_| AcmeError::Timeout("the order"))?
     }
 
-    /// Performs the steps that are due. Returns the time until the next round; `None` if ACME has no domain.
+    /// Performs the steps that are due. Returns the time until the next round; `None` if ACME has
+    /// no domain.
     async fn round(&self, lease: &mut JobLease) -> Result<Option<Duration>, StoreError> {
         let (config, all) = (self.config.load_full(), self.read().await?);
         if all.is_empty() {
@@ -216,7 +220,8 @@ impl Acme {
         Ok(Some(pause))
     }
 
-    /// Reads the records of the managed domains, and updates the certificates in use and the metric.
+    /// Reads the records of the managed domains, and updates the certificates in use and the
+    /// metric.
     async fn read(&self) -> Result<Vec<(Wanted, Record)>, StoreError> {
         let mut installed = self.installed.lock().await;
         let config = self.config.load_full();

@@ -16,8 +16,8 @@ const POLLING: RetryPolicy = RetryPolicy::new()
     .backoff(1.5)
     .timeout(Duration::from_secs(120));
 
-/// Returns the order if it can still succeed. A certificate that was issued just before a crash is then fetched, and not issued a
-/// second time.
+/// Returns the order if it can still succeed. A certificate that was issued just before a crash is
+/// then fetched, and not issued a second time.
 pub async fn resume(account: &Account, url: &str) -> Result<Option<Order>, AcmeError> {
     match account.order(url.to_owned()).await.map_err(AcmeError::from) {
         Ok(mut order) => Ok((order.state().status != OrderStatus::Invalid).then_some(order)),
@@ -79,7 +79,8 @@ fn signing_request(names: &[String], key: &str) -> Result<Vec<u8>, AcmeError> {
         .to_vec())
 }
 
-/// Attributes a refusal to names, so that a service which the CA's policy or a CAA record forbids can be dropped.
+/// Attributes a refusal to names, so that a service which the CA's policy or a CAA record forbids
+/// can be dropped.
 fn blame(error: AcmeError, names: &[String]) -> AcmeError {
     let AcmeError::Refused(problem) = &error else {
         return error;

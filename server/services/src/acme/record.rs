@@ -22,8 +22,8 @@ const ACCOUNTS: &str = "account";
 /// The key authorizations of the current order, by token.
 const CHALLENGES: &str = "challenge";
 
-/// The certificate of one domain, and the schedule of its orders. The schedule is stored so that a server which restarts in a
-/// loop does not use up the CA's rate limits.
+/// The certificate of one domain, and the schedule of its orders. The schedule is stored so that a
+/// server which restarts in a loop does not use up the CA's rate limits.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Record {

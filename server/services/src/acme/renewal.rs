@@ -1,4 +1,5 @@
-//! One step for one domain, under the lease: decide whether to order, order, and schedule the next step.
+//! One step for one domain, under the lease: decide whether to order, order, and schedule the next
+//! step.
 
 use std::collections::BTreeMap;
 use std::ops::Range;

@@ -71,7 +71,8 @@ impl Transport {
                 .store(seconds.unwrap_or(0), Ordering::Relaxed);
         }
         let body = body.map_err(failed)?;
-        // The library reads a problem document only in the response to a POST, and reports anything else as bad JSON.
+        // The library reads a problem document only in the response to a POST, and reports anything
+        // else as bad JSON.
         let problem = serde_json::from_slice::<Problem>(&body).ok();
         if parts.status.as_u16() >= 400 && !(is_post && problem.is_some()) {
             let detail = problem.map(|problem| {

@@ -17,8 +17,8 @@ use meerkat_storage::AccountNumber;
 use meerkat_storage::archive::{End, Filter};
 use xmpp_core::{BareJid, Element, Jid, Stanza, StanzaError, date, ns};
 
-/// The namespace of XEP-0313 up to version 0.5, which apps written for MongooseIM use. Its queries are a subset of the
-/// current ones.
+/// The namespace of XEP-0313 up to version 0.5, which apps written for MongooseIM use. Its queries
+/// are a subset of the current ones.
 pub const MAM_1: &str = "urn:xmpp:mam:1";
 
 /// The maximum number of result pages that may wait for space in one session's mailbox. This limits

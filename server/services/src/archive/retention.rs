@@ -24,8 +24,8 @@ const MONTHS_LEFT: Millis = 62 * DAY;
 /// The name of this step in the job's cursor, whose position is the last account that is done.
 pub const STEP: &str = "archives";
 
-/// Expires the archives of all domains from the job's cursor on, while this node has the lease. Returns the number of
-/// deleted entries.
+/// Expires the archives of all domains from the job's cursor on, while this node has the lease.
+/// Returns the number of deleted entries.
 pub async fn keep(turn: &mut JobLease, config: &Config, now: Millis) -> Result<u64, StoreError> {
     let store = turn.store.clone();
     let mut dropped = 0;

@@ -254,7 +254,8 @@ impl Devices {
         Ok(Some(device))
     }
 
-    /// Removes the expired devices of the next page of accounts. Returns its last account; `None` at the end.
+    /// Removes the expired devices of the next page of accounts. Returns its last account; `None`
+    /// at the end.
     pub async fn forget_old(
         &self,
         now: Millis,

@@ -38,7 +38,8 @@ pub(super) struct Token {
     issued: Millis,
     pub expires: Millis,
     pub grant: Grant,
-    /// The last login with a password that an external backend checked. Rotation does not advance it.
+    /// The last login with a password that an external backend checked. Rotation does not advance
+    /// it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     authenticated: Option<Millis>,
 }

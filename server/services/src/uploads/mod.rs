@@ -503,7 +503,8 @@ impl Coming<'_> {
                 tracing::debug!(%name, size = self.file.size, "a file was uploaded");
                 Ok(())
             }
-            // The row may refer to the blob, which therefore stays. If it does not, the blob expires with the slot.
+            // The row may refer to the blob, which therefore stays. If it does not, the blob
+            // expires with the slot.
             Err(error @ (StoreError::Unavailable(_) | StoreError::InDoubt(_))) => {
                 Err(Refused::Store(error))
             }

@@ -1,5 +1,5 @@
-//! Files with the purpose `profile` (XEP-0363 section 5), such as avatars. They do not expire. Instead they are small,
-//! and an account keeps only its newest.
+//! Files with the purpose `profile` (XEP-0363 section 5), such as avatars. They do not expire.
+//! Instead they are small, and an account keeps only its newest.
 
 use meerkat_config::Limit;
 use meerkat_storage::records::Collection;

@@ -74,7 +74,8 @@ pub(super) fn invite(
     Ok(Some(invitation))
 }
 
-/// Light modules are drawn as blocks. A terminal gets explicit colours, so that the code scans with a light theme too.
+/// Light modules are drawn as blocks. A terminal gets explicit colours, so that the code scans with
+/// a light theme too.
 fn qr_code(link: &str, has_colours: bool) -> String {
     let Ok(code) = QrCode::with_error_correction_level(link, EcLevel::L) else {
         return String::new();

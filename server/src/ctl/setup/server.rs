@@ -110,7 +110,8 @@ impl<'a> Server<'a> {
             .collect()
     }
 
-    /// Starts or restarts the server unless it runs with the plan's configuration, and waits until it is ready.
+    /// Starts or restarts the server unless it runs with the plan's configuration, and waits until
+    /// it is ready.
     pub(super) fn start(
         &self,
         plan: &Plan,

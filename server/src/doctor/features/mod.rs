@@ -1,8 +1,8 @@
 //! Checks each domain the way its users reach it: by DNS name, through any proxy or NAT in front of
 //! the server.
 //!
-//! A check fails only on evidence. A connection that cannot be made from this machine is a warning, because NAT without
-//! hairpinning and egress filters look the same from here as a closed port.
+//! A check fails only on evidence. A connection that cannot be made from this machine is a warning,
+//! because NAT without hairpinning and egress filters look the same from here as a closed port.
 
 mod certificate;
 mod names;

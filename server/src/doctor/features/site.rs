@@ -87,7 +87,8 @@ impl<'a> Site<'a> {
             summary: "reaches this server",
             reached: None,
         };
-        // Nothing is fetched, because a container's published port is not at the container's own localhost.
+        // Nothing is fetched, because a container's published port is not at the container's own
+        // localhost.
         if is_loopback_name(&self.host) {
             visit.summary = "works only on this machine";
             if !is_local_name(self.domain) {

@@ -113,7 +113,8 @@ async fn the_next_holder_continues_at_the_cursor() {
     let began = Instant::now();
     tokio::spawn(second.daily(Job::Retention));
     until_messages_left(&store, 0).await;
-    // The lease expires after 90 s. Starting over would cost one write for each of 280 accounts on top of that.
+    // The lease expires after 90 s. Starting over would cost one write for each of 280 accounts on
+    // top of that.
     assert!(
         began.elapsed() < Duration::from_secs(240),
         "{:?}",

@@ -245,7 +245,8 @@ async fn storm(fault: Fault, seed: u64) {
     for occupant in &mut all {
         occupant.read(50).await;
     }
-    // A message that its room has not answered for 20 seconds is in doubt (delivery: unanswered-commit).
+    // A message that its room has not answered for 20 seconds is in doubt
+    // (delivery: unanswered-commit).
     for closed in all.extract_if(.., |one| one.client.is_closed) {
         let is_in_doubt = closed.node == victim && steps >= 300 && !closed.unanswered.is_empty();
         assert!(

@@ -27,7 +27,8 @@ struct Message {
     to: BareJid,
 }
 
-/// A mobile app: it gives up on a silent stream, and sends its unacknowledged messages again on another node.
+/// A mobile app: it gives up on a silent stream, and sends its unacknowledged messages again on
+/// another node.
 struct App<'a> {
     servers: &'a Servers,
     /// The node whose database connection never fails.
@@ -340,7 +341,8 @@ async fn storm(seed: u64) -> usize {
                     "{id} to {to} in an archive"
                 );
             }
-            // A session that its client has abandoned keeps a message queued until the session expires.
+            // A session that its client has abandoned keeps a message queued until the session
+            // expires.
             let is_delivered = apps[(app.number + 1) % USERS].received.contains_key(id)
                 || recipient.queue.contains_key(id);
             assert_eq!(

@@ -1,7 +1,7 @@
 //! Marker files, by which the nodes of a cluster find out whether they share a directory.
 //!
-//! A marker is the empty file `DIRECTORY/.nodes/NODE-ID.RANDOM`. Each start of a node uses a new name, so that a copy
-//! of the directory is not mistaken for the directory itself.
+//! A marker is the empty file `DIRECTORY/.nodes/NODE-ID.RANDOM`. Each start of a node uses a new
+//! name, so that a copy of the directory is not mistaken for the directory itself.
 
 use std::fs::{self, File};
 use std::io;

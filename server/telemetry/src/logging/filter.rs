@@ -9,7 +9,8 @@ use tracing_subscriber::layer::Context;
 
 use super::former_targets::former_target;
 
-/// The targets of Meerkat's own code. `server` also matches the `meerkat_*` crates, through their former targets.
+/// The targets of Meerkat's own code. `server` also matches the `meerkat_*` crates, through their
+/// former targets.
 const OWN: &[&str] = &["server", "xmpp_core", "cluster"];
 
 /// The log level of each target. The longest prefix of its current or its former name applies.
@@ -25,9 +26,11 @@ impl TargetFilter {
     pub fn new(level: LogLevel, filters: &[LogFilter]) -> TargetFilter {
         let level = level_filter(level);
         let libraries = [
-            // It warns several times a second about an unreachable node; the cluster logs that once.
+            // It warns several times a second about an unreachable node; the cluster logs that
+            // once.
             ("openraft", level.min(LevelFilter::ERROR)),
-            // Its API logs every error that it returns, even during a planned stop; the caller knows which ones matter.
+            // Its API logs every error that it returns, even during a planned stop; the caller
+            // knows which ones matter.
             ("openraft::raft::", LevelFilter::OFF),
             // It logs a malformed token in full; the AWS backend reports its failures instead.
             ("aws_config", LevelFilter::OFF),

@@ -1,8 +1,10 @@
 //! The log targets of earlier releases, which `general.log_filters` still accepts.
 //!
-//! A log target is a module path, so it changes when a file moves. If you move or rename a file that logs, add a row here.
+//! A log target is a module path, so it changes when a file moves. If you move or rename a file
+//! that logs, add a row here.
 
-/// Pairs of a current module path and its former one. A row also covers the submodules, and the longest match applies.
+/// Pairs of a current module path and its former one. A row also covers the submodules, and the
+/// longest match applies.
 #[rustfmt::skip]
 const MOVED: &[(&str, &str)] = &[
     ("meerkat_backends", "server::plugins"),
@@ -54,7 +56,8 @@ const MOVED: &[(&str, &str)] = &[
     ("server::node::wiring", "server::node::parts"),
 ];
 
-/// Returns the target that earlier releases used for a module, or `None` if the module has not moved.
+/// Returns the target that earlier releases used for a module, or `None` if the module has not
+/// moved.
 pub fn former_target(target: &str) -> Option<String> {
     let matches = MOVED.iter().filter_map(|(current, former)| {
         let rest = target.strip_prefix(current)?;

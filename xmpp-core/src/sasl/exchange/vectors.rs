@@ -92,8 +92,8 @@ fn sha_512() {
     plays(&vector, &plain_offer());
 }
 
-/// The example of XEP-0474 section 5.3: a channel binding, an unknown attribute in the client's last
-/// message, and the server's hash of its offer.
+/// The example of XEP-0474 section 5.3: a channel binding, an unknown attribute in the client's
+/// last message, and the server's hash of its offer.
 #[test]
 fn xep_0474_section_5_3() {
     let mechanisms = [mechanism("SCRAM-SHA-1"), mechanism("SCRAM-SHA-1-PLUS")];

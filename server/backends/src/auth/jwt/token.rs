@@ -1,5 +1,6 @@
-//! Parsing and validation of one JWT. `jsonwebtoken` only verifies the signature: its own parser rejects header parameters
-//! that are not strings, which RFC 7515 section 4 allows and which Clerk and Auth0 send.
+//! Parsing and validation of one JWT. `jsonwebtoken` only verifies the signature: its own parser
+//! rejects header parameters that are not strings, which RFC 7515 section 4 allows and which Clerk
+//! and Auth0 send.
 
 use std::fmt;
 use std::time::{SystemTime, UNIX_EPOCH};
@@ -91,7 +92,8 @@ impl<'a> Token<'a> {
 }
 
 impl Claims {
-    /// Validates the claims (RFC 7519 section 4.1) and returns the account of `domain` that they name.
+    /// Validates the claims (RFC 7519 section 4.1) and returns the account of `domain` that they
+    /// name.
     pub fn identify(
         &self,
         settings: &JwtDirectory,
@@ -122,7 +124,8 @@ impl Claims {
         {
             return Err(Rejection::Issuer);
         }
-        // Section 4.1.3: a token that names audiences is valid only for them, also when none is configured here.
+        // Section 4.1.3: a token that names audiences is valid only for them, also when none is
+        // configured here.
         let audiences = self.texts("aud");
         if !settings
             .audience

@@ -1,5 +1,5 @@
-//! The attributes by which LDAP servers mark an account as disabled. A temporary lockout after failed binds does not count:
-//! anyone could cause one, and so revoke another user's tokens.
+//! The attributes by which LDAP servers mark an account as disabled. A temporary lockout after
+//! failed binds does not count: anyone could cause one, and so revoke another user's tokens.
 
 use std::time::{SystemTime, UNIX_EPOCH};
 
@@ -39,7 +39,8 @@ pub fn is_disabled(entry: &SearchEntry, now: SystemTime) -> bool {
                 "accountexpires" => value
                     .parse::<u64>()
                     .is_ok_and(|end| end != 0 && end / TICKS_PER_SECOND <= now),
-                // OpenLDAP's permanent lock is 000001010000Z (slapo-ppolicy(5)); some tools add the seconds.
+                // OpenLDAP's permanent lock is 000001010000Z (slapo-ppolicy(5)); some tools add the
+                // seconds.
                 "pwdaccountlockedtime" => value.starts_with("000001010000"),
                 // 389 Directory Server and FreeIPA.
                 "nsaccountlock" => value.eq_ignore_ascii_case("true"),

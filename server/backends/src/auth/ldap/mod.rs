@@ -85,7 +85,8 @@ impl Ldap {
     /// comparison does, and each of them would otherwise become a separate account.
     fn is_entry_of(&self, entry: &SearchEntry, user: &str, domain: &str) -> bool {
         let (prefix, suffix) = self.affixes(domain);
-        // The server has compared the whole value. It may return the attribute under another of its names.
+        // The server has compared the whole value. It may return the attribute under another of its
+        // names.
         let mut values = entry
             .attrs
             .iter()

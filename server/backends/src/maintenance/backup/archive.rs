@@ -1,4 +1,5 @@
-//! A backup as a tar archive. It has the layout of a backup directory, and holds only regular files.
+//! A backup as a tar archive. It has the layout of a backup directory, and holds only regular
+//! files.
 
 use std::fmt;
 use std::fs::File;
@@ -13,7 +14,8 @@ use super::copying::{self, CopyError};
 use super::{COLD, DATABASE, TLS, UPLOADS};
 
 const BLOCK_BYTES: usize = 512;
-/// tar(1) pads an archive to a whole record. The padding is read so that the writer does not get a broken pipe.
+/// tar(1) pads an archive to a whole record. The padding is read so that the writer does not get a
+/// broken pipe.
 const PADDING_MAX_BYTES: u64 = 1 << 20;
 
 /// An error while writing or extracting a tar archive.
@@ -27,7 +29,8 @@ pub enum ArchiveError {
     Read(io::Error),
     /// The input ended before the archive's end marker.
     Truncated,
-    /// An entry that `db backup` does not write: a link, a device, or a path outside the backup's layout.
+    /// An entry that `db backup` does not write: a link, a device, or a path outside the backup's
+    /// layout.
     UnexpectedEntry(PathBuf),
 }
 

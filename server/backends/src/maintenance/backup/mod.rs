@@ -128,7 +128,8 @@ pub async fn stream(
     Ok(contents)
 }
 
-/// Copies everything but the uploads into a directory, and returns the uploads that the copy refers to.
+/// Copies everything but the uploads into a directory, and returns the uploads that the copy refers
+/// to.
 async fn snapshot(
     config: &Config,
     data_dir: &Path,

@@ -1,4 +1,5 @@
-//! Restores a backup. Everything is checked in a staging directory before the data directory changes.
+//! Restores a backup. Everything is checked in a staging directory before the data directory
+//! changes.
 
 use std::io::Read;
 use std::path::{Path, PathBuf};
@@ -12,7 +13,8 @@ use super::{BackupError, COLD, Contents, CopyError, DATABASE, Files, TLS, UPLOAD
 use crate::sqlite::{self, backup as database, suffixed};
 use crate::{cold_folder, sqlite_options, uploads_folder};
 
-/// The suffixes of a database and its logs. The log of one database must never be left beside another.
+/// The suffixes of a database and its logs. The log of one database must never be left beside
+/// another.
 const DATABASE_FILES: [&str; 4] = ["", "-wal", "-journal", "-shm"];
 const REPLACED: &str = ".replaced";
 /// A restored database may contain revoked tokens, which the old key would make valid again.
@@ -134,7 +136,8 @@ impl Target<'_> {
             if !was_empty && !self.replace {
                 return Err(BackupError::HasData(to.clone()));
             }
-            // Uploads and cold files never change, so they can be merged. A key and its certificate cannot.
+            // Uploads and cold files never change, so they can be merged. A key and its certificate
+            // cannot.
             if was_empty || *name != TLS {
                 *folder = Some(Folder {
                     from,

@@ -52,7 +52,8 @@ pub struct LastCommits {
 /// The state of a primary at one moment.
 pub struct Inspection {
     pub lineage: Lineage,
-    /// The generation belongs to this run of this server. Otherwise a new one must start before anything is written.
+    /// The generation belongs to this run of this server. Otherwise a new one must start before
+    /// anything is written.
     pub is_adopted: bool,
     /// The database lacks a commit that this node acknowledged.
     pub has_lost_commits: bool,

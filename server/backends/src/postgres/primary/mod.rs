@@ -40,7 +40,8 @@ const ATTEMPTS: u32 = 8;
 pub struct Primary {
     pub options: Arc<Options>,
     status: watch::Sender<Status>,
-    /// Only changed while `commits` is locked, so that no commit is recorded for an epoch that has ended.
+    /// Only changed while `commits` is locked, so that no commit is recorded for an epoch that has
+    /// ended.
     epoch: AtomicU64,
     commits: Mutex<LastCommits>,
     lineage: watch::Sender<Lineage>,
@@ -164,8 +165,8 @@ impl Primary {
         }
     }
 
-    /// Runs statements on a connection to the target. Fails as a lost connection does if they take longer than `limit`,
-    /// if the connection turns out to be half-open, or if its epoch ends.
+    /// Runs statements on a connection to the target. Fails as a lost connection does if they take
+    /// longer than `limit`, if the connection turns out to be half-open, or if its epoch ends.
     pub async fn supervise<T>(
         &self,
         backend: Backend,

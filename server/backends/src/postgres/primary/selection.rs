@@ -25,7 +25,8 @@ pub enum Rejection {
 
 impl Primary {
     pub(super) async fn observe(&self, session: &mut Session) -> Result<Observation, sqlx::Error> {
-        // A standby keeps its connections through a promotion; a primary cannot become a standby without a restart.
+        // A standby keeps its connections through a promotion; a primary cannot become a standby
+        // without a restart.
         if session.server.is_none() {
             session.server = Server::behind(&mut session.connection).await?;
         }

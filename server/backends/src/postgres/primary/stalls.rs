@@ -16,7 +16,8 @@ use std::time::Duration;
 use parking_lot::Mutex;
 use sqlx::postgres::PgConnection;
 
-/// A statement that takes longer is reported, and a backend that waits this long for its client is stalled.
+/// A statement that takes longer is reported, and a backend that waits this long for its client is
+/// stalled.
 pub const STALL: Duration = Duration::from_millis(1500);
 
 /// Terminates stalled backends. Returns them, and those of `$1` that no longer exist.
@@ -32,7 +33,8 @@ const TERMINATE: &str = "WITH own AS MATERIALIZED (
     SELECT pid FROM stalled WHERE pg_terminate_backend(pid)
     UNION ALL SELECT pid FROM unnest($1) AS pid WHERE pid NOT IN (SELECT pid FROM pg_stat_activity)";
 
-/// The backends for which this node has been waiting longer than [`STALL`], and whether each was found broken.
+/// The backends for which this node has been waiting longer than [`STALL`], and whether each was
+/// found broken.
 #[derive(Default)]
 pub struct Stalls(Mutex<HashMap<i32, Arc<AtomicBool>>>);
 

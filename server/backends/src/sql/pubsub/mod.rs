@@ -48,7 +48,8 @@ pub enum SqlValue {
     Blob(Bytes),
 }
 
-/// A result row, whose columns are read in order. NULL reads as 0 or as empty, as outer joins require.
+/// A result row, whose columns are read in order. NULL reads as 0 or as empty, as outer joins
+/// require.
 #[derive(Default)]
 pub struct SqlRow(pub std::vec::IntoIter<SqlValue>);
 

@@ -1,4 +1,5 @@
-//! A room's avatar, in its vCard (XEP-0486), and the avatar hashes in its occupants' presence (XEP-0153, XEP-0398).
+//! A room's avatar, in its vCard (XEP-0486), and the avatar hashes in its occupants' presence
+//! (XEP-0153, XEP-0398).
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;

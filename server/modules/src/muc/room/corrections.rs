@@ -1,7 +1,8 @@
 //! The versions of a corrected message (XEP-0308), which a retraction removes together.
 //!
-//! A correction names the ID that the sender gave to the original or, with some clients, to the previous correction. The
-//! archive has no index of these IDs, so the sender's messages before and after the retracted one are read.
+//! A correction names the ID that the sender gave to the original or, with some clients, to the
+//! previous correction. The archive has no index of these IDs, so the sender's messages before and
+//! after the retracted one are read.
 
 use std::collections::BTreeMap;
 
@@ -24,8 +25,8 @@ const PAGES: usize = 25;
 const ID_BYTES: usize = 256;
 
 pub struct Version {
-    /// The message without its content. It keeps the links to the other versions, so that a retraction that was interrupted
-    /// can be repeated.
+    /// The message without its content. It keeps the links to the other versions, so that a
+    /// retraction that was interrupted can be repeated.
     pub emptied: Message,
     /// Whether the message is a tombstone, or a retraction without a fallback body.
     pub is_retraction: bool,
@@ -173,7 +174,8 @@ impl Version {
     }
 }
 
-/// Follows the corrections back from a message. Returns the oldest version found, and whether that is the original.
+/// Follows the corrections back from a message. Returns the oldest version found, and whether that
+/// is the original.
 fn oldest_version(candidates: &Candidates, mark: Mark) -> (Mark, bool) {
     let (mut oldest, mut wanted) = (
         mark,

@@ -1,5 +1,5 @@
-//! Notifies members who are not in the room: by push notification, and by forwarding a message that mentions them
-//! (XEP-0452).
+//! Notifies members who are not in the room: by push notification, and by forwarding a message that
+//! mentions them (XEP-0452).
 
 use std::collections::BTreeSet;
 
@@ -131,7 +131,8 @@ impl Room {
         });
     }
 
-    /// Removes the forwarded copies of a retracted message from the offline queues of local accounts.
+    /// Removes the forwarded copies of a retracted message from the offline queues of local
+    /// accounts.
     pub(super) async fn withdraw_mentions(&self, message: &Message) -> Result<(), StoreError> {
         for jid in self
             .mentioned_in(message)

@@ -76,7 +76,8 @@ impl Room {
                 (true, Ok(ids)) => ids.next(),
                 (false, _) => self.check_majority().map(|()| None)?,
             };
-            // Only owners can write to a locked room. A chat state may be sent while the form is still open.
+            // Only owners can write to a locked room. A chat state may be sent while the form is
+            // still open.
             unlocks |= self.record.locked_until > 0
                 && (message.stanza.payload.has("body", ns::CLIENT)
                     || is_worth_archiving(&message.stanza));

@@ -94,7 +94,8 @@ struct Room {
     applicants: VecDeque<(String, BareJid)>,
     /// The most recent invitations, newest first.
     invitations: VecDeque<SentInvitation>,
-    /// Sessions whose empty `<photo/>` was set by the server, and therefore is not an opt-out by the client.
+    /// Sessions whose empty `<photo/>` was set by the server, and therefore is not an opt-out by
+    /// the client.
     cleared_avatars: HashSet<Jid>,
     presence_rate: RateLimit,
     invitation_rate: RateLimit,

@@ -1,4 +1,5 @@
-//! Stanzas from one occupant to another: messages (section 7.5) and IQs (sections 6.6 and 17.4, XEP-0410).
+//! Stanzas from one occupant to another: messages (section 7.5) and IQs (sections 6.6 and 17.4,
+//! XEP-0410).
 
 use meerkat_router::wait;
 use xmpp_core::{Element, ErrorType, Jid, Stanza, StanzaError, Type, ns};

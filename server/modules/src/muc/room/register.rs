@@ -25,7 +25,8 @@ impl Room {
         let element = |name| Element::new(name, ns::REGISTER);
         let member = self.members.get(&actor.jid.bare());
         let nick = member.and_then(|member| member.nick.as_ref());
-        // Siskin turns the switch off with `<remove/>`, so it is shown as on only where that keeps the membership.
+        // Siskin turns the switch off with `<remove/>`, so it is shown as on only where that keeps
+        // the membership.
         let is_on = member.is_some_and(|member| member.offline == Some(true));
         // Siskin submits a form with the switch on every join, which must not send a registration
         // request to the admins.

@@ -249,7 +249,8 @@ impl Request {
             .rights_of(&self.from, self.owner.as_deref(), &*self.router.store)
             .await
             .map_err(away)?;
-        // A room relays the requests of all its occupants, so a roster entry or an affiliation of the room grants nothing.
+        // A room relays the requests of all its occupants, so a roster entry or an affiliation of
+        // the room grants nothing.
         if self.owner.is_some()
             && rights.access != AccessModel::Open
             && self.router.has_rooms_at(self.from.domain())

@@ -76,7 +76,8 @@ impl Fcm {
         let body =
             json!({ "message": { "token": device, "data": data, "android": android } }).to_string();
         let mut sent = self.post(sender, &body, now).await;
-        // Google can revoke a token before it expires. The notification is sent again with a new one.
+        // Google can revoke a token before it expires. The notification is sent again with a new
+        // one.
         if sent
             .as_ref()
             .is_err_and(|outcome| outcome.status == Some(401))

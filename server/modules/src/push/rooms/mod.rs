@@ -1,9 +1,9 @@
 //! Fans a room's messages out to devices, off the room's task.
 //!
-//! A device with a session in the room is notified by that session's node, which sees its acknowledgements
-//! (`occupants.rs`). The other devices of members are notified by the room's owner node (`members.rs`). Either side only
-//! records a message in the room's next [`Round`]. One task per room and side processes a round at a limited pace, while
-//! further messages join the next.
+//! A device with a session in the room is notified by that session's node, which sees its
+//! acknowledgements (`occupants.rs`). The other devices of members are notified by the room's owner
+//! node (`members.rs`). Either side only records a message in the room's next [`Round`]. One task
+//! per room and side processes a round at a limited pace, while further messages join the next.
 
 mod members;
 mod occupants;

@@ -197,7 +197,8 @@ impl Push {
         }
     }
 
-    /// Queues a notification for the devices of a session in a room, unless it has received the message meanwhile.
+    /// Queues a notification for the devices of a session in a room, unless it has received the
+    /// message meanwhile.
     fn add_for_session(
         self: &Arc<Self>,
         account: &AccountInfo,

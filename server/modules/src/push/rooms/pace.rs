@@ -1,4 +1,5 @@
-//! Spreads a round's work over time, so that push takes a small share of a node however busy a room is.
+//! Spreads a round's work over time, so that push takes a small share of a node however busy a room
+//! is.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -11,7 +12,8 @@ use xmpp_core::BareJid;
 
 use crate::push::Push;
 
-/// A round pauses this long for each notification and each account, so that it sends at most 250 notifications a second.
+/// A round pauses this long for each notification and each account, so that it sends at most 250
+/// notifications a second.
 const PER_NOTIFICATION: Duration = Duration::from_millis(4);
 const PER_ACCOUNT: Duration = Duration::from_micros(50);
 const SHORTEST_PAUSE: Duration = Duration::from_millis(20);

@@ -1,4 +1,5 @@
-//! The framing of WebSocket (RFC 6455 section 5). It does no I/O, and the fuzz target `websocket` includes this file.
+//! The framing of WebSocket (RFC 6455 section 5). It does no I/O, and the fuzz target `websocket`
+//! includes this file.
 
 use xmpp_core::framing::BOUNDARY;
 

@@ -1,4 +1,5 @@
-//! PEM files as people assemble them: each gives the result of the clean file, or an error that names the cause.
+//! PEM files as people assemble them: each gives the result of the clean file, or an error that
+//! names the cause.
 
 use super::super::pem::{self, PemContent};
 use super::super::read_roots;

@@ -27,7 +27,8 @@ pub struct AccountList {
     pub csv: String,
     /// True if each row is `user,domain,password,keys` instead (see `ListPart::has_keys`).
     pub has_keys: bool,
-    /// The lines left out of `csv` because white space around the password may or may not belong to it.
+    /// The lines left out of `csv` because white space around the password may or may not belong to
+    /// it.
     pub ambiguous_lines: Vec<usize>,
 }
 
