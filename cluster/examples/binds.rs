@@ -53,17 +53,17 @@ async fn main() {
     }
     tokio::time::sleep(Duration::from_secs(2)).await;
     for (name, member) in [("leader", 0), ("follower", 1)] {
-        at_rest(name, &members[member]).await;
+        measure_idle_latency(name, &members[member]).await;
     }
     for at_once in [64, 256, 1024] {
-        storm(&members, at_once).await;
+        measure_throughput(&members, at_once).await;
     }
     for member in &members {
         member.stop().await;
     }
 }
 
-async fn at_rest(name: &str, member: &Arc<Member>) {
+async fn measure_idle_latency(name: &str, member: &Arc<Member>) {
     let mut took = Vec::new();
     for number in 0..500 {
         let jid = Jid::parse(&format!("rest{number}@example.org/{name}")).expect("an address");
@@ -83,7 +83,7 @@ async fn at_rest(name: &str, member: &Arc<Member>) {
 }
 
 /// Runs `at_once` concurrent clients, spread over all nodes. Each binds sessions sequentially.
-async fn storm(members: &[Arc<Member>], at_once: usize) {
+async fn measure_throughput(members: &[Arc<Member>], at_once: usize) {
     const BINDS: usize = 60_000;
     let begun = Instant::now();
     let clients = (0..at_once).map(|client| {

@@ -30,14 +30,14 @@ impl Answers for Echo {
 }
 
 /// Counts received peer messages and records their latency. Each message starts with its send time.
-struct Clock {
+struct LatencyRecorder {
     begin: Instant,
     count: AtomicU64,
     is_timed: AtomicBool,
     nanos: Mutex<Vec<u64>>,
 }
 
-impl MessageReceiver for Clock {
+impl MessageReceiver for LatencyRecorder {
     fn received(&self, _from: NodeId, message: EncodedMessage) {
         self.count.fetch_add(1, Ordering::Relaxed);
         if self.is_timed.load(Ordering::Relaxed) {
@@ -56,7 +56,7 @@ impl MessageReceiver for Clock {
 
 struct Node {
     links: Arc<Links>,
-    clock: Arc<Clock>,
+    clock: Arc<LatencyRecorder>,
     /// Keeps the runtimes alive until the node is dropped.
     _runtimes: (Runtime, Runtime),
 }
@@ -87,7 +87,7 @@ fn node(number: u32) -> Node {
         known_addresses: |_| Vec::new(),
     })
     .expect("links");
-    let clock = Arc::new(Clock {
+    let clock = Arc::new(LatencyRecorder {
         begin: Instant::now(),
         count: AtomicU64::new(0),
         is_timed: AtomicBool::new(false),
@@ -121,7 +121,7 @@ fn main() {
         std::thread::sleep(Duration::from_millis(5));
     }
     for rate in [2_000, 20_000, 100_000] {
-        at_rate(&one, &two, rate);
+        measure_at_rate(&one, &two, rate);
     }
     flood(&one, &two, None);
     flood(&one, &two, Some(64 * 1024 * 1024));
@@ -130,7 +130,7 @@ fn main() {
 }
 
 /// Sends peer messages at a constant rate, and prints their latency and the CPU time per message.
-fn at_rate(one: &Node, two: &Node, rate: u64) {
+fn measure_at_rate(one: &Node, two: &Node, rate: u64) {
     const SECONDS: u64 = 4;
     two.clock.is_timed.store(true, Ordering::Relaxed);
     two.clock.nanos.lock().clear();

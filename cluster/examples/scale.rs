@@ -17,7 +17,7 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 const NODES: u32 = 50;
 /// Number of clients that bind concurrently.
-const AT_ONCE: u64 = 980;
+const CONCURRENT_CLIENTS: u64 = 980;
 
 fn main() {
     let wanted = std::env::args().nth(1).and_then(|text| text.parse().ok());
@@ -60,19 +60,19 @@ fn main() {
     });
     assert_eq!(leader.status().leader, Some(NodeId(1)));
 
-    let (cpu, begun) = (cpu_of(&of_leader), Instant::now());
+    let (cpu, begun) = (cpu_time(&of_leader), Instant::now());
     let idle = {
         std::thread::sleep(Duration::from_secs(5));
-        (cpu_of(&of_leader) - cpu).as_secs_f64() / begun.elapsed().as_secs_f64()
+        (cpu_time(&of_leader) - cpu).as_secs_f64() / begun.elapsed().as_secs_f64()
     };
     println!(
         "when idle, the leader of {NODES} nodes uses {:.1} % of a core",
         idle * 100.0
     );
 
-    let (cpu, begun) = (cpu_of(&of_leader), Instant::now());
+    let (cpu, begun) = (cpu_time(&of_leader), Instant::now());
     of_others.block_on(binds(&others, sessions));
-    let (took, cpu) = (begun.elapsed(), cpu_of(&of_leader) - cpu);
+    let (took, cpu) = (begun.elapsed(), cpu_time(&of_leader) - cpu);
     println!(
         "{sessions} binds of {} nodes in {took:.1?}, all on this machine",
         NODES - 1
@@ -131,10 +131,10 @@ fn start(runtime: &Runtime, network: &MemoryNetwork, id: u32) -> Arc<Member> {
 }
 
 async fn binds(members: &[Arc<Member>], sessions: u64) {
-    let clients = (0..AT_ONCE).map(|client| {
+    let clients = (0..CONCURRENT_CLIENTS).map(|client| {
         let member = members[client as usize % members.len()].clone();
         tokio::spawn(async move {
-            for number in 0..sessions / AT_ONCE {
+            for number in 0..sessions / CONCURRENT_CLIENTS {
                 let jid = Jid::parse(&format!("user{number}of{client}@example.org/phone"))
                     .expect("an address");
                 member
@@ -150,7 +150,7 @@ async fn binds(members: &[Arc<Member>], sessions: u64) {
 }
 
 /// Returns the CPU time that the runtime's worker thread has used so far.
-fn cpu_of(runtime: &Runtime) -> Duration {
+fn cpu_time(runtime: &Runtime) -> Duration {
     let used = runtime.block_on(async {
         tokio::spawn(async { std::fs::read_to_string("/proc/thread-self/schedstat") })
             .await

@@ -32,19 +32,19 @@ pub(crate) enum LeaderReply {
     /// This node is not the leader. Names the leader, if known.
     NotLeader(Option<NodeId>),
     /// The outcome is unknown; retry later.
-    NotNow,
+    RetryLater,
     /// The sender was removed from the cluster. Any node that has applied the removal may send this
     /// reply.
     Removed,
 }
 
-pub(crate) enum Received {
+pub(crate) enum IncomingRequest {
     /// A Raft RPC. The reader is positioned at its start.
     Raft(Reader),
-    Ask(LeaderRequest),
+    Leader(LeaderRequest),
 }
 
-pub(crate) fn raft(version: u8, put: impl FnOnce(&mut Vec<u8>)) -> Bytes {
+pub(crate) fn encode_raft(version: u8, put: impl FnOnce(&mut Vec<u8>)) -> Bytes {
     let mut out = vec![version, b'R'];
     put(&mut out);
     out.into()
@@ -63,10 +63,10 @@ pub(crate) fn read_raft<T>(
     Ok(value)
 }
 
-pub(crate) fn read_request(bytes: Bytes) -> Result<Received, Malformed> {
+pub(crate) fn read_request(bytes: Bytes) -> Result<IncomingRequest, Malformed> {
     let mut reader = Reader::versioned(bytes)?;
     let ask = match reader.byte()? {
-        b'R' => return Ok(Received::Raft(reader)),
+        b'R' => return Ok(IncomingRequest::Raft(reader)),
         b'P' => LeaderRequest::Propose(reader.bytes()?),
         b'J' => {
             let node = NodeId(reader.small()?);
@@ -90,7 +90,7 @@ pub(crate) fn read_request(bytes: Bytes) -> Result<Received, Malformed> {
         _ => return Err(Malformed),
     };
     reader.end()?;
-    Ok(Received::Ask(ask))
+    Ok(IncomingRequest::Leader(ask))
 }
 
 impl LeaderRequest {
@@ -139,7 +139,7 @@ impl LeaderReply {
                     put_number(out, u64::from(leader.0))
                 });
             }
-            LeaderReply::NotNow => out.push(b'T'),
+            LeaderReply::RetryLater => out.push(b'T'),
             LeaderReply::Removed => out.push(b'X'),
         }
         out.into()
@@ -150,7 +150,7 @@ impl LeaderReply {
         let told = match reader.byte()? {
             b'Y' => LeaderReply::Done,
             b'N' => LeaderReply::NotLeader(reader.option(Reader::small)?.map(NodeId)),
-            b'T' => LeaderReply::NotNow,
+            b'T' => LeaderReply::RetryLater,
             b'X' => LeaderReply::Removed,
             _ => return Err(Malformed),
         };
@@ -191,7 +191,7 @@ mod tests {
         ];
         for (ask, stored) in asks {
             assert_eq!(ask.encode(1), stored);
-            let Ok(Received::Ask(read)) = read_request(Bytes::from_static(stored)) else {
+            let Ok(IncomingRequest::Leader(read)) = read_request(Bytes::from_static(stored)) else {
                 panic!("{ask:?}")
             };
             assert_eq!(read, ask);
@@ -200,14 +200,14 @@ mod tests {
             (LeaderReply::Done, b"\x01Y"),
             (LeaderReply::NotLeader(None), b"\x01N\0"),
             (LeaderReply::NotLeader(Some(NodeId(3))), b"\x01N\x01\x03"),
-            (LeaderReply::NotNow, b"\x01T"),
+            (LeaderReply::RetryLater, b"\x01T"),
             (LeaderReply::Removed, b"\x01X"),
         ];
         for (told, stored) in all_told {
             assert_eq!(told.encode(1), stored);
             assert_eq!(LeaderReply::decode(Bytes::from_static(stored)), Ok(told));
         }
-        assert_eq!(raft(1, |out| out.push(b'?')), &b"\x01R?"[..]);
+        assert_eq!(encode_raft(1, |out| out.push(b'?')), &b"\x01R?"[..]);
         let to_come = [READS + 1, b'P', 0];
         assert!(
             read_request(Bytes::copy_from_slice(&to_come)).is_err(),
@@ -225,6 +225,6 @@ mod tests {
             "encoded as version 2 even in a version 1 cluster"
         );
         let read = read_request(Bytes::from_static(b"\x02V\x03"));
-        assert!(matches!(read, Ok(Received::Ask(read)) if read == ask));
+        assert!(matches!(read, Ok(IncomingRequest::Leader(read)) if read == ask));
     }
 }

@@ -44,11 +44,11 @@ impl Stall {
         let stall = self.clone();
         tokio::spawn(async move {
             sleep_until(until).await;
-            stall.go_on();
+            stall.resume();
         });
     }
 
-    fn go_on(&self) {
+    fn resume(&self) {
         let mut state = self.state.lock();
         if state.until.is_some_and(|until| until <= Instant::now()) {
             state.until = None;
@@ -64,7 +64,7 @@ impl Stall {
         }
     }
 
-    fn poll_passes(&self, context: &Context<'_>) -> bool {
+    fn is_running_or_register(&self, context: &Context<'_>) -> bool {
         let mut state = self.state.lock();
         if state.until.is_some() {
             state.waiting.push(context.waker().clone());
@@ -82,7 +82,7 @@ impl<F: Future> Future for Gated<F> {
     type Output = F::Output;
 
     fn poll(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<F::Output> {
-        match self.stall.poll_passes(context) {
+        match self.stall.is_running_or_register(context) {
             true => self.future.as_mut().poll(context),
             false => Poll::Pending,
         }

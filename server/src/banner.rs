@@ -32,7 +32,12 @@ pub fn welcome(node: &Node, listening: &Listening, socket: &Path) -> String {
         hosts.join(", ")
     );
     for (address, mode) in &listening.c2s {
-        let _ = writeln!(text, "  clients   {} ({})", place(address), how(*mode));
+        let _ = writeln!(
+            text,
+            "  clients   {} ({})",
+            describe_address(address),
+            describe_tls(*mode)
+        );
     }
     // `localhost` cannot federate.
     let is_local = hosts == ["localhost"];
@@ -40,7 +45,7 @@ pub fn welcome(node: &Node, listening: &Listening, socket: &Path) -> String {
         let places: Vec<String> = listening
             .s2s
             .iter()
-            .map(|(address, _)| place(address))
+            .map(|(address, _)| describe_address(address))
             .collect();
         let _ = writeln!(text, "  servers   {}", places.join(", "));
     }
@@ -55,7 +60,7 @@ pub fn welcome(node: &Node, listening: &Listening, socket: &Path) -> String {
                 let places: Vec<String> = listening
                     .http
                     .iter()
-                    .map(|(address, _)| place(address))
+                    .map(|(address, _)| describe_address(address))
                     .collect();
                 (
                     vec![format!("{base}/")],
@@ -75,7 +80,7 @@ pub fn welcome(node: &Node, listening: &Listening, socket: &Path) -> String {
         if let Some(url) = urls
             .iter()
             .max()
-            .filter(|_| meerkat_transport::http::web_client_folder(&config).is_some())
+            .filter(|_| meerkat_transport::http::web_client_dir(&config).is_some())
         {
             let _ = writeln!(text, "  browsers  {url}");
         }
@@ -84,7 +89,7 @@ pub fn welcome(node: &Node, listening: &Listening, socket: &Path) -> String {
         let _ = writeln!(
             text,
             "  metrics   http://{}/metrics, /healthz, /readyz",
-            reached(address)
+            local_address(address)
         );
     }
     if let Some(own) = node
@@ -122,7 +127,7 @@ pub fn welcome(node: &Node, listening: &Listening, socket: &Path) -> String {
             "  build     debug, for testing only: `cargo build --profile dist` is much faster"
         );
     }
-    let tool = Tool::find(
+    let tool = CtlCommand::find(
         std::env::current_exe().ok(),
         &meerkat_config::environment(),
         std::env::current_dir().ok(),
@@ -155,7 +160,7 @@ pub fn welcome(node: &Node, listening: &Listening, socket: &Path) -> String {
 }
 
 /// Describes a listening address.
-pub fn place(address: &SocketAddr) -> String {
+pub fn describe_address(address: &SocketAddr) -> String {
     match address.ip() {
         IpAddr::V6(ip) if ip.is_unspecified() => format!("port {}", address.port()),
         IpAddr::V4(ip) if ip.is_unspecified() => format!("port {}, IPv4 only", address.port()),
@@ -164,7 +169,7 @@ pub fn place(address: &SocketAddr) -> String {
 }
 
 /// Returns the address at which a listener is reachable from this machine.
-pub fn reached(address: &SocketAddr) -> String {
+pub fn local_address(address: &SocketAddr) -> String {
     match address.ip().is_unspecified() {
         true => format!("localhost:{}", address.port()),
         false => address.to_string(),
@@ -178,7 +183,7 @@ pub fn url(address: &SocketAddr, tls: HttpTls) -> String {
     } else {
         "http"
     };
-    format!("{scheme}://{}/", reached(address))
+    format!("{scheme}://{}/", local_address(address))
 }
 
 fn absolute(path: &Path) -> PathBuf {
@@ -186,7 +191,7 @@ fn absolute(path: &Path) -> PathBuf {
 }
 
 /// Describes a TLS mode.
-pub fn how(mode: TlsMode) -> &'static str {
+pub fn describe_tls(mode: TlsMode) -> &'static str {
     match mode {
         TlsMode::Starttls => "STARTTLS",
         TlsMode::StarttlsOptional => "STARTTLS optional",
@@ -196,18 +201,18 @@ pub fn how(mode: TlsMode) -> &'static str {
 }
 
 /// The command that runs `meerkatctl` from this server's working directory.
-struct Tool {
+struct CtlCommand {
     program: String,
     /// Whether the command works only in this directory.
     only_here: bool,
 }
 
-impl Tool {
+impl CtlCommand {
     fn find(
         server: Option<PathBuf>,
         environment: &[(OsString, OsString)],
         here: Option<PathBuf>,
-    ) -> Tool {
+    ) -> CtlCommand {
         let folder = server
             .as_deref()
             .and_then(Path::parent)
@@ -227,7 +232,7 @@ impl Tool {
                 ""
             };
             let program = format!("cargo run -q {profile}--bin meerkatctl --");
-            return Tool {
+            return CtlCommand {
                 program,
                 only_here: true,
             };
@@ -235,17 +240,17 @@ impl Tool {
         let path = variable("PATH").cloned().unwrap_or_default();
         let tool = folder.join("meerkatctl");
         if std::env::split_paths(&path).any(|place| place == folder) || !tool.exists() {
-            return Tool {
+            return CtlCommand {
                 program: "meerkatctl".to_owned(),
                 only_here: false,
             };
         }
         match here.and_then(|here| tool.strip_prefix(here).map(Path::to_owned).ok()) {
-            Some(relative) => Tool {
+            Some(relative) => CtlCommand {
                 program: quoted(&Path::new(".").join(relative)),
                 only_here: true,
             },
-            None => Tool {
+            None => CtlCommand {
                 program: quoted(&tool),
                 only_here: false,
             },
@@ -301,7 +306,7 @@ mod tests {
         std::fs::write(bin.join("meerkatctl"), "").unwrap();
         let server = Some(bin.join("meerkat"));
         let program = |environment: &[(&str, &str)], here: &Path| {
-            Tool::find(
+            CtlCommand::find(
                 server.clone(),
                 &self::environment(environment),
                 Some(here.to_owned()),
@@ -331,7 +336,7 @@ mod tests {
 
     #[test]
     fn socket_option_is_added_when_the_default_would_not_match() {
-        let anywhere = Tool {
+        let anywhere = CtlCommand {
             program: "meerkatctl".to_owned(),
             only_here: false,
         };
@@ -346,7 +351,7 @@ mod tests {
             anywhere.command(&usual, &[]) == "meerkatctl",
             usual.is_absolute()
         );
-        let here = Tool {
+        let here = CtlCommand {
             program: "./meerkatctl".to_owned(),
             only_here: true,
         };

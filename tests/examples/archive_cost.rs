@@ -19,8 +19,10 @@ use std::time::{Duration, Instant};
 use bytes::Bytes;
 use meerkat_backends::postgres::{self, Postgres};
 use meerkat_backends::sqlite::{Options, Sqlite};
-use meerkat_storage::archive::{End, Filter, Keep, RemoteJidHash};
-use meerkat_storage::{AccountNumber, Draft, Job, MessageId, Owner, Role, Store, Write, Written};
+use meerkat_storage::archive::{ArchiveFilter, PageEnd, RemoteJidHash, RetentionPolicy};
+use meerkat_storage::{
+    AccountNumber, Job, MessageId, NewMessage, Owner, Role, Store, Write, WriteResult,
+};
 use smallvec::smallvec;
 use sqlx::Connection;
 use sqlx::postgres::PgConnection;
@@ -115,7 +117,10 @@ async fn accounts(store: &dyn Store) {
             time: 0,
             roster_epoch,
         };
-        assert!(matches!(store.write(write).await, Ok(Written::Account(_))));
+        assert!(matches!(
+            store.write(write).await,
+            Ok(WriteResult::Account(_))
+        ));
     }
 }
 
@@ -144,7 +149,10 @@ async fn fill(
                 .await
                 .expect("failed to request the lease");
             let tended = store
-                .tend_archives(&lease.expect("the lease is taken"), &Keep::default())
+                .maintain_archives(
+                    &lease.expect("the lease is taken"),
+                    &RetentionPolicy::default(),
+                )
                 .await;
             tended.expect("failed to create a partition");
         }
@@ -163,7 +171,7 @@ async fn fill(
 }
 
 /// Returns a message that two accounts store, as in a one-to-one chat.
-fn draft(number: u64) -> Draft {
+fn draft(number: u64) -> NewMessage {
     let random = number.wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 20;
     let sender = if number.is_multiple_of(50) {
         HEAVY
@@ -195,7 +203,7 @@ fn draft(number: u64) -> Draft {
         },
     ];
     let stanza = Bytes::from(format!("{:a<400}", format!("<message id='{number}'>")));
-    Draft {
+    NewMessage {
         time: START + number * 100,
         owners,
         stanza,
@@ -203,28 +211,28 @@ fn draft(number: u64) -> Draft {
 }
 
 /// Builds the query for the nth page.
-type Question<'a> = Box<dyn Fn(u64) -> (Filter, End) + 'a>;
+type Question<'a> = Box<dyn Fn(u64) -> (ArchiveFilter, PageEnd) + 'a>;
 
 async fn pages(store: &dyn Store, messages: u64, (first, last): (MessageId, MessageId)) {
     let at = |n: u64| n.wrapping_mul(0x9e37_79b9_7f4a_7c15) % messages;
     let place = |n: u64| {
         MessageId(first.0 + ((last.0 - first.0) as f64 * (at(n) as f64 / messages as f64)) as u64)
     };
-    let all = Filter::default();
+    let all = ArchiveFilter::default();
     let kinds: [(&str, Question<'_>); 7] = [
         (
             "the last page",
-            Box::new(|_| (Filter::default(), End::Newest)),
+            Box::new(|_| (ArchiveFilter::default(), PageEnd::Newest)),
         ),
         (
             "behind an id",
             Box::new(|n| {
                 (
-                    Filter {
+                    ArchiveFilter {
                         after: Some(place(n)),
                         ..all.clone()
                     },
-                    End::Oldest,
+                    PageEnd::Oldest,
                 )
             }),
         ),
@@ -232,11 +240,11 @@ async fn pages(store: &dyn Store, messages: u64, (first, last): (MessageId, Mess
             "before an id",
             Box::new(|n| {
                 (
-                    Filter {
+                    ArchiveFilter {
                         before: Some(place(n)),
                         ..all.clone()
                     },
-                    End::Newest,
+                    PageEnd::Newest,
                 )
             }),
         ),
@@ -245,12 +253,12 @@ async fn pages(store: &dyn Store, messages: u64, (first, last): (MessageId, Mess
             Box::new(|n| {
                 let after = Some(place(n));
                 (
-                    Filter {
+                    ArchiveFilter {
                         after,
                         with: Some(RemoteJidHash(n % 20)),
                         ..all.clone()
                     },
-                    End::Oldest,
+                    PageEnd::Oldest,
                 )
             }),
         ),
@@ -259,12 +267,12 @@ async fn pages(store: &dyn Store, messages: u64, (first, last): (MessageId, Mess
             Box::new(|n| {
                 let before = Some(place(n));
                 (
-                    Filter {
+                    ArchiveFilter {
                         before,
                         with: Some(RARE),
                         ..all.clone()
                     },
-                    End::Newest,
+                    PageEnd::Newest,
                 )
             }),
         ),
@@ -272,11 +280,11 @@ async fn pages(store: &dyn Store, messages: u64, (first, last): (MessageId, Mess
             "the last before a time",
             Box::new(|n| {
                 (
-                    Filter {
+                    ArchiveFilter {
                         end: Some(START + at(n) * 100),
                         ..all.clone()
                     },
-                    End::Newest,
+                    PageEnd::Newest,
                 )
             }),
         ),
@@ -284,11 +292,11 @@ async fn pages(store: &dyn Store, messages: u64, (first, last): (MessageId, Mess
             "from a time on",
             Box::new(|n| {
                 (
-                    Filter {
+                    ArchiveFilter {
                         start: Some(START + at(n) * 100),
                         ..all.clone()
                     },
-                    End::Oldest,
+                    PageEnd::Oldest,
                 )
             }),
         ),

@@ -9,8 +9,8 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use meerkat_backends::sqlite::{Options, Sqlite};
-use meerkat_storage::archive::{End, Filter};
-use meerkat_storage::cold_archive::{Bounds, Cold};
+use meerkat_storage::archive::{ArchiveFilter, PageEnd};
+use meerkat_storage::cold_archive::{ColdFileLimits, TieredStore};
 use meerkat_storage::disk::Disk;
 use meerkat_storage::jobs::lease::JobLease;
 use meerkat_storage::*;
@@ -47,24 +47,27 @@ async fn main() {
             time: 0,
             roster_epoch,
         };
-        assert!(matches!(store.write(write).await, Ok(Written::Account(_))));
+        assert!(matches!(
+            store.write(write).await,
+            Ok(WriteResult::Account(_))
+        ));
     }
     let mut stanzas = 0;
     for first in (0..messages).step_by(BATCH as usize) {
-        let drafts: Vec<Draft> = (first..first + BATCH).map(draft).collect();
+        let drafts: Vec<NewMessage> = (first..first + BATCH).map(draft).collect();
         stanzas += drafts
             .iter()
             .map(|draft| draft.stanza.len() as u64)
             .sum::<u64>();
         store.save(drafts).await.expect("failed to save messages");
     }
-    let places: Vec<Arc<dyn Blobs>> = vec![Arc::new(Disk::new(folder.path().join("cold")))];
+    let places: Vec<Arc<dyn BlobStore>> = vec![Arc::new(Disk::new(folder.path().join("cold")))];
     let cold = || {
-        Cold::new(
+        TieredStore::new(
             store.clone(),
             places.clone(),
-            Arc::new(Unwatched),
-            Bounds::default(),
+            Arc::new(NoopObserver),
+            ColdFileLimits::default(),
         )
     };
     let mover = cold().expect("the store has a catalogue");
@@ -72,7 +75,7 @@ async fn main() {
     store
         .catalogue()
         .expect("the store has a catalogue")
-        .cold_border(before)
+        .cold_cutoff_id(before)
         .await
         .expect("failed to find the cold border");
     let size = || path.metadata().map_or(0, |metadata| metadata.len());
@@ -103,17 +106,17 @@ async fn main() {
         for n in 0..PAGES {
             let owner = AccountNumber(1 + n % OWNERS);
             let reader = cold().expect("the store has a catalogue");
-            let mut filter = Filter::default();
+            let mut filter = ArchiveFilter::default();
             if remembers {
                 let page = reader
-                    .archived(owner, &filter, End::Newest, 50)
+                    .archived(owner, &filter, PageEnd::Newest, 50)
                     .await
                     .expect("failed to read a page");
                 filter.before = page.first().map(|message| message.id);
             }
             let begun = Instant::now();
             let page = reader
-                .archived(owner, &filter, End::Newest, 50)
+                .archived(owner, &filter, PageEnd::Newest, 50)
                 .await
                 .expect("failed to read a page");
             times.push(begun.elapsed());
@@ -131,7 +134,7 @@ async fn main() {
     store.close().await;
 }
 
-fn draft(number: u64) -> Draft {
+fn draft(number: u64) -> NewMessage {
     let random = |n: u64| {
         (number * 64 + n)
             .wrapping_mul(0x9e37_79b9_7f4a_7c15)
@@ -169,7 +172,7 @@ fn draft(number: u64) -> Draft {
         }
     };
     let owners = smallvec![own(sender, true, recipient), own(recipient, false, sender)];
-    Draft {
+    NewMessage {
         time: START + number * 1_000,
         owners,
         stanza: stanza.into(),

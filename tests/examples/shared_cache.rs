@@ -17,7 +17,7 @@ use meerkat_config::redis_url::RedisUrl;
 use meerkat_router::account_cache::Accounts;
 use meerkat_router::account_cache::preferences::{COLLECTION, KEY};
 use meerkat_router::account_cache::shared::SharedAccounts;
-use meerkat_storage::{AccountNumber, RosterItem, Store, Subscription, Write, Written};
+use meerkat_storage::{AccountNumber, RosterItem, Store, Subscription, Write, WriteResult};
 use meerkat_telemetry::metrics::Metrics;
 use meerkat_tests::postgres::PostgresServer;
 use meerkat_tests::redis::{Kind, RedisServer};
@@ -83,7 +83,7 @@ async fn fill(store: &dyn Store, contacts: u64) -> Vec<AccountNumber> {
             time: 0,
             roster_epoch: account,
         };
-        let Ok(Written::Account(owner)) = store.write(write).await else {
+        let Ok(WriteResult::Account(owner)) = store.write(write).await else {
             panic!("failed to create an account")
         };
         numbers.push(owner);
@@ -183,7 +183,7 @@ async fn shared(store: Arc<dyn Store>, contacts: u64, reads: u64) {
     let cache = Redis::open(Options {
         url: RedisUrl::parse(&redis.url()).expect("invalid URL"),
         sentinels: None,
-        authority: None,
+        ca: None,
         cluster: false,
         timeout: Duration::from_secs(1),
         prefix: "meerkat:cost:".to_owned(),

@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 use bytes::Bytes;
 use meerkat_backends::sqlite::{Options, Sqlite};
 use meerkat_storage::{
-    AccountNumber, Draft, MessageId, OfflineQueue, Owner, Store, Write, Written,
+    AccountNumber, MessageId, NewMessage, OfflineQueue, Owner, Store, Write, WriteResult,
 };
 use smallvec::smallvec;
 use tempfile::TempDir;
@@ -73,7 +73,7 @@ async fn play(folder: &str, name: &str, messages: u64, batch: u64, taken: Taken)
     let start = Measure::start();
     let mut sent = 0;
     while sent < messages {
-        let drafts: Vec<Draft> = (sent..sent + batch).map(draft).collect();
+        let drafts: Vec<NewMessage> = (sent..sent + batch).map(draft).collect();
         let owners: Vec<AccountNumber> =
             drafts.iter().map(|draft| draft.owners[0].account).collect();
         let ids = store.save(drafts).await.expect("failed to save messages");
@@ -147,17 +147,20 @@ async fn open(folder: &TempDir) -> Arc<Sqlite> {
                 time: 0,
                 roster_epoch,
             };
-            assert!(matches!(store.write(write).await, Ok(Written::Account(_))));
+            assert!(matches!(
+                store.write(write).await,
+                Ok(WriteResult::Account(_))
+            ));
         });
     }
     accounts.join_all().await;
     store
 }
 
-fn draft(number: u64) -> Draft {
+fn draft(number: u64) -> NewMessage {
     let account = AccountNumber(number.wrapping_mul(0x9e37_79b9_7f4a_7c15) % OWNERS + 1);
     let stanza = Bytes::from(format!("{:a<400}", format!("<message id='{number}'>")));
-    Draft {
+    NewMessage {
         time: 1_795_261_800_000 + number,
         owners: smallvec![Owner::queued(account)],
         stanza,

@@ -9,8 +9,8 @@ use std::time::Duration;
 use meerkat_base::time::Clock;
 use meerkat_config::{Config, TlsMode};
 use meerkat_net::socket::memory::pair;
-use meerkat_storage::memory::Memory;
-use meerkat_storage::{RosterItem, Store, Subscription, Users, Write, Written};
+use meerkat_storage::memory::MemoryStore;
+use meerkat_storage::{RosterItem, Store, Subscription, Users, Write, WriteResult};
 use meerkat_telemetry::metrics::Metrics;
 use server::node::{ClusterParts, Node};
 use tempfile::TempDir;
@@ -26,7 +26,7 @@ pub const PASSWORD: &str = "secret";
 pub struct TestServer {
     /// A single node, or the nodes of a cluster.
     pub nodes: Vec<Arc<Node>>,
-    pub store: Arc<Memory>,
+    pub store: Arc<MemoryStore>,
     config: Box<Config>,
     clock: Clock,
     folder: TempDir,
@@ -41,7 +41,7 @@ impl TestServer {
         config.auth.plain_without_tls = true;
         let folder =
             TempDir::new().map_err(|e| format!("failed to create the data directory: {e}"))?;
-        let (store, clock) = (Arc::new(Memory::new()), Clock::runtime());
+        let (store, clock) = (Arc::new(MemoryStore::new()), Clock::runtime());
         let connections = AtomicUsize::new(0);
         let mut server = TestServer {
             nodes: Vec::new(),
@@ -67,7 +67,8 @@ impl TestServer {
     async fn start(&mut self, nodes: usize) -> Result<(), String> {
         self.cluster = None;
         if nodes < 2 {
-            self.nodes.push(self.build(ClusterParts::nobody()).await?);
+            self.nodes
+                .push(self.build(ClusterParts::single_node()).await?);
             return Ok(());
         }
         let mut cluster = TestCluster::default();
@@ -164,10 +165,10 @@ impl TestServer {
             item,
             limit: u32::MAX,
         };
-        let written: Written = self.store.write(write).await.map_err(|e| e.to_string())?;
+        let written: WriteResult = self.store.write(write).await.map_err(|e| e.to_string())?;
         self.nodes
             .iter()
-            .for_each(|node| node.router.accounts.forget(owner));
+            .for_each(|node| node.router.accounts.invalidate(owner));
         drop(written);
         Ok(())
     }

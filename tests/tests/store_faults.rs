@@ -119,7 +119,7 @@ async fn check(path: &Path, said: &Said) -> usize {
             .all(|message| message.stanza.starts_with(b"message "))
     );
     assert!(waiting.is_sorted_by(|one, next| one.id < next.id));
-    assert_eq!(store.count_waiting(romeo).await, Ok(waiting.len() as u64));
+    assert_eq!(store.count_queued(romeo).await, Ok(waiting.len() as u64));
     let waiting: BTreeSet<u64> = waiting.iter().map(|message| message.id.0).collect();
     let lost: Vec<&u64> = said
         .saved

@@ -24,12 +24,12 @@ use super::{Inner, receiving, request_server};
 /// because a real node needs only a few milliseconds to authenticate.
 #[derive(Default)]
 pub struct UnprovenConnections {
-    waiting: Mutex<VecDeque<AbortHandle>>,
+    tasks: Mutex<VecDeque<AbortHandle>>,
 }
 
 impl UnprovenConnections {
     fn add(&self, unproven: AbortHandle, most: usize) {
-        let mut waiting = self.waiting.lock();
+        let mut waiting = self.tasks.lock();
         waiting.retain(|one| !one.is_finished());
         if waiting.len() >= most
             && let Some(oldest) = waiting.pop_front()
@@ -40,7 +40,7 @@ impl UnprovenConnections {
     }
 
     pub fn count(&self) -> usize {
-        self.waiting
+        self.tasks
             .lock()
             .iter()
             .filter(|one| !one.is_finished())
@@ -52,10 +52,10 @@ pub async fn accept(inner: Arc<Inner>, listener: TcpListener) {
     loop {
         match listener.accept().await {
             Ok((stream, from)) => {
-                let meeting = meet(inner.clone(), stream, from);
+                let meeting = handle_connection(inner.clone(), stream, from);
                 let unproven = inner.messages.spawn(meeting).abort_handle();
                 inner
-                    .unproven
+                    .unauthenticated
                     .add(unproven, inner.bounds.unproven_connections);
             }
             Err(error) => {
@@ -68,7 +68,7 @@ pub async fn accept(inner: Arc<Inner>, listener: TcpListener) {
     }
 }
 
-async fn meet(inner: Arc<Inner>, stream: TcpStream, from: SocketAddr) {
+async fn handle_connection(inner: Arc<Inner>, stream: TcpStream, from: SocketAddr) {
     let is_welcome = !inner.only_private_peers || is_private(from.ip());
     let limit = inner.bounds.handshake;
     let Ok(heard) = timeout(limit, handshake::hear(&inner, stream, is_welcome)).await else {
@@ -76,28 +76,28 @@ async fn meet(inner: Arc<Inner>, stream: TcpStream, from: SocketAddr) {
     };
     match heard {
         Ok(called) => {
-            let introducing = timeout(limit, introduce(&inner, called, from));
+            let introducing = timeout(limit, admit(&inner, called, from));
             if let Ok(Some((peer_link, made, kind, connection))) = introducing.await {
-                begin(&inner, peer_link, made, kind, connection);
+                spawn_link(&inner, peer_link, made, kind, connection);
             }
         }
-        Err(Failed { name, error }) => log_failed(&inner, from, name.as_deref(), &error),
+        Err(Failed { name, error }) => log_handshake_failure(&inner, from, name.as_deref(), &error),
     }
 }
 
 /// Runs the admission checks on an authenticated peer, and replies with a welcome or a refusal.
-async fn introduce(
+async fn admit(
     inner: &Inner,
     called: Called,
     from: SocketAddr,
 ) -> Option<(Arc<PeerLink>, Made, Kind, u64)> {
     let kind = called.kind();
-    let wire_version = match inner.check_caller(&called.hello, called.certificate.as_ref()) {
+    let wire_version = match inner.check_incoming(&called.hello, called.certificate.as_ref()) {
         Ok(version) => version,
         Err(reason) => {
             let name = called.hello.speaker.name.clone();
             called.refuse(inner, reason).await;
-            log_failed(inner, from, Some(&name), &ConnectError::Refused(reason));
+            log_handshake_failure(inner, from, Some(&name), &ConnectError::Refused(reason));
             return None;
         }
     };
@@ -105,7 +105,7 @@ async fn introduce(
         called.welcome(inner, wire_version, None).await.ok()?;
         return None;
     };
-    let peer_link = inner.peer(node);
+    let peer_link = inner.peer_or_insert(node);
     peer_link.met(&called.hello.speaker, wire_version);
     let (connection, last) = match kind {
         Kind::Messages => {
@@ -122,7 +122,7 @@ async fn introduce(
 }
 
 /// Serves the connection, and closes the peer's previous connection of the same kind.
-fn begin(
+fn spawn_link(
     inner: &Arc<Inner>,
     peer_link: Arc<PeerLink>,
     mut made: Made,
@@ -140,7 +140,7 @@ fn begin(
             tracing::warn!(%error, "failed to move a cluster link to its runtime");
             return;
         }
-        let outdated = own.until_later_than(made.speaker.versions.1);
+        let outdated = own.until_version_exceeds(made.speaker.versions.1);
         let conversation = async {
             match kind {
                 Kind::Raft => request_server::run_answers(&own, &peer_link, made).await,
@@ -150,17 +150,22 @@ fn begin(
         let error = tokio::select! {
             error = conversation => error,
             error = outdated => error,
-            () = replaced(present.subscribe(), connection) => std::io::Error::other("the peer reconnected"),
+            () = until_replaced(present.subscribe(), connection) => std::io::Error::other("the peer reconnected"),
         };
         tracing::debug!(node = peer_link.node.0, ?kind, %error, "incoming cluster link closed");
     });
 }
 
-async fn replaced(mut present: watch::Receiver<u64>, mine: u64) {
+async fn until_replaced(mut present: watch::Receiver<u64>, mine: u64) {
     let _ = present.wait_for(|present| *present != mine).await;
 }
 
-fn log_failed(inner: &Inner, from: SocketAddr, name: Option<&str>, error: &ConnectError) {
+fn log_handshake_failure(
+    inner: &Inner,
+    from: SocketAddr,
+    name: Option<&str>,
+    error: &ConnectError,
+) {
     let name = name.unwrap_or("(unknown)");
     match error {
         ConnectError::Refused(Reason::NotReady) => {}

@@ -11,7 +11,7 @@ use crate::NodeId;
 
 impl Inner {
     /// Checks the peer of an incoming connection, and returns the wire version to use.
-    pub(super) fn check_caller(
+    pub(super) fn check_incoming(
         &self,
         hello: &Hello,
         certificate: Option<&CertificateDer<'_>>,
@@ -33,7 +33,7 @@ impl Inner {
     }
 
     /// Checks the peer of an outgoing connection, and returns the wire version to use.
-    pub(super) fn check_called(
+    pub(super) fn check_outgoing(
         &self,
         speaker: &NodeInfo,
         hello: &Hello,
@@ -58,7 +58,7 @@ impl Inner {
         if matches!(self.prover, Prover::Certificates) && !is_named {
             return Err(Reason::OtherName);
         }
-        let (here, cluster) = self.standing.read().clone();
+        let (here, cluster) = self.id_and_cluster.read().clone();
         if cluster.is_some() && speaker.cluster.is_some() && cluster != speaker.cluster {
             return Err(Reason::OtherCluster);
         }
@@ -75,7 +75,7 @@ impl Inner {
             return name != self.name;
         }
         let known = self
-            .known(id)
+            .find_peer(id)
             .and_then(|peer_link| peer_link.name(&self.bounds));
         known.is_some_and(|known| known != name)
     }

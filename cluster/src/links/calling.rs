@@ -27,12 +27,12 @@ pub async fn call(
     limit: Duration,
 ) -> Result<Made, ConnectError> {
     let late = || Err(ConnectError::Unreachable("timed out".into()));
-    timeout(limit, call_each(inner, address, kind, to))
+    timeout(limit, connect_any(inner, address, kind, to))
         .await
         .unwrap_or_else(|_| late())
 }
 
-async fn call_each(
+async fn connect_any(
     inner: &Inner,
     address: &str,
     kind: Kind,
@@ -40,7 +40,7 @@ async fn call_each(
 ) -> Result<Made, ConnectError> {
     let mut error = ConnectError::Unreachable("the host name has no address".into());
     for address in lookup(address, inner.known_addresses).await? {
-        match call_one(inner, address, kind, to).await {
+        match connect_to_address(inner, address, kind, to).await {
             Ok(made) => return Ok(made),
             // A refusal is more informative than a failure to reach another address.
             Err(ConnectError::Unreachable(_)) if matches!(error, ConnectError::Refused(_)) => {}
@@ -69,7 +69,7 @@ pub async fn lookup(
     Ok(tokio::net::lookup_host(address).await?.collect())
 }
 
-async fn call_one(
+async fn connect_to_address(
     inner: &Inner,
     address: SocketAddr,
     kind: Kind,
@@ -87,7 +87,7 @@ async fn call_one(
         stream,
         &Hello {
             kind,
-            speaker: inner.speaker(),
+            speaker: inner.node_info(),
             to,
         },
     )
@@ -97,7 +97,7 @@ async fn call_one(
 /// Maintains a connection to the peer until the peer is forgotten.
 pub async fn keep(inner: Arc<Inner>, peer_link: Arc<PeerLink>, kind: Kind, round: u64) {
     let mut place = peer_link.place.subscribe();
-    let mut pause = Pause::new(
+    let mut pause = Backoff::new(
         inner.bounds.pause,
         inner.incarnation ^ u64::from(peer_link.node.0),
     );
@@ -130,7 +130,7 @@ pub async fn keep(inner: Arc<Inner>, peer_link: Arc<PeerLink>, kind: Kind, round
                     pause.reset();
                 }
             }
-            Err(error) => failed(&inner, &peer_link, &peer, &error, &mut pause, kind),
+            Err(error) => handle_connect_error(&inner, &peer_link, &peer, &error, &mut pause, kind),
         }
         tokio::select! {
             () = sleep(pause.next()) => {}
@@ -148,7 +148,7 @@ async fn run_link(
 ) -> std::io::Error {
     let up = peer_link.is_up(kind);
     up.store(true, Ordering::Relaxed);
-    let outdated = inner.until_later_than(made.speaker.versions.1);
+    let outdated = inner.until_version_exceeds(made.speaker.versions.1);
     let conversation = async {
         match kind {
             Kind::Raft => request_client::run_requests(inner, peer_link, made).await,
@@ -167,12 +167,12 @@ async fn run_link(
     error
 }
 
-fn failed(
+fn handle_connect_error(
     inner: &Inner,
     peer_link: &PeerLink,
     peer: &NodeAddress,
     error: &ConnectError,
-    pause: &mut Pause,
+    pause: &mut Backoff,
     kind: Kind,
 ) {
     if kind == Kind::Raft {
@@ -185,7 +185,7 @@ fn failed(
                 return;
             }
             // The refusal will persist until an operator fixes its cause.
-            pause.lengthen();
+            pause.set_to_max();
             if inner.log_limiter.allows(&format!("call {}", peer.address)) {
                 let (node, address, check) = (&peer.name, &peer.address, reason.check());
                 tracing::warn!(%node, %address, %reason, %check, "outgoing cluster connection refused");
@@ -199,18 +199,18 @@ fn failed(
 }
 
 /// Exponential reconnect backoff, with jitter so that nodes do not reconnect in lockstep.
-struct Pause {
+struct Backoff {
     bounds: (Duration, Duration),
     next: Duration,
-    chance: u64,
+    rng_state: u64,
 }
 
-impl Pause {
-    fn new(bounds: (Duration, Duration), seed: u64) -> Pause {
-        Pause {
+impl Backoff {
+    fn new(bounds: (Duration, Duration), seed: u64) -> Backoff {
+        Backoff {
             bounds,
             next: bounds.0,
-            chance: seed,
+            rng_state: seed,
         }
     }
 
@@ -218,18 +218,18 @@ impl Pause {
         self.next = self.bounds.0;
     }
 
-    fn lengthen(&mut self) {
+    fn set_to_max(&mut self) {
         self.next = self.bounds.1;
     }
 
     /// Returns a delay between 50% and 100% of the current backoff, and doubles the backoff.
     fn next(&mut self) -> Duration {
         // Knuth's MMIX generator. Only its high bits are sufficiently random.
-        self.chance = self
-            .chance
+        self.rng_state = self
+            .rng_state
             .wrapping_mul(6_364_136_223_846_793_005)
             .wrapping_add(1_442_695_040_888_963_407);
-        let part = (self.chance >> 40) as u32 % 1000;
+        let part = (self.rng_state >> 40) as u32 % 1000;
         let pause = self.next / 2 + self.next / 2 * part / 1000;
         self.next = (self.next * 2).min(self.bounds.1);
         pause
@@ -244,7 +244,7 @@ mod tests {
     #[test]
     fn backoff_grows_from_50_ms_to_a_second() {
         let bounds = Bounds::default().pause;
-        let mut pause = Pause::new(bounds, 7);
+        let mut pause = Backoff::new(bounds, 7);
         for most in [50, 100, 200, 400, 800, 1000, 1000] {
             let next = pause.next();
             let most = Duration::from_millis(most);

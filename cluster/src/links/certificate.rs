@@ -33,7 +33,7 @@ pub enum MakeError {
 }
 
 /// How far the start of validity lies in the past, to tolerate slow clocks.
-const BACKDATED: Duration = Duration::from_secs(86_400);
+const CLOCK_SKEW_ALLOWANCE: Duration = Duration::from_secs(86_400);
 
 /// Creates a private CA for the cluster. Throughout this module, `now` is the time since the Unix
 /// epoch.
@@ -104,7 +104,7 @@ fn host(node: &str) -> &str {
 
 fn set_validity(parameters: &mut CertificateParams, now: Duration, valid: Duration) {
     let epoch = date_time_ymd(1970, 1, 1);
-    parameters.not_before = epoch + now.saturating_sub(BACKDATED);
+    parameters.not_before = epoch + now.saturating_sub(CLOCK_SKEW_ALLOWANCE);
     parameters.not_after = epoch + now + valid;
 }
 

@@ -21,7 +21,7 @@ pub const BODY_MAX_BYTES: usize = FRAME_MAX_BYTES - HEADER_BYTES;
 /// Buffer space reserved for each read. An idle link retains this much.
 const READ_BYTES: usize = 64 * 1024;
 /// An empty read buffer with a larger capacity is freed.
-const KEPT_BYTES: usize = 1024 * 1024;
+const RETAINED_MAX_BYTES: usize = 1024 * 1024;
 /// A body of at least this size shares the read buffer. A smaller one is copied, so that a small,
 /// long-lived peer message does not keep a large buffer alive.
 const SHARED_MIN_BYTES: usize = READ_BYTES;
@@ -67,7 +67,7 @@ impl FrameKind {
         }
     }
 
-    fn of_byte(byte: u8) -> Result<FrameKind, BadFrame> {
+    fn from_byte(byte: u8) -> Result<FrameKind, BadFrame> {
         Ok(match byte {
             b'R' => FrameKind::Request,
             b'A' => FrameKind::Answer,
@@ -117,7 +117,7 @@ impl Frames {
 
     /// Reads once from the stream into the buffer. Cancel-safe.
     pub async fn fill(&mut self, from: &mut (impl AsyncRead + Unpin)) -> std::io::Result<usize> {
-        if self.buffer.is_empty() && self.buffer.capacity() > KEPT_BYTES {
+        if self.buffer.is_empty() && self.buffer.capacity() > RETAINED_MAX_BYTES {
             self.buffer = BytesMut::new();
         }
         // Reserve a fixed amount, because the length in a frame header is untrusted.
@@ -141,7 +141,7 @@ impl Frames {
             return Ok(None);
         };
         // Reject an unknown kind before waiting for a large body.
-        let what = FrameKind::of_byte(*kind)?;
+        let what = FrameKind::from_byte(*kind)?;
         let Some((number, _)) = number.split_first_chunk::<8>() else {
             return Ok(None);
         };

@@ -48,7 +48,7 @@ pub struct Failed {
     pub error: ConnectError,
 }
 
-fn unreadable() -> ConnectError {
+fn malformed_error() -> ConnectError {
     ConnectError::Refused(Reason::Malformed)
 }
 
@@ -61,7 +61,7 @@ pub async fn call(inner: &Inner, stream: TcpStream, hello: &Hello) -> Result<Mad
     let mut stream = connect.await?;
     let session = &mut stream.get_mut().1;
     tls::set_buffer(session);
-    let (material, certificate) = channel_facts(session)?;
+    let (material, certificate) = keying_material_and_certificate(session)?;
     let body = hello.encode();
     let proof = inner.prover.prove(Side::Caller, &material, &[&body]);
     // Read before checking the write: a peer that rejects our certificate sends an alert, even if
@@ -69,11 +69,11 @@ pub async fn call(inner: &Inner, stream: TcpStream, hello: &Hello) -> Result<Mad
     let sent = write(&mut stream, &message(&body, &proof)).await;
     let answer = read(&mut stream).await?;
     sent?;
-    let (answer_body, proof) = read_message(answer).map_err(|_| unreadable())?;
+    let (answer_body, proof) = read_message(answer).map_err(|_| malformed_error())?;
     let is_proved = inner
         .prover
         .is_proved(Side::Called, &material, &[&body, &answer_body], &proof);
-    match Answer::decode(answer_body).map_err(|_| unreadable())? {
+    match Answer::decode(answer_body).map_err(|_| malformed_error())? {
         Answer::Refused(reason) if is_proved || reason.needs_no_proof() => {
             Err(ConnectError::Refused(reason))
         }
@@ -81,7 +81,7 @@ pub async fn call(inner: &Inner, stream: TcpStream, hello: &Hello) -> Result<Mad
         Answer::Refused(reason) => Err(ConnectError::Refused(reason)),
         Answer::Welcome { speaker, last } => {
             let wire_version = inner
-                .check_called(&speaker, hello, certificate.as_ref())
+                .check_outgoing(&speaker, hello, certificate.as_ref())
                 .map_err(ConnectError::Refused)?;
             Ok(Made {
                 channel: stream.into(),
@@ -106,22 +106,28 @@ pub async fn hear(inner: &Inner, stream: TcpStream, is_welcome: bool) -> Result<
     };
     let session = &mut stream.get_mut().1;
     tls::set_buffer(session);
-    let (material, certificate) = channel_facts(session).map_err(anonymous)?;
+    let (material, certificate) = keying_material_and_certificate(session).map_err(anonymous)?;
     if !is_welcome {
-        return Err(anonymous(refuse_unproven(stream, Reason::NotPrivate).await));
+        return Err(anonymous(
+            refuse_unauthenticated(stream, Reason::NotPrivate).await,
+        ));
     }
     let read = read(&mut stream).await.map_err(anonymous)?;
     let Ok((body, proof)) = read_message(read) else {
-        return Err(anonymous(refuse_unproven(stream, Reason::Malformed).await));
+        return Err(anonymous(
+            refuse_unauthenticated(stream, Reason::Malformed).await,
+        ));
     };
     let is_proved = inner
         .prover
         .is_proved(Side::Caller, &material, &[&body], &proof);
     let Ok(hello) = Hello::decode(body.clone()) else {
-        return Err(anonymous(refuse_unproven(stream, Reason::Malformed).await));
+        return Err(anonymous(
+            refuse_unauthenticated(stream, Reason::Malformed).await,
+        ));
     };
     if !is_proved {
-        let error = refuse_unproven(stream, Reason::OtherCookie).await;
+        let error = refuse_unauthenticated(stream, Reason::OtherCookie).await;
         return Err(Failed {
             name: Some(hello.speaker.name),
             error,
@@ -144,7 +150,7 @@ impl Called {
         last: Option<u64>,
     ) -> io::Result<Made> {
         let answer = Answer::Welcome {
-            speaker: inner.speaker(),
+            speaker: inner.node_info(),
             last,
         };
         let (stream, hello) = self.answer(inner, &answer).await?;
@@ -181,7 +187,10 @@ impl Called {
     }
 }
 
-async fn refuse_unproven(mut stream: server::TlsStream<Socket>, reason: Reason) -> ConnectError {
+async fn refuse_unauthenticated(
+    mut stream: server::TlsStream<Socket>,
+    reason: Reason,
+) -> ConnectError {
     if write(
         &mut stream,
         &message(&Answer::Refused(reason).encode(), &[]),
@@ -197,24 +206,24 @@ async fn refuse_unproven(mut stream: server::TlsStream<Socket>, reason: Reason) 
 /// Closes the stream gracefully. Drains the peer's data for a limited time before dropping the
 /// socket, so that our last bytes reach the peer.
 async fn linger(mut stream: impl AsyncRead + AsyncWrite + Unpin) {
-    const ENOUGH_READS: usize = 64;
-    const ENOUGH: Duration = Duration::from_secs(1);
+    const MAX_READS: usize = 64;
+    const LINGER_TIMEOUT: Duration = Duration::from_secs(1);
     let rest = async {
         let _ = stream.shutdown().await;
         let mut rest = [0; 1024];
-        for _ in 0..ENOUGH_READS {
+        for _ in 0..MAX_READS {
             if !matches!(stream.read(&mut rest).await, Ok(1..)) {
                 return;
             }
         }
     };
-    let _ = tokio::time::timeout(ENOUGH, rest).await;
+    let _ = tokio::time::timeout(LINGER_TIMEOUT, rest).await;
 }
 
-fn channel_facts<Data>(
+fn keying_material_and_certificate<Data>(
     session: &ConnectionCommon<Data>,
 ) -> Result<(Material, Option<CertificateDer<'static>>), ConnectError> {
-    let material = material(session).ok_or_else(unreadable)?;
+    let material = material(session).ok_or_else(malformed_error)?;
     let certificate = session.peer_certificates().and_then(|chain| chain.first());
     Ok((
         material,
@@ -230,7 +239,7 @@ async fn write(stream: &mut (impl AsyncWrite + Unpin), bytes: &[u8]) -> io::Resu
 async fn read(stream: &mut (impl AsyncRead + Unpin)) -> Result<Bytes, ConnectError> {
     let length = stream.read_u32().await? as usize;
     if length > MESSAGE_MAX_BYTES {
-        return Err(unreadable());
+        return Err(malformed_error());
     }
     let mut message = vec![0; length];
     stream.read_exact(&mut message).await?;

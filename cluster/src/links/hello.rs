@@ -89,7 +89,7 @@ impl Hello {
             Kind::Messages => b'P',
             Kind::Probe => b'K',
         });
-        put_speaker(&mut out, &self.speaker);
+        put_node_info(&mut out, &self.speaker);
         put_option(&mut out, self.to, put_id);
         out
     }
@@ -108,7 +108,7 @@ impl Hello {
             b'K' => Kind::Probe,
             _ => return Err(Malformed),
         };
-        let speaker = read_speaker(&mut reader, versions)?;
+        let speaker = read_node_info(&mut reader, versions)?;
         Ok(Hello {
             kind,
             speaker,
@@ -122,7 +122,7 @@ impl Answer {
         match self {
             Answer::Welcome { speaker, last } => {
                 let mut out = vec![b'W', speaker.versions.0, speaker.versions.1];
-                put_speaker(&mut out, speaker);
+                put_node_info(&mut out, speaker);
                 put_option(&mut out, *last, put_number);
                 out
             }
@@ -135,13 +135,13 @@ impl Answer {
         match reader.byte()? {
             b'W' => {
                 let versions = (reader.byte()?, reader.byte()?);
-                let speaker = read_speaker(&mut reader, versions)?;
+                let speaker = read_node_info(&mut reader, versions)?;
                 Ok(Answer::Welcome {
                     speaker,
                     last: reader.option(Reader::number)?,
                 })
             }
-            b'X' => Ok(Answer::Refused(Reason::of_byte(reader.byte()?))),
+            b'X' => Ok(Answer::Refused(Reason::from_byte(reader.byte()?))),
             _ => Err(Malformed),
         }
     }
@@ -163,7 +163,7 @@ pub fn read_message(message: Bytes) -> Result<(Bytes, Bytes), Malformed> {
     Ok((reader.bytes()?, reader.bytes()?))
 }
 
-fn put_speaker(out: &mut Vec<u8>, speaker: &NodeInfo) {
+fn put_node_info(out: &mut Vec<u8>, speaker: &NodeInfo) {
     put_text(out, &speaker.name);
     put_number(out, speaker.incarnation);
     put_text(out, &speaker.software);
@@ -173,7 +173,7 @@ fn put_speaker(out: &mut Vec<u8>, speaker: &NodeInfo) {
     });
 }
 
-fn read_speaker(reader: &mut Reader, versions: (u8, u8)) -> Result<NodeInfo, Malformed> {
+fn read_node_info(reader: &mut Reader, versions: (u8, u8)) -> Result<NodeInfo, Malformed> {
     let (name, incarnation, software) = (reader.text()?, reader.number()?, reader.text()?);
     let id = reader.option(read_id)?;
     let cluster = reader.option(Reader::bytes)?;

@@ -9,22 +9,22 @@ use parking_lot::Mutex;
 use tokio::time::Instant;
 
 /// Minimum interval between two lines with the same cause.
-const WHILE: Duration = Duration::from_secs(30);
+const INTERVAL: Duration = Duration::from_secs(30);
 /// Maximum number of causes tracked. All further causes share one limit.
 const CAUSES_MAX: usize = 256;
 
 #[derive(Default)]
 pub struct LogLimiter {
-    said: Mutex<AHashMap<String, Instant>>,
+    last_logged: Mutex<AHashMap<String, Instant>>,
 }
 
 impl LogLimiter {
     /// Returns whether a line for `cause` may be logged now, and records it if so.
     pub fn allows(&self, cause: &str) -> bool {
         let now = Instant::now();
-        let mut said = self.said.lock();
+        let mut said = self.last_logged.lock();
         if said.len() >= CAUSES_MAX {
-            said.retain(|_, at| now.duration_since(*at) < WHILE);
+            said.retain(|_, at| now.duration_since(*at) < INTERVAL);
         }
         let cause = if said.len() < CAUSES_MAX || said.contains_key(cause) {
             cause
@@ -33,7 +33,7 @@ impl LogLimiter {
         };
         let is_due = said
             .get(cause)
-            .is_none_or(|at| now.duration_since(*at) >= WHILE);
+            .is_none_or(|at| now.duration_since(*at) >= INTERVAL);
         if is_due {
             said.insert(cause.to_owned(), now);
         }
@@ -66,7 +66,7 @@ mod tests {
     async fn allows_one_line_per_cause_and_interval() {
         let limiter = LogLimiter::default();
         assert!(limiter.allows("one") && limiter.allows("two") && !limiter.allows("one"));
-        tokio::time::advance(WHILE).await;
+        tokio::time::advance(INTERVAL).await;
         assert!(limiter.allows("one") && !limiter.allows("one"));
     }
 
@@ -77,7 +77,7 @@ mod tests {
             .filter(|cause| limiter.allows(&cause.to_string()))
             .count();
         assert!((CAUSES_MAX..=CAUSES_MAX + 1).contains(&said));
-        assert!(limiter.said.lock().len() <= CAUSES_MAX + 1);
+        assert!(limiter.last_logged.lock().len() <= CAUSES_MAX + 1);
     }
 
     #[test]

@@ -148,8 +148,8 @@ pub struct Links {
 /// The handlers of incoming requests and peer messages.
 #[derive(Clone)]
 struct Handlers {
-    answers: Arc<dyn Answers>,
-    receives: Arc<dyn MessageReceiver>,
+    request_handler: Arc<dyn Answers>,
+    message_receiver: Arc<dyn MessageReceiver>,
 }
 
 /// State shared by the link tasks.
@@ -159,7 +159,7 @@ struct Inner {
     software: String,
     version: watch::Receiver<u8>,
     /// This node's id and cluster identity, once known.
-    standing: RwLock<(Option<NodeId>, Option<Bytes>)>,
+    id_and_cluster: RwLock<(Option<NodeId>, Option<Bytes>)>,
     tls: Tls,
     prover: Prover,
     bounds: Bounds,
@@ -171,7 +171,7 @@ struct Inner {
     /// Removed nodes. Their connections are refused with `Reason::Removed`.
     removed: Mutex<BTreeSet<NodeId>>,
     handlers: watch::Sender<Option<Handlers>>,
-    unproven: UnprovenConnections,
+    unauthenticated: UnprovenConnections,
     log_limiter: LogLimiter,
     is_stopped: watch::Sender<bool>,
 }
@@ -193,7 +193,7 @@ impl Links {
             incarnation: parts.incarnation,
             software: parts.software,
             version: parts.version,
-            standing: RwLock::new((parts.id, parts.identity)),
+            id_and_cluster: RwLock::new((parts.id, parts.identity)),
             tls,
             prover,
             bounds: parts.bounds,
@@ -204,7 +204,7 @@ impl Links {
             peers: RwLock::default(),
             removed: Mutex::default(),
             handlers: watch::Sender::new(None),
-            unproven: UnprovenConnections::default(),
+            unauthenticated: UnprovenConnections::default(),
             log_limiter: LogLimiter::default(),
             is_stopped: watch::Sender::new(false),
         });
@@ -219,19 +219,20 @@ impl Links {
 
     /// Sets the handlers, and starts serving requests and receiving peer messages.
     pub fn attach(&self, answers: Arc<dyn Answers>, receives: Arc<dyn MessageReceiver>) {
-        self.inner
-            .handlers
-            .send_replace(Some(Handlers { answers, receives }));
+        self.inner.handlers.send_replace(Some(Handlers {
+            request_handler: answers,
+            message_receiver: receives,
+        }));
     }
 
     /// Sets this node's id, which it needs for any connection other than a probe.
     pub fn set_id(&self, id: NodeId) {
-        self.inner.standing.write().0 = Some(id);
+        self.inner.id_and_cluster.write().0 = Some(id);
     }
 
     /// Sets the cluster identity. Peers with a different identity are refused.
     pub fn set_identity(&self, identity: Bytes) {
-        self.inner.standing.write().1 = Some(identity);
+        self.inner.id_and_cluster.write().1 = Some(identity);
     }
 
     /// Identifies the node that listens at `HOST:PORT`.
@@ -265,7 +266,7 @@ impl Links {
     /// Stops connecting to the node, and returns its queued peer messages through
     /// [`MessageReceiver::returned`].
     pub fn forget(&self, node: NodeId) {
-        if let Some(peer_link) = self.inner.known(node) {
+        if let Some(peer_link) = self.inner.find_peer(node) {
             peer_link.place.send_replace(None);
             peer_link.is_called.store(false, Ordering::Release);
         }
@@ -278,7 +279,7 @@ impl Links {
     pub fn removed(&self, node: NodeId) {
         self.inner.removed.lock().insert(node);
         self.forget(node);
-        if let Some(peer_link) = self.inner.known(node) {
+        if let Some(peer_link) = self.inner.find_peer(node) {
             let (requests, messages) = peer_link.arrivals.lock().end();
             peer_link.raft_in.send_replace(requests);
             peer_link.messages_in.send_replace(messages);
@@ -298,7 +299,7 @@ impl Links {
 
     /// Returns the number of connections that have not authenticated yet.
     pub fn unproven(&self) -> usize {
-        self.inner.unproven.count()
+        self.inner.unauthenticated.count()
     }
 
     /// Closes all links and releases the attached handlers. Queued data is discarded.
@@ -323,7 +324,7 @@ impl Transport for Links {
     ) -> Fut<'static, Result<Bytes, TransportError>> {
         match self
             .inner
-            .known(to)
+            .find_peer(to)
             .filter(|peer_link| peer_link.place.borrow().is_some())
         {
             Some(peer_link) => Box::pin(request_client::ask(peer_link, request, limit)),
@@ -335,7 +336,7 @@ impl Transport for Links {
         if self.inner.id() == Some(node) {
             return;
         }
-        let peer_link = self.inner.peer(node);
+        let peer_link = self.inner.peer_or_insert(node);
         peer_link.place.send_if_modified(|place| {
             let is_news = place.as_ref() != Some(peer);
             *place = Some(peer.clone());
@@ -369,7 +370,7 @@ impl MessageSender for Links {
     }
 
     fn node_down(&self, node: NodeId) {
-        let Some(peer_link) = self.inner.known(node) else {
+        let Some(peer_link) = self.inner.find_peer(node) else {
             return;
         };
         let messages = peer_link.outbox.take_back();
@@ -380,18 +381,18 @@ impl MessageSender for Links {
             // Run the callback in a separate task: the caller is applying the Raft log.
             self.inner
                 .messages
-                .spawn(async move { ears.receives.returned(node, messages) });
+                .spawn(async move { ears.message_receiver.returned(node, messages) });
         }
     }
 }
 
 impl Inner {
     fn id(&self) -> Option<NodeId> {
-        self.standing.read().0
+        self.id_and_cluster.read().0
     }
 
-    fn speaker(&self) -> NodeInfo {
-        let (id, cluster) = self.standing.read().clone();
+    fn node_info(&self) -> NodeInfo {
+        let (id, cluster) = self.id_and_cluster.read().clone();
         NodeInfo {
             versions: self.versions(),
             name: self.name.clone(),
@@ -409,7 +410,7 @@ impl Inner {
 
     /// Waits until the cluster version exceeds `reads`, the newest version that a peer supports,
     /// and returns the error that closes the connection.
-    async fn until_later_than(&self, reads: u8) -> std::io::Error {
+    async fn until_version_exceeds(&self, reads: u8) -> std::io::Error {
         // The guard that `wait_for` returns locks the value, so drop it within this statement.
         let has_risen = self
             .version
@@ -424,12 +425,12 @@ impl Inner {
         }
     }
 
-    fn known(&self, node: NodeId) -> Option<Arc<PeerLink>> {
+    fn find_peer(&self, node: NodeId) -> Option<Arc<PeerLink>> {
         self.peers.read().get(&node).cloned()
     }
 
-    fn peer(&self, node: NodeId) -> Arc<PeerLink> {
-        if let Some(peer_link) = self.known(node) {
+    fn peer_or_insert(&self, node: NodeId) -> Arc<PeerLink> {
+        if let Some(peer_link) = self.find_peer(node) {
             return peer_link;
         }
         let mut peer_links = self.peers.write();

@@ -20,7 +20,7 @@ use super::status::LinkStatus;
 use crate::{NodeAddress, NodeId};
 
 /// Number of a peer's earlier incarnations for which the last received message number is kept.
-const STARTS_MAX: usize = 4;
+const INCARNATIONS_MAX: usize = 4;
 
 pub struct PeerLink {
     pub node: NodeId,
@@ -47,17 +47,17 @@ pub struct PeerLink {
     pub is_raft_up: AtomicBool,
     pub is_message_link_up: AtomicBool,
     pub dials: AtomicU64,
-    facts: Mutex<Facts>,
+    details: Mutex<PeerDetails>,
 }
 
 /// Details from the peer's last handshake, and the outcome of the last connection attempt.
 #[derive(Default)]
-struct Facts {
+struct PeerDetails {
     name: String,
     software: String,
     wire_version: u8,
     refused: Option<Reason>,
-    heard: Option<Instant>,
+    last_contact: Option<Instant>,
 }
 
 #[derive(Default)]
@@ -84,7 +84,7 @@ impl ReceiveWindow {
                 .and_then(|place| self.earlier.remove(place))
                 .map_or(0, |(_, last)| last);
             self.incarnation = incarnation;
-            if self.earlier.len() > STARTS_MAX {
+            if self.earlier.len() > INCARNATIONS_MAX {
                 self.earlier.pop_front();
             }
         }
@@ -131,7 +131,7 @@ impl PeerLink {
             is_raft_up: AtomicBool::new(false),
             is_message_link_up: AtomicBool::new(false),
             dials: AtomicU64::new(0),
-            facts: Mutex::default(),
+            details: Mutex::default(),
         }
     }
 
@@ -149,31 +149,33 @@ impl PeerLink {
         if let Some(peer) = &*self.place.borrow() {
             return Some(peer.name.clone());
         }
-        let facts = self.facts.lock();
-        let is_there = facts.heard.is_some_and(|at| at.elapsed() < bounds.silence);
+        let facts = self.details.lock();
+        let is_there = facts
+            .last_contact
+            .is_some_and(|at| at.elapsed() < bounds.silence);
         is_there.then(|| facts.name.clone())
     }
 
     pub fn heard(&self) {
-        self.facts.lock().heard = Some(Instant::now());
+        self.details.lock().last_contact = Some(Instant::now());
     }
 
     /// Records a successful handshake with the peer.
     pub fn met(&self, speaker: &NodeInfo, wire_version: u8) {
-        let mut facts = self.facts.lock();
+        let mut facts = self.details.lock();
         facts.name.clone_from(&speaker.name);
         facts.software.clone_from(&speaker.software);
-        (facts.wire_version, facts.heard) = (wire_version, Some(Instant::now()));
+        (facts.wire_version, facts.last_contact) = (wire_version, Some(Instant::now()));
     }
 
     pub fn set_refused(&self, refused: Option<Reason>) {
-        self.facts.lock().refused = refused;
+        self.details.lock().refused = refused;
     }
 
     pub fn status(&self) -> LinkStatus {
         let (queued_messages, queue_bytes, tally) = self.outbox.status();
         let place = self.place.borrow().clone();
-        let facts = self.facts.lock();
+        let facts = self.details.lock();
         LinkStatus {
             node: self.node,
             name: place
@@ -191,7 +193,7 @@ impl PeerLink {
             received: self.received.load(Ordering::Relaxed),
             dials: self.dials.load(Ordering::Relaxed),
             refused: facts.refused,
-            last_contact: facts.heard.map(|at| at.elapsed()),
+            last_contact: facts.last_contact.map(|at| at.elapsed()),
             wire_version: facts.wire_version,
             software: facts.software.clone(),
         }
@@ -203,7 +205,7 @@ pub struct Liveness<'a> {
     peer_link: &'a PeerLink,
     last: Mutex<Instant>,
     /// When this side last sent an unsolicited pong.
-    signed: Mutex<Instant>,
+    last_pong: Mutex<Instant>,
 }
 
 impl Liveness<'_> {
@@ -212,7 +214,7 @@ impl Liveness<'_> {
         Liveness {
             peer_link,
             last: Mutex::new(now),
-            signed: Mutex::new(now),
+            last_pong: Mutex::new(now),
         }
     }
 
@@ -224,10 +226,10 @@ impl Liveness<'_> {
     /// Like `beat`, for the accepting side. Returns whether an unsolicited pong is due, because the
     /// peer's ping may be stuck behind a large frame.
     pub fn beat_and_sign(&self) -> bool {
-        const OFTEN: Duration = Duration::from_secs(1);
+        const PONG_INTERVAL: Duration = Duration::from_secs(1);
         self.beat();
-        let mut signed = self.signed.lock();
-        let is_due = signed.elapsed() >= OFTEN;
+        let mut signed = self.last_pong.lock();
+        let is_due = signed.elapsed() >= PONG_INTERVAL;
         if is_due {
             *signed = Instant::now();
         }

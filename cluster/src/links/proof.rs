@@ -74,7 +74,7 @@ impl Prover {
     /// Computes the proof for `bodies`: the hello alone, or the hello and the answer.
     pub fn prove(&self, side: Side, material: &Material, bodies: &[&[u8]]) -> Vec<u8> {
         match self {
-            Prover::Cookie(key) => hmac::sign(key, &told(side, material, bodies))
+            Prover::Cookie(key) => hmac::sign(key, &hmac_input(side, material, bodies))
                 .as_ref()
                 .to_vec(),
             Prover::Certificates => Vec::new(),
@@ -90,13 +90,15 @@ impl Prover {
         proof: &[u8],
     ) -> bool {
         match self {
-            Prover::Cookie(key) => hmac::verify(key, &told(side, material, bodies), proof).is_ok(),
+            Prover::Cookie(key) => {
+                hmac::verify(key, &hmac_input(side, material, bodies), proof).is_ok()
+            }
             Prover::Certificates => proof.is_empty(),
         }
     }
 }
 
-fn told(side: Side, material: &Material, bodies: &[&[u8]]) -> Vec<u8> {
+fn hmac_input(side: Side, material: &Material, bodies: &[&[u8]]) -> Vec<u8> {
     let mut out = match side {
         Side::Caller => b"caller\0".to_vec(),
         Side::Called => b"called\0".to_vec(),

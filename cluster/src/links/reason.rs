@@ -29,7 +29,7 @@ pub enum Reason {
     OtherName,
 }
 
-const BYTES: [(Reason, u8); 11] = [
+const WIRE_CODES: [(Reason, u8); 11] = [
     (Reason::OtherCookie, 1),
     (Reason::OtherCluster, 2),
     (Reason::TakenId, 3),
@@ -45,7 +45,7 @@ const BYTES: [(Reason, u8); 11] = [
 
 impl Reason {
     pub(super) fn byte(self) -> u8 {
-        BYTES
+        WIRE_CODES
             .iter()
             .find(|(reason, _)| *reason == self)
             .map_or(0, |(_, byte)| *byte)
@@ -53,8 +53,8 @@ impl Reason {
 
     /// Decodes a wire code. An unknown code, from a later version, maps to the least specific
     /// reason.
-    pub(super) fn of_byte(byte: u8) -> Reason {
-        BYTES
+    pub(super) fn from_byte(byte: u8) -> Reason {
+        WIRE_CODES
             .iter()
             .find(|(_, of)| *of == byte)
             .map_or(Reason::NotReady, |(reason, _)| *reason)
@@ -178,9 +178,9 @@ mod tests {
 
     #[test]
     fn every_reason_round_trips_through_its_wire_code() {
-        for (reason, byte) in BYTES {
-            assert_eq!((reason.byte(), Reason::of_byte(byte)), (byte, reason));
+        for (reason, byte) in WIRE_CODES {
+            assert_eq!((reason.byte(), Reason::from_byte(byte)), (byte, reason));
         }
-        assert_eq!(Reason::of_byte(200), Reason::NotReady);
+        assert_eq!(Reason::from_byte(200), Reason::NotReady);
     }
 }

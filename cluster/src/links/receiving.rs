@@ -20,8 +20,8 @@ use super::peer::{Liveness, PeerLink};
 use super::write_queue::WriteQueue;
 use crate::{EncodedMessage, MessageReceiver};
 
-const CONFIRM_BYTES: usize = 64 * 1024;
-const CONFIRM_AFTER: Duration = Duration::from_millis(10);
+const ACK_AFTER_BYTES: usize = 64 * 1024;
+const ACK_DELAY: Duration = Duration::from_millis(10);
 
 /// Receives peer messages until the connection fails or is replaced.
 pub async fn run_receiver(
@@ -36,41 +36,41 @@ pub async fn run_receiver(
     let (mut reader, mut writer) = tokio::io::split(made.channel);
     let pulse = Liveness::new(peer_link);
     let write_queue = WriteQueue::default();
-    let intake = Intake {
+    let intake = MessageDispatcher {
         peer_link,
-        receives: ears.receives,
+        receiver: ears.message_receiver,
         write_queue: &write_queue,
         connection,
     };
     let limit = inner.bounds.silence * 2;
     tokio::select! {
-        error = hear(intake, &pulse, &mut reader) => error,
+        error = receive_loop(intake, &pulse, &mut reader) => error,
         Err(error) = write_queue.drain_to(&mut writer) => error,
         error = pulse.silence(limit, || {}) => error,
     }
 }
 
-struct Intake<'a> {
+struct MessageDispatcher<'a> {
     peer_link: &'a PeerLink,
-    receives: Arc<dyn MessageReceiver>,
+    receiver: Arc<dyn MessageReceiver>,
     write_queue: &'a WriteQueue,
     connection: u64,
 }
 
 /// Received messages that have not been acknowledged yet.
 #[derive(Default)]
-struct Due {
+struct PendingAck {
     bytes: usize,
     last: u64,
 }
 
-async fn hear(
-    intake: Intake<'_>,
+async fn receive_loop(
+    intake: MessageDispatcher<'_>,
     pulse: &Liveness<'_>,
     reader: &mut (impl AsyncRead + Unpin),
 ) -> io::Error {
     let mut frames = Frames::new();
-    let mut due = Due::default();
+    let mut due = PendingAck::default();
     let mut later: Pin<&mut Sleep> = pin!(sleep(Duration::ZERO));
     loop {
         tokio::select! {
@@ -83,28 +83,32 @@ async fn hear(
                 Err(error) => return error,
             },
             () = &mut later, if due.bytes > 0 => {
-                intake.confirm(&mut due);
+                intake.send_ack(&mut due);
                 continue;
             }
         }
         let was_due = due.bytes > 0;
-        match intake.take_all(&mut frames, &mut due) {
+        match intake.deliver_buffered(&mut frames, &mut due) {
             Ok(true) => {}
             Ok(false) => return io::Error::other("replaced by a newer connection"),
             Err(bad) => return bad.into(),
         }
-        if due.bytes >= CONFIRM_BYTES {
-            intake.confirm(&mut due);
+        if due.bytes >= ACK_AFTER_BYTES {
+            intake.send_ack(&mut due);
         } else if due.bytes > 0 && !was_due {
-            later.as_mut().reset(Instant::now() + CONFIRM_AFTER);
+            later.as_mut().reset(Instant::now() + ACK_DELAY);
         }
     }
 }
 
-impl Intake<'_> {
+impl MessageDispatcher<'_> {
     /// Delivers every complete peer message in the buffer. Returns `false` if this connection has
     /// been replaced.
-    fn take_all(&self, frames: &mut Frames, due: &mut Due) -> Result<bool, BadFrame> {
+    fn deliver_buffered(
+        &self,
+        frames: &mut Frames,
+        due: &mut PendingAck,
+    ) -> Result<bool, BadFrame> {
         let mut arrivals = self.peer_link.arrivals.lock();
         if arrivals.connection != self.connection {
             return Ok(false);
@@ -116,7 +120,7 @@ impl Intake<'_> {
                     due.bytes += frame.body.len() + super::frame::HEADER_BYTES;
                     if arrivals.take(frame.number) {
                         self.peer_link.received.fetch_add(1, Ordering::Relaxed);
-                        self.receives
+                        self.receiver
                             .received(self.peer_link.node, EncodedMessage(frame.body));
                     }
                     due.last = arrivals.last;
@@ -130,7 +134,7 @@ impl Intake<'_> {
         Ok(true)
     }
 
-    fn confirm(&self, due: &mut Due) {
+    fn send_ack(&self, due: &mut PendingAck) {
         self.write_queue.put(FrameKind::Confirmed, due.last, &[]);
         due.bytes = 0;
     }

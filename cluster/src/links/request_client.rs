@@ -18,19 +18,19 @@ use super::write_queue::WriteQueue;
 use crate::transport::TransportError;
 
 /// Maximum number of requests awaiting a response.
-const WAITING_MAX: usize = 4096;
+const PENDING_MAX: usize = 4096;
 
-type Reply = oneshot::Sender<Result<Bytes, TransportError>>;
+type ResponseSender = oneshot::Sender<Result<Bytes, TransportError>>;
 
 pub struct RequestClient {
-    waiting: Mutex<Waiting>,
+    pending: Mutex<PendingRequests>,
     write_queue: WriteQueue,
 }
 
 #[derive(Default)]
-struct Waiting {
-    replies: AHashMap<u64, Reply>,
-    numbers: u64,
+struct PendingRequests {
+    replies: AHashMap<u64, ResponseSender>,
+    last_number: u64,
     /// Whether the last connection attempt failed. If so, new requests fail immediately.
     is_unreachable: bool,
 }
@@ -38,23 +38,23 @@ struct Waiting {
 impl RequestClient {
     pub fn new() -> RequestClient {
         RequestClient {
-            waiting: Mutex::default(),
+            pending: Mutex::default(),
             write_queue: WriteQueue::default(),
         }
     }
 
     /// Fails all pending requests after the link broke. The peer may or may not have executed them.
     pub fn broke(&self) {
-        self.end_all(false, TransportError::TimedOut);
+        self.fail_all(false, TransportError::TimedOut);
     }
 
     /// Fails all pending requests after a failed connection attempt. None of them was sent.
     pub fn unreachable(&self) {
-        self.end_all(true, TransportError::Unreachable);
+        self.fail_all(true, TransportError::Unreachable);
     }
 
-    fn end_all(&self, is_unreachable: bool, error: TransportError) {
-        let mut waiting = self.waiting.lock();
+    fn fail_all(&self, is_unreachable: bool, error: TransportError) {
+        let mut waiting = self.pending.lock();
         waiting.is_unreachable = is_unreachable;
         let replies = std::mem::take(&mut waiting.replies);
         self.write_queue.clear();
@@ -64,16 +64,16 @@ impl RequestClient {
         });
     }
 
-    fn begin(
+    fn enqueue(
         &self,
         request: &[u8],
     ) -> Result<(u64, oneshot::Receiver<Result<Bytes, TransportError>>), TransportError> {
-        let mut waiting = self.waiting.lock();
-        if waiting.is_unreachable || waiting.replies.len() >= WAITING_MAX {
+        let mut waiting = self.pending.lock();
+        if waiting.is_unreachable || waiting.replies.len() >= PENDING_MAX {
             return Err(TransportError::Unreachable);
         }
-        waiting.numbers += 1;
-        let number = waiting.numbers;
+        waiting.last_number += 1;
+        let number = waiting.last_number;
         // Enqueue under the lock, so that a concurrent link failure also fails this request.
         if !self.write_queue.put(FrameKind::Request, number, request) {
             return Err(TransportError::Unreachable);
@@ -83,33 +83,33 @@ impl RequestClient {
         Ok((number, receiver))
     }
 
-    fn heard(&self, frame: Frame) {
+    fn handle_frame(&self, frame: Frame) {
         match frame.what {
-            FrameKind::Answer => self.end(frame.number, Ok(frame.body)),
-            FrameKind::Failed => self.end(frame.number, Err(TransportError::TimedOut)),
+            FrameKind::Answer => self.complete(frame.number, Ok(frame.body)),
+            FrameKind::Failed => self.complete(frame.number, Err(TransportError::TimedOut)),
             _ => {}
         }
     }
 
-    fn end(&self, number: u64, answer: Result<Bytes, TransportError>) {
+    fn complete(&self, number: u64, answer: Result<Bytes, TransportError>) {
         // A late response is discarded.
-        if let Some(reply) = self.waiting.lock().replies.remove(&number) {
+        if let Some(reply) = self.pending.lock().replies.remove(&number) {
             let _ = reply.send(answer);
         }
     }
 }
 
 /// Removes a request from the pending map when its caller stops waiting.
-struct Place {
+struct PendingRequestGuard {
     peer_link: Arc<PeerLink>,
     number: u64,
 }
 
-impl Drop for Place {
+impl Drop for PendingRequestGuard {
     fn drop(&mut self) {
         self.peer_link
             .asking
-            .waiting
+            .pending
             .lock()
             .replies
             .remove(&self.number);
@@ -121,9 +121,9 @@ pub async fn ask(
     request: Bytes,
     limit: Duration,
 ) -> Result<Bytes, TransportError> {
-    let (number, reply) = peer_link.asking.begin(&request)?;
+    let (number, reply) = peer_link.asking.enqueue(&request)?;
     drop(request);
-    let _place = Place { peer_link, number };
+    let _place = PendingRequestGuard { peer_link, number };
     match tokio::time::timeout(limit, reply).await {
         Ok(Ok(answer)) => answer,
         Ok(Err(_)) | Err(_) => Err(TransportError::TimedOut),
@@ -133,14 +133,14 @@ pub async fn ask(
 /// Sends requests and receives responses until the connection fails.
 pub async fn run_requests(inner: &Inner, peer_link: &PeerLink, made: Made) -> io::Error {
     let asking = &peer_link.asking;
-    asking.waiting.lock().is_unreachable = false;
+    asking.pending.lock().is_unreachable = false;
     let (mut reader, mut writer) = tokio::io::split(made.channel);
     let pulse = Liveness::new(peer_link);
     let ask = || {
         asking.write_queue.put(FrameKind::Ping, 0, &[]);
     };
     tokio::select! {
-        error = pulse.hear(&mut reader, |frame| asking.heard(frame)) => error,
+        error = pulse.hear(&mut reader, |frame| asking.handle_frame(frame)) => error,
         Err(error) = asking.write_queue.drain_to(&mut writer) => error,
         error = pulse.silence(inner.bounds.silence, ask) => error,
     }

@@ -16,7 +16,7 @@ use crate::transport::Answers;
 
 /// Budget for one peer's in-flight requests: 64 MiB. Each request counts as at least
 /// `REQUEST_KIB_MIN`, which allows 1,024 of them.
-const ROOM_KIB: usize = 64 * 1024;
+const IN_FLIGHT_MAX_KIB: usize = 64 * 1024;
 const REQUEST_KIB_MIN: usize = 64;
 
 /// Serves requests until the connection fails.
@@ -27,33 +27,33 @@ pub async fn run_answers(inner: &Inner, peer_link: &PeerLink, made: Made) -> io:
     let (mut reader, mut writer) = tokio::io::split(made.channel);
     let pulse = Liveness::new(peer_link);
     let write_queue = Arc::new(WriteQueue::default());
-    let office = Office {
+    let office = RequestContext {
         node: peer_link.node,
-        answers: ears.answers,
+        handler: ears.request_handler,
         write_queue: write_queue.clone(),
     };
     // Only the connecting side sends pings, so allow twice its timeout.
     let limit = inner.bounds.silence * 2;
     tokio::select! {
-        error = hear(office, &pulse, &mut reader) => error,
+        error = receive_loop(office, &pulse, &mut reader) => error,
         Err(error) = write_queue.drain_to(&mut writer) => error,
         error = pulse.silence(limit, || {}) => error,
     }
 }
 
-struct Office {
+struct RequestContext {
     node: NodeId,
-    answers: Arc<dyn Answers>,
+    handler: Arc<dyn Answers>,
     write_queue: Arc<WriteQueue>,
 }
 
-async fn hear(
-    office: Office,
+async fn receive_loop(
+    office: RequestContext,
     pulse: &Liveness<'_>,
     reader: &mut (impl AsyncRead + Unpin),
 ) -> io::Error {
     let mut frames = Frames::new();
-    let room = Arc::new(Semaphore::new(ROOM_KIB));
+    let room = Arc::new(Semaphore::new(IN_FLIGHT_MAX_KIB));
     loop {
         if let Err(error) = frames.fill(reader).await {
             return error;
@@ -64,7 +64,7 @@ async fn hear(
         loop {
             match frames.next() {
                 Ok(Some(frame)) if frame.what == FrameKind::Request => {
-                    answer(&office, &room, frame).await
+                    spawn_request(&office, &room, frame).await
                 }
                 Ok(Some(frame)) if frame.what == FrameKind::Ping => {
                     office.write_queue.put(FrameKind::Pong, frame.number, &[]);
@@ -78,13 +78,13 @@ async fn hear(
 }
 
 /// Waits until the request fits in the budget, then spawns a task to handle it.
-async fn answer(office: &Office, room: &Arc<Semaphore>, frame: Frame) {
+async fn spawn_request(office: &RequestContext, room: &Arc<Semaphore>, frame: Frame) {
     let cost = (frame.body.len() / 1024).max(REQUEST_KIB_MIN) as u32;
     let Ok(permit) = room.clone().acquire_many_owned(cost).await else {
         return;
     };
     let (answers, write_queue, node) = (
-        office.answers.clone(),
+        office.handler.clone(),
         office.write_queue.clone(),
         office.node,
     );

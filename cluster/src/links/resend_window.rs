@@ -15,11 +15,11 @@ use super::frame::{self, FrameKind};
 use crate::EncodedMessage;
 
 /// Bytes copied per lock acquisition, so that senders are never blocked for long.
-const SLICE_BYTES: usize = 64 * 1024;
+const COPY_PER_LOCK_BYTES: usize = 64 * 1024;
 /// Messages of at least this size are written directly from their own buffer, without a copy.
 const LARGE_BYTES: usize = 64 * 1024;
 /// Capacity to which the queue shrinks once it is short again.
-const KEPT_PLACES: usize = 4096;
+const RETAINED_CAPACITY: usize = 4096;
 
 /// Limits on the queued and unacknowledged peer messages for one node.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -58,9 +58,9 @@ struct State {
     /// The highest sequence number ever sent.
     highest: u64,
     /// The incarnation of the receiver for which these messages are intended.
-    to: Option<u64>,
+    receiver_incarnation: Option<u64>,
     is_idle: bool,
-    tally: Tally,
+    counters: Tally,
 }
 
 impl ResendWindow {
@@ -71,9 +71,9 @@ impl ResendWindow {
             first: 1,
             sent: 0,
             highest: 0,
-            to: None,
+            receiver_incarnation: None,
             is_idle: false,
-            tally: Tally::default(),
+            counters: Tally::default(),
         };
         ResendWindow {
             bounds,
@@ -103,8 +103,10 @@ impl ResendWindow {
     /// to `last`. Returns the messages that were intended for a different incarnation.
     pub fn connected(&self, incarnation: u64, last: u64) -> Vec<EncodedMessage> {
         let mut state = self.state.lock();
-        let is_other = state.to.is_some_and(|to| to != incarnation);
-        state.to = Some(incarnation);
+        let is_other = state
+            .receiver_incarnation
+            .is_some_and(|to| to != incarnation);
+        state.receiver_incarnation = Some(incarnation);
         if is_other {
             return state.take_all();
         }
@@ -128,7 +130,7 @@ impl ResendWindow {
     /// Forgets the receiver's incarnation, so that the next connection gets the queue whichever
     /// incarnation accepts it. Called when the node is down and disconnected.
     pub fn forget_receiver(&self) {
-        self.state.lock().to = None;
+        self.state.lock().receiver_incarnation = None;
     }
 
     pub fn confirmed(&self, last: u64) {
@@ -144,7 +146,7 @@ impl ResendWindow {
     /// header and returns the body, which must be written after `out`.
     pub fn fill(&self, out: &mut Vec<u8>, most: usize) -> Option<Bytes> {
         loop {
-            let slice = out.len().saturating_add(SLICE_BYTES).min(most);
+            let slice = out.len().saturating_add(COPY_PER_LOCK_BYTES).min(most);
             let mut state = self.state.lock();
             while out.len() < slice {
                 let message = state.messages.get(state.sent)?;
@@ -154,7 +156,7 @@ impl ResendWindow {
                 if large.is_none() {
                     out.extend_from_slice(message);
                 }
-                state.went_out(number);
+                state.mark_sent(number);
                 if large.is_some() {
                     return large;
                 }
@@ -185,18 +187,18 @@ impl ResendWindow {
     /// Returns the number and total size of the held messages, and the counters.
     pub fn status(&self) -> (usize, usize, Tally) {
         let state = self.state.lock();
-        (state.messages.len(), state.bytes, state.tally)
+        (state.messages.len(), state.bytes, state.counters)
     }
 }
 
 impl State {
-    fn went_out(&mut self, number: u64) {
+    fn mark_sent(&mut self, number: u64) {
         self.sent += 1;
         if number > self.highest {
             self.highest = number;
-            self.tally.sent += 1;
+            self.counters.sent += 1;
         } else {
-            self.tally.resent += 1;
+            self.counters.resent += 1;
         }
     }
 
@@ -209,7 +211,7 @@ impl State {
         self.bytes -= confirmed.iter().map(Bytes::len).sum::<usize>();
         self.first += count as u64;
         self.sent = self.sent.saturating_sub(count);
-        self.tally.confirmed += count as u64;
+        self.counters.confirmed += count as u64;
         self.shrink();
         confirmed
     }
@@ -219,14 +221,16 @@ impl State {
         // Never reuse these numbers: the messages may have arrived.
         self.first += messages.len() as u64;
         (self.sent, self.bytes) = (0, 0);
-        self.tally.came_back += messages.len() as u64;
+        self.counters.came_back += messages.len() as u64;
         self.shrink();
         messages
     }
 
     fn shrink(&mut self) {
-        if self.messages.capacity() > KEPT_PLACES && self.messages.len() < KEPT_PLACES / 4 {
-            self.messages.shrink_to(KEPT_PLACES);
+        if self.messages.capacity() > RETAINED_CAPACITY
+            && self.messages.len() < RETAINED_CAPACITY / 4
+        {
+            self.messages.shrink_to(RETAINED_CAPACITY);
         }
     }
 }

@@ -23,7 +23,7 @@ pub async fn run_sender(inner: &Inner, peer_link: &PeerLink, made: Made) -> io::
         .outbox
         .connected(made.speaker.incarnation, made.last.unwrap_or(0));
     if !came_back.is_empty() {
-        ears.receives.returned(peer_link.node, came_back);
+        ears.message_receiver.returned(peer_link.node, came_back);
     }
     let (mut reader, mut writer) = tokio::io::split(made.channel);
     let pulse = Liveness::new(peer_link);

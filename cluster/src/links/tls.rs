@@ -33,7 +33,7 @@ pub struct Tls {
 pub fn tls(proof: &Proof) -> Result<Tls, LinksError> {
     let bad = |error: Error| LinksError::Certificate(error.to_string());
     let provider = Arc::new(provider());
-    let (chain, key) = own(proof)?;
+    let (chain, key) = own_certificate(proof)?;
     let server = ServerConfig::builder_with_provider(provider.clone())
         .with_protocol_versions(&[&rustls::version::TLS13])
         .map_err(bad)?;
@@ -45,7 +45,7 @@ pub fn tls(proof: &Proof) -> Result<Tls, LinksError> {
         Proof::Certificates { ca, .. } => Some(Arc::new(roots(ca)?)),
     };
     let algorithms = provider.signature_verification_algorithms;
-    let verifier = Arc::new(FromAuthority {
+    let verifier = Arc::new(ClusterCaVerifier {
         roots: roots.clone(),
         algorithms,
     });
@@ -123,7 +123,7 @@ fn provider() -> CryptoProvider {
     provider
 }
 
-fn own(
+fn own_certificate(
     proof: &Proof,
 ) -> Result<(Vec<CertificateDer<'static>>, PrivateKeyDer<'static>), LinksError> {
     match proof {
@@ -166,12 +166,12 @@ fn roots(ca: &[u8]) -> Result<RootCertStore, LinksError> {
 /// Accepts any certificate issued by the cluster CA or, with a cookie, any certificate at all. The
 /// name is checked later.
 #[derive(Debug)]
-struct FromAuthority {
+struct ClusterCaVerifier {
     roots: Option<Arc<RootCertStore>>,
     algorithms: WebPkiSupportedAlgorithms,
 }
 
-impl ServerCertVerifier for FromAuthority {
+impl ServerCertVerifier for ClusterCaVerifier {
     fn verify_server_cert(
         &self,
         end_entity: &CertificateDer<'_>,

@@ -10,9 +10,9 @@ use tokio::sync::Notify;
 use super::frame::{self, FrameKind};
 
 /// Maximum buffered size. A frame that does not fit is rejected, so callers never wait.
-const PIPE_MAX_BYTES: usize = 64 * 1024 * 1024;
+const QUEUE_MAX_BYTES: usize = 64 * 1024 * 1024;
 /// Capacity to which a buffer shrinks after it is written.
-const KEPT_BYTES: usize = 1024 * 1024;
+const RETAINED_MAX_BYTES: usize = 1024 * 1024;
 
 #[derive(Default)]
 pub struct WriteQueue {
@@ -24,7 +24,7 @@ impl WriteQueue {
     /// Appends a frame. Returns `false` if it does not fit.
     pub fn put(&self, what: FrameKind, number: u64, body: &[u8]) -> bool {
         let mut buffer = self.buffer.lock();
-        if buffer.len().saturating_add(body.len()) > PIPE_MAX_BYTES
+        if buffer.len().saturating_add(body.len()) > QUEUE_MAX_BYTES
             || body.len() > frame::BODY_MAX_BYTES
         {
             return false;
@@ -55,7 +55,7 @@ impl WriteQueue {
             writer.write_all(&taken).await?;
             writer.flush().await?;
             taken.clear();
-            taken.shrink_to(KEPT_BYTES);
+            taken.shrink_to(RETAINED_MAX_BYTES);
         }
     }
 }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 
 use super::{Inner, leader_duties, upgrade};
-use crate::envelope::{self, LeaderReply, LeaderRequest, Received};
+use crate::envelope::{self, IncomingRequest, LeaderReply, LeaderRequest};
 use crate::transport::Answers;
 use crate::{Batch, Command, Fut, NodeAddress, NodeId};
 
@@ -13,9 +13,9 @@ impl Answers for Inner {
     fn answer(self: Arc<Self>, from: NodeId, request: Bytes) -> Fut<'static, Bytes> {
         Box::pin(async move {
             let answer = match envelope::read_request(request) {
-                Ok(Received::Raft(reader)) => self.raft.serve(from, reader).await,
-                Ok(Received::Ask(ask)) => Ok(self
-                    .answer_request(from, ask)
+                Ok(IncomingRequest::Raft(reader)) => self.raft.serve(from, reader).await,
+                Ok(IncomingRequest::Leader(ask)) => Ok(self
+                    .handle_leader_request(from, ask)
                     .await
                     .encode(self.table.version())),
                 Err(malformed) => Err(malformed),
@@ -25,14 +25,18 @@ impl Answers for Inner {
                     node = from.0,
                     "failed to decode a request from another node"
                 );
-                LeaderReply::NotNow.encode(self.table.version())
+                LeaderReply::RetryLater.encode(self.table.version())
             })
         })
     }
 }
 
 impl Inner {
-    pub(super) async fn answer_request(&self, from: NodeId, ask: LeaderRequest) -> LeaderReply {
+    pub(super) async fn handle_leader_request(
+        &self,
+        from: NodeId,
+        ask: LeaderRequest,
+    ) -> LeaderReply {
         // A leaving node retries until its removal is complete. Marking its id as removed is only
         // the first step, so its retries must not be rejected.
         let is_leaving = matches!(ask, LeaderRequest::Remove { node } if node == from);
@@ -45,25 +49,25 @@ impl Inner {
         }
         match ask {
             LeaderRequest::Propose(batch) => {
-                let Some(number) = number_of_own(from, &batch) else {
-                    return LeaderReply::NotNow;
+                let Some(number) = validate_proposal(from, &batch) else {
+                    return LeaderReply::RetryLater;
                 };
                 let _coming = if number == 0 {
-                    Some(self.coming.read().await)
+                    Some(self.join_lock.read().await)
                 } else {
                     None
                 };
-                self.propose_here(batch).await
+                self.propose_locally(batch).await
             }
             LeaderRequest::Join { node, peer } => self.add_node(node, peer).await,
             LeaderRequest::Remove { node } => leader_duties::remove(self, node).await,
-            LeaderRequest::Lead { node } => self.hand_leadership(node).await,
+            LeaderRequest::Lead { node } => self.handle_leadership_transfer(node).await,
             LeaderRequest::Upgrade { version } => upgrade::raise(self, version).await,
         }
     }
 
     async fn add_node(&self, node: NodeId, peer: NodeAddress) -> LeaderReply {
-        let _coming = self.coming.read().await;
+        let _coming = self.join_lock.read().await;
         let members = self.raft.status().members;
         if members.get(&node) == Some(&peer) {
             return LeaderReply::Done;
@@ -80,7 +84,7 @@ impl Inner {
                 "node is rejoining with a new id"
             );
             if leader_duties::remove(self, *before).await != LeaderReply::Done {
-                return LeaderReply::NotNow;
+                return LeaderReply::RetryLater;
             }
         }
         let taken = match members.contains_key(&node) {
@@ -89,12 +93,12 @@ impl Inner {
         };
         match taken {
             Ok(()) => LeaderReply::Done,
-            Err(_) => LeaderReply::NotNow,
+            Err(_) => LeaderReply::RetryLater,
         }
     }
 
     /// Transfers leadership to `node`. Replies `Done` once `node` is the leader.
-    async fn hand_leadership(&self, node: NodeId) -> LeaderReply {
+    async fn handle_leadership_transfer(&self, node: NodeId) -> LeaderReply {
         if node == self.id {
             return LeaderReply::Done;
         }
@@ -110,7 +114,7 @@ impl Inner {
 /// Every node must be able to decode a log entry, so the batch must be well-formed. It must also
 /// belong to the sender, and contain no commands reserved for the leader: declaring a node down,
 /// removing a node, or raising the version.
-fn number_of_own(from: NodeId, batch: &Bytes) -> Option<u64> {
+fn validate_proposal(from: NodeId, batch: &Bytes) -> Option<u64> {
     let is_leaders = |command: &Command| {
         matches!(
             command,

@@ -16,18 +16,18 @@ use crate::{Batch, Boot, Command, NodeId};
 const TICK: Duration = Duration::from_millis(200);
 /// A longer gap between ticks means that this process was suspended, so missed heartbeats are no
 /// evidence of a peer's failure.
-const ASLEEP: Duration = Duration::from_secs(1);
+const SUSPEND_THRESHOLD: Duration = Duration::from_secs(1);
 /// How long the leader suspends automatic voter changes during a leadership transfer.
-const LEAVE_VOTES: Duration = Duration::from_secs(5);
+const VOTER_CHANGE_PAUSE: Duration = Duration::from_secs(5);
 
 pub async fn run(inner: Arc<Inner>) {
-    let mut watch = Watch::default();
+    let mut watch = FailureDetector::default();
     let mut last = Instant::now();
     loop {
         sleep(TICK).await;
         let now = Instant::now();
-        if now.duration_since(last) > ASLEEP {
-            watch = Watch::default();
+        if now.duration_since(last) > SUSPEND_THRESHOLD {
+            watch = FailureDetector::default();
         }
         last = now;
         if inner.log_observer.bytes_since_snapshot() >= inner.settings.snapshot_after_bytes {
@@ -36,37 +36,37 @@ pub async fn run(inner: Arc<Inner>) {
         }
         let status = inner.raft.status();
         if status.leader != Some(inner.id) {
-            watch = Watch::default();
+            watch = FailureDetector::default();
             continue;
         }
-        watch.look(&inner, &status, now);
+        watch.update(&inner, &status, now);
         declare_down(&inner, &mut watch, now).await;
-        give_votes(&inner, &status, &watch, now).await;
+        reconcile_voters(&inner, &status, &watch, now).await;
     }
 }
 
 /// The failure detector: when this leader last had contact with each node in its term.
 #[derive(Default)]
-struct Watch {
+struct FailureDetector {
     term: u64,
-    heard: BTreeMap<NodeId, Instant>,
+    last_contact: BTreeMap<NodeId, Instant>,
     /// Nodes for which the "declared down" warning has been logged.
-    named: BTreeSet<NodeId>,
+    logged_down: BTreeSet<NodeId>,
     /// Since when the membership has been in joint consensus.
-    half_changed: Option<Instant>,
+    joint_since: Option<Instant>,
 }
 
-impl Watch {
-    fn look(&mut self, inner: &Inner, status: &RaftStatus, now: Instant) {
+impl FailureDetector {
+    fn update(&mut self, inner: &Inner, status: &RaftStatus, now: Instant) {
         if self.term != status.term {
-            *self = Watch {
+            *self = FailureDetector {
                 term: status.term,
-                ..Watch::default()
+                ..FailureDetector::default()
             };
         }
-        self.half_changed = status
+        self.joint_since = status
             .is_membership_half_changed
-            .then(|| self.half_changed.unwrap_or(now));
+            .then(|| self.joint_since.unwrap_or(now));
         let known = inner.table.nodes();
         let nodes = status
             .members
@@ -75,22 +75,22 @@ impl Watch {
             .chain(known.iter().map(|(node, _)| *node));
         for node in nodes {
             // For a node that has never responded, the timeout starts at the first check.
-            let heard = self.heard.entry(node).or_insert(now);
+            let heard = self.last_contact.entry(node).or_insert(now);
             if let Some(later) = status.heard.get(&node) {
                 *heard = (*heard).max(*later);
             }
         }
-        self.heard.insert(inner.id, now);
+        self.last_contact.insert(inner.id, now);
     }
 
     fn silent_for(&self, node: NodeId, now: Instant) -> Duration {
-        self.heard
+        self.last_contact
             .get(&node)
             .map_or(Duration::ZERO, |heard| now.duration_since(*heard))
     }
 }
 
-async fn declare_down(inner: &Inner, watch: &mut Watch, now: Instant) {
+async fn declare_down(inner: &Inner, watch: &mut FailureDetector, now: Instant) {
     let is_silent = |node| watch.silent_for(node, now) >= inner.settings.node_timeout;
     let silent = inner
         .table
@@ -104,10 +104,10 @@ async fn declare_down(inner: &Inner, watch: &mut Watch, now: Instant) {
     // A leader without a quorum proposes this on every tick without committing it, so log it only
     // once.
     watch
-        .named
+        .logged_down
         .retain(|node| silent.iter().any(|(silent, _)| silent == node));
     for (node, _) in &silent {
-        if watch.named.insert(*node) {
+        if watch.logged_down.insert(*node) {
             tracing::warn!(node = node.0, "node is not responding, declared down");
         }
     }
@@ -118,12 +118,12 @@ async fn declare_down(inner: &Inner, watch: &mut Watch, now: Instant) {
     if !commands.is_empty() {
         // On a timeout or loss of leadership, the next tick or the next leader proposes it again.
         let _ = inner
-            .propose_here(of_leader(inner, commands).encode(inner.table.version()))
+            .propose_locally(leader_batch(inner, commands).encode(inner.table.version()))
             .await;
     }
 }
 
-pub(super) fn of_leader(inner: &Inner, commands: Vec<Command>) -> Batch {
+pub(super) fn leader_batch(inner: &Inner, commands: Vec<Command>) -> Batch {
     Batch {
         node: inner.id,
         boot: Boot(0),
@@ -132,14 +132,19 @@ pub(super) fn of_leader(inner: &Inner, commands: Vec<Command>) -> Batch {
     }
 }
 
-async fn give_votes(inner: &Inner, status: &RaftStatus, watch: &Watch, now: Instant) {
+async fn reconcile_voters(
+    inner: &Inner,
+    status: &RaftStatus,
+    watch: &FailureDetector,
+    now: Instant,
+) {
     if !status.is_membership_committed || inner.log_observer.are_votes_left(now) {
         return;
     }
     // The task that started the change will finish it. Step in only if that takes too long, since
     // its node may have failed.
     if watch
-        .half_changed
+        .joint_since
         .is_some_and(|since| now.duration_since(since) < inner.settings.quorum_wait)
     {
         return;
@@ -171,19 +176,19 @@ async fn give_votes(inner: &Inner, status: &RaftStatus, watch: &Watch, now: Inst
 pub async fn remove(inner: &Inner, node: NodeId) -> LeaderReply {
     let status = inner.raft.status();
     if node == inner.id {
-        return leave_to_another(inner, &status).await;
+        return transfer_before_leaving(inner, &status).await;
     }
     if status.members.len() == 1 && status.members.contains_key(&node) {
-        return LeaderReply::NotNow;
+        return LeaderReply::RetryLater;
     }
     if !inner.table.node(node).is_some_and(|seen| seen.is_removed) {
-        let remove = of_leader(inner, vec![Command::Remove { node }]);
+        let remove = leader_batch(inner, vec![Command::Remove { node }]);
         if inner
-            .propose_here(remove.encode(inner.table.version()))
+            .propose_locally(remove.encode(inner.table.version()))
             .await
             != LeaderReply::Done
         {
-            return LeaderReply::NotNow;
+            return LeaderReply::RetryLater;
         }
     }
     if !status.members.contains_key(&node) {
@@ -193,18 +198,18 @@ pub async fn remove(inner: &Inner, node: NodeId) -> LeaderReply {
         let mut rest = status.voters.clone();
         rest.remove(&node);
         if rest.is_empty() || inner.raft.set_voters(&rest).await.is_err() {
-            return LeaderReply::NotNow;
+            return LeaderReply::RetryLater;
         }
     }
     match inner.raft.remove_learner(node).await {
         Ok(()) => LeaderReply::Done,
-        Err(_) => LeaderReply::NotNow,
+        Err(_) => LeaderReply::RetryLater,
     }
 }
 
 /// Transfers leadership, because a leader cannot remove itself. The new leader performs the
 /// removal.
-async fn leave_to_another(inner: &Inner, status: &RaftStatus) -> LeaderReply {
+async fn transfer_before_leaving(inner: &Inner, status: &RaftStatus) -> LeaderReply {
     let is_up = |node: &NodeId| inner.table.node(*node).is_some_and(|seen| seen.is_up);
     let others = || {
         status
@@ -217,7 +222,7 @@ async fn leave_to_another(inner: &Inner, status: &RaftStatus) -> LeaderReply {
         .find(|node| status.voters.contains(node))
         .or_else(|| others().next())
     else {
-        return LeaderReply::NotNow;
+        return LeaderReply::RetryLater;
     };
     LeaderReply::NotLeader(transfer_leadership(inner, other).await)
 }
@@ -233,8 +238,8 @@ pub async fn transfer_leadership(inner: &Inner, other: NodeId) -> Option<NodeId>
         return None;
     }
     if !status.voters.contains(&other) {
-        // Keep `give_votes` from demoting the node during the transfer.
-        inner.log_observer.leave_votes(LEAVE_VOTES);
+        // Keep `reconcile_voters` from demoting the node during the transfer.
+        inner.log_observer.leave_votes(VOTER_CHANGE_PAUSE);
         let more = status.voters.iter().copied().chain([other]).collect();
         inner.raft.set_voters(&more).await.ok()?;
     }

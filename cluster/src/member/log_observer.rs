@@ -10,7 +10,7 @@ use tokio::sync::{mpsc, watch};
 use tokio::time::Instant;
 
 use super::Events;
-use crate::raft::Applied;
+use crate::raft::ApplyObserver;
 use crate::transport::Transport;
 use crate::{
     Batch, BatchReply, Boot, Command, Entry, Frozen, LostSession, MessageSender, NodeAddress,
@@ -41,17 +41,17 @@ struct State {
     /// The start number that this process proposed in its `NodeUp`.
     start: Option<u64>,
     /// The in-flight batch, which may have been proposed under several numbers.
-    waits: Option<Waits>,
+    pending: Option<PendingBatch>,
     /// Sessions of this process that were removed from the table because this node was declared
     /// down.
-    away: Vec<Entry>,
+    lost_sessions: Vec<Entry>,
     /// The table that a snapshot is about to replace.
-    before: Option<Frozen>,
+    table_before_restore: Option<Frozen>,
     /// The leader makes no automatic voter changes until this time.
-    votes_left_until: Option<Instant>,
+    voter_changes_paused_until: Option<Instant>,
 }
 
-struct Waits {
+struct PendingBatch {
     boot: Boot,
     from: u64,
     replies: mpsc::Sender<(u64, BatchReply)>,
@@ -102,7 +102,7 @@ impl LogObserver {
     /// Records that this node was removed, as reported by another node or by the local table.
     pub fn removed(&self) {
         if !self.is_removed.swap(true, Ordering::AcqRel) {
-            self.down();
+            self.mark_down();
             self.events.removed();
         }
     }
@@ -126,7 +126,7 @@ impl LogObserver {
     pub fn expect(&self, boot: Boot, from: u64) -> Replies {
         // Each number gets one reply, and the proposer has only a few in flight.
         let (replies, receiver) = mpsc::channel(64);
-        self.state.lock().waits = Some(Waits {
+        self.state.lock().pending = Some(PendingBatch {
             boot,
             from,
             replies,
@@ -135,21 +135,21 @@ impl LogObserver {
     }
 
     pub fn take_away(&self) -> Vec<Entry> {
-        std::mem::take(&mut self.state.lock().away)
+        std::mem::take(&mut self.state.lock().lost_sessions)
     }
 
     pub fn give_back_away(&self, entries: Vec<Entry>) {
-        self.state.lock().away.extend(entries);
+        self.state.lock().lost_sessions.extend(entries);
     }
 
     pub fn leave_votes(&self, time: Duration) {
-        self.state.lock().votes_left_until = Some(Instant::now() + time);
+        self.state.lock().voter_changes_paused_until = Some(Instant::now() + time);
     }
 
     pub fn are_votes_left(&self, now: Instant) -> bool {
         self.state
             .lock()
-            .votes_left_until
+            .voter_changes_paused_until
             .is_some_and(|until| now < until)
     }
 
@@ -187,7 +187,7 @@ impl LogObserver {
                 }
             }
             (Command::NodeUp { node, start }, Reply::NodeUp { boot, gone }) => {
-                self.went(*node, gone);
+                self.handle_node_down(*node, gone);
                 if *node == self.id && self.state.lock().start == Some(*start) {
                     self.boot.store(boot.0, Ordering::Release);
                     self.up.send_replace(Some(*boot));
@@ -197,24 +197,24 @@ impl LogObserver {
                 Command::NodeDown { node, .. } | Command::Remove { node },
                 Reply::NodeDown { gone },
             ) => {
-                self.went(*node, gone);
+                self.handle_node_down(*node, gone);
                 if *node == self.id {
-                    self.down();
-                    self.look_whether_removed();
+                    self.mark_down();
+                    self.check_removed();
                 }
             }
             _ => {}
         }
     }
 
-    fn went(&self, node: NodeId, gone: &[LostSession]) {
+    fn handle_node_down(&self, node: NodeId, gone: &[LostSession]) {
         if node == self.id {
             // A node's sessions all belong to its latest boot. Those of an earlier process must not
             // be restored.
             let is_ours = self.boot() != Boot(0);
             self.state
                 .lock()
-                .away
+                .lost_sessions
                 .extend(gone.iter().filter(|_| is_ours).map(|g| g.entry.clone()));
         } else {
             self.message_sender.node_down(node);
@@ -222,13 +222,13 @@ impl LogObserver {
         self.events.node_down(node, gone);
     }
 
-    fn down(&self) {
+    fn mark_down(&self) {
         self.state.lock().start = None;
         self.up.send_replace(None);
     }
 }
 
-impl Applied for LogObserver {
+impl ApplyObserver for LogObserver {
     fn members(&self, members: BTreeMap<NodeId, NodeAddress>) {
         let mut known = self.members.lock();
         let others = |node: &NodeId| *node != self.id;
@@ -254,16 +254,16 @@ impl Applied for LogObserver {
                 .iter()
                 .zip(replies)
                 .for_each(|(command, reply)| self.applied(command, reply));
-            self.tell_appeared();
+            self.emit_became_willing();
         }
         if batch.node != self.id || batch.number == 0 {
             return;
         }
         let state = self.state.lock();
-        let is_awaited = |w: &&Waits| w.boot == batch.boot && w.from <= batch.number;
+        let is_awaited = |w: &&PendingBatch| w.boot == batch.boot && w.from <= batch.number;
         // A duplicate batch already got its reply when it was first applied.
         if let (Some(waits), true) = (
-            state.waits.as_ref().filter(is_awaited),
+            state.pending.as_ref().filter(is_awaited),
             *reply != BatchReply::Repeated,
         ) {
             let _ = waits.replies.try_send((batch.number, reply.clone()));
@@ -272,18 +272,18 @@ impl Applied for LogObserver {
 
     fn before_restore(&self) {
         let frozen = self.table.freeze();
-        self.state.lock().before = Some(frozen);
+        self.state.lock().table_before_restore = Some(frozen);
     }
 
     fn restored(&self) {
-        let before = self.state.lock().before.take();
+        let before = self.state.lock().table_before_restore.take();
         if let Some(before) = before {
-            self.tell_difference(&before);
+            self.emit_skipped_events(&before);
         }
         self.events.snapshot_installed();
-        self.tell_appeared();
+        self.emit_became_willing();
         let (state, seen) = (self.state.lock(), self.table.node(self.id));
-        if let (Some(waits), Some(seen)) = (&state.waits, seen)
+        if let (Some(waits), Some(seen)) = (&state.pending, seen)
             && (waits.boot == seen.boot && waits.from <= seen.batch)
         {
             let _ = waits.replies.try_send((seen.batch, BatchReply::Repeated));
@@ -292,7 +292,7 @@ impl Applied for LogObserver {
 }
 
 impl LogObserver {
-    fn tell_appeared(&self) {
+    fn emit_became_willing(&self) {
         self.table
             .take_appeared()
             .iter()
@@ -301,7 +301,7 @@ impl LogObserver {
 
     /// Emits the events of the log entries that a snapshot skipped: nodes that went down, and local
     /// sessions that were replaced.
-    fn tell_difference(&self, before: &Frozen) {
+    fn emit_skipped_events(&self, before: &Frozen) {
         let is_there = |e: &Entry| {
             self.table
                 .find(&e.jid.bare())
@@ -329,7 +329,7 @@ impl LogObserver {
                 }
             };
             let gone: Vec<LostSession> = before.sessions_of(*node).into_iter().map(gone).collect();
-            self.went(*node, &gone);
+            self.handle_node_down(*node, &gone);
         }
         match self.up() {
             Some(boot) if is_up(self.id, boot) => {
@@ -340,13 +340,13 @@ impl LogObserver {
                 ours.filter(|e| !is_there(e))
                     .for_each(|e| self.events.replaced(e.session));
             }
-            Some(_) => self.down(),
+            Some(_) => self.mark_down(),
             None => self.handle_restore_while_down(seen),
         }
-        self.look_whether_removed();
+        self.check_removed();
     }
 
-    fn look_whether_removed(&self) {
+    fn check_removed(&self) {
         if self.table.node(self.id).is_some_and(|seen| seen.is_removed) {
             self.removed();
         }

@@ -23,7 +23,7 @@ use tokio::task::JoinHandle;
 use xmpp_core::{BareJid, Jid};
 
 use crate::envelope::{LeaderReply, LeaderRequest};
-use crate::raft::{Parts, RaftNode};
+use crate::raft::{RaftNode, RaftParts};
 use crate::transport::{Answers, Transport};
 use crate::{
     AccountSessions, Boot, Cluster, ClusterError, Command, Disk, EncodedMessage, Entry, Fut,
@@ -137,20 +137,20 @@ struct Inner {
     queue: mpsc::Sender<PendingCommand>,
     /// Commands that did not fit in the queue but must not be lost.
     overflow: Overflow,
-    numbers: AtomicU64,
+    next_session_number: AtomicU64,
     /// On the leader, read-locked while a node joins or comes up, and write-locked while the
     /// cluster version is raised.
-    coming: tokio::sync::RwLock<()>,
+    join_lock: tokio::sync::RwLock<()>,
 }
 
 impl Member {
     /// Starts the node from the state on its disk. A node that is not in a cluster stays idle until
     /// it bootstraps or joins one.
     pub fn start(parts: MemberParts) -> Fut<'static, Result<Member, StartError>> {
-        Box::pin(Member::start_now(parts))
+        Box::pin(Member::start_unboxed(parts))
     }
 
-    async fn start_now(parts: MemberParts) -> Result<Member, StartError> {
+    async fn start_unboxed(parts: MemberParts) -> Result<Member, StartError> {
         let MemberParts {
             id,
             peer,
@@ -170,7 +170,7 @@ impl Member {
             message_sender.clone(),
             transport.clone(),
         ));
-        let raft_parts = Parts {
+        let raft_parts = RaftParts {
             id,
             disk,
             transport: transport.clone(),
@@ -193,8 +193,8 @@ impl Member {
             events,
             queue,
             overflow,
-            numbers,
-            coming: Default::default(),
+            next_session_number: numbers,
+            join_lock: Default::default(),
         });
         let proposer = stall::spawn(Proposer::new(inner.clone(), asked, start).run());
         let duties = stall::spawn(leader_duties::run(inner.clone()));
@@ -241,14 +241,14 @@ impl Member {
             node: self.inner.id,
             peer: self.inner.peer.clone(),
         };
-        self.inner.ask_leader(by, &ask, limit).await
+        self.inner.request_from_leader(by, &ask, limit).await
     }
 
     /// Removes this or another node from the cluster. Its id can never be used again. Returns
     /// `false` on a timeout.
     pub async fn remove(&self, node: NodeId, limit: Duration) -> bool {
         self.inner
-            .ask_leader(self.inner.id, &LeaderRequest::Remove { node }, limit)
+            .request_from_leader(self.inner.id, &LeaderRequest::Remove { node }, limit)
             .await
     }
 
@@ -256,7 +256,7 @@ impl Member {
     /// promoted to voter first. Returns `false` on a timeout.
     pub async fn transfer_leader(&self, to: NodeId, limit: Duration) -> bool {
         self.inner
-            .ask_leader(self.inner.id, &LeaderRequest::Lead { node: to }, limit)
+            .request_from_leader(self.inner.id, &LeaderRequest::Lead { node: to }, limit)
             .await
     }
 
@@ -313,20 +313,20 @@ impl Member {
     /// Stops Raft and all tasks. This node's sessions stay in the other nodes' tables until it is
     /// declared down.
     pub fn stop(&self) -> Fut<'_, ()> {
-        self.end_tasks();
+        self.abort_tasks();
         Box::pin(self.inner.raft.stop())
     }
 
-    fn end_tasks(&self) {
+    fn abort_tasks(&self) {
         self.tasks.lock().drain(..).for_each(|task| task.abort());
     }
 
-    async fn ask<T>(
+    async fn submit<T>(
         &self,
         command: Command,
         expect: impl FnOnce(Reply) -> Option<T>,
     ) -> Result<T, ClusterError> {
-        let reply = self.inner.ask(command)?;
+        let reply = self.inner.enqueue(command)?;
         match tokio::time::timeout(self.inner.settings.quorum_wait, reply).await {
             Ok(Ok(Some(reply))) => expect(reply).ok_or(ClusterError::Unknown),
             // The request timed out, or this node was declared down meanwhile. The client must
@@ -339,7 +339,7 @@ impl Member {
 
 impl Drop for Member {
     fn drop(&mut self) {
-        self.end_tasks();
+        self.abort_tasks();
     }
 }
 
@@ -352,7 +352,10 @@ impl Cluster for Member {
     fn next_session(&self) -> SessionId {
         SessionId {
             node: self.inner.id,
-            number: self.inner.numbers.fetch_add(1, Ordering::Relaxed),
+            number: self
+                .inner
+                .next_session_number
+                .fetch_add(1, Ordering::Relaxed),
         }
     }
 
@@ -365,7 +368,7 @@ impl Cluster for Member {
             jid: jid.clone(),
             session,
         };
-        Box::pin(self.ask(command, |reply| match reply {
+        Box::pin(self.submit(command, |reply| match reply {
             Reply::Opened(opened) => Some(opened),
             _ => None,
         }))
@@ -382,7 +385,7 @@ impl Cluster for Member {
             session,
             presence,
         };
-        Box::pin(self.ask(command, Reply::claimed))
+        Box::pin(self.submit(command, Reply::claimed))
     }
 
     fn take_over<'a>(
@@ -396,7 +399,7 @@ impl Cluster for Member {
             session,
             from,
         };
-        Box::pin(self.ask(command, |reply| match reply {
+        Box::pin(self.submit(command, |reply| match reply {
             Reply::Moved => Some(()),
             _ => None,
         }))
@@ -413,7 +416,7 @@ impl Cluster for Member {
             session,
             presence,
         };
-        Box::pin(self.ask(command, |reply| match reply {
+        Box::pin(self.submit(command, |reply| match reply {
             Reply::Presence(first) => Some(first),
             _ => None,
         }))
@@ -428,7 +431,7 @@ impl Cluster for Member {
             jid: jid.clone(),
             session,
         };
-        Box::pin(self.ask(command, |reply| match reply {
+        Box::pin(self.submit(command, |reply| match reply {
             Reply::Closed { next_willing } => Some(next_willing),
             _ => None,
         }))
@@ -488,11 +491,11 @@ impl Cluster for Member {
 impl Inner {
     /// Sends a request to the leader, starting at `by` and following redirects. Retries until it
     /// succeeds or `limit` expires.
-    async fn ask_leader(&self, by: NodeId, ask: &LeaderRequest, limit: Duration) -> bool {
+    async fn request_from_leader(&self, by: NodeId, ask: &LeaderRequest, limit: Duration) -> bool {
         let mut next = by;
         let asking = async {
             loop {
-                match self.ask_one(next, ask).await {
+                match self.request_once(next, ask).await {
                     Some(LeaderReply::Done) => return true,
                     Some(LeaderReply::Removed) => {
                         self.log_observer.removed();
@@ -510,10 +513,10 @@ impl Inner {
     }
 
     /// Sends a request once to `node`, which may be this node.
-    async fn ask_one(&self, node: NodeId, ask: &LeaderRequest) -> Option<LeaderReply> {
+    async fn request_once(&self, node: NodeId, ask: &LeaderRequest) -> Option<LeaderReply> {
         const LIMIT: Duration = Duration::from_secs(5);
         if node == self.id {
-            return tokio::time::timeout(LIMIT, self.answer_request(self.id, ask.clone()))
+            return tokio::time::timeout(LIMIT, self.handle_leader_request(self.id, ask.clone()))
                 .await
                 .ok();
         }

@@ -28,12 +28,12 @@ use crate::{
 };
 
 /// Delay between two attempts. A leader change ends it early.
-const PAUSE: Duration = Duration::from_millis(100);
+const RETRY_DELAY: Duration = Duration::from_millis(100);
 /// Timeout of one attempt, after which the proposal is retried.
-const ATTEMPT: Duration = Duration::from_secs(1);
+const ATTEMPT_TIMEOUT: Duration = Duration::from_secs(1);
 /// If the clock went back, the new start number is set this far beyond the node's previous one.
 /// This exceeds the number of session ids that a process issues.
-const CLOCK_WENT_BACK: u64 = 1 << 32;
+const CLOCK_ROLLBACK_OFFSET: u64 = 1 << 32;
 
 /// A command in a batch. A batch gets a new number whenever it changes, so it may be in the log
 /// under two numbers:
@@ -53,7 +53,7 @@ pub struct PendingCommand {
 enum Caller {
     /// The caller awaits the reply. It gets `None` if this node was declared down first.
     Waiting(oneshot::Sender<Option<Reply>>),
-    Nobody,
+    Detached,
     /// The caller got its reply under an earlier batch number. The command stays, so that the batch
     /// matches what was proposed.
     Answered,
@@ -62,10 +62,10 @@ enum Caller {
 }
 
 impl PendingCommand {
-    fn for_nobody(command: Command) -> PendingCommand {
+    fn detached(command: Command) -> PendingCommand {
         PendingCommand {
             command,
-            caller: Caller::Nobody,
+            caller: Caller::Detached,
         }
     }
 }
@@ -77,7 +77,7 @@ pub type Overflow = Mutex<BTreeMap<SessionId, (Jid, Option<Presence>)>>;
 impl Inner {
     /// Queues a command for the proposer. If the queue is full, returns `NoQuorum`, but keeps a
     /// `Presence` or `Close` in the overflow map.
-    pub(super) fn ask(
+    pub(super) fn enqueue(
         &self,
         command: Command,
     ) -> Result<oneshot::Receiver<Option<Reply>>, ClusterError> {
@@ -122,26 +122,26 @@ impl Inner {
 
 pub struct Proposer {
     inner: Arc<Inner>,
-    asked: mpsc::Receiver<PendingCommand>,
+    queue: mpsc::Receiver<PendingCommand>,
     start: u64,
     boot: Boot,
     number: u64,
     /// Commands that were proposed but are not known to be applied.
     batch: Vec<PendingCommand>,
     /// Commands for the next batch.
-    later: Vec<PendingCommand>,
+    next_batch: Vec<PendingCommand>,
 }
 
 impl Proposer {
     pub fn new(inner: Arc<Inner>, asked: mpsc::Receiver<PendingCommand>, start: u64) -> Proposer {
         Proposer {
             inner,
-            asked,
+            queue: asked,
             start,
             boot: Boot(0),
             number: 0,
             batch: Vec::new(),
-            later: Vec::new(),
+            next_batch: Vec::new(),
         }
     }
 
@@ -153,17 +153,19 @@ impl Proposer {
                 None if self.inner.log_observer.is_removed() => {
                     return std::future::pending().await;
                 }
-                None => self.come_up().await,
+                None => self.announce_up().await,
                 Some(boot) if boot != self.boot => {
                     let is_first = self.boot == Boot(0);
                     (self.boot, self.number) = (boot, 0);
-                    self.inner.numbers.fetch_max(self.start, Ordering::Relaxed);
+                    self.inner
+                        .next_session_number
+                        .fetch_max(self.start, Ordering::Relaxed);
                     if !is_first {
                         self.reopen().await;
                     }
                 }
                 Some(_) => {
-                    self.gather().await;
+                    self.fill_batch().await;
                     self.commit_batch().await;
                 }
             }
@@ -171,7 +173,7 @@ impl Proposer {
     }
 
     /// Proposes `NodeUp` until it is committed.
-    async fn come_up(&mut self) {
+    async fn announce_up(&mut self) {
         let (node, start) = (self.inner.id, self.start);
         self.inner.log_observer.expect_start(start);
         let commands = vec![Command::NodeUp { node, start }];
@@ -185,7 +187,11 @@ impl Proposer {
         loop {
             let said = self.inner.propose(batch.clone()).await;
             // The entry is applied locally shortly after the leader confirms it.
-            let wait = if said { ATTEMPT } else { Duration::ZERO };
+            let wait = if said {
+                ATTEMPT_TIMEOUT
+            } else {
+                Duration::ZERO
+            };
             if timeout(wait, self.inner.log_observer.until_up())
                 .await
                 .is_ok()
@@ -200,13 +206,13 @@ impl Proposer {
             if self.inner.log_observer.is_removed() {
                 return;
             }
-            self.inner.raft.leader_change(PAUSE).await;
+            self.inner.raft.leader_change(RETRY_DELAY).await;
         }
         let known = self.inner.table.node(node).map_or(0, |seen| seen.start);
         let is_behind =
             self.boot == Boot(0) && self.inner.log_observer.up().is_none() && known >= self.start;
         // Also skip past the session numbers that an earlier process may have issued.
-        self.start = self.start.max(known) + if is_behind { CLOCK_WENT_BACK } else { 1 };
+        self.start = self.start.max(known) + if is_behind { CLOCK_ROLLBACK_OFFSET } else { 1 };
     }
 
     /// Restores the sessions that were removed when this node was declared down.
@@ -222,9 +228,12 @@ impl Proposer {
             let rest = away.split_off(away.len().min(BATCH_MAX_COMMANDS));
             let commands: Vec<Command> = away.iter().map(again).collect();
             self.number += 1;
-            let replies = match self.apply_whole(commands).await {
+            let replies = match self.commit_detached(commands).await {
                 BatchReply::Applied(replies) => replies,
-                BatchReply::Repeated => away.iter().map(|e| self.outcome(&again(e))).collect(),
+                BatchReply::Repeated => away
+                    .iter()
+                    .map(|e| self.reconstruct_reply(&again(e)))
+                    .collect(),
                 // Declared down again. The next rejoin restores the remaining sessions.
                 BatchReply::Stale => {
                     away.extend(rest);
@@ -248,12 +257,12 @@ impl Proposer {
     }
 
     /// Fills the batch: waits for one command, then takes all that are ready.
-    async fn gather(&mut self) {
+    async fn fill_batch(&mut self) {
         if self.batch.is_empty() && self.inner.overflow.lock().is_empty() {
             tokio::select! {
                 biased;
                 () = self.inner.log_observer.until_down() => return,
-                first = self.asked.recv() => match first {
+                first = self.queue.recv() => match first {
                     Some(first) => self.batch.push(first),
                     // The member was dropped, and its tasks are being aborted.
                     None => return std::future::pending().await,
@@ -261,7 +270,7 @@ impl Proposer {
             }
         }
         while self.batch.len() < BATCH_MAX_COMMANDS
-            && let Ok(next) = self.asked.try_recv()
+            && let Ok(next) = self.queue.try_recv()
         {
             self.batch.push(next);
         }
@@ -278,7 +287,7 @@ impl Proposer {
                 },
                 None => Command::Close { jid, session },
             };
-            self.batch.push(PendingCommand::for_nobody(command));
+            self.batch.push(PendingCommand::detached(command));
         }
     }
 
@@ -298,21 +307,21 @@ impl Proposer {
                 .collect();
             match self.attempt(commands, &mut replies).await {
                 Some((number, BatchReply::Applied(replies))) => {
-                    self.answer_applied(number, replies.into_iter().map(Some).collect());
+                    self.reply_to_batch(number, replies.into_iter().map(Some).collect());
                 }
                 Some((number, BatchReply::Repeated)) => {
                     let outcomes = self
                         .batch
                         .iter()
-                        .map(|asked| Some(self.outcome(&asked.command)))
+                        .map(|asked| Some(self.reconstruct_reply(&asked.command)))
                         .collect();
-                    self.answer_applied(number, outcomes);
+                    self.reply_to_batch(number, outcomes);
                 }
                 Some((_, BatchReply::Stale)) => {
-                    self.keep_what_must_stay();
+                    self.retain_presence_and_close();
                     // The table has this node as down. Wait for the observer to report that, if it
                     // has not yet.
-                    let _ = timeout(ATTEMPT, self.inner.log_observer.until_down()).await;
+                    let _ = timeout(ATTEMPT_TIMEOUT, self.inner.log_observer.until_down()).await;
                     return;
                 }
                 None => {}
@@ -322,20 +331,20 @@ impl Proposer {
 
     /// Replies to the callers of the batch applied as `number`. If the batch has since been changed
     /// and proposed under a later number, it is kept unchanged until that number is applied.
-    fn answer_applied(&mut self, number: u64, replies: Vec<Option<Reply>>) {
+    fn reply_to_batch(&mut self, number: u64, replies: Vec<Option<Reply>>) {
         if number == self.number {
             for (asked, reply) in std::mem::take(&mut self.batch).into_iter().zip(replies) {
                 if !matches!(asked.caller, Caller::Answered) {
-                    self.answer(asked, reply);
+                    self.send_reply(asked, reply);
                 }
             }
-            self.batch.append(&mut self.later);
+            self.batch.append(&mut self.next_batch);
             self.number += 1;
             return;
         }
         let mut settled = Vec::new();
         for (asked, reply) in self.batch.iter_mut().zip(replies) {
-            if matches!(asked.caller, Caller::Waiting(_) | Caller::Nobody) {
+            if matches!(asked.caller, Caller::Waiting(_) | Caller::Detached) {
                 let caller = std::mem::replace(&mut asked.caller, Caller::Answered);
                 settled.push((
                     PendingCommand {
@@ -348,20 +357,20 @@ impl Proposer {
         }
         settled
             .into_iter()
-            .for_each(|(asked, reply)| self.answer(asked, reply));
+            .for_each(|(asked, reply)| self.send_reply(asked, reply));
     }
 
-    fn answer(&mut self, asked: PendingCommand, reply: Option<Reply>) {
+    fn send_reply(&mut self, asked: PendingCommand, reply: Option<Reply>) {
         let unheard = match asked.caller {
             Caller::Waiting(caller) => caller.send(reply).err().flatten(),
-            Caller::Nobody | Caller::Answered | Caller::Abandoned => reply,
+            Caller::Detached | Caller::Answered | Caller::Abandoned => reply,
         };
         match (unheard, asked.command) {
             (Some(Reply::Opened(_)), Command::Open { jid, session })
             | (Some(Reply::Moved), Command::Move { jid, session, .. }) => {
                 // The caller is gone, so nothing else will close this session.
-                self.later
-                    .push(PendingCommand::for_nobody(Command::Close { jid, session }));
+                self.next_batch
+                    .push(PendingCommand::detached(Command::Close { jid, session }));
             }
             (Some(Reply::Presence(first)), Command::Presence { session, .. }) => {
                 self.inner.events.applied_late(session, first);
@@ -409,7 +418,7 @@ impl Proposer {
     }
 
     /// Proposes commands that have no caller until they have been applied locally.
-    async fn apply_whole(&mut self, commands: Vec<Command>) -> BatchReply {
+    async fn commit_detached(&mut self, commands: Vec<Command>) -> BatchReply {
         let mut replies = self.inner.log_observer.expect(self.boot, self.number);
         loop {
             if let Some((_, reply)) = self.attempt(commands.clone(), &mut replies).await {
@@ -450,15 +459,15 @@ impl Proposer {
             said = self.inner.propose(batch) => said,
         };
         let wait = if said {
-            ATTEMPT
+            ATTEMPT_TIMEOUT
         } else {
             Duration::from_millis(1)
         };
         if let Ok(reply) = timeout(wait, replies.recv()).await {
             return reply;
         }
-        if !said && begun.elapsed() < PAUSE {
-            self.inner.raft.leader_change(PAUSE).await;
+        if !said && begun.elapsed() < RETRY_DELAY {
+            self.inner.raft.leader_change(RETRY_DELAY).await;
             sleep(Duration::from_millis(5)).await;
         }
         None
@@ -468,7 +477,7 @@ impl Proposer {
     ///
     /// Always reports the current first `Willing` session, which may not have been notified. A
     /// duplicate notification is harmless: a second check of the offline queue finds nothing new.
-    fn outcome(&self, command: &Command) -> Reply {
+    fn reconstruct_reply(&self, command: &Command) -> Reply {
         let is_there = |jid: &Jid, session: &SessionId| {
             self.inner
                 .table
@@ -503,10 +512,10 @@ impl Proposer {
 
     /// Handles a batch in flight when this node was declared down. Binds fail and must be retried;
     /// `Presence` and `Close` are kept for after the rejoin.
-    fn keep_what_must_stay(&mut self) {
+    fn retain_presence_and_close(&mut self) {
         let whole = std::mem::take(&mut self.batch)
             .into_iter()
-            .chain(std::mem::take(&mut self.later));
+            .chain(std::mem::take(&mut self.next_batch));
         for asked in whole.filter(|asked| !matches!(asked.caller, Caller::Answered)) {
             match (&asked.command, asked.caller) {
                 (Command::Presence { .. } | Command::Close { .. }, caller) => {
@@ -528,11 +537,11 @@ impl Inner {
     pub(super) async fn propose(&self, batch: bytes::Bytes) -> bool {
         match self.raft.leader() {
             Some(leader) if leader == self.id => {
-                matches!(self.propose_here(batch).await, LeaderReply::Done)
+                matches!(self.propose_locally(batch).await, LeaderReply::Done)
             }
             Some(leader) => {
                 let ask = LeaderRequest::Propose(batch).encode(self.table.version());
-                let answer = self.transport.request(leader, ask, ATTEMPT).await;
+                let answer = self.transport.request(leader, ask, ATTEMPT_TIMEOUT).await;
                 match answer.map(LeaderReply::decode) {
                     Ok(Ok(LeaderReply::Done)) => true,
                     Ok(Ok(LeaderReply::Removed)) => {
@@ -546,11 +555,13 @@ impl Inner {
         }
     }
 
-    pub(super) async fn propose_here(&self, batch: bytes::Bytes) -> LeaderReply {
-        match timeout(ATTEMPT, self.raft.propose(batch)).await {
+    pub(super) async fn propose_locally(&self, batch: bytes::Bytes) -> LeaderReply {
+        match timeout(ATTEMPT_TIMEOUT, self.raft.propose(batch)).await {
             Ok(Ok(())) => LeaderReply::Done,
             Ok(Err(ProposeError::NotLeader(leader))) => LeaderReply::NotLeader(leader),
-            Ok(Err(ProposeError::Unknown | ProposeError::Stopped)) | Err(_) => LeaderReply::NotNow,
+            Ok(Err(ProposeError::Unknown | ProposeError::Stopped)) | Err(_) => {
+                LeaderReply::RetryLater
+            }
         }
     }
 }

@@ -14,15 +14,15 @@ use super::Inner;
 use crate::NodeId;
 use crate::envelope::LeaderRequest;
 
-const LOOK: Duration = Duration::from_millis(500);
+const CHECK_INTERVAL: Duration = Duration::from_millis(500);
 /// Time without leader contact before other members are contacted. Most elections are shorter.
-const SILENT_FOR: Duration = Duration::from_secs(2);
-const LIMIT: Duration = Duration::from_secs(2);
+const LEADER_TIMEOUT: Duration = Duration::from_secs(2);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(2);
 
 pub async fn run(inner: Arc<Inner>) {
     let mut asked = 0;
     while !inner.log_observer.is_removed() {
-        sleep(LOOK).await;
+        sleep(CHECK_INTERVAL).await;
         let status = inner.raft.status();
         // A node that has never been a member waits for the server to call `Member::join`.
         let Some(me) = status.members.get(&inner.id) else {
@@ -30,7 +30,7 @@ pub async fn run(inner: Arc<Inner>) {
         };
         let is_moved = *me != inner.peer;
         // A removed learner keeps reporting its last leader, so check the time of the last contact.
-        let is_silent = status.leader != Some(inner.id) && status.led_ago >= SILENT_FOR;
+        let is_silent = status.leader != Some(inner.id) && status.led_ago >= LEADER_TIMEOUT;
         if !is_moved && !is_silent {
             continue;
         }
@@ -49,6 +49,6 @@ pub async fn run(inner: Arc<Inner>) {
             node: inner.id,
             peer: inner.peer.clone(),
         };
-        inner.ask_leader(by, &ask, LIMIT).await;
+        inner.request_from_leader(by, &ask, REQUEST_TIMEOUT).await;
     }
 }

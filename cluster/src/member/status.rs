@@ -76,7 +76,7 @@ pub fn status(inner: &Inner) -> ClusterStatus {
             is_up: seen.is_some_and(|seen| seen.is_up),
             boot: seen.map_or(Boot(0), |seen| seen.boot),
             sessions: inner.table.count_of(*node),
-            reads: inner.reads_of(*node),
+            reads: inner.supported_version(*node),
         }
     });
     ClusterStatus {

@@ -15,13 +15,13 @@ use std::time::Duration;
 
 use tokio::time::{sleep, timeout};
 
-use super::leader_duties::of_leader;
+use super::leader_duties::leader_batch;
 use super::{ClusterStatus, Inner, NodeStatus};
 use crate::envelope::{LeaderReply, LeaderRequest};
 use crate::{Batch, Command, NodeId};
 
 /// How often a node checks whether it must announce its version.
-const LOOK: Duration = Duration::from_millis(200);
+const CHECK_INTERVAL: Duration = Duration::from_millis(200);
 
 /// The reason why the cluster version was not raised.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -62,7 +62,7 @@ impl ClusterStatus {
 pub async fn tell(inner: Arc<Inner>) {
     let mut told = None;
     while inner.table.version() < inner.table.reads() {
-        sleep(LOOK).await;
+        sleep(CHECK_INTERVAL).await;
         let (reads, status) = (inner.table.reads(), inner.raft.status());
         let newest_boot = inner
             .table
@@ -90,7 +90,7 @@ pub async fn begin(inner: &Inner) {
         version: inner.table.reads(),
     };
     inner
-        .ask_leader(inner.id, &ask, 4 * inner.settings.election_max)
+        .request_from_leader(inner.id, &ask, 4 * inner.settings.election_max)
         .await;
 }
 
@@ -109,7 +109,7 @@ pub async fn upgrade(inner: &Inner, limit: Duration) -> Result<u8, UpgradeError>
     }
     let raised = async {
         inner
-            .ask_leader(inner.id, &LeaderRequest::Upgrade { version }, limit)
+            .request_from_leader(inner.id, &LeaderRequest::Upgrade { version }, limit)
             .await
             && inner
                 .table
@@ -131,34 +131,34 @@ pub async fn raise(inner: &Inner, version: u8) -> LeaderReply {
     }
     // A node that comes up now may run an older release than before. Block it until the version is
     // raised; the links then refuse it.
-    let Ok(_nobody_comes) = inner.coming.try_write() else {
-        return LeaderReply::NotNow;
+    let Ok(_nobody_comes) = inner.join_lock.try_write() else {
+        return LeaderReply::RetryLater;
     };
     // Once this entry is applied, so are all entries from earlier leaders.
     let telling = Batch::telling(inner.id, inner.table.reads()).encode(inner.table.version());
-    if inner.propose_here(telling).await != LeaderReply::Done {
-        return LeaderReply::NotNow;
+    if inner.propose_locally(telling).await != LeaderReply::Done {
+        return LeaderReply::RetryLater;
     }
     if !inner
         .raft
         .status()
         .members
         .keys()
-        .all(|node| inner.reads_of(*node) >= version)
+        .all(|node| inner.supported_version(*node) >= version)
     {
-        return LeaderReply::NotNow;
+        return LeaderReply::RetryLater;
     }
     tracing::info!(
         version,
         "raising the cluster version: all members support it"
     );
-    let raising = of_leader(inner, vec![Command::Upgrade { version }]);
-    inner.propose_here(raising.encode(version)).await
+    let raising = leader_batch(inner, vec![Command::Upgrade { version }]);
+    inner.propose_locally(raising.encode(version)).await
 }
 
 impl Inner {
     /// Returns the newest version that a member supports.
-    pub(super) fn reads_of(&self, node: NodeId) -> u8 {
+    pub(super) fn supported_version(&self, node: NodeId) -> u8 {
         if node == self.id {
             self.table.reads()
         } else {

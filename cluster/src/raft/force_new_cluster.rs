@@ -8,7 +8,7 @@ use openraft::EntryPayload;
 use openraft::storage::{RaftLogReader, RaftLogStorage};
 
 use super::machine::load;
-use super::node::{StartError, narrow, open_log};
+use super::node::{StartError, open_log, to_node_id};
 use super::snapshots::{SnapshotStore, write_snapshot};
 use super::{Membership, NodeAddress, Proposal, Runtime, SnapshotMeta, StoredMembership, Types};
 use crate::{Batch, Command, Disk, NodeId, SessionTable};
@@ -32,7 +32,7 @@ pub async fn force_new_cluster(
     match disk {
         Disk::Memory(disk) => {
             let place = SnapshotStore::Memory(disk.snapshot.clone());
-            begin_alone(disk.log.clone(), place, id, peer)
+            rewrite_as_single_node(disk.log.clone(), place, id, peer)
                 .await
                 .map_err(StartError::Snapshot)
         }
@@ -40,13 +40,13 @@ pub async fn force_new_cluster(
             let place = SnapshotStore::Folder(folder.clone());
             // The log's runtime requires a random seed, although nothing here depends on it.
             let log = open_log(folder).await?;
-            let begun = Runtime::scope(0, begin_alone(log, place, id, peer)).await;
+            let begun = Runtime::scope(0, rewrite_as_single_node(log, place, id, peer)).await;
             begun.map_err(StartError::Snapshot)
         }
     }
 }
 
-async fn begin_alone<L>(
+async fn rewrite_as_single_node<L>(
     mut log: L,
     place: SnapshotStore,
     id: NodeId,
@@ -64,7 +64,7 @@ where
             meta.last_membership
                 .membership()
                 .nodes()
-                .filter_map(|(id, _)| narrow(*id)),
+                .filter_map(|(id, _)| to_node_id(*id)),
         );
         last = meta.last_log_id;
     }
@@ -82,7 +82,7 @@ where
                     drop(table.apply_batch(&Batch::decode(bytes)?))
                 }
                 EntryPayload::Membership(of) => {
-                    members.extend(of.nodes().filter_map(|(id, _)| narrow(*id)))
+                    members.extend(of.nodes().filter_map(|(id, _)| to_node_id(*id)))
                 }
             }
             last = Some(entry.log_id);

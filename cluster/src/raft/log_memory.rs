@@ -19,11 +19,11 @@ pub const READ_MAX_BYTES: usize = 2 * 1024 * 1024;
 
 #[derive(Clone, Default)]
 pub struct MemoryLog {
-    kept: Arc<Mutex<Kept>>,
+    state: Arc<Mutex<LogContents>>,
 }
 
 #[derive(Default)]
-struct Kept {
+struct LogContents {
     entries: BTreeMap<u64, Entry>,
     vote: Option<Vote>,
     committed: Option<LogId>,
@@ -33,19 +33,22 @@ struct Kept {
     busy_until: Option<Instant>,
     /// The first log index of each flush in progress, by flush number. A crash loses the entries
     /// from that index on.
-    under_way: BTreeMap<u64, u64>,
+    pending_flushes: BTreeMap<u64, u64>,
     flushes: u64,
 }
 
 impl MemoryLog {
     pub fn set_flush_delay(&self, delay: Duration) {
-        self.kept.lock().flush_delay = delay;
+        self.state.lock().flush_delay = delay;
     }
 
     /// Simulates a crash by discarding the entries that are not flushed yet.
     pub fn lose_unflushed(&self) {
-        let mut kept = self.kept.lock();
-        if let Some(from) = std::mem::take(&mut kept.under_way).into_values().min() {
+        let mut kept = self.state.lock();
+        if let Some(from) = std::mem::take(&mut kept.pending_flushes)
+            .into_values()
+            .min()
+        {
             kept.entries.split_off(&from);
             kept.committed = kept.committed.filter(|committed| committed.index < from);
         }
@@ -54,7 +57,7 @@ impl MemoryLog {
 
     /// Schedules a flush and returns when it will complete, or `None` if it completes immediately.
     fn flush(&self) -> Option<Instant> {
-        let mut kept = self.kept.lock();
+        let mut kept = self.state.lock();
         let now = Instant::now();
         if kept.flush_delay.is_zero() && kept.busy_until.is_none_or(|until| until <= now) {
             return None;
@@ -81,7 +84,7 @@ impl RaftLogReader<Types> for MemoryLog {
         range: R,
     ) -> Result<Vec<Entry>, io::Error> {
         Ok(self
-            .kept
+            .state
             .lock()
             .entries
             .range(range)
@@ -94,7 +97,7 @@ impl RaftLogReader<Types> for MemoryLog {
         start: u64,
         end: u64,
     ) -> Result<Vec<Entry>, io::Error> {
-        let kept = self.kept.lock();
+        let kept = self.state.lock();
         let mut bytes = 0;
         let within = |entry: &&Entry| {
             bytes += weight(entry);
@@ -110,7 +113,7 @@ impl RaftLogReader<Types> for MemoryLog {
     }
 
     async fn read_vote(&mut self) -> Result<Option<Vote>, io::Error> {
-        Ok(self.kept.lock().vote)
+        Ok(self.state.lock().vote)
     }
 }
 
@@ -118,7 +121,7 @@ impl RaftLogStorage<Types> for MemoryLog {
     type LogReader = MemoryLog;
 
     async fn get_log_state(&mut self) -> Result<LogState<Types>, io::Error> {
-        let kept = self.kept.lock();
+        let kept = self.state.lock();
         let last = kept.entries.values().next_back().map(|entry| entry.log_id);
         Ok(LogState {
             last_purged_log_id: kept.purged,
@@ -134,17 +137,17 @@ impl RaftLogStorage<Types> for MemoryLog {
         if let Some(until) = self.flush() {
             sleep_until(until).await;
         }
-        self.kept.lock().vote = Some(*vote);
+        self.state.lock().vote = Some(*vote);
         Ok(())
     }
 
     async fn save_committed(&mut self, committed: Option<LogId>) -> Result<(), io::Error> {
-        self.kept.lock().committed = committed;
+        self.state.lock().committed = committed;
         Ok(())
     }
 
     async fn read_committed(&mut self) -> Result<Option<LogId>, io::Error> {
-        Ok(self.kept.lock().committed)
+        Ok(self.state.lock().committed)
     }
 
     async fn append<I>(&mut self, entries: I, callback: IOFlushed<Types>) -> Result<(), io::Error>
@@ -158,29 +161,29 @@ impl RaftLogStorage<Types> for MemoryLog {
             .collect();
         let until = self.flush();
         let first = entries.first().map(|(index, _)| *index);
-        self.kept.lock().entries.extend(entries);
+        self.state.lock().entries.extend(entries);
         let (Some(until), Some(first)) = (until, first) else {
             callback.io_completed(Ok(()));
             return Ok(());
         };
         let number = {
-            let mut kept = self.kept.lock();
+            let mut kept = self.state.lock();
             kept.flushes += 1;
             let number = kept.flushes;
-            kept.under_way.insert(number, first);
+            kept.pending_flushes.insert(number, first);
             number
         };
         let log = self.clone();
         crate::stall::spawn(async move {
             sleep_until(until).await;
-            log.kept.lock().under_way.remove(&number);
+            log.state.lock().pending_flushes.remove(&number);
             callback.io_completed(Ok(()));
         });
         Ok(())
     }
 
     async fn truncate_after(&mut self, last: Option<LogId>) -> Result<(), io::Error> {
-        self.kept
+        self.state
             .lock()
             .entries
             .split_off(&last.map_or(0, |id| id.index + 1));
@@ -188,7 +191,7 @@ impl RaftLogStorage<Types> for MemoryLog {
     }
 
     async fn purge(&mut self, upto: LogId) -> Result<(), io::Error> {
-        let mut kept = self.kept.lock();
+        let mut kept = self.state.lock();
         kept.entries = kept.entries.split_off(&(upto.index + 1));
         kept.purged = Some(upto);
         Ok(())

@@ -21,7 +21,7 @@ use super::{Entry, LogId, Types, Vote};
 use crate::wire::{Malformed, Reader};
 
 const ENTRIES: TableDefinition<u64, &[u8]> = TableDefinition::new("entries");
-const MARKS: TableDefinition<&str, &[u8]> = TableDefinition::new("marks");
+const METADATA: TableDefinition<&str, &[u8]> = TableDefinition::new("marks");
 /// Maximum number of queued write jobs, and of jobs in one transaction.
 const JOBS_MAX: usize = 1024;
 /// Size of the in-memory cache of recent entries, which serves followers that are nearly up to
@@ -66,9 +66,9 @@ struct Memory {
 
 /// A handle that reports how much of the log is flushed. It does not keep the file open.
 #[derive(Clone)]
-pub(crate) struct OnDisk(Arc<Mutex<Memory>>);
+pub(crate) struct FlushProgress(Arc<Mutex<Memory>>);
 
-impl OnDisk {
+impl FlushProgress {
     /// Returns the index of the last flushed entry.
     pub fn last(&self) -> u64 {
         self.0.lock().flushed
@@ -81,7 +81,7 @@ enum Job {
     Truncate(u64, Done),
     /// Deletes the entries up to and including this index, and stores its log id.
     Purge(u64, Vec<u8>, Done),
-    Mark(&'static str, Vec<u8>, Option<Done>),
+    SetMetadata(&'static str, Vec<u8>, Option<Done>),
 }
 
 type Done = oneshot::Sender<io::Result<()>>;
@@ -100,7 +100,7 @@ impl RedbLog {
         let (file, kept, named) = (database.clone(), memory.clone(), path.to_owned());
         let writer = std::thread::Builder::new()
             .name("raft-log".to_owned())
-            .spawn(move || write_all(&file, &kept, &named, asked))
+            .spawn(move || run_writer(&file, &kept, &named, asked))
             .map_err(|error| fail(error.to_string()))?;
         let (jobs, writer) = (Mutex::new(Some(jobs)), Mutex::new(Some(writer)));
         Ok(RedbLog {
@@ -114,18 +114,18 @@ impl RedbLog {
         })
     }
 
-    pub(crate) fn on_disk(&self) -> OnDisk {
-        OnDisk(self.shared.memory.clone())
+    pub(crate) fn flush_progress(&self) -> FlushProgress {
+        FlushProgress(self.shared.memory.clone())
     }
 
-    async fn ask(&self, job: Job) -> io::Result<()> {
+    async fn submit(&self, job: Job) -> io::Result<()> {
         let jobs = self.shared.jobs.lock().clone().ok_or_else(closed)?;
         jobs.send(job).await.map_err(|_| closed())
     }
 
-    async fn ask_and_wait(&self, job: impl FnOnce(Done) -> Job) -> io::Result<()> {
+    async fn submit_and_wait(&self, job: impl FnOnce(Done) -> Job) -> io::Result<()> {
         let (done, is_done) = oneshot::channel();
-        self.ask(job(done)).await?;
+        self.submit(job(done)).await?;
         is_done.await.map_err(|_| closed())?
     }
 
@@ -234,7 +234,7 @@ impl RaftLogStorage<Types> for RedbLog {
     async fn save_vote(&mut self, vote: &Vote) -> Result<(), io::Error> {
         let mut bytes = Vec::new();
         put_vote(&mut bytes, vote);
-        self.ask_and_wait(|done| Job::Mark("vote", bytes, Some(done)))
+        self.submit_and_wait(|done| Job::SetMetadata("vote", bytes, Some(done)))
             .await?;
         self.shared.memory.lock().vote = Some(*vote);
         Ok(())
@@ -270,15 +270,16 @@ impl RaftLogStorage<Types> for RedbLog {
                 memory.tail_bytes += weight(&entry);
                 memory.tail.insert(entry.log_id.index, entry);
             }
-            memory.forget_old();
+            memory.evict_flushed();
             encoded
         };
-        self.ask(Job::Append(encoded, callback)).await
+        self.submit(Job::Append(encoded, callback)).await
     }
 
     async fn truncate_after(&mut self, last: Option<LogId>) -> Result<(), io::Error> {
         let from = last.map_or(0, |id| id.index + 1);
-        self.ask_and_wait(|done| Job::Truncate(from, done)).await?;
+        self.submit_and_wait(|done| Job::Truncate(from, done))
+            .await?;
         let mut memory = self.shared.memory.lock();
         let gone = memory.tail.split_off(&from);
         memory.tail_bytes -= gone.values().map(weight).sum::<usize>();
@@ -298,13 +299,13 @@ impl RaftLogStorage<Types> for RedbLog {
             memory.purged = Some(upto);
             memory.last = memory.last.max(Some(upto));
         }
-        self.ask_and_wait(|done| Job::Purge(upto.index, mark, done))
+        self.submit_and_wait(|done| Job::Purge(upto.index, mark, done))
             .await
     }
 }
 
 impl Memory {
-    fn forget_old(&mut self) {
+    fn evict_flushed(&mut self) {
         while self.tail_bytes > TAIL_MAX_BYTES
             && let Some(oldest) = self.tail.first_entry()
             && *oldest.key() <= self.flushed
@@ -328,7 +329,7 @@ fn read_state(database: &Database) -> Result<Memory, redb::Error> {
     let transaction = database.begin_write()?;
     let mut memory = Memory::default();
     {
-        let marks = transaction.open_table(MARKS)?;
+        let marks = transaction.open_table(METADATA)?;
         if let Some(vote) = marks.get("vote")? {
             memory.vote = Some(decode(vote.value(), read_vote)?);
         }
@@ -358,7 +359,7 @@ fn decode<T>(
 
 /// Runs the writer thread: waits for one job, takes all others that are ready, and writes them in
 /// one transaction.
-fn write_all(
+fn run_writer(
     database: &Database,
     memory: &Mutex<Memory>,
     path: &Path,
@@ -383,16 +384,18 @@ fn write_all(
             {
                 let mut memory = memory.lock();
                 memory.flushed = *last;
-                memory.forget_old();
+                memory.evict_flushed();
             }
             let result = result.clone().map_err(io::Error::other);
             match job {
                 Job::Append(_, callback) => callback.io_completed(result),
-                Job::Truncate(_, done) | Job::Purge(_, _, done) | Job::Mark(_, _, Some(done)) => {
+                Job::Truncate(_, done)
+                | Job::Purge(_, _, done)
+                | Job::SetMetadata(_, _, Some(done)) => {
                     // The requester may have been stopped.
                     let _ = done.send(result);
                 }
-                Job::Mark(_, _, None) => {}
+                Job::SetMetadata(_, _, None) => {}
             }
         }
     }
@@ -402,7 +405,7 @@ fn write(database: &Database, jobs: &[Job], committed: Option<LogId>) -> Result<
     let transaction = database.begin_write()?;
     {
         let mut entries = transaction.open_table(ENTRIES)?;
-        let mut marks = transaction.open_table(MARKS)?;
+        let mut marks = transaction.open_table(METADATA)?;
         for job in jobs {
             match job {
                 Job::Append(new, _) => {
@@ -415,7 +418,7 @@ fn write(database: &Database, jobs: &[Job], committed: Option<LogId>) -> Result<
                     entries.retain_in(..=*upto, |_, _| false)?;
                     marks.insert("purged", mark.as_slice())?;
                 }
-                Job::Mark(name, bytes, _) => drop(marks.insert(name, bytes.as_slice())?),
+                Job::SetMetadata(name, bytes, _) => drop(marks.insert(name, bytes.as_slice())?),
             }
         }
         // An entry committed by other nodes may not be on this disk yet. Do not store a commit

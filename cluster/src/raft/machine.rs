@@ -9,14 +9,14 @@ use futures_util::{Stream, StreamExt};
 use openraft::storage::{EntryResponder, RaftSnapshotBuilder, RaftStateMachine};
 use openraft::{EntryPayload, OptionalSend};
 
-use super::node::narrow;
+use super::node::to_node_id;
 use super::snapshots::{Body, SnapshotStore, write_snapshot};
 use super::{LogId, NodeAddress, Proposal, Snapshot, SnapshotMeta, StoredMembership, Types};
 use crate::wire::TooNew;
 use crate::{Batch, BatchReply, Frozen, NodeId, SessionTable};
 
 /// An observer of the state machine, called synchronously and in log order. It must not block.
-pub(crate) trait Applied: Send + Sync {
+pub(crate) trait ApplyObserver: Send + Sync {
     fn batch(&self, batch: &Batch, reply: &BatchReply, bytes: usize);
     /// Reports the complete membership as of the last applied entry.
     fn members(&self, members: BTreeMap<NodeId, NodeAddress>);
@@ -28,8 +28,8 @@ pub(crate) trait Applied: Send + Sync {
 
 pub struct Machine {
     table: Arc<SessionTable>,
-    place: SnapshotStore,
-    applied: Arc<dyn Applied>,
+    snapshots: SnapshotStore,
+    observer: Arc<dyn ApplyObserver>,
     last: Option<LogId>,
     membership: StoredMembership,
 }
@@ -37,7 +37,7 @@ pub struct Machine {
 pub struct Builder {
     frozen: Arc<Frozen>,
     meta: SnapshotMeta,
-    place: SnapshotStore,
+    snapshots: SnapshotStore,
 }
 
 impl Machine {
@@ -45,18 +45,18 @@ impl Machine {
     pub fn open(
         table: Arc<SessionTable>,
         place: SnapshotStore,
-        applied: Arc<dyn Applied>,
+        applied: Arc<dyn ApplyObserver>,
     ) -> io::Result<Machine> {
         let membership = StoredMembership::default();
         let mut machine = Machine {
             table,
-            place,
-            applied,
+            snapshots: place,
+            observer: applied,
             last: None,
             membership,
         };
-        machine.place.tidy()?;
-        if let Some(body) = machine.place.current()? {
+        machine.snapshots.tidy()?;
+        if let Some(body) = machine.snapshots.current()? {
             let meta = load(&machine.table, &body)?;
             machine.loaded(meta);
         }
@@ -66,14 +66,14 @@ impl Machine {
     fn loaded(&mut self, meta: SnapshotMeta) {
         self.last = meta.last_log_id;
         self.membership = meta.last_membership;
-        self.tell_members();
+        self.report_members();
     }
 
-    fn tell_members(&self) {
+    fn report_members(&self) {
         let nodes = self.membership.membership().nodes();
-        self.applied.members(
+        self.observer.members(
             nodes
-                .filter_map(|(id, peer)| Some((narrow(*id)?, peer.clone())))
+                .filter_map(|(id, peer)| Some((to_node_id(*id)?, peer.clone())))
                 .collect(),
         );
     }
@@ -94,7 +94,7 @@ impl Machine {
         // Continuing would make this node's table diverge from its peers'.
         let batch = Batch::decode(bytes)?;
         let reply = self.table.apply_batch(&batch);
-        self.applied.batch(&batch, &reply, length);
+        self.observer.batch(&batch, &reply, length);
         Ok(())
     }
 }
@@ -118,7 +118,7 @@ impl RaftStateMachine<Types> for Machine {
                 EntryPayload::Normal(Proposal(bytes)) => self.apply_batch(bytes)?,
                 EntryPayload::Membership(membership) => {
                     self.membership = StoredMembership::new(Some(entry.log_id), membership);
-                    self.tell_members();
+                    self.report_members();
                 }
             }
             self.last = Some(entry.log_id);
@@ -137,7 +137,7 @@ impl RaftStateMachine<Types> for Machine {
         Builder {
             frozen: Arc::new(self.table.freeze()),
             meta,
-            place: self.place.clone(),
+            snapshots: self.snapshots.clone(),
         }
     }
 
@@ -146,21 +146,24 @@ impl RaftStateMachine<Types> for Machine {
         _meta: &SnapshotMeta,
         body: Body,
     ) -> Result<(), io::Error> {
-        self.applied.before_restore();
-        let (table, place) = (self.table.clone(), self.place.clone());
+        self.observer.before_restore();
+        let (table, place) = (self.table.clone(), self.snapshots.clone());
         let install = move || -> io::Result<SnapshotMeta> {
             let meta = load(&table, &body)?;
             place.keep(&body)?;
             Ok(meta)
         };
-        let meta = blocking(&self.place, install).await?;
+        let meta = blocking(&self.snapshots, install).await?;
         self.loaded(meta);
-        self.applied.restored();
+        self.observer.restored();
         Ok(())
     }
 
     async fn get_current_snapshot(&mut self) -> Result<Option<Snapshot>, io::Error> {
-        self.place.current()?.map(Body::into_snapshot).transpose()
+        self.snapshots
+            .current()?
+            .map(Body::into_snapshot)
+            .transpose()
     }
 }
 
@@ -168,7 +171,11 @@ impl RaftSnapshotBuilder<Types> for Builder {
     type SnapshotData = Body;
 
     async fn build_snapshot(&mut self) -> Result<Snapshot, io::Error> {
-        let (frozen, meta, place) = (self.frozen.clone(), self.meta.clone(), self.place.clone());
+        let (frozen, meta, place) = (
+            self.frozen.clone(),
+            self.meta.clone(),
+            self.snapshots.clone(),
+        );
         let build = move || -> io::Result<Body> {
             let mut growing = place.begin("snapshot.new")?;
             write_snapshot(&mut growing, &meta, &frozen)?;
@@ -176,7 +183,7 @@ impl RaftSnapshotBuilder<Types> for Builder {
             place.keep(&body)?;
             Ok(body)
         };
-        let body = blocking(&self.place, build).await?;
+        let body = blocking(&self.snapshots, build).await?;
         Ok(Snapshot {
             meta: self.meta.clone(),
             snapshot: body,

@@ -23,8 +23,8 @@ use openraft::rt::deterministic_rng::DeterministicRng;
 
 pub use force_new_cluster::force_new_cluster;
 pub use log_redb::{LogError, RedbLog};
-pub(crate) use machine::Applied;
-pub(crate) use node::{Parts, ProposeError, RaftNode, RaftStatus};
+pub(crate) use machine::ApplyObserver;
+pub(crate) use node::{ProposeError, RaftNode, RaftParts, RaftStatus};
 pub use node::{StartError, last_log};
 pub use snapshots::MemoryDisk;
 

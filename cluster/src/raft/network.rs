@@ -22,12 +22,12 @@ use crate::wire::Malformed;
 use crate::{NodeId, SessionTable};
 
 /// Size of a snapshot chunk. Chunks are sent sequentially.
-const PIECE_BYTES: usize = 256 * 1024;
-const PIECE_LIMIT: Duration = Duration::from_secs(5);
+const CHUNK_BYTES: usize = 256 * 1024;
+const CHUNK_TIMEOUT: Duration = Duration::from_secs(5);
 /// Timeout for the last chunk, whose response is sent only after the whole snapshot is loaded.
-const INSTALL_LIMIT: Duration = Duration::from_secs(60);
+const INSTALL_TIMEOUT: Duration = Duration::from_secs(60);
 /// Timeout for appending entries. A follower with a slower disk is treated as unavailable.
-const APPEND_LIMIT: Duration = Duration::from_secs(1);
+const APPEND_TIMEOUT: Duration = Duration::from_secs(1);
 
 pub struct RaftNetwork {
     pub transport: Arc<dyn Transport>,
@@ -67,8 +67,8 @@ enum LinkError {
 }
 
 impl RaftConnection {
-    async fn ask(&self, request: &Request, limit: Duration) -> Result<Answer, LinkError> {
-        let bytes = envelope::raft(self.table.version(), |out| request.put(out));
+    async fn send_rpc(&self, request: &Request, limit: Duration) -> Result<Answer, LinkError> {
+        let bytes = envelope::encode_raft(self.table.version(), |out| request.put(out));
         let answer = self
             .transport
             .request(self.to, bytes, limit)
@@ -90,9 +90,9 @@ impl RaftNetworkV2<Types> for RaftConnection {
         let limit = if request.entries.is_empty() {
             option.soft_ttl()
         } else {
-            APPEND_LIMIT
+            APPEND_TIMEOUT
         };
-        match self.ask(&Request::Append(request), limit).await? {
+        match self.send_rpc(&Request::Append(request), limit).await? {
             Answer::Append(answer) => Ok(answer),
             _ => Err(LinkError::Failed.into()),
         }
@@ -103,7 +103,10 @@ impl RaftNetworkV2<Types> for RaftConnection {
         request: VoteRequest<Types>,
         option: RPCOption,
     ) -> Result<VoteResponse<Types>, RPCError<Types>> {
-        match self.ask(&Request::Vote(request), option.soft_ttl()).await? {
+        match self
+            .send_rpc(&Request::Vote(request), option.soft_ttl())
+            .await?
+        {
             Answer::Vote(answer) => Ok(answer),
             _ => Err(LinkError::Failed.into()),
         }
@@ -115,7 +118,7 @@ impl RaftNetworkV2<Types> for RaftConnection {
         option: RPCOption,
     ) -> Result<VoteResponse<Types>, RPCError<Types>> {
         match self
-            .ask(&Request::PreVote(request), option.soft_ttl())
+            .send_rpc(&Request::PreVote(request), option.soft_ttl())
             .await?
         {
             Answer::Vote(answer) => Ok(answer),
@@ -135,12 +138,16 @@ impl RaftNetworkV2<Types> for RaftConnection {
         let (transfer, body) = (self.transfers, snapshot.snapshot);
         let mut offset = 0;
         loop {
-            let read = |from| body.read_at(from, PIECE_BYTES);
+            let read = |from| body.read_at(from, CHUNK_BYTES);
             let unread = |error| StreamingError::Network(NetworkError::new(&error));
             let bytes = read(offset).map_err(unread)?;
             let next = offset + bytes.len() as u64;
             let is_last = read(next).map_err(unread)?.is_empty();
-            let limit = if is_last { INSTALL_LIMIT } else { PIECE_LIMIT };
+            let limit = if is_last {
+                INSTALL_TIMEOUT
+            } else {
+                CHUNK_TIMEOUT
+            };
             let request = Request::Snapshot(Piece {
                 vote,
                 transfer,
@@ -151,7 +158,7 @@ impl RaftNetworkV2<Types> for RaftConnection {
             let answer = tokio::select! {
                 biased;
                 closed = &mut cancel => return Err(closed.into()),
-                answer = self.ask(&request, limit) => answer?,
+                answer = self.send_rpc(&request, limit) => answer?,
             };
             match answer {
                 Answer::More if !is_last => offset = next,
@@ -167,7 +174,7 @@ impl RaftNetworkV2<Types> for RaftConnection {
         option: RPCOption,
     ) -> Result<TransferLeaderResponse<Types>, RPCError<Types>> {
         match self
-            .ask(&Request::TransferLeader(request), option.soft_ttl())
+            .send_rpc(&Request::TransferLeader(request), option.soft_ttl())
             .await?
         {
             Answer::Transferred => Ok(Ok(())),

@@ -13,8 +13,8 @@ use openraft::{ChangeMembers, Config, SnapshotPolicy};
 use parking_lot::Mutex;
 use tokio::time::Instant;
 
-use super::log_redb::OnDisk;
-use super::machine::{Applied, Machine};
+use super::log_redb::FlushProgress;
+use super::machine::{ApplyObserver, Machine};
 use super::message::Request;
 use super::network::RaftNetwork;
 use super::serve::{Incoming, serve};
@@ -25,7 +25,7 @@ use crate::wire::{Malformed, Reader};
 use crate::{BadSetting, Disk, NodeId, SessionTable, Settings, envelope};
 
 pub(super) type Raft = openraft::Raft<Types, Machine>;
-type Failure = RaftError<Types, ClientWriteError<Types>>;
+type WriteError = RaftError<Types, ClientWriteError<Types>>;
 
 /// The reason why a node failed to start.
 #[derive(Debug)]
@@ -55,17 +55,17 @@ pub(crate) struct RaftNode {
     /// Provides the version in which responses are encoded.
     table: Arc<SessionTable>,
     /// When this node last received an append or snapshot RPC from a leader.
-    led: Mutex<Instant>,
+    last_leader_contact: Mutex<Instant>,
     /// `None` in simulations, which use an in-memory log.
-    on_disk: Option<OnDisk>,
+    on_disk: Option<FlushProgress>,
 }
 
-pub(crate) struct Parts {
+pub(crate) struct RaftParts {
     pub id: NodeId,
     pub disk: Disk,
     pub transport: Arc<dyn Transport>,
     pub table: Arc<SessionTable>,
-    pub applied: Arc<dyn Applied>,
+    pub applied: Arc<dyn ApplyObserver>,
     pub seed: u64,
 }
 
@@ -96,10 +96,10 @@ pub(crate) struct RaftStatus {
 }
 
 impl RaftNode {
-    pub async fn start(settings: &Settings, parts: Parts) -> Result<RaftNode, StartError> {
+    pub async fn start(settings: &Settings, parts: RaftParts) -> Result<RaftNode, StartError> {
         settings.check().map_err(StartError::Setting)?;
         let config = Arc::new(config(settings)?);
-        let Parts {
+        let RaftParts {
             id,
             disk,
             transport,
@@ -126,7 +126,7 @@ impl RaftNode {
             Disk::Folder(folder) => {
                 let place = SnapshotStore::Folder(folder.clone());
                 let log = open_log(folder).await?;
-                on_disk = Some(log.on_disk());
+                on_disk = Some(log.flush_progress());
                 let machine =
                     Machine::open(table, place.clone(), applied).map_err(StartError::Snapshot)?;
                 let start = Raft::new(raft_id, config, links, log, machine);
@@ -139,7 +139,7 @@ impl RaftNode {
             raft,
             incoming,
             table: own_table,
-            led,
+            last_leader_contact: led,
             on_disk,
         })
     }
@@ -213,10 +213,12 @@ impl RaftNode {
         let request = Request::read(&mut reader)?;
         reader.end()?;
         if matches!(request, Request::Append(_) | Request::Snapshot(_)) {
-            *self.led.lock() = Instant::now();
+            *self.last_leader_contact.lock() = Instant::now();
         }
         let answer = serve(&self.raft, &self.incoming, from, request).await;
-        Ok(envelope::raft(self.table.version(), |out| answer.put(out)))
+        Ok(envelope::encode_raft(self.table.version(), |out| {
+            answer.put(out)
+        }))
     }
 
     pub fn leader(&self) -> Option<NodeId> {
@@ -225,7 +227,7 @@ impl RaftNode {
             .server_metrics()
             .borrow_watched()
             .current_leader
-            .and_then(narrow)
+            .and_then(to_node_id)
     }
 
     pub fn status(&self) -> RaftStatus {
@@ -242,16 +244,16 @@ impl RaftNode {
             // responds.
             _ if leads && membership.voter_ids().eq([metrics.id]) => Duration::ZERO,
             Some(at) => at.elapsed(),
-            None => self.led.lock().elapsed(),
+            None => self.last_leader_contact.lock().elapsed(),
         };
         let applied = index(metrics.last_applied);
         RaftStatus {
-            leader: metrics.current_leader.and_then(narrow),
+            leader: metrics.current_leader.and_then(to_node_id),
             term: metrics.current_term,
-            voters: membership.voter_ids().filter_map(narrow).collect(),
+            voters: membership.voter_ids().filter_map(to_node_id).collect(),
             members: membership
                 .nodes()
-                .filter_map(|(id, peer)| Some((narrow(*id)?, peer.clone())))
+                .filter_map(|(id, peer)| Some((to_node_id(*id)?, peer.clone())))
                 .collect(),
             is_membership_committed: metrics.committed_membership_config
                 == metrics.membership_config,
@@ -265,7 +267,7 @@ impl RaftNode {
                 .map_or(applied, |on_disk| on_disk.last().min(applied)),
             snapshot: index(metrics.snapshot),
             heard: heard
-                .filter_map(|(id, at)| Some((narrow(*id)?, tokio_instant(at.as_ref()?))))
+                .filter_map(|(id, at)| Some((to_node_id(*id)?, tokio_instant(at.as_ref()?))))
                 .collect(),
             led_ago,
             is_dead: metrics.running_state.is_err(),
@@ -336,17 +338,17 @@ pub(super) async fn open_log(folder: PathBuf) -> Result<RedbLog, StartError> {
         .map_err(StartError::Log)
 }
 
-fn propose_error(error: &Failure) -> ProposeError {
+fn propose_error(error: &WriteError) -> ProposeError {
     match error {
         RaftError::APIError(ClientWriteError::ForwardToLeader(forward)) => {
-            ProposeError::NotLeader(forward.leader_id.and_then(narrow))
+            ProposeError::NotLeader(forward.leader_id.and_then(to_node_id))
         }
         RaftError::APIError(_) => ProposeError::Unknown,
         RaftError::Fatal(_) => ProposeError::Stopped,
     }
 }
 
-pub(super) fn narrow(id: u64) -> Option<NodeId> {
+pub(super) fn to_node_id(id: u64) -> Option<NodeId> {
     u32::try_from(id).ok().map(NodeId)
 }
 

@@ -13,11 +13,11 @@ use crate::NodeId;
 
 /// Receives snapshots, one at a time. A new transfer replaces the one in progress.
 pub struct Incoming {
-    place: SnapshotStore,
-    growing: Mutex<Option<Part>>,
+    snapshots: SnapshotStore,
+    partial: Mutex<Option<PartialSnapshot>>,
 }
 
-struct Part {
+struct PartialSnapshot {
     from: NodeId,
     transfer: u64,
     next: u64,
@@ -27,24 +27,24 @@ struct Part {
 impl Incoming {
     pub fn new(place: SnapshotStore) -> Incoming {
         Incoming {
-            place,
-            growing: Mutex::default(),
+            snapshots: place,
+            partial: Mutex::default(),
         }
     }
 
     /// Stores a chunk. Returns the complete snapshot after the last chunk, and `None` if more are
     /// needed or the chunk is out of sequence.
-    fn take(&self, from: NodeId, piece: &Piece) -> io::Result<Option<Part>> {
-        let mut growing = self.growing.lock();
+    fn write_chunk(&self, from: NodeId, piece: &Piece) -> io::Result<Option<PartialSnapshot>> {
+        let mut growing = self.partial.lock();
         let mut part = match growing.take() {
             before if piece.offset == 0 => {
                 before.into_iter().for_each(|before| before.bytes.discard());
                 // Use a distinct file name, because the previous snapshot may still be being
                 // installed.
                 let bytes = self
-                    .place
+                    .snapshots
                     .begin(&format!("snapshot.{}.{}", from.0, piece.transfer))?;
-                Part {
+                PartialSnapshot {
                     from,
                     transfer: piece.transfer,
                     next: 0,
@@ -72,9 +72,9 @@ impl Incoming {
         Ok(None)
     }
 
-    fn is_at(&self, from: NodeId, piece: &Piece) -> bool {
+    fn has_accepted(&self, from: NodeId, piece: &Piece) -> bool {
         let after = piece.offset + piece.bytes.len() as u64;
-        let growing = self.growing.lock();
+        let growing = self.partial.lock();
         growing.as_ref().is_some_and(|part| {
             (part.from, part.transfer, part.next) == (from, piece.transfer, after)
         })
@@ -92,13 +92,13 @@ pub async fn serve(raft: &Raft, incoming: &Incoming, from: NodeId, request: Requ
             .pre_vote(vote)
             .await
             .map_or(Answer::Failed, Answer::Vote),
-        Request::Snapshot(piece) => take_piece(raft, incoming, from, piece).await,
+        Request::Snapshot(piece) => handle_chunk(raft, incoming, from, piece).await,
         Request::TransferLeader(transfer) => transfer_leader(raft, transfer).await,
     }
 }
 
-async fn take_piece(raft: &Raft, incoming: &Incoming, from: NodeId, piece: Piece) -> Answer {
-    match incoming.take(from, &piece) {
+async fn handle_chunk(raft: &Raft, incoming: &Incoming, from: NodeId, piece: Piece) -> Answer {
+    match incoming.write_chunk(from, &piece) {
         Ok(Some(whole)) => match install(raft, piece.vote, whole.bytes).await {
             Ok(vote) => Answer::Installed(vote),
             Err(error) => {
@@ -106,7 +106,7 @@ async fn take_piece(raft: &Raft, incoming: &Incoming, from: NodeId, piece: Piece
                 Answer::Failed
             }
         },
-        Ok(None) if incoming.is_at(from, &piece) => Answer::More,
+        Ok(None) if incoming.has_accepted(from, &piece) => Answer::More,
         Ok(None) => Answer::Again,
         Err(error) => {
             tracing::error!(%error, "failed to write a snapshot from another node");
@@ -148,12 +148,12 @@ mod tests {
             is_last,
         };
         let first = incoming
-            .take(NodeId(1), &piece(1, b"the first", true))
+            .write_chunk(NodeId(1), &piece(1, b"the first", true))
             .expect("written")
             .expect("whole");
         assert!(
             incoming
-                .take(NodeId(2), &piece(1, b"the sec", false))
+                .write_chunk(NodeId(2), &piece(1, b"the sec", false))
                 .expect("written")
                 .is_none()
         );
@@ -161,7 +161,7 @@ mod tests {
         assert_eq!(first.read_at(0, 100).expect("reads"), "the first");
         // A retry starts a new transfer from the beginning.
         let second = incoming
-            .take(NodeId(2), &piece(2, b"the second", true))
+            .write_chunk(NodeId(2), &piece(2, b"the second", true))
             .expect("written")
             .expect("whole");
         assert_eq!(

@@ -22,7 +22,7 @@ use crate::wire::{FIRST, Malformed, READS, Reader, TooNew, put_option};
 
 const MAGIC: &[u8; 4] = b"MKRS";
 /// Makes comparing with the current snapshot and replacing it atomic.
-static KEEPING: Mutex<()> = Mutex::new(());
+static REPLACE_LOCK: Mutex<()> = Mutex::new(());
 const HEAD_MAX_BYTES: usize = 1024 * 1024;
 
 /// A simulated disk, which outlives its node. Clones share the same state.
@@ -121,7 +121,7 @@ impl SnapshotStore {
     /// A newer snapshot may arrive from the leader while a local one is being built, and the log is
     /// then purged up to the newer one. The new snapshot is durable before the old one is deleted.
     pub fn keep(&self, body: &Body) -> io::Result<()> {
-        let _one_at_a_time = KEEPING.lock();
+        let _one_at_a_time = REPLACE_LOCK.lock();
         let last = |body: &Body| body.open().map(|(meta, _)| meta.last_log_id);
         let (new, current) = (last(body)?, self.current()?);
         // An unreadable current snapshot is replaced.
@@ -223,7 +223,7 @@ impl Body {
     pub fn open(&self) -> io::Result<(SnapshotMeta, Box<dyn Read + Send>)> {
         let mut reader: Box<dyn Read + Send> = Box::new(BufReader::with_capacity(
             128 * 1024,
-            FromHere {
+            BodyReader {
                 body: self.clone(),
                 at: 0,
             },
@@ -251,12 +251,12 @@ impl Body {
     }
 }
 
-struct FromHere {
+struct BodyReader {
     body: Body,
     at: u64,
 }
 
-impl Read for FromHere {
+impl Read for BodyReader {
     fn read(&mut self, into: &mut [u8]) -> io::Result<usize> {
         let bytes = self.body.read_at(self.at, into.len())?;
         into[..bytes.len()].copy_from_slice(&bytes);

@@ -12,13 +12,13 @@ use super::log_memory::MemoryLog;
 use super::machine::Machine;
 use super::snapshots::{SnapshotStore, write_snapshot};
 use super::{
-    Applied, Entry, LogId, NodeAddress, Proposal, RedbLog, Runtime, SnapshotMeta, Types, Vote,
+    ApplyObserver, Entry, LogId, NodeAddress, Proposal, RedbLog, Runtime, SnapshotMeta, Types, Vote,
 };
 use crate::{Batch, BatchReply, NodeId, SessionTable};
 
-struct Nobody;
+struct NoopObserver;
 
-impl Applied for Nobody {
+impl ApplyObserver for NoopObserver {
     fn batch(&self, _batch: &Batch, _reply: &BatchReply, _bytes: usize) {}
     fn members(&self, _members: BTreeMap<NodeId, NodeAddress>) {}
     fn before_restore(&self) {}
@@ -26,7 +26,12 @@ impl Applied for Nobody {
 }
 
 fn machine(place: SnapshotStore) -> Machine {
-    Machine::open(Arc::new(SessionTable::default()), place, Arc::new(Nobody)).unwrap()
+    Machine::open(
+        Arc::new(SessionTable::default()),
+        place,
+        Arc::new(NoopObserver),
+    )
+    .unwrap()
 }
 
 struct InMemory;
@@ -192,7 +197,11 @@ fn error_names_the_corrupt_file() {
     let snapshot = folder.path().join("snapshot");
     std::fs::write(&snapshot, b"MKRS\x01nonsense that goes on for a while").unwrap();
     let place = SnapshotStore::Folder(folder.path().to_owned());
-    let opened = Machine::open(Arc::new(SessionTable::default()), place, Arc::new(Nobody));
+    let opened = Machine::open(
+        Arc::new(SessionTable::default()),
+        place,
+        Arc::new(NoopObserver),
+    );
     let error = opened.err().map(|error| error.to_string()).unwrap();
     assert!(error.contains("snapshot"), "{error}");
 }

@@ -53,9 +53,9 @@ struct Shard {
 pub struct SessionTable {
     shards: Vec<Shard>,
     hasher: RandomState,
-    order: Mutex<Order>,
+    order: Mutex<ApplyState>,
     sessions: AtomicUsize,
-    nobody: AccountSessions,
+    no_sessions: AccountSessions,
     /// The nodes that are up.
     up: RwLock<Arc<[NodeId]>>,
     version: Version,
@@ -63,7 +63,7 @@ pub struct SessionTable {
 
 /// State that is protected by the lock that serializes commands.
 #[derive(Default)]
-struct Order {
+struct ApplyState {
     /// The current position in the command order. It timestamps `willing_since` and boots.
     applied: u64,
     nodes: Nodes,
@@ -101,7 +101,7 @@ impl SessionTable {
             hasher,
             order: Mutex::default(),
             sessions: AtomicUsize::new(0),
-            nobody: Arc::from([]),
+            no_sessions: Arc::from([]),
             up: RwLock::new(Arc::from([])),
             version: Version::default(),
         }
@@ -112,8 +112,8 @@ impl SessionTable {
         let hash = self.hash(account.as_str());
         let shard = self.shards[shard_of(hash)].accounts.read();
         shard
-            .find(hash, is(account.as_str()))
-            .unwrap_or(&self.nobody)
+            .find(hash, matches_account(account.as_str()))
+            .unwrap_or(&self.no_sessions)
             .clone()
     }
 
@@ -124,8 +124,8 @@ impl SessionTable {
         let shard = &self.shards[shard_of(hash)];
         let accounts = shard.accounts.read();
         let found = accounts
-            .find(hash, is(account.as_str()))
-            .unwrap_or(&self.nobody)
+            .find(hash, matches_account(account.as_str()))
+            .unwrap_or(&self.no_sessions)
             .clone();
         if first_willing(&found).is_none() {
             shard.watch(hash);
@@ -181,7 +181,7 @@ impl SessionTable {
                 _ => return BatchReply::Stale,
             }
         }
-        self.hear_version(&mut order, batch);
+        self.record_announcement(&mut order, batch);
         let commands = batch.commands.iter().cloned();
         BatchReply::Applied(
             commands
@@ -190,7 +190,7 @@ impl SessionTable {
         )
     }
 
-    fn apply_one(&self, order: &mut Order, command: Command) -> Reply {
+    fn apply_one(&self, order: &mut ApplyState, command: Command) -> Reply {
         order.applied += 1;
         match command {
             Command::Open { jid, session } => self.open(order, jid, session),
@@ -213,7 +213,7 @@ impl SessionTable {
         }
     }
 
-    fn open(&self, order: &mut Order, jid: Jid, session: SessionId) -> Reply {
+    fn open(&self, order: &mut ApplyState, jid: Jid, session: SessionId) -> Reply {
         if !order.nodes.is_up(session.node) {
             return Reply::Unknown;
         }
@@ -226,12 +226,12 @@ impl SessionTable {
             }
             Some(at) => {
                 let old = entries.remove(at).session;
-                self.uncount(order, old, hash, is_claim(&jid));
+                self.unindex_session(order, old, hash, is_claim(&jid));
                 replaced = Some(old);
             }
             None => {}
         }
-        self.count(order, session, hash, is_claim(&jid));
+        self.index_session(order, session, hash, is_claim(&jid));
         entries.push(Entry {
             jid: jid.clone(),
             session,
@@ -242,7 +242,13 @@ impl SessionTable {
         Reply::Opened(Opened { replaced })
     }
 
-    fn reopen(&self, order: &mut Order, jid: Jid, session: SessionId, presence: Presence) -> Reply {
+    fn reopen(
+        &self,
+        order: &mut ApplyState,
+        jid: Jid,
+        session: SessionId,
+        presence: Presence,
+    ) -> Reply {
         if !order.nodes.is_up(session.node) {
             return Reply::Unknown;
         }
@@ -253,7 +259,7 @@ impl SessionTable {
                 Some(entry) if entry.session == session => {}
                 Some(_) => return Reply::Taken,
                 None => {
-                    self.count(order, session, hash, is_claim(&jid));
+                    self.index_session(order, session, hash, is_claim(&jid));
                     entries.push(Entry {
                         jid: jid.clone(),
                         session,
@@ -274,7 +280,7 @@ impl SessionTable {
     /// or position.
     fn move_session(
         &self,
-        order: &mut Order,
+        order: &mut ApplyState,
         jid: &Jid,
         session: SessionId,
         from: SessionId,
@@ -292,15 +298,15 @@ impl SessionTable {
             there if there != from => return Reply::Unknown,
             _ => entry.session = session,
         }
-        self.uncount(order, from, hash, is_claim(jid));
-        self.count(order, session, hash, is_claim(jid));
+        self.unindex_session(order, from, hash, is_claim(jid));
+        self.index_session(order, session, hash, is_claim(jid));
         self.put(&mut shard, hash, jid.bare_str(), entries);
         Reply::Moved
     }
 
     fn set_presence(
         &self,
-        order: &mut Order,
+        order: &mut ApplyState,
         jid: &Jid,
         session: SessionId,
         presence: Presence,
@@ -328,7 +334,7 @@ impl SessionTable {
         })
     }
 
-    fn close(&self, order: &mut Order, jid: &Jid, session: SessionId) -> Reply {
+    fn close(&self, order: &mut ApplyState, jid: &Jid, session: SessionId) -> Reply {
         let (hash, mut shard) = self.write(jid.bare_str());
         let mut entries = entries_of(&shard, hash, jid.bare_str());
         let Some(at) = entries.iter().position(|e| e.session == session) else {
@@ -336,7 +342,7 @@ impl SessionTable {
         };
         let was_first = first_willing(&entries) == Some(session);
         entries.remove(at);
-        self.uncount(order, session, hash, is_claim(jid));
+        self.unindex_session(order, session, hash, is_claim(jid));
         let next_willing = first_willing(&entries).filter(|_| was_first);
         if let Some(next) = next_willing
             && self.shards[shard_of(hash)].check_watch(hash)
@@ -349,12 +355,18 @@ impl SessionTable {
         Reply::Closed { next_willing }
     }
 
-    fn count(&self, order: &mut Order, session: SessionId, hash: u64, is_claim: bool) {
+    fn index_session(&self, order: &mut ApplyState, session: SessionId, hash: u64, is_claim: bool) {
         order.nodes.add(session.node, hash, is_claim);
         self.sessions.fetch_add(1, Ordering::Relaxed);
     }
 
-    fn uncount(&self, order: &mut Order, session: SessionId, hash: u64, is_claim: bool) {
+    fn unindex_session(
+        &self,
+        order: &mut ApplyState,
+        session: SessionId,
+        hash: u64,
+        is_claim: bool,
+    ) {
         order.nodes.remove(session.node, hash, is_claim);
         self.sessions.fetch_sub(1, Ordering::Relaxed);
     }
@@ -373,7 +385,7 @@ impl SessionTable {
     /// Replaces the sessions of an account, and removes the account if there are none.
     fn put(&self, shard: &mut Accounts, hash: u64, account: &str, entries: Vec<Entry>) {
         let rehash = |sessions: &AccountSessions| self.hash(account_of(sessions));
-        match shard.entry(hash, is(account), rehash) {
+        match shard.entry(hash, matches_account(account), rehash) {
             Place::Occupied(place) if entries.is_empty() => drop(place.remove()),
             Place::Occupied(mut place) => *place.get_mut() = entries.into(),
             Place::Vacant(_) if entries.is_empty() => {}
@@ -417,13 +429,13 @@ fn account_of(sessions: &AccountSessions) -> &str {
     sessions.first().map_or("", |entry| entry.jid.bare_str())
 }
 
-fn is<'a>(account: &'a str) -> impl Fn(&AccountSessions) -> bool + 'a {
+fn matches_account<'a>(account: &'a str) -> impl Fn(&AccountSessions) -> bool + 'a {
     move |sessions| account_of(sessions) == account
 }
 
 fn entries_of(shard: &Accounts, hash: u64, account: &str) -> Vec<Entry> {
     shard
-        .find(hash, is(account))
+        .find(hash, matches_account(account))
         .map(|sessions| sessions.to_vec())
         .unwrap_or_default()
 }

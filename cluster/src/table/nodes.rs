@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use hashbrown::HashTable;
 
-use super::{Order, SessionTable, account_of, first_willing, shard_of, widened};
+use super::{ApplyState, SessionTable, account_of, first_willing, shard_of, widened};
 use crate::{AccountSessions, Boot, Entry, LostSession, NodeId, Reply};
 
 /// The session table's record of a node.
@@ -33,7 +33,7 @@ pub(super) struct Nodes {
 }
 
 struct Node {
-    seen: NodeRecord,
+    record: NodeRecord,
     /// The account hash of each session on the node. 32 bits hold the whole hash, so the index
     /// takes 6 to 11 bytes per session.
     accounts: HashTable<u32>,
@@ -43,28 +43,28 @@ struct Node {
 
 impl Nodes {
     pub fn is_up(&self, node: NodeId) -> bool {
-        self.known.get(&node).is_some_and(|n| n.seen.is_up)
+        self.known.get(&node).is_some_and(|n| n.record.is_up)
     }
 
     /// Returns the node's record only if the node is up.
     pub fn seen_mut(&mut self, node: NodeId) -> Option<&mut NodeRecord> {
         self.known
             .get_mut(&node)
-            .map(|n| &mut n.seen)
+            .map(|n| &mut n.record)
             .filter(|seen| seen.is_up)
     }
 
     pub fn all(&self) -> impl Iterator<Item = (NodeId, NodeRecord)> + '_ {
-        self.known.iter().map(|(id, node)| (*id, node.seen))
+        self.known.iter().map(|(id, node)| (*id, node.record))
     }
 
     pub fn all_mut(&mut self) -> impl Iterator<Item = &mut NodeRecord> {
-        self.known.values_mut().map(|node| &mut node.seen)
+        self.known.values_mut().map(|node| &mut node.record)
     }
 
     pub fn set_reads(&mut self, node: NodeId, reads: u8) {
         if let Some(node) = self.known.get_mut(&node) {
-            node.seen.reads = Some(reads);
+            node.record.reads = Some(reads);
         }
     }
 
@@ -72,7 +72,7 @@ impl Nodes {
         self.known.insert(
             node,
             Node {
-                seen,
+                record: seen,
                 accounts: HashTable::new(),
                 claims: 0,
             },
@@ -106,7 +106,7 @@ impl SessionTable {
 
     /// Returns the record of a node, whether it is up, down or removed.
     pub fn node(&self, node: NodeId) -> Option<NodeRecord> {
-        self.order.lock().nodes.known.get(&node).map(|n| n.seen)
+        self.order.lock().nodes.known.get(&node).map(|n| n.record)
     }
 
     /// Returns the nodes that are up, ordered by id.
@@ -116,7 +116,7 @@ impl SessionTable {
 
     /// Rebuilds the cached list of nodes that are up. Must be called after every change to that
     /// set.
-    pub(super) fn note_up(&self, order: &Order) {
+    pub(super) fn refresh_nodes_up(&self, order: &ApplyState) {
         let up: Vec<NodeId> = order
             .nodes
             .all()
@@ -158,9 +158,9 @@ impl SessionTable {
         entries
     }
 
-    pub(super) fn node_up(&self, order: &mut Order, node: NodeId, start: u64) -> Reply {
+    pub(super) fn node_up(&self, order: &mut ApplyState, node: NodeId, start: u64) -> Reply {
         if let Some(known) = order.nodes.known.get(&node) {
-            let seen = known.seen;
+            let seen = known.record;
             match () {
                 _ if seen.start == start && seen.is_up => {
                     return Reply::NodeUp {
@@ -188,11 +188,11 @@ impl SessionTable {
             reads: None,
         };
         order.nodes.learn(node, seen);
-        self.note_up(order);
+        self.refresh_nodes_up(order);
         Reply::NodeUp { boot, gone }
     }
 
-    pub(super) fn node_down(&self, order: &mut Order, node: NodeId, boot: Boot) -> Reply {
+    pub(super) fn node_down(&self, order: &mut ApplyState, node: NodeId, boot: Boot) -> Reply {
         if order
             .nodes
             .seen_mut(node)
@@ -204,13 +204,13 @@ impl SessionTable {
         if let Some(seen) = order.nodes.seen_mut(node) {
             seen.is_up = false;
         }
-        self.note_up(order);
+        self.refresh_nodes_up(order);
         Reply::NodeDown { gone }
     }
 
-    pub(super) fn remove_node(&self, order: &mut Order, node: NodeId) -> Reply {
+    pub(super) fn remove_node(&self, order: &mut ApplyState, node: NodeId) -> Reply {
         let gone = self.take_sessions(order, node);
-        let seen = order.nodes.known.get(&node).map(|known| known.seen);
+        let seen = order.nodes.known.get(&node).map(|known| known.record);
         let never_seen = NodeRecord {
             start: 0,
             boot: Boot(0),
@@ -226,12 +226,12 @@ impl SessionTable {
             ..seen.unwrap_or(never_seen)
         };
         order.nodes.learn(node, seen);
-        self.note_up(order);
+        self.refresh_nodes_up(order);
         Reply::NodeDown { gone }
     }
 
     /// Removes all sessions of a node, account by account, and returns them.
-    fn take_sessions(&self, order: &mut Order, node: NodeId) -> Vec<LostSession> {
+    fn take_sessions(&self, order: &mut ApplyState, node: NodeId) -> Vec<LostSession> {
         let Some(known) = order.nodes.known.get_mut(&node) else {
             return Vec::new();
         };

@@ -81,7 +81,7 @@ impl SessionTable {
         }
         let mut head = Reader::new(read_block(from)?.ok_or(SnapshotError::Damaged)?);
         let (applied, mut nodes) = read_head(&mut head)?;
-        if self.hears_versions() && head.has_more() {
+        if self.accepts_announcements() && head.has_more() {
             read_versions(&mut head, &mut nodes)?;
         }
         let mut shards: Vec<Accounts> = (0..SHARDS).map(|_| Accounts::new()).collect();
@@ -104,12 +104,12 @@ impl SessionTable {
         for (old, new) in self.shards.iter().zip(shards) {
             let mut accounts = old.accounts.write();
             *accounts = new;
-            old.note_all_appeared(&accounts, |s| self.hash(account_of(s)), &mut order.appeared);
+            old.report_all_willing(&accounts, |s| self.hash(account_of(s)), &mut order.appeared);
         }
         self.sessions.store(sessions, Ordering::Relaxed);
         order.applied = applied;
         order.nodes = nodes;
-        self.note_up(&order);
+        self.refresh_nodes_up(&order);
         self.set_version(version);
         Ok(())
     }
@@ -118,7 +118,7 @@ impl SessionTable {
 impl Shard {
     /// Reports every `Willing` session of a watched account, because a snapshot does not show which
     /// of them are new.
-    fn note_all_appeared(
+    fn report_all_willing(
         &self,
         accounts: &Accounts,
         hash_of: impl Fn(&AccountSessions) -> u64,

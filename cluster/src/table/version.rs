@@ -9,7 +9,7 @@ use std::sync::atomic::{AtomicU8, Ordering};
 
 use tokio::sync::watch;
 
-use super::{Order, SessionTable};
+use super::{ApplyState, SessionTable};
 use crate::wire::{FIRST, READS};
 use crate::{Batch, NodeId, Reply};
 
@@ -17,17 +17,17 @@ pub(super) struct Version {
     /// The newest version that this node supports.
     reads: u8,
     /// The current cluster version. Lock-free, because it is read for every peer message.
-    now: AtomicU8,
+    current: AtomicU8,
     /// The same value, for tasks that wait for an upgrade.
-    rises: watch::Sender<u8>,
+    changes: watch::Sender<u8>,
 }
 
 impl Default for Version {
     fn default() -> Version {
         Version {
             reads: READS,
-            now: AtomicU8::new(FIRST),
-            rises: watch::Sender::new(FIRST),
+            current: AtomicU8::new(FIRST),
+            changes: watch::Sender::new(FIRST),
         }
     }
 }
@@ -41,7 +41,7 @@ impl SessionTable {
 
     /// Returns the cluster version as of the last applied log entry.
     pub fn version(&self) -> u8 {
-        self.version.now.load(Ordering::Acquire)
+        self.version.current.load(Ordering::Acquire)
     }
 
     /// Returns the newest version that this node supports.
@@ -51,7 +51,7 @@ impl SessionTable {
 
     /// Returns a receiver that is notified when the cluster version is raised.
     pub fn watch_version(&self) -> watch::Receiver<u8> {
-        self.version.rises.subscribe()
+        self.version.changes.subscribe()
     }
 
     /// Returns the newest version that a member has announced since it last came up, or the cluster
@@ -63,19 +63,19 @@ impl SessionTable {
     }
 
     /// Returns whether this node processes version announcements. A version 1 node ignores them.
-    pub(super) fn hears_versions(&self) -> bool {
+    pub(super) fn accepts_announcements(&self) -> bool {
         self.version.reads > FIRST
     }
 
-    pub(super) fn hear_version(&self, order: &mut Order, batch: &Batch) {
-        if let (true, Some(reads)) = (self.hears_versions(), batch.told_version())
+    pub(super) fn record_announcement(&self, order: &mut ApplyState, batch: &Batch) {
+        if let (true, Some(reads)) = (self.accepts_announcements(), batch.told_version())
             && let Some(seen) = order.nodes.seen_mut(batch.node)
         {
             seen.reads = Some(reads).filter(|reads| *reads > self.version());
         }
     }
 
-    pub(super) fn upgrade(&self, order: &mut Order, version: u8) -> Reply {
+    pub(super) fn upgrade(&self, order: &mut ApplyState, version: u8) -> Reply {
         // A duplicate command may arrive after an upgrade to a later version.
         let version = version.max(self.version());
         self.set_version(version);
@@ -88,9 +88,9 @@ impl SessionTable {
 
     /// Sets the cluster version. The caller must hold the `order` lock.
     pub(super) fn set_version(&self, version: u8) {
-        self.version.now.store(version, Ordering::Release);
+        self.version.current.store(version, Ordering::Release);
         self.version
-            .rises
+            .changes
             .send_if_modified(|now| std::mem::replace(now, version) != version);
     }
 }
@@ -100,7 +100,7 @@ mod tests {
     use super::*;
     use crate::{BatchReply, Boot, Command, SnapshotError};
 
-    fn come(table: &SessionTable, node: u32, start: u64) {
+    fn node_up(table: &SessionTable, node: u32, start: u64) {
         let up = Command::NodeUp {
             node: NodeId(node),
             start,
@@ -108,14 +108,14 @@ mod tests {
         assert!(matches!(table.apply(up), Reply::NodeUp { .. }));
     }
 
-    fn tell(table: &SessionTable, node: u32, reads: u8) {
+    fn announce(table: &SessionTable, node: u32, reads: u8) {
         assert_eq!(
             table.apply_batch(&Batch::telling(NodeId(node), reads)),
             BatchReply::Applied(Vec::new())
         );
     }
 
-    fn packed(table: &SessionTable) -> Vec<u8> {
+    fn snapshot_bytes(table: &SessionTable) -> Vec<u8> {
         let mut bytes = Vec::new();
         table.freeze().write(&mut bytes).unwrap();
         bytes
@@ -135,10 +135,10 @@ mod tests {
         let table = SessionTable::default();
         [1, 2, 3]
             .into_iter()
-            .for_each(|node| come(&table, node, 10));
-        let silent = packed(&table);
-        tell(&table, 2, 2);
-        tell(&table, 3, 3);
+            .for_each(|node| node_up(&table, node, 10));
+        let silent = snapshot_bytes(&table);
+        announce(&table, 2, 2);
+        announce(&table, 3, 3);
         table.apply(Command::NodeDown {
             node: NodeId(3),
             boot: table.node(NodeId(3)).unwrap().boot,
@@ -147,14 +147,17 @@ mod tests {
 
         // Snapshots include the announced versions. A version 1 node can read such a snapshot, but
         // ignores them and omits them from its own.
-        let bytes = packed(&table);
+        let bytes = snapshot_bytes(&table);
         assert_eq!(reads(&read(SessionTable::default(), &bytes)), [1, 2, 3]);
         let old = read(SessionTable::default().reading(1), &bytes);
-        assert_eq!((reads(&old), packed(&old).len()), ([1, 1, 1], silent.len()));
-        tell(&old, 1, 2);
+        assert_eq!(
+            (reads(&old), snapshot_bytes(&old).len()),
+            ([1, 1, 1], silent.len())
+        );
+        announce(&old, 1, 2);
         assert_eq!(reads(&old), [1, 1, 1]);
 
-        come(&table, 2, 20);
+        node_up(&table, 2, 20);
         assert_eq!(
             reads(&table),
             [1, 1, 3],
@@ -167,9 +170,9 @@ mod tests {
         let table = SessionTable::default();
         [1, 2, 3]
             .into_iter()
-            .for_each(|node| come(&table, node, 10));
-        tell(&table, 1, 2);
-        tell(&table, 3, 3);
+            .for_each(|node| node_up(&table, node, 10));
+        announce(&table, 1, 2);
+        announce(&table, 3, 3);
         let mut watched = table.watch_version();
         assert_eq!(
             table.apply(Command::Upgrade { version: 2 }),
@@ -187,7 +190,7 @@ mod tests {
             "every member supports the cluster version"
         );
 
-        let bytes = packed(&table);
+        let bytes = snapshot_bytes(&table);
         assert_eq!(&bytes[..5], b"MKST\x02");
         let again = read(SessionTable::default(), &bytes);
         assert_eq!(

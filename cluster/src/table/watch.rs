@@ -13,7 +13,7 @@ use std::time::Duration;
 use tokio::time::Instant;
 
 /// Minimum duration of a watch. The maximum is twice as long.
-const WATCHED_FOR: Duration = Duration::from_secs(60);
+const WATCH_DURATION: Duration = Duration::from_secs(60);
 /// Maximum number of watched accounts per shard and generation. Beyond it, all accounts of the
 /// shard are watched.
 const ACCOUNTS_MAX: usize = 1024;
@@ -24,7 +24,7 @@ pub struct Watched {
     young: Generation,
     old: Generation,
     /// When the young generation started.
-    turned: Option<Instant>,
+    rotated_at: Option<Instant>,
 }
 
 #[derive(Default)]
@@ -37,7 +37,7 @@ struct Generation {
 impl Watched {
     pub fn watch(&mut self, account: u64, now: Instant) {
         self.expire(now);
-        self.turned.get_or_insert(now);
+        self.rotated_at.get_or_insert(now);
         if self.young.accounts.len() >= ACCOUNTS_MAX && !self.young.accounts.contains(&account) {
             self.young = Generation {
                 accounts: BTreeSet::new(),
@@ -55,7 +55,7 @@ impl Watched {
 
     /// Returns whether no account is watched.
     pub fn is_idle(&self) -> bool {
-        self.turned.is_none()
+        self.rotated_at.is_none()
     }
 
     /// Returns whether all accounts are watched, because there were too many to track.
@@ -69,16 +69,16 @@ impl Watched {
 
     /// Removes expired watches.
     pub fn expire(&mut self, now: Instant) -> &Watched {
-        let Some(turned) = self.turned else {
+        let Some(turned) = self.rotated_at else {
             return self;
         };
         let age = now.duration_since(turned);
-        if age >= WATCHED_FOR {
+        if age >= WATCH_DURATION {
             self.old = std::mem::take(&mut self.young);
-            self.turned =
-                (!self.old.is_empty() && age < 2 * WATCHED_FOR).then_some(turned + WATCHED_FOR);
+            self.rotated_at = (!self.old.is_empty() && age < 2 * WATCH_DURATION)
+                .then_some(turned + WATCH_DURATION);
         }
-        if self.turned.is_none() {
+        if self.rotated_at.is_none() {
             *self = Watched::default();
         }
         self

@@ -53,9 +53,9 @@ struct Inner {
     /// Blocked directions, as `(from, to)`.
     cuts: BTreeSet<(NodeId, NodeId)>,
     weather: Weather,
-    chance: u64,
+    rng_state: u64,
     messages: MessageQueues,
-    begun: Instant,
+    started_at: Instant,
 }
 
 type Versions = Arc<dyn Fn() -> (u8, u8) + Send + Sync>;
@@ -77,10 +77,10 @@ impl MemoryNetwork {
             versions,
             stalls,
             trace,
-            begun,
+            started_at: begun,
             cuts,
             weather,
-            chance: seed,
+            rng_state: seed,
             messages,
         };
         MemoryNetwork {
@@ -145,14 +145,14 @@ impl MemoryNetwork {
     }
 
     /// Returns the delay of one transmission, or `None` if it is lost or blocked.
-    pub(super) fn pass(&self, from: NodeId, to: NodeId) -> Option<Duration> {
+    pub(super) fn transmit(&self, from: NodeId, to: NodeId) -> Option<Duration> {
         let mut inner = self.inner.lock();
         let Range { start, end } = inner.weather.delay.clone();
         let span = end.saturating_sub(start).as_micros() as u64;
-        let delay = start + Duration::from_micros(inner.draw(span + 1));
-        let is_lost = inner.draw(1000) < inner.weather.lost_per_mille;
-        let at = inner.begun.elapsed().as_micros() as u64;
-        inner.note(&[
+        let delay = start + Duration::from_micros(inner.random_below(span + 1));
+        let is_lost = inner.random_below(1000) < inner.weather.lost_per_mille;
+        let at = inner.started_at.elapsed().as_micros() as u64;
+        inner.add_to_trace(&[
             u64::from(from.0),
             u64::from(to.0),
             at,
@@ -189,7 +189,7 @@ impl MemoryNetwork {
 
     fn is_cut(&self, from: NodeId, to: NodeId) -> bool {
         let inner = self.inner.lock();
-        inner.cuts.contains(&(from, to)) || !inner.understand_each_other(from, to)
+        inner.cuts.contains(&(from, to)) || !inner.have_common_version(from, to)
     }
 
     fn node(&self, node: NodeId) -> Option<(Arc<dyn Answers>, Handle)> {
@@ -200,14 +200,14 @@ impl MemoryNetwork {
 }
 
 impl Inner {
-    fn understand_each_other(&self, one: NodeId, other: NodeId) -> bool {
+    fn have_common_version(&self, one: NodeId, other: NodeId) -> bool {
         match (self.versions.get(&one), self.versions.get(&other)) {
             (Some(one), Some(other)) => common_version(one(), other()).is_some(),
             _ => true,
         }
     }
 
-    fn note(&mut self, numbers: &[u64]) {
+    fn add_to_trace(&mut self, numbers: &[u64]) {
         for number in numbers {
             self.trace = (self.trace ^ number)
                 .wrapping_mul(0x0000_0100_0000_01b3)
@@ -216,9 +216,9 @@ impl Inner {
     }
 
     /// Returns a random number less than `below`. Uses SplitMix64, which is small and portable.
-    fn draw(&mut self, below: u64) -> u64 {
-        self.chance = self.chance.wrapping_add(0x9e37_79b9_7f4a_7c15);
-        let mut mixed = self.chance;
+    fn random_below(&mut self, below: u64) -> u64 {
+        self.rng_state = self.rng_state.wrapping_add(0x9e37_79b9_7f4a_7c15);
+        let mut mixed = self.rng_state;
         mixed = (mixed ^ (mixed >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
         mixed = (mixed ^ (mixed >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
         (mixed ^ (mixed >> 31)) % below.max(1)
@@ -243,7 +243,7 @@ impl Transport for MemoryTransport {
         let until = Instant::now() + limit;
         Box::pin(async move {
             let exchange = async {
-                let there = network.pass(here, to)?;
+                let there = network.transmit(here, to)?;
                 wait(there).await;
                 // A partition also drops requests in flight.
                 let (answers, runtime) = network.node(to).filter(|_| !network.is_cut(here, to))?;
@@ -253,7 +253,7 @@ impl Transport for MemoryTransport {
                     .clone()
                     .gate(async move { stall.scope(answers.answer(here, request)).await });
                 let answer = runtime.spawn(work).await.ok()?;
-                wait(network.pass(to, here)?).await;
+                wait(network.transmit(to, here)?).await;
                 (!network.is_cut(to, here) && network.node(to).is_some()).then_some(answer)
             };
             match timeout_at(until, exchange).await {

@@ -12,14 +12,14 @@ use crate::messages::{MessageReceiver, MessageSender};
 use crate::{EncodedMessage, NodeId};
 
 /// Maximum number of peer messages in flight from one node to another.
-const QUEUE: usize = 64 * 1024;
+const QUEUE_MAX: usize = 64 * 1024;
 /// Retry interval for a peer message that cannot be delivered.
-const TRY_AGAIN: Duration = Duration::from_millis(50);
+const RETRY_INTERVAL: Duration = Duration::from_millis(50);
 
 /// Placeholder for the receiver of a killed node.
-struct Nobody;
+struct NoopReceiver;
 
-impl MessageReceiver for Nobody {
+impl MessageReceiver for NoopReceiver {
     fn received(&self, _from: NodeId, _message: EncodedMessage) {}
     fn returned(&self, _to: NodeId, _messages: Vec<EncodedMessage>) {}
 }
@@ -27,7 +27,7 @@ impl MessageReceiver for Nobody {
 #[derive(Default)]
 pub(super) struct MessageQueues {
     receivers: BTreeMap<NodeId, Weak<dyn MessageReceiver>>,
-    under_way: BTreeMap<(NodeId, NodeId), VecDeque<EncodedMessage>>,
+    in_flight: BTreeMap<(NodeId, NodeId), VecDeque<EncodedMessage>>,
     /// Directions whose queue is simulated as full.
     full: BTreeSet<(NodeId, NodeId)>,
 }
@@ -65,9 +65,9 @@ impl MemoryNetwork {
         self.detach(node);
         self.with_messages(|messages| {
             if let Some(receiver) = messages.receivers.get_mut(&node) {
-                *receiver = Weak::<Nobody>::new();
+                *receiver = Weak::<NoopReceiver>::new();
             }
-            messages.under_way.retain(|(from, _), _| *from != node);
+            messages.in_flight.retain(|(from, _), _| *from != node);
         });
     }
 
@@ -76,30 +76,30 @@ impl MemoryNetwork {
     }
 
     /// Delivers queued messages in order until the queue is empty.
-    async fn bring(self, from: NodeId, to: NodeId) {
+    async fn deliver(self, from: NodeId, to: NodeId) {
         loop {
-            match self.pass(from, to) {
+            match self.transmit(from, to) {
                 Some(delay) => sleep(delay).await,
                 None => {
-                    sleep(TRY_AGAIN).await;
+                    sleep(RETRY_INTERVAL).await;
                     continue;
                 }
             }
             let Some(receiver) = self.receiver(to) else {
                 // The node has no receiver. Keep the messages until it is declared down.
-                sleep(TRY_AGAIN).await;
-                if self.with_messages(|messages| !messages.under_way.contains_key(&(from, to))) {
+                sleep(RETRY_INTERVAL).await;
+                if self.with_messages(|messages| !messages.in_flight.contains_key(&(from, to))) {
                     return;
                 }
                 continue;
             };
             let next = self.with_messages(|messages| {
                 let next = messages
-                    .under_way
+                    .in_flight
                     .get_mut(&(from, to))
                     .and_then(VecDeque::pop_front);
                 if next.is_none() {
-                    messages.under_way.remove(&(from, to));
+                    messages.in_flight.remove(&(from, to));
                 }
                 next
             });
@@ -123,20 +123,20 @@ impl MessageSender for MemoryMessageSender {
                 return Err(message);
             }
             let queue = messages
-                .under_way
+                .in_flight
                 .entry((self.here, to))
                 .or_insert_with(|| {
                     is_first = true;
                     VecDeque::new()
                 });
-            if queue.len() >= QUEUE {
+            if queue.len() >= QUEUE_MAX {
                 return Err(message);
             }
             queue.push_back(message);
             Ok(())
         })?;
         if is_first {
-            tokio::spawn(self.network.clone().bring(self.here, to));
+            tokio::spawn(self.network.clone().deliver(self.here, to));
         }
         Ok(())
     }
@@ -145,7 +145,7 @@ impl MessageSender for MemoryMessageSender {
         let key = (self.here, node);
         let queue = self
             .network
-            .with_messages(|messages| messages.under_way.get_mut(&key).map(std::mem::take));
+            .with_messages(|messages| messages.in_flight.get_mut(&key).map(std::mem::take));
         if let (Some(queue), Some(receiver)) = (
             queue.filter(|q| !q.is_empty()),
             self.network.receiver(self.here),

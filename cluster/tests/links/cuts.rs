@@ -8,11 +8,11 @@ use std::time::Duration;
 use cluster::links::{Bounds, LinksParts};
 use cluster::{EncodedMessage, MessageSender, NodeId};
 
-use crate::mesh::{Between, Node, draw, node, parts, until};
+use crate::mesh::{FaultProxy, Node, node, parts, random_up_to, until};
 
 const MESSAGES: u32 = 6000;
 
-fn quick_to_call_again(number: u32) -> LinksParts {
+fn with_fast_reconnect(number: u32) -> LinksParts {
     let pause = (Duration::from_millis(1), Duration::from_millis(4));
     LinksParts {
         bounds: Bounds {
@@ -26,7 +26,10 @@ fn quick_to_call_again(number: u32) -> LinksParts {
 /// Returns a message that consists of its number and up to 1,500 more bytes.
 fn message(number: u32) -> EncodedMessage {
     let mut bytes = number.to_be_bytes().to_vec();
-    bytes.resize(4 + draw(u64::from(number), 1500) as usize, number as u8);
+    bytes.resize(
+        4 + random_up_to(u64::from(number), 1500) as usize,
+        number as u8,
+    );
     EncodedMessage(bytes.into())
 }
 
@@ -42,16 +45,16 @@ fn arrived(node: &Node) -> Vec<u32> {
     arrived.iter().map(|(_, bytes)| number(bytes)).collect()
 }
 
-fn grows(numbers: &[u32]) -> bool {
+fn is_increasing(numbers: &[u32]) -> bool {
     numbers.windows(2).all(|two| two[0] < two[1])
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn hundreds_of_disconnects_cause_no_loss_or_duplicates() {
-    let (one, two) = (node(quick_to_call_again(1)), node(quick_to_call_again(2)));
-    let between = Between::to(two.address()).await;
+    let (one, two) = (node(with_fast_reconnect(1)), node(with_fast_reconnect(2)));
+    let between = FaultProxy::to(two.address()).await;
     between.cut_within.store(40_000, Ordering::Relaxed);
-    one.knows(2, between.address);
+    one.connect_to(2, between.address);
     for number in 0..MESSAGES {
         one.links.send(NodeId(2), message(number)).unwrap();
         if number % 20 == 0 {
@@ -67,7 +70,10 @@ async fn hundreds_of_disconnects_cause_no_loss_or_duplicates() {
     })
     .await;
     assert_eq!(arrived(&two), (0..MESSAGES).collect::<Vec<_>>());
-    let (status, made) = (&one.links.status()[0], between.made.load(Ordering::Relaxed));
+    let (status, made) = (
+        &one.links.status()[0],
+        between.connections.load(Ordering::Relaxed),
+    );
     assert!(made >= 200, "{made} connections");
     assert!(status.resent > 0);
     assert_eq!(
@@ -81,17 +87,17 @@ async fn hundreds_of_disconnects_cause_no_loss_or_duplicates() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn every_message_is_delivered_or_returned_across_receiver_restarts() {
     const STARTS: u32 = 6;
-    let one = node(quick_to_call_again(1));
-    let mut two = node(quick_to_call_again(2));
+    let one = node(with_fast_reconnect(1));
+    let mut two = node(with_fast_reconnect(2));
     let address = two.address();
-    let between = Between::to(address).await;
+    let between = FaultProxy::to(address).await;
     between.cut_within.store(60_000, Ordering::Relaxed);
-    one.knows(2, between.address);
+    one.connect_to(2, between.address);
     let mut seen: HashMap<u32, u32> = HashMap::new();
     let mut restart = |two: &Node| {
         let arrived = arrived(two);
         assert!(
-            grows(&arrived),
+            is_increasing(&arrived),
             "in order, and no duplicates per incarnation"
         );
         arrived
@@ -110,9 +116,9 @@ async fn every_message_is_delivered_or_returned_across_receiver_restarts() {
             two.links.stop();
             tokio::time::sleep(Duration::from_millis(20)).await;
             restart(&two);
-            let mut next = quick_to_call_again(2);
+            let mut next = with_fast_reconnect(2);
             (next.listen, next.incarnation) = (address, 2000 + u64::from(start));
-            two = again(next).await;
+            two = restart_node(next).await;
         }
     }
     until("the queue is empty", || {
@@ -122,13 +128,13 @@ async fn every_message_is_delivered_or_returned_across_receiver_restarts() {
     restart(&two);
     let back: Vec<u32> = one
         .inbox
-        .came_back
+        .returned
         .lock()
         .iter()
         .map(|bytes| number(bytes))
         .collect();
     assert!(
-        grows(&back) && !back.is_empty(),
+        is_increasing(&back) && !back.is_empty(),
         "in order, and no duplicates"
     );
     for number in 0..STARTS * 1000 {
@@ -142,7 +148,7 @@ async fn every_message_is_delivered_or_returned_across_receiver_restarts() {
 }
 
 /// Restarts a node on the same port, which becomes free shortly after the previous one stops.
-async fn again(parts: LinksParts) -> Node {
+async fn restart_node(parts: LinksParts) -> Node {
     until("the port is free", || {
         std::net::TcpListener::bind(parts.listen).is_ok()
     })

@@ -22,7 +22,7 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::watch;
 use tokio_rustls::{TlsAcceptor, TlsConnector, client, server};
 
-use crate::mesh::{Node, SOON, node, parts, until};
+use crate::mesh::{Node, TIMEOUT, node, parts, until};
 
 /// Returns the hello of a version 1 node. Only the connection kind and the node id vary.
 fn hello(kind: u8, id: u8) -> Vec<u8> {
@@ -60,7 +60,7 @@ fn prove(material: &[u8; 32], body: &[u8]) -> Vec<u8> {
     hmac::sign(&key, &told).as_ref().to_vec()
 }
 
-async fn unproven(
+async fn connect_tls(
     to: SocketAddr,
     versions: &[&'static SupportedProtocolVersion],
 ) -> std::io::Result<client::TlsStream<TcpStream>> {
@@ -77,19 +77,19 @@ async fn unproven(
         .await
 }
 
-async fn stranger_13(to: SocketAddr) -> client::TlsStream<TcpStream> {
-    unproven(to, &[&rustls::version::TLS13]).await.unwrap()
+async fn connect_tls13(to: SocketAddr) -> client::TlsStream<TcpStream> {
+    connect_tls(to, &[&rustls::version::TLS13]).await.unwrap()
 }
 
 /// Connects and authenticates, and checks that the node accepts the connection.
-async fn caller(to: SocketAddr, kind: u8, id: u8) -> client::TlsStream<TcpStream> {
-    let (stream, answer) = call(to, kind, id).await;
+async fn connect_authenticated(to: SocketAddr, kind: u8, id: u8) -> client::TlsStream<TcpStream> {
+    let (stream, answer) = send_hello(to, kind, id).await;
     assert_eq!(&answer[1..4], [b'W', 1, READS], "{answer:?}");
     stream
 }
 
-async fn call(to: SocketAddr, kind: u8, id: u8) -> (client::TlsStream<TcpStream>, Vec<u8>) {
-    let mut stream = stranger_13(to).await;
+async fn send_hello(to: SocketAddr, kind: u8, id: u8) -> (client::TlsStream<TcpStream>, Vec<u8>) {
+    let mut stream = connect_tls13(to).await;
     let session = stream.get_ref().1;
     let material = session
         .export_keying_material([0; 32], b"EXPORTER-meerkat-cluster-link", None)
@@ -106,9 +106,9 @@ async fn call(to: SocketAddr, kind: u8, id: u8) -> (client::TlsStream<TcpStream>
 }
 
 /// Reads until the peer closes the connection.
-async fn rest(stream: &mut client::TlsStream<TcpStream>) -> Vec<u8> {
+async fn read_until_closed(stream: &mut client::TlsStream<TcpStream>) -> Vec<u8> {
     let mut rest = Vec::new();
-    let reading = tokio::time::timeout(SOON, stream.read_to_end(&mut rest));
+    let reading = tokio::time::timeout(TIMEOUT, stream.read_to_end(&mut rest));
     let _ = reading.await.expect("the node closes the connection");
     rest
 }
@@ -116,11 +116,11 @@ async fn rest(stream: &mut client::TlsStream<TcpStream>) -> Vec<u8> {
 const OTHER_COOKIE: &[u8] = b"\0\0\0\x04\x02X\x01\0";
 const MALFORMED: &[u8] = b"\0\0\0\x04\x02X\x07\0";
 
-async fn goes_on(node: &Node) {
+async fn assert_still_serving(node: &Node) {
     let friend = self::node(parts(8));
     let met = friend
         .links
-        .probe(&node.address().to_string(), SOON)
+        .probe(&node.address().to_string(), TIMEOUT)
         .await
         .unwrap();
     assert_eq!(met.id, Some(NodeId(2)));
@@ -133,7 +133,7 @@ async fn goes_on(node: &Node) {
 #[tokio::test]
 async fn version_1_node_is_compatible() {
     let two = node(parts(2));
-    let mut raft = caller(two.address(), b'R', 1).await;
+    let mut raft = connect_authenticated(two.address(), b'R', 1).await;
     raft.write_all(b"\0\0\0\x0cR\0\0\0\0\0\0\x01\x02ask\0\0\0\x09I\0\0\0\0\0\0\0\x05")
         .await
         .unwrap();
@@ -146,7 +146,7 @@ async fn version_1_node_is_compatible() {
     );
     assert!(answers == [&answer[..], sign].concat() || answers == [&sign[..], answer].concat());
 
-    let mut messages = caller(two.address(), b'P', 1).await;
+    let mut messages = connect_authenticated(two.address(), b'P', 1).await;
     messages
         .write_all(b"\0\0\0\x0aP\0\0\0\0\0\0\0\x01a\0\0\0\x0aP\0\0\0\0\0\0\0\x02b")
         .await
@@ -156,7 +156,7 @@ async fn version_1_node_is_compatible() {
     assert_eq!(confirmed, b"\0\0\0\x09C\0\0\0\0\0\0\0\x02");
     assert_eq!(two.inbox.texts(), ["a", "b"]);
     // Message numbers are deduplicated across connections.
-    let mut messages = caller(two.address(), b'P', 1).await;
+    let mut messages = connect_authenticated(two.address(), b'P', 1).await;
     messages
         .write_all(b"\0\0\0\x0aP\0\0\0\0\0\0\0\x02b\0\0\0\x0aP\0\0\0\0\0\0\0\x03c")
         .await
@@ -173,11 +173,11 @@ async fn version_1_node_is_refused_after_upgrade_to_version_2() {
         ..parts(2)
     });
     let (mut raft, mut messages) = (
-        caller(two.address(), b'R', 1).await,
-        caller(two.address(), b'P', 1).await,
+        connect_authenticated(two.address(), b'R', 1).await,
+        connect_authenticated(two.address(), b'P', 1).await,
     );
     let friend = node(parts(3));
-    friend.knows(2, two.address());
+    friend.connect_to(2, two.address());
     until("both links are connected", || {
         let status = &friend.links.status()[0];
         status.is_raft_connected && status.is_message_link_connected
@@ -186,16 +186,19 @@ async fn version_1_node_is_refused_after_upgrade_to_version_2() {
     let dials = friend.links.status()[0].dials;
     version.send_replace(2);
     assert_eq!(
-        (rest(&mut raft).await, rest(&mut messages).await),
+        (
+            read_until_closed(&mut raft).await,
+            read_until_closed(&mut messages).await
+        ),
         (vec![], vec![]),
         "the old node's links are closed"
     );
-    assert_eq!(&call(two.address(), b'R', 1).await.1[1..3], b"X\x04");
+    assert_eq!(&send_hello(two.address(), b'R', 1).await.1[1..3], b"X\x04");
     // A node that supports version 2 keeps its links, even before it has applied the upgrade.
     assert_eq!(
         friend
             .links
-            .request(NodeId(2), Bytes::from_static(b"ho"), SOON)
+            .request(NodeId(2), Bytes::from_static(b"ho"), TIMEOUT)
             .await
             .unwrap(),
         "ho"
@@ -207,7 +210,7 @@ async fn version_1_node_is_refused_after_upgrade_to_version_2() {
 async fn requests_without_a_valid_proof_are_not_served() {
     let two = node(parts(2));
     for proof in [&b""[..], &[0; 32]] {
-        let mut stream = stranger_13(two.address()).await;
+        let mut stream = connect_tls13(two.address()).await;
         stream
             .write_all(&message(&hello(b'R', 1), proof))
             .await
@@ -216,9 +219,9 @@ async fn requests_without_a_valid_proof_are_not_served() {
             .write_all(b"\0\0\0\x0cR\0\0\0\0\0\0\x01\x02ask")
             .await
             .unwrap();
-        assert_eq!(rest(&mut stream).await, OTHER_COOKIE);
+        assert_eq!(read_until_closed(&mut stream).await, OTHER_COOKIE);
     }
-    goes_on(&two).await;
+    assert_still_serving(&two).await;
 }
 
 #[tokio::test]
@@ -226,18 +229,18 @@ async fn replayed_proof_is_rejected_on_another_connection() {
     // Node 1 connects to an impostor of node 2, which relays the hello to the real node 2.
     let (one, two) = (node(parts(1)), node(parts(2)));
     let listener = TcpListener::bind("127.61.0.3:0").await.unwrap();
-    one.knows(2, listener.local_addr().unwrap());
-    let mut heard = false_node(&listener).await;
+    one.connect_to(2, listener.local_addr().unwrap());
+    let mut heard = accept_as_impostor(&listener).await;
     let length = heard.read_u32().await.unwrap();
     let mut said = vec![0; length as usize];
     heard.read_exact(&mut said).await.unwrap();
-    let mut stream = stranger_13(two.address()).await;
+    let mut stream = connect_tls13(two.address()).await;
     stream
         .write_all(&[&length.to_be_bytes()[..], &said].concat())
         .await
         .unwrap();
-    assert_eq!(rest(&mut stream).await, OTHER_COOKIE);
-    goes_on(&two).await;
+    assert_eq!(read_until_closed(&mut stream).await, OTHER_COOKIE);
+    assert_still_serving(&two).await;
 }
 
 #[tokio::test]
@@ -249,16 +252,16 @@ async fn impostor_cannot_forge_a_welcome_or_a_removal() {
     let answers = [&welcome[..], b"X\x05"];
     for answer in answers {
         let answering = async {
-            let mut stream = false_node(&listener).await;
+            let mut stream = accept_as_impostor(&listener).await;
             stream.write_all(&message(answer, &[7; 32])).await.unwrap();
             let _ = stream.read_to_end(&mut Vec::new()).await;
         };
-        let (met, ()) = tokio::join!(one.links.probe(&address, SOON), answering);
+        let (met, ()) = tokio::join!(one.links.probe(&address, TIMEOUT), answering);
         assert_eq!(met, Err(ConnectError::Refused(Reason::OtherCookie)));
     }
 }
 
-async fn false_node(listener: &TcpListener) -> server::TlsStream<TcpStream> {
+async fn accept_as_impostor(listener: &TcpListener) -> server::TlsStream<TcpStream> {
     let made = rcgen::generate_simple_self_signed(["meerkat".to_owned()]).unwrap();
     let key = rustls::pki_types::PrivatePkcs8KeyDer::from(made.signing_key.serialize_der());
     let config =
@@ -289,15 +292,15 @@ async fn plaintext_and_tls_1_2_are_rejected() {
         let _ = stream.write_all(garbage).await;
         let _ = stream.shutdown().await;
         let mut said = Vec::new();
-        let closing = tokio::time::timeout(SOON, stream.read_to_end(&mut said));
+        let closing = tokio::time::timeout(TIMEOUT, stream.read_to_end(&mut said));
         let _ = closing.await.expect("the node closes the connection");
     }
     assert!(
-        unproven(two.address(), &[&rustls::version::TLS12])
+        connect_tls(two.address(), &[&rustls::version::TLS12])
             .await
             .is_err()
     );
-    goes_on(&two).await;
+    assert_still_serving(&two).await;
 }
 
 #[tokio::test]
@@ -305,10 +308,10 @@ async fn malformed_hello_is_refused() {
     let two = node(parts(2));
     let whole = message(&hello(b'R', 1), &[0; 32]);
     for cut in (0..whole.len()).step_by(7) {
-        let mut stream = stranger_13(two.address()).await;
+        let mut stream = connect_tls13(two.address()).await;
         stream.write_all(&whole[..cut]).await.unwrap();
         stream.shutdown().await.unwrap();
-        assert_eq!(rest(&mut stream).await, b"", "{cut}");
+        assert_eq!(read_until_closed(&mut stream).await, b"", "{cut}");
     }
     let too_long = 4097_u32.to_be_bytes();
     let no_magic = message(b"MRKX\x01\x01R", &[0; 32]);
@@ -318,11 +321,11 @@ async fn malformed_hello_is_refused() {
         (&no_magic, MALFORMED),
         (lies, MALFORMED),
     ] {
-        let mut stream = stranger_13(two.address()).await;
+        let mut stream = connect_tls13(two.address()).await;
         stream.write_all(said).await.unwrap();
-        assert_eq!(rest(&mut stream).await, answer);
+        assert_eq!(read_until_closed(&mut stream).await, answer);
     }
-    goes_on(&two).await;
+    assert_still_serving(&two).await;
 }
 
 /// Covers a future release that still writes a supported version, and one that does not.
@@ -331,7 +334,7 @@ async fn peer_is_accepted_only_with_a_common_version() {
     let two = node(parts(2));
     let refused = b"X\x04";
     for (writes, reads, answer) in [(1, 9, &[b'W', 1, READS][..]), (READS + 1, 9, refused)] {
-        let mut stream = stranger_13(two.address()).await;
+        let mut stream = connect_tls13(two.address()).await;
         let material = stream.get_ref().1.export_keying_material(
             [0; 32],
             b"EXPORTER-meerkat-cluster-link",
@@ -344,7 +347,7 @@ async fn peer_is_accepted_only_with_a_common_version() {
             .write_all(&message(&hello, &prove(&material.unwrap(), &hello)))
             .await
             .unwrap();
-        let said = rest(&mut stream).await;
+        let said = read_until_closed(&mut stream).await;
         assert_eq!(&said[5..5 + answer.len()], answer);
     }
 }
@@ -360,12 +363,12 @@ async fn malformed_frame_closes_only_the_senders_link() {
     ];
     for kind in [b'R', b'P'] {
         for bytes in nonsense {
-            let mut stream = caller(two.address(), kind, 1).await;
+            let mut stream = connect_authenticated(two.address(), kind, 1).await;
             stream.write_all(bytes).await.unwrap();
-            assert_eq!(rest(&mut stream).await, b"");
+            assert_eq!(read_until_closed(&mut stream).await, b"");
         }
         // Well-formed frames of an unexpected kind are ignored.
-        let mut stream = caller(two.address(), kind, 1).await;
+        let mut stream = connect_authenticated(two.address(), kind, 1).await;
         let odd =
             b"\0\0\0\x09A\0\0\0\0\0\0\0\x01\0\0\0\x09C\xff\0\0\0\0\0\0\x01\0\0\0\x09I\0\0\0\0\0\0\0\x05";
         stream.write_all(odd).await.unwrap();
@@ -375,11 +378,11 @@ async fn malformed_frame_closes_only_the_senders_link() {
     }
     assert!(two.inbox.texts().is_empty());
     let friend = node(parts(3));
-    friend.knows(2, two.address());
+    friend.connect_to(2, two.address());
     assert_eq!(
         friend
             .links
-            .request(NodeId(2), Bytes::from_static(b"hi"), SOON)
+            .request(NodeId(2), Bytes::from_static(b"hi"), TIMEOUT)
             .await
             .unwrap(),
         "hi"
@@ -402,10 +405,10 @@ async fn unauthenticated_connections_are_limited_and_do_not_block_peers() {
         two.links.unproven() == 64
     })
     .await;
-    goes_on(&two).await;
+    assert_still_serving(&two).await;
     for stream in &mut idle {
         let mut said = [0; 1];
-        let closing = tokio::time::timeout(SOON, stream.read(&mut said));
+        let closing = tokio::time::timeout(TIMEOUT, stream.read(&mut said));
         let closed = closing.await.expect("the node closes the connection");
         assert!(matches!(closed, Ok(0) | Err(_)));
     }
@@ -423,12 +426,12 @@ async fn default_cookie_prevents_connections_to_public_addresses() {
     });
     assert!(
         one.links
-            .probe(&two.address().to_string(), SOON)
+            .probe(&two.address().to_string(), TIMEOUT)
             .await
             .is_ok()
     );
     // An address reserved for documentation (RFC 5737). Nothing is sent to it.
-    let refused = one.links.probe("203.0.113.1:4369", SOON).await;
+    let refused = one.links.probe("203.0.113.1:4369", TIMEOUT).await;
     assert_eq!(refused, Err(ConnectError::Refused(Reason::NotPrivate)));
 }
 
@@ -441,13 +444,13 @@ mod anybody {
     use rustls::{DigitallySignedStruct, Error, SignatureScheme};
 
     #[derive(Debug)]
-    struct Anybody;
+    struct AcceptAnyCertificate;
 
     pub fn verifier() -> Arc<dyn ServerCertVerifier> {
-        Arc::new(Anybody)
+        Arc::new(AcceptAnyCertificate)
     }
 
-    impl ServerCertVerifier for Anybody {
+    impl ServerCertVerifier for AcceptAnyCertificate {
         fn verify_server_cert(
             &self,
             _: &CertificateDer<'_>,

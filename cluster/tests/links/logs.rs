@@ -60,7 +60,7 @@ async fn wrong_cookie_is_logged_once_on_each_node() {
         ..parts(71)
     };
     let (wrong, right) = (node(wrong), node(parts(72)));
-    wrong.knows(72, right.address());
+    wrong.connect_to(72, right.address());
     until("the node has retried several times", || {
         wrong.links.status()[0].dials >= 10
     })
@@ -110,7 +110,7 @@ async fn unsupported_cluster_version_is_logged_once_on_each_node() {
             ..parts(74)
         }),
     );
-    old.knows(74, new.address());
+    old.connect_to(74, new.address());
     until("the node has retried several times", || {
         old.links.status()[0].dials >= 10
     })

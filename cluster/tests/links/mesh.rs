@@ -20,7 +20,7 @@ use tokio::time::Instant;
 mod ports;
 
 /// A generous timeout, because the machine may be busy with a build.
-pub const SOON: Duration = Duration::from_secs(30);
+pub const TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Echoes each request, after a delay in milliseconds given by its prefix (`0:...`).
 pub struct Echo;
@@ -42,7 +42,7 @@ impl Answers for Echo {
 #[derive(Default)]
 pub struct Inbox {
     pub arrived: Mutex<Vec<(NodeId, Bytes)>>,
-    pub came_back: Mutex<Vec<Bytes>>,
+    pub returned: Mutex<Vec<Bytes>>,
     /// Simulated processing time per peer message, in microseconds.
     pub micros: AtomicU64,
 }
@@ -57,7 +57,7 @@ impl MessageReceiver for Inbox {
     }
 
     fn returned(&self, _to: NodeId, messages: Vec<EncodedMessage>) {
-        self.came_back
+        self.returned
             .lock()
             .extend(messages.into_iter().map(|message| message.0));
     }
@@ -72,8 +72,8 @@ impl Inbox {
             .collect()
     }
 
-    pub fn texts_back(&self) -> Vec<String> {
-        self.came_back
+    pub fn returned_texts(&self) -> Vec<String> {
+        self.returned
             .lock()
             .iter()
             .map(|bytes| String::from_utf8_lossy(bytes).into_owned())
@@ -122,7 +122,7 @@ impl Node {
     }
 
     /// Makes this node connect to the node `number` at `address`.
-    pub fn knows(&self, number: u32, address: SocketAddr) {
+    pub fn connect_to(&self, number: u32, address: SocketAddr) {
         let peer = NodeAddress {
             name: format!("meerkat@node-{number}"),
             address: address.to_string(),
@@ -140,14 +140,14 @@ impl Drop for Node {
 /// Starts two nodes that connect to each other.
 pub fn pair() -> (Node, Node) {
     let (one, two) = (node(parts(1)), node(parts(2)));
-    one.knows(2, two.address());
-    two.knows(1, one.address());
+    one.connect_to(2, two.address());
+    two.connect_to(1, one.address());
     (one, two)
 }
 
-/// Polls until the condition holds. Panics after `SOON`.
+/// Polls until the condition holds. Panics after `TIMEOUT`.
 pub async fn until(what: &str, is_so: impl Fn() -> bool) {
-    let end = Instant::now() + SOON;
+    let end = Instant::now() + TIMEOUT;
     while !is_so() {
         assert!(Instant::now() < end, "timed out waiting until {what}");
         tokio::time::sleep(Duration::from_millis(2)).await;
@@ -159,10 +159,10 @@ pub fn text(text: impl Into<String>) -> EncodedMessage {
 }
 
 /// A TCP proxy that can forward, stall or cut connections.
-pub struct Between {
+pub struct FaultProxy {
     pub address: SocketAddr,
     /// Number of connections accepted.
-    pub made: Arc<AtomicU64>,
+    pub connections: Arc<AtomicU64>,
     /// Each connection is cut after a random number of bytes up to this limit, counting both
     /// directions. 0 disables cutting.
     pub cut_within: Arc<AtomicU64>,
@@ -171,22 +171,22 @@ pub struct Between {
     cut_all: watch::Sender<u64>,
 }
 
-impl Between {
-    pub async fn to(target: SocketAddr) -> Between {
+impl FaultProxy {
+    pub async fn to(target: SocketAddr) -> FaultProxy {
         let listener = TcpListener::bind("127.61.0.2:0").await.unwrap();
-        let between = Between {
+        let between = FaultProxy {
             address: listener.local_addr().unwrap(),
-            made: Arc::default(),
+            connections: Arc::default(),
             cut_within: Arc::default(),
             is_frozen: Arc::default(),
             cut_all: watch::Sender::new(0),
         };
-        let (made, cut_within) = (between.made.clone(), between.cut_within.clone());
+        let (made, cut_within) = (between.connections.clone(), between.cut_within.clone());
         let (is_frozen, cuts) = (between.is_frozen.clone(), between.cut_all.subscribe());
         tokio::spawn(async move {
             while let Ok((near, _)) = listener.accept().await {
                 let number = made.fetch_add(1, Ordering::Relaxed);
-                let cut_after = draw(number, cut_within.load(Ordering::Relaxed));
+                let cut_after = random_up_to(number, cut_within.load(Ordering::Relaxed));
                 let is_frozen = is_frozen.clone();
                 let mut cuts = cuts.clone();
                 cuts.mark_unchanged();
@@ -195,7 +195,7 @@ impl Between {
                         return;
                     };
                     tokio::select! {
-                        () = pass(near, far, cut_after, is_frozen) => {}
+                        () = forward(near, far, cut_after, is_frozen) => {}
                         _ = cuts.changed() => {}
                     }
                 });
@@ -211,7 +211,7 @@ impl Between {
 
 /// Returns a pseudo-random value from 1 to `most`, determined by `number`. Returns 0 if `most` is
 /// 0.
-pub fn draw(number: u64, most: u64) -> u64 {
+pub fn random_up_to(number: u64, most: u64) -> u64 {
     let mixed = (number + 1).wrapping_mul(0x9e37_79b9_7f4a_7c15);
     let mixed = (mixed ^ (mixed >> 32)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
     if most == 0 {
@@ -221,7 +221,7 @@ pub fn draw(number: u64, most: u64) -> u64 {
     }
 }
 
-async fn pass(near: TcpStream, far: TcpStream, cut_after: u64, is_frozen: Arc<AtomicBool>) {
+async fn forward(near: TcpStream, far: TcpStream, cut_after: u64, is_frozen: Arc<AtomicBool>) {
     let (near, far) = (near.into_split(), far.into_split());
     let passed = Arc::new(AtomicU64::new(0));
     tokio::select! {

@@ -8,7 +8,7 @@ use cluster::transport::Transport;
 use cluster::wire::READS;
 use cluster::{EncodedMessage, MessageSender, NodeId};
 
-use crate::mesh::{Between, node, pair, parts, text, until};
+use crate::mesh::{FaultProxy, node, pair, parts, text, until};
 
 /// Returns the number of queued or unacknowledged messages for the only peer.
 fn queued(links: &Links) -> usize {
@@ -109,14 +109,14 @@ async fn send_fails_for_an_unknown_node_or_a_full_queue() {
     assert_eq!(one.links.send(NodeId(2), text("a")).unwrap_err().0, "a");
     let address = two.address();
     drop(two);
-    one.knows(2, address);
+    one.connect_to(2, address);
     for message in ["a", "b", "c"] {
         one.links.send(NodeId(2), text(message)).unwrap();
     }
     assert_eq!(one.links.send(NodeId(2), text("d")).unwrap_err().0, "d");
     one.links.node_down(NodeId(2));
     until("the messages are returned", || {
-        one.inbox.texts_back() == ["a", "b", "c"]
+        one.inbox.returned_texts() == ["a", "b", "c"]
     })
     .await;
     assert_eq!(
@@ -132,7 +132,7 @@ async fn send_fails_for_an_unknown_node_or_a_full_queue() {
 #[tokio::test]
 async fn receiver_restart_returns_messages_for_the_previous_incarnation() {
     let (one, two) = (node(parts(1)), node(parts(2)));
-    one.knows(2, two.address());
+    one.connect_to(2, two.address());
     one.links.send(NodeId(2), text("before")).unwrap();
     until("it arrived", || two.inbox.texts() == ["before"]).await;
     until("it is confirmed", || queued(&one.links) == 0).await;
@@ -147,7 +147,7 @@ async fn receiver_restart_returns_messages_for_the_previous_incarnation() {
     (again.listen, again.incarnation) = (address, 2000);
     let two = node(again);
     until("the queued message is returned", || {
-        one.inbox.texts_back() == ["between"]
+        one.inbox.returned_texts() == ["between"]
     })
     .await;
     one.links.send(NodeId(2), text("after")).unwrap();
@@ -162,7 +162,7 @@ async fn first_message_of_a_restarted_sender_is_delivered() {
         let mut sender = parts(1);
         sender.incarnation = incarnation;
         let one = node(sender);
-        one.knows(2, two.address());
+        one.connect_to(2, two.address());
         one.links
             .send(NodeId(2), text(format!("from {incarnation}")))
             .unwrap();
@@ -174,8 +174,8 @@ async fn first_message_of_a_restarted_sender_is_delivered() {
 #[tokio::test]
 async fn node_down_immediately_returns_messages_for_a_stalled_peer() {
     let (one, two) = (node(parts(1)), node(parts(2)));
-    let between = Between::to(two.address()).await;
-    one.knows(2, between.address);
+    let between = FaultProxy::to(two.address()).await;
+    one.connect_to(2, between.address);
     until("the link is connected", || {
         one.links.status()[0].is_message_link_connected
     })
@@ -187,10 +187,10 @@ async fn node_down_immediately_returns_messages_for_a_stalled_peer() {
     }
     one.links.node_down(NodeId(2));
     until("all are returned", || {
-        one.inbox.came_back.lock().len() == 100
+        one.inbox.returned.lock().len() == 100
     })
     .await;
-    assert_eq!(one.inbox.texts_back(), expected);
+    assert_eq!(one.inbox.returned_texts(), expected);
     assert_eq!(queued(&one.links), 0);
     // The peer was still alive. New messages arrive after those that were in flight.
     one.links.send(NodeId(2), text("later")).unwrap();
@@ -209,8 +209,8 @@ async fn slow_receiver_fills_only_its_own_queue() {
         bytes: 1024 * 1024,
     };
     let (one, slow, quick) = (node(small), node(parts(2)), node(parts(3)));
-    one.knows(2, slow.address());
-    one.knows(3, quick.address());
+    one.connect_to(2, slow.address());
+    one.connect_to(3, quick.address());
     slow.inbox.micros.store(100, Ordering::Relaxed);
     let (mut taken, mut refused) = (0, 0);
     for number in 0..30_000_u32 {
@@ -255,7 +255,7 @@ async fn forgotten_node_can_be_added_again() {
         "the address is cleared"
     );
     assert!(one.links.send(NodeId(2), text("no")).is_err());
-    one.knows(2, two.address());
+    one.connect_to(2, two.address());
     one.links.send(NodeId(2), text("second")).unwrap();
     until("it arrived", || two.inbox.texts() == ["first", "second"]).await;
 }
@@ -265,15 +265,15 @@ async fn forgotten_node_can_be_added_again() {
 async fn link_follows_an_address_change() {
     let (one, two) = (node(parts(1)), node(parts(2)));
     let (first, second) = (
-        Between::to(two.address()).await,
-        Between::to(two.address()).await,
+        FaultProxy::to(two.address()).await,
+        FaultProxy::to(two.address()).await,
     );
-    one.knows(2, first.address);
+    one.connect_to(2, first.address);
     one.links.send(NodeId(2), text("first")).unwrap();
     until("it arrived", || two.inbox.texts() == ["first"]).await;
-    one.knows(2, second.address);
+    one.connect_to(2, second.address);
     until("both links use the new address", || {
-        second.made.load(Ordering::Relaxed) == 2
+        second.connections.load(Ordering::Relaxed) == 2
     })
     .await;
     one.links.send(NodeId(2), text("second")).unwrap();

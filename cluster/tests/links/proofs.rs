@@ -8,26 +8,26 @@ use cluster::links::{ConnectError, LinksParts, ProbeReply, Proof, Reason};
 use cluster::transport::{Transport, TransportError};
 use cluster::{MessageSender, NodeId};
 
-use crate::mesh::{Node, SOON, node, parts, text, until};
+use crate::mesh::{Node, TIMEOUT, node, parts, text, until};
 
 const DAY: Duration = Duration::from_secs(86_400);
 
 async fn probe(from: &Node, at: &Node) -> Result<ProbeReply, ConnectError> {
-    from.links.probe(&at.address().to_string(), SOON).await
+    from.links.probe(&at.address().to_string(), TIMEOUT).await
 }
 
 /// Checks that the link is refused with `reason`, and carries neither requests nor peer messages.
-async fn is_refused(caller: LinksParts, called: LinksParts, reason: Reason) {
+async fn assert_refused(caller: LinksParts, called: LinksParts, reason: Reason) {
     let number = called.id.unwrap().0;
     let (caller, called) = (node(caller), node(called));
-    caller.knows(number, called.address());
+    caller.connect_to(number, called.address());
     let to = NodeId(number);
     until("the refusal is known", || {
         caller.links.status()[0].refused == Some(reason)
     })
     .await;
     assert_eq!(
-        caller.links.request(to, Bytes::new(), SOON).await,
+        caller.links.request(to, Bytes::new(), TIMEOUT).await,
         Err(TransportError::Unreachable)
     );
     caller.links.send(to, text("a secret")).unwrap();
@@ -80,10 +80,10 @@ async fn matching_cookies_are_accepted() {
         software: "0.1.0".into(),
     };
     assert_eq!(met, expected);
-    one.knows(2, two.address());
+    one.connect_to(2, two.address());
     assert_eq!(
         one.links
-            .request(NodeId(2), "hello".into(), SOON)
+            .request(NodeId(2), "hello".into(), TIMEOUT)
             .await
             .unwrap(),
         "hello"
@@ -101,7 +101,7 @@ async fn different_cookie_is_refused_in_both_directions() {
         probe(&other, &one).await,
         Err(ConnectError::Refused(Reason::OtherCookie))
     );
-    is_refused(
+    assert_refused(
         with_cookie(1, "ours"),
         with_cookie(2, "theirs"),
         Reason::OtherCookie,
@@ -120,7 +120,7 @@ async fn node_without_an_id_can_only_probe() {
     assert_eq!(probe(&new, &old).await.unwrap().id, Some(NodeId(2)));
     assert_eq!(probe(&old, &new).await.unwrap().id, None);
     // The node cannot send requests until it has an id.
-    new.knows(2, old.address());
+    new.connect_to(2, old.address());
     let asked = new
         .links
         .request(NodeId(2), "hello".into(), Duration::from_millis(300))
@@ -131,7 +131,7 @@ async fn node_without_an_id_can_only_probe() {
     until("it is accepted", || new.links.status()[0].is_raft_connected).await;
     assert_eq!(
         new.links
-            .request(NodeId(2), "hello".into(), SOON)
+            .request(NodeId(2), "hello".into(), TIMEOUT)
             .await
             .unwrap(),
         "hello"
@@ -149,18 +149,18 @@ async fn other_cluster_and_other_name_are_refused_with_their_reasons() {
         identity: Some(Bytes::from_static(b"another")),
         ..parts(1)
     };
-    is_refused(elsewhere(), parts(2), Reason::OtherCluster).await;
+    assert_refused(elsewhere(), parts(2), Reason::OtherCluster).await;
     let other = LinksParts {
         name: "meerkat@somebody-else".into(),
         ..parts(2)
     };
-    is_refused(parts(1), other, Reason::TakenId).await;
+    assert_refused(parts(1), other, Reason::TakenId).await;
 }
 
 #[tokio::test]
 async fn id_in_use_under_another_name_is_refused() {
     let (two, one) = (node(parts(2)), node(parts(1)));
-    two.knows(1, one.address());
+    two.connect_to(1, one.address());
     until("the nodes are connected", || {
         two.links.status()[0].is_raft_connected
     })
@@ -186,7 +186,7 @@ async fn id_in_use_under_another_name_is_refused() {
 #[tokio::test]
 async fn wrong_node_at_the_address_receives_no_messages() {
     let (one, three) = (node(parts(1)), node(parts(3)));
-    one.knows(2, three.address());
+    one.connect_to(2, three.address());
     one.links.send(NodeId(2), text("for two")).unwrap();
     until("the refusal is recorded", || {
         one.links.status()[0].refused == Some(Reason::OtherNode)
@@ -198,8 +198,8 @@ async fn wrong_node_at_the_address_receives_no_messages() {
 #[tokio::test]
 async fn removed_node_is_disconnected_and_refused() {
     let (one, two) = (node(parts(1)), node(parts(2)));
-    one.knows(2, two.address());
-    two.knows(1, one.address());
+    one.connect_to(2, two.address());
+    two.connect_to(1, one.address());
     until("they are linked", || {
         two.links.status()[0].is_raft_connected
     })
@@ -230,7 +230,7 @@ async fn peers_get_not_ready_until_handlers_are_attached() {
         node(parts(1)),
         cluster::links::Links::start(parts(2)).unwrap(),
     );
-    one.knows(2, two.address());
+    one.connect_to(2, two.address());
     until("it is not ready", || {
         one.links.status()[0].refused == Some(Reason::NotReady)
     })
@@ -248,10 +248,10 @@ async fn certificates_from_the_same_ca_are_accepted() {
     let authority = make_authority(now(), DAY).unwrap();
     let one = node(with_certificate(1, &authority, "meerkat@node-1"));
     let two = node(with_certificate(2, &authority, "meerkat@node-2"));
-    one.knows(2, two.address());
+    one.connect_to(2, two.address());
     assert_eq!(
         one.links
-            .request(NodeId(2), "hello".into(), SOON)
+            .request(NodeId(2), "hello".into(), TIMEOUT)
             .await
             .unwrap(),
         "hello"
@@ -267,14 +267,14 @@ async fn certificates_from_different_cas_are_refused() {
     );
     let one = || with_certificate(1, &ours, "meerkat@node-1");
     let two = || with_certificate(2, &theirs, "meerkat@node-2");
-    is_refused(one(), two(), Reason::OtherAuthority).await;
+    assert_refused(one(), two(), Reason::OtherAuthority).await;
     // A node that trusts the peer's CA, but is not trusted by the peer, gets the refusal from the
     // peer.
     let mut half = with_certificate(1, &ours, "meerkat@node-1");
     if let Proof::Certificates { ca, .. } = &mut half.proof {
         *ca = theirs.certificate.clone().into_bytes();
     }
-    is_refused(half, two(), Reason::OtherAuthority).await;
+    assert_refused(half, two(), Reason::OtherAuthority).await;
 }
 
 #[tokio::test]
@@ -282,8 +282,8 @@ async fn certificate_for_another_node_is_refused() {
     let authority = make_authority(now(), DAY).unwrap();
     let thief = || with_certificate(1, &authority, "meerkat@node-7");
     let two = || with_certificate(2, &authority, "meerkat@node-2");
-    is_refused(thief(), two(), Reason::OtherName).await;
-    is_refused(two(), thief(), Reason::OtherName).await;
+    assert_refused(thief(), two(), Reason::OtherName).await;
+    assert_refused(two(), thief(), Reason::OtherName).await;
 }
 
 #[tokio::test]
@@ -297,7 +297,7 @@ async fn expired_certificate_is_refused() {
         certificate: old.certificate.into_bytes(),
         key: old.key.into_bytes(),
     };
-    is_refused(
+    assert_refused(
         one,
         with_certificate(2, &authority, "meerkat@node-2"),
         Reason::OtherAuthority,
@@ -309,8 +309,8 @@ async fn expired_certificate_is_refused() {
 async fn cookie_and_certificate_nodes_refuse_each_other() {
     let authority = make_authority(now(), DAY).unwrap();
     let two = || with_certificate(2, &authority, "meerkat@node-2");
-    is_refused(parts(1), two(), Reason::OtherAuthority).await;
-    is_refused(two(), parts(1), Reason::OtherAuthority).await;
+    assert_refused(parts(1), two(), Reason::OtherAuthority).await;
+    assert_refused(two(), parts(1), Reason::OtherAuthority).await;
 }
 
 #[tokio::test]

@@ -9,14 +9,14 @@ use cluster::transport::{Answers, Transport, TransportError};
 use cluster::{Fut, NodeId};
 use tokio::time::Instant;
 
-use crate::mesh::{Between, Inbox, SOON, node, pair, parts, until};
+use crate::mesh::{FaultProxy, Inbox, TIMEOUT, node, pair, parts, until};
 
 #[tokio::test]
 async fn responses_match_their_requests_in_any_order() {
     let (one, two) = pair();
     let ask = |text: &'static str| {
         one.links
-            .request(NodeId(2), Bytes::from_static(text.as_bytes()), SOON)
+            .request(NodeId(2), Bytes::from_static(text.as_bytes()), TIMEOUT)
     };
     let begin = Instant::now();
     let (slow, fast) = tokio::join!(
@@ -36,7 +36,7 @@ async fn responses_match_their_requests_in_any_order() {
     assert!(fast.1 < slow.1);
     assert_eq!(
         two.links
-            .request(NodeId(1), Bytes::from_static(b"back"), SOON)
+            .request(NodeId(1), Bytes::from_static(b"back"), TIMEOUT)
             .await
             .unwrap(),
         "back"
@@ -50,12 +50,12 @@ async fn request_timeout_does_not_close_the_link() {
         one.links
             .request(NodeId(2), Bytes::from_static(text.as_bytes()), limit)
     };
-    ask("0:", SOON).await.unwrap();
+    ask("0:", TIMEOUT).await.unwrap();
     assert_eq!(
         ask("9000:", Duration::from_millis(50)).await,
         Err(TransportError::TimedOut)
     );
-    assert_eq!(ask("0:still", SOON).await.unwrap(), "0:still");
+    assert_eq!(ask("0:still", TIMEOUT).await.unwrap(), "0:still");
 }
 
 #[tokio::test]
@@ -63,7 +63,7 @@ async fn request_size_is_limited_to_a_16_mib_frame() {
     let (one, _two) = pair();
     let ask = |bytes: usize| {
         one.links
-            .request(NodeId(2), Bytes::from(vec![b'x'; bytes]), SOON)
+            .request(NodeId(2), Bytes::from(vec![b'x'; bytes]), TIMEOUT)
     };
     assert_eq!(
         ask(16 * 1024 * 1024).await,
@@ -86,7 +86,7 @@ async fn unreachable_peer_fails_fast_and_is_reconnected() {
     let two = node(parts(2));
     let address = two.address();
     drop(two);
-    one.knows(2, address);
+    one.connect_to(2, address);
     let begin = Instant::now();
     assert_eq!(
         one.links.request(NodeId(2), Bytes::new(), limit).await,
@@ -101,7 +101,7 @@ async fn unreachable_peer_fails_fast_and_is_reconnected() {
     })
     .await;
     one.links
-        .request(NodeId(2), Bytes::new(), SOON)
+        .request(NodeId(2), Bytes::new(), TIMEOUT)
         .await
         .unwrap();
 }
@@ -109,10 +109,10 @@ async fn unreachable_peer_fails_fast_and_is_reconnected() {
 #[tokio::test]
 async fn link_failure_fails_pending_requests() {
     let (one, two) = (node(parts(1)), node(parts(2)));
-    let between = Between::to(two.address()).await;
-    one.knows(2, between.address);
+    let between = FaultProxy::to(two.address()).await;
+    one.connect_to(2, between.address);
     one.links
-        .request(NodeId(2), Bytes::from_static(b"0:"), SOON)
+        .request(NodeId(2), Bytes::from_static(b"0:"), TIMEOUT)
         .await
         .unwrap();
     let asking = one.links.request(
@@ -129,13 +129,13 @@ async fn link_failure_fails_pending_requests() {
         tokio::join!(asking, cutting).0,
         Err(TransportError::TimedOut)
     );
-    assert!(begin.elapsed() < SOON);
+    assert!(begin.elapsed() < TIMEOUT);
     until("the link is reconnected", || {
         one.links.status()[0].is_raft_connected
     })
     .await;
     one.links
-        .request(NodeId(2), Bytes::from_static(b"0:"), SOON)
+        .request(NodeId(2), Bytes::from_static(b"0:"), TIMEOUT)
         .await
         .unwrap();
 }
@@ -163,9 +163,9 @@ fn connection_holding_the_last_links_reference_does_not_deadlock() {
         runtime.block_on(async {
             let (one, two) = (node(parts(1)), Links::start(parts(2)).unwrap());
             two.attach(Arc::new(Member(two.clone())), Arc::new(Inbox::default()));
-            one.knows(2, two.address());
+            one.connect_to(2, two.address());
             one.links
-                .request(NodeId(2), Bytes::new(), SOON)
+                .request(NodeId(2), Bytes::new(), TIMEOUT)
                 .await
                 .unwrap();
             let left = Arc::downgrade(&two);
@@ -176,6 +176,6 @@ fn connection_holding_the_last_links_reference_does_not_deadlock() {
         ended.send(()).unwrap();
     };
     std::thread::spawn(run);
-    end.recv_timeout(SOON)
+    end.recv_timeout(TIMEOUT)
         .expect("the thread does not deadlock");
 }

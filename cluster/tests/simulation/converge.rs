@@ -5,11 +5,11 @@ use std::time::Duration;
 use cluster::{Cluster, Presence};
 use tokio::time::sleep;
 
-use super::sim::{Harm, Sim, bind, for_seeds, jid};
+use super::sim::{FaultLevel, Sim, bind, for_seeds, jid};
 
 /// Binds, updates and closes sessions on all nodes during network faults, while nodes crash and
 /// restart.
-fn stormy(count: u32, seeds: u64) {
+fn run_with_faults(count: u32, seeds: u64) {
     for_seeds(seeds, count, |mut sim| async move {
         let mut clients = Vec::new();
         for id in sim.ids() {
@@ -28,12 +28,12 @@ fn stormy(count: u32, seeds: u64) {
                 }
             }));
         }
-        sim.storm(Duration::from_secs(10), Harm::KillsAndWipes)
+        sim.inject_faults(Duration::from_secs(10), FaultLevel::KillsAndWipes)
             .await;
         for client in clients {
             client.await.unwrap();
         }
-        sim.within(Duration::from_secs(10), "agreement", Sim::is_whole)
+        sim.within(Duration::from_secs(10), "agreement", Sim::is_converged)
             .await;
         sim
     });
@@ -41,17 +41,17 @@ fn stormy(count: u32, seeds: u64) {
 
 #[test]
 fn tables_converge_with_three_nodes() {
-    stormy(3, 4);
+    run_with_faults(3, 4);
 }
 
 #[test]
 fn tables_converge_with_five_nodes() {
-    stormy(5, 2);
+    run_with_faults(5, 2);
 }
 
 #[test]
 fn tables_converge_with_nine_nodes() {
-    stormy(9, 1);
+    run_with_faults(9, 1);
 }
 
 #[test]
@@ -79,22 +79,22 @@ fn live_node_declared_down_restores_its_sessions() {
         })
         .await;
         let new = bind(&sim.member(leader), &taken).await.unwrap();
-        let delay = Duration::from_millis(sim.draw(5000));
+        let delay = Duration::from_millis(sim.random_below(5000));
         sleep(delay).await;
         sim.network.heal();
         sim.within(Duration::from_secs(10), "rejoin", |sim| {
-            !sim.told(away).returned.lock().is_empty()
+            !sim.events(away).returned.lock().is_empty()
         })
         .await;
-        let (boot, sessions) = sim.told(away).returned.lock()[0].clone();
+        let (boot, sessions) = sim.events(away).returned.lock()[0].clone();
         assert_eq!(sessions, [one]);
         assert_eq!(
-            *sim.told(away).replaced.lock(),
+            *sim.events(away).replaced.lock(),
             [two],
             "closed with conflict"
         );
         assert!(boot > old_boot);
-        sim.within(Duration::from_secs(2), "agreement", Sim::is_same_everywhere)
+        sim.within(Duration::from_secs(2), "agreement", Sim::tables_match)
             .await;
         let found = sim.member(leader).find(&kept.bare());
         assert_eq!(

@@ -6,7 +6,7 @@ use cluster::{Cluster, NodeId};
 
 use super::sim::{bind, for_seeds, jid};
 
-fn dies(count: u32, seeds: u64) {
+fn run_node_crash(count: u32, seeds: u64) {
     for_seeds(seeds, count, |mut sim| async move {
         for number in 0..3 * u64::from(count) {
             let on = 1 + (number % u64::from(count)) as u32;
@@ -17,7 +17,7 @@ fn dies(count: u32, seeds: u64) {
             .await
             .unwrap();
         }
-        let dead = sim.draw_node();
+        let dead = sim.random_node();
         sim.kill(dead).await;
         sim.within(Duration::from_secs(5), "session removal", |sim| {
             sim.members()
@@ -26,7 +26,7 @@ fn dies(count: u32, seeds: u64) {
         .await;
         for id in sim.ids() {
             assert_eq!(sim.member(id).table().len(), 3 * (count as usize - 1));
-            let gone = sim.told(id).gone.lock().clone();
+            let gone = sim.events(id).gone.lock().clone();
             assert_eq!(
                 gone.iter().filter(|g| **g == (NodeId(dead), 3)).count(),
                 1,
@@ -42,7 +42,7 @@ fn dies(count: u32, seeds: u64) {
         sim.within(
             Duration::from_secs(5),
             "agreement",
-            super::sim::Sim::is_same_everywhere,
+            super::sim::Sim::tables_match,
         )
         .await;
         assert!(back.this_node().1.0 > 0);
@@ -52,15 +52,15 @@ fn dies(count: u32, seeds: u64) {
 
 #[test]
 fn crash_removes_sessions_with_three_nodes() {
-    dies(3, 4);
+    run_node_crash(3, 4);
 }
 
 #[test]
 fn crash_removes_sessions_with_five_nodes() {
-    dies(5, 2);
+    run_node_crash(5, 2);
 }
 
 #[test]
 fn crash_removes_sessions_with_nine_nodes() {
-    dies(9, 1);
+    run_node_crash(9, 1);
 }

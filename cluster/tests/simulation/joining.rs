@@ -28,11 +28,11 @@ fn nine_nodes_that_start_at_once_form_one_cluster() {
     for_seeds(6, 1, |mut sim| async move {
         let mut joins = Vec::new();
         for id in 2..=9 {
-            let delay = Duration::from_millis(sim.draw(50));
+            let delay = Duration::from_millis(sim.random_below(50));
             sim.start(id).await;
             let member = sim.member(id);
             // Join through any running node, which need not be a member yet.
-            let by = NodeId(1 + sim.draw(u64::from(id) - 1) as u32);
+            let by = NodeId(1 + sim.random_below(u64::from(id) - 1) as u32);
             joins.push(tokio::spawn(async move {
                 sleep(delay).await;
                 member.join(by, LIMIT).await
@@ -45,7 +45,7 @@ fn nine_nodes_that_start_at_once_form_one_cluster() {
             are_members(sim, &[1, 2, 3, 4, 5, 6, 7, 8, 9], 5)
         })
         .await;
-        sim.within(SOON, "agreement", Sim::is_same_everywhere).await;
+        sim.within(SOON, "agreement", Sim::tables_match).await;
         sim
     });
 }
@@ -53,9 +53,9 @@ fn nine_nodes_that_start_at_once_form_one_cluster() {
 #[test]
 fn membership_records_a_changed_address() {
     for_seeds(4, 3, |mut sim| async move {
-        let moved = sim.draw_node();
+        let moved = sim.random_node();
         sim.kill(moved).await;
-        sleep(Duration::from_millis(sim.draw(6000))).await;
+        sleep(Duration::from_millis(sim.random_below(6000))).await;
         let new = peer(moved, "elsewhere:4369");
         sim.start_as(moved, new.clone()).await;
         sim.within(SOON, "new address", |sim| {
@@ -76,7 +76,7 @@ fn membership_records_a_changed_address() {
 #[test]
 fn node_removed_while_down_detects_its_removal() {
     for_seeds(4, 3, |mut sim| async move {
-        let away = sim.draw_node();
+        let away = sim.random_node();
         let rest: Vec<u32> = sim.ids().into_iter().filter(|id| *id != away).collect();
         sim.kill(away).await;
         assert!(sim.member(rest[0]).remove(NodeId(away), LIMIT).await);
@@ -87,7 +87,7 @@ fn node_removed_while_down_detects_its_removal() {
             sim.member(away).status().is_removed
         })
         .await;
-        assert_eq!(*sim.told(away).removed.lock(), 1, "reported once");
+        assert_eq!(*sim.events(away).removed.lock(), 1, "reported once");
         let refused = member
             .open(
                 &jid("romeo@montague.example/orchard"),
@@ -111,7 +111,7 @@ fn node_removed_while_down_detects_its_removal() {
 #[test]
 fn running_node_detects_its_removal_and_loses_its_sessions() {
     for_seeds(4, 3, |mut sim| async move {
-        let (gone, asked) = (sim.draw_node(), sim.draw_node());
+        let (gone, asked) = (sim.random_node(), sim.random_node());
         let romeo = jid("romeo@montague.example/orchard");
         bind(&sim.member(gone), &romeo).await.unwrap();
         assert!(sim.member(asked).remove(NodeId(gone), LIMIT).await);
@@ -138,7 +138,7 @@ fn node_can_leave_during_its_promotion_to_voter() {
         [1, 2, 3]
             .into_iter()
             .for_each(|id| sim.disk(id).set_flush_delay(Duration::from_millis(60)));
-        sleep(Duration::from_millis(sim.draw(600))).await;
+        sleep(Duration::from_millis(sim.random_below(600))).await;
         assert!(sim.member(3).remove(NodeId(3), LIMIT).await);
         sim.kill(3).await;
         sim.within(SOON, "members", |sim| are_members(sim, &[1, 2], 1))
@@ -177,17 +177,17 @@ fn leader_can_leave_a_two_node_cluster() {
 #[test]
 fn node_with_a_wiped_disk_rejoins_with_a_new_id() {
     for_seeds(4, 3, |mut sim| async move {
-        let wiped = sim.draw_node();
+        let wiped = sim.random_node();
         let rest: Vec<u32> = sim.ids().into_iter().filter(|id| *id != wiped).collect();
         sim.kill(wiped).await;
-        sleep(Duration::from_millis(sim.draw(8000))).await;
+        sleep(Duration::from_millis(sim.random_below(8000))).await;
         sim.start_as(10, peer(wiped, "")).await;
         assert!(sim.member(10).join(NodeId(rest[0]), LIMIT).await);
         let all = [rest[0], rest[1], 10];
         sim.within(LIMIT, "members", |sim| are_members(sim, &all, 3))
             .await;
         assert!(sim.member(10).is_up_within(SOON).await);
-        sim.within(SOON, "agreement", Sim::is_same_everywhere).await;
+        sim.within(SOON, "agreement", Sim::tables_match).await;
         assert!(
             sim.member(10)
                 .table()
@@ -202,7 +202,7 @@ fn node_with_a_wiped_disk_rejoins_with_a_new_id() {
 fn only_surviving_disk_can_force_a_new_cluster() {
     for_seeds(4, 3, |mut sim| async move {
         for number in 0..30 {
-            let on = sim.draw_node();
+            let on = sim.random_node();
             bind(
                 &sim.member(on),
                 &jid(&format!("user{number}@example.org/a")),
@@ -211,11 +211,11 @@ fn only_surviving_disk_can_force_a_new_cluster() {
             .unwrap();
         }
         let (left, boot) = (
-            sim.draw_node(),
+            sim.random_node(),
             sim.member(1).table().nodes().iter().map(|n| n.1.boot).max(),
         );
         let lost: Vec<u32> = sim.ids().into_iter().filter(|id| *id != left).collect();
-        if sim.draw(2) == 0 {
+        if sim.random_below(2) == 0 {
             sim.member(left).snapshot().await;
             sleep(Duration::from_secs(1)).await;
         }
@@ -265,7 +265,7 @@ fn only_surviving_disk_can_force_a_new_cluster() {
 fn leadership_is_transferred_to_the_requested_node() {
     for_seeds(4, 5, |mut sim| async move {
         for _ in 0..3 {
-            let (to, asked) = (sim.draw_node(), sim.draw_node());
+            let (to, asked) = (sim.random_node(), sim.random_node());
             assert!(sim.member(asked).transfer_leader(NodeId(to), SOON).await);
             let ids = sim.ids();
             sim.within(SOON, "leader", |sim| sim.leader_of(&ids) == Some(to))
@@ -341,7 +341,7 @@ fn overflowing_presence_and_close_commands_are_applied_later() {
             found.len() == 1
                 && (found[0].session, found[0].presence) == (one, Presence::Willing)
                 && sim.member(leader).find(&ends.bare()).is_empty()
-                && sim.is_same_everywhere()
+                && sim.tables_match()
         })
         .await;
         sim

@@ -37,7 +37,7 @@ fn lagging_node_catches_up_from_a_snapshot() {
         .await;
         sim.start(away).await;
         sim.within(Duration::from_secs(10), "agreement", |sim| {
-            sim.member(away).table().len() == 400 && sim.is_same_everywhere()
+            sim.member(away).table().len() == 400 && sim.tables_match()
         })
         .await;
         assert!(
@@ -105,15 +105,15 @@ fn cluster_recovers_from_a_full_restart_in_any_order() {
             sim.kill(id).await;
         }
         let mut order = vec![1, 2, 3];
-        order.rotate_left(sim.draw(3) as usize);
+        order.rotate_left(sim.random_below(3) as usize);
         for id in order {
             sim.start(id).await;
-            tokio::time::sleep(Duration::from_millis(sim.draw(3000))).await;
+            tokio::time::sleep(Duration::from_millis(sim.random_below(3000))).await;
         }
         for id in sim.ids() {
             assert!(sim.member(id).is_up_within(Duration::from_secs(10)).await);
         }
-        sim.within(Duration::from_secs(5), "agreement", Sim::is_same_everywhere)
+        sim.within(Duration::from_secs(5), "agreement", Sim::tables_match)
             .await;
         assert!(
             sim.member(1).find(&romeo.bare()).is_empty(),
@@ -173,12 +173,15 @@ fn leader_handover_does_not_wait_for_a_dead_target() {
 #[test]
 fn interrupted_voter_change_is_completed_after_restart() {
     for_seeds(24, 2, |mut sim| async move {
-        let (member, until) = (sim.member(1), Duration::from_micros(sim.draw(12_000)));
+        let (member, until) = (
+            sim.member(1),
+            Duration::from_micros(sim.random_below(12_000)),
+        );
         let giving = tokio::spawn(async move { member.give_up_leadership(NodeId(2)).await });
         tokio::time::sleep(until).await;
         sim.kill(1).await;
         giving.abort();
-        tokio::time::sleep(Duration::from_millis(sim.draw(8_000))).await;
+        tokio::time::sleep(Duration::from_millis(sim.random_below(8_000))).await;
         sim.start(1).await;
         sim.within(Duration::from_secs(20), "single voter", |sim| {
             let led_by = sim.leader_of(&[1, 2]);

@@ -7,7 +7,7 @@ use std::time::Duration;
 use cluster::{Cluster, EncodedMessage, NodeId};
 use tokio::time::sleep;
 
-use super::sim::{Happened, Harm, Sim, for_seeds};
+use super::sim::{FaultLevel, NodeEvent, Sim, for_seeds};
 
 fn message(number: u64) -> EncodedMessage {
     EncodedMessage(number.to_be_bytes().to_vec().into())
@@ -18,9 +18,9 @@ fn number(message: &EncodedMessage) -> u64 {
 }
 
 /// Sends messages between all nodes during network faults, while a node crashes and restarts.
-fn stormy(count: u32, seeds: u64) {
+fn run_with_faults(count: u32, seeds: u64) {
     for_seeds(seeds, count, |mut sim| async move {
-        let mut happenings = sim.happenings();
+        let mut happenings = sim.take_events();
         let ids = sim.ids();
         let mut senders = Vec::new();
         for from in ids.clone() {
@@ -39,31 +39,29 @@ fn stormy(count: u32, seeds: u64) {
         }
         // Kill only the last node, so that the surviving senders can account for their messages.
         let killed = *ids.last().unwrap();
-        sim.storm(Duration::from_secs(5), Harm::None).await;
+        sim.inject_faults(Duration::from_secs(5), FaultLevel::None)
+            .await;
         sim.kill(killed).await;
-        sleep(Duration::from_millis(sim.draw(9000))).await;
+        sleep(Duration::from_millis(sim.random_below(9000))).await;
         sim.start(killed).await;
-        sim.storm(Duration::from_secs(5), Harm::None).await;
+        sim.inject_faults(Duration::from_secs(5), FaultLevel::None)
+            .await;
         let mut taken = BTreeMap::new();
         for (from, sender) in ids.iter().zip(senders) {
             taken.insert(*from, sender.await.unwrap());
         }
-        sim.within(
-            Duration::from_secs(10),
-            "agreement",
-            Sim::is_same_everywhere,
-        )
-        .await;
+        sim.within(Duration::from_secs(10), "agreement", Sim::tables_match)
+            .await;
         sleep(Duration::from_secs(10)).await;
         let mut arrived: BTreeMap<(u32, u32), Vec<u64>> = BTreeMap::new();
         let mut back: BTreeSet<(u32, u32, u64)> = BTreeSet::new();
         while let Ok((node, happened)) = happenings.try_recv() {
             match happened {
-                Happened::Arrived(from, message) => arrived
+                NodeEvent::Arrived(from, message) => arrived
                     .entry((from, node))
                     .or_default()
                     .push(number(&message)),
-                Happened::CameBack(to, messages) => {
+                NodeEvent::MessagesReturned(to, messages) => {
                     back.extend(messages.iter().map(|p| (node, to, number(p))))
                 }
                 _ => {}
@@ -101,15 +99,15 @@ fn stormy(count: u32, seeds: u64) {
 
 #[test]
 fn messages_are_delivered_or_returned_with_three_nodes() {
-    stormy(3, 5);
+    run_with_faults(3, 5);
 }
 
 #[test]
 fn messages_are_delivered_or_returned_with_five_nodes() {
-    stormy(5, 3);
+    run_with_faults(5, 3);
 }
 
 #[test]
 fn messages_are_delivered_or_returned_with_nine_nodes() {
-    stormy(9, 1);
+    run_with_faults(9, 1);
 }

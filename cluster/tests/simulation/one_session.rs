@@ -8,7 +8,7 @@ use cluster::SessionId;
 use parking_lot::Mutex;
 use tokio::time::sleep;
 
-use super::sim::{Harm, Sim, bind, for_seeds, jid};
+use super::sim::{FaultLevel, Sim, bind, for_seeds, jid};
 
 /// Binds the same few JIDs concurrently on several nodes, while partitions form and heal.
 fn contended(count: u32, seeds: u64) {
@@ -31,21 +31,19 @@ fn contended(count: u32, seeds: u64) {
             }));
         }
         for _ in 0..4 {
-            sim.storm(Duration::from_millis(1500), Harm::None).await;
+            sim.inject_faults(Duration::from_millis(1500), FaultLevel::None)
+                .await;
             assert_one_each(&sim);
         }
         for binder in binders {
             binder.await.unwrap();
         }
         // A node that was declared down has restored its sessions or closed them.
-        let is_settled =
-            |sim: &Sim| sim.is_same_everywhere() && who_is_wrong(sim, &bound.lock()).is_none();
-        sim.within(
-            Duration::from_secs(15),
-            "agreement",
-            Sim::is_same_everywhere,
-        )
-        .await;
+        let is_settled = |sim: &Sim| {
+            sim.tables_match() && find_unaccounted_session(sim, &bound.lock()).is_none()
+        };
+        sim.within(Duration::from_secs(15), "agreement", Sim::tables_match)
+            .await;
         sim.within(
             Duration::from_secs(5),
             "session for each socket",
@@ -76,11 +74,11 @@ fn assert_one_each(sim: &Sim) {
 }
 
 /// Returns a successfully bound session that is neither in the table nor reported as replaced.
-fn who_is_wrong(sim: &Sim, bound: &[(u32, SessionId)]) -> Option<SessionId> {
+fn find_unaccounted_session(sim: &Sim, bound: &[(u32, SessionId)]) -> Option<SessionId> {
     let is_wrong = |(id, session): &&(u32, SessionId)| {
         let of_node = sim.member(*id).table().sessions_of(cluster::NodeId(*id));
         let is_there = of_node.iter().any(|e| e.session == *session);
-        !is_there && !sim.told(*id).replaced.lock().contains(session)
+        !is_there && !sim.events(*id).replaced.lock().contains(session)
     };
     bound.iter().find(is_wrong).map(|(_, session)| *session)
 }

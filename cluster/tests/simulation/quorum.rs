@@ -14,7 +14,7 @@ fn minority_refuses_binds_but_serves_lookups() {
             jid("romeo@montague.example/orchard"),
             jid("juliet@capulet.example/balcony"),
         );
-        let alone = sim.draw_node();
+        let alone = sim.random_node();
         let others: Vec<u32> = sim.ids().into_iter().filter(|id| *id != alone).collect();
         let member = sim.member(alone);
         let session = bind(&member, &romeo).await.unwrap();
@@ -40,7 +40,7 @@ fn minority_refuses_binds_but_serves_lookups() {
         sim.network.heal();
         sim.within(Duration::from_secs(10), "agreement", |sim| {
             let found = sim.member(others[0]).find(&romeo.bare());
-            found.len() == 1 && found[0].presence == Presence::Willing && sim.is_same_everywhere()
+            found.len() == 1 && found[0].presence == Presence::Willing && sim.tables_match()
         })
         .await;
         assert_eq!(
@@ -64,13 +64,13 @@ fn refused_bind_leaves_no_session() {
         sim.partition(&[leader], &others);
         let member = sim.member(leader);
         assert_eq!(bind(&member, &romeo).await, None);
-        if sim.draw(2) == 0 {
-            tokio::time::sleep(Duration::from_millis(sim.draw(3000))).await;
+        if sim.random_below(2) == 0 {
+            tokio::time::sleep(Duration::from_millis(sim.random_below(3000))).await;
         }
         sim.network.heal();
         assert!(member.is_up_within(Duration::from_secs(10)).await);
         tokio::time::sleep(Duration::from_secs(10)).await;
-        assert!(sim.is_same_everywhere());
+        assert!(sim.tables_match());
         assert!(member.find(&romeo.bare()).is_empty());
         sim
     });
@@ -97,10 +97,10 @@ fn refused_bind_replaces_no_session_after_the_partition_heals() {
         sim.network.heal();
         tokio::time::sleep(Duration::from_secs(10)).await;
         assert!(
-            sim.told(alone).returned.lock().is_empty(),
+            sim.events(alone).returned.lock().is_empty(),
             "the node was never declared down"
         );
-        assert!(sim.is_same_everywhere());
+        assert!(sim.tables_match());
         let found = member.find(&juliet.bare());
         assert_eq!(found.iter().map(|e| e.session).collect::<Vec<_>>(), [new]);
         sim

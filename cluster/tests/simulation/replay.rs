@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use parking_lot::Mutex;
 
-use super::sim::{Harm, bind, for_seeds, jid};
+use super::sim::{FaultLevel, bind, for_seeds, jid};
 
 #[test]
 fn same_seed_reproduces_the_same_run() {
@@ -12,7 +12,7 @@ fn same_seed_reproduces_the_same_run() {
     for _ in 0..2 {
         for_seeds(3, 5, |mut sim| async {
             for number in 0..30 {
-                let on = sim.draw_node();
+                let on = sim.random_node();
                 let session = bind(
                     &sim.member(on),
                     &jid(&format!("user{number}@example.org/a")),
@@ -20,7 +20,8 @@ fn same_seed_reproduces_the_same_run() {
                 .await;
                 assert!(session.is_some());
             }
-            sim.storm(Duration::from_secs(8), Harm::KillsAndWipes).await;
+            sim.inject_faults(Duration::from_secs(8), FaultLevel::KillsAndWipes)
+                .await;
             tokio::time::sleep(Duration::from_secs(7)).await;
             let statuses: Vec<_> = sim
                 .members()

@@ -26,56 +26,56 @@ pub struct Sim {
     pub reads: u8,
     nodes: BTreeMap<u32, Node>,
     disks: BTreeMap<u32, MemoryDisk>,
-    happened: mpsc::UnboundedSender<(u32, Happened)>,
-    happenings: Option<mpsc::UnboundedReceiver<(u32, Happened)>>,
+    happened: mpsc::UnboundedSender<(u32, NodeEvent)>,
+    happenings: Option<mpsc::UnboundedReceiver<(u32, NodeEvent)>>,
     seed: u64,
-    chance: u64,
+    rng_state: u64,
     starts: u64,
 }
 
 pub struct Node {
     pub member: Arc<Member>,
-    pub told: Arc<Told>,
+    pub events: Arc<EventRecorder>,
     _receives: Arc<dyn MessageReceiver>,
 }
 
 /// An event observed by a node. Events are recorded in order.
 #[derive(Debug)]
-pub enum Happened {
-    Appeared(Entry),
-    Gone,
-    Returned,
+pub enum NodeEvent {
+    BecameWilling(Entry),
+    NodeDown,
+    Rejoined,
     Replaced(SessionId),
-    Settled(SessionId, WillingChange),
+    AppliedLate(SessionId, WillingChange),
     Arrived(u32, EncodedMessage),
-    CameBack(u32, Vec<EncodedMessage>),
+    MessagesReturned(u32, Vec<EncodedMessage>),
 }
 
 /// Records the events that a node receives.
-pub struct Told {
+pub struct EventRecorder {
     node: u32,
-    happened: mpsc::UnboundedSender<(u32, Happened)>,
+    happened: mpsc::UnboundedSender<(u32, NodeEvent)>,
     pub removed: Mutex<u32>,
     pub replaced: Mutex<Vec<SessionId>>,
     pub returned: Mutex<Vec<(Boot, Vec<SessionId>)>>,
     pub gone: Mutex<Vec<(NodeId, usize)>>,
 }
 
-impl Told {
-    fn note(&self, happened: Happened) {
+impl EventRecorder {
+    fn note(&self, happened: NodeEvent) {
         let _ = self.happened.send((self.node, happened));
     }
 }
 
-impl Events for Told {
+impl Events for EventRecorder {
     fn replaced(&self, session: SessionId) {
         self.replaced.lock().push(session);
-        self.note(Happened::Replaced(session));
+        self.note(NodeEvent::Replaced(session));
     }
 
     fn node_down(&self, node: NodeId, gone: &[LostSession]) {
         self.gone.lock().push((node, gone.len()));
-        self.note(Happened::Gone);
+        self.note(NodeEvent::NodeDown);
     }
 
     fn unavailable(&self, _jid: &Jid) {}
@@ -86,15 +86,15 @@ impl Events for Told {
 
     fn rejoined(&self, boot: Boot, kept: &[SessionId]) {
         self.returned.lock().push((boot, kept.to_vec()));
-        self.note(Happened::Returned);
+        self.note(NodeEvent::Rejoined);
     }
 
     fn became_willing(&self, entry: &Entry) {
-        self.note(Happened::Appeared(entry.clone()));
+        self.note(NodeEvent::BecameWilling(entry.clone()));
     }
 
     fn applied_late(&self, session: SessionId, first: WillingChange) {
-        self.note(Happened::Settled(session, first));
+        self.note(NodeEvent::AppliedLate(session, first));
     }
 
     fn removed(&self) {
@@ -102,19 +102,19 @@ impl Events for Told {
     }
 }
 
-impl MessageReceiver for Told {
+impl MessageReceiver for EventRecorder {
     fn received(&self, from: NodeId, message: EncodedMessage) {
-        self.note(Happened::Arrived(from.0, message));
+        self.note(NodeEvent::Arrived(from.0, message));
     }
 
     fn returned(&self, to: NodeId, messages: Vec<EncodedMessage>) {
-        self.note(Happened::CameBack(to.0, messages));
+        self.note(NodeEvent::MessagesReturned(to.0, messages));
     }
 }
 
-/// The faults that `Sim::storm` may inject into processes and their disks.
+/// The faults that `Sim::inject_faults` may inject into processes and their disks.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Harm {
+pub enum FaultLevel {
     None,
     Kills,
     KillsAndWipes,
@@ -142,7 +142,7 @@ where
 }
 
 /// Like `for_seeds`, but the nodes simulate the first release, which supports only version 1.
-pub fn for_old_seeds<F>(seeds: u64, count: u32, play: impl Fn(Sim) -> F)
+pub fn for_seeds_at_version_1<F>(seeds: u64, count: u32, play: impl Fn(Sim) -> F)
 where
     F: Future<Output = Sim>,
 {
@@ -206,7 +206,7 @@ impl Sim {
             nodes: BTreeMap::new(),
             disks: BTreeMap::new(),
             seed,
-            chance: seed,
+            rng_state: seed,
             starts: 1_000_000,
         }
     }
@@ -254,7 +254,7 @@ impl Sim {
         self.starts += 1_000_000;
         let (happened, removed) = (self.happened.clone(), Mutex::default());
         let (replaced, returned, gone) = Default::default();
-        let told = Arc::new(Told {
+        let told = Arc::new(EventRecorder {
             node: id,
             happened,
             removed,
@@ -293,7 +293,7 @@ impl Sim {
             id,
             Node {
                 member,
-                told,
+                events: told,
                 _receives: receives,
             },
         );
@@ -313,23 +313,23 @@ impl Sim {
     }
 
     /// Returns the stream of all node events since the start. May be called only once.
-    pub fn happenings(&mut self) -> mpsc::UnboundedReceiver<(u32, Happened)> {
+    pub fn take_events(&mut self) -> mpsc::UnboundedReceiver<(u32, NodeEvent)> {
         self.happenings.take().unwrap()
     }
 
     /// Injects a sequence of random faults for about `length`, then restores normal conditions.
-    pub async fn storm(&mut self, length: Duration, harm: Harm) {
+    pub async fn inject_faults(&mut self, length: Duration, harm: FaultLevel) {
         let until = Instant::now() + length;
         let mut all: Vec<u32> = self.ids();
         let mut newcomer = None;
         while Instant::now() < until {
-            sleep(Duration::from_millis(self.draw(1200))).await;
+            sleep(Duration::from_millis(self.random_below(1200))).await;
             let (one, other) = (
-                all[self.draw(all.len() as u64) as usize],
-                all[self.draw(all.len() as u64) as usize],
+                all[self.random_below(all.len() as u64) as usize],
+                all[self.random_below(all.len() as u64) as usize],
             );
             let rest: Vec<u32> = all.iter().copied().filter(|id| *id != one).collect();
-            match self.draw(10) {
+            match self.random_below(10) {
                 0 => self.network.cut_one_way(NodeId(one), NodeId(other)),
                 1 => self.network.cut(NodeId(one), NodeId(other)),
                 2 => self.partition(&[one], &rest),
@@ -338,29 +338,29 @@ impl Sim {
                     .iter()
                     .for_each(|id| self.network.cut_one_way(NodeId(*id), NodeId(one))),
                 4 => {
-                    let lost_per_mille = self.draw(60);
-                    let delay =
-                        Duration::from_micros(100)..Duration::from_millis(1 + self.draw(60));
+                    let lost_per_mille = self.random_below(60);
+                    let delay = Duration::from_micros(100)
+                        ..Duration::from_millis(1 + self.random_below(60));
                     self.network.set_weather(Weather {
                         delay,
                         lost_per_mille,
                     });
                 }
                 5 => {
-                    let flush = Duration::from_millis(self.draw(80));
+                    let flush = Duration::from_millis(self.random_below(80));
                     self.disk(one).set_flush_delay(flush);
                 }
-                6 if harm >= Harm::Kills => {
+                6 if harm >= FaultLevel::Kills => {
                     self.kill(one).await;
-                    sleep(Duration::from_millis(self.draw(6000))).await;
+                    sleep(Duration::from_millis(self.random_below(6000))).await;
                     self.start(one).await;
                 }
                 7 => {
-                    let stalled = Duration::from_millis(self.draw(5000));
+                    let stalled = Duration::from_millis(self.random_below(5000));
                     self.network.stall(NodeId(one), stalled);
                 }
                 // Wipe at most one disk, so that a quorum of disks survives.
-                8 if harm == Harm::KillsAndWipes && newcomer.is_none() => {
+                8 if harm == FaultLevel::KillsAndWipes && newcomer.is_none() => {
                     let (new, joins) = self.wipe(one, NodeId(rest[0])).await;
                     all.retain(|id| *id != one);
                     all.push(new);
@@ -383,7 +383,7 @@ impl Sim {
     async fn wipe(&mut self, id: u32, by: NodeId) -> (u32, JoinHandle<bool>) {
         self.kill(id).await;
         self.disks.remove(&id);
-        sleep(Duration::from_millis(self.draw(8000))).await;
+        sleep(Duration::from_millis(self.random_below(8000))).await;
         let new = 1 + self.disks.keys().copied().max().unwrap_or(0).max(id);
         self.start_as(new, peer(id, "")).await;
         let member = self.member(new);
@@ -404,8 +404,8 @@ impl Sim {
         self.nodes[&id].member.clone()
     }
 
-    pub fn told(&self, id: u32) -> Arc<Told> {
-        self.nodes[&id].told.clone()
+    pub fn events(&self, id: u32) -> Arc<EventRecorder> {
+        self.nodes[&id].events.clone()
     }
 
     pub fn members(&self) -> impl Iterator<Item = (u32, &Arc<Member>)> {
@@ -417,17 +417,17 @@ impl Sim {
     }
 
     /// Returns a random number less than `below`.
-    pub fn draw(&mut self, below: u64) -> u64 {
-        self.chance = self
-            .chance
+    pub fn random_below(&mut self, below: u64) -> u64 {
+        self.rng_state = self
+            .rng_state
             .wrapping_mul(6_364_136_223_846_793_005)
             .wrapping_add(1_442_695_040_888_963_407);
-        (self.chance >> 33) % below
+        (self.rng_state >> 33) % below
     }
 
-    pub fn draw_node(&mut self) -> u32 {
+    pub fn random_node(&mut self) -> u32 {
         let ids = self.ids();
-        ids[self.draw(ids.len() as u64) as usize]
+        ids[self.random_below(ids.len() as u64) as usize]
     }
 
     /// Blocks all traffic between the two groups.
@@ -477,14 +477,14 @@ impl Sim {
             .collect()
     }
 
-    pub fn is_same_everywhere(&self) -> bool {
+    pub fn tables_match(&self) -> bool {
         let tables = self.tables();
         let first = tables.values().next();
         tables.values().all(|table| Some(table) == first)
     }
 
     /// Returns whether all tables are equal and show every running node as up.
-    pub fn is_whole(&self) -> bool {
+    pub fn is_converged(&self) -> bool {
         let is_up = |member: &Member, id| {
             member
                 .table()
@@ -492,7 +492,7 @@ impl Sim {
                 .is_some_and(|seen| seen.is_up)
         };
         let is_up_everywhere = |id| self.members().all(|(_, member)| is_up(member, id));
-        self.is_same_everywhere() && self.ids().into_iter().all(is_up_everywhere)
+        self.tables_match() && self.ids().into_iter().all(is_up_everywhere)
     }
 }
 

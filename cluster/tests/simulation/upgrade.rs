@@ -7,15 +7,15 @@ use cluster::wire::READS;
 use cluster::{Cluster, NodeId, UpgradeError};
 use tokio::time::{Instant, sleep};
 
-use super::sim::{Harm, Sim, bind, for_old_seeds, for_seeds, jid, peer};
+use super::sim::{FaultLevel, Sim, bind, for_seeds, for_seeds_at_version_1, jid, peer};
 
 const SOON: Duration = Duration::from_secs(10);
 const LIMIT: Duration = Duration::from_secs(20);
 
 /// Restarts a node with a release that supports versions up to `reads`.
-async fn replace_server(sim: &mut Sim, id: u32, reads: u8) {
+async fn restart_with_version(sim: &mut Sim, id: u32, reads: u8) {
     sim.kill(id).await;
-    sleep(Duration::from_millis(sim.draw(5000))).await;
+    sleep(Duration::from_millis(sim.random_below(5000))).await;
     sim.reads = reads;
     sim.start(id).await;
     assert!(sim.member(id).is_up_within(LIMIT).await, "{id}");
@@ -37,7 +37,7 @@ fn are_all_at(sim: &Sim, version: u8) -> bool {
 }
 
 /// Returns the nodes that block an upgrade, as reported by the node `asked`.
-async fn kept_by(sim: &Sim, asked: u32) -> Vec<u32> {
+async fn upgrade_blockers(sim: &Sim, asked: u32) -> Vec<u32> {
     match sim.member(asked).upgrade(SOON).await {
         Err(UpgradeError::KeptBy(nodes)) => nodes.iter().map(|node| node.node.0).collect(),
         other => panic!("{other:?}"),
@@ -56,14 +56,14 @@ async fn bind_everywhere(sim: &Sim, what: &str) {
 
 #[test]
 fn version_can_be_raised_after_the_last_node_is_upgraded() {
-    for_old_seeds(8, 3, |mut sim| async move {
+    for_seeds_at_version_1(8, 3, |mut sim| async move {
         let (mut order, mut left) = (sim.ids(), sim.ids());
-        order.rotate_left(sim.draw(3) as usize);
+        order.rotate_left(sim.random_below(3) as usize);
         for id in order {
-            replace_server(&mut sim, id, READS).await;
+            restart_with_version(&mut sim, id, READS).await;
             left.retain(|old| *old != id);
             bind_everywhere(&sim, "mixed").await;
-            if sim.draw(2) == 0 {
+            if sim.random_below(2) == 0 {
                 // A snapshot from a leader with the old release omits the announced versions.
                 let ids = sim.ids();
                 let leader = sim.leader_of(&ids).unwrap();
@@ -79,11 +79,11 @@ fn version_can_be_raised_after_the_last_node_is_upgraded() {
                     reads(sim, id) == expected
                 })
                 .await;
-                assert_eq!(kept_by(&sim, id).await, left);
+                assert_eq!(upgrade_blockers(&sim, id).await, left);
                 assert!(are_all_at(&sim, 1));
             }
         }
-        let asked = sim.draw_node();
+        let asked = sim.random_node();
         sim.within(SOON, "version announcement", |sim| {
             reads(sim, asked) == [READS; 3]
         })
@@ -99,7 +99,7 @@ fn version_can_be_raised_after_the_last_node_is_upgraded() {
             Err(UpgradeError::Newest)
         );
         bind_everywhere(&sim, "later").await;
-        sim.within(SOON, "agreement", Sim::is_same_everywhere).await;
+        sim.within(SOON, "agreement", Sim::tables_match).await;
         sim
     });
 }
@@ -107,15 +107,15 @@ fn version_can_be_raised_after_the_last_node_is_upgraded() {
 /// The last announcement counts. It is kept in the logs, and in the snapshots that replace them.
 #[test]
 fn down_member_counts_with_its_last_announced_version() {
-    for_old_seeds(6, 3, |mut sim| async move {
+    for_seeds_at_version_1(6, 3, |mut sim| async move {
         for id in sim.ids() {
-            replace_server(&mut sim, id, READS).await;
+            restart_with_version(&mut sim, id, READS).await;
         }
         sim.within(SOON, "version announcement", |sim| {
             sim.ids().iter().all(|id| reads(sim, *id) == [READS; 3])
         })
         .await;
-        let away = sim.draw_node();
+        let away = sim.random_node();
         sim.kill(away).await;
         let rest = sim.ids();
         for id in &rest {
@@ -144,26 +144,26 @@ fn down_member_counts_with_its_last_announced_version() {
         assert!(sim.member(away).is_up_within(SOON).await);
         sim.within(SOON, "version", |sim| are_all_at(sim, READS))
             .await;
-        sim.within(SOON, "agreement", Sim::is_same_everywhere).await;
+        sim.within(SOON, "agreement", Sim::tables_match).await;
         sim
     });
 }
 
 #[test]
 fn down_node_with_old_release_blocks_the_upgrade_until_removed() {
-    for_old_seeds(4, 4, |mut sim| async move {
-        let away = sim.draw_node();
+    for_seeds_at_version_1(4, 4, |mut sim| async move {
+        let away = sim.random_node();
         let rest: Vec<u32> = sim.ids().into_iter().filter(|id| *id != away).collect();
         for id in &rest {
-            replace_server(&mut sim, *id, READS).await;
+            restart_with_version(&mut sim, *id, READS).await;
         }
         sim.kill(away).await;
-        let asked = rest[sim.draw(3) as usize];
+        let asked = rest[sim.random_below(3) as usize];
         sim.within(SOON, "version announcement", |sim| {
             reads(sim, asked).iter().filter(|r| **r == READS).count() == 3
         })
         .await;
-        assert_eq!(kept_by(&sim, asked).await, [away]);
+        assert_eq!(upgrade_blockers(&sim, asked).await, [away]);
         assert!(sim.member(asked).remove(NodeId(away), LIMIT).await);
         sim.within(SOON, "members", |sim| reads(sim, asked) == [READS; 3])
             .await;
@@ -176,11 +176,11 @@ fn down_node_with_old_release_blocks_the_upgrade_until_removed() {
 
 #[test]
 fn downgraded_node_is_refused_until_it_is_upgraded_again() {
-    for_old_seeds(6, 3, |mut sim| async move {
+    for_seeds_at_version_1(6, 3, |mut sim| async move {
         for id in sim.ids() {
-            replace_server(&mut sim, id, READS).await;
+            restart_with_version(&mut sim, id, READS).await;
         }
-        let back = sim.draw_node();
+        let back = sim.random_node();
         let rest: Vec<u32> = sim.ids().into_iter().filter(|id| *id != back).collect();
         sim.within(SOON, "version announcement", |sim| {
             reads(sim, rest[0]) == [READS; 3]
@@ -200,10 +200,10 @@ fn downgraded_node_is_refused_until_it_is_upgraded_again() {
                 .await
                 .is_some()
         );
-        replace_server(&mut sim, back, READS).await;
+        restart_with_version(&mut sim, back, READS).await;
         sim.within(SOON, "version", |sim| are_all_at(sim, READS))
             .await;
-        sim.within(SOON, "agreement", Sim::is_same_everywhere).await;
+        sim.within(SOON, "agreement", Sim::tables_match).await;
         sim
     });
 }
@@ -212,24 +212,26 @@ fn downgraded_node_is_refused_until_it_is_upgraded_again() {
 /// and more faults follow.
 #[test]
 fn upgrade_under_faults_converges_on_the_later_version() {
-    for_old_seeds(6, 3, |mut sim| async move {
+    for_seeds_at_version_1(6, 3, |mut sim| async move {
         sim.reads = READS;
-        sim.storm(Duration::from_secs(10), Harm::Kills).await;
+        sim.inject_faults(Duration::from_secs(10), FaultLevel::Kills)
+            .await;
         for id in sim.ids() {
             if sim.member(id).table().reads() < READS {
-                replace_server(&mut sim, id, READS).await;
+                restart_with_version(&mut sim, id, READS).await;
             }
         }
-        let asked = sim.draw_node();
+        let asked = sim.random_node();
         sim.within(LIMIT, "version announcement", |sim| {
             reads(sim, asked) == [READS; 3]
         })
         .await;
         assert_eq!(sim.member(asked).upgrade(LIMIT).await, Ok(READS));
-        sim.storm(Duration::from_secs(5), Harm::Kills).await;
+        sim.inject_faults(Duration::from_secs(5), FaultLevel::Kills)
+            .await;
         sim.within(LIMIT, "version", |sim| are_all_at(sim, READS))
             .await;
-        sim.within(SOON, "agreement", Sim::is_whole).await;
+        sim.within(SOON, "agreement", Sim::is_converged).await;
         for id in sim.ids() {
             let (address, begun) = (jid(&format!("user{id}@example.org/later")), Instant::now());
             // A link may stay stalled for a few more seconds, during which clients must retry.
@@ -248,8 +250,8 @@ fn the_version_survives_snapshots_restarts_and_a_forced_new_cluster() {
             are_all_at(&sim, READS),
             "a new cluster starts at the newest version"
         );
-        let left = sim.draw_node();
-        if sim.draw(2) == 0 {
+        let left = sim.random_node();
+        if sim.random_below(2) == 0 {
             sim.member(left).snapshot().await;
             sim.within(SOON, "snapshot", |sim| {
                 sim.member(left).status().snapshot > 0

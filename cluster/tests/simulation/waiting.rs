@@ -16,7 +16,7 @@ use tokio::sync::mpsc;
 use tokio::time::sleep;
 use xmpp_core::Jid;
 
-use super::sim::{Happened, Harm, Sim, bind, for_seeds, jid};
+use super::sim::{FaultLevel, NodeEvent, Sim, bind, for_seeds, jid};
 
 const ACCOUNTS: u64 = 4;
 
@@ -24,9 +24,9 @@ const ACCOUNTS: u64 = 4;
 #[derive(Default)]
 struct World {
     /// The undelivered messages of each account.
-    waiting: BTreeMap<String, BTreeSet<u64>>,
+    pending: BTreeMap<String, BTreeSet<u64>>,
     /// Live sessions, and whether each may receive offline messages.
-    living: BTreeMap<SessionId, (Jid, bool)>,
+    live_sessions: BTreeMap<SessionId, (Jid, bool)>,
     members: BTreeMap<u32, Arc<Member>>,
     messages: u64,
 }
@@ -46,7 +46,7 @@ impl Model {
             world.messages += 1;
             let number = world.messages;
             world
-                .waiting
+                .pending
                 .entry(account.to_owned())
                 .or_default()
                 .insert(number);
@@ -62,13 +62,13 @@ impl Model {
         let found = member.find_or_watch(&jid(account).bare());
         let willing = found.iter().filter(|e| e.presence == Presence::Willing);
         if let Some(first) = willing.min_by_key(|e| e.willing_since) {
-            self.tell(node, account, first.session);
+            self.notify(node, account, first.session);
         }
     }
 
-    fn tell(&self, node: u32, account: &str, session: SessionId) {
+    fn notify(&self, node: u32, account: &str, session: SessionId) {
         if session.node.0 == node {
-            return self.look(node, account, session);
+            return self.deliver_pending(node, account, session);
         }
         let Some(member) = self.member(node) else {
             return;
@@ -92,15 +92,15 @@ impl Model {
 
     /// Delivers the account's pending messages to the session, or routes them again if it is
     /// unavailable.
-    fn look(&self, node: u32, account: &str, session: SessionId) {
+    fn deliver_pending(&self, node: u32, account: &str, session: SessionId) {
         {
             let mut world = self.0.lock();
             if world
-                .living
+                .live_sessions
                 .get(&session)
                 .is_some_and(|(_, is_willing)| *is_willing)
             {
-                world.waiting.remove(account);
+                world.pending.remove(account);
                 return;
             }
         }
@@ -109,38 +109,40 @@ impl Model {
     }
 
     /// Routes again for every account with pending messages.
-    fn look_again(&self, node: u32) {
-        let accounts: Vec<String> = self.0.lock().waiting.keys().cloned().collect();
+    fn reroute_all(&self, node: u32) {
+        let accounts: Vec<String> = self.0.lock().pending.keys().cloned().collect();
         accounts
             .iter()
             .for_each(|account| self.route(node, account));
     }
 
-    async fn run(self, mut happenings: mpsc::UnboundedReceiver<(u32, Happened)>) {
+    async fn run(self, mut happenings: mpsc::UnboundedReceiver<(u32, NodeEvent)>) {
         while let Some((node, happened)) = happenings.recv().await {
             match happened {
-                Happened::Appeared(entry) => self.appeared(node, &entry),
-                Happened::Gone | Happened::Returned => self.look_again(node),
-                Happened::Replaced(session) => self.end(node, session),
-                Happened::Settled(session, first) => {
+                NodeEvent::BecameWilling(entry) => self.appeared(node, &entry),
+                NodeEvent::NodeDown | NodeEvent::Rejoined => self.reroute_all(node),
+                NodeEvent::Replaced(session) => self.end(node, session),
+                NodeEvent::AppliedLate(session, first) => {
                     let next = first
                         .next_willing
                         .or(first.first_willing.then_some(session));
-                    self.next(node, session, next);
+                    self.notify_successor(node, session, next);
                 }
-                Happened::Arrived(_, peer_message) => self.said(node, &peer_message, false),
-                Happened::CameBack(_, peer_messages) => {
-                    peer_messages.iter().for_each(|p| self.said(node, p, true))
+                NodeEvent::Arrived(_, peer_message) => {
+                    self.handle_peer_message(node, &peer_message, false)
                 }
+                NodeEvent::MessagesReturned(_, peer_messages) => peer_messages
+                    .iter()
+                    .for_each(|p| self.handle_peer_message(node, p, true)),
             }
         }
     }
 
     fn appeared(&self, node: u32, entry: &Entry) {
-        self.tell(node, entry.jid.bare_str(), entry.session);
+        self.notify(node, entry.jid.bare_str(), entry.session);
     }
 
-    fn said(&self, node: u32, peer_message: &EncodedMessage, came_back: bool) {
+    fn handle_peer_message(&self, node: u32, peer_message: &EncodedMessage, came_back: bool) {
         let text = std::str::from_utf8(&peer_message.0).unwrap();
         let mut words = text.split(' ');
         let mut number = || words.next().unwrap().parse::<u64>().unwrap();
@@ -151,32 +153,32 @@ impl Model {
         let account = words.next().unwrap();
         match came_back {
             true => self.route(node, account),
-            false => self.look(node, account, session),
+            false => self.deliver_pending(node, account, session),
         }
     }
 
     fn end(&self, node: u32, session: SessionId) {
-        let ended = self.0.lock().living.remove(&session);
+        let ended = self.0.lock().live_sessions.remove(&session);
         if let Some((jid, _)) = ended {
             self.route(node, jid.bare_str());
         }
     }
 
-    fn next(&self, node: u32, session: SessionId, next: Option<SessionId>) {
+    fn notify_successor(&self, node: u32, session: SessionId, next: Option<SessionId>) {
         let account = self
             .0
             .lock()
-            .living
+            .live_sessions
             .get(&session)
             .map(|(jid, _)| jid.bare_str().to_owned());
         if let (Some(account), Some(next)) = (account, next) {
-            self.tell(node, &account, next);
+            self.notify(node, &account, next);
         }
     }
 }
 
 /// Runs a client that repeatedly connects and disconnects. Some clients stay online at the end.
-async fn come_and_go(model: Model, member: Arc<Member>, node: u32, client: u64) {
+async fn run_client(model: Model, member: Arc<Member>, node: u32, client: u64) {
     let address = jid(&format!(
         "user{}@example.org/c{client}of{node}",
         client % ACCOUNTS
@@ -190,25 +192,25 @@ async fn come_and_go(model: Model, member: Arc<Member>, node: u32, client: u64) 
         model
             .0
             .lock()
-            .living
+            .live_sessions
             .insert(session, (address.clone(), false));
         // The session's own node treats it as available as soon as it sends presence. Its offline
         // queue is read after the table has applied the change.
-        if let Some((_, is_willing)) = model.0.lock().living.get_mut(&session) {
+        if let Some((_, is_willing)) = model.0.lock().live_sessions.get_mut(&session) {
             *is_willing = true;
         }
         if let Ok(first) = member.presence(&address, session, Presence::Willing).await
             && first.first_willing
         {
-            model.look(node, &account, session);
+            model.deliver_pending(node, &account, session);
         }
         sleep(Duration::from_millis(300 + 370 * ((client + round) % 5))).await;
         if round == 5 && client.is_multiple_of(3) {
             return;
         }
-        let was_there = model.0.lock().living.remove(&session).is_some();
+        let was_there = model.0.lock().live_sessions.remove(&session).is_some();
         if let Ok(Some(next)) = member.close(&address, session).await {
-            model.tell(node, &account, next);
+            model.notify(node, &account, next);
         }
         if was_there {
             model.route(node, &account);
@@ -216,10 +218,10 @@ async fn come_and_go(model: Model, member: Arc<Member>, node: u32, client: u64) 
     }
 }
 
-fn stormy(count: u32, seeds: u64) {
+fn run_with_faults(count: u32, seeds: u64) {
     for_seeds(seeds, count, |mut sim| async move {
         let model = Model::default();
-        let router = tokio::spawn(model.clone().run(sim.happenings()));
+        let router = tokio::spawn(model.clone().run(sim.take_events()));
         model.0.lock().members = sim
             .members()
             .map(|(id, member)| (id, member.clone()))
@@ -227,7 +229,7 @@ fn stormy(count: u32, seeds: u64) {
         let mut clients = Vec::new();
         for id in sim.ids() {
             for client in 0..4 {
-                clients.push(tokio::spawn(come_and_go(
+                clients.push(tokio::spawn(run_client(
                     model.clone(),
                     sim.member(id),
                     id,
@@ -242,19 +244,16 @@ fn stormy(count: u32, seeds: u64) {
                 }
             }));
         }
-        sim.storm(Duration::from_secs(6), Harm::None).await;
+        sim.inject_faults(Duration::from_secs(6), FaultLevel::None)
+            .await;
         for client in clients {
             client.await.unwrap();
         }
-        sim.within(
-            Duration::from_secs(15),
-            "agreement",
-            Sim::is_same_everywhere,
-        )
-        .await;
+        sim.within(Duration::from_secs(15), "agreement", Sim::tables_match)
+            .await;
         sleep(Duration::from_secs(5)).await;
         let world = model.0.lock();
-        for (account, messages) in &world.waiting {
+        for (account, messages) in &world.pending {
             let online = sim.member(1).find(&jid(account).bare());
             let is_willing = |e: &&Entry| e.presence == Presence::Willing;
             let waits = online.iter().find(is_willing);
@@ -273,15 +272,15 @@ fn stormy(count: u32, seeds: u64) {
 
 #[test]
 fn offline_messages_are_delivered_with_three_nodes() {
-    stormy(3, 8);
+    run_with_faults(3, 8);
 }
 
 #[test]
 fn offline_messages_are_delivered_with_five_nodes() {
-    stormy(5, 4);
+    run_with_faults(5, 4);
 }
 
 #[test]
 fn offline_messages_are_delivered_with_nine_nodes() {
-    stormy(9, 1);
+    run_with_faults(9, 1);
 }

@@ -11,7 +11,7 @@ use cluster::transport::Transport;
 use cluster::{EncodedMessage, MessageSender, NodeId};
 use tokio::runtime::Runtime;
 
-use crate::mesh::{SOON, node, parts};
+use crate::mesh::{TIMEOUT, node, parts};
 
 fn one_thread() -> Runtime {
     tokio::runtime::Builder::new_multi_thread()
@@ -23,7 +23,7 @@ fn one_thread() -> Runtime {
 
 #[test]
 fn message_flood_does_not_delay_heartbeats() {
-    let _turn = crate::TURN.blocking_lock();
+    let _turn = crate::TEST_LOCK.blocking_lock();
     let (raft, messages) = (one_thread(), one_thread());
     let with_threads = |number| LinksParts {
         raft: raft.handle().clone(),
@@ -31,7 +31,7 @@ fn message_flood_does_not_delay_heartbeats() {
         ..on(&raft, number)
     };
     let (one, two) = (node(with_threads(1)), node(with_threads(2)));
-    one.knows(2, two.address());
+    one.connect_to(2, two.address());
     let (links, is_over) = (one.links.clone(), Arc::new(AtomicBool::new(false)));
     let is_flood_over = is_over.clone();
     let flood = std::thread::spawn(move || {
@@ -49,7 +49,7 @@ fn message_flood_does_not_delay_heartbeats() {
             let begin = Instant::now();
             raft.block_on(
                 one.links
-                    .request(NodeId(2), Bytes::from_static(b"beat"), SOON),
+                    .request(NodeId(2), Bytes::from_static(b"beat"), TIMEOUT),
             )
             .unwrap();
             std::thread::sleep(Duration::from_millis(10));

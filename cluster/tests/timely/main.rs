@@ -14,4 +14,4 @@ mod mesh;
 use tokio::sync::Mutex;
 
 /// Serializes the tests.
-static TURN: Mutex<()> = Mutex::const_new(());
+static TEST_LOCK: Mutex<()> = Mutex::const_new(());

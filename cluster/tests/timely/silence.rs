@@ -4,14 +4,14 @@ use std::time::Duration;
 
 use tokio::time::Instant;
 
-use crate::mesh::{Between, node, parts, until};
+use crate::mesh::{FaultProxy, node, parts, until};
 
 #[tokio::test]
 async fn unresponsive_peer_is_detected_within_5_s() {
-    let _turn = crate::TURN.lock().await;
+    let _turn = crate::TEST_LOCK.lock().await;
     let (one, two) = (node(parts(1)), node(parts(2)));
-    let between = Between::to(two.address()).await;
-    one.knows(2, between.address);
+    let between = FaultProxy::to(two.address()).await;
+    one.connect_to(2, between.address);
     let up = || {
         let status = &one.links.status()[0];
         (status.is_raft_connected, status.is_message_link_connected)
@@ -22,7 +22,9 @@ async fn unresponsive_peer_is_detected_within_5_s() {
     assert_eq!(
         (
             up(),
-            between.made.load(std::sync::atomic::Ordering::Relaxed)
+            between
+                .connections
+                .load(std::sync::atomic::Ordering::Relaxed)
         ),
         ((true, true), 2)
     );

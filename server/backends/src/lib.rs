@@ -28,8 +28,8 @@ use meerkat_config::redis_url::RedisUrl;
 use meerkat_config::{Config, DirectoryKind, MainStore, OutboxFull};
 use meerkat_storage::authenticator::Authenticator;
 use meerkat_storage::events::EventStream;
-use meerkat_storage::outbox::{Bounds, Gate, WhenFull};
-use meerkat_storage::{Blobs, Cache, CacheWatch, Store, StoreError, StoreObserver};
+use meerkat_storage::outbox::{OutboxGate, OutboxLimits, WhenFull};
+use meerkat_storage::{BlobStore, Cache, CacheObserver, Store, StoreError, StoreObserver};
 
 /// Opens the store selected by `storage.main`. `watch` receives its metrics.
 pub async fn open(
@@ -38,7 +38,7 @@ pub async fn open(
     watch: Arc<dyn StoreObserver>,
 ) -> Result<Arc<dyn Store>, StoreError> {
     match config.storage.main {
-        MainStore::Memory => Ok(Arc::new(meerkat_storage::memory::Memory::with_outbox(
+        MainStore::Memory => Ok(Arc::new(meerkat_storage::memory::MemoryStore::with_outbox(
             gate(config),
         ))),
         #[cfg(feature = "sqlite")]
@@ -52,7 +52,7 @@ pub async fn open(
         #[cfg(feature = "postgres")]
         MainStore::Postgres => {
             let mut options = postgres_options(config, data_dir)?;
-            options.named.watch = watch;
+            options.context.watch = watch;
             Ok(Arc::new(postgres::Postgres::open(options).await?))
         }
         #[cfg(not(all(feature = "sqlite", feature = "postgres")))]
@@ -67,12 +67,12 @@ pub async fn open(
 }
 
 /// Returns the configured size limit and overflow policy of the event outbox.
-pub fn outbox_bounds(config: &Config) -> Bounds {
+pub fn outbox_bounds(config: &Config) -> OutboxLimits {
     let when_full = match config.outbox.when_full {
         OutboxFull::Drop => WhenFull::Drop,
         OutboxFull::Wait => WhenFull::Wait,
     };
-    Bounds {
+    OutboxLimits {
         max_bytes: config.outbox.max_bytes,
         when_full,
     }
@@ -80,9 +80,9 @@ pub fn outbox_bounds(config: &Config) -> Bounds {
 
 /// Returns the outbox gate, or `None` if no event stream is configured. The store then writes no
 /// events.
-fn gate(config: &Config) -> Option<Arc<Gate>> {
+fn gate(config: &Config) -> Option<Arc<OutboxGate>> {
     let has_stream = !config.storage.kafka.brokers.is_empty();
-    has_stream.then(|| Arc::new(Gate::new(outbox_bounds(config))))
+    has_stream.then(|| Arc::new(OutboxGate::new(outbox_bounds(config))))
 }
 
 /// Opens the event stream, if one is configured. It need not be reachable yet. The error is a
@@ -147,7 +147,7 @@ pub fn open_events(
 pub fn open_cache(
     config: &Config,
     name: &str,
-    watch: Arc<dyn CacheWatch>,
+    watch: Arc<dyn CacheObserver>,
 ) -> Result<Option<Arc<dyn Cache>>, StoreError> {
     let options = redis_options(config, name, watch)?;
     Ok(options.map(|options| -> Arc<dyn Cache> { redis::Redis::open(options) }))
@@ -173,7 +173,7 @@ pub fn open_cache(
 fn redis_options(
     config: &Config,
     name: &str,
-    watch: Arc<dyn CacheWatch>,
+    watch: Arc<dyn CacheObserver>,
 ) -> Result<Option<redis::Options>, StoreError> {
     let settings = &config.storage.redis;
     let Some(url) = &settings.url else {
@@ -188,7 +188,7 @@ fn redis_options(
     let sentinels = settings
         .sentinel_url
         .as_ref()
-        .map(|url| RedisUrl::of_sentinels(url.reveal()).ok_or_else(unknown));
+        .map(|url| RedisUrl::parse_sentinels(url.reveal()).ok_or_else(unknown));
     let mut sentinels = sentinels.transpose()?;
     if let (Some(sentinels), Some(password)) = (&mut sentinels, &settings.sentinel_password) {
         sentinels.password = Some(password.reveal().to_owned());
@@ -196,10 +196,10 @@ fn redis_options(
     Ok(Some(redis::Options {
         url,
         sentinels,
-        authority: settings
+        ca: settings
             .authority
             .as_deref()
-            .map(redis::Redis::authority)
+            .map(redis::Redis::read_ca)
             .transpose()?,
         cluster: settings.cluster,
         timeout: Duration::from_millis(settings.timeout_ms.into()),
@@ -209,7 +209,7 @@ fn redis_options(
 }
 
 /// Returns the directory for uploads stored on disk.
-fn uploads_folder(config: &Config, data_dir: &Path) -> PathBuf {
+fn uploads_dir(config: &Config, data_dir: &Path) -> PathBuf {
     config
         .storage
         .disk
@@ -219,7 +219,7 @@ fn uploads_folder(config: &Config, data_dir: &Path) -> PathBuf {
 }
 
 /// Returns the directory for cold archive files stored on disk.
-fn cold_folder(config: &Config, data_dir: &Path) -> PathBuf {
+fn cold_dir(config: &Config, data_dir: &Path) -> PathBuf {
     config
         .modules
         .mam
@@ -234,11 +234,11 @@ pub fn open_blobs(
     config: &Config,
     data_dir: &Path,
     watch: Arc<dyn StoreObserver>,
-) -> Result<Vec<Arc<dyn Blobs>>, StoreError> {
-    let folder = uploads_folder(config, data_dir);
+) -> Result<Vec<Arc<dyn BlobStore>>, StoreError> {
+    let folder = uploads_dir(config, data_dir);
     #[allow(unused_mut, reason = "only S3 adds a second store")]
-    let mut places: Vec<Arc<dyn Blobs>> = vec![Arc::new(
-        meerkat_storage::disk::Disk::new(folder).watched(watch.clone()),
+    let mut places: Vec<Arc<dyn BlobStore>> = vec![Arc::new(
+        meerkat_storage::disk::Disk::new(folder).with_observer(watch.clone()),
     )];
     #[cfg(feature = "s3")]
     if config.storage.s3.bucket.is_some() {
@@ -258,11 +258,11 @@ pub fn open_cold(
     config: &Config,
     data_dir: &Path,
     watch: Arc<dyn StoreObserver>,
-) -> Result<Vec<Arc<dyn Blobs>>, StoreError> {
-    let folder = cold_folder(config, data_dir);
+) -> Result<Vec<Arc<dyn BlobStore>>, StoreError> {
+    let folder = cold_dir(config, data_dir);
     #[allow(unused_mut, reason = "only S3 adds a second store")]
-    let mut places: Vec<Arc<dyn Blobs>> = vec![Arc::new(
-        meerkat_storage::disk::Disk::new(folder).watched(watch.clone()),
+    let mut places: Vec<Arc<dyn BlobStore>> = vec![Arc::new(
+        meerkat_storage::disk::Disk::new(folder).with_observer(watch.clone()),
     )];
     #[cfg(feature = "s3")]
     if config.storage.s3.bucket.is_some() {
@@ -293,8 +293,8 @@ fn sqlite_options(config: &Config, data_dir: &Path) -> sqlite::Options {
     sqlite::Options {
         network_disk: config.storage.sqlite.network_disk,
         readers: config.storage.sqlite.readers,
-        waiting_writes: config.storage.waiting_writes as usize,
-        waiting_bytes: config.storage.waiting_bytes as usize,
+        max_queued_writes: config.storage.waiting_writes as usize,
+        max_queued_bytes: config.storage.waiting_bytes as usize,
         full_text: config.modules.mam.full_text,
         outbox: gate(config),
         ..sqlite::Options::new(path)
@@ -311,11 +311,11 @@ fn postgres_options(config: &Config, data_dir: &Path) -> Result<postgres::Option
     let mut options = postgres::Options::new(url.reveal())?;
     options.node = host_name();
     options.connections = settings.connections as usize;
-    options.acquire_limit = seconds(settings.acquire_seconds);
-    options.connect_limit = seconds(settings.connect_seconds);
-    options.statement_limit = seconds(settings.statement_seconds);
-    options.waiting_writes = config.storage.waiting_writes as usize;
-    options.waiting_bytes = config.storage.waiting_bytes as usize;
+    options.acquire_timeout = seconds(settings.acquire_seconds);
+    options.connect_timeout = seconds(settings.connect_seconds);
+    options.statement_timeout = seconds(settings.statement_seconds);
+    options.max_queued_writes = config.storage.waiting_writes as usize;
+    options.max_queued_bytes = config.storage.waiting_bytes as usize;
     options.outbox = gate(config);
     options.full_text = config.modules.mam.full_text;
     options.state_file = Some(data_dir.join("database.json"));
@@ -344,7 +344,7 @@ pub fn open_authenticators(
     let mut all: Authenticators = Vec::new();
     for &kind in DirectoryKind::ALL
         .iter()
-        .filter(|kind| config.uses_directory(**kind))
+        .filter(|kind| config.uses_auth_backend(**kind))
     {
         match kind {
             DirectoryKind::Http => all.push((

@@ -6,7 +6,7 @@ use std::path::Path;
 /// Decodes text and removes its byte order mark, which selects the encoding. The default is UTF-8.
 ///
 /// The error is the number of the first invalid line, or 1 for invalid UTF-16.
-pub fn decoded(bytes: &[u8]) -> Result<String, usize> {
+pub fn decode(bytes: &[u8]) -> Result<String, usize> {
     let utf16 = |bytes: &[u8], read: fn([u8; 2]) -> u16| {
         let units = bytes.chunks_exact(2).map(|pair| read([pair[0], pair[1]]));
         char::decode_utf16(units)
@@ -28,8 +28,8 @@ pub fn decoded(bytes: &[u8]) -> Result<String, usize> {
 
 /// Reads a file that contains a single value, without the trailing newline that editors and `echo`
 /// add.
-pub fn one_value(file: &Path) -> std::io::Result<String> {
-    let text = decoded(&std::fs::read(file)?);
+pub fn read_value(file: &Path) -> std::io::Result<String> {
+    let text = decode(&std::fs::read(file)?);
     let text =
         text.map_err(|_| std::io::Error::new(std::io::ErrorKind::InvalidData, "it is not UTF-8"))?;
     Ok(text.trim_end_matches(['\n', '\r']).to_owned())
@@ -56,8 +56,8 @@ mod tests {
             utf16(u16::to_be_bytes),
         ] {
             std::fs::write(file.path(), bytes).unwrap();
-            assert_eq!(one_value(file.path()).unwrap(), "pâss ");
+            assert_eq!(read_value(file.path()).unwrap(), "pâss ");
         }
-        assert_eq!(decoded(b"a\nb\n\xe9"), Err(3));
+        assert_eq!(decode(b"a\nb\n\xe9"), Err(3));
     }
 }

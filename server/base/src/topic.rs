@@ -35,7 +35,7 @@ impl Topic {
     ];
 
     /// Returns the name of this kind as it appears in events.
-    pub fn word(self) -> &'static str {
+    pub fn as_str(self) -> &'static str {
         match self {
             Topic::MessageAccepted => "message.accepted",
             Topic::MessageArchived => "message.archived",
@@ -50,7 +50,7 @@ impl Topic {
 
     /// Whether events of this kind are durable: they pass through the outbox, unlike best-effort
     /// events.
-    pub fn is_kept(self) -> bool {
+    pub fn is_durable(self) -> bool {
         matches!(
             self,
             Topic::MessageAccepted | Topic::MessageArchived | Topic::Room | Topic::Account

@@ -2,7 +2,7 @@
 
 use crate::Config;
 use crate::read::join;
-use crate::schema::{Applies, Reload, Section, Shown};
+use crate::schema::{Applies, Reload, Section, SettingView};
 use crate::values::Tables;
 
 /// A key whose value has changed.
@@ -66,11 +66,11 @@ fn compare(old: &dyn Section, new: &dyn Section, path: &str, changes: &mut Vec<C
     let settings = old.settings().into_iter().zip(new.settings());
     for (key, (old, new)) in old.keys().iter().zip(settings) {
         let path = join(path, key.name);
-        match (old.shown(), new.shown()) {
-            (Shown::Value(old), Shown::Value(new)) => {
+        match (old.view(), new.view()) {
+            (SettingView::Value(old), SettingView::Value(new)) => {
                 // Compares the exact values, since different secrets look the same when masked.
                 if old != new {
-                    let (old, new) = (old.map(|old| old.shown), new.map(|new| new.shown));
+                    let (old, new) = (old.map(|old| old.masked), new.map(|new| new.masked));
                     changes.push(Change {
                         key: path,
                         old,
@@ -79,8 +79,13 @@ fn compare(old: &dyn Section, new: &dyn Section, path: &str, changes: &mut Vec<C
                     });
                 }
             }
-            (Shown::Section(old), Shown::Section(new)) => compare(old, new, &path, changes),
-            (Shown::Sections { entries: old, .. }, Shown::Sections { entries: new, .. }) => {
+            (SettingView::Section(old), SettingView::Section(new)) => {
+                compare(old, new, &path, changes)
+            }
+            (
+                SettingView::Sections { entries: old, .. },
+                SettingView::Sections { entries: new, .. },
+            ) => {
                 for index in 0..old.len().max(new.len()) {
                     let path = format!("{path}[{index}]");
                     match (old.get(index), new.get(index)) {
@@ -109,10 +114,10 @@ fn inline(section: &dyn Section) -> String {
         .keys()
         .iter()
         .zip(section.settings())
-        .filter_map(|(key, setting)| match setting.shown() {
-            Shown::Value(value) => Some(format!("{} = {}", key.name, value?.shown)),
-            Shown::Section(section) => Some(format!("{} = {}", key.name, inline(section))),
-            Shown::Sections { entries, .. } => {
+        .filter_map(|(key, setting)| match setting.view() {
+            SettingView::Value(value) => Some(format!("{} = {}", key.name, value?.masked)),
+            SettingView::Section(section) => Some(format!("{} = {}", key.name, inline(section))),
+            SettingView::Sections { entries, .. } => {
                 let entries: Vec<String> = entries.iter().map(|entry| inline(*entry)).collect();
                 Some(format!("{} = [{}]", key.name, entries.join(", ")))
             }

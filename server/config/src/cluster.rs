@@ -64,7 +64,7 @@ settings! {
 impl Cluster {
     /// Whether a cookie or a CA is configured, which enables clustering. Container environment
     /// variables can also provide them.
-    pub fn is_several(&self) -> bool {
+    pub fn is_enabled(&self) -> bool {
         self.cookie.is_some() || self.ca.is_some()
     }
 
@@ -201,7 +201,7 @@ pub struct Seed {
     /// The node's name, if specified.
     pub name: Option<NodeName>,
     /// The node's address.
-    pub place: HostPort,
+    pub address: HostPort,
 }
 
 impl FromStr for Seed {
@@ -211,13 +211,13 @@ impl FromStr for Seed {
         let Some((name, place)) = text.split_once('@') else {
             return Ok(Seed {
                 name: None,
-                place: text.parse()?,
+                address: text.parse()?,
             });
         };
         let place: HostPort = place.parse()?;
         Ok(Seed {
             name: Some(format!("{name}@{}", place.host()).parse()?),
-            place,
+            address: place,
         })
     }
 }
@@ -229,7 +229,7 @@ impl fmt::Display for Seed {
             .as_ref()
             .and_then(|name| name.as_str().split_once('@'));
         name.map_or(Ok(()), |(name, _)| write!(f, "{name}@"))?;
-        self.place.fmt(f)
+        self.address.fmt(f)
     }
 }
 
@@ -273,7 +273,7 @@ mod tests {
             );
         }
         let seed: Seed = "meerkat@::1".parse().unwrap();
-        assert_eq!(seed.place.with_port(4369), "[::1]:4369");
+        assert_eq!(seed.address.with_port(4369), "[::1]:4369");
         assert_eq!(
             seed.name.map(|name| name.to_string()).as_deref(),
             Some("meerkat@::1")

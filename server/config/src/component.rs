@@ -146,8 +146,9 @@ impl Config {
     /// Returns the component whose name is the longest match for a domain. Served domains take
     /// precedence, which the caller must check.
     pub fn component(&self, domain: &str) -> Option<&Component> {
-        let has_it =
-            |c: &&Component| c.name.as_str() == domain || (c.subdomains && c.name.is_above(domain));
+        let has_it = |c: &&Component| {
+            c.name.as_str() == domain || (c.subdomains && c.name.is_ancestor_of(domain))
+        };
         self.component
             .iter()
             .filter(has_it)

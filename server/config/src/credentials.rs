@@ -52,7 +52,7 @@ pub fn well_known(config: &Config) -> Vec<&'static str> {
         .s3
         .key_pair()
         .is_some_and(|(_, secret_key)| is_well_known(secret_key))
-        && !is_this_machine(host)
+        && !is_local_host(host)
     {
         keys.push("storage.s3.secret_key");
     }
@@ -81,7 +81,7 @@ fn is_well_known_url(url: &Secret) -> bool {
     let Some((_, password)) = user.split_once(':') else {
         return false;
     };
-    is_well_known(password) && !hosts.split(',').all(is_this_machine)
+    is_well_known(password) && !hosts.split(',').all(is_local_host)
 }
 
 /// Whether this is a default or well-known password.
@@ -92,7 +92,7 @@ pub fn is_well_known(password: &str) -> bool {
 }
 
 /// Whether a host, with an optional port, is reachable only from this machine.
-pub fn is_this_machine(host: &str) -> bool {
+pub fn is_local_host(host: &str) -> bool {
     let host = host.strip_prefix('[').map_or_else(
         // Not an IPv6 address, so a colon starts the port.
         || host.split(':').next().unwrap_or_default(),

@@ -11,7 +11,7 @@ use std::path::Path;
 
 use meerkat_base::text_encoding;
 
-use crate::error::{Fault, Origin, Problem};
+use crate::error::{ConfigError, ConfigErrorKind, Origin};
 use crate::source::{Content, Node};
 
 const PREFIX: &str = "MEERKAT__";
@@ -21,7 +21,7 @@ const FILE_SUFFIX: &str = "_FILE";
 pub(crate) fn overlay(
     root: &mut Node,
     environment: &[(OsString, OsString)],
-    problems: &mut Vec<Problem>,
+    problems: &mut Vec<ConfigError>,
 ) {
     let variables: Vec<(&str, &OsString)> = environment
         .iter()
@@ -42,7 +42,7 @@ pub(crate) fn overlay(
             .replace("__", ".");
         let origin = Origin::Variable(name.to_owned());
         let text = if bare_name != name && names.contains(bare_name) {
-            Err(Fault::BothForms {
+            Err(ConfigErrorKind::BothForms {
                 other: bare_name.to_owned(),
             })
         } else {
@@ -50,34 +50,39 @@ pub(crate) fn overlay(
         };
         let outcome = text.and_then(|text| insert(root, &key, text, &origin));
         if let Err(fault) = outcome {
-            problems.push(Problem {
+            problems.push(ConfigError {
                 origin,
                 key: bracketed(&key),
-                fault,
+                kind: fault,
             });
         }
     }
 }
 
-fn text(value: &OsString, is_file: bool) -> Result<String, Fault> {
-    let value = value.to_str().ok_or(Fault::NotUnicode)?;
+fn text(value: &OsString, is_file: bool) -> Result<String, ConfigErrorKind> {
+    let value = value.to_str().ok_or(ConfigErrorKind::NotUnicode)?;
     if !is_file {
         return Ok(value.to_owned());
     }
-    text_encoding::one_value(Path::new(value)).map_err(|error| Fault::Unreadable {
+    text_encoding::read_value(Path::new(value)).map_err(|error| ConfigErrorKind::Unreadable {
         file: value.to_owned(),
         reason: error.to_string(),
     })
 }
 
-fn insert(root: &mut Node, key: &str, text: String, origin: &Origin) -> Result<(), Fault> {
+fn insert(
+    root: &mut Node,
+    key: &str,
+    text: String,
+    origin: &Origin,
+) -> Result<(), ConfigErrorKind> {
     let mut node = root;
     for step in key.split('.') {
         node = match step.parse::<usize>() {
             Ok(index) => entry(node, index, origin)?,
             Err(_) => table(node, origin)
                 .entry(step.to_owned())
-                .or_insert_with(|| unwritten(origin)),
+                .or_insert_with(|| empty_table(origin)),
         };
     }
     *node = Node {
@@ -90,7 +95,7 @@ fn insert(root: &mut Node, key: &str, text: String, origin: &Origin) -> Result<(
 /// Returns the node's table, replacing any other content with an empty table.
 fn table<'a>(node: &'a mut Node, origin: &Origin) -> &'a mut BTreeMap<String, Node> {
     if !matches!(node.content, Content::Table(_)) {
-        *node = unwritten(origin);
+        *node = empty_table(origin);
     }
     match &mut node.content {
         Content::Table(table) => table,
@@ -100,7 +105,11 @@ fn table<'a>(node: &'a mut Node, origin: &Origin) -> &'a mut BTreeMap<String, No
 
 /// Returns a list entry: an entry from the file, a new one after the last, or an override of the
 /// default list.
-fn entry<'a>(node: &'a mut Node, index: usize, origin: &Origin) -> Result<&'a mut Node, Fault> {
+fn entry<'a>(
+    node: &'a mut Node,
+    index: usize,
+    origin: &Origin,
+) -> Result<&'a mut Node, ConfigErrorKind> {
     if !matches!(node.content, Content::Array(_) | Content::Entries(_)) {
         *node = Node {
             origin: origin.clone(),
@@ -110,19 +119,21 @@ fn entry<'a>(node: &'a mut Node, index: usize, origin: &Origin) -> Result<&'a mu
     match &mut node.content {
         Content::Array(entries) => {
             if index == entries.len() {
-                entries.push(unwritten(origin));
+                entries.push(empty_table(origin));
             }
             let count = entries.len();
             entries
                 .get_mut(index)
-                .ok_or(Fault::NoSuchEntry { entries: count })
+                .ok_or(ConfigErrorKind::NoSuchEntry { entries: count })
         }
-        Content::Entries(entries) => Ok(entries.entry(index).or_insert_with(|| unwritten(origin))),
-        _ => Err(Fault::NoSuchEntry { entries: 0 }),
+        Content::Entries(entries) => {
+            Ok(entries.entry(index).or_insert_with(|| empty_table(origin)))
+        }
+        _ => Err(ConfigErrorKind::NoSuchEntry { entries: 0 }),
     }
 }
 
-fn unwritten(origin: &Origin) -> Node {
+fn empty_table(origin: &Origin) -> Node {
     Node {
         origin: origin.clone(),
         content: Content::Table(BTreeMap::new()),

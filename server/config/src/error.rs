@@ -7,12 +7,13 @@ use std::sync::Arc;
 /// All errors of a configuration: those of the file in line order, then those of environment
 /// variables.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Problems(pub Vec<Problem>);
+pub struct ConfigErrors(pub Vec<ConfigError>);
 
-impl Problems {
+impl ConfigErrors {
     /// Sorts the errors by origin. On a line with a syntax error, other errors are dropped.
-    pub(crate) fn new(mut problems: Vec<Problem>) -> Problems {
-        let is_syntax = |problem: &Problem| matches!(problem.fault, Fault::Syntax { .. });
+    pub(crate) fn new(mut problems: Vec<ConfigError>) -> ConfigErrors {
+        let is_syntax =
+            |problem: &ConfigError| matches!(problem.kind, ConfigErrorKind::Syntax { .. });
         let broken: Vec<Origin> = problems
             .iter()
             .filter(|problem| is_syntax(problem))
@@ -20,13 +21,13 @@ impl Problems {
             .collect();
         problems.retain(|problem| is_syntax(problem) || !broken.contains(&problem.origin));
         problems.sort_by(|one, other| one.origin.cmp(&other.origin));
-        Problems(problems)
+        ConfigErrors(problems)
     }
 }
 
-impl std::error::Error for Problems {}
+impl std::error::Error for ConfigErrors {}
 
-impl fmt::Display for Problems {
+impl fmt::Display for ConfigErrors {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         for (index, problem) in self.0.iter().enumerate() {
             if index > 0 {
@@ -40,16 +41,16 @@ impl fmt::Display for Problems {
 
 /// A configuration error with its location.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Problem {
+pub struct ConfigError {
     /// The source location of the value.
     pub origin: Origin,
     /// The full key, such as `listen.c2s[1].port`. Empty if the error concerns no key.
     pub key: String,
     /// The kind of error.
-    pub fault: Fault,
+    pub kind: ConfigErrorKind,
 }
 
-impl fmt::Display for Problem {
+impl fmt::Display for ConfigError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match &self.origin {
             Origin::File { name, line: 0 } => write!(f, "{}: ", name.display())?,
@@ -60,7 +61,7 @@ impl fmt::Display for Problem {
         if !self.key.is_empty() {
             write!(f, "{}: ", self.key)?;
         }
-        write!(f, "{}", self.fault)
+        write!(f, "{}", self.kind)
     }
 }
 
@@ -82,7 +83,7 @@ pub enum Origin {
 
 /// The kind of a configuration error.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Fault {
+pub enum ConfigErrorKind {
     /// The configuration file, or the file that a variable names, cannot be read.
     Unreadable {
         /// The path of the file.
@@ -106,7 +107,7 @@ pub enum Fault {
         feature: &'static str,
     },
     /// An optional key is unset, but another setting requires it.
-    Needed {
+    RequiredBy {
         /// The setting that requires the key.
         by: &'static str,
     },
@@ -127,9 +128,9 @@ pub enum Fault {
         /// The value as written.
         found: String,
         /// The minimum, inclusive.
-        least: u64,
+        min: u64,
         /// The maximum, inclusive.
-        most: u64,
+        max: u64,
     },
     /// A string is not one of the allowed values.
     UnknownWord {
@@ -145,14 +146,14 @@ pub enum Fault {
     /// A list or string must not be empty.
     Empty,
     /// A value that must be unique occurs twice.
-    Twice {
+    Duplicate {
         /// The duplicate value.
         what: String,
         /// The key of its first occurrence.
         first: String,
     },
     /// Two listeners use the same port.
-    PortTaken {
+    DuplicatePort {
         /// The port.
         port: u16,
         /// The key of the first listener.
@@ -195,27 +196,35 @@ pub enum Fault {
     NotUnicode,
 }
 
-impl fmt::Display for Fault {
+impl fmt::Display for ConfigErrorKind {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Fault::Unreadable { file, reason } => write!(f, "cannot read {file}: {reason}"),
-            Fault::Syntax { reason } => write!(f, "not TOML: {reason}"),
-            Fault::UnknownKey { nearest } => {
+            ConfigErrorKind::Unreadable { file, reason } => {
+                write!(f, "cannot read {file}: {reason}")
+            }
+            ConfigErrorKind::Syntax { reason } => write!(f, "not TOML: {reason}"),
+            ConfigErrorKind::UnknownKey { nearest } => {
                 write!(f, "unknown key; the nearest known key is {nearest}")
             }
-            Fault::NotCompiled { feature } => {
+            ConfigErrorKind::NotCompiled { feature } => {
                 write!(
                     f,
                     "this binary was built without it; build with `--features {feature}`"
                 )
             }
-            Fault::Needed { by } => write!(f, "is needed for {by}"),
-            Fault::WrongType { wanted, found } => write!(f, "must be {wanted}, not {found}"),
-            Fault::Malformed { wanted } => write!(f, "must be {wanted}"),
-            Fault::OutOfRange { found, least, most } => {
+            ConfigErrorKind::RequiredBy { by } => write!(f, "is needed for {by}"),
+            ConfigErrorKind::WrongType { wanted, found } => {
+                write!(f, "must be {wanted}, not {found}")
+            }
+            ConfigErrorKind::Malformed { wanted } => write!(f, "must be {wanted}"),
+            ConfigErrorKind::OutOfRange {
+                found,
+                min: least,
+                max: most,
+            } => {
                 write!(f, "must be from {least} to {most}, not {found}")
             }
-            Fault::UnknownWord {
+            ConfigErrorKind::UnknownWord {
                 found,
                 words,
                 nearest,
@@ -226,35 +235,37 @@ impl fmt::Display for Fault {
                     words.join("\", \"")
                 )
             }
-            Fault::Missing => f.write_str("is required but not set"),
-            Fault::Empty => f.write_str("must not be empty"),
-            Fault::Twice { what, first } => {
+            ConfigErrorKind::Missing => f.write_str("is required but not set"),
+            ConfigErrorKind::Empty => f.write_str("must not be empty"),
+            ConfigErrorKind::Duplicate { what, first } => {
                 write!(f, "\"{what}\" is given twice, first at {first}")
             }
-            Fault::PortTaken { port, first } => {
+            ConfigErrorKind::DuplicatePort { port, first } => {
                 write!(f, "port {port} is given twice, first at {first}")
             }
-            Fault::UnknownHost { host, nearest } => {
+            ConfigErrorKind::UnknownHost { host, nearest } => {
                 write!(
                     f,
                     "\"{host}\" is not one of general.hosts; the nearest is \"{nearest}\""
                 )
             }
-            Fault::LessThan { other, value } => {
+            ConfigErrorKind::LessThan { other, value } => {
                 write!(f, "must not be less than {other}, which is {value}")
             }
-            Fault::MoreThan { other, value } => {
+            ConfigErrorKind::MoreThan { other, value } => {
                 write!(f, "must not be more than {other}, which is {value}")
             }
-            Fault::NoSuchEntry { entries } => {
+            ConfigErrorKind::NoSuchEntry { entries } => {
                 write!(f, "the list has {entries} entries, counted from 0")
             }
-            Fault::BothForms { other } => write!(f, "{other} is set too; set only one of them"),
-            Fault::WellKnownPassword => f.write_str(
+            ConfigErrorKind::BothForms { other } => {
+                write!(f, "{other} is set too; set only one of them")
+            }
+            ConfigErrorKind::WellKnownPassword => f.write_str(
                 "has a well-known password for a service that is not local: change the password; \
                  general.environment = \"development\" allows it",
             ),
-            Fault::NotUnicode => f.write_str("is not UTF-8"),
+            ConfigErrorKind::NotUnicode => f.write_str("is not UTF-8"),
         }
     }
 }

@@ -7,7 +7,7 @@ use rustix::fs::{Access, access};
 
 use crate::Config;
 use crate::read::join;
-use crate::schema::{Section, Shown};
+use crate::schema::{Section, SettingView};
 
 /// Paths that the server creates.
 const CREATED: [&str; 4] = [
@@ -35,14 +35,14 @@ pub fn unreadable_files(config: &Config) -> Vec<UnreadableFile> {
 fn collect(section: &dyn Section, prefix: &str, found: &mut Vec<UnreadableFile>) {
     for (key, setting) in section.keys().iter().zip(section.settings()) {
         let key = join(prefix, key.name);
-        match setting.shown() {
-            Shown::Section(section) => collect(section, &key, found),
-            Shown::Sections { entries, .. } => {
+        match setting.view() {
+            SettingView::Section(section) => collect(section, &key, found),
+            SettingView::Sections { entries, .. } => {
                 for (index, entry) in entries.into_iter().enumerate() {
                     collect(entry, &format!("{key}[{index}]"), found);
                 }
             }
-            Shown::Value(_) => {
+            SettingView::Value(_) => {
                 if let Some(path) = setting.file().filter(|_| !CREATED.contains(&key.as_str()))
                     && let Err(error) = check(path, key.ends_with(".path"))
                 {

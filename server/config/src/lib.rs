@@ -53,13 +53,13 @@ pub use changes::{Change, diff, reloaded};
 pub use cluster::*;
 pub use cold::*;
 pub use component::*;
-pub use credentials::{is_this_machine, is_well_known, well_known as well_known_credentials};
-pub use error::{Fault, Origin, Problem, Problems};
+pub use credentials::{is_local_host, is_well_known, well_known as well_known_credentials};
+pub use error::{ConfigError, ConfigErrorKind, ConfigErrors, Origin};
 pub use events::*;
 pub use files::{UnreadableFile, unreadable_files};
 pub use limits::Limits;
 pub use listen::*;
-pub use locate::{config_file, data_dir, generated_config_file, usual_data_dirs};
+pub use locate::{config_file, data_dir, default_data_dirs, generated_config_file};
 pub use login::*;
 pub use markdown::reference_markdown;
 pub use modules::*;
@@ -83,24 +83,27 @@ pub fn environment() -> Vec<(OsString, OsString)> {
 
 /// Reads the file, if any, applies the environment overrides, and validates the result. Returns all
 /// errors at once.
-pub fn load(file: Option<&Path>, environment: &[(OsString, OsString)]) -> Result<Config, Problems> {
+pub fn load(
+    file: Option<&Path>,
+    environment: &[(OsString, OsString)],
+) -> Result<Config, ConfigErrors> {
     let Some(file) = file else {
         return parse("", Path::new(""), environment);
     };
     match std::fs::read(file).and_then(|bytes| {
-        meerkat_base::text_encoding::decoded(&bytes)
+        meerkat_base::text_encoding::decode(&bytes)
             .map_err(|line| std::io::Error::other(format!("line {line} is not UTF-8")))
     }) {
         Ok(text) => parse(&text, file, environment),
         Err(error) => {
-            let fault = Fault::Unreadable {
+            let fault = ConfigErrorKind::Unreadable {
                 file: file.display().to_string(),
                 reason: error.to_string(),
             };
-            Err(Problems(vec![Problem {
+            Err(ConfigErrors(vec![ConfigError {
                 origin: Origin::Default,
                 key: String::new(),
-                fault,
+                kind: fault,
             }]))
         }
     }
@@ -111,26 +114,26 @@ pub fn parse(
     text: &str,
     name: &Path,
     environment: &[(OsString, OsString)],
-) -> Result<Config, Problems> {
+) -> Result<Config, ConfigErrors> {
     let mut problems = Vec::new();
     let mut tree = source::parse_toml(text, name, &mut problems);
     environment::overlay(&mut tree, environment, &mut problems);
 
-    let mut reader = read::Reader::new(problems);
+    let mut reader = read::ConfigReader::new(problems);
     let mut config = Config::default();
     reader.section(&mut config, &tree, "");
     // For compatibility with files that predate `self_service`, an explicit `enabled` is its
     // default.
-    let is_written = |key| read::is_written(&tree, &["modules", "register", key]);
+    let is_written = |key| read::is_set(&tree, &["modules", "register", key]);
     if is_written("enabled") && !is_written("self_service") {
         config.modules.register.self_service = config.modules.register.enabled;
     }
-    if !read::is_written(&tree, &["storage", "main"]) {
+    if !read::is_set(&tree, &["storage", "main"]) {
         config.storage.imply_main();
     }
     for (index, listener) in config.listen.metrics.0.iter_mut().enumerate() {
         listener.port_is_written.0 =
-            read::is_written(&tree, &["listen", "metrics", &index.to_string(), "port"]);
+            read::is_set(&tree, &["listen", "metrics", &index.to_string(), "port"]);
     }
 
     let mut problems = reader.problems;
@@ -138,6 +141,6 @@ pub fn parse(
     if problems.is_empty() {
         Ok(config)
     } else {
-        Err(Problems::new(problems))
+        Err(ConfigErrors::new(problems))
     }
 }

@@ -10,8 +10,8 @@ use crate::Config;
 const CONFIG_VARIABLE: &str = "MEERKAT_CONFIG";
 const DATA_VARIABLE: &str = "MEERKAT_DATA";
 const CONFIG_FILES: &[&str] = &["/member/meerkat.toml", "/etc/meerkat/meerkat.toml"];
-const DATA_FOLDER: &str = "/var/lib/meerkat";
-const DATA_FOLDER_HERE: &str = "./meerkat-data";
+const SYSTEM_DATA_DIR: &str = "/var/lib/meerkat";
+const FALLBACK_DATA_DIR: &str = "./meerkat-data";
 
 /// Returns the configuration file from `--config`, `MEERKAT_CONFIG` or the standard locations, or
 /// `None` if only the defaults apply. An explicitly named file is returned even if it does not
@@ -55,19 +55,19 @@ pub fn data_dir(
         .map(Path::to_owned)
         .or_else(|| variable(environment, DATA_VARIABLE))
         .or_else(|| config.general.data_dir.clone())
-        .unwrap_or_else(|| usual_data_dir(Path::new(DATA_FOLDER)))
+        .unwrap_or_else(|| default_data_dir(Path::new(SYSTEM_DATA_DIR)))
 }
 
 /// Returns the default data directories, in order of preference.
-pub fn usual_data_dirs() -> [PathBuf; 2] {
-    [DATA_FOLDER.into(), DATA_FOLDER_HERE.into()]
+pub fn default_data_dirs() -> [PathBuf; 2] {
+    [SYSTEM_DATA_DIR.into(), FALLBACK_DATA_DIR.into()]
 }
 
-fn usual_data_dir(folder: &Path) -> PathBuf {
+fn default_data_dir(folder: &Path) -> PathBuf {
     if is_writable(folder) {
         folder.to_owned()
     } else {
-        DATA_FOLDER_HERE.into()
+        FALLBACK_DATA_DIR.into()
     }
 }
 
@@ -132,13 +132,13 @@ mod tests {
     fn unwritable_data_dir_falls_back_to_working_directory() {
         let folder = tempfile::tempdir().unwrap();
         let new = folder.path().join("lib/meerkat");
-        assert_eq!(usual_data_dir(&new), new);
+        assert_eq!(default_data_dir(&new), new);
         let file = folder.path().join("file");
         std::fs::write(&file, "").unwrap();
-        assert_eq!(usual_data_dir(&file), Path::new(DATA_FOLDER_HERE));
+        assert_eq!(default_data_dir(&file), Path::new(FALLBACK_DATA_DIR));
         assert_eq!(
-            usual_data_dir(&file.join("meerkat")),
-            Path::new(DATA_FOLDER_HERE)
+            default_data_dir(&file.join("meerkat")),
+            Path::new(FALLBACK_DATA_DIR)
         );
     }
 }

@@ -2,8 +2,8 @@
 
 use std::path::PathBuf;
 
-use crate::error::Fault;
-use crate::read::Reader;
+use crate::error::ConfigErrorKind;
+use crate::read::ConfigReader;
 use crate::scalar::Scalar;
 use crate::schema::Key;
 use crate::source::{Content, Node};
@@ -22,14 +22,14 @@ words! {
 
 impl Config {
     /// Returns the authentication backend of a domain.
-    pub fn directory(&self, domain: &str) -> DirectoryKind {
+    pub fn auth_backend(&self, domain: &str) -> DirectoryKind {
         let own = self.domain.iter().find(|own| own.name.as_str() == domain);
         own.and_then(|own| own.auth.directory)
             .unwrap_or(self.auth.directory)
     }
 
     /// Whether this backend is the default or is configured for any domain.
-    pub fn uses_directory(&self, kind: DirectoryKind) -> bool {
+    pub fn uses_auth_backend(&self, kind: DirectoryKind) -> bool {
         self.auth.directory == kind
             || self
                 .domain
@@ -43,8 +43,8 @@ impl Config {
     }
 
     /// Whether this is a served domain with anonymous login.
-    pub fn has_guests(&self, domain: &str) -> bool {
-        self.directory(domain) == DirectoryKind::Anonymous && self.host(domain).is_some()
+    pub fn allows_anonymous(&self, domain: &str) -> bool {
+        self.auth_backend(domain) == DirectoryKind::Anonymous && self.host(domain).is_some()
     }
 }
 
@@ -116,7 +116,7 @@ impl Scalar for Uris {
         "a URI, or a list of URIs".to_owned()
     }
 
-    fn take(node: &Node, key: &Key, path: &str, reader: &mut Reader) -> Option<Self> {
+    fn from_node(node: &Node, key: &Key, path: &str, reader: &mut ConfigReader) -> Option<Self> {
         let is_list = match &node.content {
             Content::Array(_) => true,
             // An environment variable is not split at commas, because an LDAP URL may contain them.
@@ -124,11 +124,11 @@ impl Scalar for Uris {
             _ => false,
         };
         if !is_list {
-            return Uri::take(node, key, path, reader).map(|url| Uris(vec![url]));
+            return Uri::from_node(node, key, path, reader).map(|url| Uris(vec![url]));
         }
-        let urls = Vec::<Uri>::take(node, key, path, reader)?;
+        let urls = Vec::<Uri>::from_node(node, key, path, reader)?;
         if urls.is_empty() {
-            reader.fault(node, path, Fault::Empty);
+            reader.report(node, path, ConfigErrorKind::Empty);
             return None;
         }
         Some(Uris(urls))

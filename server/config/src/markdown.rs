@@ -3,7 +3,7 @@
 use crate::Config;
 use crate::read::join;
 use crate::scalar::grouped;
-use crate::schema::{Applies, Key, Section, Setting, Shown};
+use crate::schema::{Applies, Key, Section, Setting, SettingView};
 
 const INTRODUCTION: &str = "\
 # Configuration reference
@@ -34,14 +34,14 @@ fn write_section(page: &mut String, section: &dyn Section, path: &str) {
     }
     for (key, setting) in keys() {
         let path = join(path, key.name);
-        let description = escape(key.about);
-        match setting.shown() {
-            Shown::Value(_) => {}
-            Shown::Section(section) => {
+        let description = escape(key.description);
+        match setting.view() {
+            SettingView::Value(_) => {}
+            SettingView::Section(section) => {
                 *page += &format!("\n## `[{path}]`\n\n{description}\n");
                 write_section(page, section, &path);
             }
-            Shown::Sections { entries, blank } => {
+            SettingView::Sections { entries, blank } => {
                 *page += &format!(
                     "\n## `[[{path}]]`\n\n{description}\n\n{}\n",
                     defaults(&entries, &*blank)
@@ -54,7 +54,7 @@ fn write_section(page: &mut String, section: &dyn Section, path: &str) {
 
 /// Returns the table row of a key, or `None` if the key is a section.
 fn row(key: &Key, setting: &dyn Setting) -> Option<String> {
-    let Shown::Value(value) = setting.shown() else {
+    let SettingView::Value(value) = setting.view() else {
         return None;
     };
     let mut type_name = setting.type_name();
@@ -67,7 +67,7 @@ fn row(key: &Key, setting: &dyn Setting) -> Option<String> {
     }
     let default = match value {
         _ if key.required => "required".to_owned(),
-        Some(value) => format!("`{}`", value.shown),
+        Some(value) => format!("`{}`", value.masked),
         None => "unset".to_owned(),
     };
     let applied = match key.applies {
@@ -76,7 +76,7 @@ fn row(key: &Key, setting: &dyn Setting) -> Option<String> {
         Applies::Restart => "restart",
     };
     let example = key.example.map(|example| format!(" Example: `{example}`."));
-    let description = format!("{}{}", key.about, example.unwrap_or_default());
+    let description = format!("{}{}", key.description, example.unwrap_or_default());
     let cells = [
         &format!("`{}`", key.name),
         &type_name,
@@ -90,8 +90,8 @@ fn row(key: &Key, setting: &dyn Setting) -> Option<String> {
 
 /// Describes the default entries of a list by their differences from an entry without keys.
 fn defaults(entries: &[&dyn Section], blank: &dyn Section) -> String {
-    let value = |setting: &dyn Setting| match setting.shown() {
-        Shown::Value(value) => value.map(|value| value.shown),
+    let value = |setting: &dyn Setting| match setting.view() {
+        SettingView::Value(value) => value.map(|value| value.masked),
         _ => None,
     };
     let describe = |entry: &&dyn Section| {

@@ -41,7 +41,7 @@ enum Cause {
 
 /// Returns the first path of the server's data that this process may not use.
 pub fn audit(config: &Config, data_dir: &Path) -> Option<Denied> {
-    let [system, fallback] = crate::usual_data_dirs();
+    let [system, fallback] = crate::default_data_dirs();
     if let Some(denied) = Denied::writing(data_dir) {
         // The fallback is only chosen when the system's directory is not writable, so that is the
         // one to fix.

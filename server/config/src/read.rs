@@ -3,39 +3,39 @@
 use std::borrow::Cow;
 
 use crate::Config;
-use crate::error::{Fault, Problem};
-use crate::schema::{Key, Section, Setting, Shown};
+use crate::error::{ConfigError, ConfigErrorKind};
+use crate::schema::{Key, Section, Setting, SettingView};
 use crate::source::{Content, Node, parse_value};
 use crate::suggestions::{nearest_key, nearest_word};
 use crate::values::Tables;
 
-pub(crate) struct Reader {
-    pub problems: Vec<Problem>,
+pub(crate) struct ConfigReader {
+    pub problems: Vec<ConfigError>,
     /// The full paths of all known keys.
     known: Vec<String>,
 }
 
-impl Reader {
-    pub fn new(problems: Vec<Problem>) -> Reader {
+impl ConfigReader {
+    pub fn new(problems: Vec<ConfigError>) -> ConfigReader {
         let mut known = Vec::new();
         collect_keys(&Config::default(), "", &mut known);
-        Reader { problems, known }
+        ConfigReader { problems, known }
     }
 
-    pub fn fault(&mut self, node: &Node, path: &str, fault: Fault) {
-        self.problems.push(Problem {
+    pub fn report(&mut self, node: &Node, path: &str, fault: ConfigErrorKind) {
+        self.problems.push(ConfigError {
             origin: node.origin.clone(),
             key: path.to_owned(),
-            fault,
+            kind: fault,
         });
     }
 
     pub fn wrong_type(&mut self, node: &Node, path: &str, wanted: impl Into<String>) {
         let wanted = wanted.into();
-        self.fault(
+        self.report(
             node,
             path,
-            Fault::WrongType {
+            ConfigErrorKind::WrongType {
                 wanted,
                 found: node.kind(),
             },
@@ -56,10 +56,10 @@ impl Reader {
         let found = words.iter().find(|word| *word == text).copied();
         if found.is_none() {
             let nearest = nearest_word(text, words.iter().copied()).unwrap_or_default();
-            self.fault(
+            self.report(
                 node,
                 path,
-                Fault::UnknownWord {
+                ConfigErrorKind::UnknownWord {
                     found: text.clone(),
                     words: words.to_vec(),
                     nearest,
@@ -88,7 +88,7 @@ impl Reader {
 
     fn unknown(&mut self, node: &Node, path: &str) {
         let nearest = nearest_key(&without_indices(path), &self.known).to_owned();
-        self.fault(node, path, Fault::UnknownKey { nearest });
+        self.report(node, path, ConfigErrorKind::UnknownKey { nearest });
     }
 
     /// Reads a new entry of a list of tables, and reports missing required keys.
@@ -104,13 +104,13 @@ impl Reader {
             .filter(|key| key.required && !table.contains_key(key.name))
             .collect();
         for key in missing {
-            self.fault(node, &join(path, key.name), Fault::Missing);
+            self.report(node, &join(path, key.name), ConfigErrorKind::Missing);
         }
     }
 }
 
 impl<T: Section + Setting + Default + 'static> Setting for Tables<T> {
-    fn read(&mut self, node: &Node, _: &Key, path: &str, reader: &mut Reader) {
+    fn read(&mut self, node: &Node, _: &Key, path: &str, reader: &mut ConfigReader) {
         let node = &expanded(node);
         match &node.content {
             Content::Array(entries) => {
@@ -130,7 +130,7 @@ impl<T: Section + Setting + Default + 'static> Setting for Tables<T> {
                         self.0.push(T::default());
                         reader.entry(&mut self.0[count], node, &path);
                     } else {
-                        reader.fault(node, &path, Fault::NoSuchEntry { entries: count });
+                        reader.report(node, &path, ConfigErrorKind::NoSuchEntry { entries: count });
                     }
                 }
             }
@@ -138,9 +138,9 @@ impl<T: Section + Setting + Default + 'static> Setting for Tables<T> {
         }
     }
 
-    fn shown(&self) -> Shown<'_> {
+    fn view(&self) -> SettingView<'_> {
         let entries = self.0.iter().map(|entry| entry as &dyn Section).collect();
-        Shown::Sections {
+        SettingView::Sections {
             entries,
             blank: Box::new(T::default()),
         }
@@ -158,7 +158,7 @@ pub(crate) fn expanded(node: &Node) -> Cow<'_, Node> {
 }
 
 /// Whether the file or the environment sets the key at this path.
-pub(crate) fn is_written(node: &Node, path: &[&str]) -> bool {
+pub(crate) fn is_set(node: &Node, path: &[&str]) -> bool {
     let Some((name, rest)) = path.split_first() else {
         return true;
     };
@@ -169,17 +169,17 @@ pub(crate) fn is_written(node: &Node, path: &[&str]) -> bool {
         Content::Entries(entries) => index.and_then(|index| entries.get(&index)),
         _ => None,
     };
-    inner.is_some_and(|node| is_written(node, rest))
+    inner.is_some_and(|node| is_set(node, rest))
 }
 
 /// Collects the paths of all keys and sections, without indices.
 fn collect_keys(section: &dyn Section, path: &str, known: &mut Vec<String>) {
     for (key, setting) in section.keys().iter().zip(section.settings()) {
         let path = join(path, key.name);
-        match setting.shown() {
-            Shown::Value(_) => {}
-            Shown::Section(section) => collect_keys(section, &path, known),
-            Shown::Sections { blank, .. } => collect_keys(blank.as_ref(), &path, known),
+        match setting.view() {
+            SettingView::Value(_) => {}
+            SettingView::Section(section) => collect_keys(section, &path, known),
+            SettingView::Sections { blank, .. } => collect_keys(blank.as_ref(), &path, known),
         }
         known.push(path);
     }

@@ -28,7 +28,7 @@ impl RedisUrl {
     }
 
     /// Parses `storage.redis.sentinel_url`, which must not select a database.
-    pub fn of_sentinels(url: &str) -> Option<RedisUrl> {
+    pub fn parse_sentinels(url: &str) -> Option<RedisUrl> {
         RedisUrl::with_default_port(url, SENTINEL_PORT).filter(|url| url.database == 0)
     }
 
@@ -60,7 +60,7 @@ impl RedisUrl {
         };
         let (user, password) = match who.map(|who| who.split_once(':').unwrap_or((who, ""))) {
             None => (None, None),
-            Some((user, password)) => (word(user)?, word(password)?),
+            Some((user, password)) => (decode_credential(user)?, decode_credential(password)?),
         };
         let servers: Option<Vec<(String, u16)>> =
             servers.split(',').map(|text| server(text, port)).collect();
@@ -76,7 +76,7 @@ impl RedisUrl {
 
 /// Percent-decodes a user name or password. The inner option is `None` if it is empty, the outer
 /// one if it is malformed.
-fn word(text: &str) -> Option<Option<String>> {
+fn decode_credential(text: &str) -> Option<Option<String>> {
     let text = percent::decode(text)?;
     Some((!text.is_empty()).then_some(text))
 }

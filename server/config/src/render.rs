@@ -4,11 +4,11 @@
 use crate::Config;
 use crate::read::join;
 use crate::scalar::grouped;
-use crate::schema::{Applies, Key, Section, Setting, Shown};
+use crate::schema::{Applies, Key, Section, Setting, SettingView};
 
 /// Renders every key with its effective value. Secrets are masked, and unset keys are omitted.
 pub fn resolved_toml(config: &Config) -> String {
-    let mut page = Page {
+    let mut page = TomlWriter {
         text: String::new(),
         reference: false,
         commented: false,
@@ -20,7 +20,7 @@ pub fn resolved_toml(config: &Config) -> String {
 /// Renders `config/meerkat.toml`: every key with its description, range and default. Keys that are
 /// unset by default are commented out as `#key = ...`; descriptions have a space after the `#`.
 pub fn reference_toml() -> String {
-    let mut page = Page {
+    let mut page = TomlWriter {
         text: REFERENCE_HEAD.to_owned(),
         reference: true,
         commented: false,
@@ -45,7 +45,7 @@ const REFERENCE_HEAD: &str = "\
 # that start after the reload) or `restart` (it requires a restart). They also give the range of a number.
 ";
 
-struct Page {
+struct TomlWriter {
     text: String,
     /// Whether to include descriptions.
     reference: bool,
@@ -53,7 +53,7 @@ struct Page {
     commented: bool,
 }
 
-impl Page {
+impl TomlWriter {
     /// Renders the content of a table. Values come before subtables, since TOML assigns a value to
     /// the preceding header. If `blank` is given, only values that differ from it are rendered.
     fn body(&mut self, section: &dyn Section, path: &str, blank: Option<&dyn Section>) {
@@ -70,10 +70,10 @@ impl Page {
         }
         for (key, setting) in section.keys().iter().zip(settings) {
             let path = join(path, key.name);
-            match setting.shown() {
-                Shown::Value(_) => {}
-                Shown::Section(section) => self.table(key, section, &path),
-                Shown::Sections { entries, blank } => {
+            match setting.view() {
+                SettingView::Value(_) => {}
+                SettingView::Section(section) => self.table(key, section, &path),
+                SettingView::Sections { entries, blank } => {
                     self.list(key, &entries, blank.as_ref(), &path)
                 }
             }
@@ -83,10 +83,10 @@ impl Page {
     /// Returns the value of a setting that is rendered as `key = value`, or `Some(None)` if it is
     /// unset.
     fn value(&self, setting: &dyn Setting) -> Option<Option<String>> {
-        match setting.shown() {
-            Shown::Value(value) => Some(value.map(|value| value.shown)),
+        match setting.view() {
+            SettingView::Value(value) => Some(value.map(|value| value.masked)),
             // An empty list must be explicit, since omitting it would select the default list.
-            Shown::Sections { entries, .. } if entries.is_empty() && !self.reference => {
+            SettingView::Sections { entries, .. } if entries.is_empty() && !self.reference => {
                 Some(Some("[]".into()))
             }
             _ => None,
@@ -99,7 +99,7 @@ impl Page {
             self.header(key, &format!("[{path}]"), true);
         } else if self.reference {
             self.text.push('\n');
-            self.about(key.about);
+            self.about(key.description);
         }
         self.body(section, path, None);
     }
@@ -126,14 +126,14 @@ impl Page {
     fn header(&mut self, key: &Key, header: &str, explained: bool) {
         self.text.push('\n');
         if self.reference && explained {
-            self.about(key.about);
+            self.about(key.description);
         }
         self.line(header, self.commented);
     }
 
     fn key(&mut self, key: &Key, value: Option<String>, explained: bool) {
         if self.reference && explained {
-            self.about(&format!("{} {}", key.about, remarks(key)));
+            self.about(&format!("{} {}", key.description, remarks(key)));
         }
         let example = key.example.map(str::to_owned);
         let (value, commented) = match (self.commented, value) {

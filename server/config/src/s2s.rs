@@ -112,24 +112,24 @@ pub enum DomainPattern {
     /// Matches only this domain.
     Exact(Domain),
     /// `*.DOMAIN`: matches subdomains at any depth, but not the domain itself.
-    Below(Domain),
+    Subdomains(Domain),
 }
 
 impl S2s {
     /// Returns the policy for a remote domain.
     pub fn policy(&self, domain: &str) -> Policy {
-        self.narrowest(domain, |remote| remote.policy)
+        self.most_specific(domain, |remote| remote.policy)
             .unwrap_or(self.policy)
     }
 
     /// Returns the most specific matching entry that has `addresses`.
     pub fn addresses(&self, domain: &str) -> Option<&Remote> {
-        self.narrowest(domain, |remote| {
+        self.most_specific(domain, |remote| {
             (!remote.addresses.is_empty()).then_some(remote)
         })
     }
 
-    fn narrowest<'a, T>(
+    fn most_specific<'a, T>(
         &'a self,
         domain: &str,
         setting: impl Fn(&'a Remote) -> Option<T>,
@@ -138,7 +138,7 @@ impl S2s {
             .remote
             .iter()
             .filter_map(|remote| match &remote.domain {
-                DomainPattern::Exact(name) | DomainPattern::Below(name)
+                DomainPattern::Exact(name) | DomainPattern::Subdomains(name)
                     if remote.domain.matches(domain) =>
                 {
                     Some((name.len(), setting(remote)?))
@@ -161,7 +161,7 @@ impl S2sTls {
     }
 
     /// Returns the default port of this mode.
-    pub fn usual_port(self) -> u16 {
+    pub fn default_port(self) -> u16 {
         match self {
             S2sTls::Starttls => 5269,
             S2sTls::Direct => 5270,
@@ -174,7 +174,7 @@ impl FromStr for DomainPattern {
 
     fn from_str(text: &str) -> Result<Self, ()> {
         match text.strip_prefix("*.") {
-            Some(parent) => parent.parse().map(DomainPattern::Below),
+            Some(parent) => parent.parse().map(DomainPattern::Subdomains),
             None => text.parse().map(DomainPattern::Exact),
         }
     }
@@ -184,7 +184,7 @@ impl std::fmt::Display for DomainPattern {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
             DomainPattern::Exact(name) => name.fmt(f),
-            DomainPattern::Below(name) => write!(f, "*.{name}"),
+            DomainPattern::Subdomains(name) => write!(f, "*.{name}"),
         }
     }
 }
@@ -194,7 +194,7 @@ impl DomainPattern {
     pub fn matches(&self, domain: &str) -> bool {
         match self {
             DomainPattern::Exact(name) => name.as_str() == domain,
-            DomainPattern::Below(name) => name.is_above(domain),
+            DomainPattern::Subdomains(name) => name.is_ancestor_of(domain),
         }
     }
 }

@@ -8,11 +8,11 @@ use xmpp_core::BareJid;
 
 use crate::cluster::{HostPort, NodeName, Seed};
 use crate::component::Delegated;
-use crate::error::Fault;
+use crate::error::ConfigErrorKind;
 use crate::events::{Broker, TopicName};
-use crate::read::Reader;
+use crate::read::ConfigReader;
 use crate::s2s::DomainPattern;
-use crate::schema::{Key, Setting, Shown, Toml};
+use crate::schema::{Key, Setting, SettingView, Toml};
 use crate::source::{Content, Node, parse_value};
 use crate::values::{Domain, Limit, LogFilter, Network, Secret, Uri};
 use crate::words::Word;
@@ -22,11 +22,11 @@ pub(crate) trait Scalar: Sized {
     /// The type, as the manual names it.
     fn type_name() -> String;
     /// Parses the value of `node`. On failure, reports the errors to `reader` and returns `None`.
-    fn take(node: &Node, key: &Key, path: &str, reader: &mut Reader) -> Option<Self>;
+    fn from_node(node: &Node, key: &Key, path: &str, reader: &mut ConfigReader) -> Option<Self>;
     /// Formats the value as TOML, or returns `None` if it is unset.
     fn to_toml(&self) -> Option<String>;
     /// Like `to_toml`, with secrets masked.
-    fn to_shown_toml(&self) -> Option<String> {
+    fn to_masked_toml(&self) -> Option<String> {
         self.to_toml()
     }
     /// Returns the value if it is a path.
@@ -40,17 +40,20 @@ impl<T: Scalar> Setting for T {
         <T as Scalar>::type_name()
     }
 
-    fn read(&mut self, node: &Node, key: &Key, path: &str, reader: &mut Reader) {
-        if let Some(value) = T::take(node, key, path, reader) {
+    fn read(&mut self, node: &Node, key: &Key, path: &str, reader: &mut ConfigReader) {
+        if let Some(value) = T::from_node(node, key, path, reader) {
             *self = value;
         }
     }
 
-    fn shown(&self) -> Shown<'_> {
-        Shown::Value(
+    fn view(&self) -> SettingView<'_> {
+        SettingView::Value(
             self.to_toml()
-                .zip(self.to_shown_toml())
-                .map(|(exact, shown)| Toml { exact, shown }),
+                .zip(self.to_masked_toml())
+                .map(|(exact, shown)| Toml {
+                    exact,
+                    masked: shown,
+                }),
         )
     }
 
@@ -65,8 +68,8 @@ impl<T: Scalar> Scalar for Option<T> {
         <T as Scalar>::type_name()
     }
 
-    fn take(node: &Node, key: &Key, path: &str, reader: &mut Reader) -> Option<Self> {
-        T::take(node, key, path, reader).map(Some)
+    fn from_node(node: &Node, key: &Key, path: &str, reader: &mut ConfigReader) -> Option<Self> {
+        T::from_node(node, key, path, reader).map(Some)
     }
 
     fn to_file(&self) -> Option<&Path> {
@@ -77,8 +80,8 @@ impl<T: Scalar> Scalar for Option<T> {
         self.as_ref().and_then(T::to_toml)
     }
 
-    fn to_shown_toml(&self) -> Option<String> {
-        self.as_ref().and_then(T::to_shown_toml)
+    fn to_masked_toml(&self) -> Option<String> {
+        self.as_ref().and_then(T::to_masked_toml)
     }
 }
 
@@ -87,7 +90,7 @@ impl<T: Scalar> Scalar for Vec<T> {
         format!("a list, each {}", <T as Scalar>::type_name())
     }
 
-    fn take(node: &Node, key: &Key, path: &str, reader: &mut Reader) -> Option<Self> {
+    fn from_node(node: &Node, key: &Key, path: &str, reader: &mut ConfigReader) -> Option<Self> {
         let from_variable = match &node.content {
             Content::Text(text) => Some(list(text, node)),
             _ => None,
@@ -100,7 +103,7 @@ impl<T: Scalar> Scalar for Vec<T> {
         let values: Vec<Option<T>> = entries
             .iter()
             .enumerate()
-            .map(|(index, entry)| T::take(entry, key, &format!("{path}[{index}]"), reader))
+            .map(|(index, entry)| T::from_node(entry, key, &format!("{path}[{index}]"), reader))
             .collect();
         values.into_iter().collect()
     }
@@ -110,8 +113,8 @@ impl<T: Scalar> Scalar for Vec<T> {
         Some(format!("[{}]", values.join(", ")))
     }
 
-    fn to_shown_toml(&self) -> Option<String> {
-        let values: Vec<String> = self.iter().filter_map(T::to_shown_toml).collect();
+    fn to_masked_toml(&self) -> Option<String> {
+        let values: Vec<String> = self.iter().filter_map(T::to_masked_toml).collect();
         Some(format!("[{}]", values.join(", ")))
     }
 }
@@ -141,7 +144,7 @@ impl Scalar for bool {
         "a boolean".to_owned()
     }
 
-    fn take(node: &Node, _: &Key, path: &str, reader: &mut Reader) -> Option<Self> {
+    fn from_node(node: &Node, _: &Key, path: &str, reader: &mut ConfigReader) -> Option<Self> {
         match &node.content {
             Content::Boolean(value) => return Some(*value),
             Content::Text(text) if text == "true" => return Some(true),
@@ -158,7 +161,7 @@ impl Scalar for bool {
 
 /// Parses a number within the key's range, or up to the type's maximum `most` if the key has no
 /// range.
-fn number(node: &Node, key: &Key, most: u64, path: &str, reader: &mut Reader) -> Option<u64> {
+fn number(node: &Node, key: &Key, most: u64, path: &str, reader: &mut ConfigReader) -> Option<u64> {
     let range = key.range.clone().unwrap_or(0..=most);
     let found = match &node.content {
         Content::Integer(number) => number.and_then(|number| u64::try_from(number).ok()),
@@ -181,13 +184,13 @@ fn number(node: &Node, key: &Key, most: u64, path: &str, reader: &mut Reader) ->
             Content::Text(text) => text.clone(),
             _ => "more than 64 bits".into(),
         };
-        reader.fault(
+        reader.report(
             node,
             path,
-            Fault::OutOfRange {
+            ConfigErrorKind::OutOfRange {
                 found: written,
-                least: *range.start(),
-                most: *range.end(),
+                min: *range.start(),
+                max: *range.end(),
             },
         );
     }
@@ -205,7 +208,7 @@ macro_rules! numbers {
                 "an integer".to_owned()
             }
 
-            fn take(node: &Node, key: &Key, path: &str, reader: &mut Reader) -> Option<Self> {
+            fn from_node(node: &Node, key: &Key, path: &str, reader: &mut ConfigReader) -> Option<Self> {
                 let most = <$Type>::MAX as u64;
                 number(node, key, most, path, reader).and_then(|number| number.try_into().ok())
             }
@@ -224,15 +227,15 @@ impl Scalar for Limit {
         "\"none\" or an integer".to_owned()
     }
 
-    fn take(node: &Node, key: &Key, path: &str, reader: &mut Reader) -> Option<Self> {
+    fn from_node(node: &Node, key: &Key, path: &str, reader: &mut ConfigReader) -> Option<Self> {
         match &node.content {
             Content::String(text) | Content::Text(text) if text == "none" => Some(Limit::None),
             Content::String(text) => {
                 let nearest = "none";
-                reader.fault(
+                reader.report(
                     node,
                     path,
-                    Fault::UnknownWord {
+                    ConfigErrorKind::UnknownWord {
                         found: text.clone(),
                         words: vec!["none"],
                         nearest,
@@ -255,7 +258,7 @@ impl<T: Word> Scalar for T {
         format!("one of {}", words.join(", "))
     }
 
-    fn take(node: &Node, _: &Key, path: &str, reader: &mut Reader) -> Option<Self> {
+    fn from_node(node: &Node, _: &Key, path: &str, reader: &mut ConfigReader) -> Option<Self> {
         reader
             .word(node, path, T::WORDS)
             .and_then(|word| word.parse().ok())
@@ -266,7 +269,12 @@ impl<T: Word> Scalar for T {
     }
 }
 
-fn text<'a>(node: &'a Node, wanted: &str, path: &str, reader: &mut Reader) -> Option<&'a str> {
+fn text<'a>(
+    node: &'a Node,
+    wanted: &str,
+    path: &str,
+    reader: &mut ConfigReader,
+) -> Option<&'a str> {
     match &node.content {
         Content::String(text) | Content::Text(text) => Some(text),
         _ => {
@@ -281,7 +289,7 @@ impl Scalar for String {
         "a string".to_owned()
     }
 
-    fn take(node: &Node, _: &Key, path: &str, reader: &mut Reader) -> Option<Self> {
+    fn from_node(node: &Node, _: &Key, path: &str, reader: &mut ConfigReader) -> Option<Self> {
         text(node, "a string", path, reader).map(str::to_owned)
     }
 
@@ -295,7 +303,7 @@ impl Scalar for Secret {
         "a secret string".to_owned()
     }
 
-    fn take(node: &Node, _: &Key, path: &str, reader: &mut Reader) -> Option<Self> {
+    fn from_node(node: &Node, _: &Key, path: &str, reader: &mut ConfigReader) -> Option<Self> {
         text(node, "a string", path, reader).map(Secret::new)
     }
 
@@ -303,7 +311,7 @@ impl Scalar for Secret {
         Some(quoted(self.reveal()))
     }
 
-    fn to_shown_toml(&self) -> Option<String> {
+    fn to_masked_toml(&self) -> Option<String> {
         Some(quoted(&self.to_string()))
     }
 }
@@ -313,10 +321,10 @@ impl Scalar for PathBuf {
         "a path".to_owned()
     }
 
-    fn take(node: &Node, _: &Key, path: &str, reader: &mut Reader) -> Option<Self> {
+    fn from_node(node: &Node, _: &Key, path: &str, reader: &mut ConfigReader) -> Option<Self> {
         let text = text(node, "a path", path, reader)?;
         if text.is_empty() {
-            reader.fault(node, path, Fault::Empty);
+            reader.report(node, path, ConfigErrorKind::Empty);
             return None;
         }
         Some(text.into())
@@ -339,10 +347,10 @@ macro_rules! from_text {
                 $wanted.to_owned()
             }
 
-            fn take(node: &Node, _: &Key, path: &str, reader: &mut Reader) -> Option<Self> {
+            fn from_node(node: &Node, _: &Key, path: &str, reader: &mut ConfigReader) -> Option<Self> {
                 let value = <$Type>::from_str(text(node, $wanted, path, reader)?);
                 if value.is_err() {
-                    reader.fault(node, path, Fault::Malformed { wanted: $wanted });
+                    reader.report(node, path, ConfigErrorKind::Malformed { wanted: $wanted });
                 }
                 value.ok()
             }

@@ -6,14 +6,14 @@
 use std::ops::RangeInclusive;
 use std::path::Path;
 
-use crate::read::Reader;
+use crate::read::ConfigReader;
 use crate::source::Node;
 
 /// The metadata of a key.
 pub(crate) struct Key {
     pub name: &'static str,
     /// The description for the reference file.
-    pub about: &'static str,
+    pub description: &'static str,
     pub applies: Applies,
     /// Whether the key must be set in its table.
     pub required: bool,
@@ -53,8 +53,8 @@ pub(crate) trait Reload {
 pub(crate) trait Setting {
     /// Reads the setting from `node`. Errors are reported to `reader` and leave the setting
     /// unchanged.
-    fn read(&mut self, node: &Node, key: &Key, path: &str, reader: &mut Reader);
-    fn shown(&self) -> Shown<'_>;
+    fn read(&mut self, node: &Node, key: &Key, path: &str, reader: &mut ConfigReader);
+    fn view(&self) -> SettingView<'_>;
     /// The type, as the manual names it.
     fn type_name(&self) -> String {
         "table".to_owned()
@@ -68,10 +68,10 @@ pub(crate) trait Setting {
 /// A flag that records how a section was written. It always compares equal, so that configurations
 /// are compared only by their values.
 #[derive(Debug, Clone, Copy, Default)]
-pub(crate) struct Noted(pub bool);
+pub(crate) struct SourceFlag(pub bool);
 
-impl PartialEq for Noted {
-    fn eq(&self, _: &Noted) -> bool {
+impl PartialEq for SourceFlag {
+    fn eq(&self, _: &SourceFlag) -> bool {
         true
     }
 }
@@ -82,10 +82,10 @@ pub(crate) struct Toml {
     /// The exact value, including secrets.
     pub exact: String,
     /// The value with secrets masked.
-    pub shown: String,
+    pub masked: String,
 }
 
-pub(crate) enum Shown<'a> {
+pub(crate) enum SettingView<'a> {
     /// The value, or `None` if it is unset.
     Value(Option<Toml>),
     Section(&'a dyn Section),
@@ -101,8 +101,8 @@ pub(crate) enum Shown<'a> {
 /// Each key is declared as `APPLIES NAME: TYPE = DEFAULT, in RANGE, like
 /// EXAMPLE;`. APPLIES is `now`, `new` or `restart` (when a change takes effect), `required` (no default), or `section`
 /// (a subtable). RANGE limits a number. EXAMPLE is TOML that the reference file shows for a key
-/// that is unset by default. A final `noted { NAME }` adds a [`Noted`] field, which is not a key
-/// and changes only on restart.
+/// that is unset by default. A final `noted { NAME }` adds a [`SourceFlag`] field, which is not a
+/// key and changes only on restart.
 ///
 /// The doc comment of a key is its description in the reference file, and must end with a period.
 macro_rules! settings {
@@ -120,7 +120,7 @@ macro_rules! settings {
         #[derive(Debug, Clone, PartialEq)]
         pub struct $Name {
             $( $(#[doc = $doc])+ pub $key: $Type, )*
-            $( $(#[doc = $noted_doc])+ pub(super) $noted: $crate::schema::Noted, )?
+            $( $(#[doc = $noted_doc])+ pub(super) $noted: $crate::schema::SourceFlag, )?
         }
 
         impl Default for $Name {
@@ -142,7 +142,7 @@ macro_rules! settings {
                 const {
                     &[$( Key {
                         name: stringify!($key),
-                        about: concat!($($doc, "\n"),+),
+                        description: concat!($($doc, "\n"),+),
                         applies: settings!(@applies $applies),
                         required: settings!(@required $applies),
                         range: settings!(@option $($range)?),
@@ -166,13 +166,13 @@ macro_rules! settings {
                 node: &$crate::source::Node,
                 _: &$crate::schema::Key,
                 path: &str,
-                reader: &mut $crate::read::Reader,
+                reader: &mut $crate::read::ConfigReader,
             ) {
                 reader.section(self, node, path);
             }
 
-            fn shown(&self) -> $crate::schema::Shown<'_> {
-                $crate::schema::Shown::Section(self)
+            fn view(&self) -> $crate::schema::SettingView<'_> {
+                $crate::schema::SettingView::Section(self)
             }
         }
     };

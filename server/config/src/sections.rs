@@ -52,7 +52,7 @@ settings! {
 
 impl Config {
     /// Sets the data directory and the paths that default to it, and chooses the main store.
-    pub fn settle(&mut self, data_dir: PathBuf, sqlite_has_data: fn(&Path) -> bool) {
+    pub fn resolve_paths(&mut self, data_dir: PathBuf, sqlite_has_data: fn(&Path) -> bool) {
         self.storage.choose_main(&data_dir, sqlite_has_data);
         self.storage
             .sqlite

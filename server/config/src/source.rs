@@ -9,7 +9,7 @@ use std::sync::Arc;
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
-use crate::error::{Fault, Origin, Problem};
+use crate::error::{ConfigError, ConfigErrorKind, Origin};
 
 #[derive(Debug, Clone)]
 pub(crate) struct Node {
@@ -76,7 +76,7 @@ impl Node {
 }
 
 /// Parses TOML with error recovery. Invalid parts are reported and skipped.
-pub(crate) fn parse_toml(text: &str, name: &Path, problems: &mut Vec<Problem>) -> Node {
+pub(crate) fn parse_toml(text: &str, name: &Path, problems: &mut Vec<ConfigError>) -> Node {
     let file = File {
         name: name.into(),
         text,
@@ -84,13 +84,13 @@ pub(crate) fn parse_toml(text: &str, name: &Path, problems: &mut Vec<Problem>) -
     let (table, errors) = DeTable::parse_recoverable(text);
     for error in errors {
         let line = error.span().map_or(0, |span| file.line(span.start));
-        problems.push(Problem {
+        problems.push(ConfigError {
             origin: Origin::File {
                 name: file.name.clone(),
                 line,
             },
             key: String::new(),
-            fault: Fault::Syntax {
+            kind: ConfigErrorKind::Syntax {
                 reason: error.message().to_owned(),
             },
         });

@@ -64,7 +64,7 @@ impl Domain {
     }
 
     /// Whether `other` is a subdomain of this domain, at any depth.
-    pub fn is_above(&self, other: &str) -> bool {
+    pub fn is_ancestor_of(&self, other: &str) -> bool {
         other
             .strip_suffix(self.as_str())
             .is_some_and(|labels| labels.ends_with('.'))

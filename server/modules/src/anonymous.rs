@@ -11,11 +11,11 @@ use meerkat_router::hooks::{Answer, OnSent, RoutedStanza, Verdict};
 use meerkat_services::archive::MAM_1;
 use xmpp_core::{Kind, Stanza, StanzaError, Type, ns};
 
-pub struct Guests {
+pub struct AnonymousUsers {
     pub live: Arc<ArcSwap<Config>>,
 }
 
-impl Module for Guests {
+impl Module for AnonymousUsers {
     fn name(&self) -> &'static str {
         "guests"
     }
@@ -25,7 +25,7 @@ impl Module for Guests {
     }
 }
 
-impl OnSent for Guests {
+impl OnSent for AnonymousUsers {
     fn on_sent<'a>(
         &'a self,
         routed: &'a mut RoutedStanza,
@@ -42,7 +42,7 @@ impl OnSent for Guests {
     }
 }
 
-impl Guests {
+impl AnonymousUsers {
     fn refusal(&self, stanza: &Stanza, own: &str) -> Option<&'static str> {
         let to = stanza.to.as_ref().map_or(own, |to| to.domain());
         let is_for_server = to == own

@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use meerkat_router::hooks::registry::{Identity, Module, RegistryBuilder, Service, info};
 use meerkat_router::hooks::{Answer, AnswerIq, Iq, IqResult};
-use meerkat_router::peers::{ANSWERED, NodeCommand};
-use meerkat_router::{Router, wait};
+use meerkat_router::peers::{NodeCommand, PEER_REQUEST_TIMEOUT};
+use meerkat_router::{Router, retry_later_error};
 use meerkat_services::bytestreams::{Activation, Proxy};
 use sha1::{Digest, Sha1};
 use xmpp_core::{Element, Jid, StanzaError, ns};
@@ -49,7 +49,7 @@ impl AnswerIq for Bytestreams {
             (BYTESTREAMS, true) => return Answer::later(activate(iq, router)),
             (BYTESTREAMS, false) => self
                 .0
-                .place(iq.from.domain())
+                .public_address(iq.from.domain())
                 .ok_or_else(StanzaError::not_allowed)
                 .map(|(host, port)| {
                     let streamhost = Element::new("streamhost", BYTESTREAMS)
@@ -87,14 +87,16 @@ async fn activate(iq: &Iq<'_>, router: &Arc<Router>) -> IqResult {
         hash: hex::encode(Sha1::digest(format!("{sid}{}{target}", iq.from))),
         requester: iq.from.bare(),
     };
-    let results = router.command_all(&command, ANSWERED).await;
+    let results = router.command_all(&command, PEER_REQUEST_TIMEOUT).await;
     match results
         .into_iter()
         .filter_map(|(_, result)| serde_json::from_str(&result?).ok())
         .max()
     {
         Some(Activation::Done) => Ok(None),
-        Some(Activation::TooMany) => Err(wait().with_text("this account has too many streams")),
+        Some(Activation::TooMany) => {
+            Err(retry_later_error().with_text("this account has too many streams"))
+        }
         Some(Activation::OneSide) => {
             Err(StanzaError::not_allowed().with_text("only one side is connected"))
         }

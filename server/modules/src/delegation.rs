@@ -20,7 +20,7 @@ use xmpp_core::{Element, Jid, Kind, Stanza, StanzaError, Type, ns};
 const BARE_INFO: &str = "urn:xmpp:delegation:2:bare:disco#info:*";
 const BARE_ITEMS: &str = "urn:xmpp:delegation:2:bare:disco#items:*";
 /// Timeout for a component's contribution to a client's disco request.
-const NESTED_WAIT: Duration = Duration::from_secs(2);
+const NESTED_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Cached disco#info results by component and node (section 7.2), valid until the component
 /// reconnects.
@@ -208,7 +208,7 @@ impl Delegation {
             .with_to(key.0.clone())
             .with_child(&query);
         let Ok(Some(answer)) =
-            tokio::time::timeout(NESTED_WAIT, router.send_and_wait(request)).await
+            tokio::time::timeout(NESTED_TIMEOUT, router.send_and_wait(request)).await
         else {
             return Vec::new();
         };
@@ -261,7 +261,10 @@ fn forward(request: Stanza, host: Jid, manager: Jid, router: &Arc<Router>) -> Op
         ..request
     };
     tokio::spawn(async move {
-        let outer = expected.in_time().await.filter(|outer| !outer.is_error());
+        let outer = expected
+            .with_timeout()
+            .await
+            .filter(|outer| !outer.is_error());
         let answer =
             outer.and_then(|outer| forwarded::unwrap("delegation", ns::DELEGATION, &outer));
         match answer.filter(|answer| is_answer_to(&request, answer)) {

@@ -66,7 +66,7 @@ impl AnswerIq for Disco {
         {
             return handler.answer(iq, router);
         }
-        let own = iq.is_get().and_then(|()| {
+        let own = iq.require_get().and_then(|()| {
             let answer = match iq.query.ns() == ns::DISCO_INFO {
                 true => info(iq, node, router),
                 false => items(iq, node, router),
@@ -124,7 +124,7 @@ fn info(iq: &Iq<'_>, node: Option<&str>, router: &Router) -> Result<Element, Sta
             Some(_),
         ) => Err(StanzaError::item_not_found()),
         // Section 8: do not reveal whether the account exists.
-        (Target::Other { .. } | Target::Nobody(_) | Target::Service(_), _) => {
+        (Target::Other { .. } | Target::NoAccount(_) | Target::Service(_), _) => {
             Err(StanzaError::service_unavailable())
         }
     }
@@ -139,7 +139,7 @@ fn items(iq: &Iq<'_>, node: Option<&str>, router: &Router) -> Result<Element, St
             subscribed: true,
         } => account,
         // Section 8: a requester that may not see the resources gets an empty list.
-        Target::Other { .. } | Target::Nobody(_) => return Ok(query),
+        Target::Other { .. } | Target::NoAccount(_) => return Ok(query),
         Target::Server(domain) if node.is_none() => {
             let items = router.services(domain).into_iter().map(|(jid, name)| {
                 Element::new("item", ns::DISCO_ITEMS)
@@ -190,7 +190,7 @@ mod tests {
         server.account("juliet@example.com").await;
         let mut juliet = server.bind("juliet@example.com/balcony").await;
 
-        let domain = juliet.ask("get", Some("example.com"), INFO).await;
+        let domain = juliet.send_iq("get", Some("example.com"), INFO).await;
         assert!(
             domain.contains("<identity category='server' type='im' name='Meerkat'/>"),
             "{domain}"
@@ -212,7 +212,7 @@ mod tests {
             );
         }
 
-        let own = juliet.ask("get", None, INFO).await;
+        let own = juliet.send_iq("get", None, INFO).await;
         assert!(
             own.contains("<identity category='account' type='registered'/>"),
             "{own}"
@@ -229,15 +229,20 @@ mod tests {
             "{own}"
         );
         assert_eq!(
-            juliet.ask("get", Some("juliet@example.com"), INFO).await,
+            juliet
+                .send_iq("get", Some("juliet@example.com"), INFO)
+                .await,
             own
         );
-        assert_eq!(juliet.ask("get", None, ITEMS).await, ITEMS);
+        assert_eq!(juliet.send_iq("get", None, ITEMS).await, ITEMS);
         let service = "<item jid='conference.example.com' name='Rooms'/>\
             <item jid='muclight.example.com' name='MUC Light'/><item jid='pubsub.example.com' name='PubSub'/>\
             <item jid='push.example.com' name='Push'/><item jid='upload.example.com' name='HTTP File Upload'/>";
         let items = ITEMS.replace("/>", &format!(">{service}</query>"));
-        assert_eq!(juliet.ask("get", Some("example.com"), ITEMS).await, items);
+        assert_eq!(
+            juliet.send_iq("get", Some("example.com"), ITEMS).await,
+            items
+        );
     }
 
     #[tokio::test(start_paused = true)]
@@ -251,7 +256,7 @@ mod tests {
         server.account("juliet@example.com").await;
         let mut juliet = server.bind("juliet@example.com/balcony").await;
         for to in [None, Some("example.com")] {
-            let listed = features(&juliet.ask("get", to, INFO).await);
+            let listed = features(&juliet.send_iq("get", to, INFO).await);
             for var in [ns::VCARD, ns::PRIVATE, ns::REGISTER] {
                 assert!(
                     !listed.iter().any(|feature| feature == var),
@@ -270,14 +275,17 @@ mod tests {
         let unknown = INFO.replace("/>", " node='what'/>");
         for to in [None, Some("example.com")] {
             assert_eq!(
-                juliet.ask("get", to, &unknown).await,
+                juliet.send_iq("get", to, &unknown).await,
                 "cancel item-not-found"
             );
             let items = ITEMS.replace("/>", " node='what'/>");
-            assert_eq!(juliet.ask("get", to, &items).await, "cancel item-not-found");
+            assert_eq!(
+                juliet.send_iq("get", to, &items).await,
+                "cancel item-not-found"
+            );
         }
         assert_eq!(
-            juliet.ask("set", Some("example.com"), INFO).await,
+            juliet.send_iq("set", Some("example.com"), INFO).await,
             "cancel not-allowed"
         );
     }
@@ -296,12 +304,12 @@ mod tests {
         let items = |node: &str| ITEMS.replace("/>", &format!("{node}/>"));
         for to in ["romeo@example.com", "nobody@example.com"] {
             assert_eq!(
-                juliet.ask("get", Some(to), INFO).await,
+                juliet.send_iq("get", Some(to), INFO).await,
                 "cancel service-unavailable"
             );
-            assert_eq!(juliet.ask("get", Some(to), &items("")).await, items(""));
+            assert_eq!(juliet.send_iq("get", Some(to), &items("")).await, items(""));
             assert_eq!(
-                juliet.ask("get", Some(to), &items(" node='x'")).await,
+                juliet.send_iq("get", Some(to), &items(" node='x'")).await,
                 items(" node='x'")
             );
         }
@@ -312,10 +320,12 @@ mod tests {
                 Subscription::From,
             )
             .await;
-        let info = juliet.ask("get", Some("romeo@example.com"), INFO).await;
+        let info = juliet.send_iq("get", Some("romeo@example.com"), INFO).await;
         assert!(info.contains("category='account'"), "{info}");
         assert_eq!(
-            juliet.ask("get", Some("romeo@example.com"), ITEMS).await,
+            juliet
+                .send_iq("get", Some("romeo@example.com"), ITEMS)
+                .await,
             "<query xmlns='http://jabber.org/protocol/disco#items'><item jid='romeo@example.com/orchard'/></query>"
         );
     }
@@ -328,21 +338,21 @@ mod tests {
         let mut juliet = server.bind("juliet@example.com/balcony").await;
         assert!(
             !juliet
-                .ask("get", Some("example.com"), INFO)
+                .send_iq("get", Some("example.com"), INFO)
                 .await
                 .contains("jabber:x:data")
         );
         let mut config = (*server.live.load_full()).clone();
         config.modules.contact.abuse = vec!["mailto:abuse@example.com".parse().expect("a URI")];
         server.live.store(Arc::new(config));
-        let info = juliet.ask("get", Some("example.com"), INFO).await;
+        let info = juliet.send_iq("get", Some("example.com"), INFO).await;
         assert!(
             info.contains("<value>mailto:abuse@example.com</value>"),
             "{info}"
         );
         assert!(
             !juliet
-                .ask("get", None, INFO)
+                .send_iq("get", None, INFO)
                 .await
                 .contains("jabber:x:data")
         );
@@ -362,7 +372,7 @@ mod tests {
         ];
         for query in absent {
             for to in [None, Some("example.com"), Some("juliet@example.com")] {
-                let answer = juliet.ask("get", to, query).await;
+                let answer = juliet.send_iq("get", to, query).await;
                 assert_eq!(answer, "cancel service-unavailable", "{query} to {to:?}");
             }
         }

@@ -63,7 +63,7 @@ impl OnSent for Displayed {
         Answer::later(async move {
             // Ignore failure: the message matters more than the mark, which the next one replaces.
             let _ = request.answer(&query, true).await;
-            request.tell().await;
+            request.send_notifications().await;
             Verdict::Pass
         })
     }

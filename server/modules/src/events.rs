@@ -9,12 +9,14 @@ use meerkat_router::hooks::{
     Answer, Delivered, OnDelivered, OnOffline, OnSent, OnSession, RoutedStanza, Verdict,
 };
 use meerkat_router::session::{Delivery, Session};
-use meerkat_services::events::{BestEffortEvents, Passed, Passing, Shown};
+use meerkat_services::events::{
+    BestEffortEvent, BestEffortEvents, MessageSummary, PresenceSummary,
+};
 use smallvec::SmallVec;
 use xmpp_core::{BareJid, Kind, Stanza, Type, ns};
 
 pub struct Events {
-    pub offers: Arc<BestEffortEvents>,
+    pub publisher: Arc<BestEffortEvents>,
 }
 
 impl Module for Events {
@@ -40,13 +42,13 @@ impl OnSent for Events {
         let stanza = &routed.stanza;
         if stanza.kind == Kind::Presence && stanza.to.is_none() {
             let presence = match stanza.type_ {
-                Type::None => Some(Some(shown(stanza))),
+                Type::None => Some(Some(presence_event(stanza))),
                 Type::Unavailable => Some(None),
                 _ => None,
             };
             if let (Some(presence), Some(session)) = (presence, routed.session()) {
-                self.offers.offer(
-                    Passing::Presence {
+                self.publisher.offer(
+                    BestEffortEvent::Presence {
                         session: session.jid.clone(),
                         presence,
                     },
@@ -60,19 +62,19 @@ impl OnSent for Events {
 
 impl OnDelivered for Events {
     fn on_delivered(&self, delivered: &Delivered<'_>, router: &Arc<Router>) {
-        let is_told_here = delivered.entered_here && !delivered.given.is_empty();
+        let is_told_here = delivered.entered_here && !delivered.delivered_to.is_empty();
         let Some(account) = delivered.recipient.account.filter(|_| is_told_here) else {
             return;
         };
         let sessions: SmallVec<_> = delivered
-            .given
+            .delivered_to
             .iter()
             .map(|given| given.jid.clone())
             .collect();
         let saved = delivered.recipient.owner.zip(delivered.saved);
-        let message = passed(delivered.stanza, account.clone());
-        self.offers.offer(
-            Passing::Delivered {
+        let message = message_event(delivered.stanza, account.clone());
+        self.publisher.offer(
+            BestEffortEvent::Delivered {
                 message,
                 saved,
                 sessions,
@@ -89,9 +91,9 @@ impl OnOffline for Events {
         let Some(to) = stanza.to.as_ref().filter(|to| to.local().is_some()) else {
             return;
         };
-        self.offers.offer(
-            Passing::Push {
-                message: passed(stanza, to.bare()),
+        self.publisher.offer(
+            BestEffortEvent::Push {
+                message: message_event(stanza, to.bare()),
             },
             router.now(),
         );
@@ -104,8 +106,8 @@ impl OnSession for Events {
         session: &'a Arc<Session>,
         router: &'a Arc<Router>,
     ) -> Answer<'a, ()> {
-        self.offers.offer(
-            Passing::Session {
+        self.publisher.offer(
+            BestEffortEvent::Session {
                 session: session.jid.clone(),
                 opened: true,
             },
@@ -121,16 +123,16 @@ impl OnSession for Events {
     ) -> Answer<'a, ()> {
         let jid = &session.jid;
         if session.is_available() {
-            self.offers.offer(
-                Passing::Presence {
+            self.publisher.offer(
+                BestEffortEvent::Presence {
                     session: jid.clone(),
                     presence: None,
                 },
                 router.now(),
             );
         }
-        self.offers.offer(
-            Passing::Session {
+        self.publisher.offer(
+            BestEffortEvent::Session {
                 session: jid.clone(),
                 opened: false,
             },
@@ -140,9 +142,9 @@ impl OnSession for Events {
     }
 }
 
-fn passed(stanza: &Stanza, account: BareJid) -> Passed {
+fn message_event(stanza: &Stanza, account: BareJid) -> MessageSummary {
     let type_ = stanza.type_.as_str().unwrap_or("normal");
-    Passed {
+    MessageSummary {
         account,
         from: stanza.from.clone(),
         id: stanza.id.clone(),
@@ -150,12 +152,12 @@ fn passed(stanza: &Stanza, account: BareJid) -> Passed {
     }
 }
 
-fn shown(stanza: &Stanza) -> Shown {
+fn presence_event(stanza: &Stanza) -> PresenceSummary {
     let text = |name| stanza.payload.text_of(name, ns::CLIENT);
     let priority = text("priority")
         .and_then(|text| text.trim().parse().ok())
         .unwrap_or(0);
-    Shown {
+    PresenceSummary {
         show: text("show"),
         status: text("status"),
         priority,

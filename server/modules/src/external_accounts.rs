@@ -4,11 +4,11 @@ use std::sync::Arc;
 
 use meerkat_router::hooks::registry::{Module, RegistryBuilder};
 use meerkat_router::hooks::{Answer, OnReceived, OnSent, RoutedStanza, Verdict};
-use meerkat_router::{Router, wait};
-use meerkat_services::accounts::Directory;
+use meerkat_router::{Router, retry_later_error};
+use meerkat_services::accounts::AccountManager;
 use xmpp_core::{Kind, Type};
 
-pub struct ExternalAccounts(pub Arc<Directory>);
+pub struct ExternalAccounts(pub Arc<AccountManager>);
 
 impl Module for ExternalAccounts {
     fn name(&self) -> &'static str {
@@ -57,9 +57,9 @@ impl OnReceived for ExternalAccounts {
         Answer::later(async move {
             let looked_up = self.0.look_up(&to).await;
             match (router.accounts.find(&to).get().await, looked_up) {
-                (Err(_), _) | (Ok(None), Err(_)) => {
-                    Verdict::Refuse(wait().with_text("the authentication backend is unavailable"))
-                }
+                (Err(_), _) | (Ok(None), Err(_)) => Verdict::Refuse(
+                    retry_later_error().with_text("the authentication backend is unavailable"),
+                ),
                 (Ok(recipient), _) => {
                     routed.recipient = recipient;
                     Verdict::Pass

@@ -39,7 +39,7 @@ impl AnswerIq for ExternalServices {
 
 impl ExternalServices {
     fn list(&self, iq: &Iq<'_>, router: &Router) -> IqResult {
-        iq.is_get()?;
+        iq.require_get()?;
         iq.account().ok_or_else(|| {
             StanzaError::forbidden().with_text("this service is available only to local accounts")
         })?;

@@ -6,7 +6,7 @@ use arc_swap::ArcSwap;
 use meerkat_base::future::Fut;
 use meerkat_config::{Config, DirectoryKind, Inviters};
 use meerkat_router::Router;
-use meerkat_router::hooks::ad_hoc::{Commands, Completed, Offered};
+use meerkat_router::hooks::ad_hoc::{CommandInfo, CommandResult, Commands};
 use meerkat_router::hooks::registry::{Module, RegistryBuilder};
 use meerkat_router::hooks::{Iq, OnAccountRemoval};
 use meerkat_services::invites::Invites;
@@ -35,18 +35,18 @@ impl Module for InvitesModule {
 }
 
 impl Commands for InvitesModule {
-    fn offered(&self, iq: &Iq<'_>) -> Vec<Offered> {
+    fn offered(&self, iq: &Iq<'_>) -> Vec<CommandInfo> {
         let is_own = iq.account().is_some() && iq.from.domain() == iq.to();
         vec![
-            Offered {
+            CommandInfo {
                 node: INVITE,
                 name: "Invite a contact",
                 is_allowed: is_own,
             },
-            Offered {
+            CommandInfo {
                 node: CREATE_ACCOUNT,
                 name: "Invite to create an account",
-                is_allowed: is_own && self.makes_accounts(iq),
+                is_allowed: is_own && self.may_invite_new_accounts(iq),
             },
         ]
     }
@@ -69,13 +69,13 @@ impl Commands for InvitesModule {
         form: Submitted<'a>,
         iq: &'a Iq<'a>,
         _: &'a Arc<Router>,
-    ) -> Fut<'a, Completed> {
+    ) -> Fut<'a, CommandResult> {
         Box::pin(async move {
             let invite = Invite {
                 domain: iq.to().to_owned(),
                 inviter: Some(iq.from.bare()),
                 username: form.parse("username")?.filter(|_| node == CREATE_ACCOUNT),
-                registers: self.makes_accounts(iq),
+                registers: self.may_invite_new_accounts(iq),
                 subscribes: node == INVITE || form.boolean("roster-subscription")? == Some(true),
                 uses: 1,
                 ..Invite::default()
@@ -113,9 +113,9 @@ impl OnAccountRemoval for InvitesModule {
 }
 
 impl InvitesModule {
-    fn makes_accounts(&self, iq: &Iq<'_>) -> bool {
+    fn may_invite_new_accounts(&self, iq: &Iq<'_>) -> bool {
         let config = self.live.load();
-        config.directory(iq.to()) == DirectoryKind::Internal
+        config.auth_backend(iq.to()) == DirectoryKind::Internal
             && (config.modules.invites.who == Inviters::Everybody || iq.is_from_admin(&config))
     }
 }

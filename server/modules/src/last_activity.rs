@@ -25,14 +25,14 @@ pub struct LastActivity {
     started: Instant,
     /// The status text of each session's unavailable presence. A synchronous lock: nothing is
     /// awaited under it.
-    said: Mutex<HashMap<SessionId, String>>,
+    statuses: Mutex<HashMap<SessionId, String>>,
 }
 
 impl Default for LastActivity {
     fn default() -> LastActivity {
         LastActivity {
             started: Instant::now(),
-            said: Mutex::default(),
+            statuses: Mutex::default(),
         }
     }
 }
@@ -53,7 +53,7 @@ impl Module for LastActivity {
 
 impl AnswerIq for LastActivity {
     fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> Answer<'a, IqResult> {
-        if let Err(error) = iq.is_get() {
+        if let Err(error) = iq.require_get() {
             return Answer::Now(Err(error));
         }
         match &iq.target {
@@ -64,17 +64,17 @@ impl AnswerIq for LastActivity {
             Target::Other {
                 account,
                 subscribed: true,
-            } => Answer::later(away(account, router)),
+            } => Answer::later(account_activity(account, router)),
             // Section 3.
             Target::Other { .. } => Answer::Now(Err(StanzaError::forbidden())),
-            Target::Nobody(_) | Target::Service(_) => {
+            Target::NoAccount(_) | Target::Service(_) => {
                 Answer::Now(Err(StanzaError::service_unavailable()))
             }
         }
     }
 }
 
-async fn away(account: &AccountInfo, router: &Router) -> IqResult {
+async fn account_activity(account: &AccountInfo, router: &Router) -> IqResult {
     // Section 3: the account is connected. Only available sessions count: a session without
     // presence must stay hidden from contacts.
     if router
@@ -143,8 +143,8 @@ impl OnSent for LastActivity {
             && stanza.to.is_none()
         {
             match stanza.type_ {
-                Type::Unavailable => self.note(session.id, stanza),
-                Type::None => drop(self.said.lock().remove(&session.id)),
+                Type::Unavailable => self.record_status(session.id, stanza),
+                Type::None => drop(self.statuses.lock().remove(&session.id)),
                 _ => {}
             }
         }
@@ -153,7 +153,7 @@ impl OnSent for LastActivity {
 }
 
 impl LastActivity {
-    fn note(&self, session: SessionId, stanza: &Stanza) {
+    fn record_status(&self, session: SessionId, stanza: &Stanza) {
         let mut status = stanza
             .payload
             .text_of("status", ns::CLIENT)
@@ -161,7 +161,7 @@ impl LastActivity {
         while status.len() > STATUS_MAX_BYTES {
             status.pop();
         }
-        let mut said = self.said.lock();
+        let mut said = self.statuses.lock();
         match status.is_empty() {
             true => said.remove(&session),
             false => said.insert(session, status),
@@ -171,12 +171,12 @@ impl LastActivity {
 
 impl OnSession for LastActivity {
     fn on_transfer_out(&self, session: &Session) -> Option<String> {
-        self.said.lock().get(&session.id).cloned()
+        self.statuses.lock().get(&session.id).cloned()
     }
 
     fn on_transfer_in(&self, session: &Arc<Session>, said: Option<&str>, _: &Arc<Router>) {
         if let Some(said) = said {
-            self.said.lock().insert(session.id, said.to_owned());
+            self.statuses.lock().insert(session.id, said.to_owned());
         }
     }
 
@@ -185,7 +185,7 @@ impl OnSession for LastActivity {
         session: &'a Arc<Session>,
         router: &'a Arc<Router>,
     ) -> Answer<'a, ()> {
-        let status = self.said.lock().remove(&session.id).unwrap_or_default();
+        let status = self.statuses.lock().remove(&session.id).unwrap_or_default();
         if !router.cluster.find(&session.jid.bare()).is_empty() {
             return Answer::Now(());
         }
@@ -224,12 +224,12 @@ mod tests {
         let mut juliet = server.bind("juliet@example.com/balcony").await;
         tokio::time::advance(Duration::from_secs(90)).await;
         assert_eq!(
-            juliet.ask("get", Some("example.com"), QUERY).await,
+            juliet.send_iq("get", Some("example.com"), QUERY).await,
             seconds(90)
         );
-        assert_eq!(juliet.ask("get", None, QUERY).await, seconds(0));
+        assert_eq!(juliet.send_iq("get", None, QUERY).await, seconds(0));
         assert_eq!(
-            juliet.ask("set", Some("example.com"), QUERY).await,
+            juliet.send_iq("set", Some("example.com"), QUERY).await,
             "cancel not-allowed"
         );
     }
@@ -242,11 +242,15 @@ mod tests {
         server.account("romeo@example.com").await;
         let mut juliet = server.bind("juliet@example.com/balcony").await;
         assert_eq!(
-            juliet.ask("get", Some("nobody@example.com"), QUERY).await,
+            juliet
+                .send_iq("get", Some("nobody@example.com"), QUERY)
+                .await,
             "cancel service-unavailable"
         );
         assert_eq!(
-            juliet.ask("get", Some("romeo@example.com"), QUERY).await,
+            juliet
+                .send_iq("get", Some("romeo@example.com"), QUERY)
+                .await,
             "auth forbidden"
         );
         server
@@ -257,14 +261,18 @@ mod tests {
             )
             .await;
         assert_eq!(
-            juliet.ask("get", Some("romeo@example.com"), QUERY).await,
+            juliet
+                .send_iq("get", Some("romeo@example.com"), QUERY)
+                .await,
             "cancel item-not-found"
         );
 
         let romeo = server.bind("romeo@example.com/orchard").await;
         romeo.send("<presence/>").await;
         assert_eq!(
-            juliet.ask("get", Some("romeo@example.com"), QUERY).await,
+            juliet
+                .send_iq("get", Some("romeo@example.com"), QUERY)
+                .await,
             seconds(0)
         );
         romeo
@@ -273,7 +281,9 @@ mod tests {
         romeo.end().await;
         tokio::time::advance(Duration::from_secs(903)).await;
         assert_eq!(
-            juliet.ask("get", Some("romeo@example.com"), QUERY).await,
+            juliet
+                .send_iq("get", Some("romeo@example.com"), QUERY)
+                .await,
             "<query xmlns='jabber:iq:last' seconds='903'>Heading Home</query>"
         );
     }
@@ -303,7 +313,7 @@ mod tests {
         let mut juliet = server.bind("juliet@example.com/balcony").await;
         let mut romeo = server.bind("romeo@example.com/orchard").await;
         let to = Some("romeo@example.com/orchard");
-        assert_eq!(juliet.ask("get", to, QUERY).await, "auth forbidden");
+        assert_eq!(juliet.send_iq("get", to, QUERY).await, "auth forbidden");
         assert_eq!(romeo.received().await.len(), 0);
 
         let stanza = format!("<iq id='2' type='get' to='romeo@example.com/orchard'>{QUERY}</iq>");

@@ -39,9 +39,14 @@ mod tests {
         server.account("juliet@example.com").await;
         let mut juliet = server.bind("juliet@example.com/balcony").await;
         let session = "<session xmlns='urn:ietf:params:xml:ns:xmpp-session'/>";
-        assert_eq!(juliet.ask("set", None, session).await, "");
-        assert_eq!(juliet.ask("set", Some("example.com"), session).await, "");
-        let to_another = juliet.ask("set", Some("romeo@example.com"), session).await;
+        assert_eq!(juliet.send_iq("set", None, session).await, "");
+        assert_eq!(
+            juliet.send_iq("set", Some("example.com"), session).await,
+            ""
+        );
+        let to_another = juliet
+            .send_iq("set", Some("romeo@example.com"), session)
+            .await;
         assert_eq!(to_another, "cancel service-unavailable");
     }
 }

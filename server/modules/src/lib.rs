@@ -54,7 +54,7 @@ use std::sync::Arc;
 use arc_swap::ArcSwap;
 use meerkat_config::{Config, DirectoryKind};
 use meerkat_router::hooks::registry::{Module, ModuleRegistry, RegistryBuilder};
-use meerkat_services::accounts::Directory;
+use meerkat_services::accounts::AccountManager;
 use meerkat_services::bytestreams::Proxy;
 use meerkat_services::devices::Devices;
 use meerkat_services::events::BestEffortEvents;
@@ -67,7 +67,7 @@ use pubsub::Pubsub;
 use push::Push;
 
 /// The dependencies from which the modules are built.
-pub struct Parts {
+pub struct ModuleDependencies {
     /// The configuration at startup, for settings that need a restart, such as enabling a module.
     pub config: Arc<Config>,
     /// The current configuration, for settings that a reload can change.
@@ -75,7 +75,7 @@ pub struct Parts {
     /// The main database.
     pub store: Arc<dyn Store>,
     /// Creates, authenticates and deletes accounts.
-    pub directory: Arc<Directory>,
+    pub directory: Arc<AccountManager>,
     /// The registered devices of accounts, and their tokens.
     pub devices: Arc<Devices>,
     /// Creates and redeems invitations (XEP-0401).
@@ -100,7 +100,7 @@ pub struct Parts {
 /// # Errors
 ///
 /// Returns one message for each registration that two modules both claim.
-pub fn install(parts: &Parts) -> Result<ModuleRegistry, Vec<String>> {
+pub fn install(parts: &ModuleDependencies) -> Result<ModuleRegistry, Vec<String>> {
     let mut host = RegistryBuilder::default();
     let on = &parts.config.modules;
     let live = || parts.live.clone();
@@ -114,8 +114,8 @@ pub fn install(parts: &Parts) -> Result<ModuleRegistry, Vec<String>> {
 
     // Guards.
     add(
-        parts.config.uses_directory(DirectoryKind::Anonymous),
-        Arc::new(anonymous::Guests { live: live() }),
+        parts.config.uses_auth_backend(DirectoryKind::Anonymous),
+        Arc::new(anonymous::AnonymousUsers { live: live() }),
     );
     add(
         parts.directory.has_external(),
@@ -158,7 +158,7 @@ pub fn install(parts: &Parts) -> Result<ModuleRegistry, Vec<String>> {
         add(
             true,
             Arc::new(events::Events {
-                offers: offers.clone(),
+                publisher: offers.clone(),
             }),
         );
     }

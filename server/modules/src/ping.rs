@@ -23,7 +23,7 @@ impl Module for Ping {
 
 impl AnswerIq for Ping {
     fn answer<'a>(&'a self, iq: &'a Iq<'a>, _: &'a Arc<Router>) -> Answer<'a, IqResult> {
-        Answer::Now(iq.is_get().and_then(|()| match &iq.target {
+        Answer::Now(iq.require_get().and_then(|()| match &iq.target {
             Target::Server(_)
             | Target::Own(_)
             | Target::Other {
@@ -31,7 +31,7 @@ impl AnswerIq for Ping {
             } => Ok(None),
             // Only presence subscribers may learn that an account exists
             // (delivery: no-account-probing).
-            Target::Other { .. } | Target::Nobody(_) | Target::Service(_) => {
+            Target::Other { .. } | Target::NoAccount(_) | Target::Service(_) => {
                 Err(StanzaError::service_unavailable())
             }
         }))
@@ -54,11 +54,11 @@ mod tests {
         server.account("romeo@example.com").await;
         let mut juliet = server.bind("juliet@example.com/balcony").await;
         for to in [None, Some("example.com"), Some("juliet@example.com")] {
-            assert_eq!(juliet.ask("get", to, PING).await, "");
+            assert_eq!(juliet.send_iq("get", to, PING).await, "");
         }
         for to in ["romeo@example.com", "nobody@example.com"] {
             assert_eq!(
-                juliet.ask("get", Some(to), PING).await,
+                juliet.send_iq("get", Some(to), PING).await,
                 "cancel service-unavailable"
             );
         }
@@ -69,9 +69,12 @@ mod tests {
                 Subscription::From,
             )
             .await;
-        assert_eq!(juliet.ask("get", Some("romeo@example.com"), PING).await, "");
         assert_eq!(
-            juliet.ask("set", Some("example.com"), PING).await,
+            juliet.send_iq("get", Some("romeo@example.com"), PING).await,
+            ""
+        );
+        assert_eq!(
+            juliet.send_iq("set", Some("example.com"), PING).await,
             "cancel not-allowed"
         );
     }

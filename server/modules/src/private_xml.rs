@@ -9,7 +9,7 @@ use bytes::Bytes;
 use meerkat_config::Config;
 use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
 use meerkat_router::hooks::{Answer, AnswerIq, Iq, IqResult};
-use meerkat_router::{Router, stanza_error, wait};
+use meerkat_router::{Router, retry_later_error, stanza_error};
 use meerkat_storage::refusal::KEY_BYTES;
 use meerkat_storage::{AccountNumber, StoreError, Write};
 use meerkat_telemetry::limit::Bound;
@@ -72,8 +72,8 @@ impl PrivateXml {
             .values()
             .any(|element| element.xml.len() > limit_bytes)
         {
-            router.metrics.refused(Bound::PrivateBytes);
-            return Err(too_much(format!(
+            router.metrics.limit_reached(Bound::PrivateBytes);
+            return Err(limit_error(format!(
                 "a private element is limited to {limit_bytes} bytes"
             )));
         }
@@ -82,21 +82,21 @@ impl PrivateXml {
             .items(owner, COLLECTION)
             .await
             .map_err(|error| stanza_error(&error))?;
-        let is_new = |(key, element): &(&String, &Kept)| {
-            !element.says_nothing && stored.iter().all(|(stored, _)| stored != *key)
+        let is_new = |(key, element): &(&String, &StoredValue)| {
+            !element.is_empty && stored.iter().all(|(stored, _)| stored != *key)
         };
         if elements
             .iter()
             .filter(is_new)
             .any(|(key, _)| key.len() > KEY_BYTES)
         {
-            return Err(too_much(format!(
+            return Err(limit_error(format!(
                 "name and namespace together are limited to {KEY_BYTES} bytes"
             )));
         }
         if stored.len() + elements.iter().filter(is_new).count() > limit_elements {
-            router.metrics.refused(Bound::PrivateElements);
-            return Err(too_much(format!(
+            router.metrics.limit_reached(Bound::PrivateElements);
+            return Err(limit_error(format!(
                 "an account can have at most {limit_elements} private elements"
             )));
         }
@@ -113,7 +113,7 @@ impl PrivateXml {
             elements.remove(&key_of(&list)?);
             let mut request = Request::of_iq(pep, iq, router)?;
             let set = request.set_bookmarks(&list).await;
-            iq.then(request.tell());
+            iq.then(request.send_notifications());
             set?;
         }
         for (key, element) in elements {
@@ -125,8 +125,8 @@ impl PrivateXml {
                 .await
                 .map_err(|error| match error {
                     StoreError::Full(why) => {
-                        router.metrics.refused(Bound::PrivateBytes);
-                        too_much(why)
+                        router.metrics.limit_reached(Bound::PrivateBytes);
+                        limit_error(why)
                     }
                     error => stanza_error(&error),
                 })?;
@@ -157,30 +157,30 @@ async fn read(owner: AccountNumber, query: &Element, router: &Router) -> IqResul
         Ok(query) => Ok(Some(query)),
         Err(error) => {
             tracing::error!(owner = owner.0, %key, ?error, "failed to parse a stored private XML element");
-            Err(wait())
+            Err(retry_later_error())
         }
     }
 }
 
 /// The value for one key: one or more elements with the same name and namespace.
 #[derive(Default)]
-struct Kept {
+struct StoredValue {
     xml: String,
     /// The value is a single empty element. It need not be stored, since a missing key reads the
     /// same.
-    says_nothing: bool,
+    is_empty: bool,
 }
 
-impl Kept {
+impl StoredValue {
     fn add(&mut self, element: &Element) {
         let is_empty = *element == Element::new(element.name(), element.ns());
-        self.says_nothing = self.xml.is_empty() && is_empty;
+        self.is_empty = self.xml.is_empty() && is_empty;
         self.xml.push_str(&element.to_xml());
     }
 
     fn write(self, owner: AccountNumber, key: String, limit_bytes: u64) -> Write {
         let collection = COLLECTION.to_owned();
-        match self.says_nothing {
+        match self.is_empty {
             true => Write::RemoveItem {
                 owner,
                 collection,
@@ -197,8 +197,8 @@ impl Kept {
     }
 }
 
-fn by_key(query: &Element) -> Result<BTreeMap<String, Kept>, StanzaError> {
-    let mut kept: BTreeMap<String, Kept> = BTreeMap::new();
+fn by_key(query: &Element) -> Result<BTreeMap<String, StoredValue>, StanzaError> {
+    let mut kept: BTreeMap<String, StoredValue> = BTreeMap::new();
     for element in query.elements() {
         kept.entry(key_of(element)?).or_default().add(element);
     }
@@ -223,7 +223,7 @@ fn is_bookmark_list(element: &Element) -> bool {
     element.is("storage", ns::BOOKMARKS_LEGACY)
 }
 
-fn too_much(why: String) -> StanzaError {
+fn limit_error(why: String) -> StanzaError {
     StanzaError::not_acceptable().with_text(why)
 }
 
@@ -243,11 +243,11 @@ mod tests {
     }
 
     async fn get(client: &mut Client, inside: &str) -> String {
-        client.ask("get", None, &query(inside)).await
+        client.send_iq("get", None, &query(inside)).await
     }
 
     async fn set(client: &mut Client, inside: &str) -> String {
-        client.ask("set", None, &query(inside)).await
+        client.send_iq("set", None, &query(inside)).await
     }
 
     #[tokio::test(start_paused = true)]
@@ -323,7 +323,7 @@ mod tests {
         let mut hamlet = hamlet(&server).await;
         for to in ["macbeth@example.com", "nobody@example.com"] {
             for type_ in ["get", "set"] {
-                let answer = hamlet.ask(type_, Some(to), &query(PREFS)).await;
+                let answer = hamlet.send_iq(type_, Some(to), &query(PREFS)).await;
                 assert_eq!(answer, "auth forbidden", "{type_} {to}");
             }
         }

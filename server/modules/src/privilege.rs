@@ -14,12 +14,12 @@ use meerkat_router::hooks::{
 };
 use meerkat_router::presence_broadcast::unavailable_from;
 use meerkat_router::session::Session;
-use meerkat_router::{Router, forwarded, wait};
+use meerkat_router::{Router, forwarded, retry_later_error};
 use xmpp_core::{BareJid, Element, Jid, Kind, Payload, Stanza, StanzaError, Type, ns};
 
 /// Batch size for sending the presence of sessions to a new component, and the pause before each
 /// batch.
-const SLICE: usize = 256;
+const BATCH_SESSIONS: usize = 256;
 const PAUSE: Duration = Duration::from_millis(100);
 
 pub struct Privilege {
@@ -142,7 +142,7 @@ fn send_iq(
     let to = inner.to.clone().unwrap_or_else(|| account.clone());
     let expected = router
         .expect_answer(&to)
-        .ok_or_else(|| wait().with_text("too many pending requests"))?;
+        .ok_or_else(|| retry_later_error().with_text("too many pending requests"))?;
     let router = router.clone();
     let outer = outer.clone();
     let instance = routed.instance().cloned();
@@ -151,7 +151,7 @@ fn send_iq(
         router
             .send(inner.with_from(account).with_to(to).with_id(expected.id()))
             .await;
-        let reply = match expected.in_time().await {
+        let reply = match expected.with_timeout().await {
             Some(answer) => {
                 let payload = forwarded::wrap("privilege", ns::PRIVILEGE, &Stanza { id, ..answer });
                 Some(Stanza {
@@ -230,11 +230,11 @@ impl OnRemote for Privilege {
         let name = name.clone();
         let access = component.privileges.presence;
         tokio::spawn(async move {
-            for slice in sessions.chunks(SLICE) {
+            for slice in sessions.chunks(BATCH_SESSIONS) {
                 tokio::time::sleep(PAUSE).await;
                 slice
                     .iter()
-                    .for_each(|session| show_session(session, &name, access, &router));
+                    .for_each(|session| send_session_presence(session, &name, access, &router));
             }
         });
     }
@@ -278,7 +278,12 @@ impl OnRemote for Privilege {
 
 /// Sends a session's presence to a component. The presence of remote contacts is not stored, so
 /// they are probed, and their replies reach the component.
-fn show_session(session: &Session, component: &Jid, access: PresenceAccess, router: &Router) {
+fn send_session_presence(
+    session: &Session,
+    component: &Jid,
+    access: PresenceAccess,
+    router: &Router,
+) {
     let _turn = session.presence_lock.lock();
     let (Some(presence), Some(own)) = (session.presence(), session.info.load_full()) else {
         return;
@@ -304,7 +309,7 @@ impl OnSent for Privilege {
         if let (Kind::Presence, Type::None | Type::Unavailable, None) =
             (stanza.kind, stanza.type_, &stanza.to)
         {
-            self.show(stanza, routed.sender_account.as_deref(), router);
+            self.forward_presence(stanza, routed.sender_account.as_deref(), router);
         }
         Answer::Now(Verdict::Pass)
     }
@@ -317,7 +322,7 @@ impl OnSession for Privilege {
         router: &'a Arc<Router>,
     ) -> Answer<'a, ()> {
         if session.is_available() {
-            self.show(
+            self.forward_presence(
                 &unavailable_from(&session.jid),
                 session.info.load().as_deref(),
                 router,
@@ -338,8 +343,8 @@ impl OnSession for Privilege {
         for entry in
             shown.filter(|entry| router.cluster.owner_node(&entry.jid.bare()) == router.node())
         {
-            if router.shown_at(&entry.jid).is_none() {
-                self.show(&unavailable_from(&entry.jid), None, router);
+            if router.available_on(&entry.jid).is_none() {
+                self.forward_presence(&unavailable_from(&entry.jid), None, router);
             }
         }
         Answer::Now(())
@@ -349,7 +354,7 @@ impl OnSession for Privilege {
 impl Privilege {
     /// Sends broadcast presence to the components of the sender's domain, and to those of its
     /// contacts' local domains.
-    fn show(
+    fn forward_presence(
         &self,
         presence: &Stanza,
         own: Option<&meerkat_router::account_cache::AccountInfo>,

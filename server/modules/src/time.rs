@@ -22,7 +22,7 @@ impl Module for Time {
 
 impl AnswerIq for Time {
     fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> Answer<'a, IqResult> {
-        Answer::Now(iq.is_get().map(|()| {
+        Answer::Now(iq.require_get().map(|()| {
             let utc = date::format_utc(router.now());
             let time = Element::new("time", ns::TIME)
                 .child(Element::new("tzo", ns::TIME).text("+00:00"))
@@ -44,7 +44,7 @@ mod tests {
         server.account("juliet@example.com").await;
         let mut juliet = server.bind("juliet@example.com/balcony").await;
         let answer = juliet
-            .ask("get", Some("example.com"), "<time xmlns='urn:xmpp:time'/>")
+            .send_iq("get", Some("example.com"), "<time xmlns='urn:xmpp:time'/>")
             .await;
         let time = Element::parse(answer.as_bytes()).expect("well-formed");
         let text = |name| time.find(name, "urn:xmpp:time").map(Element::content);

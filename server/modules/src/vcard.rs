@@ -9,7 +9,7 @@ use meerkat_config::Config;
 use meerkat_router::account_cache::AccountInfo;
 use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
 use meerkat_router::hooks::{Answer, AnswerIq, Iq, IqResult, Target};
-use meerkat_router::{Router, stanza_error, wait};
+use meerkat_router::{Router, retry_later_error, stanza_error};
 use meerkat_storage::{StoreError, Write};
 use meerkat_telemetry::limit::Bound;
 use xmpp_core::{Element, StanzaError, ns};
@@ -63,7 +63,7 @@ impl AnswerIq for Vcard {
                 router,
                 Err(StanzaError::service_unavailable()),
             )),
-            (Target::Nobody(_) | Target::Server(_) | Target::Service(_), false) => {
+            (Target::NoAccount(_) | Target::Server(_) | Target::Service(_), false) => {
                 Answer::Now(Err(StanzaError::service_unavailable()))
             }
         }
@@ -80,7 +80,7 @@ impl Vcard {
     ) -> IqResult {
         match &self.pep {
             Some(pep) => Request::of_iq(pep, iq, router)?
-                .card()
+                .vcard()
                 .await?
                 .map_or(absent, |card| Ok(Some(card))),
             None => read(account, router, absent).await,
@@ -97,8 +97,8 @@ impl Vcard {
             .filter(|_| (KEY.len() + value.len()) as u64 <= limit_bytes)
         {
             let mut request = Request::of_iq(pep, iq, router)?;
-            let set = request.set_card(&iq.query).await;
-            iq.then(request.tell());
+            let set = request.set_vcard(&iq.query).await;
+            iq.then(request.send_notifications());
             return set.map(|()| None);
         }
         let write = Write::SetItem {
@@ -111,7 +111,7 @@ impl Vcard {
         match router.store.write(write).await {
             Ok(_) => Ok(None),
             Err(StoreError::Full(why)) => {
-                router.metrics.refused(Bound::VcardBytes);
+                router.metrics.limit_reached(Bound::VcardBytes);
                 Err(StanzaError::not_acceptable().with_text(why))
             }
             Err(error) => Err(stanza_error(&error)),
@@ -128,7 +128,7 @@ async fn read(account: &AccountInfo, router: &Router, absent: IqResult) -> IqRes
         Ok(card) => Ok(Some(card)),
         Err(error) => {
             tracing::error!(jid = %account.jid, ?error, "failed to parse a stored vCard");
-            Err(wait())
+            Err(retry_later_error())
         }
     }
 }
@@ -148,37 +148,47 @@ mod tests {
         server.account("romeo@example.com").await;
         let mut juliet = server.bind("juliet@example.com/balcony").await;
         let mut romeo = server.bind("romeo@example.com/orchard").await;
-        assert_eq!(juliet.ask("get", None, EMPTY).await, EMPTY);
+        assert_eq!(juliet.send_iq("get", None, EMPTY).await, EMPTY);
         assert_eq!(
-            romeo.ask("get", Some("juliet@example.com"), EMPTY).await,
+            romeo
+                .send_iq("get", Some("juliet@example.com"), EMPTY)
+                .await,
             "cancel service-unavailable"
         );
         assert_eq!(
-            romeo.ask("get", Some("nobody@example.com"), EMPTY).await,
+            romeo
+                .send_iq("get", Some("nobody@example.com"), EMPTY)
+                .await,
             "cancel service-unavailable"
         );
 
-        assert_eq!(juliet.ask("set", None, CARD).await, "");
-        assert_eq!(juliet.ask("get", None, EMPTY).await, CARD);
+        assert_eq!(juliet.send_iq("set", None, CARD).await, "");
+        assert_eq!(juliet.send_iq("get", None, EMPTY).await, CARD);
         assert_eq!(
-            juliet.ask("get", Some("juliet@example.com"), EMPTY).await,
+            juliet
+                .send_iq("get", Some("juliet@example.com"), EMPTY)
+                .await,
             CARD
         );
         assert_eq!(
-            romeo.ask("get", Some("juliet@example.com"), EMPTY).await,
+            romeo
+                .send_iq("get", Some("juliet@example.com"), EMPTY)
+                .await,
             CARD
         );
 
         assert_eq!(
-            romeo.ask("set", Some("juliet@example.com"), CARD).await,
+            romeo.send_iq("set", Some("juliet@example.com"), CARD).await,
             "auth forbidden"
         );
         assert_eq!(
-            romeo.ask("set", Some("nobody@example.com"), CARD).await,
+            romeo.send_iq("set", Some("nobody@example.com"), CARD).await,
             "auth forbidden"
         );
         assert_eq!(
-            juliet.ask("get", None, "<vcard xmlns='vcard-temp'/>").await,
+            juliet
+                .send_iq("get", None, "<vcard xmlns='vcard-temp'/>")
+                .await,
             "modify bad-request"
         );
     }
@@ -188,16 +198,16 @@ mod tests {
         let server = TestServer::configured(|config| config.limits.vcard_bytes = 1024).await;
         server.account("juliet@example.com").await;
         let mut juliet = server.bind("juliet@example.com/balcony").await;
-        assert_eq!(juliet.ask("set", None, CARD).await, "");
+        assert_eq!(juliet.send_iq("set", None, CARD).await, "");
         let large = format!(
             "<vCard xmlns='vcard-temp'><DESC>{}</DESC></vCard>",
             "x".repeat(1024)
         );
         assert_eq!(
-            juliet.ask("set", None, &large).await,
+            juliet.send_iq("set", None, &large).await,
             "modify not-acceptable"
         );
-        assert_eq!(juliet.ask("get", None, EMPTY).await, CARD);
+        assert_eq!(juliet.send_iq("get", None, EMPTY).await, CARD);
     }
 
     #[tokio::test(start_paused = true)]
@@ -205,12 +215,12 @@ mod tests {
         let server = TestServer::new().await;
         server.account("juliet@example.com").await;
         let mut juliet = server.bind("juliet@example.com/balcony").await;
-        assert_eq!(juliet.ask("set", None, CARD).await, "");
+        assert_eq!(juliet.send_iq("set", None, CARD).await, "");
         server
             .store
             .fail_writes(meerkat_storage::StoreError::Unavailable("away".to_owned()));
         assert_eq!(
-            juliet.ask("set", None, CARD).await,
+            juliet.send_iq("set", None, CARD).await,
             "wait resource-constraint"
         );
     }

@@ -38,7 +38,7 @@ impl AnswerIq for Vcard4 {
         Answer::later(async move {
             let mut request = Request::of_iq(&self.0, iq, router)?;
             let answer = request.answer(&query, iq.is_set).await;
-            iq.then(request.tell());
+            iq.then(request.send_notifications());
             let answer = answer.or_else(|error| {
                 if error.condition == Condition::ItemNotFound {
                     Ok(None)

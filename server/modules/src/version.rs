@@ -27,7 +27,7 @@ impl Module for Version {
 
 impl AnswerIq for Version {
     fn answer<'a>(&'a self, iq: &'a Iq<'a>, _: &'a Arc<Router>) -> Answer<'a, IqResult> {
-        Answer::Now(iq.is_get().map(|()| Some(self.version())))
+        Answer::Now(iq.require_get().map(|()| Some(self.version())))
     }
 }
 
@@ -58,14 +58,14 @@ mod tests {
         let server = TestServer::new().await;
         server.account("juliet@example.com").await;
         let mut juliet = server.bind("juliet@example.com/balcony").await;
-        let plain = juliet.ask("get", Some("example.com"), QUERY).await;
+        let plain = juliet.send_iq("get", Some("example.com"), QUERY).await;
         assert!(plain.contains("<name>Meerkat</name><version>"), "{plain}");
         assert!(!plain.contains("<os>"), "{plain}");
 
         let mut config = (*server.live.load_full()).clone();
         config.modules.version.os_info = true;
         server.live.store(std::sync::Arc::new(config));
-        let told = juliet.ask("get", Some("example.com"), QUERY).await;
+        let told = juliet.send_iq("get", Some("example.com"), QUERY).await;
         assert!(
             told.contains(&format!("<os>{}</os>", std::env::consts::OS)),
             "{told}"
@@ -77,7 +77,7 @@ mod tests {
         let server = TestServer::configured(|config| config.modules.version.enabled = false).await;
         server.account("juliet@example.com").await;
         let mut juliet = server.bind("juliet@example.com/balcony").await;
-        let answer = juliet.ask("get", Some("example.com"), QUERY).await;
+        let answer = juliet.send_iq("get", Some("example.com"), QUERY).await;
         assert_eq!(answer, "cancel service-unavailable");
         assert!(
             !server

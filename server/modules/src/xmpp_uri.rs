@@ -4,8 +4,8 @@ use meerkat_base::percent;
 use xmpp_core::Jid;
 
 /// Returns the JIDs that a client may have meant by a URI, best first: the decoded JID, then the
-/// literal text, because some clients do not encode nicks such as `100%` or `Who?`.
-pub fn readings(uri: &str) -> impl Iterator<Item = Jid> {
+/// literal text, because some clients do not encode nicks such as `100%` or `SubscriptionState?`.
+pub fn candidate_jids(uri: &str) -> impl Iterator<Item = Jid> {
     let rest = uri
         .trim()
         .split_once(':')

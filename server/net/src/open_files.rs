@@ -11,7 +11,7 @@ const IDLE: u64 = 64;
 const RESERVE: (u64, u64) = (128, 1_024);
 /// The margin below the reserve that counts as exhausted, since usage fluctuates by this much with
 /// every request.
-const NEARLY: u64 = 16;
+const EXHAUSTION_MARGIN: u64 = 16;
 
 /// The limits of this process. `u64::MAX` means unlimited.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -120,7 +120,7 @@ impl Budget {
     /// Whether this process has so many files open that it refuses connections, or is about to.
     pub fn is_exhausted(self, limit: u64) -> bool {
         let open = std::fs::read_dir("/proc/self/fd").map_or(0, Iterator::count) as u64;
-        open + NEARLY >= self.ceiling(limit)
+        open + EXHAUSTION_MARGIN >= self.ceiling(limit)
     }
 
     /// Whether `limit` is high enough for `limits.connections`.

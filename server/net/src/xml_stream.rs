@@ -13,12 +13,12 @@ use xmpp_core::{Frame, Limits, Scanner, StreamCondition, StreamError};
 use crate::socket::{Socket, buffers};
 
 /// The time allowed from the start of a connection until it is authenticated.
-pub const NEGOTIATION: Duration = Duration::from_secs(30);
+pub const NEGOTIATION_TIMEOUT: Duration = Duration::from_secs(30);
 /// The maximum amount of data received before authentication.
 const NEGOTIATION_BYTES: usize = 65_536;
 /// The maximum size of one element before authentication.
 const ELEMENT_BYTES: usize = 10_000;
-const LAST_WORDS: Duration = Duration::from_secs(2);
+const FINAL_FLUSH_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// An s2s or component stream.
 pub struct XmlStream {
@@ -173,7 +173,7 @@ impl XmlStream {
 
     /// Flushes the output and closes the connection, giving the peer time to read it.
     pub async fn disconnect(&mut self) {
-        let _ = tokio::time::timeout(LAST_WORDS, self.flush()).await;
+        let _ = tokio::time::timeout(FINAL_FLUSH_TIMEOUT, self.flush()).await;
         self.socket.close();
         self.socket.linger().await;
     }
@@ -188,7 +188,7 @@ pub const RECEIVING_TIMEOUT: Duration = Duration::from_secs(300);
 
 /// Makes the kernel close the connection if the peer is unresponsive for `timeout`. Keepalive
 /// probes start after one idle minute.
-pub fn watch_connection(stream: &TcpStream, timeout: Duration) {
+pub fn set_tcp_timeout(stream: &TcpStream, timeout: Duration) {
     let socket = SockRef::from(stream);
     let _ = socket.set_tcp_keepalive(
         &TcpKeepalive::new()

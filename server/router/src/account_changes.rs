@@ -9,16 +9,16 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use cluster::Presence;
-use meerkat_storage::subscription::{Effect, Standing, Verb};
-use meerkat_storage::{Doubt, RosterItem, RosterVersion, StoreError, Write, Written};
+use meerkat_storage::subscription::{Effect, RosterDelta, SubscriptionType};
+use meerkat_storage::{InDoubtCommit, RosterItem, RosterVersion, StoreError, Write, WriteResult};
 use meerkat_telemetry::limit::Bound;
 use xmpp_core::{BareJid, Element, Payload, Stanza, Type, ns};
 
 use crate::Router;
 use crate::account_cache::AccountInfo;
 use crate::account_locks::{AccountGuard, AccountLocks};
-use crate::peers::{Audience, MissedPushes, PeerMessage, Step};
-use crate::session::{Delivery, Pushed, Session, Wants};
+use crate::peers::{Audience, MissedPushes, PeerMessage, PushTransition};
+use crate::session::{Delivery, PushResult, Session, Wants};
 
 /// State that orders account changes and their notifications.
 #[derive(Default)]
@@ -36,13 +36,13 @@ pub struct AccountChanges {
 impl Router {
     /// Stores a roster change and sends all resulting notifications.
     ///
-    /// `accounts` lists the owners of the affected rosters, with the owner of a `Written::Item`
+    /// `accounts` lists the owners of the affected rosters, with the owner of a `WriteResult::Item`
     /// first. Removing an account also changes the rosters of all its contacts.
     pub async fn change_rosters(
         self: &Arc<Self>,
         accounts: &[BareJid],
         write: Write,
-    ) -> Result<Written, StoreError> {
+    ) -> Result<WriteResult, StoreError> {
         // Lock all accounts: the rosters that contain a removed account are known only after the
         // removal.
         let whose = if matches!(write, Write::RemoveAccount { .. }) {
@@ -52,9 +52,9 @@ impl Router {
         };
         let _turn = self.lock_accounts(whose).await;
         let change = self.accounts.begin(accounts).await;
-        let written = self.store.write(change.spare_counting(write)).await;
+        let written = self.store.write(change.without_distant_limits(write)).await;
         let more: BTreeSet<&BareJid> = match &written {
-            Ok(Written::Effects(effects, _)) => effects.iter().flat_map(accounts_of).collect(),
+            Ok(WriteResult::Effects(effects, _)) => effects.iter().flat_map(accounts_of).collect(),
             _ => BTreeSet::new(),
         };
         let more: Vec<BareJid> = more
@@ -76,11 +76,11 @@ impl Router {
         }
         let written = written?;
         match (&written, accounts) {
-            (Written::Item(item, version), [owner, ..]) => {
+            (WriteResult::Item(item, version), [owner, ..]) => {
                 self.refresh_sessions(owner).await;
                 self.push(owner, &item_element(item), *version);
             }
-            (Written::Effects(effects, _), _) => self.apply(accounts, effects).await,
+            (WriteResult::Effects(effects, _), _) => self.apply(accounts, effects).await,
             _ => {}
         }
         Ok(written)
@@ -88,20 +88,24 @@ impl Router {
 
     /// Sends the notifications of an in-doubt change if it was committed. The client's retry would
     /// change nothing, and so would send none.
-    async fn apply_if_committed(self: Arc<Self>, doubt: Doubt, accounts: Vec<BareJid>) {
-        let Some(Written::Effects(effects, standings)) = doubt.written().await else {
+    async fn apply_if_committed(self: Arc<Self>, doubt: InDoubtCommit, accounts: Vec<BareJid>) {
+        let Some(WriteResult::Effects(effects, standings)) = doubt.written().await else {
             return;
         };
         let _turn = self.lock_accounts(&accounts).await;
         for standing in standings {
             // If the read fails, a repeated notification does less harm than a lost one.
-            if !self.still_stands(standing).await.unwrap_or(true) {
+            if !self
+                .is_subscription_unchanged(standing)
+                .await
+                .unwrap_or(true)
+            {
                 return;
             }
         }
         accounts
             .iter()
-            .for_each(|account| self.accounts.forget(account));
+            .for_each(|account| self.accounts.invalidate(account));
         let is_push =
             |effect: &&Effect| matches!(effect, Effect::Push { .. } | Effect::PushRemoved { .. });
         let effects: Vec<Effect> = effects
@@ -113,7 +117,7 @@ impl Router {
     }
 
     /// Returns whether the subscription is unchanged. Another node may have changed it again.
-    async fn still_stands(&self, standing: &Standing) -> Result<bool, StoreError> {
+    async fn is_subscription_unchanged(&self, standing: &RosterDelta) -> Result<bool, StoreError> {
         let Some(owner) = self.store.account(&standing.owner).await? else {
             return Ok(false);
         };
@@ -128,7 +132,7 @@ impl Router {
     /// Locks these accounts. No other change of them is stored or announced until the guard is
     /// dropped.
     pub async fn lock_accounts(&self, accounts: &[BareJid]) -> AccountGuard<'_> {
-        self.account_changes.locks.take(accounts).await
+        self.account_changes.locks.lock(accounts).await
     }
 
     /// Applies, in order, the effects of a subscription change, a roster removal or an account
@@ -168,14 +172,18 @@ impl Router {
                         .await;
                 }
                 Effect::SendPresence { from, to } => {
-                    self.show_all(from, to, true).await;
+                    self.send_account_presence(from, to, true).await;
                     self.modules()
                         .pubsub
                         .iter()
                         .for_each(|pubsub| pubsub.on_presence_granted(from, to, self));
                 }
-                Effect::SendUnavailable { from, to } => self.show_all(from, to, false).await,
-                Effect::NoRoom { .. } => self.metrics.refused(Bound::SubscriptionRequests),
+                Effect::SendUnavailable { from, to } => {
+                    self.send_account_presence(from, to, false).await
+                }
+                Effect::RequestLimitReached { .. } => {
+                    self.metrics.limit_reached(Bound::SubscriptionRequests)
+                }
             }
         }
     }
@@ -183,7 +191,7 @@ impl Router {
     /// Reloads an account and updates its sessions, after a change that this node's cache may have
     /// missed.
     pub async fn refresh_account(&self, account: &BareJid) {
-        self.accounts.forget(account);
+        self.accounts.invalidate(account);
         self.refresh_sessions(account).await;
     }
 
@@ -194,13 +202,13 @@ impl Router {
         let _renewal = self
             .account_changes
             .refresh_locks
-            .take(std::slice::from_ref(account))
+            .lock(std::slice::from_ref(account))
             .await;
         let sessions = self.sessions_of(account);
         if sessions.is_empty() {
             return;
         }
-        let info = self.info_now(account).await;
+        let info = self.current_info(account).await;
         sessions
             .iter()
             .for_each(|session| session.set_info(info.clone()));
@@ -213,15 +221,15 @@ impl Router {
         let _renewal = self
             .account_changes
             .refresh_locks
-            .take(std::slice::from_ref(&account))
+            .lock(std::slice::from_ref(&account))
             .await;
-        let info = self.info_now(&account).await;
+        let info = self.current_info(&account).await;
         session.set_info(info);
     }
 
     /// Returns the current account. Returns `None` if it was removed or the store fails, so that no
     /// presence is disclosed by mistake.
-    async fn info_now(&self, account: &BareJid) -> Option<Arc<AccountInfo>> {
+    async fn current_info(&self, account: &BareJid) -> Option<Arc<AccountInfo>> {
         self.accounts
             .find(account)
             .get()
@@ -240,12 +248,16 @@ impl Router {
             hook.on_roster_push(owner, &|| push_payload(item, version), self)
         });
         if !self.cluster.find(owner).is_empty() {
-            self.push_to_all(owner, Step::Roster(version), &push_payload(item, version));
+            self.push_to_all(
+                owner,
+                PushTransition::Roster(version),
+                &push_payload(item, version),
+            );
         }
     }
 
     /// Sends a roster or block list push to the account's interested sessions on all nodes.
-    pub fn push_to_all(&self, owner: &BareJid, step: Step, payload: &Payload) {
+    pub fn push_to_all(&self, owner: &BareJid, step: PushTransition, payload: &Payload) {
         for node in self.nodes_of(owner) {
             self.send_or_queue(
                 node,
@@ -260,21 +272,21 @@ impl Router {
     }
 
     /// Sends a push to the account's interested sessions on this node.
-    pub(crate) fn push_to_local(&self, owner: &BareJid, step: Step, payload: &Payload) {
+    pub(crate) fn push_to_local(&self, owner: &BareJid, step: PushTransition, payload: &Payload) {
         for session in self.sessions_of(owner) {
-            let push = || self.push_to(&session, payload.clone());
+            let push = || self.build_push(&session, payload.clone());
             let pushed = match step {
-                Step::Roster(version) => session.push_roster(version, push),
-                Step::Blocks { from, to } => session.push_blocks(from, to, push),
+                PushTransition::Roster(version) => session.push_roster(version, push),
+                PushTransition::Blocks { from, to } => session.push_blocks(from, to, push),
             };
-            if pushed == Pushed::Missed {
+            if pushed == PushResult::Missed {
                 self.account_changes.missed_pushes.check_later(owner);
             }
         }
     }
 
     /// Builds a push: an IQ set from the account to one of its sessions.
-    pub fn push_to(&self, session: &Session, payload: Payload) -> Arc<Delivery> {
+    pub fn build_push(&self, session: &Session, payload: Payload) -> Arc<Delivery> {
         let id = format!(
             "push-{:x}",
             self.account_changes.pushes.fetch_add(1, Ordering::Relaxed)
@@ -292,14 +304,14 @@ impl Router {
         self: &Arc<Self>,
         from: &BareJid,
         to: &BareJid,
-        verb: Verb,
+        verb: SubscriptionType,
         sent: Option<&[u8]>,
     ) {
         let is_remote = !self.is_served(to.domain());
         let Some(stanza) = subscription_stanza(from, to, verb, sent) else {
             return;
         };
-        if !is_remote && verb == Verb::Subscribe {
+        if !is_remote && verb == SubscriptionType::Subscribe {
             for (_, hook) in &self.modules().delivered {
                 hook.on_unattended(&stanza, None, std::slice::from_ref(to), self);
             }
@@ -325,7 +337,7 @@ impl Router {
         let _fence = self.peers.fence.hold();
         let entries = self.cluster.find(to);
         match verb {
-            Verb::Subscribe => {
+            SubscriptionType::Subscribe => {
                 let mut available = entries
                     .iter()
                     .filter(|entry| entry.presence != Presence::None);
@@ -382,7 +394,7 @@ pub fn removed_element(contact: &BareJid) -> Element {
 fn subscription_stanza(
     from: &BareJid,
     to: &BareJid,
-    verb: Verb,
+    verb: SubscriptionType,
     sent: Option<&[u8]>,
 ) -> Option<Stanza> {
     if let Some(sent) = sent {
@@ -393,10 +405,10 @@ fn subscription_stanza(
             .ok();
     }
     let type_ = match verb {
-        Verb::Subscribe => Type::Subscribe,
-        Verb::Subscribed => Type::Subscribed,
-        Verb::Unsubscribe => Type::Unsubscribe,
-        Verb::Unsubscribed => Type::Unsubscribed,
+        SubscriptionType::Subscribe => Type::Subscribe,
+        SubscriptionType::Subscribed => Type::Subscribed,
+        SubscriptionType::Unsubscribe => Type::Unsubscribe,
+        SubscriptionType::Unsubscribed => Type::Unsubscribed,
     };
     Some(
         Stanza::presence(type_)
@@ -409,7 +421,7 @@ fn accounts_of(effect: &Effect) -> [&BareJid; 2] {
     match effect {
         Effect::Push { owner, .. }
         | Effect::PushRemoved { owner, .. }
-        | Effect::NoRoom { owner } => [owner, owner],
+        | Effect::RequestLimitReached { owner } => [owner, owner],
         Effect::Deliver { from, to, .. }
         | Effect::SendPresence { from, to }
         | Effect::SendUnavailable { from, to } => [from, to],

@@ -8,10 +8,10 @@ use xmpp_core::BareJid;
 
 /// Number of lock stripes. Accounts that share a stripe block each other, but only for the duration
 /// of a commit.
-const PLACES: usize = 256;
+const STRIPES: usize = 256;
 
 pub struct AccountLocks {
-    places: Vec<Mutex<()>>,
+    stripes: Vec<Mutex<()>>,
     hasher: RandomState,
 }
 
@@ -23,7 +23,7 @@ pub struct AccountGuard<'a> {
 impl Default for AccountLocks {
     fn default() -> AccountLocks {
         AccountLocks {
-            places: (0..PLACES).map(|_| Mutex::default()).collect(),
+            stripes: (0..STRIPES).map(|_| Mutex::default()).collect(),
             hasher: RandomState::new(),
         }
     }
@@ -31,10 +31,10 @@ impl Default for AccountLocks {
 
 impl AccountLocks {
     /// Locks these accounts, or all accounts if the list is empty.
-    pub async fn take(&self, accounts: &[BareJid]) -> AccountGuard<'_> {
+    pub async fn lock(&self, accounts: &[BareJid]) -> AccountGuard<'_> {
         let mut wanted: SmallVec<[usize; 2]> = match accounts {
-            [] => (0..PLACES).collect(),
-            some => some.iter().map(|account| self.place(account)).collect(),
+            [] => (0..STRIPES).collect(),
+            some => some.iter().map(|account| self.stripe(account)).collect(),
         };
         // Lock in a fixed order to avoid deadlocks.
         wanted.sort_unstable();
@@ -42,14 +42,14 @@ impl AccountLocks {
         let mut kept = SmallVec::with_capacity(wanted.len());
         for place in wanted
             .into_iter()
-            .filter_map(|place| self.places.get(place))
+            .filter_map(|place| self.stripes.get(place))
         {
             kept.push(place.lock().await);
         }
         AccountGuard { _kept: kept }
     }
 
-    fn place(&self, account: &BareJid) -> usize {
-        (self.hasher.hash_one(account) % PLACES as u64) as usize
+    fn stripe(&self, account: &BareJid) -> usize {
+        (self.hasher.hash_one(account) % STRIPES as u64) as usize
     }
 }

@@ -5,21 +5,21 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use ahash::HashSet;
-use meerkat_storage::{AccountNumber, MessageId, Saved, StoreError};
+use meerkat_storage::{AccountNumber, MessageId, StoreError, StoredMessage};
 use xmpp_core::{BareJid, Element, Stanza, date, ns};
 
 use crate::Router;
 use crate::account_cache::privacy::Traffic;
 use crate::peers::{PeerReply, PeerRequest};
-use crate::session::{Delivery, Put, Session};
+use crate::session::{Delivery, PutResult, Session};
 
 /// Messages read from the store per page.
 const PAGE: usize = 64;
 /// Delay before a failed read of the backlog is retried.
-const READ_AGAIN: Duration = Duration::from_secs(1);
+const RETRY_DELAY: Duration = Duration::from_secs(1);
 
 /// Timeout for another node to report its sessions' unacknowledged messages.
-const HELD: Duration = Duration::from_secs(1);
+const UNACKNOWLEDGED_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// A pass over an account's offline messages. It omits those that a session has received and not
 /// yet acknowledged (delivery: waits-until-acknowledged).
@@ -40,7 +40,7 @@ impl OfflineCursor {
         owner: AccountNumber,
         router: &Router,
     ) -> Result<OfflineCursor, StoreError> {
-        let left = router.store.count_waiting(owner).await? as usize;
+        let left = router.store.count_queued(owner).await? as usize;
         let held_elsewhere = router.unacknowledged_elsewhere(&account).await;
         Ok(OfflineCursor {
             account,
@@ -52,7 +52,10 @@ impl OfflineCursor {
     }
 
     /// Returns the next page, or `None` at the end. An earlier page may be empty.
-    pub async fn next_page(&mut self, router: &Router) -> Result<Option<Vec<Saved>>, StoreError> {
+    pub async fn next_page(
+        &mut self,
+        router: &Router,
+    ) -> Result<Option<Vec<StoredMessage>>, StoreError> {
         if self.left == 0 {
             return Ok(None);
         }
@@ -65,7 +68,7 @@ impl OfflineCursor {
         };
         (self.after, self.left) = (last.id, self.left.saturating_sub(page.len()));
         let sessions = router.sessions_of(&self.account);
-        page.retain(|Saved { id, .. }| {
+        page.retain(|StoredMessage { id, .. }| {
             !self.held_elsewhere.contains(id) && !sessions.iter().any(|s| s.has_unacknowledged(*id))
         });
         Ok(Some(page))
@@ -75,11 +78,11 @@ impl OfflineCursor {
 impl Router {
     /// Delivers the account's offline messages to the session, in a separate task that can wait for
     /// mailbox space. If that task is already running, it makes another pass.
-    pub fn give_backlog(self: &Arc<Self>, session: &Arc<Session>) {
+    pub fn deliver_backlog(self: &Arc<Self>, session: &Arc<Session>) {
         if !session.begin_backlog() {
             return;
         }
-        self.read_on(session);
+        self.spawn_backlog_reader(session);
     }
 
     /// Completes the `Session::begin_backlog` that keeps live messages from overtaking offline ones
@@ -87,11 +90,11 @@ impl Router {
     /// session is sent the backlog; any other is released.
     pub fn read_or_release_backlog(self: &Arc<Self>, session: &Arc<Session>, is_first: bool) {
         if is_first || !session.end_backlog() {
-            self.read_on(session);
+            self.spawn_backlog_reader(session);
         }
     }
 
-    fn read_on(self: &Arc<Self>, session: &Arc<Session>) {
+    fn spawn_backlog_reader(self: &Arc<Self>, session: &Arc<Session>) {
         let (router, session) = (self.clone(), session.clone());
         tokio::spawn(async move {
             loop {
@@ -105,7 +108,7 @@ impl Router {
                 // Retry, so that an online session is not left with undelivered messages
                 // (delivery: nobody-left-waiting).
                 session.suspend_backlog();
-                tokio::time::sleep(READ_AGAIN).await;
+                tokio::time::sleep(RETRY_DELAY).await;
                 session.resume_backlog();
                 let is_willing = session
                     .presence()
@@ -162,7 +165,7 @@ impl Router {
                 let trace = self.tracer.context(&stanza, waiting.time);
                 let delivery =
                     Delivery::saved(stanza, waiting.time, Some(waiting.id)).traced(trace);
-                if session.put_waiting(Arc::new(delivery)).await == Put::Gone {
+                if session.put_waiting(Arc::new(delivery)).await == PutResult::Gone {
                     return Ok(());
                 }
             }
@@ -183,7 +186,7 @@ impl Router {
                 &PeerRequest::Unacknowledged {
                     account: account.clone(),
                 },
-                HELD,
+                UNACKNOWLEDGED_TIMEOUT,
             )
             .await;
         let held = told.into_iter().filter_map(|told| match told {
@@ -196,7 +199,7 @@ impl Router {
     /// Prepares a saved message for late delivery: adds its stanza ID and a `<delay/>` with its
     /// arrival time (XEP-0203), whose `from` is the domain (XEP-0160 section 3). Returns `None` if
     /// the message cannot be parsed.
-    pub fn queued_stanza(&self, session: &Session, waiting: &Saved) -> Option<Stanza> {
+    pub fn queued_stanza(&self, session: &Session, waiting: &StoredMessage) -> Option<Stanza> {
         let stanza = match Stanza::read(&waiting.stanza) {
             Ok(stanza) => stanza,
             Err(error) => {

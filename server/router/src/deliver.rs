@@ -10,20 +10,20 @@ use smallvec::SmallVec;
 use xmpp_core::{BareJid, Jid, Kind, Stanza};
 
 use crate::Router;
-use crate::hooks::{Delivered, Given, RecipientSide, RoutedStanza, SenderSide};
+use crate::hooks::{Delivered, DeliveredSession, RecipientSide, RoutedStanza, SenderSide};
 use crate::message::{Targets, targets};
 use crate::peers::SessionLocation;
-use crate::session::{Delivery, Put, Session};
+use crate::session::{Delivery, PutResult, Session};
 use crate::session_end::first_willing;
 
-type AllGiven = SmallVec<[Given; 4]>;
+type DeliveredSessions = SmallVec<[DeliveredSession; 4]>;
 
 impl Router {
     /// Delivers a message that is saved or that needs no save.
     pub(crate) fn deliver(self: &Arc<Self>, routed: &RoutedStanza, to: &Jid) {
         let _fence = self.peers.fence.hold();
         // A message stored only in the sender's archive counts as unsaved for its recipient.
-        let saved = routed.recipients().zip(routed.saved);
+        let saved = routed.recipient_owner().zip(routed.saved);
         let stanza = match (saved, &routed.recipient) {
             (Some((owner, id)), Some(recipient)) if self.shows_id(owner.role.archived) => {
                 self.with_stanza_id(&routed.stanza, &recipient.jid, owner.account, id)
@@ -40,7 +40,7 @@ impl Router {
         };
         let given = self.fill_mailboxes(&delivery, to, &entries);
         if given.is_empty() && saved.is_none() {
-            self.bounce_untaken(routed);
+            self.bounce_undelivered(routed);
         } else {
             let is_behind = given.is_empty() && first_willing(&entries).is_some();
             self.finish_delivery(routed, &delivery, given, &entries);
@@ -69,21 +69,26 @@ impl Router {
         if !routed.owners.is_empty() {
             return Some(routed);
         }
-        self.bounce_untaken(&routed);
+        self.bounce_undelivered(&routed);
         None
     }
 
     /// Puts a message into the mailboxes on this node, and returns all its recipients, including
     /// those on other nodes. Sessions that have ended are skipped; a saved message stays queued for
     /// the next session.
-    fn fill_mailboxes(&self, delivery: &Arc<Delivery>, to: &Jid, entries: &[Entry]) -> AllGiven {
+    fn fill_mailboxes(
+        &self,
+        delivery: &Arc<Delivery>,
+        to: &Jid,
+        entries: &[Entry],
+    ) -> DeliveredSessions {
         let Targets::Sessions(targets) = targets(&delivery.stanza, to, entries) else {
-            return AllGiven::new();
+            return DeliveredSessions::new();
         };
         let is_given = |entry: &&&Entry| match self.locate(entry.session) {
             SessionLocation::Local(session) => {
                 !session.privacy_list_denies(&delivery.stanza)
-                    && session.put(delivery.clone()) == Put::Put
+                    && session.put(delivery.clone()) == PutResult::Accepted
             }
             SessionLocation::Remote(_) => true,
             SessionLocation::Gone => false,
@@ -91,7 +96,7 @@ impl Router {
         targets
             .iter()
             .filter(is_given)
-            .map(|entry| Given::of(entry))
+            .map(|entry| DeliveredSession::of(entry))
             .collect()
     }
 
@@ -102,10 +107,10 @@ impl Router {
         self: &Arc<Self>,
         routed: &RoutedStanza,
         delivery: &Arc<Delivery>,
-        given: AllGiven,
+        given: DeliveredSessions,
         entries: &[Entry],
     ) -> bool {
-        let mut reached = AllGiven::new();
+        let mut reached = DeliveredSessions::new();
         let sender = routed.sent_by();
         let senders = self.sessions_of_sender(sender);
         let mut delivered = Delivered {
@@ -120,7 +125,7 @@ impl Router {
                     .filter(|account| !account.push.is_empty()),
                 owner: routed.recipient.as_ref().map(|recipient| recipient.number),
                 shows_id: routed
-                    .recipients()
+                    .recipient_owner()
                     .is_some_and(|owner| self.shows_id(owner.role.archived)),
             },
             sender: SenderSide {
@@ -129,7 +134,7 @@ impl Router {
                 in_archive: routed.in_senders_archive(),
             },
             original: Some(delivery),
-            given: &given,
+            delivered_to: &given,
             ..Delivered::new(&delivery.stanza, delivery.time)
         };
         let unreached = self.send_to_peers(&delivered);
@@ -140,17 +145,20 @@ impl Router {
                     .filter(|given| !unreached.contains(&given.session.node))
                     .cloned(),
             );
-            delivered.given = &reached;
+            delivered.delivered_to = &reached;
             if reached.is_empty() && delivery.saved.is_none() {
                 return false;
             }
         }
-        self.acknowledge_if_remote(delivery, delivered.given.iter().map(|given| given.session));
+        self.acknowledge_if_remote(
+            delivery,
+            delivered.delivered_to.iter().map(|given| given.session),
+        );
         self.modules()
             .delivered
             .iter()
             .for_each(|(_, hook)| hook.on_delivered(&delivered, self));
-        if delivered.given.is_empty() {
+        if delivered.delivered_to.is_empty() {
             self.modules()
                 .offline
                 .iter()
@@ -200,7 +208,7 @@ impl Router {
                     sessions: &self.cluster.find(&account),
                     ..RecipientSide::default()
                 },
-                given: &[Given {
+                delivered_to: &[DeliveredSession {
                     session: session.id,
                     jid: session.jid.clone(),
                 }],

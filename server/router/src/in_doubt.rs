@@ -11,7 +11,7 @@ use xmpp_core::{BareJid, Kind, Stanza, StanzaError, ns};
 
 use crate::hooks::{RoutedStanza, Sender};
 use crate::session::{End, Session};
-use crate::{Router, wait};
+use crate::{Router, retry_later_error};
 
 const IN_DOUBT: &str = "the outcome is unknown: the request may have been carried out";
 /// For this long after its bind, a session's messages may be retries.
@@ -27,7 +27,7 @@ static HASHER: LazyLock<RandomState> = LazyLock::new(RandomState::new);
 /// instead, without counting the stanza. It is a stanza error with a fixed text, because hooks and
 /// peer messages can carry nothing else.
 pub fn in_doubt() -> StanzaError {
-    wait().with_text(IN_DOUBT)
+    retry_later_error().with_text(IN_DOUBT)
 }
 
 /// Returns whether the error is the marker from [`in_doubt()`].
@@ -90,7 +90,7 @@ impl RoutedStanza {
         if is_managed && self.may_be_retry() {
             in_doubt()
         } else {
-            wait()
+            retry_later_error()
         }
     }
 }

@@ -11,7 +11,7 @@ use xmpp_core::{Condition, Jid, Payload, Stanza, StanzaError, Type};
 use crate::hooks::{Iq, IqResult, RoutedStanza, Sender, Target, Verdict};
 use crate::message::unavailable;
 use crate::peers::{Audience, PeerMessage, SessionLocation};
-use crate::session::{Delivery, Put, Session};
+use crate::session::{Delivery, PutResult, Session};
 use crate::{Handled, Router};
 
 impl Router {
@@ -35,7 +35,7 @@ impl Router {
             return Handled::Now;
         }
         self.reply(&routed, answered.result).await;
-        if let Some(behind) = answered.behind {
+        if let Some(behind) = answered.after {
             behind.await;
         }
         Handled::Now
@@ -77,7 +77,7 @@ impl Router {
     ) -> Handled {
         let _fence = self.peers.fence.hold();
         let audience = if is_request {
-            self.who_may_be_asked(&routed, to)
+            self.iq_audience(&routed, to)
         } else {
             Some(Audience::All)
         };
@@ -130,7 +130,7 @@ impl Router {
     /// Returns which sessions the sender may query. With `strict_iq` (RFC 6121 section 8.5.3.1), a
     /// presence subscriber may query all sessions, and any other sender only those that sent it
     /// directed presence.
-    fn who_may_be_asked(&self, routed: &RoutedStanza, to: &Jid) -> Option<Audience> {
+    fn iq_audience(&self, routed: &RoutedStanza, to: &Jid) -> Option<Audience> {
         let domains = self.domains.load();
         if !domains
             .by_name
@@ -147,10 +147,10 @@ impl Router {
         })
     }
 
-    async fn answer(self: &Arc<Self>, routed: &RoutedStanza, to: &Jid) -> Answered {
+    async fn answer(self: &Arc<Self>, routed: &RoutedStanza, to: &Jid) -> IqOutcome {
         let stanza = &routed.stanza;
         let (Some(from), Some(child)) = (&stanza.from, stanza.payload.first()) else {
-            return Answered::at_once(Err(StanzaError::new(Condition::BadRequest)));
+            return IqOutcome::immediate(Err(StanzaError::new(Condition::BadRequest)));
         };
         routed.span.set("xmpp.namespace", &child.ns);
         let host = self.modules();
@@ -167,7 +167,7 @@ impl Router {
                 account: account.clone(),
                 subscribed: account.shows_presence_to(&from.bare()),
             },
-            (Some(_), None) => Target::Nobody(to.bare()),
+            (Some(_), None) => Target::NoAccount(to.bare()),
         };
         let hook = match (&target, service) {
             (_, Some((service, _))) => service.iq.get(child.ns),
@@ -176,7 +176,7 @@ impl Router {
         };
         // Always reply (delivery: iq-always-answered).
         let Some(hook) = hook else {
-            return Answered::at_once(Err(unavailable()));
+            return IqOutcome::immediate(Err(unavailable()));
         };
         let is_set = stanza.type_ == Type::Set;
         let (query, session) = (child.element(), routed.session());
@@ -192,9 +192,9 @@ impl Router {
             slow_reply: later,
         };
         let result = hook.answer(&iq, self).get().await;
-        Answered {
+        IqOutcome {
             result,
-            behind: iq.after_reply.into_inner(),
+            after: iq.after_reply.into_inner(),
             later: iq.slow_reply.into_inner(),
         }
     }
@@ -208,22 +208,22 @@ fn put_iq(routed: &RoutedStanza, session: &Session, audience: Audience) -> bool 
             .from
             .as_ref()
             .is_some_and(|from| session.has_directed(from));
-    may_ask && session.put(routed.delivery()) == Put::Put
+    may_ask && session.put(routed.delivery()) == PutResult::Accepted
 }
 
-struct Answered {
+struct IqOutcome {
     result: IqResult,
     /// Work that the module runs after the reply.
-    behind: Option<Fut<'static, ()>>,
+    after: Option<Fut<'static, ()>>,
     /// The reply itself, if the module deferred it.
     later: Option<Fut<'static, IqResult>>,
 }
 
-impl Answered {
-    fn at_once(result: IqResult) -> Answered {
-        Answered {
+impl IqOutcome {
+    fn immediate(result: IqResult) -> IqOutcome {
+        IqOutcome {
             result,
-            behind: None,
+            after: None,
             later: None,
         }
     }

@@ -49,7 +49,7 @@ use xmpp_core::{BareJid, Condition, ErrorType, Jid, Kind, Stanza, StanzaError, T
 
 use account_cache::Accounts;
 use account_changes::AccountChanges;
-use commit::Pending;
+use commit::PendingStanza;
 use commit::pacing::Pace;
 use federation::Routes;
 use hooks::registry::ModuleRegistry;
@@ -94,7 +94,7 @@ pub struct Router {
     account_changes: AccountChanges,
     modules: OnceLock<ModuleRegistry>,
     /// The queue of the commit task.
-    commits: mpsc::Sender<Pending>,
+    commits: mpsc::Sender<PendingStanza>,
     /// Held by the commit task during a save.
     committing: tokio::sync::Mutex<()>,
     /// Whether the node has verified that it uses the cluster's database, or does not need to.
@@ -184,7 +184,7 @@ impl Router {
             committing: Default::default(),
             is_database_agreed: watch::Sender::new(true),
         });
-        router.accounts.tell(PeerInvalidation::of(&router));
+        router.accounts.set_peers(PeerInvalidation::of(&router));
         let pace = Pace::new(router.store.commit_interval());
         tokio::spawn(commit::run(Arc::downgrade(&router), pending, pace));
         tokio::spawn(peers::retry_queue::run(Arc::downgrade(&router)));
@@ -284,7 +284,7 @@ impl Router {
         came: Instant,
     ) -> Handled {
         let mut routed = self.begin(stanza, sender);
-        routed.came = came;
+        routed.received_at = came;
         match self.accounts.find(account).get().await {
             Ok(account) => routed.sender_account = account,
             Err(_) => return self.refuse(&routed, &routed.refusal_if_unchecked()),
@@ -317,7 +317,7 @@ impl Router {
     }
 
     /// Returns the number of stanzas in the commit queue.
-    pub fn waiting_commits(&self) -> usize {
+    pub fn commit_queue_len(&self) -> usize {
         commit::QUEUE - self.commits.capacity()
     }
 
@@ -344,7 +344,7 @@ impl Router {
         if to.local().is_some() {
             match self.accounts.find(&to.bare()).get().await {
                 Ok(recipient) => routed.recipient = recipient,
-                Err(_) => return self.apply_verdict(&routed, Verdict::Refuse(wait())),
+                Err(_) => return self.apply_verdict(&routed, Verdict::Refuse(retry_later_error())),
             }
         }
         for (_, hook) in &self.modules().received {
@@ -421,7 +421,7 @@ impl Router {
     }
 
     /// Returns the node on which the session table has an available session with this full JID.
-    pub fn shown_at(&self, jid: &Jid) -> Option<NodeId> {
+    pub fn available_on(&self, jid: &Jid) -> Option<NodeId> {
         let entries = self.cluster.find(&jid.bare());
         let shown = entries
             .iter()
@@ -431,9 +431,9 @@ impl Router {
 
     /// Returns whether a session on another node is now available under this session's JID, and
     /// records that it is.
-    pub fn record_if_shown_elsewhere(&self, session: &Session) -> bool {
+    pub fn record_if_available_elsewhere(&self, session: &Session) -> bool {
         match self
-            .shown_at(&session.jid)
+            .available_on(&session.jid)
             .filter(|node| *node != self.node)
         {
             // Local sessions get no unavailable presence for this session, so they must get it when
@@ -463,9 +463,9 @@ async fn until_handled<F: Future<Output = Handled>>(
     refusal.recv().await.map_or(Ok(()), Err)
 }
 
-/// Returns the temporary error (type `wait`) that a sender gets when the store fails
+/// Returns the temporary error (type `retry_later_error`) that a sender gets when the store fails
 /// (delivery: saved-first).
-pub fn wait() -> StanzaError {
+pub fn retry_later_error() -> StanzaError {
     StanzaError::new(Condition::ResourceConstraint).with_type(ErrorType::Wait)
 }
 
@@ -473,7 +473,9 @@ pub fn wait() -> StanzaError {
 /// more specific meaning of `Conflict` or `Full` must handle those itself.
 pub fn stanza_error(error: &StoreError) -> StanzaError {
     match error {
-        StoreError::Unavailable(_) | StoreError::Damaged(_) | StoreError::Full(_) => wait(),
+        StoreError::Unavailable(_) | StoreError::Corrupt(_) | StoreError::Full(_) => {
+            retry_later_error()
+        }
         StoreError::Conflict(_) => StanzaError::new(Condition::Conflict),
         StoreError::InDoubt(_) => in_doubt(),
     }

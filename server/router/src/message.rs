@@ -8,7 +8,7 @@ use cluster::{Entry, Presence};
 use smallvec::SmallVec;
 use xmpp_core::{Condition, ErrorType, Jid, Stanza, StanzaError, Type};
 
-use crate::commit::Pending;
+use crate::commit::PendingStanza;
 use crate::hooks::{RoutedStanza, Verdict};
 use crate::{Handled, Router, Save, is_normal};
 
@@ -16,7 +16,7 @@ use crate::{Handled, Router, Save, is_normal};
 pub(crate) enum Targets<'a> {
     Sessions(SmallVec<[&'a Entry; 4]>),
     /// No session can take the message. It goes to the offline queue if it is eligible.
-    Nobody,
+    NoSession,
     Refuse,
     Drop,
 }
@@ -31,7 +31,7 @@ enum Next {
 impl Router {
     pub(crate) async fn message(self: &Arc<Self>, routed: RoutedStanza, to: Jid) -> Handled {
         if to.local().is_none() {
-            let verdict = to_the_server(routed.stanza.type_);
+            let verdict = server_message_verdict(routed.stanza.type_);
             return self.archive_for_sender(routed, verdict).await;
         }
         let Some(_) = routed.recipient else {
@@ -46,7 +46,7 @@ impl Router {
         };
         match self.deliver_or_decide(routed, &to) {
             Next::Done => Handled::Now,
-            Next::Commit(routed) => self.commit(Pending::new(routed, to)).await,
+            Next::Commit(routed) => self.commit(PendingStanza::new(routed, to)).await,
             Next::ArchiveForSender(routed, verdict) => {
                 self.archive_for_sender(routed, verdict).await
             }
@@ -65,11 +65,11 @@ impl Router {
                 self.copy_undelivered(&routed);
                 return Next::ArchiveForSender(routed, Verdict::Drop);
             }
-            Targets::Nobody if routed.owners.is_empty() => {
-                self.bounce_untaken(&routed);
+            Targets::NoSession if routed.owners.is_empty() => {
+                self.bounce_undelivered(&routed);
                 return Next::Done;
             }
-            Targets::Nobody | Targets::Sessions(_) => {}
+            Targets::NoSession | Targets::Sessions(_) => {}
         }
         let save_first = self.saves_first(&routed, to, &entries);
         if !routed.is_in_order() || (!routed.owners.is_empty() && save_first) {
@@ -112,13 +112,14 @@ impl Router {
         if routed.owners.is_empty() || again {
             return self.apply_verdict(&routed, verdict);
         }
-        self.commit(Pending::for_sender_only(routed, verdict)).await
+        self.commit(PendingStanza::for_sender_only(routed, verdict))
+            .await
     }
 
     /// Handles a message that no session took and that is not queued. The sender gets an error if
     /// the message has a body (delivery: session-end), but none for a chat state. The recipient's
     /// sessions get no carbon of it.
-    pub(crate) fn bounce_untaken(self: &Arc<Self>, routed: &RoutedStanza) -> Handled {
+    pub(crate) fn bounce_undelivered(self: &Arc<Self>, routed: &RoutedStanza) -> Handled {
         self.copy_undelivered(routed);
         let says_something = routed.stanza.payload.has("body", xmpp_core::ns::CLIENT);
         let silent = matches!(routed.stanza.type_, Type::Headline | Type::Error) || !says_something;
@@ -156,13 +157,13 @@ pub(crate) fn targets<'a>(stanza: &Stanza, to: &Jid, entries: &'a [Entry]) -> Ta
     match willing.is_empty() {
         false => Targets::Sessions(willing),
         true if type_ == Type::Headline => Targets::Drop,
-        true => Targets::Nobody,
+        true => Targets::NoSession,
     }
 }
 
 /// Returns the verdict for a message to the server itself, which handles none (RFC 6120
 /// section 10.5.1).
-fn to_the_server(type_: Type) -> Verdict {
+fn server_message_verdict(type_: Type) -> Verdict {
     match is_normal(type_) || type_ == Type::Chat || type_ == Type::Groupchat {
         true => Verdict::Refuse(unavailable()),
         false => Verdict::Drop,

@@ -16,12 +16,12 @@ use crate::Router;
 use crate::account_cache::AccountInfo;
 use crate::account_cache::privacy::Traffic;
 use crate::peers::{
-    ANSWERED, PeerMessage, PeerReply, PeerRequest, RemoteSessions, SessionLocation,
+    PEER_REQUEST_TIMEOUT, PeerMessage, PeerReply, PeerRequest, RemoteSessions, SessionLocation,
 };
-use crate::session::{Delivery, Put, Session};
+use crate::session::{Delivery, PutResult, Session};
 
 /// Contacts per request for presence from another node.
-const ASKED_AT_ONCE: usize = 64;
+const CONTACTS_PER_REQUEST: usize = 64;
 
 /// A presence stanza for many recipients, which share its payload.
 pub struct PresenceBroadcast<'a> {
@@ -62,7 +62,7 @@ impl PresenceBroadcast<'_> {
 
     /// Sends the presence to a contact on a remote server or a component.
     pub fn to_remote(&self, to: &BareJid, router: &Router) {
-        if self.is_shown_to(&to.jid()) {
+        if self.is_visible_to(&to.jid()) {
             router.notify_remote(Stanza {
                 to: Some(to.jid()),
                 ..self.stanza.clone()
@@ -95,7 +95,7 @@ impl PresenceBroadcast<'_> {
                             .record_directed(&session, self.stanza, router.node);
                     }
                 }
-                SessionLocation::Remote(session) if self.is_shown_to(&entry.jid) => {
+                SessionLocation::Remote(session) if self.is_visible_to(&entry.jid) => {
                     elsewhere.add(session);
                 }
                 _ => {}
@@ -155,10 +155,10 @@ impl PresenceBroadcast<'_> {
             return false;
         };
         !denies(info, &session.jid, Traffic::PresenceIn, self.from)
-            && self.is_shown_to(&session.jid)
+            && self.is_visible_to(&session.jid)
     }
 
-    fn is_shown_to(&self, viewer: &Jid) -> bool {
+    fn is_visible_to(&self, viewer: &Jid) -> bool {
         self.own
             .is_none_or(|own| !denies(own, self.from, Traffic::PresenceOut, viewer))
     }
@@ -267,7 +267,7 @@ impl Router {
 
     /// Sends the current presence of each session of `from` to `to` (RFC 6121 section 3.1.5), or
     /// unavailable presence if `available` is false (section 3.2.2).
-    pub async fn show_all(&self, from: &BareJid, to: &BareJid, available: bool) {
+    pub async fn send_account_presence(&self, from: &BareJid, to: &BareJid, available: bool) {
         let nodes = self.nodes_of(from);
         if !nodes.is_empty() {
             let ask = PeerRequest::ShowPresence {
@@ -275,13 +275,19 @@ impl Router {
                 to: to.clone(),
                 available,
             };
-            self.request_from_all(&nodes, &ask, ANSWERED).await;
+            self.request_from_all(&nodes, &ask, PEER_REQUEST_TIMEOUT)
+                .await;
         }
-        self.show_all_local(from, to, available).await;
+        self.send_local_account_presence(from, to, available).await;
     }
 
-    /// Like `show_all`, for the sessions of `from` on this node.
-    pub(crate) async fn show_all_local(&self, from: &BareJid, to: &BareJid, available: bool) {
+    /// Like `send_account_presence`, for the sessions of `from` on this node.
+    pub(crate) async fn send_local_account_presence(
+        &self,
+        from: &BareJid,
+        to: &BareJid,
+        available: bool,
+    ) {
         // An account that has been removed in the meantime has no block list.
         let own = self.accounts.find(from).get().await.ok().flatten();
         for session in self.sessions_of(from) {
@@ -319,7 +325,9 @@ impl Router {
                 from: prober.clone(),
                 subscribed,
             };
-            let told = self.request_from_all(&nodes, &ask, ANSWERED).await;
+            let told = self
+                .request_from_all(&nodes, &ask, PEER_REQUEST_TIMEOUT)
+                .await;
             presences.extend(told.into_iter().flat_map(|told| match told {
                 PeerReply::Stanzas(stanzas) => stanzas,
                 _ => Vec::new(),
@@ -355,20 +363,22 @@ impl Router {
 
     /// Probes the contacts for a session that has become available (RFC 6121 section 4.3), and
     /// delivers the presence that it may see. Waits for space in its mailbox.
-    pub async fn show_contacts(
+    pub async fn probe_contacts(
         &self,
         contacts: &[BareJid],
         viewer: &Session,
         viewer_info: &AccountInfo,
-    ) -> Put {
+    ) -> PutResult {
         for contact in contacts {
             if !self.is_served(contact.domain()) {
                 self.probe(viewer_info, contact);
-            } else if self.show_local_contact(contact, viewer, viewer_info).await == Put::Gone {
-                return Put::Gone;
+            } else if self.probe_local_contact(contact, viewer, viewer_info).await
+                == PutResult::Gone
+            {
+                return PutResult::Gone;
             }
         }
-        self.show_remote_contacts(contacts, viewer).await
+        self.probe_contacts_on_peers(contacts, viewer).await
     }
 
     /// Sends a presence probe to a contact's server (RFC 6121 section 4.3.1).
@@ -382,8 +392,12 @@ impl Router {
         }
     }
 
-    /// Like `show_contacts`, for the contacts' sessions on other nodes.
-    pub(crate) async fn show_remote_contacts(&self, contacts: &[BareJid], viewer: &Session) -> Put {
+    /// Like `probe_contacts`, for the contacts' sessions on other nodes.
+    pub(crate) async fn probe_contacts_on_peers(
+        &self,
+        contacts: &[BareJid],
+        viewer: &Session,
+    ) -> PutResult {
         let mut elsewhere: SmallVec<[(NodeId, Vec<BareJid>); 2]> = SmallVec::new();
         for contact in contacts {
             for node in self.nodes_of(contact) {
@@ -400,11 +414,11 @@ impl Router {
             }
         }
         for (node, contacts) in elsewhere {
-            for contacts in contacts.chunks(ASKED_AT_ONCE) {
+            for contacts in contacts.chunks(CONTACTS_PER_REQUEST) {
                 // The presence stanzas arrive on the link before the reply, and fit into half a
                 // mailbox.
-                if viewer.until_room().await == Put::Gone {
-                    return Put::Gone;
+                if viewer.until_room().await == PutResult::Gone {
+                    return PutResult::Gone;
                 }
                 let (viewer, jid) = (viewer.id, viewer.jid.clone());
                 let ask = PeerRequest::ShowContacts {
@@ -412,37 +426,37 @@ impl Router {
                     jid,
                     contacts: contacts.to_vec(),
                 };
-                self.request_from(node, ask, ANSWERED).await;
+                self.request_from(node, ask, PEER_REQUEST_TIMEOUT).await;
             }
         }
-        Put::Put
+        PutResult::Accepted
     }
 
-    async fn show_local_contact(
+    async fn probe_local_contact(
         &self,
         contact: &BareJid,
         viewer: &Session,
         viewer_info: &AccountInfo,
-    ) -> Put {
+    ) -> PutResult {
         for session in self.sessions_of(contact) {
             if session.id == viewer.id {
                 continue;
             }
             let put = viewer.put_when_room(|| {
                 let turn = session.presence_lock.lock();
-                let stanza = self.shown_to(&session, &viewer.jid, viewer_info)?;
+                let stanza = self.presence_for_viewer(&session, &viewer.jid, viewer_info)?;
                 Some((Arc::new(Delivery::new(stanza, self.now())), turn))
             });
-            if put.await == Put::Gone {
-                return Put::Gone;
+            if put.await == PutResult::Gone {
+                return PutResult::Gone;
             }
         }
-        Put::Put
+        PutResult::Accepted
     }
 
     /// Returns a session's presence, addressed to a viewer, if the viewer may see it. The caller
     /// must hold `session.presence_lock`.
-    pub(crate) fn shown_to(
+    pub(crate) fn presence_for_viewer(
         &self,
         session: &Session,
         viewer: &Jid,

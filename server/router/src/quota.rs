@@ -15,17 +15,17 @@ use tokio::sync::Notify;
 #[derive(Default)]
 pub struct OfflineQuota {
     /// Locked only for one lookup.
-    accounts: Mutex<HashMap<AccountNumber, Taken, RandomState>>,
+    accounts: Mutex<HashMap<AccountNumber, AccountSlots, RandomState>>,
 }
 
 #[derive(Default)]
-struct Taken {
+struct AccountSlots {
     /// Slots of messages that the store does not count yet.
-    places: u64,
+    slots: u64,
     /// Number of requests for a slot in progress.
-    asking: u64,
+    requests: u64,
     /// Number of slots released so far. A store count that predates a release is stale.
-    given_back: u64,
+    released: u64,
     /// Notified when a slot is released.
     changed: Arc<Notify>,
 }
@@ -33,7 +33,7 @@ struct Taken {
 /// A message's slot in the queue. Drop it once the message is handled, when the store either counts
 /// the message or has not saved it.
 pub struct QuotaSlot {
-    places: Arc<OfflineQuota>,
+    quota: Arc<OfflineQuota>,
     owner: AccountNumber,
 }
 
@@ -47,8 +47,8 @@ enum Outcome {
 }
 
 /// Keeps an account's entry alive during a request for a slot.
-struct Asking<'a> {
-    places: &'a OfflineQuota,
+struct SlotRequest<'a> {
+    quota: &'a OfflineQuota,
     owner: AccountNumber,
 }
 
@@ -64,9 +64,9 @@ impl OfflineQuota {
         limit: u64,
         count: impl Fn() -> StoreFut<'a, u64>,
     ) -> Result<Option<QuotaSlot>, StoreError> {
-        let asking = Asking::new(self, owner);
+        let asking = SlotRequest::new(self, owner);
         loop {
-            let (given_back, changed) = asking.look();
+            let (given_back, changed) = asking.observe();
             // Register before reading the count, so that no later release is missed.
             let changed = changed.notified_owned();
             tokio::pin!(changed);
@@ -78,7 +78,7 @@ impl OfflineQuota {
             match asking.take(waiting, limit, given_back) {
                 Outcome::Taken => {
                     return Ok(Some(QuotaSlot {
-                        places: self.clone(),
+                        quota: self.clone(),
                         owner,
                     }));
                 }
@@ -88,54 +88,57 @@ impl OfflineQuota {
         }
     }
 
-    fn change(&self, owner: AccountNumber, change: impl FnOnce(&mut Taken)) {
+    fn change(&self, owner: AccountNumber, change: impl FnOnce(&mut AccountSlots)) {
         let mut accounts = self.accounts.lock();
         if let Entry::Occupied(mut taken) = accounts.entry(owner) {
             change(taken.get_mut());
-            if taken.get().places == 0 && taken.get().asking == 0 {
+            if taken.get().slots == 0 && taken.get().requests == 0 {
                 taken.remove();
             }
         }
     }
 }
 
-impl<'a> Asking<'a> {
-    fn new(places: &'a OfflineQuota, owner: AccountNumber) -> Asking<'a> {
-        places.accounts.lock().entry(owner).or_default().asking += 1;
-        Asking { places, owner }
+impl<'a> SlotRequest<'a> {
+    fn new(places: &'a OfflineQuota, owner: AccountNumber) -> SlotRequest<'a> {
+        places.accounts.lock().entry(owner).or_default().requests += 1;
+        SlotRequest {
+            quota: places,
+            owner,
+        }
     }
 
-    fn look(&self) -> (u64, Arc<Notify>) {
-        let mut accounts = self.places.accounts.lock();
+    fn observe(&self) -> (u64, Arc<Notify>) {
+        let mut accounts = self.quota.accounts.lock();
         let taken = accounts.entry(self.owner).or_default();
-        (taken.given_back, taken.changed.clone())
+        (taken.released, taken.changed.clone())
     }
 
     fn take(&self, waiting: u64, limit: u64, given_back: u64) -> Outcome {
-        let mut accounts = self.places.accounts.lock();
+        let mut accounts = self.quota.accounts.lock();
         let taken = accounts.entry(self.owner).or_default();
-        if taken.given_back != given_back {
+        if taken.released != given_back {
             return Outcome::OutOfDate;
         }
-        if waiting + taken.places >= limit {
+        if waiting + taken.slots >= limit {
             return Outcome::Uncertain;
         }
-        taken.places += 1;
+        taken.slots += 1;
         Outcome::Taken
     }
 }
 
-impl Drop for Asking<'_> {
+impl Drop for SlotRequest<'_> {
     fn drop(&mut self) {
-        self.places.change(self.owner, |taken| taken.asking -= 1);
+        self.quota.change(self.owner, |taken| taken.requests -= 1);
     }
 }
 
 impl Drop for QuotaSlot {
     fn drop(&mut self) {
-        self.places.change(self.owner, |taken| {
-            taken.places -= 1;
-            taken.given_back += 1;
+        self.quota.change(self.owner, |taken| {
+            taken.slots -= 1;
+            taken.released += 1;
             taken.changed.notify_waiters();
         });
     }

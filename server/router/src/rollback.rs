@@ -11,14 +11,14 @@ use crate::federation::Signal;
 use crate::session::{End, Session};
 
 /// Sessions whose accounts are loaded concurrently.
-const AT_ONCE: usize = 64;
+const BATCH_SIZE: usize = 64;
 
 impl Router {
     /// Reloads everything that the router caches from the database. The caller must retry after an
     /// error.
     pub async fn reload_after_rollback(self: &Arc<Self>) -> Result<(), StoreError> {
-        self.accounts.forget_all();
-        for sessions in self.sessions.all().chunks(AT_ONCE) {
+        self.accounts.invalidate_all();
+        for sessions in self.sessions.all().chunks(BATCH_SIZE) {
             try_join_all(sessions.iter().map(|session| self.reload_session(session))).await?;
             self.send_missed_pushes(sessions);
         }

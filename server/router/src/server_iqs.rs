@@ -15,11 +15,11 @@ use xmpp_core::{Element, Jid, Kind, Stanza, Type};
 use crate::Router;
 use crate::federation::WIRE_VERSION;
 use crate::peers::PeerMessage;
-use crate::session::{Delivery, Put, Session};
+use crate::session::{Delivery, PutResult, Session};
 
 /// Maximum requests that await a reply.
 const LIMIT: usize = 65_536;
-const PATIENCE: Duration = Duration::from_secs(30);
+const REPLY_TIMEOUT: Duration = Duration::from_secs(30);
 /// An ID of the form `PREFIX NODE-NUMBER` identifies the node that awaits the reply.
 const PREFIX: &str = "meerkat-iq-";
 
@@ -70,8 +70,11 @@ impl ExpectedAnswer {
     }
 
     /// Waits for the reply, which may be an error stanza. Returns `None` after 30 seconds.
-    pub async fn in_time(self) -> Option<Stanza> {
-        tokio::time::timeout(PATIENCE, self).await.ok().flatten()
+    pub async fn with_timeout(self) -> Option<Stanza> {
+        tokio::time::timeout(REPLY_TIMEOUT, self)
+            .await
+            .ok()
+            .flatten()
     }
 }
 
@@ -92,7 +95,7 @@ impl Drop for ExpectedAnswer {
 impl Router {
     /// Sends an IQ to a local client, and waits for the reply. Returns `None` on timeout, or if the
     /// session has ended.
-    pub async fn ask(
+    pub async fn query_client(
         self: &Arc<Self>,
         session: &Arc<Session>,
         from: Jid,
@@ -106,8 +109,8 @@ impl Router {
             .with_to(session.jid.clone())
             .with_child(query);
         match session.put(Arc::new(Delivery::new(iq, self.now()))) {
-            Put::Put => answer.in_time().await,
-            Put::Gone | Put::Full => None,
+            PutResult::Accepted => answer.with_timeout().await,
+            PutResult::Gone | PutResult::Full => None,
         }
     }
 
@@ -116,7 +119,7 @@ impl Router {
     pub async fn send_and_wait(self: &Arc<Self>, iq: Stanza) -> Option<Stanza> {
         let answer = self.expect_answer(iq.to.as_ref()?)?;
         Box::pin(self.send(iq.with_id(answer.id()))).await;
-        answer.in_time().await
+        answer.with_timeout().await
     }
 
     /// Allocates an ID for a request to `whom`, and starts waiting for the reply. Returns `None` if

@@ -8,14 +8,14 @@ use meerkat_storage::in_doubt::Outcome;
 use meerkat_storage::{MessageId, StoreError};
 use xmpp_core::{Jid, Kind, Stanza, StanzaError};
 
-use crate::commit::Pending;
+use crate::commit::PendingStanza;
 use crate::federation::WIRE_VERSION;
 use crate::hooks::registry::Service;
 use crate::hooks::{RoutedStanza, Sender, Verdict};
 use crate::message::unavailable;
 use crate::peers::PeerMessage;
 use crate::session::Session;
-use crate::{Handled, Router, in_doubt, until_handled, wait};
+use crate::{Handled, Router, in_doubt, retry_later_error, until_handled};
 
 /// A stanza that a service decides later. `h` does not count it until then
 /// (delivery: handled-once).
@@ -46,7 +46,7 @@ impl Undecided {
     pub fn decide(self, refusal: Option<StanzaError>, router: &Arc<Router>) {
         refusal.inspect(|error| _ = router.refuse(&self.0, error));
         if let Some(session) = self.0.session() {
-            router.metrics.routed(self.0.came.elapsed());
+            router.metrics.routed(self.0.received_at.elapsed());
             session.inbound.finish(self.0.stanza.payload.len_bytes());
         }
     }
@@ -112,7 +112,7 @@ impl Router {
                     .await
             }
             None if routed.stanza.kind == Kind::Message => {
-                self.commit(Pending::for_copies(routed)).await
+                self.commit(PendingStanza::for_copies(routed)).await
             }
             None => Handled::Now,
         }
@@ -139,7 +139,7 @@ impl Router {
             .find(&to.bare())
             .get()
             .await
-            .map_err(|_| wait())?;
+            .map_err(|_| retry_later_error())?;
         for (_, hook) in &self.modules().received {
             match hook.on_received(&mut routed, self).get().await {
                 Verdict::Pass => {}
@@ -148,12 +148,12 @@ impl Router {
             }
         }
         let stanza = routed.stanza.clone();
-        let owner = routed.recipients().copied();
-        let Some((owner, draft)) = owner.zip(Pending::new(routed, to.clone()).draft()) else {
+        let owner = routed.recipient_owner().copied();
+        let Some((owner, draft)) = owner.zip(PendingStanza::new(routed, to.clone()).draft()) else {
             return Ok((stanza, None));
         };
         let id = match self.store.save(vec![draft]).await {
-            Ok(mut ids) => ids.pop().ok_or_else(wait)?,
+            Ok(mut ids) => ids.pop().ok_or_else(retry_later_error)?,
             Err(StoreError::InDoubt(doubt)) => {
                 let (router, recipient) = (self.clone(), to.bare());
                 tokio::spawn(async move {
@@ -163,7 +163,7 @@ impl Router {
                 });
                 return Err(in_doubt());
             }
-            Err(_) => return Err(wait()),
+            Err(_) => return Err(retry_later_error()),
         };
         match self.shows_id(owner.role.archived) {
             true => Ok((

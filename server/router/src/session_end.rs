@@ -10,7 +10,7 @@ use xmpp_core::{BareJid, Stanza, StanzaError};
 
 use crate::Router;
 use crate::backlog::add_delay;
-use crate::commit::Pending;
+use crate::commit::PendingStanza;
 use crate::hooks::{RoutedStanza, Sender};
 use crate::peers::{PeerRequest, SessionLocation};
 use crate::session::{Delivery, End, Session};
@@ -61,7 +61,7 @@ impl Router {
         };
         match next {
             Some(next) => self.send_backlog_to(next),
-            None => self.is_with_nobody(&left),
+            None => self.call_offline_hooks(&left),
         }
     }
 
@@ -86,7 +86,7 @@ impl Router {
 
     /// Calls the *offline* hooks for unacknowledged saved messages when no eligible session
     /// remains.
-    fn is_with_nobody(self: &Arc<Self>, left: &[Arc<Delivery>]) {
+    fn call_offline_hooks(self: &Arc<Self>, left: &[Arc<Delivery>]) {
         for delivery in left
             .iter()
             .filter(|left| left.saved.is_some() && !left.copy && !left.is_acknowledged())
@@ -127,7 +127,7 @@ impl Router {
         routed.owners.push(Owner::queued(recipient.number));
         routed.recipient = Some(recipient);
         // Use the bare JID, because the addressed session has ended.
-        self.commit(Pending::new(routed, account.jid())).await;
+        self.commit(PendingStanza::new(routed, account.jid())).await;
     }
 
     /// Routes an error to the sender of a stanza that could not be delivered.

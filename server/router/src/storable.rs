@@ -48,10 +48,10 @@ pub fn is_worth_archiving(stanza: &Stanza) -> bool {
         && stanza
             .payload
             .children()
-            .any(|child| says_something(child.name, child.ns))
+            .any(|child| is_archivable_child(child.name, child.ns))
 }
 
-fn says_something(name: &str, of: &str) -> bool {
+fn is_archivable_child(name: &str, of: &str) -> bool {
     match of {
         ns::CLIENT => name == "body",
         ns::HINTS => name == "store",

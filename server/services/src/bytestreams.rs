@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use ahash::HashMap;
 use arc_swap::ArcSwap;
-use meerkat_base::rate_limit::token_bucket::Bucket;
+use meerkat_base::rate_limit::token_bucket::TokenBucket;
 use meerkat_config::Config;
 use meerkat_telemetry::limit::Bound;
 use meerkat_telemetry::metrics::Metrics;
@@ -22,8 +22,8 @@ use tokio::sync::Notify;
 use tokio::time::{Instant, sleep_until, timeout};
 use xmpp_core::BareJid;
 
-const ACTIVATION: Duration = Duration::from_secs(120);
-const SILENCE: Duration = Duration::from_secs(300);
+const ACTIVATION_TIMEOUT: Duration = Duration::from_secs(120);
+const IDLE_TIMEOUT: Duration = Duration::from_secs(300);
 const BUFFER_BYTES: usize = 64 << 10;
 /// The SOCKS5 reply "connection not allowed by ruleset".
 pub const REFUSED: [u8; 10] = [5, 2, 0, 1, 0, 0, 0, 0, 0, 0];
@@ -73,7 +73,7 @@ impl Proxy {
 
     /// Returns the host and port at which clients reach this node, or `None` if it is not
     /// listening.
-    pub fn place(&self, domain: &str) -> Option<(String, u16)> {
+    pub fn public_address(&self, domain: &str) -> Option<(String, u16)> {
         let address = self.address.get()?;
         let usual = if address.ip().is_unspecified() {
             domain.to_owned()
@@ -96,7 +96,7 @@ impl Proxy {
     /// of its CONNECT request; `permit` is dropped with the connection.
     pub async fn offer(&self, stream: TcpStream, name: [u8; 42], permit: Box<dyn Send + Sync>) {
         let hash = String::from_utf8_lossy(&name[..40]).to_ascii_lowercase();
-        let until = Instant::now() + ACTIVATION;
+        let until = Instant::now() + ACTIVATION_TIMEOUT;
         {
             // Reply under the lock, so that no activation can run before the connection is
             // registered.
@@ -131,7 +131,7 @@ impl Proxy {
         if active.iter().filter(|other| **other == requester).count()
             >= settings.streams_per_account as usize
         {
-            self.metrics.refused(Bound::StreamsPerAccount);
+            self.metrics.limit_reached(Bound::StreamsPerAccount);
             return Activation::TooMany;
         }
         let [one, other]: [Side; 2] = match std::mem::take(sides).try_into() {
@@ -145,7 +145,7 @@ impl Proxy {
         active.push(requester.clone());
         let proxy = self.clone();
         tokio::spawn(async move {
-            join(one, other, settings.bytes_per_second.at_most()).await;
+            relay(one, other, settings.bytes_per_second.at_most()).await;
             proxy
                 .active
                 .lock()
@@ -167,29 +167,29 @@ impl Side {
     }
 }
 
-async fn join(mut one: Side, mut other: Side, rate: Option<u64>) {
+async fn relay(mut one: Side, mut other: Side, rate: Option<u64>) {
     let (from_one, to_one) = one.stream.split();
     let (from_other, to_other) = other.stream.split();
     let moved = Notify::new();
     let both = async {
         tokio::try_join!(
-            pass(from_one, to_other, rate, &moved),
-            pass(from_other, to_one, rate, &moved)
+            copy_one_way(from_one, to_other, rate, &moved),
+            copy_one_way(from_other, to_one, rate, &moved)
         )
     };
     tokio::select! {
         _ = both => {}
-        () = async { while timeout(SILENCE, moved.notified()).await.is_ok() {} } => {}
+        () = async { while timeout(IDLE_TIMEOUT, moved.notified()).await.is_ok() {} } => {}
     }
 }
 
-async fn pass(
+async fn copy_one_way(
     mut from: ReadHalf<'_>,
     mut to: WriteHalf<'_>,
     rate: Option<u64>,
     moved: &Notify,
 ) -> io::Result<()> {
-    let mut bucket = Bucket::new(rate.map(|rate| (rate, rate)));
+    let mut bucket = TokenBucket::new(rate.map(|rate| (rate, rate)));
     let mut buffer = vec![0; BUFFER_BYTES];
     while let read @ 1.. = from.read(&mut buffer).await? {
         to.write_all(&buffer[..read]).await?;

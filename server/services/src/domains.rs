@@ -59,7 +59,7 @@ pub async fn read(store: &dyn Store) -> Result<StoredDomains, StoreError> {
     };
     let parse = |(name, value): (String, bytes::Bytes)| match serde_json::from_slice(&value) {
         Ok(domain) => Ok((name, domain)),
-        Err(error) => Err(StoreError::Damaged(format!(
+        Err(error) => Err(StoreError::Corrupt(format!(
             "failed to parse the stored domain {name}: {error}"
         ))),
     };

@@ -13,7 +13,7 @@ use meerkat_router::peers::NodeCommand;
 use meerkat_router::{Router, stanza_error};
 use meerkat_storage::invites::Invite;
 use meerkat_storage::records::Collection;
-use meerkat_storage::subscription::Verb;
+use meerkat_storage::subscription::SubscriptionType;
 use meerkat_storage::{RosterLimits, Store, StoreError, Write};
 use sha2::{Digest, Sha256};
 use xmpp_core::{BareJid, Stanza, StanzaError, Type, ns};
@@ -23,7 +23,7 @@ use crate::uploads::Uploads;
 const COLLECTION: &str = "invite";
 /// The timeout for announcing a new invitation. A node that misses it finds the invitation within a
 /// minute.
-const ANNOUNCED: Duration = Duration::from_secs(1);
+const ANNOUNCE_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// The service that creates, checks and redeems invitations.
 pub struct Invites {
@@ -36,7 +36,7 @@ pub struct Invites {
 }
 
 /// The links of a new invitation.
-pub struct Link {
+pub struct InviteLink {
     /// The `xmpp:` URI.
     pub uri: String,
     /// The URL of the landing page, or `None` if there is no HTTP listener.
@@ -63,13 +63,13 @@ impl Invites {
 
     /// Returns true if a registration invitation was open at this node's last read and has not
     /// expired. Does not access the store.
-    pub fn expects_somebody(&self, now: Millis) -> bool {
+    pub fn has_open_registration(&self, now: Millis) -> bool {
         self.open_until.load(Ordering::Relaxed) > now
     }
 
     /// Validates and stores an invitation. Its `expires` field is overwritten from the
     /// configuration.
-    pub async fn create(&self, mut invite: Invite) -> Result<Link, StanzaError> {
+    pub async fn create(&self, mut invite: Invite) -> Result<InviteLink, StanzaError> {
         let failed = |error: StoreError| stanza_error(&error);
         let router = self.router().map_err(failed)?;
         let config = self.config.load_full();
@@ -87,14 +87,14 @@ impl Invites {
         .map_err(failed)?;
         if invite.registers {
             router
-                .command_all(&NodeCommand::ReadInvites, ANNOUNCED)
+                .command_all(&NodeCommand::ReadInvites, ANNOUNCE_TIMEOUT)
                 .await;
         }
         let page = self
             .uploads
             .http_url(&invite.domain)
             .map(|base| format!("{base}/invite/#{token}"));
-        Ok(Link {
+        Ok(InviteLink {
             uri: invite.uri(&token),
             page,
             expires: invite.expires,
@@ -118,7 +118,7 @@ impl Invites {
         if config.host(domain).is_none() {
             return refuse(format!("this server does not serve the domain {domain}"));
         }
-        if invite.registers && config.directory(domain) != DirectoryKind::Internal {
+        if invite.registers && config.auth_backend(domain) != DirectoryKind::Internal {
             return refuse(format!(
                 "the accounts of {domain} are managed by an external backend"
             ));
@@ -190,7 +190,7 @@ impl Invites {
 
     /// Returns true if an open invitation reserves this JID.
     pub async fn is_reserved(&self, jid: &BareJid) -> Result<bool, StoreError> {
-        Ok(self.expects_somebody(self.router()?.now())
+        Ok(self.has_open_registration(self.router()?.now())
             && self
                 .list()
                 .await?
@@ -258,20 +258,26 @@ impl Invites {
             .ok()?
             .filter(|account| !account.blocks(from) && !account.shows_presence_to(&from.bare()))?;
         if self.change_uses(token, -1).await.ok()? {
-            self.subscribe(Verb::Subscribed, &inviter, &from.bare(), router)
+            self.subscribe(SubscriptionType::Subscribed, &inviter, &from.bare(), router)
                 .await;
-            self.subscribe(Verb::Subscribe, &inviter, &from.bare(), router)
+            self.subscribe(SubscriptionType::Subscribe, &inviter, &from.bare(), router)
                 .await;
         }
         Some(())
     }
 
     /// Requests or approves a subscription on behalf of a local account.
-    pub async fn subscribe(&self, verb: Verb, from: &BareJid, to: &BareJid, router: &Arc<Router>) {
+    pub async fn subscribe(
+        &self,
+        verb: SubscriptionType,
+        from: &BareJid,
+        to: &BareJid,
+        router: &Arc<Router>,
+    ) {
         let (config, mut request) = (self.config.load_full(), Vec::new());
         // Only a request is stored. Without a stanza, the router generates the presence of the
         // verb's type.
-        if verb == Verb::Subscribe {
+        if verb == SubscriptionType::Subscribe {
             Stanza::presence(Type::Subscribe)
                 .with_from(from.jid())
                 .with_to(to.jid())

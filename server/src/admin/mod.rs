@@ -29,7 +29,7 @@ use socket::protocol::Refusal;
 pub const SOCKET_NAME: &str = "ctl.sock";
 
 /// Maximum number of concurrent control connections. Further connections get a `busy` error.
-const CONNECTIONS: usize = 32;
+const MAX_CONNECTIONS: usize = 32;
 
 #[derive(Serialize, Deserialize, clap::Subcommand)]
 #[serde(rename_all = "camelCase")]
@@ -92,7 +92,7 @@ pub enum Command {
 }
 
 /// The result of a command; `None` if the result was a list whose items have already been sent.
-type Answer = Result<Option<Value>, Refusal>;
+type CommandResult = Result<Option<Value>, Refusal>;
 
 /// The server state that commands operate on.
 pub struct Admin {
@@ -131,7 +131,7 @@ impl Admin {
 
     /// Serves the control socket until the future is dropped.
     pub async fn serve(self: Arc<Self>, socket: ControlSocket) {
-        let places = Arc::new(Semaphore::new(CONNECTIONS));
+        let places = Arc::new(Semaphore::new(MAX_CONNECTIONS));
         loop {
             let stream = match socket.listener.accept().await {
                 Ok((stream, _)) => stream,
@@ -156,7 +156,7 @@ impl Admin {
 }
 
 impl Command {
-    async fn run(self, admin: &Arc<Admin>, output: &mut Output) -> Answer {
+    async fn run(self, admin: &Arc<Admin>, output: &mut Output) -> CommandResult {
         match self {
             Command::Account(command) => command.run(admin, output).await,
             Command::Session(command) => command.run(admin, output).await,
@@ -192,7 +192,7 @@ impl Command {
 }
 
 /// Returns a single result.
-fn done(result: impl Serialize) -> Answer {
+fn done(result: impl Serialize) -> CommandResult {
     let no_json = |error: serde_json::Error| {
         Refusal::new(socket::protocol::Code::Unavailable, error.to_string())
     };
@@ -200,14 +200,14 @@ fn done(result: impl Serialize) -> Answer {
 }
 
 /// Ends a list whose items have been sent.
-fn listed() -> Answer {
+fn listed() -> CommandResult {
     Ok(None)
 }
 
 /// The result of a command on one account or session.
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
-struct Told {
+struct AccountResult {
     jid: String,
     message: String,
 }

@@ -23,7 +23,7 @@ impl Password {
 }
 
 /// Returns the password. It is normally present, because `meerkatctl` prompts for a missing one.
-pub(super) fn given(password: &Option<Password>) -> Result<&str, Refusal> {
+pub(super) fn required(password: &Option<Password>) -> Result<&str, Refusal> {
     let missing = || Refusal::new(Code::BadRequest, "the password is missing");
     password.as_ref().map(Password::as_str).ok_or_else(missing)
 }

@@ -1,7 +1,7 @@
 //! Converts the server's errors to errors for the operator, and validates JID arguments.
 
 use meerkat_router::is_in_doubt;
-use meerkat_services::accounts::DirectoryError;
+use meerkat_services::accounts::AccountError;
 use meerkat_storage::StoreError;
 use xmpp_core::{BareJid, Condition, ErrorType, Jid, StanzaError};
 
@@ -24,17 +24,17 @@ pub fn of_stanza_error(error: StanzaError) -> Refusal {
     )
 }
 
-impl From<DirectoryError> for Refusal {
-    fn from(error: DirectoryError) -> Refusal {
+impl From<AccountError> for Refusal {
+    fn from(error: AccountError) -> Refusal {
         let code = match &error {
-            DirectoryError::NoAddress(_) => Code::BadAddress,
-            DirectoryError::NotServed(_) => Code::NotServed,
-            DirectoryError::BadPassword => Code::BadPassword,
-            DirectoryError::Exists(_) => Code::Exists,
-            DirectoryError::Missing(_) => Code::NotFound,
-            DirectoryError::KeptElsewhere(_) => Code::Unavailable,
-            DirectoryError::Busy => Code::Busy,
-            DirectoryError::Store(error) => return error.clone().into(),
+            AccountError::InvalidJid(_) => Code::BadAddress,
+            AccountError::NotServed(_) => Code::NotServed,
+            AccountError::BadPassword => Code::BadPassword,
+            AccountError::Exists(_) => Code::Exists,
+            AccountError::Missing(_) => Code::NotFound,
+            AccountError::ExternallyManaged(_) => Code::Unavailable,
+            AccountError::Busy => Code::Busy,
+            AccountError::Store(error) => return error.clone().into(),
         };
         Refusal::new(code, error.to_string())
     }
@@ -46,7 +46,7 @@ impl From<StoreError> for Refusal {
             // These messages are about an account or a contact, and need not mention the store.
             StoreError::Conflict(why) => Refusal::new(Code::NotFound, why),
             StoreError::Full(why) => Refusal::new(Code::Limit, why),
-            StoreError::Unavailable(_) | StoreError::Damaged(_) | StoreError::InDoubt(_) => {
+            StoreError::Unavailable(_) | StoreError::Corrupt(_) | StoreError::InDoubt(_) => {
                 Refusal::new(Code::Unavailable, error.to_string())
             }
         }

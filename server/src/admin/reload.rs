@@ -3,23 +3,23 @@
 use std::sync::Arc;
 
 use meerkat_backends::maintenance::status::sqlite_has_data;
-use meerkat_config::{Applies, Change, Problems};
+use meerkat_config::{Applies, Change, ConfigErrors};
 
 use super::Admin;
-use super::commands::server::{Changed, Reloaded};
+use super::commands::server::{ChangedSetting, ReloadResult};
 
 impl Admin {
     /// Reloads the configuration, applies the changes that need no restart, and logs each change.
     /// If the configuration has any error, nothing is applied.
-    pub async fn reload(self: &Arc<Admin>) -> Result<Reloaded, Problems> {
+    pub async fn reload(self: &Arc<Admin>) -> Result<ReloadResult, ConfigErrors> {
         let admin = self.clone();
         // Reloading reads files.
         let reloaded = tokio::task::spawn_blocking(move || admin.reload_now()).await;
         // The task fails only when the runtime shuts down, and then the result is not used.
-        reloaded.unwrap_or_else(|_| Ok(Reloaded::default()))
+        reloaded.unwrap_or_else(|_| Ok(ReloadResult::default()))
     }
 
-    fn reload_now(&self) -> Result<Reloaded, Problems> {
+    fn reload_now(&self) -> Result<ReloadResult, ConfigErrors> {
         let environment = meerkat_config::environment();
         let file = meerkat_config::config_file(
             self.config_option.as_deref(),
@@ -32,7 +32,7 @@ impl Admin {
                     tracing::error!("failed to reload the configuration: {problem}");
                 }
             })?;
-        new.settle(
+        new.resolve_paths(
             meerkat_config::data_dir(self.data_option.as_deref(), &environment, &new),
             sqlite_has_data,
         );
@@ -50,9 +50,9 @@ impl Admin {
             changes.insert(0, set_back);
         }
         let refused = refused.iter().map(|error| error.to_string()).collect();
-        let mut reloaded = Reloaded {
+        let mut reloaded = ReloadResult {
             refused,
-            ..Reloaded::default()
+            ..ReloadResult::default()
         };
         for Change {
             key,
@@ -67,7 +67,7 @@ impl Admin {
                 Applies::Restart => (&mut reloaded.need_restart, "needs a restart"),
             };
             tracing::info!(key, old, new, "configuration changed: {what}");
-            changed.push(Changed { key, old, new });
+            changed.push(ChangedSetting { key, old, new });
         }
         tracing::info!(
             applied = reloaded.applied.len(),

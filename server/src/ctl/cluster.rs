@@ -23,8 +23,8 @@ pub fn certificate(
     path: &Path,
     out: &mut impl Write,
 ) -> Result<ExitCode, Failure> {
-    let lines =
-        make(arguments).map_err(|why| Failure::Refused(Refusal::new(Code::Unavailable, why)))?;
+    let lines = create_files(arguments)
+        .map_err(|why| Failure::Refused(Refusal::new(Code::Unavailable, why)))?;
     match as_json {
         true => json::done(out, path, &json!({ "message": lines.join("\n") })),
         false => lines.iter().try_for_each(|line| writeln!(out, "{line}")),
@@ -33,7 +33,7 @@ pub fn certificate(
     Ok(ExitCode::SUCCESS)
 }
 
-fn make(Certificate { node, folder, days }: &Certificate) -> Result<Vec<String>, String> {
+fn create_files(Certificate { node, folder, days }: &Certificate) -> Result<Vec<String>, String> {
     let name: NodeName = node
         .parse()
         .map_err(|()| format!("{node:?} is not a valid node name, such as meerkat@meerkat-0"))?;

@@ -38,7 +38,7 @@ impl Connection {
     }
 
     /// Sets the timeout for reading a line.
-    pub fn set_patience(&self, patience: Duration) {
+    pub fn set_timeout(&self, patience: Duration) {
         // This fails only for a zero timeout.
         let _ = self.stream.get_ref().set_read_timeout(Some(patience));
     }
@@ -59,7 +59,7 @@ impl Connection {
             {
                 Ok(())
             }
-            Err(error) => Err(self.gone(error)),
+            Err(error) => Err(self.io_failure(error)),
         }
     }
 
@@ -71,12 +71,12 @@ impl Connection {
             .read_until(b'\n', &mut line);
         match read {
             Ok(_) if line.ends_with(b"\n") => serde_json::from_slice(&line).map_err(|_| {
-                Failure::Silence(
+                Failure::NoResponse(
                     "failed to parse the server's response: the server and meerkatctl are different versions".to_owned(),
                 )
             }),
-            Ok(_) => Err(self.gone(io::ErrorKind::UnexpectedEof.into())),
-            Err(error) => Err(self.gone(error)),
+            Ok(_) => Err(self.io_failure(io::ErrorKind::UnexpectedEof.into())),
+            Err(error) => Err(self.io_failure(error)),
         }
     }
 
@@ -86,9 +86,9 @@ impl Connection {
         let _ = io::copy(&mut self.stream, &mut io::sink());
     }
 
-    fn gone(&self, error: io::Error) -> Failure {
+    fn io_failure(&self, error: io::Error) -> Failure {
         let socket = self.socket.display();
-        Failure::Silence(match error.kind() {
+        Failure::NoResponse(match error.kind() {
             io::ErrorKind::UnexpectedEof | io::ErrorKind::ConnectionReset => {
                 format!("the server on {socket} closed the connection without responding")
             }

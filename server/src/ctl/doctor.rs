@@ -14,22 +14,22 @@ use super::json::{self, Path};
 use crate::admin::Command;
 use crate::admin::commands::server::ServerCommand;
 use crate::admin::socket::protocol::{Code, Line, Refusal};
-use crate::ctl::db::Place;
+use crate::ctl::db::ConfigArgs;
 use crate::doctor::{self, Report};
 
 /// Long enough for the checks to finish when the database, a name server and a port all hang.
-const PATIENCE: Duration = Duration::from_secs(90);
+const TIMEOUT: Duration = Duration::from_secs(90);
 
 pub fn run(
-    place: &Place,
+    place: &ConfigArgs,
     socket: &FilePath,
     as_json: bool,
     path: &Path,
     out: &mut impl Write,
 ) -> Result<ExitCode, Failure> {
-    let report = match ask(socket) {
+    let report = match request_report(socket) {
         Err(Failure::NoServer { error, .. }) if is_absent(&error) => {
-            doctor::of_configuration(place)
+            doctor::check_offline(place)
                 .map_err(|why| Failure::Refused(Refusal::new(Code::Unavailable, why)))?
         }
         asked => asked?,
@@ -60,16 +60,16 @@ fn is_absent(error: &io::Error) -> bool {
     )
 }
 
-fn ask(socket: &FilePath) -> Result<Report, Failure> {
+fn request_report(socket: &FilePath) -> Result<Report, Failure> {
     let mut connection = Connection::open(socket)?;
-    connection.set_patience(PATIENCE);
+    connection.set_timeout(TIMEOUT);
     connection.send(&Command::Server(ServerCommand::Doctor {}))?;
     match connection.next()? {
         Line::Done(value) => Report::deserialize(&value).map_err(|_| {
-            Failure::Silence("failed to parse the server's findings: the server and meerkatctl are different versions".to_owned())
+            Failure::NoResponse("failed to parse the server's findings: the server and meerkatctl are different versions".to_owned())
         }),
         Line::Refused(refusal) => Err(Failure::Refused(refusal)),
-        Line::Item(_) | Line::End(_) => Err(Failure::Silence(
+        Line::Item(_) | Line::End(_) => Err(Failure::NoResponse(
             "unexpected response from the server".to_owned(),
         )),
     }

@@ -15,7 +15,7 @@ use super::failure::Failure;
 use super::json::{self, Path};
 use crate::admin::Command;
 use crate::admin::commands::account::{AccountCommand, ExportData};
-use crate::admin::commands::export::Exported;
+use crate::admin::commands::export::ExportItem;
 use crate::admin::socket::protocol::Line;
 
 pub fn export(
@@ -103,14 +103,15 @@ impl<W: Write> Document<W> {
                 Line::Item(item) => self.take(&item)?,
                 Line::End(_) => return self.end().map_err(Failure::Output),
                 Line::Refused(refusal) => return Err(Failure::Interrupted(refusal.message)),
-                Line::Done(_) => return Err(other()),
+                Line::Done(_) => return Err(unexpected_response()),
             }
             line = connection.next()?;
         }
     }
 
     fn take(&mut self, item: &Value) -> Result<(), Failure> {
-        let Exported { part, value } = Exported::deserialize(item).map_err(|_| other())?;
+        let ExportItem { part, value } =
+            ExportItem::deserialize(item).map_err(|_| unexpected_response())?;
         if self.part.as_ref() != Some(&part) {
             self.begin(part).map_err(Failure::Output)?;
         }
@@ -158,6 +159,6 @@ impl<W: Write> Document<W> {
     }
 }
 
-fn other() -> Failure {
-    Failure::Silence("unexpected response from the server".to_owned())
+fn unexpected_response() -> Failure {
+    Failure::NoResponse("unexpected response from the server".to_owned())
 }

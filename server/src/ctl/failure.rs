@@ -20,14 +20,14 @@ pub enum Failure {
     /// The connection to the control socket failed.
     NoServer { socket: PathBuf, error: io::Error },
     /// The server did not respond, or its response could not be parsed.
-    Silence(String),
+    NoResponse(String),
     /// Writing the output failed.
     Output(io::Error),
 }
 
 impl Failure {
     /// Prints the error to standard error, and returns its exit code.
-    pub fn tell(self) -> ExitCode {
+    pub fn report(self) -> ExitCode {
         if let Failure::Output(error) = &self
             && error.kind() == io::ErrorKind::BrokenPipe
         {
@@ -35,7 +35,7 @@ impl Failure {
             return ExitCode::SUCCESS;
         }
         eprintln!("{}", self.message());
-        self.code().into()
+        self.exit_code().into()
     }
 
     pub fn message(&self) -> String {
@@ -56,13 +56,13 @@ impl Failure {
                 ),
                 _ => format!("failed to connect to {}: {error}", socket.display()),
             },
-            Failure::Silence(what) => what.clone(),
+            Failure::NoResponse(what) => what.clone(),
             Failure::Output(error) => format!("failed to print the response: {error}"),
         }
     }
 
     /// Returns the error code for JSON output, in the same form as the server's codes.
-    pub fn word(&self) -> String {
+    pub fn error_code(&self) -> String {
         let word = match self {
             Failure::Refused(refusal) => {
                 let code = serde_json::to_value(refusal.code).unwrap_or_default();
@@ -70,16 +70,16 @@ impl Failure {
             }
             Failure::Interrupted(_) | Failure::Output(_) => "interrupted",
             Failure::Usage(_) => "usage",
-            Failure::NoServer { .. } | Failure::Silence(_) => "noServer",
+            Failure::NoServer { .. } | Failure::NoResponse(_) => "noServer",
         };
         word.to_owned()
     }
 
-    fn code(&self) -> u8 {
+    fn exit_code(&self) -> u8 {
         match self {
             Failure::Refused(_) | Failure::Interrupted(_) | Failure::Output(_) => REFUSED,
             Failure::Usage(_) => WRONG_USAGE,
-            Failure::NoServer { .. } | Failure::Silence(_) => NO_SERVER,
+            Failure::NoServer { .. } | Failure::NoResponse(_) => NO_SERVER,
         }
     }
 }

@@ -16,7 +16,7 @@ use super::failure::{Failure, REFUSED};
 use super::json::{self, Path};
 use super::progress_bar::Bar;
 use crate::admin::Command;
-use crate::admin::commands::account::{AccountCommand, ImportUsers, Imported, RefusedRow};
+use crate::admin::commands::account::{AccountCommand, ImportResult, ImportUsers, RefusedRow};
 use crate::admin::socket::protocol::Line;
 
 /// Limits of the batch size. A batch should take about a second: short enough for the progress bar
@@ -43,7 +43,7 @@ pub fn import(
     } else {
         Bar::on_terminal(csv.len())
     };
-    let mut imported = Imported::default();
+    let mut imported = ImportResult::default();
     let (mut left, mut bytes) = (ListParts::new(&csv), FIRST_PART_BYTES);
     while let Some((first_line, part)) = left.take(bytes) {
         let arguments = ImportUsers {
@@ -99,8 +99,8 @@ fn next_bytes(bytes: usize, took: Duration) -> usize {
     next.clamp(*PART_BYTES.start(), *PART_BYTES.end())
 }
 
-impl Imported {
-    fn add(&mut self, other: Imported) {
+impl ImportResult {
+    fn add(&mut self, other: ImportResult) {
         self.created += other.created;
         self.refused.extend(other.refused);
         for (hash, accounts) in other.without_keys {
@@ -110,7 +110,7 @@ impl Imported {
 }
 
 fn finish(
-    imported: &Imported,
+    imported: &ImportResult,
     json: bool,
     path: &Path,
     out: &mut impl Write,
@@ -165,11 +165,11 @@ fn finish(
     Ok(REFUSED.into())
 }
 
-fn send(connection: &mut Connection, command: &Command) -> Result<Imported, Failure> {
+fn send(connection: &mut Connection, command: &Command) -> Result<ImportResult, Failure> {
     connection.send(command)?;
-    let other = || Failure::Silence("unexpected response from the server".to_owned());
+    let other = || Failure::NoResponse("unexpected response from the server".to_owned());
     match connection.next()? {
-        Line::Done(value) => Imported::deserialize(&value).map_err(|_| other()),
+        Line::Done(value) => ImportResult::deserialize(&value).map_err(|_| other()),
         Line::Refused(refusal) => Err(Failure::Refused(refusal)),
         Line::Item(_) | Line::End(_) => Err(other()),
     }
@@ -186,7 +186,7 @@ fn read(file: &FilePath) -> Result<AccountList, Failure> {
         false => std::fs::read(file).map(|text| bytes = text),
     };
     read.map_err(|error| Failure::Usage(format!("failed to read {}: {error}", file.display())))?;
-    accounts::cleaned(&bytes).map_err(|error| Failure::Usage(error.to_string()))
+    accounts::normalize_account_list(&bytes).map_err(|error| Failure::Usage(error.to_string()))
 }
 
 fn counted(count: usize, one: &str, many: &str) -> String {

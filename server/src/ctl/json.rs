@@ -71,7 +71,7 @@ pub fn failure(out: &mut impl Write, path: &Path, failure: &Failure) -> io::Resu
             let error = json!({
                 "message": failure.message(),
                 "path": [path.category, path.name],
-                "extensions": { "code": failure.word() },
+                "extensions": { "code": failure.error_code() },
             });
             writeln!(out, "{}", json!({ "errors": [error] }))
         }

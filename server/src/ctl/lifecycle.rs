@@ -17,9 +17,9 @@ use crate::admin::commands::server::{ServerCommand, Status};
 use crate::admin::socket::protocol::{Code, Line, Refusal};
 
 /// Interval at which a starting or stopping server is polled.
-const LOOK_EVERY: Duration = Duration::from_millis(100);
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
 /// Maximum time between the closing of the connection and the server's exit.
-const END_TIME: Duration = Duration::from_secs(10);
+const EXIT_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Waits until the server is ready.
 pub fn started(
@@ -33,7 +33,7 @@ pub fn started(
     let mut last = None;
     loop {
         let left = until.saturating_duration_since(Instant::now());
-        let failure = match status(socket, left.max(LOOK_EVERY)) {
+        let failure = match status(socket, left.max(POLL_INTERVAL)) {
             Ok((status, value)) if status.ready => {
                 let printed = match json {
                     true => json::done(out, path, &value),
@@ -50,14 +50,14 @@ pub fn started(
         // The last poll may time out at the deadline. The server's previous response is more
         // informative.
         let failure = match (last, failure) {
-            (Some(said @ Failure::Refused(_)), Failure::Silence(_)) => said,
+            (Some(said @ Failure::Refused(_)), Failure::NoResponse(_)) => said,
             (_, failure) => failure,
         };
         if until <= Instant::now() {
             return Err(failure);
         }
         last = Some(failure);
-        sleep(LOOK_EVERY.min(left));
+        sleep(POLL_INTERVAL.min(left));
     }
 }
 
@@ -70,7 +70,10 @@ pub fn stop(
     out: &mut impl Write,
 ) -> Result<ExitCode, Failure> {
     let mut connection = Connection::open(socket)?;
-    let message = match (ask(&mut connection, ServerCommand::Stop {})?, no_wait) {
+    let message = match (
+        server_request(&mut connection, ServerCommand::Stop {})?,
+        no_wait,
+    ) {
         (message, true) => message,
         (_, false) => {
             connection.until_closed();
@@ -94,7 +97,7 @@ pub fn drain_and_stop(
     out: &mut impl Write,
 ) -> Result<ExitCode, Failure> {
     let mut connection = Connection::open(socket)?;
-    let drained = tell(&mut connection, command)?;
+    let drained = request(&mut connection, command)?;
     connection.until_closed();
     until_gone(socket)?;
     let printed = match json {
@@ -108,23 +111,23 @@ pub fn drain_and_stop(
 }
 
 fn until_gone(socket: &FilePath) -> Result<(), Failure> {
-    let until = Instant::now() + END_TIME;
+    let until = Instant::now() + EXIT_TIMEOUT;
     while Connection::open(socket).is_ok() {
         if until <= Instant::now() {
             let why = "the server is still running after the stop request";
             return Err(Failure::Refused(Refusal::new(Code::Unavailable, why)));
         }
-        sleep(LOOK_EVERY);
+        sleep(POLL_INTERVAL);
     }
     Ok(())
 }
 
 pub fn status(socket: &FilePath, patience: Duration) -> Result<(Status, Value), Failure> {
     let mut connection = Connection::open(socket)?;
-    connection.set_patience(patience);
-    let value = ask(&mut connection, ServerCommand::Status {})?;
+    connection.set_timeout(patience);
+    let value = server_request(&mut connection, ServerCommand::Status {})?;
     let status = Status::deserialize(&value).map_err(|_| {
-        Failure::Silence(
+        Failure::NoResponse(
             "failed to parse the server's status: the server and meerkatctl are different versions"
                 .to_owned(),
         )
@@ -132,16 +135,16 @@ pub fn status(socket: &FilePath, patience: Duration) -> Result<(Status, Value), 
     Ok((status, value))
 }
 
-fn ask(connection: &mut Connection, command: ServerCommand) -> Result<Value, Failure> {
-    tell(connection, &Command::Server(command))
+fn server_request(connection: &mut Connection, command: ServerCommand) -> Result<Value, Failure> {
+    request(connection, &Command::Server(command))
 }
 
-pub fn tell(connection: &mut Connection, command: &Command) -> Result<Value, Failure> {
+pub fn request(connection: &mut Connection, command: &Command) -> Result<Value, Failure> {
     connection.send(command)?;
     match connection.next()? {
         Line::Done(value) => Ok(value),
         Line::Refused(refusal) => Err(Failure::Refused(refusal)),
-        Line::Item(_) | Line::End(_) => Err(Failure::Silence(
+        Line::Item(_) | Line::End(_) => Err(Failure::NoResponse(
             "unexpected response from the server".to_owned(),
         )),
     }

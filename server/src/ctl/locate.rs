@@ -19,7 +19,7 @@ pub fn socket() -> PathBuf {
     if socket.exists() {
         return socket;
     }
-    let mut usual = meerkat_config::usual_data_dirs()
+    let mut usual = meerkat_config::default_data_dirs()
         .into_iter()
         .map(|folder| folder.join(SOCKET_NAME));
     usual.find(|socket| socket.exists()).unwrap_or(socket)

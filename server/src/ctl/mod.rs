@@ -33,7 +33,7 @@ use crate::admin::commands::cluster::{ClusterCommand, Join, Leave, Remove};
 use crate::admin::commands::server::ServerCommand;
 use crate::admin::socket::protocol::{Line, Refusal};
 use connection::Connection;
-use db::{DatabaseCommand, Place};
+use db::{ConfigArgs, DatabaseCommand};
 use failure::Failure;
 use json::Path;
 use manual::ManualPage;
@@ -74,7 +74,7 @@ enum Task {
     Db(DatabaseCommand),
     /// Check the installation and suggest fixes: configuration, DNS, certificates, ports, services
     /// and system limits
-    Doctor(Place),
+    Doctor(ConfigArgs),
     /// Alias of `cluster join`
     #[command(name = "join_cluster")]
     JoinCluster(Join),
@@ -163,7 +163,7 @@ pub fn main() -> ExitCode {
                 // If printing fails, the exit code still reports the error.
                 let _ = json::failure(&mut out, &path, &failure).and_then(|()| out.flush());
             }
-            failure.tell()
+            failure.report()
         }
     }
 }
@@ -178,14 +178,14 @@ fn perform(
     match task {
         Task::Started { timeout } => lifecycle::started(socket, timeout, json, &path, out),
         Task::Stop { no_wait } => lifecycle::stop(socket, no_wait, json, &path, out),
-        Task::Status => ask(Command::Server(ServerCommand::Status {}), socket, json, out),
+        Task::Status => run_command(Command::Server(ServerCommand::Status {}), socket, json, out),
         Task::Version => {
             if !json {
                 writeln!(out, "meerkatctl {}", env!("CARGO_PKG_VERSION"))
                     .map_err(Failure::Output)?;
                 out.flush().map_err(Failure::Output)?;
             }
-            ask(
+            run_command(
                 Command::Server(ServerCommand::Version {}),
                 socket,
                 json,
@@ -202,7 +202,7 @@ fn perform(
             lifecycle::stop(socket, false, json, &path, out)
         }
         Task::Ask(Command::Server(ServerCommand::Doctor {})) => {
-            doctor::run(&Place::default(), socket, json, &path, out)
+            doctor::run(&ConfigArgs::default(), socket, json, &path, out)
         }
         Task::Ask(Command::Cluster(ClusterCommand::Drain(arguments))) if arguments.stop => {
             let command = Command::Cluster(ClusterCommand::Drain(arguments));
@@ -214,19 +214,19 @@ fn perform(
         Task::Ask(Command::Cluster(ClusterCommand::Bootstrap(arguments)))
             if Connection::open(socket).is_err() =>
         {
-            db::output::begin_anew(&arguments, json, &path, out)
+            db::output::bootstrap_offline(&arguments, json, &path, out)
         }
         Task::Ask(Command::Cluster(ClusterCommand::Certificate(arguments))) => {
             cluster::certificate(&arguments, json, &path, out)
         }
-        Task::Ask(command) => ask(command, socket, json, out),
-        Task::JoinCluster(arguments) => ask(
+        Task::Ask(command) => run_command(command, socket, json, out),
+        Task::JoinCluster(arguments) => run_command(
             Command::Cluster(ClusterCommand::Join(arguments)),
             socket,
             json,
             out,
         ),
-        Task::LeaveCluster(arguments) => ask(
+        Task::LeaveCluster(arguments) => run_command(
             Command::Cluster(ClusterCommand::Leave(arguments)),
             socket,
             json,
@@ -237,7 +237,7 @@ fn perform(
                 force: true,
                 ..arguments
             };
-            ask(
+            run_command(
                 Command::Cluster(ClusterCommand::Remove(remove)),
                 socket,
                 json,
@@ -267,7 +267,7 @@ fn perform(
 }
 
 /// Sends one command, and prints its response as it arrives.
-fn ask(
+fn run_command(
     mut command: Command,
     socket: &std::path::Path,
     json: bool,
@@ -308,10 +308,10 @@ fn finish(
     json: bool,
     out: &mut impl Write,
 ) -> Result<ExitCode, Failure> {
-    let no = print::says_no(command, &result);
+    let no = print::failure_reason(command, &result);
     match json {
         true => json::done(out, path, &result).map_err(Failure::Output)?,
-        false if no.is_none() || print::says_both(command) => {
+        false if no.is_none() || print::prints_result_on_failure(command) => {
             print::done(out, command, &result).map_err(Failure::Output)?;
         }
         false => {}

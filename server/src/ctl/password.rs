@@ -2,7 +2,7 @@
 
 use std::io::{self, BufRead, IsTerminal};
 
-use meerkat_base::text_encoding::decoded;
+use meerkat_base::text_encoding::decode;
 
 use super::failure::Failure;
 use crate::admin::Command;
@@ -27,7 +27,7 @@ pub fn fill(command: &mut Command) -> Result<(), Failure> {
         let stdin = io::stdin();
         *password = Some(match from_stdin || !stdin.is_terminal() {
             true => read(stdin.lock())?,
-            false => ask(is_new)?,
+            false => prompt_for_password(is_new)?,
         });
     }
     Ok(())
@@ -45,7 +45,7 @@ fn read(input: impl BufRead) -> Result<Password, Failure> {
     match read {
         Err(error) => Err(failed(&format!(": {error}"))),
         Ok(_) => {
-            let text = decoded(&bytes).map_err(|_| failed(": it is not valid UTF-8"))?;
+            let text = decode(&bytes).map_err(|_| failed(": it is not valid UTF-8"))?;
             match text.trim_end_matches(['\n', '\r']) {
                 "" => Err(failed(
                     ": it is empty; provide the password there or with --password",
@@ -57,7 +57,7 @@ fn read(input: impl BufRead) -> Result<Password, Failure> {
 }
 
 /// Prompts for a password. A new password must be typed twice, because the input is not echoed.
-fn ask(is_new: bool) -> Result<Password, Failure> {
+fn prompt_for_password(is_new: bool) -> Result<Password, Failure> {
     let prompt = |text| {
         rpassword::prompt_password(text)
             .map_err(|error| Failure::Usage(format!("failed to prompt for the password: {error}")))

@@ -104,13 +104,13 @@ pub fn main() -> ExitCode {
     let ended = runtime.block_on(serve(&arguments, config, &data_dir, logging));
     finish(runtime);
     match ended {
-        Ok(Ended::Stopped) => ExitCode::SUCCESS,
-        Ok(Ended::BeginsAnew) => begin_anew(),
-        Ok(Ended::Refused(why)) => {
+        Ok(ExitReason::Stopped) => ExitCode::SUCCESS,
+        Ok(ExitReason::Restart) => restart(),
+        Ok(ExitReason::Refused(why)) => {
             eprintln!("meerkat: {why}");
             REFUSED.into()
         }
-        Ok(Ended::Failed(why)) => {
+        Ok(ExitReason::Failed(why)) => {
             eprintln!("meerkat: {why}");
             ExitCode::FAILURE
         }
@@ -127,19 +127,19 @@ pub fn main() -> ExitCode {
 /// Shuts down the runtime. All pending writes are complete, so a stuck task must not keep the
 /// process alive.
 fn finish(runtime: tokio::runtime::Runtime) {
-    const PATIENCE: Duration = Duration::from_secs(10);
+    const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(10);
     let begun = Instant::now();
-    runtime.shutdown_timeout(PATIENCE);
-    if begun.elapsed() >= PATIENCE {
+    runtime.shutdown_timeout(SHUTDOWN_TIMEOUT);
+    if begun.elapsed() >= SHUTDOWN_TIMEOUT {
         tracing::warn!("a task did not stop in time; exiting anyway");
     }
 }
 
 /// The reason why the server stopped.
-enum Ended {
+enum ExitReason {
     Stopped,
     /// A restart was requested.
-    BeginsAnew,
+    Restart,
     /// The cluster rejected this node.
     Refused(String),
     /// The node failed, and the service manager should restart it.
@@ -150,7 +150,7 @@ enum Ended {
 const REFUSED: u8 = 2;
 
 /// Re-executes the program in the same process, so that the parent process sees no exit.
-fn begin_anew() -> ExitCode {
+fn restart() -> ExitCode {
     use std::os::unix::process::CommandExt;
     let error = match std::env::current_exe() {
         Ok(found) => std::process::Command::new(program(found))
@@ -193,7 +193,7 @@ async fn serve(
     config: Config,
     data_dir: &Path,
     logging: Arc<Logging>,
-) -> Result<Ended, Box<dyn std::error::Error>> {
+) -> Result<ExitReason, Box<dyn std::error::Error>> {
     // Install the handlers first, so that no signal is lost during start-up.
     let mut terminate = signal(SignalKind::terminate())?;
     let mut interrupt = signal(SignalKind::interrupt())?;
@@ -202,8 +202,8 @@ async fn serve(
     // Opening may wait for the database. A stop signal during that wait is not a failure.
     let node = tokio::select! {
         node = Node::open(config, data_dir) => node?,
-        _ = terminate.recv() => return Ok(Ended::Stopped),
-        _ = interrupt.recv() => return Ok(Ended::Stopped),
+        _ = terminate.recv() => return Ok(ExitReason::Stopped),
+        _ = interrupt.recv() => return Ok(ExitReason::Stopped),
     };
     let socket = ControlSocket::bind(&data_dir.join(admin::SOCKET_NAME))?;
     let listening = node.listen()?;
@@ -221,20 +221,20 @@ async fn serve(
         arguments.data.clone(),
     );
     let commands = tokio::spawn(admin.clone().serve(socket));
-    let mut ended = Ended::Stopped;
+    let mut ended = ExitReason::Stopped;
     loop {
         tokio::select! {
             why = node.membership.until_refused() => {
-                ended = Ended::Refused(why);
+                ended = ExitReason::Refused(why);
                 break;
             }
             why = node.membership.until_dead() => {
-                ended = Ended::Failed(why);
+                ended = ExitReason::Failed(why);
                 break;
             }
             _ = terminate.recv() => break,
             _ = interrupt.recv() => break,
-            () = node.until_asked_to_stop() => break,
+            () = node.until_stop_requested() => break,
             // `reload` logs its own result.
             _ = hangup.recv() => drop(admin.reload().await),
         }
@@ -243,8 +243,8 @@ async fn serve(
     // Remove the socket only after all writes are flushed: `meerkatctl stop` waits for that.
     commands.abort();
     let _ = commands.await;
-    if node.begins_anew() {
-        ended = Ended::BeginsAnew;
+    if node.is_restart_requested() {
+        ended = ExitReason::Restart;
     }
     Ok(ended)
 }

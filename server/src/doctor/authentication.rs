@@ -4,7 +4,7 @@
 
 use meerkat_base::finding::Finding;
 use meerkat_config::{Config, DirectoryKind};
-use meerkat_services::accounts::external::PATIENCE;
+use meerkat_services::accounts::external::REQUEST_TIMEOUT;
 use meerkat_storage::authenticator::Authenticator;
 
 const CHECK: &str = "authentication";
@@ -12,7 +12,7 @@ const CHECK: &str = "authentication";
 const USER: &str = "meerkat-doctor";
 
 pub(super) async fn examine(config: &Config) -> Vec<Finding> {
-    let backends = match meerkat_backends::open_authenticators(config, PATIENCE) {
+    let backends = match meerkat_backends::open_authenticators(config, REQUEST_TIMEOUT) {
         Ok(backends) => backends,
         Err(error) => return vec![Finding::failed(CHECK, error, "correct that setting")],
     };
@@ -22,12 +22,12 @@ pub(super) async fn examine(config: &Config) -> Vec<Finding> {
             .general
             .hosts
             .iter()
-            .find(|host| config.directory(host.as_str()) == kind);
+            .find(|host| config.auth_backend(host.as_str()) == kind);
         let Some(host) = host.filter(|_| kind != DirectoryKind::Jwt) else {
             continue;
         };
         let finding =
-            tokio::time::timeout(2 * PATIENCE, query(kind, &*backend, host.as_str())).await;
+            tokio::time::timeout(2 * REQUEST_TIMEOUT, query(kind, &*backend, host.as_str())).await;
         findings.push(finding.unwrap_or_else(|_| {
             Finding::failed(
                 CHECK,
@@ -47,7 +47,7 @@ async fn query(kind: DirectoryKind, backend: &dyn Authenticator, domain: &str) -
             format!("check the service and [auth.{kind}]"),
         );
     }
-    match backend.is_withdrawn(USER, domain).await {
+    match backend.is_deleted_or_disabled(USER, domain).await {
         Ok(_) => Finding::ok(
             CHECK,
             format!("the {kind} backend answers queries for {domain}"),

@@ -9,17 +9,21 @@ use meerkat_base::finding::Finding;
 use meerkat_config::{Config, MainStore};
 use tokio::net::TcpStream;
 
-use crate::membership::{self, Other, Part, Plan, Role};
+use crate::membership::{self, ClusterPlan, PeerNode, Plan, Role};
 
 const CHECK: &str = "cluster";
-const REACHED: Duration = Duration::from_secs(2);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
 
 pub async fn examine(config: &Config, data_dir: &Path) -> Vec<Finding> {
     let plan =
         membership::read_environment(&meerkat_config::environment(), data_dir).and_then(|around| {
             membership::plan(&around, &config.cluster).map_err(|error| error.to_string())
         });
-    let Plan { name, part, .. } = match plan {
+    let Plan {
+        name,
+        cluster: part,
+        ..
+    } = match plan {
         Ok(plan) => plan,
         Err(why) => {
             return vec![Finding::failed(
@@ -47,9 +51,9 @@ pub async fn examine(config: &Config, data_dir: &Path) -> Vec<Finding> {
             "set storage.main = \"postgres\" and storage.postgres.url on all nodes",
         ));
     }
-    findings.extend(reachable(&part).await);
+    findings.extend(check_advertised_address(&part).await);
     for other in others(&part) {
-        findings.extend(unreachable(&other).await);
+        findings.extend(check_peer(&other).await);
     }
     if findings.is_empty() {
         findings.push(Finding::ok(
@@ -64,7 +68,7 @@ pub async fn examine(config: &Config, data_dir: &Path) -> Vec<Finding> {
 }
 
 /// Checks that other nodes can use the advertised address.
-async fn reachable(part: &Part) -> Option<Finding> {
+async fn check_advertised_address(part: &ClusterPlan) -> Option<Finding> {
     let found: Vec<IpAddr> = match membership::lookup(&part.address).await {
         Ok(found) => found.iter().map(SocketAddr::ip).collect(),
         Err(error) => {
@@ -93,25 +97,25 @@ async fn reachable(part: &Part) -> Option<Finding> {
     })
 }
 
-fn others(part: &Part) -> Vec<Other> {
+fn others(part: &ClusterPlan) -> Vec<PeerNode> {
     let with = match &part.role {
         Role::Joins(other) => Some(other.clone()),
-        Role::Primary | Role::Any | Role::JoinsNobody => None,
+        Role::Primary | Role::Any | Role::NeverJoins => None,
     };
     with.into_iter().chain(part.seeds.iter().cloned()).collect()
 }
 
-async fn unreachable(other: &Other) -> Option<Finding> {
+async fn check_peer(other: &PeerNode) -> Option<Finding> {
     let name = other
         .name
         .as_ref()
         .map_or_else(|| other.address.clone(), ToString::to_string);
     let connecting =
         async { TcpStream::connect(&*membership::lookup(&other.address).await?).await };
-    let error = match tokio::time::timeout(REACHED, connecting).await {
+    let error = match tokio::time::timeout(CONNECT_TIMEOUT, connecting).await {
         Ok(Ok(_)) => return None,
         Ok(Err(error)) => error.to_string(),
-        Err(_) => format!("no response within {} s", REACHED.as_secs()),
+        Err(_) => format!("no response within {} s", CONNECT_TIMEOUT.as_secs()),
     };
     Some(Finding::warning(
         CHECK,

@@ -8,15 +8,15 @@ use meerkat_config::{Config, Environment, S2sTls, TlsMode};
 use meerkat_net::dns::{Dns, DnsError};
 
 /// The client port that is used without an SRV record (RFC 6120 section 3.2.2).
-const USUAL_PORT: u16 = 5222;
+const DEFAULT_PORT: u16 = 5222;
 
 /// The result of an SRV lookup.
-enum Service {
+enum SrvLookup {
     /// There are no SRV records.
-    Unsaid,
+    NoRecords,
     /// The target is `.`, which means that the service is not offered.
-    Denied,
-    At(Vec<(String, u16)>),
+    NotOffered,
+    Targets(Vec<(String, u16)>),
 }
 
 struct Names<'a> {
@@ -94,32 +94,32 @@ impl Names<'_> {
         let own = self.addresses(host).await?;
         let mut findings = Vec::new();
         match self.service("_xmpp-client", host).await? {
-            Service::Unsaid if own.is_empty() => findings.push(Finding::failed(
+            SrvLookup::NoRecords if own.is_empty() => findings.push(Finding::failed(
                 check,
                 "clients cannot find this domain: it has no SRV record and no address",
-                format!("add to the zone: _xmpp-client._tcp.{host}. 3600 IN SRV 0 5 {USUAL_PORT} THIS-MACHINE."),
+                format!("add to the zone: _xmpp-client._tcp.{host}. 3600 IN SRV 0 5 {DEFAULT_PORT} THIS-MACHINE."),
             )),
-            Service::Unsaid if starttls.contains(&USUAL_PORT) => {
-                findings.push(Finding::ok(check, format!("no SRV record for clients: they connect to the domain's own address {}, port {USUAL_PORT}", own.join(", "))));
+            SrvLookup::NoRecords if starttls.contains(&DEFAULT_PORT) => {
+                findings.push(Finding::ok(check, format!("no SRV record for clients: they connect to the domain's own address {}, port {DEFAULT_PORT}", own.join(", "))));
             }
-            Service::Unsaid => findings.push(Finding::failed(
+            SrvLookup::NoRecords => findings.push(Finding::failed(
                 check,
-                format!("no SRV record for clients: they connect to {}, port {USUAL_PORT}, on which this server does not listen", own.join(", ")),
+                format!("no SRV record for clients: they connect to {}, port {DEFAULT_PORT}, on which this server does not listen", own.join(", ")),
                 format!("add to the zone: _xmpp-client._tcp.{host}. 3600 IN SRV 0 5 PORT THIS-MACHINE."),
             )),
-            Service::Denied => findings.push(Finding::failed(
+            SrvLookup::NotOffered => findings.push(Finding::failed(
                 check,
                 format!("_xmpp-client._tcp.{host} declares the service unavailable (target \".\")"),
                 "point the record at this machine",
             )),
-            Service::At(targets) => findings.extend(self.targets(check, "clients", &targets, &starttls).await?),
+            SrvLookup::Targets(targets) => findings.extend(self.targets(check, "clients", &targets, &starttls).await?),
         }
         match self.service("_xmpps-client", host).await? {
-            Service::At(targets) => findings.extend(
+            SrvLookup::Targets(targets) => findings.extend(
                 self.targets(check, "clients using direct TLS", &targets, &direct)
                     .await?,
             ),
-            Service::Unsaid | Service::Denied => {
+            SrvLookup::NoRecords | SrvLookup::NotOffered => {
                 if let Some(port) = direct.first() {
                     findings.push(Finding::warning(
                         check,
@@ -155,22 +155,24 @@ impl Names<'_> {
             (S2sTls::Direct, "other servers using direct TLS"),
         ] {
             match self.service(tls.service(), host).await? {
-                Service::At(targets) if listeners.is_empty() => findings.push(Finding::warning(
-                    check,
-                    format!(
-                        "{whom} are sent to {}, and this server does not listen for servers",
-                        list(&targets)
-                    ),
-                    format!("remove {}._tcp.{host} from the zone", tls.service()),
-                )),
-                Service::At(targets) => {
+                SrvLookup::Targets(targets) if listeners.is_empty() => {
+                    findings.push(Finding::warning(
+                        check,
+                        format!(
+                            "{whom} are sent to {}, and this server does not listen for servers",
+                            list(&targets)
+                        ),
+                        format!("remove {}._tcp.{host} from the zone", tls.service()),
+                    ))
+                }
+                SrvLookup::Targets(targets) => {
                     findings.extend(self.targets(check, whom, &targets, &ports(tls)).await?)
                 }
-                Service::Denied => is_denied = true,
-                Service::Unsaid if tls == S2sTls::Direct => {
+                SrvLookup::NotOffered => is_denied = true,
+                SrvLookup::NoRecords if tls == S2sTls::Direct => {
                     unlisted_direct = ports(tls).into_iter().find(|port| *port != 0);
                 }
-                Service::Unsaid => {}
+                SrvLookup::NoRecords => {}
             }
         }
         let direct = unlisted_direct.map(|port| {
@@ -183,7 +185,7 @@ impl Names<'_> {
         let Some(first) = listeners.first().filter(|_| findings.is_empty()) else {
             return Ok(findings.into_iter().chain(direct).collect());
         };
-        let usual = S2sTls::Starttls.usual_port();
+        let usual = S2sTls::Starttls.default_port();
         if !is_denied && !own.is_empty() && ports(S2sTls::Starttls).contains(&usual) {
             let seen = format!(
                 "no SRV record for other servers: they connect to {}, port {usual}",
@@ -242,18 +244,18 @@ impl Names<'_> {
         Ok(findings)
     }
 
-    async fn service(&self, service: &str, host: &str) -> Result<Service, DnsError> {
+    async fn service(&self, service: &str, host: &str) -> Result<SrvLookup, DnsError> {
         let mut targets = self.resolver.srv(service, host).await?;
         targets.sort();
         // RFC 2782: a single record with the target ".".
         if targets.iter().all(|target| target.host.is_empty()) {
             return Ok(if targets.is_empty() {
-                Service::Unsaid
+                SrvLookup::NoRecords
             } else {
-                Service::Denied
+                SrvLookup::NotOffered
             });
         }
-        Ok(Service::At(
+        Ok(SrvLookup::Targets(
             targets
                 .into_iter()
                 .map(|target| (target.host, target.port))

@@ -32,7 +32,7 @@ async fn of_server(config: &Config, listening: &Listening) -> Vec<Finding> {
             settings
                 .proxy_protocol_from
                 .iter()
-                .any(|from| from.contains(own(*address).ip()))
+                .any(|from| from.contains(local_address(*address).ip()))
         });
         if asks_proxy {
             findings.push(Finding::ok(
@@ -42,10 +42,10 @@ async fn of_server(config: &Config, listening: &Listening) -> Vec<Finding> {
             continue;
         }
         findings.push(
-            found(
+            timed_finding(
                 what,
                 &format!("listen.c2s[{index}]"),
-                clients(own(*address), *tls, host),
+                clients(local_address(*address), *tls, host),
             )
             .await,
         );
@@ -60,27 +60,34 @@ async fn of_server(config: &Config, listening: &Listening) -> Vec<Finding> {
             .is_some_and(|listener| listener.redirect)
         {
             findings.push(
-                found(
+                timed_finding(
                     format!("http {address}"),
                     &key,
-                    redirect(own(*address), host),
+                    redirect(local_address(*address), host),
                 )
                 .await,
             );
             continue;
         }
         findings.push(
-            found(
+            timed_finding(
                 format!("http {address}"),
                 &key,
-                http(own(*address), *tls, host),
+                http(local_address(*address), *tls, host),
             )
             .await,
         );
     }
     for (index, address) in listening.metrics.iter().enumerate() {
         let key = format!("listen.metrics[{index}]");
-        findings.push(found(format!("metrics {address}"), &key, metrics(own(*address))).await);
+        findings.push(
+            timed_finding(
+                format!("metrics {address}"),
+                &key,
+                metrics(local_address(*address)),
+            )
+            .await,
+        );
     }
     if listening.metrics.len() < config.listen.metrics.len() {
         findings.push(Finding::warning(
@@ -92,7 +99,7 @@ async fn of_server(config: &Config, listening: &Listening) -> Vec<Finding> {
     findings
 }
 
-async fn found(
+async fn timed_finding(
     check: String,
     key: &str,
     talking: impl Future<Output = io::Result<String>>,
@@ -123,27 +130,27 @@ async fn clients(address: SocketAddr, mode: TlsMode, host: &str) -> io::Result<S
     const FEATURES: &str = "</stream:features>";
     match mode {
         TlsMode::None => {
-            probe_client::ask(&mut stream, &header, FEATURES).await?;
+            probe_client::send_and_expect(&mut stream, &header, FEATURES).await?;
             Ok("stream without TLS".to_owned())
         }
         TlsMode::Direct => {
             let mut stream = probe_client::tls(stream, host).await?;
-            probe_client::ask(&mut stream, &header, FEATURES).await?;
+            probe_client::send_and_expect(&mut stream, &header, FEATURES).await?;
             Ok(format!("{}, stream", version(&stream)))
         }
         TlsMode::Starttls | TlsMode::StarttlsOptional => {
-            let offered = probe_client::ask(&mut stream, &header, FEATURES).await?;
+            let offered = probe_client::send_and_expect(&mut stream, &header, FEATURES).await?;
             if !offered.contains("<starttls") {
                 return Err(io::Error::other("the port does not offer STARTTLS"));
             }
-            probe_client::ask(
+            probe_client::send_and_expect(
                 &mut stream,
                 "<starttls xmlns='urn:ietf:params:xml:ns:xmpp-tls'/>",
                 "<proceed",
             )
             .await?;
             let mut stream = probe_client::tls(stream, host).await?;
-            probe_client::ask(&mut stream, &header, FEATURES).await?;
+            probe_client::send_and_expect(&mut stream, &header, FEATURES).await?;
             Ok(format!("stream, STARTTLS, {}, stream", version(&stream)))
         }
     }
@@ -165,7 +172,7 @@ async fn redirect(address: SocketAddr, host: &str) -> io::Result<String> {
         "GET / HTTP/1.1\r\nHost: {}\r\nConnection: close\r\n\r\n",
         meerkat_net::tls::ascii(host)
     );
-    probe_client::ask(
+    probe_client::send_and_expect(
         &mut probe_client::connect(address).await?,
         &request,
         "HTTP/1.1 307",
@@ -183,13 +190,13 @@ async fn http(address: SocketAddr, tls: HttpTls, host: &str) -> io::Result<Strin
     match tls {
         HttpTls::None => {
             let mut stream = stream;
-            probe_client::ask(&mut stream, &request, META).await?;
+            probe_client::send_and_expect(&mut stream, &request, META).await?;
             Ok("HTTP, host-meta".to_owned())
         }
         HttpTls::Direct => {
             let mut stream = probe_client::tls(stream, host).await?;
             let version = version(&stream);
-            probe_client::ask(&mut stream, &request, META).await?;
+            probe_client::send_and_expect(&mut stream, &request, META).await?;
             Ok(format!("{version}, HTTP, host-meta"))
         }
     }
@@ -198,13 +205,13 @@ async fn http(address: SocketAddr, tls: HttpTls, host: &str) -> io::Result<Strin
 async fn metrics(address: SocketAddr) -> io::Result<String> {
     let request =
         |path: &str| format!("GET {path} HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n");
-    probe_client::ask(
+    probe_client::send_and_expect(
         &mut probe_client::connect(address).await?,
         &request("/metrics"),
         "meerkat_connections",
     )
     .await?;
-    let ready = probe_client::ask(
+    let ready = probe_client::send_and_expect(
         &mut probe_client::connect(address).await?,
         &request("/readyz"),
         "\r\n\r\n",
@@ -219,7 +226,7 @@ async fn metrics(address: SocketAddr) -> io::Result<String> {
 }
 
 /// Returns the address at which this machine can connect to its own listener.
-pub(super) fn own(address: SocketAddr) -> SocketAddr {
+pub(super) fn local_address(address: SocketAddr) -> SocketAddr {
     let ip = match address.ip() {
         IpAddr::V4(ip) if ip.is_unspecified() => Ipv4Addr::LOCALHOST.into(),
         // The listener also accepts IPv4, which works on machines without IPv6.
@@ -243,16 +250,18 @@ fn of_configuration(config: &Config) -> Vec<Finding> {
     let metrics = listen
         .metrics
         .iter()
-        .map(|at| (free("metrics", at.ip, at.port), at.is_optional()));
-    let needed = c2s.chain(http).map(|(kind, ip, port)| free(kind, ip, port));
+        .map(|at| (check_bind("metrics", at.ip, at.port), at.is_optional()));
+    let needed = c2s
+        .chain(http)
+        .map(|(kind, ip, port)| check_bind(kind, ip, port));
     let default = Listen::default();
     let s2s = listen
         .s2s
         .iter()
-        .map(|at| (free("s2s", at.ip, at.port), listen.s2s == default.s2s));
+        .map(|at| (check_bind("s2s", at.ip, at.port), listen.s2s == default.s2s));
     let components = listen.component.iter().map(|at| {
         (
-            free("component", at.ip, at.port),
+            check_bind("component", at.ip, at.port),
             listen.component == default.component,
         )
     });
@@ -269,7 +278,7 @@ fn of_configuration(config: &Config) -> Vec<Finding> {
         .collect()
 }
 
-fn free(kind: &str, ip: IpAddr, port: u16) -> Finding {
+fn check_bind(kind: &str, ip: IpAddr, port: u16) -> Finding {
     let address = SocketAddr::new(ip, port);
     let check = format!("{kind} {address}");
     let bound = match TcpListener::bind(address) {

@@ -42,7 +42,7 @@ fn disk(data_dir: &Path, denied: Option<Denied>) -> Vec<Finding> {
     } else {
         folder
     };
-    let mut findings = vec![room(data_dir, folder)];
+    let mut findings = vec![free_space(data_dir, folder)];
     if let Some(denied) = denied {
         findings.push(Finding::failed("disk", denied.to_string(), denied.advice()));
     } else if let Err(error) = try_to_write(folder) {
@@ -55,7 +55,7 @@ fn disk(data_dir: &Path, denied: Option<Denied>) -> Vec<Finding> {
     findings
 }
 
-fn room(data_dir: &Path, folder: &Path) -> Finding {
+fn free_space(data_dir: &Path, folder: &Path) -> Finding {
     let about = match rustix::fs::statvfs(folder) {
         Ok(about) => about,
         Err(error) => {

@@ -30,11 +30,11 @@ use meerkat_config::Config;
 use meerkat_net::tls;
 use serde::{Deserialize, Serialize};
 
-use crate::ctl::db::Place;
+use crate::ctl::db::ConfigArgs;
 use crate::node::{Listening, Node};
 
 /// Overall timeout for checking one service, in addition to the service's own timeouts.
-const SERVICE_LIMIT: Duration = Duration::from_secs(30);
+const SERVICE_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// The findings in display order, and their counts by level.
 #[derive(Debug, Serialize, Deserialize)]
@@ -58,7 +58,7 @@ struct Subject<'a> {
 }
 
 /// Runs the checks in the running server.
-pub async fn of_server(
+pub async fn check_running_server(
     node: &Node,
     listening: &Listening,
     config_option: Option<&Path>,
@@ -79,7 +79,7 @@ pub async fn of_server(
 }
 
 /// Runs the checks in `meerkatctl`, when no server is running.
-pub fn of_configuration(place: &Place) -> Result<Report, String> {
+pub fn check_offline(place: &ConfigArgs) -> Result<Report, String> {
     // Install the process-wide default TLS provider.
     let _ = rustls::crypto::aws_lc_rs::default_provider().install_default();
     let runtime = tokio::runtime::Builder::new_current_thread()
@@ -90,7 +90,7 @@ pub fn of_configuration(place: &Place) -> Result<Report, String> {
     if let Some(config) = config {
         let data_dir: PathBuf = place.data_dir(&config);
         let mut config = config;
-        config.settle(data_dir.clone(), sqlite_has_data);
+        config.resolve_paths(data_dir.clone(), sqlite_has_data);
         let subject = Subject {
             config: &config,
             configured: &config,
@@ -114,11 +114,11 @@ async fn examine(subject: &Subject<'_>) -> Vec<Finding> {
     let services = diagnose::all(config, data_dir)
         .into_iter()
         .map(|service| async {
-            let limited = tokio::time::timeout(SERVICE_LIMIT, service).await;
+            let limited = tokio::time::timeout(SERVICE_TIMEOUT, service).await;
             limited.unwrap_or_else(|_| {
                 let seen = format!(
                     "the check of a service timed out after {} s",
-                    SERVICE_LIMIT.as_secs()
+                    SERVICE_TIMEOUT.as_secs()
                 );
                 vec![Finding::failed(
                     "service",
@@ -142,7 +142,7 @@ async fn examine(subject: &Subject<'_>) -> Vec<Finding> {
         .unwrap_or_default();
     let mut findings = credentials::examine(config);
     findings.extend(names);
-    findings.extend(tls::examine(
+    findings.extend(tls::diagnose_certificates(
         &config.tls,
         &configured.general.hosts,
         data_dir,
@@ -216,7 +216,10 @@ impl Report {
 fn read(
     option: Option<&Path>,
     data_option: Option<&Path>,
-) -> (Option<PathBuf>, Result<Config, meerkat_config::Problems>) {
+) -> (
+    Option<PathBuf>,
+    Result<Config, meerkat_config::ConfigErrors>,
+) {
     let environment = meerkat_config::environment();
     let file = meerkat_config::config_file(option, data_option, &environment);
     let config = meerkat_config::load(file.as_deref(), &environment);

@@ -13,7 +13,7 @@ use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
 
 /// Timeout for connecting, and for each read or write.
-const PATIENCE: Duration = Duration::from_secs(5);
+const TIMEOUT: Duration = Duration::from_secs(5);
 const ANSWER_MAX_BYTES: usize = 64 << 10;
 
 /// The certificates of a handshake, leaf first.
@@ -61,8 +61,8 @@ pub async fn xmpp_chain(
     );
     let mut stream = connect(address).await?;
     if !is_direct_tls {
-        ask(&mut stream, &header, FEATURES).await?;
-        ask(
+        send_and_expect(&mut stream, &header, FEATURES).await?;
+        send_and_expect(
             &mut stream,
             "<starttls xmlns='urn:ietf:params:xml:ns:xmpp-tls'/>",
             "<proceed",
@@ -70,7 +70,7 @@ pub async fn xmpp_chain(
         .await?;
     }
     let mut stream = tls(stream, host).await?;
-    ask(&mut stream, &header, FEATURES).await?;
+    send_and_expect(&mut stream, &header, FEATURES).await?;
     Ok(chain(&stream))
 }
 
@@ -91,11 +91,14 @@ pub async fn http_get(
         Some(name) => {
             let mut stream = tls(stream, name).await?;
             (
-                ask(&mut stream, &request, END_OF_HEAD).await?,
+                send_and_expect(&mut stream, &request, END_OF_HEAD).await?,
                 Some(chain(&stream)),
             )
         }
-        None => (ask(&mut stream, &request, END_OF_HEAD).await?, None),
+        None => (
+            send_and_expect(&mut stream, &request, END_OF_HEAD).await?,
+            None,
+        ),
     };
     let head = text
         .split(END_OF_HEAD)
@@ -123,7 +126,7 @@ pub fn chain(stream: &TlsStream<TcpStream>) -> Chain {
 }
 
 pub async fn connect(address: SocketAddr) -> io::Result<TcpStream> {
-    within(TcpStream::connect(address)).await
+    with_timeout(TcpStream::connect(address)).await
 }
 
 /// Performs a TLS handshake. Accepts any certificate, which the caller must validate.
@@ -137,20 +140,20 @@ pub async fn tls(stream: TcpStream, host: &str) -> io::Result<TlsStream<TcpStrea
         .with_no_client_auth();
     let name = ServerName::try_from(meerkat_net::tls::ascii(host).into_owned())
         .map_err(io::Error::other)?;
-    within(TlsConnector::from(Arc::new(config)).connect(name, stream)).await
+    with_timeout(TlsConnector::from(Arc::new(config)).connect(name, stream)).await
 }
 
 /// Sends `words`, and reads until the response contains `wanted`.
-pub async fn ask(
+pub async fn send_and_expect(
     stream: &mut (impl AsyncRead + AsyncWrite + Unpin),
     words: &str,
     wanted: &str,
 ) -> io::Result<String> {
-    within(stream.write_all(words.as_bytes())).await?;
+    with_timeout(stream.write_all(words.as_bytes())).await?;
     let mut answer = Vec::new();
     loop {
         let mut buffer = vec![0; 4096];
-        let read = within(stream.read(&mut buffer)).await?;
+        let read = with_timeout(stream.read(&mut buffer)).await?;
         answer.extend_from_slice(buffer.get(..read).unwrap_or_default());
         let text = String::from_utf8_lossy(&answer);
         if text.contains(wanted) {
@@ -165,14 +168,14 @@ pub async fn ask(
     }
 }
 
-async fn within<T>(doing: impl Future<Output = io::Result<T>>) -> io::Result<T> {
+async fn with_timeout<T>(doing: impl Future<Output = io::Result<T>>) -> io::Result<T> {
     let nothing = || {
         io::Error::new(
             io::ErrorKind::TimedOut,
-            format!("timed out after {} s", PATIENCE.as_secs()),
+            format!("timed out after {} s", TIMEOUT.as_secs()),
         )
     };
-    tokio::time::timeout(PATIENCE, doing)
+    tokio::time::timeout(TIMEOUT, doing)
         .await
         .unwrap_or_else(|_| Err(nothing()))
 }

@@ -6,7 +6,7 @@ use std::net::SocketAddr;
 use meerkat_base::finding::Finding;
 use meerkat_config::{Config, S2sTls};
 use meerkat_net::dns::dane_resolver;
-use meerkat_net::tls::{Distrust, Trust};
+use meerkat_net::tls::{TrustError, TrustStore};
 
 use super::listeners;
 use super::probe_client::{self, Peer};
@@ -39,12 +39,12 @@ pub async fn examine(config: &Config, listening: &Listening) -> Vec<Finding> {
             ),
         });
     }
-    let trust = match Trust::new(config.s2s.ca.as_deref()) {
+    let trust = match TrustStore::new(config.s2s.ca.as_deref()) {
         Ok(trust) => trust,
         Err(why) => return vec![Finding::failed("s2s", why, "correct s2s.ca")],
     };
     for ((address, tls), settings) in listening.s2s.iter().zip(config.listen.s2s.iter()) {
-        let (check, own) = (format!("s2s {address}"), listeners::own(*address));
+        let (check, own) = (format!("s2s {address}"), listeners::local_address(*address));
         if settings
             .proxy_protocol_from
             .iter()
@@ -88,10 +88,10 @@ async fn certificate(
     address: SocketAddr,
     tls: S2sTls,
     host: &str,
-    trust: &Trust,
-) -> io::Result<Result<String, Distrust>> {
+    trust: &TrustStore,
+) -> io::Result<Result<String, TrustError>> {
     let chain =
         probe_client::xmpp_chain(address, Peer::Server, tls == S2sTls::Direct, host).await?;
-    let shown = trust.examine(Some(&chain));
+    let shown = trust.inspect(Some(&chain));
     Ok(shown.and_then(|shown| shown.check(host).map(|()| shown.description)))
 }

@@ -7,7 +7,7 @@ use meerkat_base::finding::Finding;
 use meerkat_config::Config;
 
 use super::read;
-use crate::ctl::db::Place;
+use crate::ctl::db::ConfigArgs;
 
 const CHECK: &str = "configuration";
 
@@ -23,13 +23,13 @@ pub fn of_server(
     let mut now = match config {
         Ok(config) => config,
         Err(problems) => {
-            return faults(
+            return error_findings(
                 &problems,
                 "the running server is not affected, but correct this before the next restart",
             );
         }
     };
-    now.settle(
+    now.resolve_paths(
         meerkat_config::data_dir(data_option, &meerkat_config::environment(), &now),
         sqlite_has_data,
     );
@@ -52,7 +52,7 @@ pub fn of_server(
 }
 
 /// Checks the file that a server would read.
-pub fn of_file(place: &Place) -> (Option<Config>, Vec<Finding>) {
+pub fn of_file(place: &ConfigArgs) -> (Option<Config>, Vec<Finding>) {
     let (file, config) = read(place.config_option(), place.data_option());
     match config {
         Ok(config) => {
@@ -64,7 +64,7 @@ pub fn of_file(place: &Place) -> (Option<Config>, Vec<Finding>) {
         }
         Err(problems) => (
             None,
-            faults(
+            error_findings(
                 &problems,
                 "correct this setting: the server cannot start with it",
             ),
@@ -72,7 +72,7 @@ pub fn of_file(place: &Place) -> (Option<Config>, Vec<Finding>) {
     }
 }
 
-fn faults(problems: &meerkat_config::Problems, advice: &str) -> Vec<Finding> {
+fn error_findings(problems: &meerkat_config::ConfigErrors, advice: &str) -> Vec<Finding> {
     problems
         .0
         .iter()

@@ -2,8 +2,8 @@
 //!
 //! * `node.json` holds the node's identity.
 //! * `log-ID` is the log of the node with that id, so that a new id never opens an old id's log.
-//! * `anew` holds the identity of the cluster that this node is about to re-create.
-//! * `with` holds the name of the node that an operator chose with `cluster join`.
+//! * `forced_cluster` holds the identity of the cluster that this node is about to re-create.
+//! * `join_target` holds the name of the node that an operator chose with `cluster join`.
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -12,9 +12,9 @@ use meerkat_base::atomic_file;
 use meerkat_config::NodeName;
 use serde::{Deserialize, Serialize};
 
-const NODE: &str = "node.json";
-const WITH: &str = "with";
-const ANEW: &str = "anew";
+const NODE_FILE: &str = "node.json";
+const JOIN_TARGET_FILE: &str = "with";
+const FORCED_CLUSTER_FILE: &str = "anew";
 
 /// The identity of the node that a data directory belongs to.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -38,14 +38,14 @@ pub enum JoinState {
 }
 
 #[derive(Debug, Clone)]
-pub struct ClusterFolder(PathBuf);
+pub struct ClusterDirectory(PathBuf);
 
-impl ClusterFolder {
-    pub fn of(data_dir: &Path) -> ClusterFolder {
-        ClusterFolder(data_dir.join("cluster"))
+impl ClusterDirectory {
+    pub fn of(data_dir: &Path) -> ClusterDirectory {
+        ClusterDirectory(data_dir.join("cluster"))
     }
 
-    pub fn folder(&self) -> &Path {
+    pub fn path(&self) -> &Path {
         &self.0
     }
 
@@ -54,7 +54,7 @@ impl ClusterFolder {
     }
 
     pub fn read(&self) -> io::Result<Option<NodeFile>> {
-        let Some(text) = text(&self.0.join(NODE))? else {
+        let Some(text) = text(&self.0.join(NODE_FILE))? else {
             return Ok(None);
         };
         serde_json::from_str(&text)
@@ -65,12 +65,12 @@ impl ClusterFolder {
     /// Writes `node.json`. The file is durable when this returns.
     pub fn write(&self, marker: &NodeFile) -> io::Result<()> {
         let text = serde_json::to_string(marker).map_err(io::Error::other)?;
-        self.put(NODE, &text)
+        self.put(NODE_FILE, &text)
     }
 
     /// Deletes the node's identity and logs, so that it starts as a new node next time.
     pub fn clear(&self) -> io::Result<()> {
-        remove(&self.0.join(NODE))?;
+        remove(&self.0.join(NODE_FILE))?;
         self.clear_logs(None)
     }
 
@@ -102,29 +102,29 @@ impl ClusterFolder {
     }
 
     /// Returns the node that an operator chose with `cluster join`.
-    pub fn with(&self) -> io::Result<Option<NodeName>> {
-        Ok(text(&self.0.join(WITH))?.and_then(|text| text.trim().parse().ok()))
+    pub fn join_target(&self) -> io::Result<Option<NodeName>> {
+        Ok(text(&self.0.join(JOIN_TARGET_FILE))?.and_then(|text| text.trim().parse().ok()))
     }
 
-    pub fn set_with(&self, with: Option<&NodeName>) -> io::Result<()> {
+    pub fn set_join_target(&self, with: Option<&NodeName>) -> io::Result<()> {
         match with {
-            Some(with) => self.put(WITH, with.as_str()),
-            None => remove(&self.0.join(WITH)),
+            Some(with) => self.put(JOIN_TARGET_FILE, with.as_str()),
+            None => remove(&self.0.join(JOIN_TARGET_FILE)),
         }
     }
 
     /// Returns the identity of the cluster that an operator has ordered this node to re-create.
-    pub fn anew(&self) -> io::Result<Option<String>> {
-        let text = text(&self.0.join(ANEW))?;
+    pub fn forced_cluster(&self) -> io::Result<Option<String>> {
+        let text = text(&self.0.join(FORCED_CLUSTER_FILE))?;
         Ok(text
             .map(|text| text.trim().to_owned())
             .filter(|text| !text.is_empty()))
     }
 
-    pub fn set_anew(&self, identity: Option<&str>) -> io::Result<()> {
+    pub fn set_forced_cluster(&self, identity: Option<&str>) -> io::Result<()> {
         match identity {
-            Some(identity) => self.put(ANEW, identity),
-            None => remove(&self.0.join(ANEW)),
+            Some(identity) => self.put(FORCED_CLUSTER_FILE, identity),
+            None => remove(&self.0.join(FORCED_CLUSTER_FILE)),
         }
     }
 
@@ -156,7 +156,7 @@ mod tests {
     #[test]
     fn node_identity_persists_until_cleared() {
         let folder = tempfile::TempDir::new().unwrap();
-        let place = ClusterFolder::of(folder.path());
+        let place = ClusterDirectory::of(folder.path());
         assert_eq!(place.read().unwrap(), None);
         let marker = NodeFile {
             id: 7,
@@ -175,7 +175,7 @@ mod tests {
         };
         place.write(&joined).unwrap();
         assert_eq!(
-            ClusterFolder::of(folder.path()).read().unwrap(),
+            ClusterDirectory::of(folder.path()).read().unwrap(),
             Some(joined)
         );
         place.clear().unwrap();
@@ -186,13 +186,13 @@ mod tests {
     #[test]
     fn join_target_is_persisted() {
         let folder = tempfile::TempDir::new().unwrap();
-        let place = ClusterFolder::of(folder.path());
-        assert_eq!(place.with().unwrap(), None);
+        let place = ClusterDirectory::of(folder.path());
+        assert_eq!(place.join_target().unwrap(), None);
         let with: NodeName = "meerkat@one".parse().unwrap();
-        place.set_with(Some(&with)).unwrap();
-        assert_eq!(place.with().unwrap(), Some(with));
-        place.set_with(None).unwrap();
-        place.set_with(None).unwrap();
-        assert_eq!(place.with().unwrap(), None);
+        place.set_join_target(Some(&with)).unwrap();
+        assert_eq!(place.join_target().unwrap(), Some(with));
+        place.set_join_target(None).unwrap();
+        place.set_join_target(None).unwrap();
+        assert_eq!(place.join_target().unwrap(), None);
     }
 }

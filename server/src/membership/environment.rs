@@ -6,7 +6,7 @@ use std::path::Path;
 use meerkat_base::text_encoding;
 use meerkat_config::NodeName;
 
-use super::cluster_directory::ClusterFolder;
+use super::cluster_directory::ClusterDirectory;
 use super::hosts_file;
 use super::plan::{HostEnvironment, VARIABLES};
 
@@ -18,7 +18,7 @@ pub fn read_environment(
 ) -> Result<HostEnvironment, String> {
     read_environment_with(
         environment,
-        ClusterFolder::of(data_dir).with().ok().flatten(),
+        ClusterDirectory::of(data_dir).join_target().ok().flatten(),
     )
 }
 
@@ -42,7 +42,7 @@ pub(super) fn read_environment_with(
         .filter_map(|name| Some(((*name).to_owned(), text(name)?)))
         .collect();
     if let Some(file) = text("CLUSTER_COOKIE_FILE") {
-        let cookie = text_encoding::one_value(Path::new(&file))
+        let cookie = text_encoding::read_value(Path::new(&file))
             .map_err(|error| format!("CLUSTER_COOKIE_FILE: failed to read {file}: {error}"))?;
         variables.push(("CLUSTER_COOKIE".to_owned(), cookie));
     }
@@ -113,8 +113,8 @@ mod tests {
         let names: Vec<&str> = around.variables.keys().map(String::as_str).collect();
         assert_eq!(names, ["CLUSTER_COOKIE", "NODE_NAME"]);
         let with = "meerkat@one".parse().unwrap();
-        ClusterFolder::of(folder.path())
-            .set_with(Some(&with))
+        ClusterDirectory::of(folder.path())
+            .set_join_target(Some(&with))
             .unwrap();
         let around = read_environment(&environment, folder.path()).unwrap();
         assert_eq!(around.variables["CLUSTER_WITH"], "meerkat@one");

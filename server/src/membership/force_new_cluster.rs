@@ -18,17 +18,17 @@ use cluster::links::ConnectError;
 use cluster::{Disk, NodeAddress, NodeId};
 use meerkat_storage::{ClusterRow, NodeRow, NodeState, Store, StoreError};
 
-use super::cluster_directory::{ClusterFolder, JoinState, NodeFile};
-use super::opening::{is_answered, random_identity};
+use super::cluster_directory::{ClusterDirectory, JoinState, NodeFile};
+use super::opening::{accepts_connections, random_identity};
 use super::plan::Role;
-use super::{ActError, ClusterMode, ClusterNode, JoinProgress, Membership, OpenError, Plan};
+use super::{ActionError, ClusterMode, ClusterNode, JoinProgress, Membership, OpenError, Plan};
 
 /// Time for a removed node to notice its removal. Nodes poll the database every few seconds.
-const LEARNED: Duration = Duration::from_secs(10);
+const REMOVAL_NOTICE_DELAY: Duration = Duration::from_secs(10);
 /// Timeout for probing a node that may still have its disk.
-const PROBE: Duration = Duration::from_secs(3);
+const PROBE_TIMEOUT: Duration = Duration::from_secs(3);
 
-type Done = Result<String, ActError>;
+type Done = Result<String, ActionError>;
 
 impl Membership {
     /// Records that this node must re-create the cluster, which it does at its next start. `led` is
@@ -37,17 +37,17 @@ impl Membership {
         let inner = match &self.kind {
             ClusterMode::In(inner) => inner,
             ClusterMode::Alone => {
-                return Err(ActError::Refused(format!(
+                return Err(ActionError::Refused(format!(
                     "{} is a single node, not a member of a cluster",
                     self.name
                 )));
             }
-            ClusterMode::Out(out) => return Err(ActError::Refused(out.why.clone())),
+            ClusterMode::Out(out) => return Err(ActionError::Refused(out.why.clone())),
         };
         if let JoinProgress::Out(why) | JoinProgress::Refused(why) | JoinProgress::Dead(why) =
-            &*inner.standing.borrow()
+            &*inner.progress.borrow()
         {
-            return Err(ActError::Refused(why.clone()));
+            return Err(ActionError::Refused(why.clone()));
         }
         let status = inner.member.status();
         let leads = status
@@ -55,20 +55,21 @@ impl Membership {
             .map(|leader| super::status_report::name_of(&status, leader));
         if status.has_quorum {
             let leader = leads.unwrap_or_default();
-            return Err(ActError::Refused(format!(
+            return Err(ActionError::Refused(format!(
                 "the cluster has quorum and {leader} is its leader, so it need not be re-created; `meerkatctl cluster \
                  remove` removes nodes that will not come back"
             )));
         }
         if let Some(led) = led {
-            return Err(ActError::Refused(format!(
+            return Err(ActionError::Refused(format!(
                 "{led} is in contact with a leader: the cluster is running, and this node is partitioned from it"
             )));
         }
         if inner.has_log().await {
-            record_forced_cluster(&inner.place, self.name.as_str(), &*inner.store, force).await?;
+            record_forced_cluster(&inner.directory, self.name.as_str(), &*inner.store, force)
+                .await?;
         } else {
-            inner.replace_cluster_by_order(force).await?;
+            inner.force_replace_cluster(force).await?;
         }
         Ok(format!(
             "{} is restarting to re-create the cluster as its only member",
@@ -99,7 +100,7 @@ impl ClusterNode {
     /// was recorded.
     pub(super) async fn has_log_of_another(&self, identity: &str) -> Result<bool, StoreError> {
         let marker = self
-            .place
+            .directory
             .read()
             .map_err(|error| StoreError::Unavailable(error.to_string()))?;
         Ok(marker.is_some_and(|marker| marker.identity != identity) && self.has_log().await)
@@ -118,7 +119,7 @@ impl ClusterNode {
         tracing::warn!(
             "all former cluster members have lost their disks: this node is about to re-create the cluster"
         );
-        tokio::time::sleep(LEARNED).await;
+        tokio::time::sleep(REMOVAL_NOTICE_DELAY).await;
         if self.is_deserted(cluster).await? {
             self.replace_cluster_identity(&cluster.identity).await?;
         }
@@ -137,10 +138,10 @@ impl ClusterNode {
 
     /// Re-creates the cluster at an operator's request, although the database lists members that
     /// will not return.
-    async fn replace_cluster_by_order(&self, force: bool) -> Result<(), ActError> {
-        let unavailable = |error: StoreError| ActError::Unavailable(error.to_string());
+    async fn force_replace_cluster(&self, force: bool) -> Result<(), ActionError> {
+        let unavailable = |error: StoreError| ActionError::Unavailable(error.to_string());
         let Some(cluster) = self.store.cluster().await.map_err(unavailable)? else {
-            return Err(ActError::Refused(
+            return Err(ActionError::Refused(
                 "there is no cluster yet: the primary node creates it".to_owned(),
             ));
         };
@@ -148,19 +149,19 @@ impl ClusterNode {
         let is_other = |row: &&NodeRow| row.id != self.id.0 && row.state == NodeState::Member;
         let others: Vec<&NodeRow> = rows.iter().filter(is_other).collect();
         for other in &others {
-            let is_there = match self.links.probe(&other.address, PROBE).await {
+            let is_there = match self.links.probe(&other.address, PROBE_TIMEOUT).await {
                 Ok(met) => met.id == Some(NodeId(other.id)),
                 Err(error) => matches!(error, ConnectError::Refused(_)),
             };
             if is_there {
-                return Err(ActError::Refused(format!(
+                return Err(ActionError::Refused(format!(
                     "{} is responding and still has its disk: re-create the cluster on that node instead",
                     other.name
                 )));
             }
         }
         if !force {
-            return Err(would_remove(self.name.as_str(), &self.place, &others));
+            return Err(would_remove(self.name.as_str(), &self.directory, &others));
         }
         match self
             .replace_cluster_identity(&cluster.identity)
@@ -168,7 +169,7 @@ impl ClusterNode {
             .map_err(unavailable)?
         {
             true => Ok(()),
-            false => Err(ActError::Refused(
+            false => Err(ActionError::Refused(
                 "another node has already re-created the cluster: this node will join it"
                     .to_owned(),
             )),
@@ -181,7 +182,7 @@ impl ClusterNode {
         let identity = random_identity();
         // Record the identity locally first, so that this node recognizes the database row as its
         // own after a crash.
-        self.note(JoinState::Begins, &identity)?;
+        self.save_state(JoinState::Begins, &identity)?;
         self.store
             .force_new_cluster(was, &identity, self.id.0)
             .await
@@ -196,22 +197,22 @@ pub async fn force_new_cluster(
     force: bool,
 ) -> Done {
     let name = &plan.name;
-    let Some(part) = &plan.part else {
-        return Err(ActError::Refused(format!(
+    let Some(part) = &plan.cluster else {
+        return Err(ActionError::Refused(format!(
             "{name} is a single node, not a member of a cluster"
         )));
     };
-    let place = ClusterFolder::of(data_dir);
+    let place = ClusterDirectory::of(data_dir);
     let others = store
         .nodes()
         .await
-        .map_err(|error| ActError::Unavailable(error.to_string()))?;
+        .map_err(|error| ActionError::Unavailable(error.to_string()))?;
     for other in others
         .iter()
         .filter(|row| row.state == NodeState::Member && row.name != name.as_str())
     {
-        if is_answered(&other.address).await {
-            return Err(ActError::Refused(format!(
+        if accepts_connections(&other.address).await {
+            return Err(ActionError::Refused(format!(
                 "{} is responding at {}, and a stopped server cannot check whether it has a leader: start this server and run the command \
                  again, or stop that node",
                 other.name, other.address
@@ -221,7 +222,7 @@ pub async fn force_new_cluster(
     record_forced_cluster(&place, name.as_str(), store, force).await?;
     finish_forced_cluster(&place, &part.address, store)
         .await
-        .map_err(|error| ActError::Unavailable(error.to_string()))?;
+        .map_err(|error| ActionError::Unavailable(error.to_string()))?;
     Ok(format!(
         "{name} has re-created the cluster as its only member: start it, then let the other nodes join"
     ))
@@ -229,22 +230,22 @@ pub async fn force_new_cluster(
 
 /// Checks that this node may re-create the cluster, and records the intent.
 async fn record_forced_cluster(
-    place: &ClusterFolder,
+    place: &ClusterDirectory,
     name: &str,
     store: &dyn Store,
     force: bool,
-) -> Result<(), ActError> {
-    let unavailable = |error: String| ActError::Unavailable(error);
+) -> Result<(), ActionError> {
+    let unavailable = |error: String| ActionError::Unavailable(error);
     let failed =
-        |error: std::io::Error| unavailable(format!("{}: {error}", place.folder().display()));
+        |error: std::io::Error| unavailable(format!("{}: {error}", place.path().display()));
     let marker = place.read().map_err(failed)?;
     let marker = marker.filter(|marker| marker.state == JoinState::Member && marker.name == name);
     let Some(marker) = marker.filter(|marker| place.log(marker.id).join("raft.redb").exists())
     else {
-        return Err(ActError::Refused(format!(
+        return Err(ActionError::Refused(format!(
             "{} has no Raft log of {name}: re-create the cluster on a node that still has its disk; if there is none, start this \
              server and run the command again",
-            place.folder().display()
+            place.path().display()
         )));
     };
     let cluster = store
@@ -252,10 +253,10 @@ async fn record_forced_cluster(
         .await
         .map_err(|error| unavailable(error.to_string()))?;
     if cluster.is_none_or(|row| row.identity != marker.identity) {
-        return Err(ActError::Refused(format!(
+        return Err(ActionError::Refused(format!(
             "the database belongs to a different cluster than {}, perhaps one that another node has re-created: to join it, run `meerkatctl cluster \
              join` on the running server, or start the server without that directory",
-            place.folder().display()
+            place.path().display()
         )));
     }
     let rows = store
@@ -266,7 +267,7 @@ async fn record_forced_cluster(
         .iter()
         .any(|row| row.id == marker.id && row.state == NodeState::Removed)
     {
-        return Err(ActError::Refused(format!(
+        return Err(ActionError::Refused(format!(
             "{name} was removed from the cluster"
         )));
     }
@@ -278,17 +279,19 @@ async fn record_forced_cluster(
             &rows.iter().filter(is_other).collect::<Vec<_>>(),
         ));
     }
-    place.set_anew(Some(&random_identity())).map_err(failed)
+    place
+        .set_forced_cluster(Some(&random_identity()))
+        .map_err(failed)
 }
 
 /// Returns the warning that is shown without `--force`.
-fn would_remove(name: &str, place: &ClusterFolder, others: &[&NodeRow]) -> ActError {
+fn would_remove(name: &str, place: &ClusterDirectory, others: &[&NodeRow]) -> ActionError {
     let names: Vec<&str> = others.iter().map(|row| row.name.as_str()).collect();
-    ActError::Refused(format!(
+    ActionError::Refused(format!(
         "{name} would become the only node of the cluster, and these nodes would be removed permanently and must rejoin with empty \
          disks ({}): {}; accounts and messages remain in the database, but sessions are closed; only if their disks are \
          lost, run the command again with --force",
-        place.folder().display(),
+        place.path().display(),
         if names.is_empty() {
             "none".to_owned()
         } else {
@@ -300,12 +303,12 @@ fn would_remove(name: &str, place: &ClusterFolder, others: &[&NodeRow]) -> ActEr
 /// Completes a recorded re-creation of the cluster, if there is one. Must be called before the Raft
 /// log is opened.
 pub(super) async fn finish_forced_cluster(
-    place: &ClusterFolder,
+    place: &ClusterDirectory,
     address: &str,
     store: &dyn Store,
 ) -> Result<(), OpenError> {
     let failed = |error: std::io::Error| OpenError::place(place, &error);
-    let Some(identity) = place.anew().map_err(failed)? else {
+    let Some(identity) = place.forced_cluster().map_err(failed)? else {
         return Ok(());
     };
     if let Some(marker) = place.read().map_err(failed)?
@@ -316,7 +319,7 @@ pub(super) async fn finish_forced_cluster(
             .await?
         {
             tracing::error!("not re-creating the cluster: another node has already done so");
-            return place.set_anew(None).map_err(failed);
+            return place.set_forced_cluster(None).map_err(failed);
         }
         let (disk, id) = (Disk::Folder(place.log(marker.id)), NodeId(marker.id));
         let peer = NodeAddress {
@@ -329,7 +332,7 @@ pub(super) async fn finish_forced_cluster(
             return Err(OpenError::Cluster(format!(
                 "{} has no data to re-create the cluster from: remove {}, and join as a new node",
                 log.display(),
-                place.folder().display()
+                place.path().display()
             )));
         }
         place
@@ -344,5 +347,5 @@ pub(super) async fn finish_forced_cluster(
             "re-created the cluster with this node as its only member: all other nodes were removed, and must rejoin as new nodes"
         );
     }
-    place.set_anew(None).map_err(failed)
+    place.set_forced_cluster(None).map_err(failed)
 }

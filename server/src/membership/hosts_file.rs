@@ -9,7 +9,7 @@ use meerkat_base::text_encoding;
 
 const FILE: &str = "/member/hosts";
 /// Maximum number of bytes read, enough for tens of thousands of names.
-const LARGEST: u64 = 1 << 20;
+const MAX_FILE_BYTES: u64 = 1 << 20;
 
 /// Resolves `HOST:PORT` from the file, falling back to the system resolver.
 pub async fn lookup(address: &str) -> io::Result<Vec<SocketAddr>> {
@@ -24,9 +24,9 @@ pub fn known_addresses(host: &str) -> Vec<IpAddr> {
 /// Returns the file's content, or an empty string if it is missing or unreadable.
 pub fn text() -> String {
     let mut bytes = Vec::new();
-    let read =
-        std::fs::File::open(FILE).and_then(|file| file.take(LARGEST).read_to_end(&mut bytes));
-    match (read, text_encoding::decoded(&bytes)) {
+    let read = std::fs::File::open(FILE)
+        .and_then(|file| file.take(MAX_FILE_BYTES).read_to_end(&mut bytes));
+    match (read, text_encoding::decode(&bytes)) {
         (Ok(_), Ok(text)) => text,
         _ => String::new(),
     }

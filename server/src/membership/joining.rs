@@ -14,21 +14,21 @@ use meerkat_storage::{NodeRow, NodeState, StoreError};
 
 use super::cluster_directory::{JoinState, NodeFile};
 use super::log_position::LogPosition;
-use super::name_resolution::{self, Awaited};
+use super::name_resolution::{self, AwaitedAddresses};
 use super::opening::random_identity;
-use super::plan::{Other, Role};
-use super::{ClusterNode, JoinProgress, lookup, say};
+use super::plan::{PeerNode, Role};
+use super::{ClusterNode, JoinProgress, lookup, print_startup_line};
 
 /// Initial and maximum delay between two rounds of probes.
-const PAUSE: (Duration, Duration) = (Duration::from_millis(200), Duration::from_secs(5));
+const RETRY_DELAY: (Duration, Duration) = (Duration::from_millis(200), Duration::from_secs(5));
 /// Timeout for probing one node.
-const PROBE: Duration = Duration::from_secs(3);
+const PROBE_TIMEOUT: Duration = Duration::from_secs(3);
 /// Timeout for a join request, after which it is retried.
-const TAKEN_IN: Duration = Duration::from_secs(15);
+const JOIN_TIMEOUT: Duration = Duration::from_secs(15);
 /// Interval at which a member polls the database for added and removed nodes.
-const LOOK: Duration = Duration::from_secs(3);
+const POLL_INTERVAL: Duration = Duration::from_secs(3);
 /// Time after which a member that has failed to rejoin checks whether it was removed.
-const MISSED: Duration = Duration::from_secs(5);
+const REJOIN_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Joins the cluster and tracks its membership, until this node is removed or stops.
 pub async fn run(inner: Arc<ClusterNode>) {
@@ -62,28 +62,31 @@ enum JoinAttempt {
 
 async fn join(inner: &ClusterNode) -> Joined {
     let name = &inner.name;
-    let is_primary = matches!(inner.part.role, Role::Primary | Role::JoinsNobody);
+    let is_primary = matches!(inner.part.role, Role::Primary | Role::NeverJoins);
     if is_primary {
-        say(&format!("Meerkat cluster primary node {name}"));
+        print_startup_line(&format!("Meerkat cluster primary node {name}"));
     }
     if inner.joined_as.state == JoinState::Member {
-        say(&format!("Meerkat node {name} already clustered"));
+        print_startup_line(&format!("Meerkat node {name} already clustered"));
         rejoin(inner).await;
         return Joined::Yes;
     }
     if let Role::Joins(other) = &inner.part.role {
-        say(&format!("Meerkat node {name} joining {}", told(other)));
+        print_startup_line(&format!(
+            "Meerkat node {name} joining {}",
+            display_name(other)
+        ));
     }
-    let (mut pause, mut awaited) = (PAUSE.0, Awaited::default());
+    let (mut pause, mut awaited) = (RETRY_DELAY.0, AwaitedAddresses::default());
     loop {
         let members = members(inner).await.unwrap_or_default();
-        let addresses: Vec<String> = others(inner, &members)
+        let addresses: Vec<String> = join_candidates(inner, &members)
             .await
             .into_iter()
             .map(|other| other.address)
             .collect();
         awaited
-            .look(addresses.iter().chain([&inner.part.address]))
+            .check(addresses.iter().chain([&inner.part.address]))
             .await;
         match attempt(inner).await {
             Ok(JoinAttempt::Joined) => return Joined::Yes,
@@ -91,11 +94,11 @@ async fn join(inner: &ClusterNode) -> Joined {
                 inner.mark_refused(&with, reason).await;
                 return Joined::Refused;
             }
-            Ok(JoinAttempt::Waiting) if inner.standing.borrow().is_over() => return Joined::Yes,
+            Ok(JoinAttempt::Waiting) if inner.progress.borrow().is_over() => return Joined::Yes,
             Ok(JoinAttempt::Waiting) => {
                 let why = waits_for(&members);
                 // Log once, if the wait drags on.
-                if pause < PAUSE.1 && pause * 2 >= PAUSE.1 {
+                if pause < RETRY_DELAY.1 && pause * 2 >= RETRY_DELAY.1 {
                     tracing::warn!("{why}");
                 }
                 inner.condition.bad(why);
@@ -103,7 +106,7 @@ async fn join(inner: &ClusterNode) -> Joined {
             Err(error) => inner.condition.bad(format!("joining the cluster: {error}")),
         }
         tokio::time::sleep(pause).await;
-        pause = (pause * 2).min(PAUSE.1);
+        pause = (pause * 2).min(RETRY_DELAY.1);
     }
 }
 
@@ -132,8 +135,8 @@ async fn attempt(inner: &ClusterNode) -> Result<JoinAttempt, StoreError> {
             };
             // Record the identity locally first, so that this node recognizes the database row as
             // its own after a crash.
-            inner.note(JoinState::Begins, &identity)?;
-            inner.store.begin_cluster(&identity, inner.id.0).await?
+            inner.save_state(JoinState::Begins, &identity)?;
+            inner.store.create_cluster(&identity, inner.id.0).await?
         }
         Some(row) => row,
     };
@@ -143,7 +146,7 @@ async fn attempt(inner: &ClusterNode) -> Result<JoinAttempt, StoreError> {
     }
     inner.links.set_identity(standing.identity.clone().into());
     if standing.begun_by == inner.id.0 {
-        return begin(inner, &standing.identity).await;
+        return bootstrap(inner, &standing.identity).await;
     }
     let tried = try_known_nodes(inner, &standing.identity).await?;
     if matches!(tried, JoinAttempt::Waiting) {
@@ -152,19 +155,19 @@ async fn attempt(inner: &ClusterNode) -> Result<JoinAttempt, StoreError> {
     Ok(tried)
 }
 
-async fn begin(inner: &ClusterNode, identity: &str) -> Result<JoinAttempt, StoreError> {
+async fn bootstrap(inner: &ClusterNode, identity: &str) -> Result<JoinAttempt, StoreError> {
     inner.first_term.get_or_init(|| inner.member.status().term);
     let member = inner.member.clone();
     let begun = inner.thread.run(async move {
         let is_begun = member.is_in_cluster().await || member.bootstrap().await.is_ok();
-        is_begun && member.is_up_within(TAKEN_IN).await
+        is_begun && member.is_up_within(JOIN_TIMEOUT).await
     });
     if begun.await != Some(true) {
         return Ok(JoinAttempt::Waiting);
     }
     tracing::info!(id = inner.id.0, "this node created the cluster");
     if inner.part.role == Role::Any {
-        say(&format!("Meerkat cluster primary node {}", inner.name));
+        print_startup_line(&format!("Meerkat cluster primary node {}", inner.name));
     }
     record_joined(inner, identity, inner.name.as_str()).await
 }
@@ -177,15 +180,15 @@ async fn record_joined(
 ) -> Result<JoinAttempt, StoreError> {
     inner
         .store
-        .note_node(inner.id.0, &inner.part.address, NodeState::Member)
+        .update_node(inner.id.0, &inner.part.address, NodeState::Member)
         .await?;
     // Re-creating the cluster removes only recorded members, and this node may have been recorded
     // just afterwards.
     if !inner.is_current_cluster(identity).await? {
         return Ok(JoinAttempt::Waiting);
     }
-    inner.note(JoinState::Member, identity)?;
-    say(&format!("Clustered {} with {with}", inner.name));
+    inner.save_state(JoinState::Member, identity)?;
+    print_startup_line(&format!("Clustered {} with {with}", inner.name));
     inner.mark_up();
     Ok(JoinAttempt::Joined)
 }
@@ -196,15 +199,15 @@ async fn try_known_nodes(inner: &ClusterNode, identity: &str) -> Result<JoinAtte
     let (mut refused, mut is_heard) = (None, false);
     let is_forming = has_joining_nodes(inner).await?;
     let members = members(inner).await?;
-    for other in others(inner, &members).await {
-        match inner.links.probe(&other.address, PROBE).await {
+    for other in join_candidates(inner, &members).await {
+        match inner.links.probe(&other.address, PROBE_TIMEOUT).await {
             Ok(ProbeReply { incarnation, .. }) if incarnation == inner.incarnation => {}
             Ok(ProbeReply {
                 id: Some(id), name, ..
             }) if members.iter().any(|row| row.id == id.0) => {
                 is_heard = true;
                 // Persist this node's id before the request, so that the id survives a crash.
-                inner.note(JoinState::Joining, identity)?;
+                inner.save_state(JoinState::Joining, identity)?;
                 // The member may redirect the request to the leader.
                 for row in &members {
                     inner.links.know(NodeId(row.id), &peer(row));
@@ -224,13 +227,13 @@ async fn try_known_nodes(inner: &ClusterNode, identity: &str) -> Result<JoinAtte
             Ok(_) => is_heard = true,
             Err(ConnectError::Refused(reason)) if is_final(reason, is_forming) => {
                 tracing::error!(
-                    node = told(&other), address = other.address, %reason, check = reason.check(),
+                    node = display_name(&other), address = other.address, %reason, check = reason.check(),
                     "the cluster rejected this node"
                 );
-                refused.get_or_insert((told(&other), reason));
+                refused.get_or_insert((display_name(&other), reason));
             }
             Err(error) => {
-                tracing::debug!(node = told(&other), %error, "node did not respond to a probe")
+                tracing::debug!(node = display_name(&other), %error, "node did not respond to a probe")
             }
         }
     }
@@ -268,8 +271,9 @@ fn peer(row: &NodeRow) -> NodeAddress {
 
 async fn request_join(inner: &ClusterNode, by: NodeId) -> bool {
     let member = inner.member.clone();
-    let joining =
-        async move { member.join(by, TAKEN_IN).await && member.is_up_within(TAKEN_IN).await };
+    let joining = async move {
+        member.join(by, JOIN_TIMEOUT).await && member.is_up_within(JOIN_TIMEOUT).await
+    };
     inner.thread.run(joining).await == Some(true)
 }
 
@@ -286,7 +290,7 @@ async fn rejoin(inner: &ClusterNode) {
         let member = inner.member.clone();
         if inner
             .thread
-            .run(async move { member.is_up_within(MISSED).await })
+            .run(async move { member.is_up_within(REJOIN_TIMEOUT).await })
             .await
             == Some(true)
         {
@@ -302,14 +306,14 @@ async fn rejoin(inner: &ClusterNode) {
 async fn check_still_member(inner: &ClusterNode) -> Result<(), StoreError> {
     let (mut refused, mut is_heard) = (None, false);
     let is_forming = has_joining_nodes(inner).await?;
-    for other in others(inner, &members(inner).await?).await {
-        match inner.links.probe(&other.address, PROBE).await {
+    for other in join_candidates(inner, &members(inner).await?).await {
+        match inner.links.probe(&other.address, PROBE_TIMEOUT).await {
             Ok(met) => is_heard |= met.incarnation != inner.incarnation,
             Err(ConnectError::Refused(Reason::Removed)) => {
                 inner.mark_removed("was removed from the cluster")
             }
             Err(ConnectError::Refused(reason)) if is_final(reason, is_forming) => {
-                refused.get_or_insert((told(&other), reason));
+                refused.get_or_insert((display_name(&other), reason));
             }
             Err(_) => {}
         }
@@ -322,12 +326,12 @@ async fn check_still_member(inner: &ClusterNode) -> Result<(), StoreError> {
 
 /// Polls the database for changes to other nodes and to this one, while this node is a member.
 async fn watch_membership(inner: &ClusterNode) {
-    let (mut awaited, mut position) = (Awaited::default(), LogPosition::default());
+    let (mut awaited, mut position) = (AwaitedAddresses::default(), LogPosition::default());
     loop {
         match sync_with_database(inner).await {
             Ok(rows) => {
                 awaited
-                    .look(name_resolution::joining(&rows, inner).iter())
+                    .check(name_resolution::joining(&rows, inner).iter())
                     .await
             }
             Err(error) => {
@@ -339,7 +343,7 @@ async fn watch_membership(inner: &ClusterNode) {
         if inner.member.status().is_dead {
             return inner.mark_dead();
         }
-        tokio::time::sleep(LOOK).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
 }
 
@@ -355,7 +359,7 @@ async fn sync_with_database(inner: &ClusterNode) -> Result<Vec<NodeRow>, StoreEr
     if own.is_some_and(|row| row.address != inner.part.address) {
         inner
             .store
-            .note_node(inner.id.0, &inner.part.address, NodeState::Member)
+            .update_node(inner.id.0, &inner.part.address, NodeState::Member)
             .await?;
     }
     let status = inner.member.status();
@@ -375,7 +379,7 @@ async fn sync_with_database(inner: &ClusterNode) -> Result<Vec<NodeRow>, StoreEr
                 let member = inner.member.clone();
                 inner
                     .thread
-                    .run(async move { member.remove(id, TAKEN_IN).await })
+                    .run(async move { member.remove(id, JOIN_TIMEOUT).await })
                     .await;
             }
             NodeState::Removed if !is_member => inner.links.removed(id),
@@ -387,13 +391,13 @@ async fn sync_with_database(inner: &ClusterNode) -> Result<Vec<NodeRow>, StoreEr
 
 /// Returns all nodes through which this node could join: its join target, the members, the seeds
 /// and the results of DNS discovery.
-async fn others(inner: &ClusterNode, members: &[NodeRow]) -> Vec<Other> {
+async fn join_candidates(inner: &ClusterNode, members: &[NodeRow]) -> Vec<PeerNode> {
     let part = &inner.part;
     let mut others = Vec::new();
     if let Role::Joins(other) = &part.role {
         others.push(other.clone());
     }
-    others.extend(members.iter().map(|row| Other {
+    others.extend(members.iter().map(|row| PeerNode {
         name: row.name.parse().ok(),
         address: row.address.clone(),
     }));
@@ -401,7 +405,7 @@ async fn others(inner: &ClusterNode, members: &[NodeRow]) -> Vec<Other> {
     if let Some(name) = &part.dns
         && let Ok(found) = lookup(name).await
     {
-        others.extend(found.into_iter().map(|address| Other {
+        others.extend(found.into_iter().map(|address| PeerNode {
             name: None,
             address: address.to_string(),
         }));
@@ -411,7 +415,7 @@ async fn others(inner: &ClusterNode, members: &[NodeRow]) -> Vec<Other> {
     others
 }
 
-pub(super) fn told(other: &Other) -> String {
+pub(super) fn display_name(other: &PeerNode) -> String {
     other
         .name
         .as_ref()
@@ -438,15 +442,15 @@ fn is_final(reason: Reason, is_forming: bool) -> bool {
 }
 
 impl ClusterNode {
-    pub(super) fn note(&self, state: JoinState, identity: &str) -> Result<(), StoreError> {
+    pub(super) fn save_state(&self, state: JoinState, identity: &str) -> Result<(), StoreError> {
         let marker = NodeFile {
             id: self.id.0,
             name: self.name.to_string(),
             identity: identity.to_owned(),
             state,
         };
-        let place = self.place.folder().display();
-        self.place
+        let place = self.directory.path().display();
+        self.directory
             .write(&marker)
             .map_err(|error| StoreError::Unavailable(format!("{place}: {error}")))
     }
@@ -454,19 +458,22 @@ impl ClusterNode {
     fn mark_up(&self) {
         self.first_term.get_or_init(|| self.member.status().term);
         self.condition.good();
-        self.standing.send_replace(JoinProgress::Up);
+        self.progress.send_replace(JoinProgress::Up);
         tracing::info!(id = self.id.0, "this node is a member of the cluster");
     }
 
     /// Records a permanent rejection, and discards the state of the join attempt.
     async fn mark_refused(&self, with: &str, reason: Reason) {
-        say(&format!("Failed clustering {} with {with}", self.name));
+        print_startup_line(&format!("Failed clustering {} with {with}", self.name));
         if self.joined_as.state != JoinState::Member {
             let forgotten = self
                 .store
-                .note_node(self.id.0, &self.part.address, NodeState::Removed)
+                .update_node(self.id.0, &self.part.address, NodeState::Removed)
                 .await;
-            let cleared = self.place.clear().and_then(|()| self.place.set_with(None));
+            let cleared = self
+                .directory
+                .clear()
+                .and_then(|()| self.directory.set_join_target(None));
             if let Err(error) = cleared
                 .map_err(|error| error.to_string())
                 .and(forgotten.map_err(|e| e.to_string()))
@@ -480,29 +487,29 @@ impl ClusterNode {
             reason.check()
         );
         self.condition.bad(&why);
-        self.standing.send_replace(JoinProgress::Refused(why));
+        self.progress.send_replace(JoinProgress::Refused(why));
     }
 
     /// Records a fatal Raft failure. A single disk error is enough: "the Raft core has stopped and
     /// will not recover on its own" (openraft). Clients move to other nodes, and this node rejoins
     /// after a restart.
     fn mark_dead(&self) {
-        if self.standing.borrow().is_over() {
+        if self.progress.borrow().is_over() {
             return;
         }
-        let folder = self.place.folder().display();
+        let folder = self.directory.path().display();
         let why = format!(
             "{} has stopped taking part in the cluster: its Raft log in {folder} failed",
             self.name
         );
         tracing::error!("{why}");
         self.condition.bad(&why);
-        self.standing.send_replace(JoinProgress::Dead(why));
+        self.progress.send_replace(JoinProgress::Dead(why));
     }
 
     /// Records that this node is not a member any more, and logs it once.
     pub(super) fn mark_removed(&self, how: &str) {
-        if self.standing.borrow().is_over() {
+        if self.progress.borrow().is_over() {
             return;
         }
         let why = format!(
@@ -511,6 +518,6 @@ impl ClusterNode {
         );
         tracing::error!("{why}");
         self.condition.bad(&why);
-        self.standing.send_replace(JoinProgress::Out(why));
+        self.progress.send_replace(JoinProgress::Out(why));
     }
 }

@@ -8,31 +8,34 @@ use bytes::Bytes;
 use meerkat_storage::{Store, StoreError, Write};
 use tokio::time::{Instant, timeout};
 
-use super::cluster_directory::ClusterFolder;
+use super::cluster_directory::ClusterDirectory;
 use super::{ClusterNode, OpenError};
 
 const COLLECTION: &str = "cluster log";
 /// Number of node ids whose position is kept, most recent first. The ids of removed nodes count
 /// too.
-const NODES: u32 = 1_024;
-const EVERY: Duration = Duration::from_secs(60);
+const MAX_NODES: u32 = 1_024;
+const RECORD_INTERVAL: Duration = Duration::from_secs(60);
 /// Timeout for the final write, so that an unavailable database does not block shutdown.
-const AT_THE_END: Duration = Duration::from_secs(2);
+const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The last recorded position, and the time of the last check.
 #[derive(Default)]
 pub struct LogPosition {
     recorded: u64,
-    looked: Option<Instant>,
+    last_checked: Option<Instant>,
 }
 
 impl LogPosition {
     /// Records the position if it has advanced, at most once a minute.
     pub async fn record(&mut self, inner: &ClusterNode) {
-        if self.looked.is_some_and(|looked| looked.elapsed() < EVERY) {
+        if self
+            .last_checked
+            .is_some_and(|looked| looked.elapsed() < RECORD_INTERVAL)
+        {
             return;
         }
-        self.looked = Some(Instant::now());
+        self.last_checked = Some(Instant::now());
         let durable = inner.member.status().durable;
         if durable > self.recorded && write(inner, durable).await.is_ok() {
             self.recorded = durable;
@@ -43,7 +46,10 @@ impl LogPosition {
 /// Records the final position of a node that has stopped Raft.
 pub async fn record_last(inner: &ClusterNode) {
     let durable = inner.member.status().durable;
-    if !matches!(timeout(AT_THE_END, write(inner, durable)).await, Ok(Ok(()))) {
+    if !matches!(
+        timeout(SHUTDOWN_TIMEOUT, write(inner, durable)).await,
+        Ok(Ok(()))
+    ) {
         tracing::debug!("failed to record the Raft log position in the database");
     }
 }
@@ -57,7 +63,7 @@ async fn write(inner: &ClusterNode, position: u64) -> Result<(), StoreError> {
             collection,
             key,
             value,
-            limit: NODES,
+            limit: MAX_NODES,
         })
         .await
         .map(drop)
@@ -66,7 +72,7 @@ async fn write(inner: &ClusterNode, position: u64) -> Result<(), StoreError> {
 /// Returns whether a node's log exists and has reached its recorded position.
 pub async fn has_whole_log(
     store: &dyn Store,
-    place: &ClusterFolder,
+    place: &ClusterDirectory,
     id: u32,
 ) -> Result<bool, OpenError> {
     let folder = place.log(id);
@@ -87,7 +93,7 @@ pub async fn has_whole_log(
             last,
             recorded,
             "{} was restored from a backup: its Raft log is older than recorded, so this node joins as a new node",
-            place.folder().display()
+            place.path().display()
         );
     }
     Ok(last >= recorded)

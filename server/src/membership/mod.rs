@@ -39,15 +39,15 @@ use meerkat_telemetry::health::Condition;
 use parking_lot::Mutex;
 use tokio::sync::watch;
 
-pub(crate) use cluster_directory::ClusterFolder;
+pub(crate) use cluster_directory::ClusterDirectory;
 use cluster_directory::NodeFile;
 pub use environment::read_environment;
 pub use erlang::running_db_nodes;
 pub use force_new_cluster::force_new_cluster;
 pub use hosts_file::lookup;
-pub use opening::Opening;
-pub use operator_actions::ActError;
-pub use plan::{Other, Part, Plan, Proof, Role, plan};
+pub use opening::MembershipParts;
+pub use operator_actions::ActionError;
+pub use plan::{ClusterPlan, Credentials, PeerNode, Plan, Role, plan};
 use raft_thread::RaftThread;
 pub use status_report::{ClusterReport, MemberReport, NodeReport, SessionReport};
 
@@ -75,14 +75,14 @@ struct ClusterNode {
     id: NodeId,
     /// The start time of this process, in microseconds since the Unix epoch.
     incarnation: u64,
-    part: Part,
-    place: ClusterFolder,
+    part: ClusterPlan,
+    directory: ClusterDirectory,
     store: Arc<dyn Store>,
     member: Arc<Member>,
     links: Arc<Links>,
     thread: RaftThread,
     condition: Condition,
-    standing: watch::Sender<JoinProgress>,
+    progress: watch::Sender<JoinProgress>,
     /// The content of `node.json` at start-up, or the initial value for a new node.
     joined_as: NodeFile,
     leaders: Mutex<Leaders>,
@@ -174,7 +174,7 @@ impl Membership {
         let ClusterMode::In(inner) = &self.kind else {
             return std::future::pending().await;
         };
-        let mut standing = inner.standing.subscribe();
+        let mut standing = inner.progress.subscribe();
         loop {
             if let Some(why) = pick(&standing.borrow_and_update()) {
                 return why;
@@ -190,8 +190,8 @@ impl Membership {
         let ClusterMode::In(inner) = &self.kind else {
             return;
         };
-        if !inner.standing.borrow().is_over() {
-            inner.standing.send_replace(JoinProgress::Stopped);
+        if !inner.progress.borrow().is_over() {
+            inner.progress.send_replace(JoinProgress::Stopped);
         }
         let member = inner.member.clone();
         inner.thread.run(async move { member.stop().await }).await;
@@ -203,7 +203,7 @@ impl Membership {
 impl ClusterNode {
     async fn until_over(&self) {
         let _ = self
-            .standing
+            .progress
             .subscribe()
             .wait_for(JoinProgress::is_over)
             .await;
@@ -230,7 +230,7 @@ impl ClusterNode {
 }
 
 /// Prints a cluster start-up line to standard output, regardless of the log format.
-fn say(line: &str) {
+fn print_startup_line(line: &str) {
     // Keep running even if standard output is closed.
     let _ = writeln!(std::io::stdout(), "{line}");
 }
@@ -242,10 +242,10 @@ impl From<StoreError> for OpenError {
 }
 
 impl OpenError {
-    fn place(place: &ClusterFolder, error: &std::io::Error) -> OpenError {
+    fn place(place: &ClusterDirectory, error: &std::io::Error) -> OpenError {
         OpenError::Cluster(format!(
             "failed to access {}: {error}",
-            place.folder().display()
+            place.path().display()
         ))
     }
 }

@@ -10,12 +10,12 @@ use tokio::time::{Instant, timeout};
 use super::{ClusterNode, lookup};
 
 /// Grace period before a warning, because names can appear late, as those of containers do.
-const PATIENCE: Duration = Duration::from_secs(5);
-const LOOKUP: Duration = Duration::from_secs(2);
+const GRACE_PERIOD: Duration = Duration::from_secs(5);
+const LOOKUP_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Returns an error message with advice if the address fails to resolve.
-pub async fn unknown(address: &str) -> Option<String> {
-    let error = timeout(LOOKUP, lookup(address)).await.ok()?.err()?;
+pub async fn resolution_error(address: &str) -> Option<String> {
+    let error = timeout(LOOKUP_TIMEOUT, lookup(address)).await.ok()?.err()?;
     Some(format!(
         "failed to resolve {address}: {error}; set cluster.advertise (or NODE_HOST) on that node to a name that all \
          nodes can resolve"
@@ -24,11 +24,11 @@ pub async fn unknown(address: &str) -> Option<String> {
 
 /// The addresses of awaited nodes, each with the start of the wait and whether it has been checked.
 #[derive(Default)]
-pub struct Awaited(BTreeMap<String, (Instant, bool)>);
+pub struct AwaitedAddresses(BTreeMap<String, (Instant, bool)>);
 
-impl Awaited {
+impl AwaitedAddresses {
     /// Logs one warning for each address that does not resolve after the grace period.
-    pub async fn look(&mut self, addresses: impl Iterator<Item = &String>) {
+    pub async fn check(&mut self, addresses: impl Iterator<Item = &String>) {
         let addresses: Vec<&String> = addresses.collect();
         self.0.retain(|known, _| addresses.contains(&known));
         for address in addresses {
@@ -36,11 +36,11 @@ impl Awaited {
                 .0
                 .entry(address.clone())
                 .or_insert((Instant::now(), false));
-            if *is_told || since.elapsed() < PATIENCE {
+            if *is_told || since.elapsed() < GRACE_PERIOD {
                 continue;
             }
             *is_told = true;
-            if let Some(why) = unknown(address).await {
+            if let Some(why) = resolution_error(address).await {
                 tracing::warn!("{why}");
             }
         }

@@ -19,21 +19,21 @@ use tokio::net::TcpStream;
 use tokio::runtime::Handle;
 use tokio::sync::watch;
 
-use super::cluster_directory::{ClusterFolder, JoinState, NodeFile};
+use super::cluster_directory::{ClusterDirectory, JoinState, NodeFile};
 use super::node_identity::{NodeIdentity, decide_identity};
-use super::plan::{Part, Plan, Proof, Role};
+use super::plan::{ClusterPlan, Credentials, Plan, Role};
 use super::raft_thread::RaftThread;
 use super::removed_node::RemovedNode;
 use super::{
-    ClusterMode, ClusterNode, JoinProgress, Membership, OpenError, joining, log_position, say,
-    upgrading,
+    ClusterMode, ClusterNode, JoinProgress, Membership, OpenError, joining, log_position,
+    print_startup_line, upgrading,
 };
 
 /// Timeout for detecting another node with the same name.
-const TWIN: Duration = Duration::from_secs(1);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// The inputs of `Membership::open`.
-pub struct Opening<'a> {
+pub struct MembershipParts<'a> {
     pub plan: Plan,
     pub config: &'a meerkat_config::Config,
     pub data_dir: &'a Path,
@@ -46,24 +46,27 @@ pub struct Opening<'a> {
 impl Membership {
     /// Starts the node, and returns as soon as its identity is known. Joining continues in the
     /// background, without a timeout.
-    pub async fn open(opening: Opening<'_>) -> Result<Arc<Membership>, OpenError> {
-        let (name, part) = (opening.plan.name.clone(), opening.plan.part.clone());
-        let place = ClusterFolder::of(opening.data_dir);
+    pub async fn open(opening: MembershipParts<'_>) -> Result<Arc<Membership>, OpenError> {
+        let (name, part) = (opening.plan.name.clone(), opening.plan.cluster.clone());
+        let place = ClusterDirectory::of(opening.data_dir);
         let opened = Membership::open_planned(opening).await;
         if let (Err(OpenError::Refused(_)), Some(part)) = (&opened, part) {
-            say(&format!("Failed clustering {name} with {}", with(&part)));
+            print_startup_line(&format!(
+                "Failed clustering {name} with {}",
+                join_target_name(&part)
+            ));
             // Undo a `cluster join`, so that the next start does not retry it.
-            if let Err(error) = place.set_with(None) {
+            if let Err(error) = place.set_join_target(None) {
                 tracing::warn!(%error, "failed to clear the join target in the data directory");
             }
         }
         opened
     }
 
-    async fn open_planned(opening: Opening<'_>) -> Result<Arc<Membership>, OpenError> {
+    async fn open_planned(opening: MembershipParts<'_>) -> Result<Arc<Membership>, OpenError> {
         let Plan {
             name,
-            part,
+            cluster: part,
             warnings,
         } = opening.plan.clone();
         warnings
@@ -77,14 +80,14 @@ impl Membership {
         }
         let condition = opening.health.condition("cluster");
         condition.bad("about to join the cluster");
-        let place = ClusterFolder::of(opening.data_dir);
+        let place = ClusterDirectory::of(opening.data_dir);
         let known = identify(&opening, &part, &place).await?;
         let kind = match known {
-            Known::Out(id) => ClusterMode::Out(outside(&name, id, &condition)),
-            Known::In(marker) => {
+            ResolvedIdentity::Out(id) => ClusterMode::Out(outside(&name, id, &condition)),
+            ResolvedIdentity::In(marker) => {
                 ClusterMode::In(open(&opening, part, place, marker, condition).await?)
             }
-            Known::Beside(members) => {
+            ResolvedIdentity::Standalone(members) => {
                 tracing::warn!(
                     "JOIN_CLUSTER is false, but the database belongs to a cluster ({members}): {name} runs outside that cluster, so \
                      its clients and the cluster's cannot reach each other; give it its own database, or let it join"
@@ -110,11 +113,11 @@ impl Membership {
 
     /// Returns the membership of a single node.
     pub fn alone(name: meerkat_config::NodeName) -> Arc<Membership> {
-        Membership::beside(name, Arc::new(SingleNode::new(Boot(micros()))))
+        Membership::with_cluster(name, Arc::new(SingleNode::new(Boot(micros()))))
     }
 
     /// Returns the membership of a node whose session table is managed by the caller.
-    pub fn beside(
+    pub fn with_cluster(
         name: meerkat_config::NodeName,
         cluster: Arc<dyn cluster::Cluster>,
     ) -> Arc<Membership> {
@@ -127,28 +130,31 @@ impl Membership {
 }
 
 /// Returns the name of the join target, if there is one, for messages.
-fn with(part: &Part) -> String {
+fn join_target_name(part: &ClusterPlan) -> String {
     match &part.role {
-        Role::Joins(other) => joining::told(other),
-        Role::Any | Role::Primary | Role::JoinsNobody => "others".to_owned(),
+        Role::Joins(other) => joining::display_name(other),
+        Role::Any | Role::Primary | Role::NeverJoins => "others".to_owned(),
     }
 }
 
 /// Starts a node whose store is not shared. Only the first node may do so, and no other node can
 /// join it.
-fn without_database(plan: &Plan, part: &Part) -> Result<Arc<Membership>, OpenError> {
+fn without_database(plan: &Plan, part: &ClusterPlan) -> Result<Arc<Membership>, OpenError> {
     let name = &plan.name;
     let is_first = match part.role {
-        Role::JoinsNobody => return Ok(Membership::alone(name.clone())),
+        Role::NeverJoins => return Ok(Membership::alone(name.clone())),
         Role::Joins(_) => false,
         Role::Any => part.seeds.is_empty() && part.dns.is_none(),
         Role::Primary => true,
     };
     if !is_first {
-        return Err(OpenError::Refused(keeps_for_itself(name, &with(part))));
+        return Err(OpenError::Refused(unshared_store_error(
+            name,
+            &join_target_name(part),
+        )));
     }
-    say(&format!("Meerkat cluster primary node {name}"));
-    say(&format!("Clustered {name} with {name}"));
+    print_startup_line(&format!("Meerkat cluster primary node {name}"));
+    print_startup_line(&format!("Clustered {name} with {name}"));
     tracing::warn!(
         "no other node can join this one, because its store is not shared; a cluster needs storage.main = \"postgres\" \
          and storage.postgres.url on all nodes (`meerkatctl db copy` copies the data from SQLite)"
@@ -157,7 +163,7 @@ fn without_database(plan: &Plan, part: &Part) -> Result<Arc<Membership>, OpenErr
 }
 
 /// Returns the error for a node that cannot join because its store is not shared.
-pub(super) fn keeps_for_itself(name: &meerkat_config::NodeName, with: &str) -> String {
+pub(super) fn unshared_store_error(name: &meerkat_config::NodeName, with: &str) -> String {
     format!(
         "{name} cannot join {with}: storage.main is not a shared store, so each node would keep its \
          own accounts and messages; set storage.main = \"postgres\" and storage.postgres.url on all nodes \
@@ -165,19 +171,19 @@ pub(super) fn keeps_for_itself(name: &meerkat_config::NodeName, with: &str) -> S
     )
 }
 
-enum Known {
+enum ResolvedIdentity {
     In(NodeFile),
     /// The node was removed while it was down.
     Out(u32),
     /// The node is configured not to join, but its database has a cluster with these members.
-    Beside(String),
+    Standalone(String),
 }
 
 async fn identify(
-    opening: &Opening<'_>,
-    part: &Part,
-    place: &ClusterFolder,
-) -> Result<Known, OpenError> {
+    opening: &MembershipParts<'_>,
+    part: &ClusterPlan,
+    place: &ClusterDirectory,
+) -> Result<ResolvedIdentity, OpenError> {
     let (name, store) = (&opening.plan.name, &opening.store);
     super::force_new_cluster::finish_forced_cluster(place, &part.address, &**store).await?;
     let marker = place
@@ -195,13 +201,13 @@ async fn identify(
         &nodes,
         name.as_str(),
     ) {
-        NodeIdentity::Known(marker) => return Ok(Known::In(marker)),
-        NodeIdentity::Removed(id) => return Ok(Known::Out(id)),
+        NodeIdentity::Known(marker) => return Ok(ResolvedIdentity::In(marker)),
+        NodeIdentity::Removed(id) => return Ok(ResolvedIdentity::Out(id)),
         NodeIdentity::OtherCluster => {
             return Err(OpenError::Refused(format!(
                 "{} belongs to a different cluster than the database: check storage.postgres.url, or run `meerkatctl db \
                  forgetCluster` to join the database's cluster as a new node",
-                place.folder().display()
+                place.path().display()
             )));
         }
         NodeIdentity::New { before } => before,
@@ -210,14 +216,14 @@ async fn identify(
         .iter()
         .filter(|row| row.state == NodeState::Member && row.name != name.as_str());
     let members: Vec<&str> = members.map(|row| row.name.as_str()).collect();
-    if part.role == Role::JoinsNobody && !members.is_empty() {
-        return Ok(Known::Beside(members.join(", ")));
+    if part.role == Role::NeverJoins && !members.is_empty() {
+        return Ok(ResolvedIdentity::Standalone(members.join(", ")));
     }
     let of_name = nodes
         .iter()
         .find(|row| row.name == name.as_str() && row.state == NodeState::Member);
     if let Some(twin) = of_name
-        && is_answered(&twin.address).await
+        && accepts_connections(&twin.address).await
     {
         return Err(OpenError::Refused(format!(
             "another node named {name} is running at {}: node names must be unique (cluster.node, NODE_NAME)",
@@ -225,14 +231,14 @@ async fn identify(
         )));
     }
     if let Some(before) = before {
-        store.note_node(before, "", NodeState::Removed).await?;
+        store.update_node(before, "", NodeState::Removed).await?;
     }
     place
         .clear_logs(None)
         .map_err(|error| OpenError::place(place, &error))?;
-    let id = store.draw_node(name.as_str(), &part.address).await?;
+    let id = store.register_node(name.as_str(), &part.address).await?;
     let identity = cluster.map(|row| row.identity).unwrap_or_default();
-    Ok(Known::In(NodeFile {
+    Ok(ResolvedIdentity::In(NodeFile {
         id,
         name: name.to_string(),
         identity,
@@ -242,9 +248,12 @@ async fn identify(
 
 /// Returns whether the address accepts connections. It cannot be this node, whose port is not open
 /// yet.
-pub(super) async fn is_answered(address: &str) -> bool {
+pub(super) async fn accepts_connections(address: &str) -> bool {
     let connecting = async { TcpStream::connect(&*super::lookup(address).await?).await };
-    matches!(tokio::time::timeout(TWIN, connecting).await, Ok(Ok(_)))
+    matches!(
+        tokio::time::timeout(CONNECT_TIMEOUT, connecting).await,
+        Ok(Ok(_))
+    )
 }
 
 fn outside(name: &meerkat_config::NodeName, id: u32, condition: &Condition) -> super::RemovedSelf {
@@ -258,13 +267,13 @@ fn outside(name: &meerkat_config::NodeName, id: u32, condition: &Condition) -> s
 }
 
 async fn open(
-    opening: &Opening<'_>,
-    part: Part,
-    place: ClusterFolder,
+    opening: &MembershipParts<'_>,
+    part: ClusterPlan,
+    place: ClusterDirectory,
     marker: NodeFile,
     condition: Condition,
 ) -> Result<Arc<ClusterNode>, OpenError> {
-    let Opening {
+    let MembershipParts {
         plan,
         config,
         store,
@@ -333,20 +342,20 @@ async fn open(
         id,
         incarnation,
         part,
-        place,
+        directory: place,
         store: store.clone(),
         member,
         links,
         thread,
         condition,
-        standing: watch::Sender::new(JoinProgress::Joining),
+        progress: watch::Sender::new(JoinProgress::Joining),
         joined_as: marker,
         leaders: Default::default(),
         first_term,
     }))
 }
 
-fn proof(proof: &Proof) -> Result<links::Proof, OpenError> {
+fn proof(proof: &Credentials) -> Result<links::Proof, OpenError> {
     let read = |file: &Path, key: &str, content| {
         let text = pem::read_clean(file, content).map(String::into_bytes);
         text.map_err(|fault| {
@@ -354,8 +363,8 @@ fn proof(proof: &Proof) -> Result<links::Proof, OpenError> {
         })
     };
     match proof {
-        Proof::Cookie(cookie) => Ok(links::Proof::Cookie(cookie.reveal().to_owned())),
-        Proof::Certificates {
+        Credentials::Cookie(cookie) => Ok(links::Proof::Cookie(cookie.reveal().to_owned())),
+        Credentials::Certificates {
             ca,
             certificate,
             key,

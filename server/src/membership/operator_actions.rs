@@ -9,17 +9,17 @@ use meerkat_config::NodeName;
 use meerkat_storage::{NodeState, Store};
 
 use super::environment::read_environment_with;
-use super::opening::{is_answered, keeps_for_itself};
+use super::opening::{accepts_connections, unshared_store_error};
 use super::plan::{self, Plan, PlanError};
-use super::status_report::is_called;
+use super::status_report::matches_name_or_id;
 use super::{ClusterMode, ClusterNode, JoinProgress, Membership};
 
 /// Timeout for a membership change.
-const CHANGE: Duration = Duration::from_secs(20);
+const CHANGE_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// The error of a cluster operation, with a message for the operator.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum ActError {
+pub enum ActionError {
     /// There is no such node.
     NotFound(String),
     /// The operation is invalid for this node or in its current state.
@@ -28,13 +28,13 @@ pub enum ActError {
     Unavailable(String),
 }
 
-type Done = Result<String, ActError>;
+type Done = Result<String, ActionError>;
 
 /// The outcome of a join request.
-pub struct Joins {
+pub struct JoinOutcome {
     pub message: String,
     /// Whether the process must restart.
-    pub begins_anew: bool,
+    pub needs_restart: bool,
 }
 
 impl Membership {
@@ -45,18 +45,18 @@ impl Membership {
         config: &meerkat_config::Cluster,
         store: &dyn Store,
         with: &NodeName,
-    ) -> Result<Joins, ActError> {
+    ) -> Result<JoinOutcome, ActionError> {
         if *with == self.name {
-            return Err(ActError::Refused(format!("{with} is this node")));
+            return Err(ActionError::Refused(format!("{with} is this node")));
         }
         if !store.is_shared() {
-            return Err(ActError::Refused(keeps_for_itself(
+            return Err(ActionError::Refused(unshared_store_error(
                 &self.name,
                 with.as_str(),
             )));
         }
         if let ClusterMode::In(inner) = &self.kind
-            && !inner.standing.borrow().is_over()
+            && !inner.progress.borrow().is_over()
         {
             let status = inner.member.status();
             if status
@@ -65,13 +65,13 @@ impl Membership {
                 .any(|node| node.peer.name == with.as_str())
             {
                 let message = format!("{} is already clustered with {with}", self.name);
-                return Ok(Joins {
+                return Ok(JoinOutcome {
                     message,
-                    begins_anew: false,
+                    needs_restart: false,
                 });
             }
             if !status.nodes.is_empty() {
-                return Err(ActError::Refused(format!(
+                return Err(ActionError::Refused(format!(
                     "{} is in a cluster that {with} is not a member of: a database can have only one cluster",
                     self.name
                 )));
@@ -80,23 +80,23 @@ impl Membership {
         self.would_join(config, with)?;
         self.check_reachable(store, with, config.listen.port())
             .await?;
-        let place = super::ClusterFolder::of(data_dir);
+        let place = super::ClusterDirectory::of(data_dir);
         let is_out = match &self.kind {
             ClusterMode::Alone => false,
-            ClusterMode::In(inner) => inner.standing.borrow().is_over(),
+            ClusterMode::In(inner) => inner.progress.borrow().is_over(),
             ClusterMode::Out(_) => true,
         };
         // Discard the previous identity, so that the node joins as a new one.
         let cleared = if is_out { place.clear() } else { Ok(()) };
         cleared
-            .and_then(|()| place.set_with(Some(with)))
+            .and_then(|()| place.set_join_target(Some(with)))
             .map_err(|error| {
-                ActError::Unavailable(format!("{}: {error}", place.folder().display()))
+                ActionError::Unavailable(format!("{}: {error}", place.path().display()))
             })?;
         let message = format!("{} is restarting to join {with}", self.name);
-        Ok(Joins {
+        Ok(JoinOutcome {
             message,
-            begins_anew: true,
+            needs_restart: true,
         })
     }
 
@@ -105,21 +105,21 @@ impl Membership {
         &self,
         config: &meerkat_config::Cluster,
         with: &NodeName,
-    ) -> Result<(), ActError> {
+    ) -> Result<(), ActionError> {
         let around = read_environment_with(&meerkat_config::environment(), Some(with.clone()))
-            .map_err(ActError::Refused)?;
+            .map_err(ActionError::Refused)?;
         match plan::plan(&around, config) {
-            Ok(Plan { part: Some(part), .. }) if part.role != plan::Role::JoinsNobody => Ok(()),
-            Ok(_) => Err(ActError::Refused(format!(
+            Ok(Plan { cluster: Some(part), .. }) if part.role != plan::Role::NeverJoins => Ok(()),
+            Ok(_) => Err(ActionError::Refused(format!(
                 "joining is disabled by the environment of {}: start it without JOIN_CLUSTER=false",
                 self.name
             ))),
-            Err(PlanError::NoProof { .. }) => Err(ActError::Refused(
+            Err(PlanError::NoCredentials { .. }) => Err(ActionError::Refused(
                 "the nodes have no credentials to authenticate each other: set cluster.cookie (or CLUSTER_COOKIE) to \
                  the same secret on each of them"
                     .to_owned(),
             )),
-            Err(error) => Err(ActError::Refused(error.to_string())),
+            Err(error) => Err(ActionError::Refused(error.to_string())),
         }
     }
 
@@ -130,22 +130,22 @@ impl Membership {
         store: &dyn Store,
         with: &NodeName,
         port: u16,
-    ) -> Result<(), ActError> {
+    ) -> Result<(), ActionError> {
         let mut rows = store
             .nodes()
             .await
-            .map_err(|error| ActError::Unavailable(error.to_string()))?;
+            .map_err(|error| ActionError::Unavailable(error.to_string()))?;
         rows.retain(|row| row.state == NodeState::Member && row.name != self.name.as_str());
         let places: Vec<String> = match rows.iter().any(|row| row.name == with.as_str()) {
             true => rows.into_iter().map(|row| row.address).collect(),
             false => vec![meerkat_config::address(with.host(), port)],
         };
-        match join_all(places.iter().map(|place| is_answered(place)))
+        match join_all(places.iter().map(|place| accepts_connections(place)))
             .await
             .contains(&true)
         {
             true => Ok(()),
-            false => Err(ActError::Refused(format!(
+            false => Err(ActionError::Refused(format!(
                 "{with} is not responding at {}, so {} was left unchanged; check the name, or start that node first",
                 places.join(", "),
                 self.name
@@ -165,7 +165,7 @@ impl Membership {
             .count()
             == 0
         {
-            return Err(ActError::Refused(format!(
+            return Err(ActionError::Refused(format!(
                 "{} is the only node of its cluster",
                 self.name
             )));
@@ -173,19 +173,19 @@ impl Membership {
         let (member, id) = (inner.member.clone(), inner.id);
         let is_whole = inner
             .thread
-            .run(async move { member.remove(id, CHANGE).await })
+            .run(async move { member.remove(id, CHANGE_TIMEOUT).await })
             .await
             == Some(true);
         // The id may be retired although the rest of the removal timed out. The leader then
         // completes it, based on the database.
         if !is_whole && !inner.member.is_removed() {
-            return Err(no_majority());
+            return Err(no_quorum());
         }
         inner.forget(id).await?;
-        let place = &inner.place;
+        let place = &inner.directory;
         let forgotten = place
-            .set_with(None)
-            .and_then(|()| std::fs::remove_file(place.folder().join("node.json")));
+            .set_join_target(None)
+            .and_then(|()| std::fs::remove_file(place.path().join("node.json")));
         if let Err(error) = forgotten {
             tracing::warn!(%error, "failed to remove the node's identity from the data directory");
         }
@@ -197,22 +197,26 @@ impl Membership {
     pub async fn remove(&self, node: &str, force: bool) -> Done {
         let inner = self.inner()?;
         let status = inner.member.status();
-        let found = status.nodes.iter().find(|other| is_called(other, node));
-        let found = found
-            .ok_or_else(|| ActError::NotFound(format!("there is no node {node} in the cluster")))?;
+        let found = status
+            .nodes
+            .iter()
+            .find(|other| matches_name_or_id(other, node));
+        let found = found.ok_or_else(|| {
+            ActionError::NotFound(format!("there is no node {node} in the cluster"))
+        })?;
         let (id, name) = (found.node, found.peer.name.clone());
         if id == inner.id {
-            return Err(ActError::Refused(format!(
+            return Err(ActionError::Refused(format!(
                 "{name} is this node: use `meerkatctl cluster leave` to remove it"
             )));
         }
         if found.is_up && !force {
-            return Err(ActError::Refused(format!(
+            return Err(ActionError::Refused(format!(
                 "{name} is up: run `meerkatctl cluster leave` on that node, or use --force to remove it from here"
             )));
         }
         if !status.has_quorum {
-            return Err(no_majority());
+            return Err(no_quorum());
         }
         // Update the database first: a node that is down learns of its removal there, and no member
         // admits it again.
@@ -220,11 +224,11 @@ impl Membership {
         let member = inner.member.clone();
         if inner
             .thread
-            .run(async move { member.remove(id, CHANGE).await })
+            .run(async move { member.remove(id, CHANGE_TIMEOUT).await })
             .await
             != Some(true)
         {
-            return Err(ActError::Unavailable(format!(
+            return Err(ActionError::Unavailable(format!(
                 "{name} is marked as removed in the database and has stopped serving clients; it will disappear from the list when the \
                  cluster has quorum again"
             )));
@@ -238,27 +242,30 @@ impl Membership {
     pub async fn transfer_leader(&self, to: Option<&str>, there: &[NodeId]) -> Done {
         let inner = self.inner()?;
         let status = inner.member.status();
-        let leader = status.leader.ok_or_else(no_majority)?;
+        let leader = status.leader.ok_or_else(no_quorum)?;
         let found = match to {
-            Some(to) => status.nodes.iter().find(|node| is_called(node, to)),
+            Some(to) => status
+                .nodes
+                .iter()
+                .find(|node| matches_name_or_id(node, to)),
             None => next_leader(&status, there),
         };
         let found = found.ok_or_else(|| {
-            ActError::NotFound("no such node is available to become the leader".to_owned())
+            ActionError::NotFound("no such node is available to become the leader".to_owned())
         })?;
         let (member, id, name) = (inner.member.clone(), found.node, &found.peer.name);
         if id != leader && !there.contains(&id) {
-            return Err(ActError::Refused(format!(
+            return Err(ActionError::Refused(format!(
                 "{name} cannot become the leader: it is not responding, or is drained"
             )));
         }
         if inner
             .thread
-            .run(async move { member.transfer_leader(id, CHANGE).await })
+            .run(async move { member.transfer_leader(id, CHANGE_TIMEOUT).await })
             .await
             != Some(true)
         {
-            return Err(ActError::Unavailable(format!(
+            return Err(ActionError::Unavailable(format!(
                 "failed to transfer leadership to {name}"
             )));
         }
@@ -301,36 +308,36 @@ impl Membership {
         Ok("Taking a snapshot of the session table".to_owned())
     }
 
-    pub(super) fn inner(&self) -> Result<&ClusterNode, ActError> {
+    pub(super) fn inner(&self) -> Result<&ClusterNode, ActionError> {
         match &self.kind {
-            ClusterMode::In(inner) => match &*inner.standing.borrow() {
+            ClusterMode::In(inner) => match &*inner.progress.borrow() {
                 JoinProgress::Out(why) | JoinProgress::Refused(why) | JoinProgress::Dead(why) => {
-                    Err(ActError::Refused(why.clone()))
+                    Err(ActionError::Refused(why.clone()))
                 }
                 _ => Ok(inner),
             },
-            ClusterMode::Alone => Err(ActError::Refused(format!(
+            ClusterMode::Alone => Err(ActionError::Refused(format!(
                 "{} is a single node, not a member of a cluster",
                 self.name
             ))),
-            ClusterMode::Out(out) => Err(ActError::Refused(out.why.clone())),
+            ClusterMode::Out(out) => Err(ActionError::Refused(out.why.clone())),
         }
     }
 }
 
 impl ClusterNode {
-    async fn forget(&self, id: NodeId) -> Result<(), ActError> {
+    async fn forget(&self, id: NodeId) -> Result<(), ActionError> {
         let address = match id == self.id {
             true => self.part.address.clone(),
             false => String::new(),
         };
         let noted = self
             .store
-            .note_node(id.0, &address, NodeState::Removed)
+            .update_node(id.0, &address, NodeState::Removed)
             .await;
         noted
             .map(drop)
-            .map_err(|error| ActError::Unavailable(error.to_string()))
+            .map_err(|error| ActionError::Unavailable(error.to_string()))
     }
 }
 
@@ -345,18 +352,18 @@ fn next_leader<'a>(status: &'a ClusterStatus, there: &[NodeId]) -> Option<&'a No
         .min_by_key(|node| node.role == Role::Learner)
 }
 
-fn no_majority() -> ActError {
-    ActError::Unavailable("the cluster has no quorum: no permanent change was made".to_owned())
+fn no_quorum() -> ActionError {
+    ActionError::Unavailable("the cluster has no quorum: no permanent change was made".to_owned())
 }
 
-impl std::fmt::Display for ActError {
+impl std::fmt::Display for ActionError {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
-            ActError::NotFound(why) | ActError::Refused(why) | ActError::Unavailable(why) => {
-                f.write_str(why)
-            }
+            ActionError::NotFound(why)
+            | ActionError::Refused(why)
+            | ActionError::Unavailable(why) => f.write_str(why),
         }
     }
 }
 
-impl std::error::Error for ActError {}
+impl std::error::Error for ActionError {}

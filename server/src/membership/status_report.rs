@@ -3,7 +3,7 @@
 use cluster::links::LinkStatus;
 use cluster::{Cluster, ClusterStatus, NodeId, Presence, Role};
 use meerkat_storage::NodeState;
-use meerkat_telemetry::cluster::{ClusterReading, Links};
+use meerkat_telemetry::cluster::{ClusterReading, LinkTotals};
 use serde::{Deserialize, Serialize};
 
 use super::{ClusterMode, ClusterNode, JoinProgress, Membership, running_db_nodes};
@@ -113,7 +113,7 @@ impl Membership {
         running_db_nodes(&others, self.name.as_str())
     }
 
-    pub fn here(&self) -> ClusterReport {
+    pub fn local_report(&self) -> ClusterReport {
         match &self.kind {
             ClusterMode::In(inner) => inner.here(),
             ClusterMode::Alone => self.outside("alone", None),
@@ -127,7 +127,7 @@ impl Membership {
         ClusterReport {
             upgrade_waits_for: self.upgrade_waits_for().await,
             advice,
-            ..self.here()
+            ..self.local_report()
         }
     }
 
@@ -190,22 +190,22 @@ impl Membership {
     }
 
     /// Returns the values for the cluster metrics.
-    pub fn seen(&self) -> ClusterReading {
-        let (here, links) = (self.here(), self.links());
+    pub fn metrics_reading(&self) -> ClusterReading {
+        let (here, links) = (self.local_report(), self.links());
         let sum = |of: fn(&LinkStatus) -> u64| links.iter().map(of).sum();
         ClusterReading {
             nodes: here.nodes,
             nodes_up: here.nodes_up,
             is_joined: matches!(here.state.as_str(), "up" | "alone"),
             has_quorum: here.quorum,
-            leads: here.leader.as_ref() == Some(&here.node),
+            is_leader: here.leader.as_ref() == Some(&here.node),
             term: here.term,
             log: here.log,
             applied: here.applied,
             snapshot: here.snapshot,
             leader_changes: here.leader_changes,
             elections: here.elections,
-            links: Links {
+            links: LinkTotals {
                 up: sum(|link| u64::from(link.is_raft_connected && link.is_message_link_connected)),
                 queued_messages: here.queued_messages,
                 queued_bytes: here.queued_bytes,
@@ -213,7 +213,7 @@ impl Membership {
                 confirmed: sum(|link| link.confirmed),
                 received: sum(|link| link.received),
                 resent: sum(|link| link.resent),
-                came_back: sum(|link| link.came_back),
+                returned: sum(|link| link.came_back),
             },
         }
     }
@@ -242,7 +242,7 @@ impl Membership {
         let nodes = status
             .nodes
             .iter()
-            .filter(|node| of.is_none_or(|of| is_called(node, of)));
+            .filter(|node| of.is_none_or(|of| matches_name_or_id(node, of)));
         let mut sessions = Vec::new();
         for node in nodes {
             sessions.extend(
@@ -277,7 +277,7 @@ impl MemberReport {
 }
 
 /// Returns whether `text` is the node's name or id.
-pub(super) fn is_called(node: &cluster::NodeStatus, text: &str) -> bool {
+pub(super) fn matches_name_or_id(node: &cluster::NodeStatus, text: &str) -> bool {
     node.peer.name == text || node.node.0.to_string() == text
 }
 
@@ -285,7 +285,7 @@ impl ClusterNode {
     fn here(&self) -> ClusterReport {
         let status = self.member.status();
         let links = self.links.status();
-        let standing = self.standing.borrow().clone();
+        let standing = self.progress.borrow().clone();
         let (state, reason) = match standing {
             JoinProgress::Joining => ("joining", None),
             JoinProgress::Up => ("up", None),
@@ -301,7 +301,7 @@ impl ClusterNode {
             state: state.to_owned(),
             reason,
             identity: self
-                .place
+                .directory
                 .read()
                 .ok()
                 .flatten()
@@ -431,7 +431,7 @@ impl ClusterNode {
             .iter_mut()
             .filter(|node| !node.own && node.state != "up")
         {
-            node.trouble = super::name_resolution::unknown(&node.address).await;
+            node.trouble = super::name_resolution::resolution_error(&node.address).await;
         }
         nodes
     }

@@ -10,14 +10,14 @@ use std::time::Duration;
 use cluster::{ClusterStatus, NodeStatus, UpgradeError};
 use meerkat_storage::{Store, StoreError};
 
-use super::{ActError, ClusterMode, ClusterNode, Membership};
+use super::{ActionError, ClusterMode, ClusterNode, Membership};
 
 /// Interval at which the leader checks whether all members read a newer version.
-const LOOK: Duration = Duration::from_secs(5);
+const CHECK_INTERVAL: Duration = Duration::from_secs(5);
 /// Interval at which the leader queries the database once they do.
-const ASK: Duration = Duration::from_secs(60);
+const DATABASE_POLL_INTERVAL: Duration = Duration::from_secs(60);
 /// Timeout for raising the version.
-const RISE: Duration = Duration::from_secs(20);
+const UPGRADE_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// Raises the version whenever possible, until this node is removed or stops.
 pub async fn run(inner: Arc<ClusterNode>) {
@@ -44,28 +44,28 @@ impl ClusterNode {
     async fn raise_when_due(&self) -> Duration {
         let status = self.member.status();
         if status.leader != Some(self.id) || status.common_version() <= status.version {
-            return LOOK;
+            return CHECK_INTERVAL;
         }
         match is_database_upgraded(&*self.store).await {
             Ok(true) => {}
-            Ok(false) => return ASK,
+            Ok(false) => return DATABASE_POLL_INTERVAL,
             Err(error) => {
                 tracing::debug!(%error, "failed to check whether the database upgrade is finished");
-                return ASK;
+                return DATABASE_POLL_INTERVAL;
             }
         }
         match self.raise().await {
             Ok(version) => tracing::info!(version, "raised the cluster version automatically"),
             Err(error) => tracing::debug!(?error, "failed to raise the cluster version"),
         }
-        LOOK
+        CHECK_INTERVAL
     }
 
     async fn raise(&self) -> Result<u8, UpgradeError> {
         let member = self.member.clone();
         let raised = self
             .thread
-            .run(async move { member.upgrade(RISE).await })
+            .run(async move { member.upgrade(UPGRADE_TIMEOUT).await })
             .await;
         raised.unwrap_or(Err(UpgradeError::NotNow))
     }
@@ -74,7 +74,7 @@ impl ClusterNode {
 impl Membership {
     /// Raises the cluster version to the newest that all members read, regardless of the state of
     /// the database.
-    pub async fn upgrade(&self) -> Result<String, ActError> {
+    pub async fn upgrade(&self) -> Result<String, ActionError> {
         let inner = self.inner()?;
         match inner.raise().await {
             Ok(version) => Ok(format!("The cluster version was raised to {version}")),
@@ -86,13 +86,16 @@ impl Membership {
             }
             Err(UpgradeError::KeptBy(nodes)) => {
                 let version = inner.member.status().version;
-                let why: Vec<String> = nodes.iter().map(|node| kept_by(node, version)).collect();
-                Err(ActError::Refused(format!(
+                let why: Vec<String> = nodes
+                    .iter()
+                    .map(|node| describe_blocker(node, version))
+                    .collect();
+                Err(ActionError::Refused(format!(
                     "the cluster version remains {version}: the upgrade is waiting for {}",
                     why.join("; and for ")
                 )))
             }
-            Err(UpgradeError::NotNow) => Err(ActError::Unavailable(
+            Err(UpgradeError::NotNow) => Err(ActionError::Unavailable(
                 "no quorum was reached in time, or a node was joining: check `meerkatctl \
                  cluster status`, and try again"
                     .to_owned(),
@@ -125,12 +128,12 @@ impl Membership {
 fn held_up_by(status: &ClusterStatus) -> Vec<String> {
     status
         .kept_by()
-        .map(|node| kept_by(node, status.version))
+        .map(|node| describe_blocker(node, status.version))
         .collect()
 }
 
 /// Describes a node that blocks the upgrade, and how to resolve that.
-fn kept_by(node: &NodeStatus, version: u8) -> String {
+fn describe_blocker(node: &NodeStatus, version: u8) -> String {
     let name = &node.peer.name;
     match node.is_up {
         true => format!("{name}, which reads no later version than {version}: upgrade that node"),

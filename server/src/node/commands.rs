@@ -12,7 +12,7 @@ use serde_json::json;
 use super::Node;
 
 /// Timeout for a command, long enough for a stream to close.
-const PATIENCE: Duration = Duration::from_secs(8);
+const COMMAND_TIMEOUT: Duration = Duration::from_secs(8);
 
 impl CommandHandler for Node {
     fn handle(self: Arc<Self>, command: String) -> Fut<'static, Option<String>> {
@@ -53,7 +53,7 @@ impl Node {
         &self,
         command: NodeCommand,
     ) -> Vec<(String, Option<T>)> {
-        let results = self.router.command_all(&command, PATIENCE).await;
+        let results = self.router.command_all(&command, COMMAND_TIMEOUT).await;
         let names = self.membership.names();
         let name = |node| {
             names

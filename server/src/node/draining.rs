@@ -13,23 +13,23 @@ use super::Node;
 
 /// Number of streams closed per batch, so that clients do not all reconnect at once. Batches are
 /// larger if time would run out.
-const SLICE: usize = 256;
-const PAUSE: Duration = Duration::from_millis(100);
+const MIN_BATCH: usize = 256;
+const BATCH_INTERVAL: Duration = Duration::from_millis(100);
 /// The part of the drain time that is reserved for closing the sessions that were not resumed
 /// (delivery: session-end).
-const FOR_THE_REST: Duration = Duration::from_secs(5);
+const RESERVED_FOR_CLOSING: Duration = Duration::from_secs(5);
 
-/// Timeout for the other nodes to learn that this node opens no more routes. `ROUTES_ENDED` is the
-/// timeout for closing its streams.
-const RESIGNED: Duration = Duration::from_millis(500);
-const ROUTES_ENDED: Duration = Duration::from_secs(5);
+/// Timeout for the other nodes to learn that this node opens no more routes. `ROUTE_CLOSE_TIMEOUT`
+/// is the timeout for closing its streams.
+const RESIGN_TIMEOUT: Duration = Duration::from_millis(500);
+const ROUTE_CLOSE_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The outcome of a drain.
 pub struct Drained {
     /// Number of sessions at the start of the drain.
     pub sessions: usize,
     /// Number of sessions that were resumed on other nodes.
-    pub fetched: usize,
+    pub transferred: usize,
     /// Number of sessions that did not close in time.
     pub left: usize,
 }
@@ -38,10 +38,10 @@ impl Node {
     /// Stops accepting clients, and moves connected clients to other nodes within
     /// `general.drain_seconds`. The node stays in the cluster but reports not ready. Draining a
     /// drained node has no further effect.
-    pub async fn empty(&self) -> Drained {
+    pub async fn drain_clients(&self) -> Drained {
         let _turn = self.draining.lock().await;
         // Fail the readiness check first, so that load balancers stop sending clients.
-        self.listens
+        self.listeners_condition
             .bad("this node is drained: clients should connect to other nodes");
         self.router.peers.drain.set(Drain::Draining);
         self.closing.send_replace(true);
@@ -50,7 +50,7 @@ impl Node {
         tracing::info!(sessions = sessions.len(), "draining this node");
         let ended = async {
             self.drain(&sessions, limit).await;
-            self.uploads.until_empty().await;
+            self.uploads.wait_until_idle().await;
         };
         let is_in_time = tokio::time::timeout(limit, ended).await.is_ok();
         self.end_all();
@@ -68,7 +68,7 @@ impl Node {
         tracing::info!(fetched, left, "finished draining this node");
         Drained {
             sessions: sessions.len(),
-            fetched,
+            transferred: fetched,
             left,
         }
     }
@@ -76,30 +76,31 @@ impl Node {
     /// Transfers or closes the sessions within `limit`. A single or partitioned node closes them
     /// all at once.
     pub(super) async fn drain(&self, sessions: &[Arc<Session>], limit: Duration) {
-        let until = Instant::now() + limit.saturating_sub(FOR_THE_REST);
+        let until = Instant::now() + limit.saturating_sub(RESERVED_FOR_CLOSING);
         // Without a leader, no other node could resume the sessions.
         if !self.router.is_alone() && self.router.cluster.hears_leader() {
             if self.membership.leads() {
                 self.membership
-                    .give_up_leadership(&self.staying().await)
+                    .give_up_leadership(&self.available_nodes().await)
                     .await;
             }
-            for slice in
-                sessions.chunks(slice(sessions.len(), until.duration_since(Instant::now())))
-            {
+            for slice in sessions.chunks(batch_size(
+                sessions.len(),
+                until.duration_since(Instant::now()),
+            )) {
                 for session in slice {
                     match session.sm_id.get() {
                         Some(_) => session.control.signal(session, |said| said.detach = true),
                         None => _ = session.end(End::Shutdown),
                     }
                 }
-                sleep(PAUSE).await;
+                sleep(BATCH_INTERVAL).await;
             }
             let waits = |session: &Arc<Session>| {
                 session.ended().is_none() && session.transfers_to().is_none()
             };
             while sessions.iter().any(waits) && Instant::now() < until {
-                sleep(PAUSE).await;
+                sleep(BATCH_INTERVAL).await;
             }
             let left = sessions.iter().filter(|session| waits(session)).count();
             tracing::info!(left, "closing the sessions that no other node resumed");
@@ -123,14 +124,14 @@ impl Node {
         // Without quorum, the command is applied later, or the node is declared down.
         let _ = tokio::time::timeout(
             if cluster.hears_leader() {
-                RESIGNED
+                RESIGN_TIMEOUT
             } else {
                 Duration::ZERO
             },
             resigned,
         )
         .await;
-        if tokio::time::timeout(ROUTES_ENDED, self.s2s.drain())
+        if tokio::time::timeout(ROUTE_CLOSE_TIMEOUT, self.s2s.drain())
             .await
             .is_err()
         {
@@ -148,10 +149,10 @@ impl Node {
     }
 
     /// Returns the nodes that respond and accept clients, which are the candidates for leadership.
-    pub async fn staying(&self) -> Vec<NodeId> {
+    pub async fn available_nodes(&self) -> Vec<NodeId> {
         let own = (
             self.router.cluster.this_node().0,
-            Some(self.router.peers.drain.is()),
+            Some(self.router.peers.drain.get()),
         );
         let others = self.router.readiness_of_peers().await.into_iter();
         let said = others.map(|(node, standing)| (node, standing.map(|standing| standing.drain)));
@@ -162,9 +163,9 @@ impl Node {
 
 /// Returns the batch size that closes all streams in half of `time`, leaving the other half for
 /// clients to reconnect.
-fn slice(sessions: usize, time: Duration) -> usize {
-    let slices = (time / 2).as_millis() / PAUSE.as_millis();
-    sessions.div_ceil(slices.max(1) as usize).max(SLICE)
+fn batch_size(sessions: usize, time: Duration) -> usize {
+    let slices = (time / 2).as_millis() / BATCH_INTERVAL.as_millis();
+    sessions.div_ceil(slices.max(1) as usize).max(MIN_BATCH)
 }
 
 #[cfg(test)]
@@ -174,12 +175,19 @@ mod tests {
     #[test]
     fn batches_close_all_streams_in_half_of_the_time() {
         let time = Duration::from_secs(15);
-        assert_eq!(slice(0, time), SLICE);
-        assert_eq!(slice(10_000, time), SLICE);
+        assert_eq!(batch_size(0, time), MIN_BATCH);
+        assert_eq!(batch_size(10_000, time), MIN_BATCH);
         for sessions in [51_201_usize, 300_000] {
-            let slices = sessions.div_ceil(slice(sessions, time)) as u32;
-            assert!(slices * PAUSE <= time / 2, "{sessions} in {slices} slices");
+            let slices = sessions.div_ceil(batch_size(sessions, time)) as u32;
+            assert!(
+                slices * BATCH_INTERVAL <= time / 2,
+                "{sessions} in {slices} slices"
+            );
         }
-        assert_eq!(slice(1_000, Duration::ZERO), 1_000, "no time: all at once");
+        assert_eq!(
+            batch_size(1_000, Duration::ZERO),
+            1_000,
+            "no time: all at once"
+        );
     }
 }

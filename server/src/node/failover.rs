@@ -28,7 +28,7 @@ const RETRY_EVERY: Duration = Duration::from_millis(500);
 /// Time without a database connection after which a node stops vouching for its lineage.
 const DISCONNECTED: Duration = Duration::from_secs(10);
 /// Time within which the other nodes notice a restart of their database.
-const NOTICED: Duration = Duration::from_secs(3);
+const RESTART_NOTICE_DELAY: Duration = Duration::from_secs(3);
 
 /// The content of a claim.
 #[derive(Clone, Copy, PartialEq)]
@@ -65,8 +65,8 @@ impl Node {
             let changed = store.failover().map(Failover::health_changed);
             let health = store.health().await;
             match &health {
-                Ok(()) => self.store_is_well.good(),
-                Err(error) => self.store_is_well.bad(error.to_string()),
+                Ok(()) => self.store_condition.good(),
+                Err(error) => self.store_condition.bad(error.to_string()),
             }
             match changed {
                 Some(changed) => {
@@ -100,7 +100,7 @@ async fn reload_on_new_generation(node: Weak<Node>, mut generation: watch::Recei
         node.pubsub.clear_caches();
         while let Err(error) = node.reload_from_database().await {
             tracing::debug!(%error, "failed to reload after a database failover");
-            if timeout(RETRY_EVERY, node.until_asked_to_stop())
+            if timeout(RETRY_EVERY, node.until_stop_requested())
                 .await
                 .is_ok()
             {
@@ -133,7 +133,7 @@ async fn agree_on_database(router: Weak<Router>, stopping: watch::Receiver<bool>
         let claimed = claimed.map(|own| own.statement);
         if is_starting && claimed.is_some() {
             is_starting = is_contested(lineage, statements().collect());
-            failover.set_contested(is_starting && started.elapsed() > NOTICED);
+            failover.set_contested(is_starting && started.elapsed() > RESTART_NOTICE_DELAY);
         }
         let is_up = cluster.hears_leader() && cluster.nodes().contains(&router.node());
         // A cluster of the first release has no claims.

@@ -7,7 +7,7 @@ use cluster::{CANDIDATES, Presence};
 use meerkat_base::time;
 use meerkat_router::federation::WIRE_VERSION;
 use meerkat_router::session::End;
-use meerkat_storage::cold_archive::Cold;
+use meerkat_storage::cold_archive::TieredStore;
 use meerkat_storage::jobs::lease::JobLease;
 use meerkat_storage::{Finish, Job};
 use xmpp_core::Jid;
@@ -15,26 +15,26 @@ use xmpp_core::Jid;
 use super::Node;
 
 /// Interval at which the expiry clock checks whether to record its time.
-const LOOK_EVERY: Duration = Duration::from_secs(5);
+const EXPIRY_CLOCK_INTERVAL: Duration = Duration::from_secs(5);
 /// Interval at which the node checks whether the database upgrade can be finished.
-const UPGRADE_LOOK_EVERY: Duration = Duration::from_secs(5 * 60);
-const CLAIM_AGAIN: Duration = Duration::from_millis(250);
+const UPGRADE_CHECK_INTERVAL: Duration = Duration::from_secs(5 * 60);
+const CLAIM_RETRY_DELAY: Duration = Duration::from_millis(250);
 
 impl Node {
     /// Returns a handle to this node's lease on a job. The lease is not acquired yet.
-    pub fn turn(&self, job: Job) -> JobLease {
+    pub fn job_lease(&self, job: Job) -> JobLease {
         JobLease::new(self.router.store.clone(), job, self.holder.clone())
     }
 
     /// Starts the job that moves old messages to the cold archive.
-    pub(super) fn tend(&self, cold: &Arc<Cold>) {
+    pub(super) fn spawn_cold_archive_job(&self, cold: &Arc<TieredStore>) {
         let (expiry, config) = (self.expiry.clone(), self.config.clone());
         let before = move |now: u64| {
             let days = config.load().modules.mam.cold.after_days.at_most()?;
             Some(now.saturating_sub(days.saturating_mul(time::DAY)))
         };
-        let work = cold.clone().work(
-            self.turn(Job::Cold),
+        let work = cold.clone().run(
+            self.job_lease(Job::Cold),
             move || expiry.now(),
             before,
             self.stopping.subscribe(),
@@ -44,8 +44,8 @@ impl Node {
 
     pub(super) async fn order_certificates(self: Arc<Self>) {
         tokio::select! {
-            () = self.until_asked_to_stop() => {}
-            () = self.acme.clone().run(self.turn(Job::Certificates)) => {}
+            () = self.until_stop_requested() => {}
+            () = self.acme.clone().run(self.job_lease(Job::Certificates)) => {}
         }
     }
 
@@ -53,7 +53,7 @@ impl Node {
     /// enough (docs/operate/upgrade.md). In a cluster, the first node to check does it.
     pub(super) async fn finish_upgrade(self: Arc<Self>) {
         let store = self.router.store.clone();
-        while tokio::time::timeout(UPGRADE_LOOK_EVERY, self.until_asked_to_stop())
+        while tokio::time::timeout(UPGRADE_CHECK_INTERVAL, self.until_stop_requested())
             .await
             .is_err()
         {
@@ -71,7 +71,7 @@ impl Node {
 
     /// Closes all streams when this node is removed from its cluster, so that its clients move to
     /// another node.
-    pub(super) async fn end_when_out(self: Arc<Self>) {
+    pub(super) async fn close_sessions_on_removal(self: Arc<Self>) {
         self.membership.until_out().await;
         self.router
             .sessions
@@ -97,7 +97,7 @@ impl Node {
                     .await
                     != Ok(true)
             {
-                tokio::time::sleep(CLAIM_AGAIN).await;
+                tokio::time::sleep(CLAIM_RETRY_DELAY).await;
             }
             tokio::join!(
                 self.router.clone().sweep_routes(),
@@ -119,10 +119,10 @@ impl Node {
 
     pub(super) async fn keep_expiry_clock(self: Arc<Self>) {
         while !self.is_stopping() {
-            if let Err(error) = self.expiry.keep(&*self.router.store).await {
+            if let Err(error) = self.expiry.save(&*self.router.store).await {
                 tracing::debug!(%error, "failed to record the expiry clock");
             }
-            tokio::time::sleep(LOOK_EVERY).await;
+            tokio::time::sleep(EXPIRY_CLOCK_INTERVAL).await;
         }
     }
 }
@@ -132,7 +132,7 @@ mod tests {
     use std::path::Path;
 
     use meerkat_base::time::Clock;
-    use meerkat_storage::memory::Memory;
+    use meerkat_storage::memory::MemoryStore;
     use tempfile::TempDir;
     use tokio::time::Instant;
 
@@ -143,7 +143,10 @@ mod tests {
     /// configuration, or `None` after 100 hours.
     async fn hours_until_finished(text: &str) -> Option<u64> {
         let config = meerkat_config::parse(text, Path::new("test"), &[]).expect("a configuration");
-        let (store, folder) = (Arc::new(Memory::new()), TempDir::new().expect("a folder"));
+        let (store, folder) = (
+            Arc::new(MemoryStore::new()),
+            TempDir::new().expect("a folder"),
+        );
         store.begin_upgrade();
         let node = Node::build(
             config,
@@ -151,7 +154,7 @@ mod tests {
             store,
             Clock::runtime(),
             Arc::default(),
-            ClusterParts::nobody(),
+            ClusterParts::single_node(),
         );
         let (node, begun) = (node.await.expect("a node"), Instant::now());
         tokio::time::timeout(Duration::from_secs(100 * 3_600), node.finish_upgrade())

@@ -27,22 +27,22 @@ use meerkat_backends::maintenance::status::sqlite_has_data;
 use meerkat_base::future::Fut;
 use meerkat_base::time::Clock;
 use meerkat_config::{Config, MainStore, NodeName};
-use meerkat_modules::Parts;
+use meerkat_modules::ModuleDependencies;
 use meerkat_modules::muc::Rooms;
 use meerkat_modules::pubsub::Pubsub;
 use meerkat_modules::push::Push;
-use meerkat_net::tls::{Tls, Trust};
+use meerkat_net::tls::{Tls, TrustStore};
 use meerkat_router::account_cache::Accounts;
 pub use meerkat_router::peers::NodeCommand;
 use meerkat_router::peers::{Drain, PeerReceiver};
 use meerkat_router::{Router, StanzaIds};
-use meerkat_services::accounts::Directory;
+use meerkat_services::accounts::AccountManager;
 use meerkat_services::acme::{Acme, SealKeys};
 use meerkat_services::bytestreams::Proxy;
 use meerkat_services::events::Events;
 use meerkat_services::invites::Invites;
 use meerkat_services::uploads::{PublicUrl, Uploads};
-use meerkat_storage::cold_archive::Cold;
+use meerkat_storage::cold_archive::TieredStore;
 use meerkat_storage::jobs::expiry_clock::ExpiryClock;
 use meerkat_storage::jobs::lease;
 use meerkat_storage::{Job, Store};
@@ -59,16 +59,18 @@ use meerkat_transport::socks5::Socks5;
 use tokio::sync::watch;
 use tokio::time::Instant;
 
-use crate::membership::{Membership, Opening};
+use crate::membership::{Membership, MembershipParts};
 pub use draining::Drained;
 use monitoring::Monitoring;
 pub use ports::Listening;
 use settings::Sources;
 pub use start_error::StartError;
-use wiring::{Shared, cold, devices, directory, domains, events, plan, push, shared_key, uploads};
+use wiring::{
+    SharedCache, cold, devices, directory, domains, events, plan, push, shared_key, uploads,
+};
 
 /// Time that clients get to close their connections when the server stops.
-const LAST_READS: Duration = Duration::from_secs(1);
+const CLOSE_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// One server process with all its services. It runs alone or as a member of a cluster.
 pub struct Node {
@@ -81,7 +83,7 @@ pub struct Node {
     s2s: Arc<S2s>,
     components: Arc<Components>,
     /// Account management: creation, authentication and removal.
-    pub directory: Arc<Directory>,
+    pub directory: Arc<AccountManager>,
     /// The MUC rooms (XEP-0045).
     pub rooms: Arc<Rooms>,
     /// The PubSub (XEP-0060) and PEP (XEP-0163) service.
@@ -91,7 +93,7 @@ pub struct Node {
     /// HTTP File Upload (XEP-0363).
     pub uploads: Arc<Uploads>,
     /// The cold archive, which wraps the store. `None` if it is not configured and has no files.
-    pub cold: Option<Arc<Cold>>,
+    pub cold: Option<Arc<TieredStore>>,
     /// The event relay; `None` if no event stream is configured.
     pub events: Option<Arc<Events>>,
     /// The clock that decides when data expires.
@@ -127,9 +129,9 @@ pub struct Node {
     /// Held for the duration of a drain.
     draining: tokio::sync::Mutex<()>,
     /// Whether the process restarts after the node has stopped.
-    begins_anew: AtomicBool,
-    store_is_well: Condition,
-    listens: Condition,
+    restart_requested: AtomicBool,
+    store_condition: Condition,
+    listeners_condition: Condition,
 }
 
 /// The cluster components that a node is built with.
@@ -144,7 +146,7 @@ pub struct ClusterParts {
 
 impl ClusterParts {
     /// Returns the parts for a single node.
-    pub fn nobody() -> ClusterParts {
+    pub fn single_node() -> ClusterParts {
         let alone = Membership::alone(NodeName::localhost());
         ClusterParts {
             membership: alone,
@@ -155,7 +157,7 @@ impl ClusterParts {
 
     /// Returns the parts for one of several nodes that share the session table `cluster`.
     pub fn of(cluster: Arc<dyn Cluster>, arrivals: Arc<PeerReceiver>) -> ClusterParts {
-        let membership = Membership::beside(NodeName::localhost(), cluster);
+        let membership = Membership::with_cluster(NodeName::localhost(), cluster);
         ClusterParts {
             membership,
             arrivals,
@@ -171,7 +173,7 @@ impl ClusterParts {
         monitoring: Monitoring,
     ) -> Result<ClusterParts, StartError> {
         let arrivals = Arc::new(PeerReceiver::default());
-        let opening = Opening {
+        let opening = MembershipParts {
             plan: plan(config, data_dir)?,
             config,
             data_dir,
@@ -198,8 +200,8 @@ impl Node {
     }
 
     async fn open_now(mut config: Config, data_dir: &Path) -> Result<Arc<Node>, StartError> {
-        config.settle(data_dir.to_owned(), sqlite_has_data);
-        make_data_dir(data_dir)?;
+        config.resolve_paths(data_dir.to_owned(), sqlite_has_data);
+        create_data_dir(data_dir)?;
         let metrics = Arc::new(Metrics::default());
         let monitoring = Monitoring::default();
         // Ignore a port in use here; it is retried later. Another server may also hold the store,
@@ -261,7 +263,7 @@ impl Node {
         let fake_key = shared_key::<32>(&store, "auth.fake_salts").await?;
         let stanza_id_key = shared_key::<16>(&store, "router.stanza_ids").await?;
 
-        let cache = Shared::open(&config, &store, &metrics).await?;
+        let cache = SharedCache::open(&config, &store, &metrics).await?;
         let accounts = cache
             .as_ref()
             .and_then(|cache| cache.accounts(&config, &store));
@@ -302,7 +304,7 @@ impl Node {
             &shared_key::<32>(&store, "muc.occupant_ids").await?,
         );
         let pubsub = Pubsub::start(&router, live.clone());
-        let parts = Parts {
+        let parts = ModuleDependencies {
             devices: devices(&router, &directory, &live, data_dir).await?,
             invites: Arc::new(Invites::new(&router, live.clone(), uploads.clone())),
             push: push(&router, &live).await?,
@@ -322,7 +324,7 @@ impl Node {
         let tls = Tls::start(&config.tls, &config.general.hosts, data_dir, ticket_key)
             .map(Arc::new)
             .map_err(StartError::Certificates)?;
-        let is_cluster = plan(&config, data_dir).is_ok_and(|plan| plan.part.is_some());
+        let is_cluster = plan(&config, data_dir).is_ok_and(|plan| plan.cluster.is_some());
         let acme = Acme::new(
             router.clone(),
             tls.clone(),
@@ -351,7 +353,7 @@ impl Node {
             live.clone(),
             metrics.clone(),
         );
-        let trust = Trust::new(config.s2s.ca.as_deref()).map_err(StartError::Authorities)?;
+        let trust = TrustStore::new(config.s2s.ca.as_deref()).map_err(StartError::Authorities)?;
         let s2s = S2s::new(
             router.clone(),
             tls.clone(),
@@ -396,9 +398,9 @@ impl Node {
             stopping: watch::Sender::new(false),
             closing,
             draining: Default::default(),
-            begins_anew: AtomicBool::new(false),
-            store_is_well,
-            listens,
+            restart_requested: AtomicBool::new(false),
+            store_condition: store_is_well,
+            listeners_condition: listens,
         };
         let node = Arc::new(node);
         let _ = node
@@ -424,26 +426,32 @@ impl Node {
         }
         let listening = self.open_ports(&config)?;
         self.uploads
-            .reached_at(PublicUrl::listening(&listening.http));
+            .set_public_url(PublicUrl::listening(&listening.http));
         tokio::spawn(self.clone().own_routes());
         tokio::spawn(self.clone().follow_domains());
         if config.modules.push.enabled {
             tokio::spawn(self.push.clone().recover(self.router.clone()));
         }
-        tokio::spawn(self.uploads.clone().clean(self.turn(Job::Expiry)));
-        self.cold.iter().for_each(|cold| self.tend(cold));
+        tokio::spawn(
+            self.uploads
+                .clone()
+                .run_cleanup(self.job_lease(Job::Expiry)),
+        );
+        self.cold
+            .iter()
+            .for_each(|cold| self.spawn_cold_archive_job(cold));
         self.events.iter().for_each(Events::start);
         tokio::spawn(self.tls.clone().watch());
         tokio::spawn(self.clone().order_certificates());
         tokio::spawn(self.directory.clone().recheck_sessions());
-        tokio::spawn(self.clone().end_when_out());
+        tokio::spawn(self.clone().close_sessions_on_removal());
         tokio::spawn(self.clone().watch_store());
         tokio::spawn(self.clone().keep_expiry_clock());
         tokio::spawn(self.clone().daily(Job::Partitions));
         tokio::spawn(self.clone().daily(Job::Retention));
         tokio::spawn(self.clone().finish_upgrade());
         tokio::spawn(self.clone().watch_shared_directories());
-        self.listens.good();
+        self.listeners_condition.good();
         Ok(listening)
     }
 
@@ -453,23 +461,23 @@ impl Node {
     }
 
     /// Requests a stop. The node's owner must then call `stop`.
-    pub fn ask_to_stop(&self) {
+    pub fn request_stop(&self) {
         self.closing.send_replace(true);
         self.stopping.send_replace(true);
     }
 
     /// Makes the process restart after the node has stopped.
-    pub fn begin_anew_when_stopped(&self) {
-        self.begins_anew.store(true, Ordering::Relaxed);
+    pub fn request_restart(&self) {
+        self.restart_requested.store(true, Ordering::Relaxed);
     }
 
     /// Returns whether the process must restart after the node has stopped.
-    pub fn begins_anew(&self) -> bool {
-        self.begins_anew.load(Ordering::Relaxed)
+    pub fn is_restart_requested(&self) -> bool {
+        self.restart_requested.load(Ordering::Relaxed)
     }
 
     /// Resolves when a stop has been requested.
-    pub async fn until_asked_to_stop(&self) {
+    pub async fn until_stop_requested(&self) {
         let _ = self
             .stopping
             .subscribe()
@@ -485,8 +493,8 @@ impl Node {
     }
 
     async fn stop_now(&self) {
-        self.ask_to_stop();
-        self.listens.bad("the server is stopping");
+        self.request_stop();
+        self.listeners_condition.bad("the server is stopping");
         self.router.peers.drain.set(Drain::Draining);
         let drain = Duration::from_secs(self.config.load().general.drain_seconds.into());
         let sessions = self.router.sessions.all();
@@ -496,10 +504,10 @@ impl Node {
         }
         let ended = async {
             self.drain(&sessions, drain).await;
-            self.uploads.until_empty().await;
+            self.uploads.wait_until_idle().await;
         };
         if tokio::time::timeout(drain, ended).await.is_err() {
-            let (left, uploads) = (self.router.sessions.len(), self.uploads.coming());
+            let (left, uploads) = (self.router.sessions.len(), self.uploads.in_progress());
             tracing::warn!(
                 left,
                 uploads,
@@ -513,15 +521,15 @@ impl Node {
                 session.control.until_finished().await;
             }
         };
-        let _ = tokio::time::timeout(LAST_READS, ended).await;
+        let _ = tokio::time::timeout(CLOSE_TIMEOUT, ended).await;
         self.drain_routes().await;
         self.rooms.stop();
-        if tokio::time::timeout(LAST_READS, self.without_connections())
+        if tokio::time::timeout(CLOSE_TIMEOUT, self.until_connections_closed())
             .await
             .is_err()
         {
-            self.http.cut_off();
-            let _ = tokio::time::timeout(LAST_READS, self.without_connections()).await;
+            self.http.abort_connections();
+            let _ = tokio::time::timeout(CLOSE_TIMEOUT, self.until_connections_closed()).await;
         }
         if let Some(events) = &self.events {
             events.stop().await;
@@ -533,14 +541,14 @@ impl Node {
 
     /// Waits until every client, including those that were still logging in, has read its stream
     /// error and disconnected.
-    async fn without_connections(&self) {
+    async fn until_connections_closed(&self) {
         while self.c2s.admission.connections() > 0 || self.http.connections() > 0 {
             tokio::time::sleep(Duration::from_millis(10)).await;
         }
     }
 
     /// Updates the gauges that are sampled at each scrape.
-    fn look(&self) {
+    fn sample_metrics(&self) {
         let certificates = self.tls.certificates().into_iter();
         let validity = certificates.map(|status| {
             (
@@ -553,14 +561,14 @@ impl Node {
             .connections
             .set(self.c2s.admission.connections() as i64);
         let length = |queue, items: usize| self.metrics.queue_length.of(queue).set(items as i64);
-        length(Queue::Commits, self.router.waiting_commits());
+        length(Queue::Commits, self.router.commit_queue_len());
         length(Queue::StoreWrites, self.router.store.queued_writes());
         length(Queue::Hashing, self.c2s.passwords.waiting());
-        self.metrics.cluster.set(self.membership.seen());
+        self.metrics.cluster.set(self.membership.metrics_reading());
     }
 }
 
-fn make_data_dir(folder: &Path) -> Result<(), StartError> {
+fn create_data_dir(folder: &Path) -> Result<(), StartError> {
     use std::os::unix::fs::DirBuilderExt;
     let made = std::fs::DirBuilder::new()
         .recursive(true)

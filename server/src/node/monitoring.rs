@@ -7,12 +7,12 @@ use std::sync::{Arc, OnceLock, Weak};
 
 use meerkat_config::Config;
 use meerkat_telemetry::health::Health;
-use meerkat_telemetry::http::{Shown, serve};
+use meerkat_telemetry::http::{MetricsSource, serve};
 use meerkat_telemetry::metrics::Metrics;
 use meerkat_transport::listener::listen;
 use parking_lot::Mutex;
 
-use super::ports::unless_default;
+use super::ports::skip_if_default;
 use super::{Node, StartError};
 
 #[derive(Default)]
@@ -42,7 +42,7 @@ impl Monitoring {
                 error,
             };
             let bound = listen(settings.ip, settings.port, 128).map_err(refused);
-            let Some(listener) = unless_default(bound, settings.is_optional())? else {
+            let Some(listener) = skip_if_default(bound, settings.is_optional())? else {
                 continue;
             };
             listeners.push((listener.local_addr().map_err(refused)?, listener));
@@ -50,10 +50,15 @@ impl Monitoring {
         let mut addresses = Vec::new();
         for (address, listener) in listeners {
             let node = self.node.clone();
-            let look = move || _ = node.get().and_then(Weak::upgrade).map(|node| node.look());
-            let shown = Shown {
+            let look = move || {
+                _ = node
+                    .get()
+                    .and_then(Weak::upgrade)
+                    .map(|node| node.sample_metrics())
+            };
+            let shown = MetricsSource {
                 metrics: metrics.clone(),
-                look: Arc::new(look),
+                refresh: Arc::new(look),
             };
             tokio::spawn(serve(listener, shown, self.health.clone()));
             addresses.push(address);
@@ -62,7 +67,7 @@ impl Monitoring {
         Ok(addresses)
     }
 
-    pub(super) fn shows(&self, node: &Arc<Node>) {
+    pub(super) fn attach(&self, node: &Arc<Node>) {
         let _ = self.node.set(Arc::downgrade(node));
     }
 }

@@ -78,7 +78,7 @@ impl Node {
                 http.clone().serve(arrival, at.clone(), closing.clone())
             }));
         }
-        self.monitoring.shows(self);
+        self.monitoring.attach(self);
         listening.metrics = self.monitoring.listen(config, &self.metrics)?;
         for (index, at) in listen.s2s.iter().enumerate() {
             let bound = bind(
@@ -88,7 +88,7 @@ impl Node {
                 at.max_connections,
                 &at.proxy_protocol_from,
             );
-            let Some(listener) = unless_default(bound, listen.s2s == default.s2s)? else {
+            let Some(listener) = skip_if_default(bound, listen.s2s == default.s2s)? else {
                 continue;
             };
             let (s2s, tls) = (self.s2s.clone(), at.tls);
@@ -105,7 +105,7 @@ impl Node {
                 at.max_connections,
                 &[],
             );
-            let Some(listener) = unless_default(bound, listen.component == default.component)?
+            let Some(listener) = skip_if_default(bound, listen.component == default.component)?
             else {
                 continue;
             };
@@ -141,7 +141,7 @@ impl Node {
 
 /// Ignores a failure to bind a default port, so that the server can start next to another program
 /// that uses it.
-pub(super) fn unless_default<T>(
+pub(super) fn skip_if_default<T>(
     bound: Result<T, StartError>,
     is_default: bool,
 ) -> Result<Option<T>, StartError> {

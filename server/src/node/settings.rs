@@ -8,7 +8,7 @@ use meerkat_backends::maintenance::status::sqlite_has_data;
 use meerkat_config::{Config, Domain};
 use meerkat_net::tls::{CertificateError, StoredIdentity};
 use meerkat_router::session::End;
-use meerkat_services::accounts::DirectoryError;
+use meerkat_services::accounts::AccountError;
 use meerkat_services::domains::{self as stored, DomainState, SealedPair, StoredDomains};
 use meerkat_storage::{AccountPager, StoreError};
 
@@ -18,7 +18,7 @@ use super::wiring::domains;
 /// Interval at which the domains are reloaded, in case a change notification was missed.
 const READ_EVERY: Duration = Duration::from_secs(60);
 /// Time that the sessions of a removed or disabled domain get to send their final presence.
-const LAST_PRESENCE: Duration = Duration::from_millis(500);
+const FINAL_PRESENCE_TIMEOUT: Duration = Duration::from_millis(500);
 
 /// The two inputs of the effective settings.
 pub(super) struct Sources {
@@ -42,7 +42,7 @@ impl Node {
     /// not run on the async runtime.
     pub fn reload(&self, mut new: Config) -> (Vec<meerkat_config::Change>, Vec<CertificateError>) {
         if new.general.data_dir.is_none() {
-            new.settle(self.data_dir.clone(), sqlite_has_data);
+            new.resolve_paths(self.data_dir.clone(), sqlite_has_data);
         }
         let mut sources = self.sources.lock();
         let changes = meerkat_config::diff(&sources.configured, &new);
@@ -69,8 +69,8 @@ impl Node {
                     .is_some_and(|domain| domain.state == DomainState::Enabled)
         };
         // Do this first, because a domain that is not served cannot send stanzas to other servers.
-        self.close_rooms_but(stays).await;
-        self.end_sessions_but(stays).await;
+        self.close_rooms_except(stays).await;
+        self.end_sessions_except(stays).await;
         let node = self.clone();
         let apply = move || {
             let mut sources = node.sources.lock();
@@ -78,7 +78,7 @@ impl Node {
             node.apply(&sources);
         };
         let _ = tokio::task::spawn_blocking(apply).await;
-        self.end_sessions_but(|domain| self.router.is_served(domain))
+        self.end_sessions_except(|domain| self.router.is_served(domain))
             .await;
         self.domains_changed.notify_one();
         Ok(())
@@ -86,7 +86,7 @@ impl Node {
 
     /// Closes the rooms of the domains that `stays` rejects. Occupants from other domains keep
     /// their sessions, and would otherwise appear to remain in the rooms.
-    async fn close_rooms_but(&self, stays: impl Fn(&str) -> bool) {
+    async fn close_rooms_except(&self, stays: impl Fn(&str) -> bool) {
         let mut closing: Vec<String> = self.router.domains.load().by_name.keys().cloned().collect();
         closing.retain(|domain| !stays(domain));
         if closing.is_empty() {
@@ -96,11 +96,11 @@ impl Node {
         // Federation streams need time to send the presence. In a cluster they may also carry
         // presence from another node's rooms.
         if had_rooms || !self.router.is_alone() {
-            tokio::time::sleep(LAST_PRESENCE).await;
+            tokio::time::sleep(FINAL_PRESENCE_TIMEOUT).await;
         }
     }
 
-    async fn end_sessions_but(&self, stays: impl Fn(&str) -> bool) {
+    async fn end_sessions_except(&self, stays: impl Fn(&str) -> bool) {
         let mut sessions = self.router.sessions.all();
         sessions.retain(|session| !stays(session.jid.domain()) && session.end(End::HostGone));
         let ended = async {
@@ -108,7 +108,7 @@ impl Node {
                 session.control.until_finished().await;
             }
         };
-        let _ = tokio::time::timeout(LAST_PRESENCE, ended).await;
+        let _ = tokio::time::timeout(FINAL_PRESENCE_TIMEOUT, ended).await;
     }
 
     fn apply(&self, sources: &Sources) -> Vec<CertificateError> {
@@ -174,7 +174,7 @@ impl Node {
         })?;
         self.tls
             .parse_identity(name, &pair.chain, &key)
-            .map_err(|error| format!("{} {}", error.file.display(), error.fault))
+            .map_err(|error| format!("{} {}", error.file.display(), error.kind))
     }
 
     /// Reloads the domains periodically, and carries out the domain removals that this node owns.
@@ -189,8 +189,8 @@ impl Node {
         }
     }
 
-    async fn remove_domains(self: &Arc<Self>) -> Result<(), DirectoryError> {
-        let (router, failed) = (&self.router, DirectoryError::Store);
+    async fn remove_domains(self: &Arc<Self>) -> Result<(), AccountError> {
+        let (router, failed) = (&self.router, AccountError::Store);
         self.read_domains().await.map_err(failed)?;
         let all = self.sources.lock().stored.clone();
         for (name, _) in all.iter().filter(|(name, domain)| {
@@ -204,7 +204,7 @@ impl Node {
                     && router.cluster.hears_leader()
                     && !router.is_served(name)
             };
-            let mut accounts = AccountPager::of(&*router.store, name);
+            let mut accounts = AccountPager::new(&*router.store, name);
             while is_mine() {
                 let Some(account) = accounts.next().await.map_err(failed)? else {
                     self.rooms

@@ -29,7 +29,7 @@ const CHECK_EVERY: Duration = Duration::from_secs(30);
 /// yet.
 const RECHECK_AFTER: Duration = Duration::from_secs(3);
 /// Timeout for a check, because a network file system can hang.
-const CHECK_LIMIT: Duration = Duration::from_secs(10);
+const CHECK_TIMEOUT: Duration = Duration::from_secs(10);
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum SharedDirectory {
@@ -59,10 +59,10 @@ impl Node {
     /// Checks one directory. Returns `None` outside a cluster, or if new files are not stored on
     /// disk.
     pub async fn examine_shared_directory(&self, kind: SharedDirectory) -> Option<Finding> {
-        let id = self.membership.here().id?;
+        let id = self.membership.local_report().id?;
         let directory = kind.path(&self.config());
         let compared = timeout(
-            CHECK_LIMIT,
+            CHECK_TIMEOUT,
             Box::pin(self.compare(id, kind, directory.as_deref())),
         )
         .await;
@@ -78,7 +78,7 @@ impl Node {
         Some(match compared {
             Ok(Ok(peers)) => peers.finding(kind, &shown),
             Ok(Err(error)) => unknown(error.reason()),
-            Err(_) => unknown(&format!("no result within {} s", CHECK_LIMIT.as_secs())),
+            Err(_) => unknown(&format!("no result within {} s", CHECK_TIMEOUT.as_secs())),
         })
     }
 
@@ -87,7 +87,7 @@ impl Node {
     pub(super) async fn watch_shared_directories(self: Arc<Self>) {
         let (mut logged, mut nodes_up, mut due) = (Vec::new(), None, Instant::now());
         loop {
-            let report = self.membership.here();
+            let report = self.membership.local_report();
             if report.id.is_none() {
                 return;
             }
@@ -110,7 +110,7 @@ impl Node {
                         CHECK_EVERY
                     };
             }
-            if timeout(POLL, self.until_asked_to_stop()).await.is_ok() {
+            if timeout(POLL, self.until_stop_requested()).await.is_ok() {
                 return;
             }
         }

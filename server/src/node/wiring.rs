@@ -12,12 +12,12 @@ use meerkat_modules::push::Push;
 use meerkat_modules::push::gateway::{Gateway, webpush};
 use meerkat_router::account_cache::shared::SharedAccounts;
 use meerkat_router::{Domain, Domains, Router, Save, StanzaIds};
-use meerkat_services::accounts::hashing::Passwords;
-use meerkat_services::accounts::{Directory, external};
+use meerkat_services::accounts::hashing::HashingPool;
+use meerkat_services::accounts::{AccountManager, external};
 use meerkat_services::devices::Devices;
 use meerkat_services::events::{self, Events};
 use meerkat_services::uploads::{BlobStores, Uploads};
-use meerkat_storage::cold_archive::{Bounds, Cold};
+use meerkat_storage::cold_archive::{ColdFileLimits, TieredStore};
 use meerkat_storage::jobs::expiry_clock::ExpiryClock;
 use meerkat_storage::{Cache, Store, StoreError};
 use meerkat_telemetry::metrics::Metrics;
@@ -27,17 +27,17 @@ use super::StartError;
 use crate::membership::{self, OpenError};
 
 /// The optional cache that nodes share in addition to the store.
-pub(super) struct Shared {
+pub(super) struct SharedCache {
     pub(super) cache: Arc<dyn Cache>,
     pub(super) secret: [u8; 32],
 }
 
-impl Shared {
+impl SharedCache {
     pub(super) async fn open(
         config: &Config,
         store: &Arc<dyn Store>,
         metrics: &Arc<Metrics>,
-    ) -> Result<Option<Shared>, StartError> {
+    ) -> Result<Option<SharedCache>, StartError> {
         if config.storage.redis.url.is_none() {
             return Ok(None);
         }
@@ -51,7 +51,7 @@ impl Shared {
             .collect();
         let cache = meerkat_backends::open_cache(config, &name, metrics.clone())
             .map_err(StartError::Store)?;
-        Ok(cache.map(|cache| Shared { cache, secret }))
+        Ok(cache.map(|cache| SharedCache { cache, secret }))
     }
 
     /// Returns the shared account cache, for PostgreSQL only. With a store that no other node uses,
@@ -121,8 +121,8 @@ pub(super) fn events(
     let Some(stream) = stream else {
         return Ok(None);
     };
-    let settings = events::Settings {
-        bounds: meerkat_backends::outbox_bounds(config),
+    let settings = events::EventSettings {
+        limits: meerkat_backends::outbox_bounds(config),
         max_age: Duration::from_secs(u64::from(config.outbox.max_days) * 86_400),
         buffer_events: config.storage.kafka.buffer_events as usize,
     };
@@ -141,10 +141,15 @@ pub(super) async fn cold(
     data_dir: &Path,
     store: &Arc<dyn Store>,
     metrics: &Arc<Metrics>,
-) -> Result<Option<Arc<Cold>>, StartError> {
+) -> Result<Option<Arc<TieredStore>>, StartError> {
     let places = meerkat_backends::open_cold(config, data_dir, metrics.clone())
         .map_err(StartError::Store)?;
-    let Some(cold) = Cold::new(store.clone(), places, metrics.clone(), Bounds::default()) else {
+    let Some(cold) = TieredStore::new(
+        store.clone(),
+        places,
+        metrics.clone(),
+        ColdFileLimits::default(),
+    ) else {
         return Ok(None);
     };
     let is_used = config.modules.mam.cold.store.is_some()
@@ -157,7 +162,7 @@ pub(super) async fn uploads(
     data_dir: &Path,
     store: &Arc<dyn Store>,
     expiry: &Arc<ExpiryClock>,
-    directory: &Directory,
+    directory: &AccountManager,
     metrics: &Arc<Metrics>,
 ) -> Result<Arc<Uploads>, StartError> {
     let key = shared_key::<32>(store, "uploads.slots").await?;
@@ -179,26 +184,26 @@ pub(super) async fn uploads(
 pub(super) fn directory(
     router: &Arc<Router>,
     live: &Arc<ArcSwap<Config>>,
-) -> Result<Arc<Directory>, StartError> {
+) -> Result<Arc<AccountManager>, StartError> {
     let config = live.load();
-    if config.uses_directory(meerkat_config::DirectoryKind::Anonymous) {
+    if config.uses_auth_backend(meerkat_config::DirectoryKind::Anonymous) {
         let _ = router.accounts.guests.set(live.clone());
     }
-    let passwords = Passwords::new(
+    let passwords = HashingPool::new(
         config.auth.hashing_threads as usize,
         config.auth.hashing_queue as usize,
     );
-    let authenticators = meerkat_backends::open_authenticators(&config, external::PATIENCE)
+    let authenticators = meerkat_backends::open_authenticators(&config, external::REQUEST_TIMEOUT)
         .map_err(StartError::Setting)?;
     Ok(Arc::new(
-        Directory::new(router, Arc::new(passwords), live.clone())
+        AccountManager::new(router, Arc::new(passwords), live.clone())
             .with_authenticators(authenticators),
     ))
 }
 
 pub(super) async fn devices(
     router: &Arc<Router>,
-    directory: &Arc<Directory>,
+    directory: &Arc<AccountManager>,
     live: &Arc<ArcSwap<Config>>,
     data_dir: &Path,
 ) -> Result<Arc<Devices>, StartError> {
@@ -207,9 +212,11 @@ pub(super) async fn devices(
         &config.auth.fast.key,
         &plan(&config, data_dir)
             .ok()
-            .and_then(|plan| Some(plan.part?.proof)),
+            .and_then(|plan| Some(plan.cluster?.proof)),
     ) {
-        (Some(key), _) | (None, Some(membership::Proof::Cookie(key))) => key.reveal().to_owned(),
+        (Some(key), _) | (None, Some(membership::Credentials::Cookie(key))) => {
+            key.reveal().to_owned()
+        }
         (None, certificates) => {
             if certificates.is_some() && config.auth.fast.enabled {
                 tracing::warn!(
@@ -258,7 +265,7 @@ pub(super) async fn shared_key<const N: usize>(
         .await
         .map_err(StartError::Store)?;
     kept.try_into().map_err(|_| {
-        StartError::Store(StoreError::Damaged(format!(
+        StartError::Store(StoreError::Corrupt(format!(
             "the secret {name} has the wrong length"
         )))
     })

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 use std::{fmt, io};
 
-use meerkat_config::Problems;
+use meerkat_config::ConfigErrors;
 use meerkat_net::http_client::HttpError;
 use meerkat_services::acme::AcmeError;
 
@@ -13,7 +13,7 @@ pub enum SetupError {
     NotPublic(String),
     BadAdmin(String),
     /// The generated or the existing configuration has errors.
-    Configuration(Problems),
+    Configuration(ConfigErrors),
     /// An environment variable overrides this key.
     Overridden(&'static str),
     /// The file was customized, and is not replaced. `settings` is what setup would have written.

@@ -12,7 +12,7 @@ mod records;
 use std::net::IpAddr;
 use std::path::PathBuf;
 
-use crate::ctl::db::Place;
+use crate::ctl::db::ConfigArgs;
 pub use addresses::Addresses;
 pub use error::SetupError;
 pub use network::Network;
@@ -62,5 +62,5 @@ pub struct Options {
     #[arg(long, value_name = "FILE", env = "MEERKAT__TLS__ACME__CA")]
     pub acme_ca: Option<PathBuf>,
     #[command(flatten)]
-    pub place: Place,
+    pub place: ConfigArgs,
 }

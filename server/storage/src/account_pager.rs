@@ -18,7 +18,7 @@ pub struct AccountPager<'a> {
 
 impl<'a> AccountPager<'a> {
     /// Creates a pager that starts at the first account of `domain`.
-    pub fn of(store: &'a dyn Store, domain: &'a str) -> AccountPager<'a> {
+    pub fn new(store: &'a dyn Store, domain: &'a str) -> AccountPager<'a> {
         AccountPager {
             store,
             domain,

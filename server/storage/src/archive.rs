@@ -15,7 +15,7 @@ use unicode_normalization::UnicodeNormalization;
 use unicode_normalization::char::canonical_combining_class;
 use xmpp_core::BareJid;
 
-use crate::{AccountNumber, Lease, MessageId, Saved, StoreFut};
+use crate::{AccountNumber, Lease, MessageId, StoreFut, StoredMessage};
 
 /// A hash of the other party's bare JID, as stored in an archive's index.
 ///
@@ -28,11 +28,11 @@ pub struct RemoteJidHash(pub u64);
 
 /// The capacity of the per-thread hash cache. All messages of a conversation have the same two
 /// JIDs.
-const REMEMBERED: NonZeroUsize = NonZeroUsize::new(1024).unwrap();
+const HASH_CACHE_CAPACITY: NonZeroUsize = NonZeroUsize::new(1024).unwrap();
 
 thread_local! {
     static PEERS: RefCell<LruCache<BareJid, RemoteJidHash, RandomState>> =
-        RefCell::new(LruCache::with_hasher(REMEMBERED, RandomState::new()));
+        RefCell::new(LruCache::with_hasher(HASH_CACHE_CAPACITY, RandomState::new()));
 }
 
 impl RemoteJidHash {
@@ -54,7 +54,7 @@ impl RemoteJidHash {
 
 /// The conditions of an archive query. A message must meet all conditions that are set.
 #[derive(Debug, Clone, Default, PartialEq)]
-pub struct Filter {
+pub struct ArchiveFilter {
     /// Matches messages from or to this JID.
     pub with: Option<RemoteJidHash>,
     /// Matches messages saved at or after this time.
@@ -65,18 +65,18 @@ pub struct Filter {
     pub after: Option<MessageId>,
     /// Matches messages with a smaller id.
     pub before: Option<MessageId>,
-    /// Matches only these ids, of which there are at most [`Filter::IDS`].
+    /// Matches only these ids, of which there are at most [`ArchiveFilter::MAX_IDS`].
     pub ids: Option<Vec<MessageId>>,
     /// If true, matches only messages that the owner sent.
     pub sent: bool,
-    /// Matches messages whose body contains all [`words`] of this text, in any order. A store need
-    /// not support this unless full-text search is enabled.
+    /// Matches messages whose body contains all [`search_terms`] of this text, in any order. A
+    /// store need not support this unless full-text search is enabled.
     pub text: Option<String>,
 }
 
 /// Splits a text into search terms: runs of letters and digits, in lower case and without
 /// diacritics.
-pub fn words(text: &str) -> impl Iterator<Item = String> {
+pub fn search_terms(text: &str) -> impl Iterator<Item = String> {
     let words = text.split(|c: char| !c.is_alphanumeric() && canonical_combining_class(c) == 0);
     let plain = |word: &str| -> String {
         if word.is_ascii() {
@@ -91,14 +91,14 @@ pub fn words(text: &str) -> impl Iterator<Item = String> {
     words.map(plain).filter(|word| !word.is_empty())
 }
 
-impl Filter {
-    /// The maximum length of [`Filter::ids`].
-    pub const IDS: usize = 256;
+impl ArchiveFilter {
+    /// The maximum length of [`ArchiveFilter::ids`].
+    pub const MAX_IDS: usize = 256;
 }
 
 /// The end of the result set from which a page is taken. The page is ordered by id in both cases.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum End {
+pub enum PageEnd {
     /// The first matching messages.
     Oldest,
     /// The last matching messages.
@@ -112,35 +112,39 @@ pub trait Archive: Send + Sync {
     fn archived<'a>(
         &'a self,
         owner: AccountNumber,
-        filter: &'a Filter,
-        end: End,
+        filter: &'a ArchiveFilter,
+        end: PageEnd,
         limit: usize,
-    ) -> StoreFut<'a, Vec<Saved>>;
+    ) -> StoreFut<'a, Vec<StoredMessage>>;
     /// Counts the matching messages, up to `at_most`.
     fn count_archived<'a>(
         &'a self,
         owner: AccountNumber,
-        filter: &'a Filter,
+        filter: &'a ArchiveFilter,
         at_most: u64,
     ) -> StoreFut<'a, u64>;
     /// Checks every message and archive entry for consistency, in batches, while the store is in
     /// use. This can take minutes.
-    fn verify_archives<'a>(&'a self) -> StoreFut<'a, Verified>;
-    /// Returns true if [`Archive::tend_archives`] drops expired messages as monthly partitions.
+    fn verify_archives<'a>(&'a self) -> StoreFut<'a, ArchiveCheckReport>;
+    /// Returns true if [`Archive::maintain_archives`] drops expired messages as monthly partitions.
     /// Otherwise they are only deleted in batches.
-    fn drops_months(&self) -> bool {
+    fn drops_partitions(&self) -> bool {
         false
     }
     /// Maintains the partitions or files that hold the archives, if the store has any. Runs under
     /// the lease of a job.
-    fn tend_archives<'a>(&'a self, _lease: &'a Lease, _keep: &'a Keep) -> StoreFut<'a, Tended> {
-        Box::pin(std::future::ready(Ok(Tended::default())))
+    fn maintain_archives<'a>(
+        &'a self,
+        _lease: &'a Lease,
+        _keep: &'a RetentionPolicy,
+    ) -> StoreFut<'a, MaintenanceReport> {
+        Box::pin(std::future::ready(Ok(MaintenanceReport::default())))
     }
 }
 
 /// The retention policy of the served domains.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct Keep {
+pub struct RetentionPolicy {
     /// All served domains. The archives of other domains do not expire.
     pub domains: Vec<String>,
     /// Messages older than this have expired in every domain. `None` if a domain keeps messages
@@ -148,22 +152,22 @@ pub struct Keep {
     pub before: Option<Millis>,
 }
 
-/// The result of [`Archive::tend_archives`].
+/// The result of [`Archive::maintain_archives`].
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct Tended {
+pub struct MaintenanceReport {
     /// The monthly partitions that were created in advance.
-    pub made: Vec<String>,
+    pub created: Vec<String>,
     /// The partitions and cold files that were dropped.
     pub dropped: Vec<String>,
     /// The number of messages from dropped partitions that were kept because they are still in an
     /// offline queue.
-    pub still_waiting: u64,
+    pub still_queued: u64,
 }
 
 /// The result of a consistency check of all messages and entries.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Verified {
+pub struct ArchiveCheckReport {
     /// The number of stored messages.
     pub messages: u64,
     /// The number of archive entries.
@@ -181,12 +185,12 @@ pub struct Verified {
     pub unreadable: u64,
     /// Error: ids that were assigned twice, or that exceed the next id to be assigned.
     pub wrong_ids: u64,
-    /// Messages whose timestamp precedes that of the previous message by more than [`DISORDER`].
-    /// This is not an error, but a query by time may miss them.
+    /// Messages whose timestamp precedes that of the previous message by more than
+    /// [`MAX_TIME_SKEW`]. This is not an error, but a query by time may miss them.
     pub out_of_order: u64,
 }
 
-impl Verified {
+impl ArchiveCheckReport {
     /// Returns the total number of errors found.
     pub fn faults(&self) -> u64 {
         self.without_message
@@ -199,4 +203,4 @@ impl Verified {
 
 /// The maximum commit delay or backward clock step that a query by time tolerates without missing a
 /// message.
-pub const DISORDER: Millis = 10 * 60 * 1000;
+pub const MAX_TIME_SKEW: Millis = 10 * 60 * 1000;

@@ -16,8 +16,8 @@ use meerkat_base::string_enum;
 
 use crate::{StoreError, StoreFut};
 
-/// The content of the blob that [`try_out`] writes and reads back.
-const SMALL: &[u8] = b"meerkat was here\n";
+/// The content of the blob that [`probe`] writes and reads back.
+const PROBE_CONTENT: &[u8] = b"meerkat was here\n";
 
 /// A stream of bytes. An error ends the stream and means that the content is incomplete.
 pub type Content = Pin<Box<dyn Stream<Item = Result<Bytes, std::io::Error>> + Send>>;
@@ -92,25 +92,25 @@ string_enum! {
 
 /// The location of a blob, stored in a file's row as `KIND:NAME`, for example `s3:NAME`.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct BlobPlace {
+pub struct BlobLocation {
     /// The backend that holds the blob.
     pub kind: BlobKind,
     /// The name of the blob in that backend.
     pub name: BlobName,
 }
 
-impl BlobPlace {
+impl BlobLocation {
     /// Parses `KIND:NAME`. Returns `None` if either part is invalid.
-    pub fn parse(text: &str) -> Option<BlobPlace> {
+    pub fn parse(text: &str) -> Option<BlobLocation> {
         let (kind, name) = text.split_once(':')?;
-        Some(BlobPlace {
+        Some(BlobLocation {
             kind: kind.parse().ok()?,
             name: BlobName::parse(name)?,
         })
     }
 }
 
-impl std::fmt::Display for BlobPlace {
+impl std::fmt::Display for BlobLocation {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         write!(f, "{}:{}", self.kind, self.name)
     }
@@ -136,7 +136,7 @@ pub struct Usage {
 
 /// The HTTP headers with which a backend serves a blob directly to clients.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Shown {
+pub struct BlobHeaders {
     /// `Content-Type`, or `None` if the uploader declared no type.
     pub media_type: Option<String>,
     /// `Content-Disposition`.
@@ -144,11 +144,11 @@ pub struct Shown {
 }
 
 /// A blob storage backend.
-pub trait Blobs: Send + Sync {
+pub trait BlobStore: Send + Sync {
     /// Returns the type of this backend.
     fn kind(&self) -> BlobKind;
     /// Returns the location of this backend, for display to the operator.
-    fn place(&self) -> String;
+    fn location(&self) -> String;
     /// Checks whether the backend is available, without delaying the caller for long. The error
     /// gives the reason if it is not.
     fn health<'a>(&'a self) -> StoreFut<'a, ()>;
@@ -158,7 +158,7 @@ pub trait Blobs: Send + Sync {
         &'a self,
         name: &'a BlobName,
         size: u64,
-        shown: &'a Shown,
+        shown: &'a BlobHeaders,
         content: Content,
     ) -> Fut<'a, Result<(), PutError>>;
     /// Reads a byte range, which must lie within the blob. Returns `None` if the blob does not
@@ -170,20 +170,20 @@ pub trait Blobs: Send + Sync {
     fn clear<'a>(&'a self, file: &'a BlobName) -> StoreFut<'a, ()>;
     /// Deletes partial uploads that a terminated process left at least `older_than` ago, and
     /// returns their number.
-    fn tidy<'a>(&'a self, older_than: Duration) -> StoreFut<'a, u64>;
+    fn remove_partial<'a>(&'a self, older_than: Duration) -> StoreFut<'a, u64>;
     /// Returns settings of the backend that work but that the operator should change.
-    fn examine<'a>(&'a self) -> Fut<'a, Vec<Finding>> {
+    fn diagnose<'a>(&'a self) -> Fut<'a, Vec<Finding>> {
         Box::pin(std::future::ready(Vec::new()))
     }
     /// Returns the interface for direct uploads and downloads, if the backend supports them.
-    fn around(&self) -> Option<&dyn Around> {
+    fn direct_uploads(&self) -> Option<&dyn DirectUploads> {
         None
     }
 }
 
-/// The latencies measured by [`try_out`].
+/// The latencies measured by [`probe`].
 #[derive(Debug, Clone, Copy)]
-pub struct Tried {
+pub struct ProbeTimings {
     /// The time taken to write the blob.
     pub put: Duration,
     /// The time taken to read it back.
@@ -191,16 +191,16 @@ pub struct Tried {
 }
 
 /// Writes a small blob, reads it back, compares, and removes it.
-pub async fn try_out(blobs: &dyn Blobs) -> Result<Tried, StoreError> {
+pub async fn probe(blobs: &dyn BlobStore) -> Result<ProbeTimings, StoreError> {
     let name = BlobName::new(rand::random()).attempt(rand::random());
-    let shown = Shown {
+    let shown = BlobHeaders {
         media_type: None,
         disposition: "attachment".to_owned(),
     };
     let begun = Instant::now();
-    let content = Box::pin(stream::iter([Ok(Bytes::from_static(SMALL))]));
+    let content = Box::pin(stream::iter([Ok(Bytes::from_static(PROBE_CONTENT))]));
     blobs
-        .put(&name, SMALL.len() as u64, &shown, content)
+        .put(&name, PROBE_CONTENT.len() as u64, &shown, content)
         .await
         .map_err(|error| match error {
             PutError::Store(error) => error,
@@ -211,19 +211,19 @@ pub async fn try_out(blobs: &dyn Blobs) -> Result<Tried, StoreError> {
     let get = begun.elapsed();
     // Remove the blob even if the read failed.
     blobs.remove(&name).await?;
-    match read?.as_slice() == SMALL {
-        true => Ok(Tried { put, get }),
-        false => Err(StoreError::Damaged(format!(
+    match read?.as_slice() == PROBE_CONTENT {
+        true => Ok(ProbeTimings { put, get }),
+        false => Err(StoreError::Corrupt(format!(
             "{}: the data read back differs from the data written",
-            blobs.place()
+            blobs.location()
         ))),
     }
 }
 
-async fn read_whole(blobs: &dyn Blobs, name: &BlobName) -> Result<Vec<u8>, StoreError> {
+async fn read_whole(blobs: &dyn BlobStore, name: &BlobName) -> Result<Vec<u8>, StoreError> {
     let lost =
         |why: String| StoreError::Unavailable(format!("failed to read back the test blob: {why}"));
-    let content = blobs.read(name, 0..SMALL.len() as u64).await?;
+    let content = blobs.read(name, 0..PROBE_CONTENT.len() as u64).await?;
     let mut content = content.ok_or_else(|| lost("not found".to_owned()))?;
     let mut bytes = Vec::new();
     while let Some(part) = content.next().await {
@@ -234,9 +234,10 @@ async fn read_whole(blobs: &dyn Blobs, name: &BlobName) -> Result<Vec<u8>, Store
 
 /// Uploads and downloads that bypass this server, using presigned URLs.
 ///
-/// A direct upload is first an [`Arrival`] under its file's name. The client can overwrite it while
-/// the URL is valid, so it is never served. [`Around::take`] turns it into an ordinary blob.
-pub trait Around: Send + Sync {
+/// A direct upload is first an [`PendingUpload`] under its file's name. The client can overwrite it
+/// while the URL is valid, so it is never served. [`DirectUploads::finalize`] turns it into an
+/// ordinary blob.
+pub trait DirectUploads: Send + Sync {
     /// Returns a URL that accepts an upload of exactly this size and type for the duration `valid`.
     /// Returns `None` if uploads go through this server.
     fn put_url<'a>(
@@ -251,21 +252,25 @@ pub trait Around: Send + Sync {
     fn read_url<'a>(
         &'a self,
         name: &'a BlobName,
-        shown: &'a Shown,
+        shown: &'a BlobHeaders,
         valid: Duration,
     ) -> StoreFut<'a, Option<String>>;
     /// Lists files with a pending direct upload, from the start or from the token of the previous
     /// page. The list is empty if direct uploads are disabled.
-    fn arrivals<'a>(&'a self, from: Option<String>, limit: usize) -> StoreFut<'a, ArrivalPage>;
+    fn pending_uploads<'a>(
+        &'a self,
+        from: Option<String>,
+        limit: usize,
+    ) -> StoreFut<'a, PendingUploadPage>;
     /// Returns the pending direct upload for a file, if there is one.
-    fn arrival<'a>(&'a self, file: &'a BlobName) -> StoreFut<'a, Option<Arrival>>;
+    fn pending_upload<'a>(&'a self, file: &'a BlobName) -> StoreFut<'a, Option<PendingUpload>>;
     /// Turns a direct upload into the blob `blob`. Returns false if the upload has since been
     /// replaced or deleted.
-    fn take<'a>(
+    fn finalize<'a>(
         &'a self,
-        arrival: &'a Arrival,
+        arrival: &'a PendingUpload,
         blob: &'a BlobName,
-        shown: &'a Shown,
+        shown: &'a BlobHeaders,
     ) -> StoreFut<'a, bool>;
     /// Deletes the pending direct upload for a file.
     fn discard<'a>(&'a self, file: &'a BlobName) -> StoreFut<'a, ()>;
@@ -273,7 +278,7 @@ pub trait Around: Send + Sync {
 
 /// One page of files with a pending direct upload.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct ArrivalPage {
+pub struct PendingUploadPage {
     /// The names of the files.
     pub files: Vec<BlobName>,
     /// The continuation token, or `None` on the last page. A short page is not necessarily the
@@ -283,7 +288,7 @@ pub struct ArrivalPage {
 
 /// An object that a client uploaded directly to the backend.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Arrival {
+pub struct PendingUpload {
     /// The file whose slot received the upload.
     pub file: BlobName,
     /// The size in bytes.
@@ -333,18 +338,18 @@ mod tests {
 
     #[test]
     fn blob_location_parses_as_kind_and_name() {
-        let place = BlobPlace {
+        let place = BlobLocation {
             kind: BlobKind::S3,
             name: BlobName::new([7; 20]).attempt(9),
         };
-        assert_eq!(BlobPlace::parse(&place.to_string()), Some(place));
+        assert_eq!(BlobLocation::parse(&place.to_string()), Some(place));
         for text in [
             "",
             "s3:",
             "tape:0707070707070707070707070707070707070707",
             "0707",
         ] {
-            assert_eq!(BlobPlace::parse(text), None, "{text}");
+            assert_eq!(BlobLocation::parse(text), None, "{text}");
         }
     }
 }

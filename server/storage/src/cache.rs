@@ -17,17 +17,17 @@ pub type CacheFut<'a, T> = Fut<'a, Result<T, CacheError>>;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum CacheError {
     /// There is no connection, or requests are briefly suspended after a timeout.
-    Away,
+    Unavailable,
     /// The request timed out. It may still be executed at any later time.
-    Slow,
+    Timeout,
     /// The cache returned an error, or the connection broke.
-    Broken(String),
+    Failed(String),
 }
 
 /// The identity of a cache instance. It changes whenever the contents may have changed without a
 /// request, for example after a restart or a failover.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Identity(pub u64);
+pub struct CacheIdentity(pub u64);
 
 /// A random number that identifies a version of a value, a change in progress, or an epoch. Tokens
 /// are never reused.
@@ -36,9 +36,9 @@ pub struct Token(pub u64);
 
 /// The result of a cache lookup.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Look {
+pub enum Lookup {
     /// The cached version is the one that the caller already has.
-    Same,
+    Unchanged,
     /// The cached value and its version.
     Value(Token, Bytes),
     /// A cache miss. The caller may now read the value from its source and store it with this
@@ -63,13 +63,13 @@ pub enum Attempt {
 
 /// The key and the parameters of a failed-login counter.
 #[derive(Debug, Clone)]
-pub struct Failures {
+pub struct FailureCounter {
     /// The key of the group.
     pub group: String,
     /// The key of the member within the group.
-    pub one: String,
+    pub member: String,
     /// The time window in which failures count.
-    pub within: Duration,
+    pub window: Duration,
     /// The maximum number of one member's failures that count towards the group.
     pub share: u64,
 }
@@ -78,7 +78,7 @@ pub struct Failures {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct FailureCounts {
     /// The failures of the member.
-    pub one: u64,
+    pub member: u64,
     /// The part of the member's failures that counts towards the group.
     pub share: u64,
     /// The failures that count towards the group, summed over all members.
@@ -87,49 +87,54 @@ pub struct FailureCounts {
 
 /// A shared cache. Operations complete within the cache's timeout.
 ///
-/// An operation that takes an [`Identity`] fails with [`CacheError::Away`] if the connected cache
-/// has a different one.
+/// An operation that takes an [`CacheIdentity`] fails with [`CacheError::Unavailable`] if the
+/// connected cache has a different one.
 pub trait Cache: Send + Sync {
     /// Returns the identity of the connected cache, or `None` if it is not responding.
-    fn identity(&self) -> Option<Identity>;
+    fn identity(&self) -> Option<CacheIdentity>;
 
     /// Looks up a key. A value stored in a different `epoch` counts as absent. `known` is the
     /// version that the caller already has.
-    fn look<'a>(
+    fn lookup<'a>(
         &'a self,
-        of: Identity,
+        of: CacheIdentity,
         epoch: Token,
         key: &'a str,
         known: Option<Token>,
-    ) -> CacheFut<'a, Look>;
+    ) -> CacheFut<'a, Lookup>;
     /// Stores a value, unless the key has changed since `Look::Absent` returned `token`. If `value`
     /// is `None`, the value is too large and only its version is stored.
     fn put<'a>(
         &'a self,
-        of: Identity,
+        of: CacheIdentity,
         epoch: Token,
         key: &'a str,
         token: Token,
         value: Option<Bytes>,
         lifetime: Duration,
     ) -> CacheFut<'a, ()>;
-    /// Starts a change: deletes the value, and stores none under the key until `end` is called or
-    /// `lifetime` has passed.
-    fn begin<'a>(
+    /// Starts a change: deletes the value, and stores none under the key until `end_change` is
+    /// called or `lifetime` has passed.
+    fn begin_change<'a>(
         &'a self,
-        of: Identity,
+        of: CacheIdentity,
         key: &'a str,
         change: Token,
         lifetime: Duration,
     ) -> CacheFut<'a, ()>;
     /// Finishes a change: deletes the value, and rejects later puts of values that were read
     /// before.
-    fn end<'a>(&'a self, of: Identity, key: &'a str, change: Token) -> CacheFut<'a, ()>;
+    fn end_change<'a>(&'a self, of: CacheIdentity, key: &'a str, change: Token)
+    -> CacheFut<'a, ()>;
     /// Deletes all values. The timeout does not apply.
-    fn clear<'a>(&'a self, of: Identity) -> CacheFut<'a, ()>;
+    fn clear<'a>(&'a self, of: CacheIdentity) -> CacheFut<'a, ()>;
 
     /// Applies `attempt` to a failed-login counter and returns the counts.
-    fn failures<'a>(&'a self, of: &'a Failures, attempt: Attempt) -> CacheFut<'a, FailureCounts>;
+    fn failures<'a>(
+        &'a self,
+        of: &'a FailureCounter,
+        attempt: Attempt,
+    ) -> CacheFut<'a, FailureCounts>;
 }
 
 string_enum! {
@@ -158,13 +163,13 @@ string_enum! {
 }
 
 /// An observer of cache operations, for metrics.
-pub trait CacheWatch: crate::StoreObserver {
+pub trait CacheObserver: crate::StoreObserver {
     /// Records one operation and its outcome.
-    fn asked(&self, action: CacheAction, outcome: CacheOutcome);
+    fn record(&self, action: CacheAction, outcome: CacheOutcome);
 }
 
-impl CacheWatch for crate::Unwatched {
-    fn asked(&self, _: CacheAction, _: CacheOutcome) {}
+impl CacheObserver for crate::NoopObserver {
+    fn record(&self, _: CacheAction, _: CacheOutcome) {}
 }
 
 impl CacheOutcome {
@@ -172,9 +177,9 @@ impl CacheOutcome {
     pub fn of<T>(result: &Result<T, CacheError>) -> CacheOutcome {
         match result {
             Ok(_) => CacheOutcome::Done,
-            Err(CacheError::Away) => CacheOutcome::Away,
-            Err(CacheError::Slow) => CacheOutcome::Slow,
-            Err(CacheError::Broken(_)) => CacheOutcome::Error,
+            Err(CacheError::Unavailable) => CacheOutcome::Away,
+            Err(CacheError::Timeout) => CacheOutcome::Slow,
+            Err(CacheError::Failed(_)) => CacheOutcome::Error,
         }
     }
 }
@@ -182,9 +187,9 @@ impl CacheOutcome {
 impl std::fmt::Display for CacheError {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
-            CacheError::Away => f.write_str("the cache is unavailable"),
-            CacheError::Slow => f.write_str("the cache did not answer in time"),
-            CacheError::Broken(why) => write!(f, "the cache failed: {why}"),
+            CacheError::Unavailable => f.write_str("the cache is unavailable"),
+            CacheError::Timeout => f.write_str("the cache did not answer in time"),
+            CacheError::Failed(why) => write!(f, "the cache failed: {why}"),
         }
     }
 }

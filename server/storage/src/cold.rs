@@ -12,7 +12,7 @@ use bytes::Bytes;
 use meerkat_base::time::Millis;
 use serde::{Deserialize, Serialize};
 
-use crate::archive::End;
+use crate::archive::PageEnd;
 use crate::{AccountNumber, Lease, MessageId, Owner, StoreFut};
 
 /// The catalogue entry of a cold file.
@@ -20,7 +20,7 @@ use crate::{AccountNumber, Lease, MessageId, Owner, StoreFut};
 pub struct ColdFile {
     /// The file's number in the catalogue, or 0 if it has not been added yet.
     pub number: u64,
-    /// The file's location, a [`BlobPlace`](crate::BlobPlace). Rewriting a file changes its
+    /// The file's location, a [`BlobLocation`](crate::BlobLocation). Rewriting a file changes its
     /// location.
     pub place: String,
     /// The first id of the file's range, inclusive.
@@ -62,7 +62,7 @@ pub struct ColdPart {
 
 /// A message that is old enough to be moved to the cold archive.
 #[derive(Debug, Clone)]
-pub struct Candidate {
+pub struct ColdCandidate {
     /// The message id.
     pub id: MessageId,
     /// The time at which the message was received.
@@ -136,17 +136,17 @@ pub enum ColdChange {
 /// Access to the catalogue of the cold archive.
 pub trait Catalogue: Send + Sync {
     /// Returns the id up to which all archived messages are in files.
-    fn cold_reach<'a>(&'a self) -> StoreFut<'a, MessageId>;
+    fn cold_high_water_mark<'a>(&'a self) -> StoreFut<'a, MessageId>;
     /// Returns the exclusive upper bound on the ids to move, given that only messages older than
     /// `before` are moved.
-    fn cold_border<'a>(&'a self, before: Millis) -> StoreFut<'a, MessageId>;
+    fn cold_cutoff_id<'a>(&'a self, before: Millis) -> StoreFut<'a, MessageId>;
     /// Returns the messages strictly between two ids, ordered by id.
     fn cold_candidates<'a>(
         &'a self,
         after: MessageId,
         below: MessageId,
         limit: usize,
-    ) -> StoreFut<'a, Vec<Candidate>>;
+    ) -> StoreFut<'a, Vec<ColdCandidate>>;
     /// Deletes the store's archive entries up to `up_to`, all of which must be in files. Offline
     /// queue entries are kept. Returns the number of entries or monthly partitions deleted.
     fn clear_cold<'a>(&'a self, lease: &'a Lease, up_to: MessageId) -> StoreFut<'a, u64>;
@@ -158,7 +158,7 @@ pub trait Catalogue: Send + Sync {
         owner: AccountNumber,
         after: MessageId,
         before: MessageId,
-        end: End,
+        end: PageEnd,
         limit: usize,
     ) -> StoreFut<'a, Vec<(ColdFile, ColdPart)>>;
     /// Returns the parts of a file, ordered by owner, starting after the owner `after`.
@@ -179,7 +179,7 @@ pub trait Catalogue: Send + Sync {
     /// Returns the total size of the cold archive.
     fn cold_usage<'a>(&'a self) -> StoreFut<'a, ColdUsage>;
     /// Returns the locations of the blobs that are due for deletion at the time `due`.
-    fn cold_notes<'a>(&'a self, due: Millis, limit: usize) -> StoreFut<'a, Vec<String>>;
+    fn cold_deletions_due<'a>(&'a self, due: Millis, limit: usize) -> StoreFut<'a, Vec<String>>;
     /// Returns true if an account exists in a domain that is not in `domains`.
     fn has_other_domains<'a>(&'a self, domains: &'a [String]) -> StoreFut<'a, bool>;
 }

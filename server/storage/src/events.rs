@@ -23,15 +23,15 @@ pub struct Event {
 pub struct EventBatch {
     events: Vec<Event>,
     /// True for each event that was confirmed or skipped.
-    arrived: Vec<bool>,
-    left_out: u64,
+    settled: Vec<bool>,
+    skipped: u64,
 }
 
 impl EventBatch {
     /// Appends an unconfirmed event.
     pub fn push(&mut self, event: Event) {
         self.events.push(event);
-        self.arrived.push(false);
+        self.settled.push(false);
     }
 
     /// Returns the number of events, including confirmed ones.
@@ -49,25 +49,25 @@ impl EventBatch {
         self.events
             .iter()
             .enumerate()
-            .filter(|(place, _)| !self.arrived[*place])
+            .filter(|(place, _)| !self.settled[*place])
     }
 
     /// Marks the event at index `place` as delivered.
     pub fn confirm(&mut self, place: usize) {
-        if let Some(arrived) = self.arrived.get_mut(place) {
+        if let Some(arrived) = self.settled.get_mut(place) {
             *arrived = true;
         }
     }
 
     /// Skips an event that is too large for the stream, so that it does not block later events.
-    pub fn leave_out(&mut self, place: usize) {
+    pub fn skip(&mut self, place: usize) {
         self.confirm(place);
-        self.left_out += 1;
+        self.skipped += 1;
     }
 
     /// Returns the number of events skipped since the last call.
-    pub fn take_left_out(&mut self) -> u64 {
-        std::mem::take(&mut self.left_out)
+    pub fn take_skipped(&mut self) -> u64 {
+        std::mem::take(&mut self.skipped)
     }
 }
 
@@ -75,9 +75,9 @@ impl EventBatch {
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct StreamStatus {
     /// The address of the stream.
-    pub place: String,
+    pub address: String,
     /// The reason why the stream is unreachable, or its last rejection. `None` if it is healthy.
-    pub trouble: Option<String>,
+    pub error: Option<String>,
     /// The number of best-effort events that were lost.
     pub lost: u64,
     /// The number of best-effort events that were delivered.
@@ -87,7 +87,7 @@ pub struct StreamStatus {
 /// A destination for events, such as Kafka.
 pub trait EventStream: Send + Sync {
     /// Returns true if events of this topic are published.
-    fn takes(&self, topic: Topic) -> bool;
+    fn is_enabled(&self, topic: Topic) -> bool;
     /// Returns the maximum size of an event in bytes, including its key.
     fn max_event_bytes(&self) -> usize;
     /// Sends the pending events of the batch in order, and returns when the outcome of each is

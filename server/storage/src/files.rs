@@ -3,12 +3,12 @@
 use meerkat_base::time::Millis;
 use serde::{Deserialize, Serialize};
 
-use crate::blobs::{BlobKind, BlobName, BlobPlace, Usage};
+use crate::blobs::{BlobKind, BlobLocation, BlobName, Usage};
 use crate::{AccountNumber, StoreFut};
 
 /// The record of an upload. It is created when the slot is granted.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct File {
+pub struct UploadedFile {
     /// The file part of the blob's name.
     pub name: String,
     /// The uploading account. `None` after the account is deleted, which makes the file due for
@@ -28,7 +28,7 @@ pub struct File {
     pub expires: Option<Millis>,
     /// True once the upload is complete.
     pub stored: bool,
-    /// The [`BlobPlace`] of the contents, once stored. `None` for a file stored by an older
+    /// The [`BlobLocation`] of the contents, once stored. `None` for a file stored by an older
     /// release, which is on disk under `name`.
     pub blob: Option<String>,
 }
@@ -47,7 +47,7 @@ pub struct FileQuota {
 /// Read access to the records of uploaded files.
 pub trait Files: Send + Sync {
     /// Returns the file with this name, or `None` if it does not exist.
-    fn file<'a>(&'a self, name: &'a str) -> StoreFut<'a, Option<File>>;
+    fn file<'a>(&'a self, name: &'a str) -> StoreFut<'a, Option<UploadedFile>>;
     /// Returns files ordered by name, starting after `after`. If `owner` is `None`, returns the
     /// files of all accounts.
     fn files<'a>(
@@ -55,7 +55,7 @@ pub trait Files: Send + Sync {
         owner: Option<AccountNumber>,
         after: &'a str,
         limit: usize,
-    ) -> StoreFut<'a, Vec<File>>;
+    ) -> StoreFut<'a, Vec<UploadedFile>>;
     /// Returns the time and size of each slot granted to the account since `since`, oldest first.
     fn files_granted<'a>(
         &'a self,
@@ -71,12 +71,12 @@ pub trait Files: Send + Sync {
     fn file_usage<'a>(&'a self, owner: Option<AccountNumber>) -> StoreFut<'a, Usage>;
 }
 
-impl File {
+impl UploadedFile {
     /// Returns the location of the contents, or `None` if the recorded location is invalid.
-    pub fn place(&self) -> Option<BlobPlace> {
+    pub fn location(&self) -> Option<BlobLocation> {
         match &self.blob {
-            Some(text) => BlobPlace::parse(text),
-            None => BlobName::parse(&self.name).map(|name| BlobPlace {
+            Some(text) => BlobLocation::parse(text),
+            None => BlobName::parse(&self.name).map(|name| BlobLocation {
                 kind: BlobKind::Disk,
                 name,
             }),

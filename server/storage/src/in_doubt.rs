@@ -4,16 +4,16 @@ use std::sync::Arc;
 
 use tokio::sync::watch;
 
-use crate::{MessageId, Written};
+use crate::{MessageId, WriteResult};
 
 /// A commit that was sent to the database and got no reply. It may have succeeded.
 #[derive(Debug, Clone)]
-pub struct Doubt(Arc<Shared>);
+pub struct InDoubtCommit(Arc<Shared>);
 
 #[derive(Debug)]
 struct Shared {
     reason: String,
-    written: Option<Written>,
+    written: Option<WriteResult>,
     outcome: watch::Receiver<Option<Outcome>>,
 }
 
@@ -28,16 +28,16 @@ pub enum Outcome {
     Unknown,
 }
 
-/// The store's end of a [`Doubt`]. Dropping it resolves the doubt as [`Outcome::Unknown`].
+/// The store's end of a [`InDoubtCommit`]. Dropping it resolves the doubt as [`Outcome::Unknown`].
 pub struct Resolver(watch::Sender<Option<Outcome>>);
 
-impl Doubt {
+impl InDoubtCommit {
     /// Creates a doubt and its resolver. For a write other than a save, `written` is the result if
     /// it was committed.
-    pub fn new(reason: String, written: Option<Written>) -> (Doubt, Resolver) {
+    pub fn new(reason: String, written: Option<WriteResult>) -> (InDoubtCommit, Resolver) {
         let (resolver, outcome) = watch::channel(None);
         (
-            Doubt(Arc::new(Shared {
+            InDoubtCommit(Arc::new(Shared {
                 reason,
                 written,
                 outcome,
@@ -52,7 +52,7 @@ impl Doubt {
     }
 
     /// Waits for the outcome of a write. Returns its result if it was committed.
-    pub async fn written(&self) -> Option<&Written> {
+    pub async fn written(&self) -> Option<&WriteResult> {
         matches!(self.outcome().await, Outcome::Committed(_)).then_some(self.0.written.as_ref()?)
     }
 
@@ -74,10 +74,10 @@ impl Resolver {
     }
 }
 
-impl PartialEq for Doubt {
-    fn eq(&self, other: &Doubt) -> bool {
+impl PartialEq for InDoubtCommit {
+    fn eq(&self, other: &InDoubtCommit) -> bool {
         self.reason() == other.reason()
     }
 }
 
-impl Eq for Doubt {}
+impl Eq for InDoubtCommit {}

@@ -12,7 +12,7 @@ pub const CONVERSATION_SETTINGS: &str = "inbox settings";
 /// The settings of one conversation.
 #[derive(Clone, Default, Serialize, Deserialize)]
 #[serde(default, rename_all = "camelCase")]
-pub struct Settings {
+pub struct ConversationSettings {
     /// The box that the conversation was moved to, and its last message at that time. A later
     /// message returns the conversation to the inbox.
     pub moved_to: Option<(String, MessageId)>,

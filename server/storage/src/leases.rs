@@ -67,7 +67,7 @@ pub struct Lease {
 
 /// The status of a lease, for display to the operator.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-pub struct Held {
+pub struct LeaseStatus {
     /// The name of the job.
     pub job: String,
     /// The process that holds the lease.
@@ -101,21 +101,21 @@ pub trait Leases: Send + Sync {
 ///
 /// The mutex is synchronous because no critical section blocks or awaits.
 #[derive(Debug, Default)]
-pub struct OwnLeases(Mutex<BTreeMap<Job, Own>>);
+pub struct LocalLeases(Mutex<BTreeMap<Job, LocalLease>>);
 
 #[derive(Debug)]
-struct Own {
+struct LocalLease {
     holder: String,
     epoch: u64,
     until: Instant,
 }
 
-impl OwnLeases {
+impl LocalLeases {
     /// Implements [`Leases::lease`].
     pub fn lease(&self, job: Job, holder: &str, time: Duration) -> Option<Lease> {
         let now = Instant::now();
         let mut leases = self.0.lock();
-        let own = leases.entry(job).or_insert(Own {
+        let own = leases.entry(job).or_insert(LocalLease {
             holder: String::new(),
             epoch: 0,
             until: now,

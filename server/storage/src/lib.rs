@@ -49,27 +49,27 @@ use xmpp_core::sasl::ScramSecret;
 use xmpp_core::{BareJid, Jid};
 
 pub use account_pager::AccountPager;
-pub use archive::{Archive, RemoteJidHash, Verified};
+pub use archive::{Archive, ArchiveCheckReport, RemoteJidHash};
 pub use blobs::{
-    Around, Arrival, ArrivalPage, BlobKind, BlobName, BlobPlace, Blobs, Content, PutError, Shown,
-    Usage,
+    BlobHeaders, BlobKind, BlobLocation, BlobName, BlobStore, Content, DirectUploads,
+    PendingUpload, PendingUploadPage, PutError, Usage,
 };
-pub use cache::{Cache, CacheError, CacheWatch};
-pub use cold::{Candidate, Catalogue, ColdChange, ColdFile, ColdPart, ColdUsage};
+pub use cache::{Cache, CacheError, CacheObserver};
+pub use cold::{Catalogue, ColdCandidate, ColdChange, ColdFile, ColdPart, ColdUsage};
 pub use failover::{Failover, Lineage, Mismatch};
-pub use files::{File, FileQuota, Files};
-pub use in_doubt::Doubt;
+pub use files::{FileQuota, Files, UploadedFile};
+pub use in_doubt::InDoubtCommit;
 pub use leases::{Job, Lease, Leases};
 pub use nodes::{ClusterRow, NodeRow, NodeState, Nodes};
 pub use observer::{
-    Crowded, InState, Operation, Plugin, Pooled, StoreObserver, Unwatched, watched,
+    NoopObserver, Operation, Plugin, PoolState, PoolStateGuard, QueueFull, StoreObserver, observe,
 };
-pub use outbox::{Deleted, Outbox, OutboxPosition, OutboxRow, OutboxSize};
+pub use outbox::{Outbox, OutboxDeletion, OutboxPosition, OutboxRow, OutboxSize};
 pub use pubsub::PubsubStore;
 pub use rooms::{ClaimedRoom, Fence, ItemChange, RoomItem, RoomStore, RoomWrite};
 pub use roster::{Roster, RosterChange, RosterItem, RosterLimits, RosterVersion, Subscription};
 pub use schema::{Finish, SchemaStatus, Upgrade};
-pub use write::{Write, Written};
+pub use write::{Write, WriteResult};
 
 /// The future of a store operation.
 pub type StoreFut<'a, T> = Fut<'a, Result<T, StoreError>>;
@@ -98,9 +98,9 @@ pub enum StoreError {
     /// A limit of the store or of the account is reached, or the disk is full.
     Full(String),
     /// The stored data is corrupt.
-    Damaged(String),
+    Corrupt(String),
     /// The write may have been committed: the sender gets neither an acknowledgement nor an error.
-    InDoubt(Doubt),
+    InDoubt(InDoubtCommit),
 }
 
 /// A stored account.
@@ -143,7 +143,7 @@ pub type LoginRow = (i64, bool, Vec<u8>, Option<Vec<u8>>);
 
 impl LoginItem {
     /// Combines the rows of a query, one per salt. Returns `None` if there are no rows.
-    pub fn of_rows(mut rows: Vec<LoginRow>) -> Option<LoginItem> {
+    pub fn from_rows(mut rows: Vec<LoginRow>) -> Option<LoginItem> {
         let salts = rows.iter_mut().filter_map(|row| row.3.take()).collect();
         let (owner, banned, value, _) = rows.pop()?;
         Some(LoginItem {
@@ -203,7 +203,7 @@ pub trait Rosters: Send + Sync {
 
 /// A stored message, as returned to one of its owners.
 #[derive(Debug, Clone)]
-pub struct Saved {
+pub struct StoredMessage {
     /// The message id.
     pub id: MessageId,
     /// The time at which the message was received.
@@ -223,10 +223,10 @@ pub trait OfflineQueue: Send + Sync {
         owner: AccountNumber,
         after: MessageId,
         limit: usize,
-    ) -> StoreFut<'a, Vec<Saved>>;
+    ) -> StoreFut<'a, Vec<StoredMessage>>;
     /// Returns the length of the owner's queue. After the first call for an owner, the count comes
     /// from memory, so it is cheap enough to call for every message to an offline account.
-    fn count_waiting<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, u64>;
+    fn count_queued<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, u64>;
     /// Removes a message from the owner's queue, because a session has acknowledged it. Unknown
     /// messages are ignored.
     ///
@@ -325,12 +325,12 @@ impl Role {
 
 /// A message to be saved. It becomes one row plus one entry per owner.
 #[derive(Debug, Clone, Serialize, Deserialize)]
-pub struct Draft {
+pub struct NewMessage {
     /// The time at which the message was received.
     pub time: Millis,
     /// The accounts that store the message.
     pub owners: SmallVec<[Owner; 2]>,
-    /// The serialized stanza, as in [`Saved::stanza`].
+    /// The serialized stanza, as in [`StoredMessage::stanza`].
     pub stanza: Bytes,
 }
 
@@ -349,15 +349,15 @@ pub trait Store:
     + Upgrade
 {
     /// Applies one write, which is durable when this returns. Concurrent writes share a commit.
-    fn write<'a>(&'a self, write: Write) -> StoreFut<'a, Written>;
+    fn write<'a>(&'a self, write: Write) -> StoreFut<'a, WriteResult>;
     /// Saves messages atomically in one commit, which is durable when this returns. The ids
     /// increase in the order of `drafts` and exceed all ids assigned before.
-    fn save<'a>(&'a self, drafts: Vec<Draft>) -> StoreFut<'a, Vec<MessageId>>;
+    fn save<'a>(&'a self, drafts: Vec<NewMessage>) -> StoreFut<'a, Vec<MessageId>>;
     /// Saves messages like [`Store::save`], for a caller whose messages can become stale. Returns
     /// `None`, and saves nothing, if the commit cannot start by the deadline.
     fn save_before<'a>(
         &'a self,
-        drafts: Vec<Draft>,
+        drafts: Vec<NewMessage>,
         _deadline: Instant,
     ) -> StoreFut<'a, Option<Vec<MessageId>>> {
         let saving = self.save(drafts);
@@ -406,7 +406,7 @@ impl StoreError {
             StoreError::Unavailable(why)
             | StoreError::Conflict(why)
             | StoreError::Full(why)
-            | StoreError::Damaged(why) => why,
+            | StoreError::Corrupt(why) => why,
             StoreError::InDoubt(doubt) => doubt.reason(),
         }
     }
@@ -418,7 +418,7 @@ impl std::fmt::Display for StoreError {
             StoreError::Unavailable(why) => write!(f, "the store is not available: {why}"),
             StoreError::Conflict(why) => write!(f, "the store refused: {why}"),
             StoreError::Full(why) => write!(f, "the store is full: {why}"),
-            StoreError::Damaged(why) => write!(f, "the store is damaged: {why}"),
+            StoreError::Corrupt(why) => write!(f, "the store is damaged: {why}"),
             StoreError::InDoubt(doubt) => {
                 write!(f, "the outcome of the write is unknown: {}", doubt.reason())
             }

@@ -59,9 +59,9 @@ impl NodeState {
         }
     }
 
-    /// Parses a stored name. Fails with `Damaged` if it is unknown.
-    pub fn of_name(name: &str) -> Result<NodeState, StoreError> {
-        let unknown = || StoreError::Damaged(format!("unknown node state {name:?}"));
+    /// Parses a stored name. Fails with `Corrupt` if it is unknown.
+    pub fn from_name(name: &str) -> Result<NodeState, StoreError> {
+        let unknown = || StoreError::Corrupt(format!("unknown node state {name:?}"));
         NodeState::ALL
             .into_iter()
             .find(|state| state.name() == name)
@@ -76,7 +76,7 @@ pub trait Nodes: Send + Sync {
     /// Returns the cluster, or `None` if it has not been bootstrapped.
     fn cluster<'a>(&'a self) -> StoreFut<'a, Option<ClusterRow>>;
     /// Records a new cluster unless one exists. Returns the recorded cluster in either case.
-    fn begin_cluster<'a>(&'a self, identity: &'a str, by: u32) -> StoreFut<'a, ClusterRow>;
+    fn create_cluster<'a>(&'a self, identity: &'a str, by: u32) -> StoreFut<'a, ClusterRow>;
     /// Replaces the cluster with a new one that consists only of the node `by`, and marks all other
     /// members as removed.
     ///
@@ -89,9 +89,10 @@ pub trait Nodes: Send + Sync {
         by: u32,
     ) -> StoreFut<'a, bool>;
     /// Allocates an id for a new node. Any earlier node with the same name is marked as removed.
-    fn draw_node<'a>(&'a self, name: &'a str, address: &'a str) -> StoreFut<'a, u32>;
+    fn register_node<'a>(&'a self, name: &'a str, address: &'a str) -> StoreFut<'a, u32>;
     /// Updates the state and address of a node. Returns false if the id is unknown.
-    fn note_node<'a>(&'a self, id: u32, address: &'a str, state: NodeState) -> StoreFut<'a, bool>;
+    fn update_node<'a>(&'a self, id: u32, address: &'a str, state: NodeState)
+    -> StoreFut<'a, bool>;
     /// Returns the current and former nodes, ordered by id. Records of removed nodes are deleted
     /// after a while.
     fn nodes<'a>(&'a self) -> StoreFut<'a, Vec<NodeRow>>;
@@ -100,23 +101,23 @@ pub trait Nodes: Send + Sync {
 /// An in-memory registry for a store that only one process uses. Its cluster has at most one node
 /// and lasts as long as the process.
 #[derive(Debug, Default)]
-pub struct OwnNodes(parking_lot::Mutex<Own>);
+pub struct LocalNodes(parking_lot::Mutex<LocalState>);
 
 #[derive(Debug, Default)]
-struct Own {
+struct LocalState {
     cluster: Option<ClusterRow>,
     nodes: Vec<NodeRow>,
     last: u32,
 }
 
-impl OwnNodes {
+impl LocalNodes {
     /// Implements [`Nodes::cluster`].
     pub fn cluster(&self) -> Option<ClusterRow> {
         self.0.lock().cluster.clone()
     }
 
-    /// Implements [`Nodes::begin_cluster`].
-    pub fn begin(&self, identity: &str, begun_by: u32) -> ClusterRow {
+    /// Implements [`Nodes::create_cluster`].
+    pub fn create(&self, identity: &str, begun_by: u32) -> ClusterRow {
         let begun = now();
         let row = || ClusterRow {
             identity: identity.to_owned(),
@@ -127,7 +128,7 @@ impl OwnNodes {
     }
 
     /// Implements [`Nodes::force_new_cluster`].
-    pub fn begin_anew(&self, was: &str, identity: &str, by: u32) -> bool {
+    pub fn force_new(&self, was: &str, identity: &str, by: u32) -> bool {
         let changed = now();
         let mut own = self.0.lock();
         let Some(row) = own
@@ -150,8 +151,8 @@ impl OwnNodes {
         true
     }
 
-    /// Implements [`Nodes::draw_node`].
-    pub fn draw(&self, name: &str, address: &str) -> u32 {
+    /// Implements [`Nodes::register_node`].
+    pub fn register(&self, name: &str, address: &str) -> u32 {
         let changed = now();
         let mut own = self.0.lock();
         for node in own.nodes.iter_mut().filter(|node| node.name == name) {
@@ -169,8 +170,8 @@ impl OwnNodes {
         id
     }
 
-    /// Implements [`Nodes::note_node`].
-    pub fn note(&self, id: u32, address: &str, state: NodeState) -> bool {
+    /// Implements [`Nodes::update_node`].
+    pub fn update(&self, id: u32, address: &str, state: NodeState) -> bool {
         let changed = now();
         let mut own = self.0.lock();
         let node = own.nodes.iter_mut().find(|node| node.id == id);
@@ -192,7 +193,7 @@ fn now() -> Millis {
     since.map_or(0, |since| since.as_millis() as u64)
 }
 
-/// Implements [`Nodes`] for a single-process store that has an [`OwnNodes`] in its field `nodes`.
+/// Implements [`Nodes`] for a single-process store that has an [`LocalNodes`] in its field `nodes`.
 #[macro_export]
 macro_rules! has_own_nodes {
     ($Store:ty) => {
@@ -205,12 +206,12 @@ macro_rules! has_own_nodes {
                 Box::pin(async { Ok(self.nodes.cluster()) })
             }
 
-            fn begin_cluster<'a>(
+            fn create_cluster<'a>(
                 &'a self,
                 identity: &'a str,
                 by: u32,
             ) -> $crate::StoreFut<'a, $crate::ClusterRow> {
-                Box::pin(async move { Ok(self.nodes.begin(identity, by)) })
+                Box::pin(async move { Ok(self.nodes.create(identity, by)) })
             }
 
             fn force_new_cluster<'a>(
@@ -219,24 +220,24 @@ macro_rules! has_own_nodes {
                 identity: &'a str,
                 by: u32,
             ) -> $crate::StoreFut<'a, bool> {
-                Box::pin(async move { Ok(self.nodes.begin_anew(was, identity, by)) })
+                Box::pin(async move { Ok(self.nodes.force_new(was, identity, by)) })
             }
 
-            fn draw_node<'a>(
+            fn register_node<'a>(
                 &'a self,
                 name: &'a str,
                 address: &'a str,
             ) -> $crate::StoreFut<'a, u32> {
-                Box::pin(async move { Ok(self.nodes.draw(name, address)) })
+                Box::pin(async move { Ok(self.nodes.register(name, address)) })
             }
 
-            fn note_node<'a>(
+            fn update_node<'a>(
                 &'a self,
                 id: u32,
                 address: &'a str,
                 state: $crate::NodeState,
             ) -> $crate::StoreFut<'a, bool> {
-                Box::pin(async move { Ok(self.nodes.note(id, address, state)) })
+                Box::pin(async move { Ok(self.nodes.update(id, address, state)) })
             }
 
             fn nodes<'a>(&'a self) -> $crate::StoreFut<'a, Vec<$crate::NodeRow>> {

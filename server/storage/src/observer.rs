@@ -20,9 +20,9 @@ pub trait StoreObserver: Send + Sync + std::fmt::Debug {
     /// Records a read or write that failed because of the store itself.
     fn failed(&self, error: &StoreError);
     /// Records a write that was rejected because a queue is full.
-    fn crowded(&self, queue: Crowded);
+    fn queue_full(&self, queue: QueueFull);
     /// Records the duration and success of a completed operation.
-    fn operated(&self, _operation: Operation, _took: Duration, _well: bool) {}
+    fn operation_finished(&self, _operation: Operation, _took: Duration, _well: bool) {}
     /// Records the number of items in one transaction or request.
     fn batched(&self, _plugin: Plugin, _items: usize) {}
     /// Records a commit that was reported as in doubt.
@@ -32,12 +32,12 @@ pub trait StoreObserver: Send + Sync + std::fmt::Debug {
     /// Records the current size of the cold archive.
     fn cold(&self, _usage: ColdUsage) {}
     /// Adjusts the number of connections in a state, or of callers waiting for a connection.
-    fn pooled(&self, _plugin: Plugin, _state: Pooled, _change: i64) {}
+    fn pooled(&self, _plugin: Plugin, _state: PoolState, _change: i64) {}
 }
 
 /// The queue limit that caused a write to be rejected.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Crowded {
+pub enum QueueFull {
     /// The number of queued writes.
     Writes,
     /// The total size of the queued writes.
@@ -48,7 +48,7 @@ pub enum Crowded {
 
 /// The state of a pooled connection, or of a caller that needs one.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Pooled {
+pub enum PoolState {
     /// The connection is checked out.
     InUse,
     /// The connection is available in the pool.
@@ -57,16 +57,16 @@ pub enum Pooled {
     Waiting,
 }
 
-impl Pooled {
+impl PoolState {
     /// All states.
-    pub const ALL: [Pooled; 3] = [Pooled::InUse, Pooled::Idle, Pooled::Waiting];
+    pub const ALL: [PoolState; 3] = [PoolState::InUse, PoolState::Idle, PoolState::Waiting];
 
     /// Returns the value of the metric label.
     pub fn as_str(self) -> &'static str {
         match self {
-            Pooled::InUse => "in_use",
-            Pooled::Idle => "idle",
-            Pooled::Waiting => "waiting",
+            PoolState::InUse => "in_use",
+            PoolState::Idle => "idle",
+            PoolState::Waiting => "waiting",
         }
     }
 }
@@ -159,38 +159,38 @@ operations! {
 
 /// An observer that discards all reports.
 #[derive(Debug)]
-pub struct Unwatched;
+pub struct NoopObserver;
 
-impl StoreObserver for Unwatched {
+impl StoreObserver for NoopObserver {
     fn committed(&self, _: usize, _: Duration) {}
     fn failed(&self, _: &StoreError) {}
-    fn crowded(&self, _: Crowded) {}
+    fn queue_full(&self, _: QueueFull) {}
 }
 
 /// Awaits an operation, and reports its duration and success.
-pub async fn watched<T, E>(
+pub async fn observe<T, E>(
     watch: &Arc<dyn StoreObserver>,
     operation: Operation,
     doing: impl Future<Output = Result<T, E>>,
 ) -> Result<T, E> {
     let begun = Instant::now();
     let outcome = doing.await;
-    watch.operated(operation, begun.elapsed(), outcome.is_ok());
+    watch.operation_finished(operation, begun.elapsed(), outcome.is_ok());
     outcome
 }
 
 /// A guard that counts one connection or waiting caller in a pool state until it is dropped.
-pub struct InState {
+pub struct PoolStateGuard {
     watch: Arc<dyn StoreObserver>,
     plugin: Plugin,
-    state: Pooled,
+    state: PoolState,
 }
 
-impl InState {
+impl PoolStateGuard {
     /// Increments the gauge of `state`.
-    pub fn new(watch: &Arc<dyn StoreObserver>, plugin: Plugin, state: Pooled) -> InState {
+    pub fn new(watch: &Arc<dyn StoreObserver>, plugin: Plugin, state: PoolState) -> PoolStateGuard {
         watch.pooled(plugin, state, 1);
-        InState {
+        PoolStateGuard {
             watch: watch.clone(),
             plugin,
             state,
@@ -198,7 +198,7 @@ impl InState {
     }
 }
 
-impl Drop for InState {
+impl Drop for PoolStateGuard {
     fn drop(&mut self) {
         self.watch.pooled(self.plugin, self.state, -1);
     }

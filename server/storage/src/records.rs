@@ -88,7 +88,7 @@ impl Collection<'_> {
                 written => return written.map(|_| result),
             }
         }
-        Err(StoreError::another_value(self.name, key))
+        Err(StoreError::value_changed(self.name, key))
     }
 }
 
@@ -99,8 +99,8 @@ pub fn encode<T: Serialize>(value: &T) -> Bytes {
         .into()
 }
 
-/// Deserializes a JSON item. Fails with `Damaged` if it is invalid.
+/// Deserializes a JSON item. Fails with `Corrupt` if it is invalid.
 pub fn decode<T: DeserializeOwned>(value: &[u8]) -> Result<T, StoreError> {
     serde_json::from_slice(value)
-        .map_err(|error| StoreError::Damaged(format!("failed to parse an item: {error}")))
+        .map_err(|error| StoreError::Corrupt(format!("failed to parse an item: {error}")))
 }

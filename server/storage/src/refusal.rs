@@ -2,7 +2,7 @@
 
 use xmpp_core::BareJid;
 
-use crate::{AccountNumber, Draft, StoreError};
+use crate::{AccountNumber, NewMessage, StoreError};
 
 /// The maximum size of a message's stanza in bytes.
 pub const MESSAGE_BYTES: usize = (4 << 20) - 1;
@@ -25,7 +25,7 @@ pub fn check_key(key: &str) -> Result<(), StoreError> {
     }
 }
 
-impl Draft {
+impl NewMessage {
     /// Fails with `Full` if the message exceeds [`MESSAGE_BYTES`] or [`MESSAGE_OWNERS`].
     pub fn check(&self) -> Result<(), StoreError> {
         if self.stanza.len() > MESSAGE_BYTES {
@@ -64,7 +64,7 @@ impl StoreError {
     }
 
     /// Returns `Conflict` for a password that was changed concurrently.
-    pub fn another_password(jid: &BareJid) -> StoreError {
+    pub fn password_changed(jid: &BareJid) -> StoreError {
         StoreError::Conflict(format!("the password of the account {jid} has changed"))
     }
 
@@ -74,7 +74,7 @@ impl StoreError {
     }
 
     /// Returns `Conflict` for a failed compare-and-swap of an item.
-    pub fn another_value(collection: &str, key: &str) -> StoreError {
+    pub fn value_changed(collection: &str, key: &str) -> StoreError {
         StoreError::Conflict(format!("{key} of {collection} was changed concurrently"))
     }
 
@@ -112,7 +112,7 @@ impl StoreError {
     }
 
     /// Returns `Conflict` for a room write with an outdated fencing epoch.
-    pub fn fence_passed() -> StoreError {
+    pub fn stale_fence() -> StoreError {
         StoreError::Conflict("another node has claimed the room".to_owned())
     }
 

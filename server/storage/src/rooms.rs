@@ -6,8 +6,8 @@ use meerkat_base::time::Millis;
 use serde::{Deserialize, Serialize};
 use xmpp_core::BareJid;
 
-use crate::archive::{End, Filter};
-use crate::{AccountNumber, Draft, MessageId, Store, StoreError, StoreFut};
+use crate::archive::{ArchiveFilter, PageEnd};
+use crate::{AccountNumber, MessageId, NewMessage, Store, StoreError, StoreFut};
 
 /// The collection whose single item marks an account as a room.
 pub const ROOM: &str = "room";
@@ -107,7 +107,7 @@ pub trait RoomStore: Send + Sync {
     fn save_for_room<'a>(
         &'a self,
         fence: Fence,
-        drafts: Vec<Draft>,
+        drafts: Vec<NewMessage>,
     ) -> StoreFut<'a, Vec<MessageId>>;
     /// Returns the rooms of a domain that have an item in `collection` ([`ROOM`] or [`LISTING`]),
     /// with its value, ordered by JID.
@@ -166,7 +166,7 @@ pub async fn read_claimed(
 /// Returns the id of the last message in the owner's archive, or 0 if it is empty.
 pub async fn newest_of(store: &dyn Store, owner: AccountNumber) -> Result<MessageId, StoreError> {
     let last = store
-        .archived(owner, &Filter::default(), End::Newest, 1)
+        .archived(owner, &ArchiveFilter::default(), PageEnd::Newest, 1)
         .await?;
     Ok(last.first().map_or(MessageId(0), |message| message.id))
 }

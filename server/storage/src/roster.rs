@@ -113,7 +113,7 @@ impl RosterItem {
 
     /// Normalizes an item set by an operator to a valid RFC 6121 state. `request` is the pending
     /// request of the item that it replaces. A granted subscription is never left pending.
-    pub fn put_by_hand(self, request: Option<Bytes>) -> RosterItem {
+    pub fn normalized(self, request: Option<Bytes>) -> RosterItem {
         let request = request.filter(|_| !self.subscription.from());
         RosterItem {
             ask: self.ask && !self.subscription.to(),
@@ -125,7 +125,7 @@ impl RosterItem {
 
     /// Returns true if both items look the same to a client, which sees neither requests nor
     /// unlisted items.
-    pub fn look_the_same(one: Option<&RosterItem>, other: Option<&RosterItem>) -> bool {
+    pub fn same_for_client(one: Option<&RosterItem>, other: Option<&RosterItem>) -> bool {
         fn looks(item: &RosterItem) -> Option<(&str, &[String], Subscription, bool, bool)> {
             let looks = (
                 &*item.name,

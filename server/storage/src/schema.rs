@@ -49,7 +49,7 @@ impl SchemaStatus {
 
     /// Returns true if a newer Meerkat has finished a migration, so that this binary must not use
     /// the database.
-    pub fn is_of_newer(&self) -> bool {
+    pub fn is_too_new(&self) -> bool {
         self.version > self.newest
     }
 }
@@ -63,7 +63,7 @@ impl std::fmt::Display for SchemaStatus {
             newest,
         } = self;
         match self {
-            _ if self.is_of_newer() => {
+            _ if self.is_too_new() => {
                 write!(f, "{version}, of a newer Meerkat; this one knows {newest}")
             }
             _ if prepared < newest => write!(f, "{version}; {newest} is the newest"),
@@ -92,7 +92,7 @@ pub enum Finish {
 
 /// A node that uses the database, for display to the operator.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-pub struct SeenServer {
+pub struct DatabaseClient {
     /// The node's host name.
     pub name: String,
     /// The newest migration that the node supports.

@@ -7,10 +7,10 @@ use xmpp_core::sasl::ScramSecret;
 use xmpp_core::{BareJid, Jid};
 
 use crate::pubsub::{ChangedNode, PubsubWrite};
-use crate::subscription::{Effect, Standing, Verb};
+use crate::subscription::{Effect, RosterDelta, SubscriptionType};
 use crate::{
-    AccountNumber, ColdChange, Deleted, File, FileQuota, Lease, MessageId, OutboxPosition,
-    RoomWrite, RosterItem, RosterLimits, RosterVersion,
+    AccountNumber, ColdChange, FileQuota, Lease, MessageId, OutboxDeletion, OutboxPosition,
+    RoomWrite, RosterItem, RosterLimits, RosterVersion, UploadedFile,
 };
 
 /// One atomic change to a store.
@@ -54,7 +54,7 @@ pub enum Write {
         reason: Option<String>,
     },
     /// Deletes an account and everything it owns, and cancels its subscriptions with local contacts
-    /// as `unsubscribe` and `unsubscribed` would. `Written::Effects` lists the resulting
+    /// as `unsubscribe` and `unsubscribed` would. `WriteResult::Effects` lists the resulting
     /// notifications.
     RemoveAccount {
         /// The account.
@@ -101,7 +101,7 @@ pub enum Write {
         /// The recipient.
         to: BareJid,
         /// The type of the stanza.
-        verb: Verb,
+        verb: SubscriptionType,
         /// True if this server serves the sender's domain.
         from_is_local: bool,
         /// True if this server serves the recipient's domain.
@@ -122,8 +122,8 @@ pub enum Write {
         limit: u32,
     },
 
-    /// Adds JIDs to the block list, all or none. `Written::Jids` lists those that are new. Fails
-    /// with `Conflict` if a new JID is longer than `refusal::KEY_BYTES`.
+    /// Adds JIDs to the block list, all or none. `WriteResult::Jids` lists those that are new.
+    /// Fails with `Conflict` if a new JID is longer than `refusal::KEY_BYTES`.
     Block {
         /// The account that owns the block list.
         owner: AccountNumber,
@@ -132,7 +132,7 @@ pub enum Write {
         /// The maximum number of entries. Exceeding it fails with `Full`.
         limit: u32,
     },
-    /// Removes JIDs from the block list. `Written::Jids` lists those that were on it.
+    /// Removes JIDs from the block list. `WriteResult::Jids` lists those that were on it.
     Unblock {
         /// The account that owns the block list.
         owner: AccountNumber,
@@ -209,8 +209,8 @@ pub enum Write {
     /// Deletes the oldest entries of an archive. Offline queue entries are kept, and a message is
     /// deleted with its last entry.
     ///
-    /// `Written::Dropped` has the number of deleted entries. A number below `limit` means that the
-    /// purge is complete.
+    /// `WriteResult::Dropped` has the number of deleted entries. A number below `limit` means that
+    /// the purge is complete.
     PurgeArchive {
         /// The account that owns the archive.
         owner: AccountNumber,
@@ -224,7 +224,7 @@ pub enum Write {
     /// Grants an upload slot.
     GrantFile {
         /// The record of the file to be uploaded.
-        file: File,
+        file: UploadedFile,
         /// The owner's quota. The write fails with `Full` if the slots, including this one, would
         /// exceed it.
         quota: FileQuota,
@@ -234,7 +234,7 @@ pub enum Write {
     StoreFile {
         /// The name of the file.
         name: String,
-        /// The `BlobPlace` of the uploaded contents. The first attempt to finish wins.
+        /// The `BlobLocation` of the uploaded contents. The first attempt to finish wins.
         blob: String,
         /// The media type of the upload, used if the slot request declared none.
         media_type: Option<String>,
@@ -245,13 +245,13 @@ pub enum Write {
         name: String,
     },
 
-    /// Deletes exactly the outbox rows that the event stream has confirmed. `Written::Deleted`
+    /// Deletes exactly the outbox rows that the event stream has confirmed. `WriteResult::Deleted`
     /// counts those that still existed.
     ConfirmEvents {
         /// The positions of the confirmed rows.
         places: Vec<OutboxPosition>,
     },
-    /// Discards the oldest outbox rows without publishing them. `Written::Deleted` counts them.
+    /// Discards the oldest outbox rows without publishing them. `WriteResult::Deleted` counts them.
     DiscardEvents {
         /// Rows are discarded until their total size reaches this number of bytes.
         bytes: u64,
@@ -263,7 +263,7 @@ pub enum Write {
 
     /// Creates, changes or deletes a MUC room.
     Room(RoomWrite),
-    /// Changes PubSub nodes. Returns `Written::Nodes`.
+    /// Changes PubSub nodes. Returns `WriteResult::Nodes`.
     Pubsub(PubsubWrite),
 
     /// Changes the catalogue of the cold archive. Fails if the store has no catalogue.
@@ -292,7 +292,7 @@ pub enum Write {
 
 /// The result of a successful [`Write`].
 #[derive(Debug, Clone, PartialEq)]
-pub enum Written {
+pub enum WriteResult {
     /// The write has no result value.
     Done,
     /// The number of the created account or room.
@@ -301,7 +301,7 @@ pub enum Written {
     Item(RosterItem, RosterVersion),
     /// The actions to perform after a subscription change, and the new state of each local side. A
     /// deleted account has no state.
-    Effects(Vec<Effect>, Vec<Standing>),
+    Effects(Vec<Effect>, Vec<RosterDelta>),
     /// The JIDs that were added to or removed from a block list.
     Jids(Vec<Jid>),
     /// The new state of each changed PubSub node.
@@ -309,7 +309,7 @@ pub enum Written {
     /// The number of archive entries deleted.
     Dropped(u64),
     /// The totals of a deletion from the outbox.
-    Deleted(Deleted),
+    Deleted(OutboxDeletion),
     /// The progress of deleting archive entries that have been moved to cold files.
     Cleared {
         /// The last message examined, if any.

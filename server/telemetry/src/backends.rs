@@ -4,7 +4,7 @@
 use std::fmt;
 use std::time::Duration;
 
-use meerkat_storage::{Operation, Plugin, Pooled};
+use meerkat_storage::{Operation, Plugin, PoolState};
 use prometheus_client::registry::Unit;
 
 use crate::instruments::{Counter, Gauge, Histogram, Per};
@@ -12,50 +12,50 @@ use crate::metrics::{BATCH_SIZES, DURATIONS};
 use crate::page::Page;
 
 #[derive(Debug)]
-pub struct Plugins {
+pub struct BackendMetrics {
     operations: Per<Operation, Counter>,
     errors: Per<Operation, Counter>,
     durations: Per<Operation, Histogram>,
     batches: Per<Plugin, Histogram>,
-    connections: Per<(Plugin, Pooled), Gauge>,
+    connections: Per<(Plugin, PoolState), Gauge>,
     /// The number of observations per backend. A backend without any is not configured, and is
     /// omitted from the output.
-    told: Per<Plugin, Counter>,
+    observations: Per<Plugin, Counter>,
 }
 
-impl Default for Plugins {
+impl Default for BackendMetrics {
     fn default() -> Self {
-        Plugins {
+        BackendMetrics {
             operations: Per::default(),
             errors: Per::default(),
             durations: Per::histograms(DURATIONS),
             batches: Per::histograms(BATCH_SIZES),
             connections: Per::default(),
-            told: Per::default(),
+            observations: Per::default(),
         }
     }
 }
 
-impl Plugins {
-    pub fn operated(&self, operation: Operation, took: Duration, well: bool) {
-        self.told.of(operation.plugin()).add(1);
+impl BackendMetrics {
+    pub fn record_operation(&self, operation: Operation, took: Duration, well: bool) {
+        self.observations.of(operation.plugin()).add(1);
         self.operations.of(operation).add(1);
         self.errors.of(operation).add(u64::from(!well));
         self.durations.of(operation).observe_duration(took);
     }
 
-    pub fn batched(&self, plugin: Plugin, items: usize) {
-        self.told.of(plugin).add(1);
+    pub fn record_batch(&self, plugin: Plugin, items: usize) {
+        self.observations.of(plugin).add(1);
         self.batches.of(plugin).observe(items as u64);
     }
 
-    pub fn pooled(&self, plugin: Plugin, state: Pooled, change: i64) {
-        self.told.of(plugin).add(1);
+    pub fn record_pool_change(&self, plugin: Plugin, state: PoolState, change: i64) {
+        self.observations.of(plugin).add(1);
         self.connections.of((plugin, state)).add(change);
     }
 
-    pub(crate) fn show(&self, page: &mut Page) -> fmt::Result {
-        let used = |plugin: Plugin| self.told.of(plugin).value() > 0;
+    pub(crate) fn write_metrics(&self, page: &mut Page) -> fmt::Result {
+        let used = |plugin: Plugin| self.observations.of(plugin).value() > 0;
         let operation = |operation: Operation| used(operation.plugin());
         if !Plugin::ALL.iter().any(|plugin| used(*plugin)) {
             return Ok(());
@@ -98,11 +98,11 @@ mod tests {
     fn backend_is_exposed_with_all_operations_after_its_first_observation() {
         let metrics = Arc::new(Metrics::default());
         assert!(!metrics.exposition().contains("plugin=\""));
-        metrics.operated(Operation::PostgresSave, Duration::from_millis(3), true);
-        metrics.operated(Operation::PostgresSave, Duration::from_millis(3), false);
+        metrics.operation_finished(Operation::PostgresSave, Duration::from_millis(3), true);
+        metrics.operation_finished(Operation::PostgresSave, Duration::from_millis(3), false);
         metrics.batched(Plugin::Postgres, 30);
-        metrics.pooled(Plugin::Postgres, Pooled::InUse, 2);
-        metrics.pooled(Plugin::Postgres, Pooled::InUse, -1);
+        metrics.pooled(Plugin::Postgres, PoolState::InUse, 2);
+        metrics.pooled(Plugin::Postgres, PoolState::InUse, -1);
         let text = metrics.exposition();
         let expected = [
             "meerkat_plugin_operations_total{plugin=\"postgres\",operation=\"save\"} 2",

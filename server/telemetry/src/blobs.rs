@@ -63,7 +63,7 @@ pub struct BlobMetrics {
 
 impl BlobMetrics {
     /// Counts a completed operation.
-    pub fn ended(&self, kind: BlobKind, operation: BlobOperation, result: BlobResult) {
+    pub fn record_operation(&self, kind: BlobKind, operation: BlobOperation, result: BlobResult) {
         self.operations.of((kind, (operation, result))).add(1);
     }
 
@@ -72,7 +72,7 @@ impl BlobMetrics {
         self.bytes.of((kind, direction)).add(bytes);
     }
 
-    pub(crate) fn tell(&self, page: &mut Page) -> fmt::Result {
+    pub(crate) fn write_metrics(&self, page: &mut Page) -> fmt::Result {
         let help = "Operations on upload storage, by result.";
         page.counters("meerkat_upload_store_operations", help, &self.operations)?;
         let help = "Bytes transferred to and from upload storage through this node.";

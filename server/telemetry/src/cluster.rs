@@ -24,7 +24,7 @@ pub struct ClusterReading {
     /// Whether this node is in contact with a quorum and its leader.
     pub has_quorum: bool,
     /// Whether this node is the leader.
-    pub leads: bool,
+    pub is_leader: bool,
     /// The current Raft term.
     pub term: u64,
     /// The index of the last entry in this node's log.
@@ -38,12 +38,12 @@ pub struct ClusterReading {
     /// The number of new terms that this node has observed.
     pub elections: u64,
     /// The totals of this node's links.
-    pub links: Links,
+    pub links: LinkTotals,
 }
 
 /// Totals over all links to other nodes. Counters start when the process starts.
 #[derive(Debug, Clone, Copy, Default)]
-pub struct Links {
+pub struct LinkTotals {
     /// The number of nodes to which both links are up.
     pub up: u64,
     /// Messages that are queued or unacknowledged.
@@ -59,7 +59,7 @@ pub struct Links {
     /// Messages retransmitted after a link failure.
     pub resent: u64,
     /// Messages returned as undeliverable because their node was down.
-    pub came_back: u64,
+    pub returned: u64,
 }
 
 impl ClusterMetrics {
@@ -91,7 +91,7 @@ impl ClusterMetrics {
             (
                 "meerkat_cluster_leader",
                 "1 if this node is the Raft leader.",
-                seen.leads.into(),
+                seen.is_leader.into(),
             ),
             ("meerkat_cluster_term", "Current Raft term.", seen.term),
             (
@@ -164,7 +164,7 @@ impl ClusterMetrics {
             (
                 "meerkat_cluster_parcels_came_back",
                 "Messages returned as undeliverable because their node was down.",
-                seen.links.came_back,
+                seen.links.returned,
             ),
         ];
         for (name, help, value) in counters {

@@ -13,7 +13,7 @@ use crate::page::Page;
 
 /// The maximum number of distinct errors logged per outage. A driver reports one failure with many
 /// different messages.
-const TOLD_AT_MOST: usize = 8;
+const MAX_LOGGED_ERRORS: usize = 8;
 
 /// Metrics of the outbox and the event stream.
 #[derive(Debug)]
@@ -43,7 +43,7 @@ pub struct EventMetrics {
     /// The time from passing a batch of events to the stream until all are confirmed.
     pub publish_duration: Histogram,
     /// The errors logged during the current outage, so that each is logged only once.
-    told: Mutex<Vec<String>>,
+    logged_errors: Mutex<Vec<String>>,
 }
 
 impl Default for EventMetrics {
@@ -61,16 +61,16 @@ impl Default for EventMetrics {
             lost: Counter::default(),
             lost_by_stream: Gauge::default(),
             publish_duration: Histogram::new(DURATIONS),
-            told: Mutex::default(),
+            logged_errors: Mutex::default(),
         }
     }
 }
 
 impl EventMetrics {
     /// Records an error. Returns true if it is new in this outage and should be logged.
-    pub fn record_trouble(&self, why: &str) -> bool {
-        let mut told = self.told.lock();
-        let is_new = told.len() < TOLD_AT_MOST && !told.iter().any(|known| known == why);
+    pub fn record_error(&self, why: &str) -> bool {
+        let mut told = self.logged_errors.lock();
+        let is_new = told.len() < MAX_LOGGED_ERRORS && !told.iter().any(|known| known == why);
         if is_new {
             told.push(why.to_owned());
         }
@@ -78,8 +78,8 @@ impl EventMetrics {
     }
 
     /// Ends the current outage. Returns true if any error was recorded.
-    pub fn clear_troubles(&self) -> bool {
-        !std::mem::take(&mut *self.told.lock()).is_empty()
+    pub fn clear_errors(&self) -> bool {
+        !std::mem::take(&mut *self.logged_errors.lock()).is_empty()
     }
 
     pub(crate) fn write_metrics(&self, page: &mut Page) -> fmt::Result {

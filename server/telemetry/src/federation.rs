@@ -31,7 +31,7 @@ pub struct RemoteMetrics {
     /// Malformed stanzas dropped without an error reply.
     pub dropped: Per<StreamKind, Counter>,
     /// Routes whose remote server is unreachable.
-    pub routes_away: Gauge,
+    pub routes_unreachable: Gauge,
     /// Failed attempts to connect to a remote server.
     pub connect_failures: Counter,
     /// Saved stanzas that were undeliverable and bounced.
@@ -64,7 +64,7 @@ impl RemoteMetrics {
             "meerkat_s2s_routes_away",
             help,
             None,
-            self.routes_away.value(),
+            self.routes_unreachable.value(),
         )?;
         let help = "Failed attempts to connect to a remote server.";
         page.counter(

@@ -14,7 +14,7 @@ pub struct Health {
 #[derive(Debug, Clone, PartialEq, Eq)]
 enum State {
     /// No state has been reported yet.
-    Awaited,
+    Pending,
     Good,
     Bad(String),
 }
@@ -34,7 +34,7 @@ impl Health {
         let known = conditions.iter().position(|(known, _)| *known == name);
         let index = known.unwrap_or(conditions.len());
         if known.is_none() {
-            conditions.push((name, State::Awaited));
+            conditions.push((name, State::Pending));
         }
         Condition {
             health: self.clone(),
@@ -55,7 +55,7 @@ impl Health {
         let mut report = String::new();
         for (name, state) in self.conditions.lock().iter() {
             let state = match state {
-                State::Awaited => "awaited",
+                State::Pending => "awaited",
                 State::Good => "good",
                 State::Bad(reason) => reason,
             };

@@ -28,23 +28,23 @@ const IDLE: Duration = Duration::from_secs(90);
 
 /// The data source of `/metrics`.
 #[derive(Clone)]
-pub struct Shown {
+pub struct MetricsSource {
     /// The metrics to expose.
     pub metrics: Arc<Metrics>,
     /// Called before each scrape, to update the gauges that are sampled on demand.
-    pub look: Arc<dyn Fn() + Send + Sync>,
+    pub refresh: Arc<dyn Fn() + Send + Sync>,
 }
 
 /// Serves the endpoints on `listener` until the future is dropped.
-pub async fn serve(listener: TcpListener, shown: Shown, health: Health) -> io::Result<()> {
-    let listener = Bounded {
+pub async fn serve(listener: TcpListener, shown: MetricsSource, health: Health) -> io::Result<()> {
+    let listener = LimitedListener {
         listener,
         permits: Arc::new(Semaphore::new(CONNECTIONS)),
     };
     axum::serve(listener, router(shown, health)).await
 }
 
-fn router(shown: Shown, health: Health) -> Router {
+fn router(shown: MetricsSource, health: Health) -> Router {
     Router::new()
         .route("/metrics", get(exposition).with_state(shown))
         // Any response proves liveness. Readiness has its own endpoint.
@@ -54,8 +54,8 @@ fn router(shown: Shown, health: Health) -> Router {
 
 /// Responds in OpenMetrics format if the client accepts it, as Prometheus does, and otherwise in
 /// the Prometheus text format.
-async fn exposition(State(shown): State<Shown>, headers: HeaderMap) -> impl IntoResponse {
-    (shown.look)();
+async fn exposition(State(shown): State<MetricsSource>, headers: HeaderMap) -> impl IntoResponse {
+    (shown.refresh)();
     let metrics = shown.metrics;
     let wanted = headers
         .get(header::ACCEPT)
@@ -82,12 +82,12 @@ async fn readiness(State(health): State<Health>) -> impl IntoResponse {
 }
 
 /// A listener that limits the number and the idle time of its connections.
-struct Bounded {
+struct LimitedListener {
     listener: TcpListener,
     permits: Arc<Semaphore>,
 }
 
-impl Listener for Bounded {
+impl Listener for LimitedListener {
     type Io = Connection;
     type Addr = SocketAddr;
 
@@ -178,7 +178,14 @@ mod tests {
             let metrics = metrics.clone();
             Arc::new(move || metrics.connections.set(7))
         };
-        tokio::spawn(serve(listener, Shown { metrics, look }, health.clone()));
+        tokio::spawn(serve(
+            listener,
+            MetricsSource {
+                metrics,
+                refresh: look,
+            },
+            health.clone(),
+        ));
         address
     }
 

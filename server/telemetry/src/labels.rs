@@ -2,7 +2,7 @@
 
 use meerkat_config::words;
 use meerkat_storage::cache::{CacheAction, CacheOutcome};
-use meerkat_storage::{Operation, Plugin, Pooled};
+use meerkat_storage::{Operation, Plugin, PoolState};
 use xmpp_core::{Condition, Kind, StreamCondition};
 
 /// A label, or a combination of labels, with a fixed set of values.
@@ -159,7 +159,7 @@ label!(
 );
 label!(Condition, "condition", Condition::ALL, Condition::as_str);
 label!(Plugin, "plugin", Plugin::ALL, Plugin::as_str);
-label!(Pooled, "state", Pooled::ALL, Pooled::as_str);
+label!(PoolState, "state", PoolState::ALL, PoolState::as_str);
 label!(
     Kind,
     "kind",
@@ -227,6 +227,6 @@ mod tests {
         holds::<(BlobKind, (BlobOperation, BlobResult))>();
         holds::<(BlobKind, BlobDirection)>();
         holds::<Operation>();
-        holds::<(Plugin, Pooled)>();
+        holds::<(Plugin, PoolState)>();
     }
 }

@@ -8,7 +8,7 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use meerkat_storage::cache::{CacheAction, CacheOutcome};
 use meerkat_storage::{
-    CacheWatch, ColdUsage, Crowded, Operation, Plugin, Pooled, StoreError, StoreObserver,
+    CacheObserver, ColdUsage, Operation, Plugin, PoolState, QueueFull, StoreError, StoreObserver,
 };
 use parking_lot::Mutex;
 use prometheus_client::collector::Collector;
@@ -18,7 +18,7 @@ use prometheus_client::metrics::MetricType;
 use prometheus_client::registry::{Registry, Unit};
 use xmpp_core::{Condition, Kind, StreamCondition, StreamError};
 
-use crate::backends::Plugins;
+use crate::backends::BackendMetrics;
 use crate::blobs::BlobMetrics;
 use crate::cluster::ClusterMetrics;
 use crate::events::EventMetrics;
@@ -67,7 +67,7 @@ pub struct Metrics {
     /// Failovers and restores that lost acknowledged commits.
     pub database_rollbacks: Counter,
     /// Metrics of backends.
-    pub plugins: Plugins,
+    pub backends: BackendMetrics,
     /// Requests to the shared Redis cache, by action and outcome.
     pub cache_operations: Per<(CacheAction, CacheOutcome), Counter>,
     /// The lengths of the server-wide queues.
@@ -127,7 +127,7 @@ impl Default for Metrics {
             store_failures: Per::default(),
             commits_in_doubt: Counter::default(),
             database_rollbacks: Counter::default(),
-            plugins: Plugins::default(),
+            backends: BackendMetrics::default(),
             cache_operations: Per::default(),
             queue_length: Per::default(),
             refusals: Per::default(),
@@ -210,13 +210,13 @@ impl Metrics {
     }
 
     /// Counts an operation that a limit rejected or throttled.
-    pub fn refused(&self, bound: Bound) {
+    pub fn limit_reached(&self, bound: Bound) {
         self.refusals.of(bound).add(1);
     }
 
     /// Counts a session that was throttled for exceeding its rate limit.
-    pub fn slowed_down(&self) {
-        self.refused(Bound::BytesPerSecond);
+    pub fn throttled(&self) {
+        self.limit_reached(Bound::BytesPerSecond);
     }
 
     /// Counts a sent stream error, and the exceeded limit that caused it, if any.
@@ -225,7 +225,7 @@ impl Metrics {
         error
             .exceeded
             .into_iter()
-            .for_each(|exceeded| self.refused(exceeded.into()));
+            .for_each(|exceeded| self.limit_reached(exceeded.into()));
     }
 
     /// Counts a stanza error that the server returned.
@@ -250,7 +250,7 @@ impl Metrics {
 
     /// Renders all metrics in the Prometheus text format 0.0.4.
     pub fn text(self: &Arc<Self>) -> String {
-        page::older_form(&self.exposition())
+        page::to_prometheus_text(&self.exposition())
     }
 }
 
@@ -265,25 +265,25 @@ impl StoreObserver for Metrics {
             StoreError::Unavailable(_) | StoreError::InDoubt(_) => StoreFailure::Unavailable,
             StoreError::Conflict(_) => StoreFailure::Conflict,
             StoreError::Full(_) => StoreFailure::Full,
-            StoreError::Damaged(_) => StoreFailure::Damaged,
+            StoreError::Corrupt(_) => StoreFailure::Damaged,
         };
         self.store_failures.of(failure).add(1);
     }
 
-    fn crowded(&self, queue: Crowded) {
-        self.refused(match queue {
-            Crowded::Writes => Bound::WaitingWrites,
-            Crowded::Bytes => Bound::WaitingBytes,
-            Crowded::Outbox => Bound::MaxBytes,
+    fn queue_full(&self, queue: QueueFull) {
+        self.limit_reached(match queue {
+            QueueFull::Writes => Bound::WaitingWrites,
+            QueueFull::Bytes => Bound::WaitingBytes,
+            QueueFull::Outbox => Bound::MaxBytes,
         });
     }
 
-    fn operated(&self, operation: Operation, took: Duration, well: bool) {
-        self.plugins.operated(operation, took, well);
+    fn operation_finished(&self, operation: Operation, took: Duration, well: bool) {
+        self.backends.record_operation(operation, took, well);
     }
 
     fn batched(&self, plugin: Plugin, items: usize) {
-        self.plugins.batched(plugin, items);
+        self.backends.record_batch(plugin, items);
     }
 
     fn in_doubt(&self) {
@@ -301,13 +301,13 @@ impl StoreObserver for Metrics {
         self.cold_messages.set(number(usage.messages));
     }
 
-    fn pooled(&self, plugin: Plugin, state: Pooled, change: i64) {
-        self.plugins.pooled(plugin, state, change);
+    fn pooled(&self, plugin: Plugin, state: PoolState, change: i64) {
+        self.backends.record_pool_change(plugin, state, change);
     }
 }
 
-impl CacheWatch for Metrics {
-    fn asked(&self, action: CacheAction, outcome: CacheOutcome) {
+impl CacheObserver for Metrics {
+    fn record(&self, action: CacheAction, outcome: CacheOutcome) {
         self.cache_operations.of((action, outcome)).add(1);
     }
 }
@@ -324,7 +324,7 @@ impl Collector for Metrics {
         self.cold_archive(&mut page)?;
         self.events.write_metrics(&mut page)?;
         self.cluster.write_metrics(&mut page)?;
-        self.plugins.show(&mut page)?;
+        self.backends.write_metrics(&mut page)?;
         self.errors(&mut page)?;
         otlp::write_metrics(self, &mut page)?;
         self.build_and_certificates(&mut page)?;
@@ -460,7 +460,7 @@ impl Metrics {
             "Queued database writes, stanzas awaiting their commit, and passwords awaiting hashing.",
             &self.queue_length,
         )?;
-        self.blobs.tell(page)
+        self.blobs.write_metrics(page)
     }
 
     fn errors(&self, page: &mut Page) -> fmt::Result {
@@ -567,7 +567,7 @@ impl Metrics {
             None,
             usage.open_files,
         )?;
-        if let Some(most) = usage.most_open_files {
+        if let Some(most) = usage.max_open_files {
             page.gauge(
                 "process_max_fds",
                 "Maximum number of open file descriptors.",
@@ -592,8 +592,8 @@ mod tests {
         metrics.sessions.of(SessionState::Resumable).add(3);
         metrics.sessions.of(SessionState::Resumable).add(-1);
         metrics.login(Mechanism::ScramSha1Plus, Login::NotAuthorized);
-        metrics.refused(Bound::RosterItems);
-        metrics.slowed_down();
+        metrics.limit_reached(Bound::RosterItems);
+        metrics.throttled();
         metrics.routed(Duration::from_micros(20));
         metrics.committed(64, Duration::from_millis(3));
         metrics.failed(&StoreError::Full("disk".into()));

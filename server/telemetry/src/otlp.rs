@@ -29,11 +29,11 @@ const BATCH_SPANS: usize = 512;
 const VALUE_CHARS: usize = 256;
 /// The delay after a partial batch, so that a quiet server makes few requests.
 const PAUSE: Duration = Duration::from_millis(100);
-const REQUEST_LIMIT: Duration = Duration::from_secs(10);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(10);
 /// The delays between the attempts to send a batch, so that a collector restart loses no spans.
 const RETRY_SECONDS: [u64; 4] = [1, 2, 4, 8];
 /// The time allowed at shutdown for exporting the remaining spans.
-const STOP_LIMIT: Duration = Duration::from_secs(1);
+const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// A client for an OpenTelemetry collector.
 pub struct Collector {
@@ -49,7 +49,7 @@ impl Collector {
         let Some(url) = settings.url() else {
             return Ok(None);
         };
-        let client = HttpClient::new(settings.ca.as_deref(), REQUEST_LIMIT)?;
+        let client = HttpClient::new(settings.ca.as_deref(), REQUEST_TIMEOUT)?;
         Ok(Some(Collector {
             url,
             headers: settings.parsed_headers().flatten().collect(),
@@ -121,7 +121,7 @@ impl Exporter {
 
     pub(crate) async fn stop(&self) {
         self.stopping.send_replace(());
-        let _ = timeout(STOP_LIMIT, self.stopping.closed()).await;
+        let _ = timeout(SHUTDOWN_TIMEOUT, self.stopping.closed()).await;
     }
 }
 
@@ -210,7 +210,7 @@ fn is_retryable(error: &HttpError) -> bool {
     match error {
         HttpError::Status(status) => matches!(status.as_u16(), 429 | 502..=504),
         HttpError::Transport(_) | HttpError::Timeout(_) => true,
-        HttpError::Authorities { .. } => false,
+        HttpError::CaFile { .. } => false,
     }
 }
 

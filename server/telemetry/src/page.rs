@@ -149,7 +149,7 @@ impl Page<'_> {
 
 /// Converts OpenMetrics text to the Prometheus text format 0.0.4, which describes a counter by its
 /// full name and has no `UNIT` or `EOF` lines.
-pub(crate) fn older_form(openmetrics: &str) -> String {
+pub(crate) fn to_prometheus_text(openmetrics: &str) -> String {
     let mut text = String::with_capacity(openmetrics.len());
     let mut lines = openmetrics.lines().peekable();
     while let Some(line) = lines.next() {
@@ -179,6 +179,6 @@ mod tests {
                            # HELP b A counter.\n# TYPE b gauge\nb{c=\"# EOF\"} 2\n# EOF\n";
         let older = "# HELP a_bytes_total Words, words.\n# TYPE a_bytes_total counter\na_bytes_total 1\n\
                      # HELP b A counter.\n# TYPE b gauge\nb{c=\"# EOF\"} 2\n";
-        assert_eq!(older_form(openmetrics), older);
+        assert_eq!(to_prometheus_text(openmetrics), older);
     }
 }

@@ -8,7 +8,7 @@ pub(crate) struct Usage {
     pub virtual_bytes: u64,
     pub open_files: u64,
     /// `None` if unlimited.
-    pub most_open_files: Option<u64>,
+    pub max_open_files: Option<u64>,
 }
 
 /// Returns the current usage, or `None` if /proc is unavailable.
@@ -26,11 +26,11 @@ pub(crate) fn usage() -> Option<Usage> {
         resident_bytes: field(24)? * rustix::param::page_size() as u64,
         // Excludes the descriptor that reads the directory.
         open_files: (fs::read_dir("/proc/self/fd").ok()?.count() as u64).saturating_sub(1),
-        most_open_files: most_open_files(),
+        max_open_files: max_open_files(),
     })
 }
 
-fn most_open_files() -> Option<u64> {
+fn max_open_files() -> Option<u64> {
     let limits = fs::read_to_string("/proc/self/limits").ok()?;
     let line = limits
         .lines()
@@ -54,7 +54,7 @@ mod tests {
         // Other tests in this process open and close files concurrently.
         assert!(
             after.open_files >= files.len() as u64
-                && Some(after.open_files) <= after.most_open_files
+                && Some(after.open_files) <= after.max_open_files
         );
     }
 }

@@ -27,7 +27,7 @@ label!(WakeUp, "result", WakeUp::ALL, WakeUp::as_str);
 #[derive(Debug, Default)]
 pub struct PushMetrics {
     /// Attempts to send a notification, by result.
-    pub wake_ups: Per<WakeUp, Counter>,
+    pub notifications: Per<WakeUp, Counter>,
     /// Devices with a message that may require a notification.
     pub due: Gauge,
 }
@@ -37,7 +37,7 @@ impl PushMetrics {
         page.counters(
             "meerkat_push_wake_ups",
             "Attempts to send a push notification, by result.",
-            &self.wake_ups,
+            &self.notifications,
         )?;
         page.gauge(
             "meerkat_push_due",

@@ -12,10 +12,12 @@ use meerkat_base::random::random_id;
 use meerkat_config::{Component, Config, Several};
 use meerkat_net::socket::Socket;
 use meerkat_net::xml_stream::{
-    NEGOTIATION, SENDING_TIMEOUT, StreamEnd, XmlStream, watch_connection,
+    NEGOTIATION_TIMEOUT, SENDING_TIMEOUT, StreamEnd, XmlStream, set_tcp_timeout,
 };
 use meerkat_router::federation::destination::{component_account, instance_address};
-use meerkat_router::federation::{Route, RouteEvent, Signal, WIRE_VERSION, component_away};
+use meerkat_router::federation::{
+    Route, RouteEvent, Signal, WIRE_VERSION, component_unavailable_error,
+};
 use meerkat_router::{Router, forwarded};
 use meerkat_storage::StoreError;
 use meerkat_telemetry::federation::StreamKind;
@@ -27,12 +29,12 @@ use xmpp_core::{Frame, Jid, Malformed, StanzaError, StreamCondition, StreamError
 use crate::admission::Admission;
 use crate::exchange::sender::{Attachment, Detached};
 use crate::exchange::{Control, Exchange};
-use crate::listener::Arrival;
+use crate::listener::AcceptedConnection;
 
 /// How often a connection checks the component's other connections and the configuration.
-const LOOK_EVERY: Duration = Duration::from_millis(250);
+const CHECK_INTERVAL: Duration = Duration::from_millis(250);
 /// The time after which every node has learned of a new connection.
-const KNOWN: Duration = Duration::from_secs(2);
+const PROPAGATION_DELAY: Duration = Duration::from_secs(2);
 const EXPIRE_EVERY: Duration = Duration::from_secs(1);
 
 /// Accepts and serves the connections of external components.
@@ -52,16 +54,20 @@ impl Components {
     }
 
     /// Authenticates an accepted connection, and exchanges stanzas on it until it closes.
-    pub async fn serve(self: Arc<Self>, arrival: Arrival) {
+    pub async fn serve(self: Arc<Self>, arrival: AcceptedConnection) {
         let Some((stream, address, _permit)) =
             arrival.admit(&self.admission, &self.router.metrics).await
         else {
             return;
         };
-        watch_connection(&stream, SENDING_TIMEOUT);
+        set_tcp_timeout(&stream, SENDING_TIMEOUT);
         let mut xml = XmlStream::new(Socket::Plain(stream), ns::COMPONENT);
         let id = random_id();
-        let shaken = timeout(NEGOTIATION, self.shake_hands(&mut xml, &id, address.ip())).await;
+        let shaken = timeout(
+            NEGOTIATION_TIMEOUT,
+            self.handshake(&mut xml, &id, address.ip()),
+        )
+        .await;
         let claimed = match shaken.unwrap_or_else(|_| Err(StreamEnd::unauthenticated())) {
             Ok(component) => self.claim(&component).await.map(|route| (component, route)),
             Err(end) => Err(end),
@@ -86,7 +92,7 @@ impl Components {
     }
 
     /// Performs the handshake of section 3, and returns the component's configuration.
-    async fn shake_hands(
+    async fn handshake(
         &self,
         xml: &mut XmlStream,
         id: &str,
@@ -112,7 +118,7 @@ impl Components {
         let handshake = xml.negotiate().await?;
         let account = known.name.jid().bare();
         if let Err(bound) = self.admission.may_log_in(address, &account).await {
-            self.router.metrics.refused(bound);
+            self.router.metrics.limit_reached(bound);
             return Err(StreamEnd::fault(
                 StreamCondition::PolicyViolation,
                 "too many failed handshakes",
@@ -193,7 +199,7 @@ impl Components {
         let control = exchange.control.clone();
         let Err(end) = tokio::select! {
             biased;
-            never = self.tend(component, route, &control) => Ok(never),
+            never = self.maintain_route(component, route, &control) => Ok(never),
             ended = self.read(component, &host, &mut exchange) => ended,
         };
         let end = exchange.finish(end).await;
@@ -212,7 +218,7 @@ impl Components {
                     .for_each(|delivery| router.confirm(route, &delivery));
             }
             router
-                .detach_route(route, unconfirmed, &component_away())
+                .detach_route(route, unconfirmed, &component_unavailable_error())
                 .await;
         }
         // The other connections read their shares of these from the store.
@@ -242,22 +248,23 @@ impl Components {
             )
         };
         loop {
-            let (mut stanza, refusal) = match exchange.next(Instant::now() + NEGOTIATION).await? {
-                Some(Frame::Stanza(stanza)) => (stanza, None),
-                Some(Frame::Element(element)) => {
-                    (forwarded::as_stanza(&element).ok_or_else(unknown)?, None)
-                }
-                // Gateways build JIDs from foreign names, which may be invalid. The error goes to
-                // the gateway itself.
-                Some(Frame::Malformed(Malformed {
-                    stanza,
-                    condition,
-                    fault,
-                })) => (stanza, Some((condition, fault))),
-                _ => continue,
-            };
+            let (mut stanza, refusal) =
+                match exchange.next(Instant::now() + NEGOTIATION_TIMEOUT).await? {
+                    Some(Frame::Stanza(stanza)) => (stanza, None),
+                    Some(Frame::Element(element)) => {
+                        (forwarded::as_stanza(&element).ok_or_else(unknown)?, None)
+                    }
+                    // Gateways build JIDs from foreign names, which may be invalid. The error goes
+                    // to the gateway itself.
+                    Some(Frame::Malformed(Malformed {
+                        stanza,
+                        condition,
+                        fault,
+                    })) => (stanza, Some((condition, fault))),
+                    _ => continue,
+                };
             let from = stanza.from.get_or_insert_with(|| name.clone()).domain();
-            if from != name.as_str() && !self.is_below(component, from) {
+            if from != name.as_str() && !self.is_subdomain_of(component, from) {
                 return Err(forged());
             }
             if refusal.is_none() && stanza.to.is_some() {
@@ -280,7 +287,7 @@ impl Components {
         }
     }
 
-    fn is_below(&self, component: &Component, domain: &str) -> bool {
+    fn is_subdomain_of(&self, component: &Component, domain: &str) -> bool {
         self.router.is_component(domain)
             && self
                 .config()
@@ -290,7 +297,12 @@ impl Components {
 
     /// Refills the route from the store, and closes the stream on a configuration change,
     /// replacement or shutdown.
-    async fn tend(&self, component: &Component, route: &Route, control: &Control) -> Infallible {
+    async fn maintain_route(
+        &self,
+        component: &Component,
+        route: &Route,
+        control: &Control,
+    ) -> Infallible {
         let instances = || -> Vec<SessionId> {
             self.router
                 .cluster
@@ -303,7 +315,7 @@ impl Components {
         // The first connection reads the stored stanzas now, and again later for nodes that had not
         // learned of it.
         let mut looks = if known.first() == Some(&route.session) {
-            vec![KNOWN, Duration::ZERO]
+            vec![PROPAGATION_DELAY, Duration::ZERO]
         } else {
             Vec::new()
         };
@@ -344,12 +356,12 @@ impl Components {
                 control.close(Some(StreamError::new(condition).with_text(text)));
             }
             self.router.fill_route(route).await;
-            if is_flowing == route.queue(|queue| queue.is_crowded()) {
+            if is_flowing == route.queue(|queue| queue.is_backlogged()) {
                 is_flowing = !is_flowing;
                 self.router.set_flowing(route, is_flowing);
             }
             if !route.queue(|queue| queue.wants_page()) {
-                let _ = timeout(LOOK_EVERY, route.changed.notified()).await;
+                let _ = timeout(CHECK_INTERVAL, route.changed.notified()).await;
             }
         }
     }
@@ -384,7 +396,7 @@ impl Components {
             .now()
             .saturating_sub(u64::from(component.wait_seconds) * 1000);
         router
-            .expire(account.number, until, &component_away())
+            .expire(account.number, until, &component_unavailable_error())
             .await
             .map(drop)
     }

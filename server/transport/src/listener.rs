@@ -16,7 +16,7 @@ use tokio::sync::watch;
 use tokio::task::JoinHandle;
 
 use crate::admission::reserve::Reserve;
-use crate::admission::{Admission, Permit, Port};
+use crate::admission::{Admission, ListenerLimit, Permit};
 
 /// Pause after `accept` has failed for lack of file descriptors or memory, so that other tasks can
 /// free some.
@@ -30,8 +30,8 @@ const HEALTH_CHECKS: usize = 8;
 const HEALTH_CHECK_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// The listener state that its connections share.
-struct Accepting {
-    port: Port,
+struct ListenerState {
+    port: ListenerLimit,
     proxies: Vec<Network>,
 }
 
@@ -40,7 +40,7 @@ pub struct Listener {
     /// The bound address, with the actual port if port 0 was requested.
     pub address: SocketAddr,
     socket: TcpListener,
-    accepting: Arc<Accepting>,
+    accepting: Arc<ListenerState>,
     reserve: Arc<Reserve>,
     /// Refused connections that may be health checks, oldest first. `None` if this port answers no
     /// health checks.
@@ -48,10 +48,10 @@ pub struct Listener {
 }
 
 /// An accepted connection that has not passed admission yet.
-pub struct Arrival {
+pub struct AcceptedConnection {
     stream: TcpStream,
     peer: SocketAddr,
-    accepting: Arc<Accepting>,
+    accepting: Arc<ListenerState>,
 }
 
 /// Binds a port. On "::" it accepts IPv4 too.
@@ -89,8 +89,8 @@ impl Listener {
         reserve: Arc<Reserve>,
     ) -> io::Result<Listener> {
         let socket = listen(address.ip(), address.port(), backlog)?;
-        let accepting = Arc::new(Accepting {
-            port: Port::new(connections),
+        let accepting = Arc::new(ListenerState {
+            port: ListenerLimit::new(connections),
             proxies: proxies.to_vec(),
         });
         Ok(Listener {
@@ -115,7 +115,7 @@ impl Listener {
     pub async fn run<F>(
         mut self,
         mut stopping: watch::Receiver<bool>,
-        serve: impl Fn(Arrival) -> F + Send + Sync + 'static,
+        serve: impl Fn(AcceptedConnection) -> F + Send + Sync + 'static,
     ) where
         F: Future<Output = ()> + Send + 'static,
     {
@@ -141,7 +141,7 @@ impl Listener {
             let peer = SocketAddr::new(peer.ip().to_canonical(), peer.port());
             // Disable Nagle's algorithm: stanzas are small and latency-sensitive.
             let _ = stream.set_nodelay(true);
-            let arrival = Arrival {
+            let arrival = AcceptedConnection {
                 stream,
                 peer,
                 accepting: self.accepting.clone(),
@@ -176,7 +176,7 @@ async fn make_room(waiting: &mut VecDeque<JoinHandle<()>>) {
     }
 }
 
-impl Arrival {
+impl AcceptedConnection {
     async fn is_health_check(&self) -> bool {
         let mut first = [0];
         self.stream.peek(&mut first).await.is_ok() && first == [HEALTH_CHECK]
@@ -190,29 +190,29 @@ impl Arrival {
         admission: &Admission,
         metrics: &Metrics,
     ) -> Option<(TcpStream, SocketAddr, Permit)> {
-        self.admit_behind(&[], admission, metrics).await
+        self.admit_with_proxies(&[], admission, metrics).await
     }
 
-    /// Like [`Arrival::admit`], but exempts `proxies` from the per-address limit: a reverse proxy
-    /// carries many clients.
-    pub async fn admit_behind(
+    /// Like [`AcceptedConnection::admit`], but exempts `proxies` from the per-address limit: a
+    /// reverse proxy carries many clients.
+    pub async fn admit_with_proxies(
         self,
         proxies: &[Network],
         admission: &Admission,
         metrics: &Metrics,
     ) -> Option<(TcpStream, SocketAddr, Permit)> {
-        let Arrival {
+        let AcceptedConnection {
             stream,
             peer,
             accepting,
         } = self;
         let refuse = |peer: SocketAddr, bound| {
-            metrics.refused(bound);
+            metrics.limit_reached(bound);
             tracing::debug!(%peer, ?bound, "a connection was refused");
         };
         let place = admission
-            .enter()
-            .and_then(|permit| permit.at(&accepting.port));
+            .admit_without_address()
+            .and_then(|permit| permit.with_listener(&accepting.port));
         let place = place.map_err(|bound| refuse(peer, bound)).ok()?;
         let received = proxy_protocol::receive(stream, peer, &accepting.proxies).await;
         let (stream, peer) = received

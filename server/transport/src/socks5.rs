@@ -13,7 +13,7 @@ use tokio::net::TcpStream;
 use tokio::time::timeout;
 
 use crate::admission::Admission;
-use crate::listener::Arrival;
+use crate::listener::AcceptedConnection;
 
 /// The connection limit of a proxy listener.
 pub const CONNECTIONS: Limit = Limit::AtMost(4_096);
@@ -41,12 +41,12 @@ impl Socks5 {
     }
 
     /// Admits a connection, performs the SOCKS5 handshake, and hands the connection to the proxy.
-    pub async fn serve(self: Arc<Self>, arrival: Arrival) {
+    pub async fn serve(self: Arc<Self>, arrival: AcceptedConnection) {
         let Some((mut stream, _, permit)) = arrival.admit(&self.admission, &self.metrics).await
         else {
             return;
         };
-        let Ok(Ok(name)) = timeout(HANDSHAKE, shake_hands(&mut stream)).await else {
+        let Ok(Ok(name)) = timeout(HANDSHAKE, handshake(&mut stream)).await else {
             return;
         };
         self.proxy.offer(stream, name, Box::new(permit)).await;
@@ -54,7 +54,7 @@ impl Socks5 {
 }
 
 /// Performs the handshake, and returns the requested name (40 bytes) followed by the port.
-async fn shake_hands(stream: &mut TcpStream) -> io::Result<[u8; 42]> {
+async fn handshake(stream: &mut TcpStream) -> io::Result<[u8; 42]> {
     let [version, count] = stream.read_u16().await?.to_be_bytes();
     let mut request = [0; 5];
     let mut name = [0; 42];

@@ -18,7 +18,8 @@ use std::sync::Arc;
 use bytes::Bytes;
 use meerkat_backends::sqlite::{Options, Sqlite};
 use meerkat_storage::{
-    AccountNumber, Draft, MessageId, OfflineQueue, Owner, Store, StoreError, Users, Write, Written,
+    AccountNumber, MessageId, NewMessage, OfflineQueue, Owner, Store, StoreError, Users, Write,
+    WriteResult,
 };
 use xmpp_core::BareJid;
 
@@ -103,7 +104,7 @@ async fn change_roster(store: &Sqlite, owner: AccountNumber) {
             limit: 10,
         };
         match store.write(write).await {
-            Ok(Written::Item(_, version)) => say(&format!("roster {}", version.counter)),
+            Ok(WriteResult::Item(_, version)) => say(&format!("roster {}", version.counter)),
             other => panic!("{other:?}"),
         }
     }
@@ -153,7 +154,7 @@ async fn talk(store: &Sqlite) {
                 })
             }
             ["count", owner] => store
-                .count_waiting(account(owner))
+                .count_queued(account(owner))
                 .await
                 .map(|count| format!("count {count}")),
             ["fill", file] => Ok(fill(file)),
@@ -176,14 +177,14 @@ async fn create(store: &Sqlite, jid: BareJid) -> Result<AccountNumber, StoreErro
         })
         .await?
     {
-        Written::Account(number) => Ok(number),
+        WriteResult::Account(number) => Ok(number),
         other => panic!("expected an account, got {other:?}"),
     }
 }
 
-fn draft(account: AccountNumber, body: &str) -> Draft {
+fn draft(account: AccountNumber, body: &str) -> NewMessage {
     let owners = [Owner::queued(account)].into_iter().collect();
-    Draft {
+    NewMessage {
         time: 1,
         owners,
         stanza: Bytes::from(body.to_owned()),
@@ -208,7 +209,7 @@ fn error_line(error: &StoreError) -> String {
         StoreError::Unavailable(_) => "unavailable",
         StoreError::Conflict(_) => "conflict",
         StoreError::Full(_) => "full",
-        StoreError::Damaged(_) => "damaged",
+        StoreError::Corrupt(_) => "damaged",
         StoreError::InDoubt(_) => "in doubt",
     };
     format!("error {kind} {error}")

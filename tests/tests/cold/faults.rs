@@ -2,8 +2,8 @@
 
 use bytes::Bytes;
 use meerkat_backends::s3::{self, S3};
-use meerkat_storage::archive::{End, Filter};
-use meerkat_storage::{Archive, Blobs, Shown, StoreError, Unwatched};
+use meerkat_storage::archive::{ArchiveFilter, PageEnd};
+use meerkat_storage::{Archive, BlobHeaders, BlobStore, NoopObserver, StoreError};
 use meerkat_tests::s3::S3Server;
 
 use crate::fixture::*;
@@ -20,20 +20,20 @@ async fn s3_outage_never_yields_an_incomplete_page() {
         let expected = all(
             &*fixture.store,
             fixture.juliet,
-            &Filter::default(),
-            End::Oldest,
+            &ArchiveFilter::default(),
+            PageEnd::Oldest,
             50,
         )
         .await;
-        let bounds = meerkat_storage::cold_archive::Bounds {
+        let bounds = meerkat_storage::cold_archive::ColdFileLimits {
             messages: 200,
             bytes: 1 << 20,
         };
         let cold = || {
-            meerkat_storage::cold_archive::Cold::new(
+            meerkat_storage::cold_archive::TieredStore::new(
                 fixture.store.clone(),
                 vec![blobs()],
-                std::sync::Arc::new(Unwatched),
+                std::sync::Arc::new(NoopObserver),
                 bounds,
             )
             .expect("it has a catalogue")
@@ -46,25 +46,30 @@ async fn s3_outage_never_yields_an_incomplete_page() {
         assert!(moved.is_some_and(|moved| moved.files >= 3));
         server.tell("kill");
         let away = cold();
-        for end in [End::Oldest, End::Newest] {
-            let all = try_all(&*away, fixture.juliet, &Filter::default(), end, 50).await;
+        for end in [PageEnd::Oldest, PageEnd::Newest] {
+            let all = try_all(&*away, fixture.juliet, &ArchiveFilter::default(), end, 50).await;
             assert!(
                 matches!(all, Err(StoreError::Unavailable(_))),
                 "{kind:?} {end:?}: {all:?}"
             );
         }
-        let young = Filter {
+        let young = ArchiveFilter {
             start: Some(fixture.now - 20 * DAY),
-            ..Filter::default()
+            ..ArchiveFilter::default()
         };
         assert!(
-            all(&*away, fixture.juliet, &young, End::Oldest, 50)
+            all(&*away, fixture.juliet, &young, PageEnd::Oldest, 50)
                 .await
                 .len()
                 > 50
         );
         let newest = away
-            .archived(fixture.juliet, &Filter::default(), End::Newest, 50)
+            .archived(
+                fixture.juliet,
+                &ArchiveFilter::default(),
+                PageEnd::Newest,
+                50,
+            )
             .await;
         assert_eq!(newest.map(|page| page.len()), Ok(50));
         // A file that could not be uploaded is not added to the catalogue.
@@ -81,7 +86,14 @@ async fn s3_outage_never_yields_an_incomplete_page() {
         assert_eq!(fixture.catalogue().await, files);
         server.tell("start");
         assert_eq!(
-            all(&*away, fixture.juliet, &Filter::default(), End::Oldest, 50).await,
+            all(
+                &*away,
+                fixture.juliet,
+                &ArchiveFilter::default(),
+                PageEnd::Oldest,
+                50
+            )
+            .await,
             expected
         );
     }
@@ -130,21 +142,21 @@ async fn a_flipped_byte_and_a_missing_file_are_found() {
     // An instance with an empty cache also fails to read these files.
     let other = cold(&fixture.store, &fixture.bucket);
     for (file, damaged) in [(flipped, true), (missing, false)] {
-        let within = Filter {
+        let within = ArchiveFilter {
             after: Some(meerkat_storage::MessageId(file.first.0.saturating_sub(1))),
             before: Some(meerkat_storage::MessageId(file.last.0 + 1)),
-            ..Filter::default()
+            ..ArchiveFilter::default()
         };
-        let read = try_all(&*other, fixture.romeo, &within, End::Oldest, 50).await;
+        let read = try_all(&*other, fixture.romeo, &within, PageEnd::Oldest, 50).await;
         match damaged {
-            true => assert!(matches!(read, Err(StoreError::Damaged(_))), "{read:?}"),
+            true => assert!(matches!(read, Err(StoreError::Corrupt(_))), "{read:?}"),
             false => assert!(matches!(read, Err(StoreError::Unavailable(_))), "{read:?}"),
         }
     }
 }
 
-async fn put(blobs: &dyn Blobs, file: &meerkat_storage::ColdFile, bytes: Vec<u8>) {
-    let shown = Shown {
+async fn put(blobs: &dyn BlobStore, file: &meerkat_storage::ColdFile, bytes: Vec<u8>) {
+    let shown = BlobHeaders {
         media_type: None,
         disposition: "attachment".to_owned(),
     };

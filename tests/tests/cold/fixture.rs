@@ -8,9 +8,9 @@ use meerkat_backends::postgres::{self, Postgres};
 use meerkat_backends::s3::{self, S3};
 use meerkat_backends::sqlite::{self, Sqlite};
 use meerkat_base::time::Millis;
-use meerkat_storage::archive::{End, Filter};
+use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::cold_archive::format::{self, Entry};
-use meerkat_storage::cold_archive::{Bounds, Cold, Moved};
+use meerkat_storage::cold_archive::{ColdFileLimits, MoveReport, TieredStore};
 use meerkat_storage::jobs::lease::JobLease;
 use meerkat_storage::*;
 use meerkat_tests::postgres::PostgresServer;
@@ -37,7 +37,7 @@ pub const BOTH: [Kind; 2] = [Kind::Sqlite, Kind::Postgres];
 
 pub struct Fixture {
     pub store: Arc<dyn Store>,
-    pub cold: Arc<Cold>,
+    pub cold: Arc<TieredStore>,
     pub bucket: String,
     pub romeo: AccountNumber,
     pub juliet: AccountNumber,
@@ -85,7 +85,7 @@ impl Fixture {
     }
 
     /// Moves the messages that are older than `days` days into files.
-    pub async fn move_older(&self, days: u64) -> Moved {
+    pub async fn move_older(&self, days: u64) -> MoveReport {
         let before = self.now - days * DAY;
         let moved = self
             .cold
@@ -95,9 +95,9 @@ impl Fixture {
     }
 
     /// Removes and rewrites the files that are due within two hours.
-    pub async fn tidy(&self) -> meerkat_storage::cold_archive::Tidied {
+    pub async fn tidy(&self) -> meerkat_storage::cold_archive::CompactionReport {
         self.cold
-            .tidy(&mut self.turn(), self.now + 2 * 3_600_000)
+            .compact(&mut self.turn(), self.now + 2 * 3_600_000)
             .await
             .expect("tidies")
     }
@@ -154,7 +154,7 @@ pub async fn open(kind: Kind, url: &str) -> Arc<dyn Store> {
     }
 }
 
-pub fn blobs(bucket: &str) -> Arc<dyn Blobs> {
+pub fn blobs(bucket: &str) -> Arc<dyn BlobStore> {
     let settings = S3Server::shared().settings(bucket);
     let options = s3::Options::configured(&settings).expect("all is there");
     Arc::new(
@@ -166,22 +166,22 @@ pub fn blobs(bucket: &str) -> Arc<dyn Blobs> {
     )
 }
 
-pub fn cold(store: &Arc<dyn Store>, bucket: &str) -> Arc<Cold> {
-    let bounds = Bounds {
+pub fn cold(store: &Arc<dyn Store>, bucket: &str) -> Arc<TieredStore> {
+    let bounds = ColdFileLimits {
         messages: 200,
         bytes: 1 << 20,
     };
-    Cold::new(
+    TieredStore::new(
         store.clone(),
         vec![blobs(bucket)],
-        Arc::new(Unwatched),
+        Arc::new(NoopObserver),
         bounds,
     )
     .expect("it has a catalogue")
 }
 
 pub fn name(file: &ColdFile) -> BlobName {
-    BlobPlace::parse(&file.place).expect("a place").name
+    BlobLocation::parse(&file.place).expect("a place").name
 }
 
 pub async fn object(bucket: &str, file: &ColdFile) -> Vec<u8> {
@@ -210,8 +210,8 @@ pub async fn execute(url: &str, sql: &str) {
 pub async fn all(
     store: &dyn Store,
     owner: AccountNumber,
-    filter: &Filter,
-    end: End,
+    filter: &ArchiveFilter,
+    end: PageEnd,
     page: usize,
 ) -> Vec<Seen> {
     try_all(store, owner, filter, end, page)
@@ -225,8 +225,8 @@ pub type Seen = (MessageId, Millis, String);
 pub async fn try_all(
     store: &dyn Store,
     owner: AccountNumber,
-    filter: &Filter,
-    end: End,
+    filter: &ArchiveFilter,
+    end: PageEnd,
     page: usize,
 ) -> Result<Vec<Seen>, StoreError> {
     let (mut filter, mut seen) = (filter.clone(), Vec::new());
@@ -239,8 +239,8 @@ pub async fn try_all(
         assert!(messages.len() <= page);
         let is_last = messages.len() < page;
         match end {
-            End::Oldest => filter.after = messages.last().map(|message| message.id),
-            End::Newest => {
+            PageEnd::Oldest => filter.after = messages.last().map(|message| message.id),
+            PageEnd::Newest => {
                 filter.before = messages.first().map(|message| message.id);
                 messages.reverse();
             }
@@ -276,14 +276,14 @@ async fn create(store: &dyn Store, jid: &str) -> AccountNumber {
         })
         .await
     {
-        Ok(Written::Account(number)) => number,
+        Ok(WriteResult::Account(number)) => number,
         other => panic!("{other:?}"),
     }
 }
 
 /// Builds a message from Romeo to Juliet. Every fifth goes to the nurse instead, and every seventh
 /// is queued for Juliet.
-pub fn draft((romeo, juliet): (AccountNumber, AccountNumber), n: u64, time: Millis) -> Draft {
+pub fn draft((romeo, juliet): (AccountNumber, AccountNumber), n: u64, time: Millis) -> NewMessage {
     let own = |account, waits, sent, peer| {
         let role = Role {
             waits,
@@ -313,7 +313,7 @@ pub fn draft((romeo, juliet): (AccountNumber, AccountNumber), n: u64, time: Mill
     let stanza = format!(
         "<message from='{ROMEO}/x' to='{to}' type='chat'><body>{body} {n}</body></message>"
     );
-    Draft {
+    NewMessage {
         time,
         owners: owners.into_iter().collect(),
         stanza: stanza.into(),

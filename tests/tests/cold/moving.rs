@@ -5,7 +5,7 @@ use std::pin::Pin;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::task::{Context, Poll};
 
-use meerkat_storage::archive::{End, Filter};
+use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::jobs::lease::JobLease;
 use meerkat_storage::{Archive, Job, Store};
 
@@ -43,8 +43,8 @@ async fn move_can_be_interrupted_at_any_step() {
                 all(
                     &*fixture.store,
                     owner,
-                    &Filter::default(),
-                    End::Oldest,
+                    &ArchiveFilter::default(),
+                    PageEnd::Oldest,
                     9_999,
                 )
                 .await,
@@ -62,15 +62,15 @@ async fn move_can_be_interrupted_at_any_step() {
             }
             .await;
             for (owner, expected) in &expected {
-                for (end, page) in [(End::Oldest, 300), (End::Newest, 300)] {
-                    let mut seen = all(&*cold, *owner, &Filter::default(), end, page).await;
-                    if end == End::Newest {
+                for (end, page) in [(PageEnd::Oldest, 300), (PageEnd::Newest, 300)] {
+                    let mut seen = all(&*cold, *owner, &ArchiveFilter::default(), end, page).await;
+                    if end == PageEnd::Newest {
                         seen.reverse();
                     }
                     assert_eq!(&seen, expected, "{kind:?}, after {steps} steps");
                 }
                 let count = cold
-                    .count_archived(*owner, &Filter::default(), u64::MAX >> 1)
+                    .count_archived(*owner, &ArchiveFilter::default(), u64::MAX >> 1)
                     .await;
                 assert_eq!(
                     count,
@@ -107,7 +107,7 @@ async fn move_can_be_interrupted_at_any_step() {
 async fn node_without_the_lease_moves_nothing() {
     let fixture = Fixture::new(Kind::Postgres).await;
     let mut other = JobLease::new(fixture.store.clone(), Job::Cold, "another server".into());
-    other.take().await.expect("asks").expect("it is free");
+    other.acquire().await.expect("asks").expect("it is free");
     let before = fixture.now - 60 * DAY;
     assert_eq!(
         fixture
@@ -125,7 +125,7 @@ async fn node_without_the_lease_moves_nothing() {
     .await;
     fixture
         .turn()
-        .take()
+        .acquire()
         .await
         .expect("asks")
         .expect("it ran out");
@@ -148,8 +148,8 @@ async fn move_is_invisible_to_concurrent_readers_and_writers() {
         let old = all(
             &*fixture.store,
             fixture.romeo,
-            &Filter::default(),
-            End::Oldest,
+            &ArchiveFilter::default(),
+            PageEnd::Oldest,
             9_999,
         )
         .await;
@@ -167,13 +167,19 @@ async fn move_is_invisible_to_concurrent_readers_and_writers() {
             let mut rounds = 0;
             while !moved.load(Ordering::Relaxed) || rounds < 2 {
                 let end = if rounds % 2 == 0 {
-                    End::Oldest
+                    PageEnd::Oldest
                 } else {
-                    End::Newest
+                    PageEnd::Newest
                 };
-                let mut seen =
-                    all(&*fixture.cold, fixture.romeo, &Filter::default(), end, 40).await;
-                if end == End::Newest {
+                let mut seen = all(
+                    &*fixture.cold,
+                    fixture.romeo,
+                    &ArchiveFilter::default(),
+                    end,
+                    40,
+                )
+                .await;
+                if end == PageEnd::Newest {
                     seen.reverse();
                 }
                 assert_eq!(
@@ -198,8 +204,8 @@ async fn move_is_invisible_to_concurrent_readers_and_writers() {
         let seen = all(
             &*fixture.cold,
             fixture.romeo,
-            &Filter::default(),
-            End::Oldest,
+            &ArchiveFilter::default(),
+            PageEnd::Oldest,
             50,
         )
         .await;

@@ -2,7 +2,7 @@
 //! messages past their retention period.
 
 use meerkat_services::archive::retention;
-use meerkat_storage::archive::{End, Filter, Keep};
+use meerkat_storage::archive::{ArchiveFilter, PageEnd, RetentionPolicy};
 use meerkat_storage::{
     Archive, Job, Leases, MessageId, OfflineQueue, RoomStore, RoomWrite, Store, Write,
 };
@@ -26,8 +26,8 @@ async fn a_removed_account_leaves_no_entry_in_any_file() {
         let hers = all(
             &*fixture.store,
             fixture.juliet,
-            &Filter::default(),
-            End::Oldest,
+            &ArchiveFilter::default(),
+            PageEnd::Oldest,
             50,
         )
         .await;
@@ -45,8 +45,8 @@ async fn a_removed_account_leaves_no_entry_in_any_file() {
             all(
                 &*fixture.cold,
                 fixture.romeo,
-                &Filter::default(),
-                End::Oldest,
+                &ArchiveFilter::default(),
+                PageEnd::Oldest,
                 50
             )
             .await,
@@ -68,8 +68,8 @@ async fn a_removed_account_leaves_no_entry_in_any_file() {
             all(
                 &*fixture.cold,
                 fixture.juliet,
-                &Filter::default(),
-                End::Oldest,
+                &ArchiveFilter::default(),
+                PageEnd::Oldest,
                 50
             )
             .await,
@@ -97,11 +97,11 @@ async fn purged_messages_are_removed_from_files() {
         let fixture = Fixture::new(kind).await;
         let before = fixture.now - 120 * DAY;
         let expected = async |owner, start| {
-            let filter = Filter {
+            let filter = ArchiveFilter {
                 start,
-                ..Filter::default()
+                ..ArchiveFilter::default()
             };
-            all(&*fixture.cold, owner, &filter, End::Oldest, 50).await
+            all(&*fixture.cold, owner, &filter, PageEnd::Oldest, 50).await
         };
         let (his, hers) = (
             expected(fixture.romeo, Some(before)).await,
@@ -109,13 +109,13 @@ async fn purged_messages_are_removed_from_files() {
         );
         let waiting = fixture
             .cold
-            .count_waiting(fixture.juliet)
+            .count_queued(fixture.juliet)
             .await
             .expect("counts");
         fixture.move_older(60).await;
         let all_his = fixture
             .cold
-            .count_archived(fixture.romeo, &Filter::default(), 9_999)
+            .count_archived(fixture.romeo, &ArchiveFilter::default(), 9_999)
             .await
             .expect("counts");
         let dropped = retention::purge(&*fixture.cold, fixture.romeo, before)
@@ -127,7 +127,7 @@ async fn purged_messages_are_removed_from_files() {
             assert_eq!(expected(fixture.juliet, None).await, hers, "{kind:?}");
             let count = fixture
                 .cold
-                .count_archived(fixture.romeo, &Filter::default(), 9_999)
+                .count_archived(fixture.romeo, &ArchiveFilter::default(), 9_999)
                 .await;
             assert_eq!(count, Ok(his.len() as u64));
             assert_eq!(
@@ -151,10 +151,7 @@ async fn purged_messages_are_removed_from_files() {
         let left = expected(fixture.romeo, None).await;
         assert_eq!(dropped as usize + left.len(), his.len());
         assert!(left.iter().all(|seen| seen.1 >= fixture.now - 30 * DAY));
-        assert_eq!(
-            fixture.cold.count_waiting(fixture.juliet).await,
-            Ok(waiting)
-        );
+        assert_eq!(fixture.cold.count_queued(fixture.juliet).await, Ok(waiting));
     }
 }
 
@@ -173,13 +170,13 @@ async fn files_that_no_domain_retains_are_dropped_whole() {
             .expect("asks")
             .expect("is free");
         let before = Some(files[1].newest + 1);
-        let others = Keep {
+        let others = RetentionPolicy {
             domains: vec!["elsewhere.example".to_owned()],
             before,
         };
         let kept = fixture
             .cold
-            .tend_archives(&lease, &others)
+            .maintain_archives(&lease, &others)
             .await
             .expect("tends");
         assert_eq!(
@@ -187,13 +184,13 @@ async fn files_that_no_domain_retains_are_dropped_whole() {
             Vec::<String>::new(),
             "{kind:?}: accounts of another domain still retain the files"
         );
-        let keep = Keep {
+        let keep = RetentionPolicy {
             domains: vec!["example.com".to_owned()],
             before,
         };
         let dropped = fixture
             .cold
-            .tend_archives(&lease, &keep)
+            .maintain_archives(&lease, &keep)
             .await
             .expect("tends")
             .dropped;
@@ -201,7 +198,7 @@ async fn files_that_no_domain_retains_are_dropped_whole() {
         assert_eq!(fixture.catalogue().await, files[2..]);
         let first = fixture
             .cold
-            .archived(fixture.romeo, &Filter::default(), End::Oldest, 1)
+            .archived(fixture.romeo, &ArchiveFilter::default(), PageEnd::Oldest, 1)
             .await
             .expect("reads");
         assert!(first[0].id > files[1].last && first[0].id != MessageId(0));
@@ -249,7 +246,14 @@ async fn a_message_that_is_retracted_in_its_file_is_read_as_its_tombstone() {
     }))
     .await
     .expect("writes");
-    let read = all(&**cold, fence.room, &Filter::default(), End::Oldest, 500).await;
+    let read = all(
+        &**cold,
+        fence.room,
+        &ArchiveFilter::default(),
+        PageEnd::Oldest,
+        500,
+    )
+    .await;
     assert!(
         read[0].2 == "<message/>" && read[1].2.contains("Villain"),
         "{:?}",
@@ -276,13 +280,13 @@ async fn a_chat_message_that_is_retracted_in_its_file_is_a_tombstone_in_both_arc
     };
     fixture.cold.write(retract).await.expect("writes");
     for owner in owners {
-        let filter = Filter {
+        let filter = ArchiveFilter {
             after: Some(MessageId(id.0 - 1)),
-            ..Filter::default()
+            ..ArchiveFilter::default()
         };
         let read = fixture
             .cold
-            .archived(owner, &filter, End::Oldest, 2)
+            .archived(owner, &filter, PageEnd::Oldest, 2)
             .await
             .expect("reads");
         assert_eq!(

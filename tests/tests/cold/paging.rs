@@ -1,73 +1,73 @@
 //! Queries return the same results before and after a move to the cold archive.
 
-use meerkat_storage::archive::{End, Filter};
+use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::{AccountNumber, MessageId, OfflineQueue, RemoteJidHash, Store};
 
 use crate::fixture::*;
 
 /// Returns filters of all kinds, some of which span both the files and the database.
-fn filters(ids: &[MessageId], now: u64) -> Vec<Filter> {
-    let none = Filter::default;
+fn filters(ids: &[MessageId], now: u64) -> Vec<ArchiveFilter> {
+    let none = ArchiveFilter::default;
     let some: Vec<MessageId> = ids.iter().copied().step_by(37).collect();
     vec![
         none(),
-        Filter {
+        ArchiveFilter {
             with: Some(NURSE),
             ..none()
         },
-        Filter {
+        ArchiveFilter {
             with: Some(RemoteJidHash(2)),
             ..none()
         },
-        Filter {
+        ArchiveFilter {
             with: Some(RemoteJidHash(77)),
             ..none()
         },
-        Filter {
+        ArchiveFilter {
             sent: true,
             ..none()
         },
-        Filter {
+        ArchiveFilter {
             start: Some(now - 120 * DAY),
             end: Some(now - 30 * DAY),
             ..none()
         },
-        Filter {
+        ArchiveFilter {
             start: Some(now - 150 * DAY),
             with: Some(NURSE),
             ..none()
         },
-        Filter {
+        ArchiveFilter {
             end: Some(now - 190 * DAY),
             ..none()
         },
-        Filter {
+        ArchiveFilter {
             after: Some(ids[100]),
             before: Some(ids[ids.len() - 100]),
             ..none()
         },
-        Filter {
+        ArchiveFilter {
             before: Some(ids[50]),
             ..none()
         },
-        Filter {
+        ArchiveFilter {
             after: Some(ids[ids.len() - 3]),
             ..none()
         },
-        Filter {
+        ArchiveFilter {
             ids: Some(some.clone()),
             ..none()
         },
-        Filter {
+        ArchiveFilter {
             ids: Some(some),
             with: Some(NURSE),
             ..none()
         },
-        Filter {
+        ArchiveFilter {
             ids: Some(vec![MessageId(u64::MAX >> 1)]),
             ..none()
         },
-        Filter {
+        ArchiveFilter {
             ids: Some(vec![]),
             ..none()
         },
@@ -78,15 +78,15 @@ fn filters(ids: &[MessageId], now: u64) -> Vec<Filter> {
 async fn read(
     store: &dyn Store,
     owner: AccountNumber,
-    filters: &[Filter],
+    filters: &[ArchiveFilter],
 ) -> Vec<(Vec<Seen>, u64, u64)> {
     let mut read = Vec::new();
     for filter in filters {
         for (end, page) in [
-            (End::Oldest, 50),
-            (End::Newest, 50),
-            (End::Oldest, 7),
-            (End::Newest, 7),
+            (PageEnd::Oldest, 50),
+            (PageEnd::Newest, 50),
+            (PageEnd::Oldest, 7),
+            (PageEnd::Newest, 7),
         ] {
             let seen = all(store, owner, filter, end, page).await;
             let count = store
@@ -113,8 +113,8 @@ async fn paging_across_files_and_database_gives_the_same_results() {
             let ids = ids(all(
                 &*fixture.store,
                 owner,
-                &Filter::default(),
-                End::Oldest,
+                &ArchiveFilter::default(),
+                PageEnd::Oldest,
                 9_999,
             )
             .await);
@@ -122,9 +122,9 @@ async fn paging_across_files_and_database_gives_the_same_results() {
             // Include full-text search, which the fixture enables for SQLite only.
             if kind == Kind::Sqlite {
                 for text in ["ONLY", "both 123", "nobody"] {
-                    filters.push(Filter {
+                    filters.push(ArchiveFilter {
                         text: Some(text.to_owned()),
-                        ..Filter::default()
+                        ..ArchiveFilter::default()
                     });
                 }
             }
@@ -132,7 +132,7 @@ async fn paging_across_files_and_database_gives_the_same_results() {
         }
         let own = fixture
             .store
-            .count_archived(fixture.romeo, &Filter::default(), 9_999)
+            .count_archived(fixture.romeo, &ArchiveFilter::default(), 9_999)
             .await
             .expect("counts");
         assert_eq!(own, MESSAGES);
@@ -146,7 +146,7 @@ async fn paging_across_files_and_database_gives_the_same_results() {
         // The moved messages have left the database.
         let own = fixture
             .store
-            .count_archived(fixture.romeo, &Filter::default(), 9_999)
+            .count_archived(fixture.romeo, &ArchiveFilter::default(), 9_999)
             .await
             .expect("counts");
         assert_eq!(own + moved.messages, MESSAGES, "{kind:?}");
@@ -209,15 +209,22 @@ async fn second_server_reads_the_same_cold_pages() {
     let expected = all(
         &*fixture.store,
         fixture.juliet,
-        &Filter::default(),
-        End::Oldest,
+        &ArchiveFilter::default(),
+        PageEnd::Oldest,
         50,
     )
     .await;
     fixture.move_older(60).await;
     let other = cold(&open(Kind::Postgres, &fixture.url).await, &fixture.bucket);
     assert_eq!(
-        all(&*other, fixture.juliet, &Filter::default(), End::Oldest, 50).await,
+        all(
+            &*other,
+            fixture.juliet,
+            &ArchiveFilter::default(),
+            PageEnd::Oldest,
+            50
+        )
+        .await,
         expected
     );
     let jid = xmpp_core::BareJid::parse(ROMEO).expect("an address");
@@ -229,11 +236,25 @@ async fn second_server_reads_the_same_cold_pages() {
     assert!(fixture.tidy().await.rewritten >= 3);
     // The second server has cached blocks of deleted files, and must read the new files.
     assert_eq!(
-        all(&*other, fixture.juliet, &Filter::default(), End::Oldest, 50).await,
+        all(
+            &*other,
+            fixture.juliet,
+            &ArchiveFilter::default(),
+            PageEnd::Oldest,
+            50
+        )
+        .await,
         expected
     );
     assert_eq!(
-        all(&*other, fixture.romeo, &Filter::default(), End::Oldest, 50).await,
+        all(
+            &*other,
+            fixture.romeo,
+            &ArchiveFilter::default(),
+            PageEnd::Oldest,
+            50
+        )
+        .await,
         []
     );
 }
@@ -246,8 +267,8 @@ async fn database_copy_includes_the_catalogue() {
     let expected = all(
         &*fixture.cold,
         fixture.romeo,
-        &Filter::default(),
-        End::Oldest,
+        &ArchiveFilter::default(),
+        PageEnd::Oldest,
         50,
     )
     .await;
@@ -273,7 +294,14 @@ async fn database_copy_includes_the_catalogue() {
     assert_eq!(copied, files);
     let copied = cold(&store, &fixture.bucket);
     assert_eq!(
-        all(&*copied, fixture.romeo, &Filter::default(), End::Oldest, 50).await,
+        all(
+            &*copied,
+            fixture.romeo,
+            &ArchiveFilter::default(),
+            PageEnd::Oldest,
+            50
+        )
+        .await,
         expected
     );
     assert_eq!(

@@ -5,7 +5,7 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use meerkat_storage::{AccountNumber, Store, Write, Written};
+use meerkat_storage::{AccountNumber, Store, Write, WriteResult};
 use meerkat_tests::client::{Client, PASSWORD};
 use server::node::Node;
 use tempfile::TempDir;
@@ -99,7 +99,7 @@ impl Live {
             roster_epoch: 1,
         };
         match self.store().write(write).await.expect("an account") {
-            Written::Account(number) => number,
+            WriteResult::Account(number) => number,
             other => panic!("expected an account, got {other:?}"),
         }
     }

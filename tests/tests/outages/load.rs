@@ -7,7 +7,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use meerkat_storage::AccountNumber;
-use meerkat_storage::archive::{End, Filter};
+use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_tests::client::Client;
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
@@ -179,7 +179,12 @@ impl Load {
 async fn archived(live: &Live, owner: AccountNumber, faults: &mut Vec<String>) -> BTreeSet<u64> {
     let all = live
         .store()
-        .archived(owner, &Filter::default(), End::Oldest, 10_000_000)
+        .archived(
+            owner,
+            &ArchiveFilter::default(),
+            PageEnd::Oldest,
+            10_000_000,
+        )
         .await;
     let mut numbers = BTreeSet::new();
     for saved in all.expect("the archive is read") {

@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use meerkat_storage::archive::{End, Filter};
+use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_tests::postgres::ReplicatedPair;
 use xmpp_core::BareJid;
 
@@ -61,8 +61,8 @@ async fn a_message_that_is_committed_late_is_not_refused() {
         .store()
         .archived(
             room.expect("a room").number,
-            &Filter::default(),
-            End::Oldest,
+            &ArchiveFilter::default(),
+            PageEnd::Oldest,
             10,
         )
         .await;

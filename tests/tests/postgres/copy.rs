@@ -6,12 +6,12 @@ use bytes::Bytes;
 use meerkat_backends::maintenance::copy::copy;
 use meerkat_backends::postgres::Postgres;
 use meerkat_backends::sqlite::{self, Sqlite};
-use meerkat_storage::archive::{End, Filter};
-use meerkat_storage::outbox::{Bounds, Gate, WhenFull};
-use meerkat_storage::subscription::Verb;
+use meerkat_storage::archive::{ArchiveFilter, PageEnd};
+use meerkat_storage::outbox::{OutboxGate, OutboxLimits, WhenFull};
+use meerkat_storage::subscription::SubscriptionType;
 use meerkat_storage::{
-    AccountNumber, Draft, File, FileQuota, Items, MessageId, OfflineQueue, OutboxPosition, Owner,
-    RemoteJidHash, Role, RosterLimits, Store, StoreError, Users, Write, Written,
+    AccountNumber, FileQuota, Items, MessageId, NewMessage, OfflineQueue, OutboxPosition, Owner,
+    RemoteJidHash, Role, RosterLimits, Store, StoreError, UploadedFile, Users, Write, WriteResult,
 };
 use meerkat_tests::postgres::PostgresServer;
 use meerkat_tests::pubsub::furnished_node;
@@ -31,7 +31,7 @@ async fn copy_transfers_all_data_and_resumes_after_interruption() {
     let folder = TempDir::new().expect("a folder");
     let mut from = sqlite::Options::new(folder.path().join("meerkat.db"));
     // Simulate an unavailable event stream: the outbox must be copied too.
-    from.outbox = Some(Arc::new(Gate::new(Bounds {
+    from.outbox = Some(Arc::new(OutboxGate::new(OutboxLimits {
         max_bytes: 1 << 30,
         when_full: WhenFull::Drop,
     })));
@@ -160,7 +160,7 @@ async fn fill(store: &Sqlite) {
             time: 1_000 + number,
             roster_epoch: u64::MAX,
         });
-        let Written::Account(owner) = made.await.expect("creates") else {
+        let WriteResult::Account(owner) = made.await.expect("creates") else {
             panic!("no account")
         };
         owners.push(owner);
@@ -203,7 +203,7 @@ async fn fill(store: &Sqlite) {
                 1 => vec![one(owner(n), sent), one(owner(n + 1), archived)],
                 _ => vec![Owner::queued(owner(n)), Owner::queued(owner(n + 7))],
             };
-            Draft {
+            NewMessage {
                 time: 1_795_261_800_000 + n,
                 owners: owners.into(),
                 stanza: format!("message {n}").into(),
@@ -288,7 +288,7 @@ async fn fill_account(store: &Sqlite, owner: AccountNumber, number: u64) {
             contact: bare("y@example.net"),
             contact_is_local: false,
         },
-        ask(number, friend, Verb::Subscribe),
+        ask(number, friend, SubscriptionType::Subscribe),
         Write::GrantFile {
             file: file(owner, number),
             quota: FileQuota {
@@ -311,14 +311,14 @@ async fn fill_account(store: &Sqlite, owner: AccountNumber, number: u64) {
     }
     if number.is_multiple_of(2) && number > 0 {
         store
-            .write(ask(friend, number, Verb::Subscribed))
+            .write(ask(friend, number, SubscriptionType::Subscribed))
             .await
             .expect("approves");
     }
 }
 
-fn file(owner: AccountNumber, number: u64) -> File {
-    File {
+fn file(owner: AccountNumber, number: u64) -> UploadedFile {
+    UploadedFile {
         name: number.to_string(),
         owner: Some(owner),
         title: "a \"file\" ü".to_owned(),
@@ -406,16 +406,18 @@ async fn compare(one: &dyn Store, other: &dyn Store) {
             format!("{ours:?}"),
             format!("{:?}", other.waiting(owner, MessageId(0), 10_000).await)
         );
-        let filter = Filter {
+        let filter = ArchiveFilter {
             with: Some(RemoteJidHash(u64::MAX - 5)),
-            ..Filter::default()
+            ..ArchiveFilter::default()
         };
-        let ours = one.archived(owner, &filter, End::Oldest, 10_000).await;
+        let ours = one.archived(owner, &filter, PageEnd::Oldest, 10_000).await;
         assert_eq!(
             format!("{ours:?}"),
             format!(
                 "{:?}",
-                other.archived(owner, &filter, End::Oldest, 10_000).await
+                other
+                    .archived(owner, &filter, PageEnd::Oldest, 10_000)
+                    .await
             )
         );
     }
@@ -456,11 +458,11 @@ async fn new_ones_come_behind(one: &dyn Store, other: &dyn Store) {
         roster_epoch: 1,
     };
     let (ours, theirs) = (one.write(write.clone()).await, other.write(write).await);
-    let Ok(Written::Account(owner)) = theirs.clone() else {
+    let Ok(WriteResult::Account(owner)) = theirs.clone() else {
         panic!("{theirs:?}")
     };
     assert_eq!(ours, theirs);
-    let draft = Draft {
+    let draft = NewMessage {
         time: 1,
         owners: [Owner::queued(owner)].into_iter().collect(),
         stanza: "x".into(),
@@ -478,7 +480,7 @@ async fn new_ones_come_behind(one: &dyn Store, other: &dyn Store) {
             value: "x".into(),
             limit: 10,
         };
-        assert_eq!(other.write(write).await, Ok(Written::Done));
+        assert_eq!(other.write(write).await, Ok(WriteResult::Done));
     }
     assert_eq!(other.shared_item("caps", "19").await, Ok(None));
 }

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use meerkat_backends::postgres::{Options, Postgres};
 use meerkat_storage::in_doubt::Outcome;
-use meerkat_storage::{AccountNumber, Doubt, Store, StoreError, Users};
+use meerkat_storage::{AccountNumber, InDoubtCommit, Store, StoreError, Users};
 use meerkat_tests::postgres::PostgresServer;
 use meerkat_tests::proxy::{Fault, Proxy, Route};
 
@@ -47,7 +47,7 @@ impl Pair {
         self.proxy.route(Route::To(PostgresServer::shared().port()));
     }
 
-    async fn save_in_doubt(&self, body: &str) -> Doubt {
+    async fn save_in_doubt(&self, body: &str) -> InDoubtCommit {
         match save(&self.proxied, &[self.romeo], body).await {
             Err(StoreError::InDoubt(doubt)) => doubt,
             other => panic!("{other:?}"),

@@ -395,7 +395,7 @@ impl Said {
                 "{jid} is lost"
             );
         }
-        store.count_waiting(owner).await.expect("counts");
+        store.count_queued(owner).await.expect("counts");
         store
             .write(Write::RemoveAccount {
                 jid: bare("owner@example.com"),

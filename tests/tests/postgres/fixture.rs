@@ -8,7 +8,8 @@ use std::time::Duration;
 use bytes::Bytes;
 use meerkat_backends::postgres::{Options, Postgres};
 use meerkat_storage::{
-    AccountNumber, Draft, MessageId, OfflineQueue, Owner, Store, StoreError, Write, Written,
+    AccountNumber, MessageId, NewMessage, OfflineQueue, Owner, Store, StoreError, Write,
+    WriteResult,
 };
 use xmpp_core::BareJid;
 
@@ -19,8 +20,8 @@ pub async fn open(url: &str) -> Arc<Postgres> {
 /// Returns options with timeouts short enough for a test.
 pub fn options(url: &str) -> Options {
     let mut options = Options::new(url).expect("a URL");
-    options.statement_limit = Duration::from_secs(2);
-    options.connect_limit = Duration::from_secs(2);
+    options.statement_timeout = Duration::from_secs(2);
+    options.connect_timeout = Duration::from_secs(2);
     options
 }
 
@@ -32,7 +33,7 @@ pub async fn create(store: &Postgres, jid: &str) -> Result<AccountNumber, StoreE
         roster_epoch: 7,
     };
     match store.write(write).await? {
-        Written::Account(number) => Ok(number),
+        WriteResult::Account(number) => Ok(number),
         other => panic!("expected an account, got {other:?}"),
     }
 }
@@ -43,7 +44,7 @@ pub async fn save(
     body: &str,
 ) -> Result<MessageId, StoreError> {
     let owners = owners.iter().copied().map(Owner::queued).collect();
-    let draft = Draft {
+    let draft = NewMessage {
         time: 1,
         owners,
         stanza: Bytes::from(body.to_owned()),

@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use meerkat_backends::postgres::Postgres;
-use meerkat_storage::archive::Keep;
+use meerkat_storage::archive::RetentionPolicy;
 use meerkat_storage::{AccountNumber, Archive, Job, Leases};
 use meerkat_tests::postgres::PostgresServer;
 
@@ -45,9 +45,9 @@ async fn make_months(store: &Postgres) -> Result<Vec<String>, meerkat_storage::S
         .await?
         .expect("it is free");
     store
-        .tend_archives(&lease, &Keep::default())
+        .maintain_archives(&lease, &RetentionPolicy::default())
         .await
-        .map(|tended| tended.made)
+        .map(|tended| tended.created)
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

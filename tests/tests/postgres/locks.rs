@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use meerkat_backends::postgres::{Postgres, diagnose, tools};
 use meerkat_base::finding::Level;
-use meerkat_storage::archive::{End, Filter};
+use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::{Archive, MessageId, OfflineQueue, Store, StoreError};
 use meerkat_tests::postgres::PostgresServer;
 
@@ -43,27 +43,29 @@ async fn ten_years_of_archives_support_concurrent_readers() {
     let mut options = options(&url);
     options.connections = READERS;
     // Allow for a busy machine.
-    options.connect_limit = Duration::from_secs(60);
-    options.statement_limit = Duration::from_secs(60);
-    options.acquire_limit = Duration::from_secs(60);
+    options.connect_timeout = Duration::from_secs(60);
+    options.statement_timeout = Duration::from_secs(60);
+    options.acquire_timeout = Duration::from_secs(60);
     let store = Arc::new(Postgres::open(options.clone()).await.expect("opens"));
     let mut readers = tokio::task::JoinSet::new();
     for reader in 0..READERS {
         let store = store.clone();
         readers.spawn(async move {
             let end = if reader % 2 == 0 {
-                End::Newest
+                PageEnd::Newest
             } else {
-                End::Oldest
+                PageEnd::Oldest
             };
-            let all = Filter::default();
+            let all = ArchiveFilter::default();
             let archived = store.archived(romeo, &all, end, 1_000).await?;
             let count = store.count_archived(romeo, &all, 1_000).await?;
-            let since = Filter {
+            let since = ArchiveFilter {
                 start: Some(archived[100].time),
                 ..all
             };
-            let later = store.archived(romeo, &since, End::Oldest, 1_000).await?;
+            let later = store
+                .archived(romeo, &since, PageEnd::Oldest, 1_000)
+                .await?;
             let waiting = store.waiting(romeo, MessageId(0), 1_000).await?;
             Ok::<_, StoreError>((archived, count, later.len(), waiting.len()))
         });

@@ -2,10 +2,10 @@
 //! data, and afterwards no table contains the account's JID or message text.
 
 use meerkat_backends::postgres::Postgres;
-use meerkat_storage::subscription::Verb;
+use meerkat_storage::subscription::SubscriptionType;
 use meerkat_storage::{
-    AccountNumber, ColdChange, ColdFile, ColdPart, Draft, File, FileQuota, Files, Owner,
-    RemoteJidHash, Role, RosterLimits, Store, Write,
+    AccountNumber, ColdChange, ColdFile, ColdPart, FileQuota, Files, NewMessage, Owner,
+    RemoteJidHash, Role, RosterLimits, Store, UploadedFile, Write,
 };
 use meerkat_tests::postgres::PostgresServer;
 use meerkat_tests::pubsub::furnished_node;
@@ -147,7 +147,7 @@ async fn fill(store: &Postgres, juliet: AccountNumber, romeo: AccountNumber) {
     let pair = |from: &str, to: &str| Write::Subscribe {
         from: bare(from),
         to: bare(to),
-        verb: Verb::Subscribe,
+        verb: SubscriptionType::Subscribe,
         from_is_local: true,
         to_is_local: true,
         stanza: format!("<presence from='{from}'/>").into(),
@@ -156,7 +156,7 @@ async fn fill(store: &Postgres, juliet: AccountNumber, romeo: AccountNumber) {
             requests: 10,
         },
     };
-    let file = File {
+    let file = UploadedFile {
         name: "0123456789abcdef0123456789abcdef".to_owned(),
         owner: Some(juliet),
         title: "nurse.txt".to_owned(),
@@ -231,7 +231,7 @@ async fn fill(store: &Postgres, juliet: AccountNumber, romeo: AccountNumber) {
     };
     let hers = "<message><body>wherefore</body></message>";
     let his = "<message><body>he alone</body></message>";
-    let draft = |owners: &[Owner], stanza: &'static str| Draft {
+    let draft = |owners: &[Owner], stanza: &'static str| NewMessage {
         time: 1,
         owners: owners.into(),
         stanza: stanza.into(),
@@ -270,7 +270,7 @@ async fn fill(store: &Postgres, juliet: AccountNumber, romeo: AccountNumber) {
         .expect("writes");
     // A search triggers indexing of the messages' text.
     use meerkat_storage::Archive;
-    let filter = meerkat_storage::archive::Filter {
+    let filter = meerkat_storage::archive::ArchiveFilter {
         text: Some("wherefore".to_owned()),
         ..Default::default()
     };

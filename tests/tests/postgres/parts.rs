@@ -7,10 +7,10 @@ use std::time::Duration;
 
 use meerkat_backends::postgres::Postgres;
 use meerkat_base::time::Millis;
-use meerkat_storage::archive::{End, Filter, Keep, Tended};
+use meerkat_storage::archive::{ArchiveFilter, MaintenanceReport, PageEnd, RetentionPolicy};
 use meerkat_storage::{
-    AccountNumber, Archive, Draft, Job, Lease, Leases, MessageId, OfflineQueue, Owner,
-    RemoteJidHash, Role, Store, StoreError, Verified,
+    AccountNumber, Archive, ArchiveCheckReport, Job, Lease, Leases, MessageId, NewMessage,
+    OfflineQueue, Owner, RemoteJidHash, Role, Store, StoreError,
 };
 use meerkat_tests::postgres::PostgresServer;
 use sqlx::postgres::PgConnection;
@@ -62,13 +62,13 @@ async fn lease(store: &Postgres) -> Lease {
         .expect("it is free")
 }
 
-fn draft(time: Millis, owners: &[(AccountNumber, Role)]) -> Draft {
+fn draft(time: Millis, owners: &[(AccountNumber, Role)]) -> NewMessage {
     let own = |(account, role): &(AccountNumber, Role)| Owner {
         account: *account,
         role: *role,
         peer: RemoteJidHash(1),
     };
-    Draft {
+    NewMessage {
         time,
         owners: owners.iter().map(own).collect(),
         stanza: "<message/>".into(),
@@ -77,7 +77,7 @@ fn draft(time: Millis, owners: &[(AccountNumber, Role)]) -> Draft {
 
 async fn archive(store: &Postgres, owner: AccountNumber) -> Vec<MessageId> {
     let messages = store
-        .archived(owner, &Filter::default(), End::Oldest, 9_999)
+        .archived(owner, &ArchiveFilter::default(), PageEnd::Oldest, 9_999)
         .await
         .expect("reads");
     messages.iter().map(|message| message.id).collect()
@@ -123,8 +123,8 @@ async fn month(url: &str, age: i32) -> Millis {
     first as Millis
 }
 
-fn keep(before: Millis) -> Keep {
-    Keep {
+fn keep(before: Millis) -> RetentionPolicy {
+    RetentionPolicy {
         domains: vec!["example.com".to_owned()],
         before: Some(before),
     }
@@ -149,9 +149,9 @@ async fn new_database_has_partitions_for_three_months() {
         "{names:?}"
     );
     let nothing = store
-        .tend_archives(&lease(&store).await, &Keep::default())
+        .maintain_archives(&lease(&store).await, &RetentionPolicy::default())
         .await;
-    assert_eq!(nothing, Ok(Tended::default()));
+    assert_eq!(nothing, Ok(MaintenanceReport::default()));
     assert_eq!(number(&url, "SELECT count(*) FROM message_rest").await, 0);
 }
 
@@ -186,11 +186,11 @@ async fn messages_without_a_partition_are_saved_and_get_one_later() {
     assert_eq!(archive(&store, romeo).await, ids);
 
     let tended = store
-        .tend_archives(&lease(&store).await, &Keep::default())
+        .maintain_archives(&lease(&store).await, &RetentionPolicy::default())
         .await
         .expect("tends");
     // The first partition holds the saved rows and the following month.
-    assert_eq!(tended.made.len(), 2, "{tended:?}");
+    assert_eq!(tended.created.len(), 2, "{tended:?}");
     assert_eq!(number(&url, "SELECT count(*) FROM message_rest").await, 0);
     assert_eq!(names(&url).await.len(), 6);
     ids.push(save(&store, &[romeo], "<message/>").await.expect("saves"));
@@ -230,11 +230,11 @@ async fn expired_partition_is_dropped_but_its_offline_messages_are_kept() {
     // The cutoff is one day into the fourth month, so three months can be dropped.
     let three = keep(month(&url, 2).await + 86_400_000);
     let tended = store
-        .tend_archives(&lease(&store).await, &three)
+        .maintain_archives(&lease(&store).await, &three)
         .await
         .expect("tends");
     assert_eq!(
-        (tended.dropped.len(), tended.still_waiting),
+        (tended.dropped.len(), tended.still_queued),
         (3, 90),
         "{tended:?}"
     );
@@ -251,30 +251,31 @@ async fn expired_partition_is_dropped_but_its_offline_messages_are_kept() {
         .waiting(juliet, MessageId(0), 999)
         .await
         .expect("reads");
-    let ids =
-        |messages: &[meerkat_storage::Saved]| messages.iter().map(|one| one.id).collect::<Vec<_>>();
+    let ids = |messages: &[meerkat_storage::StoredMessage]| {
+        messages.iter().map(|one| one.id).collect::<Vec<_>>()
+    };
     assert_eq!(ids(&after), ids(&before));
     assert_eq!(after.iter().filter(|message| message.archived).count(), 20);
     let seen = store.verify_archives().await.expect("reads");
-    let all = Verified {
+    let all = ArchiveCheckReport {
         messages: 90 + 80,
         archived: 60,
         waiting: 150,
-        ..Verified::default()
+        ..ArchiveCheckReport::default()
     };
     assert_eq!(seen, all);
     assert_eq!(
-        store.tend_archives(&lease(&store).await, &three).await,
-        Ok(Tended::default())
+        store.maintain_archives(&lease(&store).await, &three).await,
+        Ok(MaintenanceReport::default())
     );
 
     // Drop one more month: the messages kept earlier must stay.
     let tended = store
-        .tend_archives(&lease(&store).await, &keep(month(&url, 1).await))
+        .maintain_archives(&lease(&store).await, &keep(month(&url, 1).await))
         .await
         .expect("tends");
     assert_eq!(
-        (tended.dropped.len(), tended.still_waiting),
+        (tended.dropped.len(), tended.still_queued),
         (1, 30),
         "{tended:?}"
     );
@@ -305,26 +306,26 @@ async fn partition_is_kept_while_any_of_its_messages_is_retained() {
     let all = month(&url, 0).await;
     // Nothing is dropped if a domain retains everything, if the month is not over, or if another
     // domain has accounts.
-    let keeps = Keep {
+    let keeps = RetentionPolicy {
         before: None,
         ..keep(all)
     };
     assert_eq!(
-        store.tend_archives(&held, &keeps).await,
-        Ok(Tended::default())
+        store.maintain_archives(&held, &keeps).await,
+        Ok(MaintenanceReport::default())
     );
     assert_eq!(
         store
-            .tend_archives(&held, &keep(month(&url, 2).await - 1))
+            .maintain_archives(&held, &keep(month(&url, 2).await - 1))
             .await,
-        Ok(Tended::default())
+        Ok(MaintenanceReport::default())
     );
     create(&store, "nurse@example.org").await.expect("creates");
     assert_eq!(
-        store.tend_archives(&held, &keep(all)).await,
-        Ok(Tended::default())
+        store.maintain_archives(&held, &keep(all)).await,
+        Ok(MaintenanceReport::default())
     );
-    let both = Keep {
+    let both = RetentionPolicy {
         domains: vec!["example.org".to_owned(), "example.com".to_owned()],
         ..keep(all)
     };
@@ -335,7 +336,7 @@ async fn partition_is_kept_while_any_of_its_messages_is_retained() {
         SELECT behind FROM part ORDER BY first OFFSET 1 LIMIT 1))",
     )
     .await;
-    let tended = store.tend_archives(&held, &both).await.expect("tends");
+    let tended = store.maintain_archives(&held, &both).await.expect("tends");
     assert_eq!(tended.dropped.len(), 1, "{tended:?}");
     assert_eq!(archive(&store, romeo).await.len(), 40);
 
@@ -346,7 +347,7 @@ async fn partition_is_kept_while_any_of_its_messages_is_retained() {
     )
     .await;
     store.release(&held).await.expect("releases");
-    let refused = store.tend_archives(&held, &both).await;
+    let refused = store.maintain_archives(&held, &both).await;
     assert!(
         matches!(refused, Err(StoreError::Conflict(_))),
         "{refused:?}"
@@ -354,9 +355,9 @@ async fn partition_is_kept_while_any_of_its_messages_is_retained() {
     assert_eq!(archive(&store, romeo).await.len(), 40);
     // The current month is kept, even if a wrong clock puts it far in the past.
     let tended = store
-        .tend_archives(
+        .maintain_archives(
             &lease(&store).await,
-            &Keep {
+            &RetentionPolicy {
                 before: Some(u64::MAX),
                 ..both
             },
@@ -385,11 +386,11 @@ async fn partition_without_archived_messages_is_dropped() {
     )
     .await;
     let tended = store
-        .tend_archives(&lease(&store).await, &Keep::default())
+        .maintain_archives(&lease(&store).await, &RetentionPolicy::default())
         .await
         .expect("tends");
     assert_eq!(
-        (tended.dropped.len(), tended.still_waiting),
+        (tended.dropped.len(), tended.still_queued),
         (2, 60),
         "{tended:?}"
     );
@@ -425,7 +426,7 @@ async fn saves_and_reads_continue_while_partitions_are_created_and_dropped() {
                         store.acknowledged(juliet, message.id);
                     }
                     store
-                        .archived(romeo, &Filter::default(), End::Newest, 50)
+                        .archived(romeo, &ArchiveFilter::default(), PageEnd::Newest, 50)
                         .await
                         .expect("reads");
                 } else {
@@ -444,7 +445,7 @@ async fn saves_and_reads_continue_while_partitions_are_created_and_dropped() {
     }
     for before in months {
         let tended = store
-            .tend_archives(&held, &keep(before))
+            .maintain_archives(&held, &keep(before))
             .await
             .expect("tends");
         assert_eq!(tended.dropped.len(), 1);
@@ -453,10 +454,10 @@ async fn saves_and_reads_continue_while_partitions_are_created_and_dropped() {
             SELECT setval('message_id', (meerkat_month(meerkat_now(), 1)).first)";
         execute(&url, clock).await;
         let tended = store
-            .tend_archives(&held, &Keep::default())
+            .maintain_archives(&held, &RetentionPolicy::default())
             .await
             .expect("tends");
-        assert_eq!(tended.made.len(), 1, "{tended:?}");
+        assert_eq!(tended.created.len(), 1, "{tended:?}");
     }
     stop.store(true, std::sync::atomic::Ordering::Relaxed);
     let rounds: Vec<u64> = busy.join_all().await;
@@ -492,11 +493,11 @@ async fn unpartitioned_database_is_migrated() {
     let store = open(&url).await;
     let (romeo, juliet) = (AccountNumber(1), AccountNumber(2));
     let seen = store.verify_archives().await.expect("reads");
-    let all = Verified {
+    let all = ArchiveCheckReport {
         messages: 610,
         archived: 610,
         waiting: 600,
-        ..Verified::default()
+        ..ArchiveCheckReport::default()
     };
     assert_eq!(seen, all);
     let newest = *archive(&store, romeo).await.last().expect("messages");

@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use meerkat_backends::postgres::Postgres;
-use meerkat_storage::archive::{End, Filter, RemoteJidHash};
+use meerkat_storage::archive::{ArchiveFilter, PageEnd, RemoteJidHash};
 use meerkat_storage::{AccountNumber, Archive, MessageId, OfflineQueue, Store, Write};
 use meerkat_tests::postgres::PostgresServer;
 use sqlx::postgres::PgConnection;
@@ -113,7 +113,7 @@ impl Filled {
 /// Opens a store with a long timeout: these tests check plans, not durations.
 async fn open(url: &str, full_text: bool) -> Postgres {
     let mut options = options(url);
-    options.statement_limit = Duration::from_secs(60);
+    options.statement_timeout = Duration::from_secs(60);
     options.full_text = full_text;
     Postgres::open(options).await.expect("opens")
 }
@@ -143,8 +143,8 @@ fn read(plan: &str, table: &str) -> u64 {
         .sum()
 }
 
-fn page_questions(ids: &[MessageId]) -> Vec<(&'static str, Filter, u64)> {
-    let all = Filter::default();
+fn page_questions(ids: &[MessageId]) -> Vec<(&'static str, ArchiveFilter, u64)> {
+    let all = ArchiveFilter::default();
     let at = |n: usize| Some(ids[n]);
     let time = |n: usize| Some(ids[n].0 >> 20);
     let middle = ids.len() / 2;
@@ -155,7 +155,7 @@ fn page_questions(ids: &[MessageId]) -> Vec<(&'static str, Filter, u64)> {
         ("all", all.clone(), page),
         (
             "behind an id",
-            Filter {
+            ArchiveFilter {
                 after: at(middle),
                 ..all.clone()
             },
@@ -163,7 +163,7 @@ fn page_questions(ids: &[MessageId]) -> Vec<(&'static str, Filter, u64)> {
         ),
         (
             "before an id",
-            Filter {
+            ArchiveFilter {
                 before: at(middle),
                 ..all.clone()
             },
@@ -171,7 +171,7 @@ fn page_questions(ids: &[MessageId]) -> Vec<(&'static str, Filter, u64)> {
         ),
         (
             "of a peer",
-            Filter {
+            ArchiveFilter {
                 with: nurse,
                 ..all.clone()
             },
@@ -179,7 +179,7 @@ fn page_questions(ids: &[MessageId]) -> Vec<(&'static str, Filter, u64)> {
         ),
         (
             "of a peer, behind an id",
-            Filter {
+            ArchiveFilter {
                 with: nurse,
                 after: at(middle),
                 ..all.clone()
@@ -188,7 +188,7 @@ fn page_questions(ids: &[MessageId]) -> Vec<(&'static str, Filter, u64)> {
         ),
         (
             "of a peer, before an id",
-            Filter {
+            ArchiveFilter {
                 with: nurse,
                 before: at(middle),
                 ..all.clone()
@@ -197,7 +197,7 @@ fn page_questions(ids: &[MessageId]) -> Vec<(&'static str, Filter, u64)> {
         ),
         (
             "from a time on",
-            Filter {
+            ArchiveFilter {
                 start: time(middle),
                 ..all.clone()
             },
@@ -205,7 +205,7 @@ fn page_questions(ids: &[MessageId]) -> Vec<(&'static str, Filter, u64)> {
         ),
         (
             "up to a time",
-            Filter {
+            ArchiveFilter {
                 end: time(middle),
                 ..all.clone()
             },
@@ -213,7 +213,7 @@ fn page_questions(ids: &[MessageId]) -> Vec<(&'static str, Filter, u64)> {
         ),
         (
             "between times, of a peer",
-            Filter {
+            ArchiveFilter {
                 start: time(100),
                 end: time(middle),
                 with: nurse,
@@ -223,7 +223,7 @@ fn page_questions(ids: &[MessageId]) -> Vec<(&'static str, Filter, u64)> {
         ),
         (
             "what was sent",
-            Filter {
+            ArchiveFilter {
                 sent: true,
                 ..all.clone()
             },
@@ -231,7 +231,7 @@ fn page_questions(ids: &[MessageId]) -> Vec<(&'static str, Filter, u64)> {
         ),
         (
             "ids",
-            Filter {
+            ArchiveFilter {
                 ids: Some(ids.iter().step_by(500).copied().collect()),
                 ..all.clone()
             },
@@ -239,7 +239,7 @@ fn page_questions(ids: &[MessageId]) -> Vec<(&'static str, Filter, u64)> {
         ),
         (
             "ids of a peer",
-            Filter {
+            ArchiveFilter {
                 ids: Some(ids[..20].to_vec()),
                 with: nurse,
                 ..all
@@ -268,7 +268,7 @@ async fn page_query_seeks_and_reads_only_its_rows() {
     for attempt in 0..2 {
         let store = open(&filled.url, false).await;
         for (name, filter, most) in page_questions(&filled.ids) {
-            for end in [End::Oldest, End::Newest] {
+            for end in [PageEnd::Oldest, PageEnd::Newest] {
                 filled.look().await;
                 let page = store
                     .archived(filled.owner, &filter, end, PAGE)
@@ -312,8 +312,8 @@ async fn page_query_seeks_and_reads_only_its_rows() {
 async fn count_queue_and_purge_queries_use_bounded_index_scans() {
     let filled = Filled::new().await;
     let store = open(&filled.url, false).await;
-    let (owner, all) = (filled.owner, Filter::default());
-    let peer = Filter {
+    let (owner, all) = (filled.owner, ArchiveFilter::default());
+    let peer = ArchiveFilter {
         with: Some(RemoteJidHash(7)),
         ..all.clone()
     };
@@ -398,9 +398,9 @@ async fn verification_runs_in_batches() {
 async fn full_text_search_uses_an_index() {
     let filled = Filled::new().await;
     let store = open(&filled.url, true).await;
-    let filter = Filter {
+    let filter = ArchiveFilter {
         text: Some("word10".to_owned()),
-        ..Filter::default()
+        ..ArchiveFilter::default()
     };
     // The first few searches see only the messages indexed so far.
     for _ in 0..200 {
@@ -416,7 +416,7 @@ async fn full_text_search_uses_an_index() {
     filled.execute("VACUUM ANALYZE message_text").await;
     filled.look().await;
     let found = store
-        .archived(filled.owner, &filter, End::Newest, 10)
+        .archived(filled.owner, &filter, PageEnd::Newest, 10)
         .await
         .expect("reads");
     assert_eq!(found.len(), 10);

@@ -8,8 +8,8 @@ use meerkat_backends::postgres::diagnose::examine;
 use meerkat_backends::postgres::{Options, Postgres, tools};
 use meerkat_base::finding::{Finding, Level};
 use meerkat_storage::{
-    AccountNumber, Crowded, Job, Leases, RoomStore, RosterVersion, Rosters, Store, StoreError,
-    StoreObserver, Write, Written,
+    AccountNumber, Job, Leases, QueueFull, RoomStore, RosterVersion, Rosters, Store, StoreError,
+    StoreObserver, Write, WriteResult,
 };
 use meerkat_tests::postgres::{PostgresServer, ReplicatedPair};
 use meerkat_tests::pubsub::furnished_node;
@@ -23,7 +23,7 @@ struct Rollbacks(AtomicUsize);
 impl StoreObserver for Rollbacks {
     fn committed(&self, _: usize, _: Duration) {}
     fn failed(&self, _: &StoreError) {}
-    fn crowded(&self, _: Crowded) {}
+    fn queue_full(&self, _: QueueFull) {}
     fn rolled_back(&self) {
         self.0.fetch_add(1, Ordering::SeqCst);
     }
@@ -45,7 +45,7 @@ impl Node {
 
     fn options(&self, url: &str) -> Options {
         let mut options = options(url);
-        options.named.watch = self.rollbacks.clone();
+        options.context.watch = self.rollbacks.clone();
         options.state_file = Some(self.folder.path().join("database.json"));
         options
     }
@@ -73,7 +73,8 @@ async fn take_identifiers(
     let (romeo, contact) = (bare("romeo@example.com"), format!("{name}@example.com"));
     let account = create(store, &contact).await.expect("creates");
     let message = save(store, &[owner], name).await.expect("saves");
-    let Ok(Written::Nodes(nodes)) = store.write(furnished_node(&romeo, owner, name)).await else {
+    let Ok(WriteResult::Nodes(nodes)) = store.write(furnished_node(&romeo, owner, name)).await
+    else {
         panic!("no PubSub node")
     };
     let room = store.claim_rooms(&[romeo]).await.expect("claims").remove(0);
@@ -90,7 +91,7 @@ async fn take_identifiers(
         groups,
         limit: 10,
     };
-    let Ok(Written::Item(_, roster)) = store.write(item).await else {
+    let Ok(WriteResult::Item(_, roster)) = store.write(item).await else {
         panic!("no roster item")
     };
     let identifiers = [
@@ -291,7 +292,7 @@ async fn writes_without_a_synchronous_standby_do_not_exhaust_connections() {
     let databases = ReplicatedPair::start().await;
     databases.make_synchronous().await;
     let mut options = options(&databases.url());
-    options.statement_limit = Duration::from_millis(500);
+    options.statement_timeout = Duration::from_millis(500);
     let store = Postgres::open(options).await.expect("opens");
     let create_four = async |round: u32| {
         let names = [0, 1, 2, 3].map(|number| format!("user{round}.{number}@example.com"));

@@ -11,7 +11,7 @@ use meerkat_tests::postgres::PostgresServer;
 /// Returns the text of the doctor finding for an unusable database.
 async fn said(url: &str) -> String {
     let mut options = Options::new(url).expect("a URL");
-    options.connect_limit = Duration::from_secs(5);
+    options.connect_timeout = Duration::from_secs(5);
     let findings = examine(&options).await;
     assert_eq!(findings.len(), 1, "{findings:?}");
     assert_eq!(findings[0].level, Level::Failed);

@@ -60,7 +60,7 @@ async fn save_after_an_idle_period_is_not_delayed() {
         1,
     );
     let mut options = options(&url);
-    options.silence_limit = FORGOTTEN_AFTER / 2;
+    options.ping_after_idle = FORGOTTEN_AFTER / 2;
     let store = Postgres::open(options).await.expect("the store opens");
     let romeo = create(&store, "romeo@example.com").await.expect("creates");
     save(&store, &[romeo], "before").await.expect("saves");

@@ -5,9 +5,9 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use meerkat_backends::postgres::Postgres;
-use meerkat_storage::subscription::Verb;
+use meerkat_storage::subscription::SubscriptionType;
 use meerkat_storage::{
-    AccountNumber, Draft, MessageId, OfflineQueue, Owner, RemoteJidHash, Role, RosterLimits,
+    AccountNumber, MessageId, NewMessage, OfflineQueue, Owner, RemoteJidHash, Role, RosterLimits,
     Rosters, Store, StoreError, Subscription, Write,
 };
 use meerkat_tests::postgres::PostgresServer;
@@ -108,7 +108,7 @@ async fn saves_and_acknowledgements_are_visible_to_the_other_server() {
     let url = PostgresServer::prepared().await;
     let (one, other) = (open(&url).await, open(&url).await);
     let romeo = create(&one, "romeo@example.com").await.expect("creates");
-    assert_eq!(other.count_waiting(romeo).await, Ok(0));
+    assert_eq!(other.count_queued(romeo).await, Ok(0));
     let first = save(&one, &[romeo], "first").await.expect("saves");
     save(&one, &[romeo], "second").await.expect("saves");
     assert_eq!(waiting(&other, romeo).await.len(), 2);
@@ -117,8 +117,8 @@ async fn saves_and_acknowledgements_are_visible_to_the_other_server() {
     // Acknowledgements are written with a short delay (delivery: waits-until-acknowledged), and a
     // count may be stale by as much.
     for _ in 0..100 {
-        if waiting(&one, romeo).await.len() == 1 && one.count_waiting(romeo).await == Ok(1) {
-            assert_eq!(other.count_waiting(romeo).await, Ok(1));
+        if waiting(&one, romeo).await.len() == 1 && one.count_queued(romeo).await == Ok(1) {
+            assert_eq!(other.count_queued(romeo).await, Ok(1));
             return;
         }
         tokio::time::sleep(Duration::from_millis(50)).await;
@@ -174,7 +174,7 @@ async fn concurrent_subscriptions_become_mutual() {
     let romeo = create(&stores[0], names[0]).await.expect("creates");
     let juliet = create(&stores[0], names[1]).await.expect("creates");
     for _ in 0..20 {
-        for verb in [Verb::Subscribe, Verb::Subscribed] {
+        for verb in [SubscriptionType::Subscribe, SubscriptionType::Subscribed] {
             let (one, other) = tokio::join!(
                 send(&stores[0], verb, names),
                 send(&stores[1], verb, [names[1], names[0]])
@@ -201,7 +201,11 @@ async fn concurrent_subscriptions_become_mutual() {
             stores[0].write(Write::RemoveAccount {
                 jid: bare(names[0])
             }),
-            send(&stores[1], Verb::Subscribe, [names[1], names[0]])
+            send(
+                &stores[1],
+                SubscriptionType::Subscribe,
+                [names[1], names[0]]
+            )
         );
         removed.expect("removes");
         asked.expect("asks");
@@ -209,7 +213,11 @@ async fn concurrent_subscriptions_become_mutual() {
     }
 }
 
-async fn send(store: &Postgres, verb: Verb, [from, to]: [&str; 2]) -> Result<(), StoreError> {
+async fn send(
+    store: &Postgres,
+    verb: SubscriptionType,
+    [from, to]: [&str; 2],
+) -> Result<(), StoreError> {
     let write = Write::Subscribe {
         from: bare(from),
         to: bare(to),
@@ -248,7 +256,7 @@ async fn sweep_of_a_deleted_account_keeps_shared_messages() {
         vec![own(romeo, archived)],
         vec![own(romeo, archived), own(juliet, archived)],
     ] {
-        let draft = |n: u32| Draft {
+        let draft = |n: u32| NewMessage {
             time: 1,
             owners: owners.clone().into(),
             stanza: n.to_string().into(),

@@ -1,7 +1,7 @@
 //! Findings of `mam verify` in a database that was modified by hand.
 
 use meerkat_storage::{
-    Archive, Draft, Owner, RemoteJidHash, Role, Store, Verified, Write, Written,
+    Archive, ArchiveCheckReport, NewMessage, Owner, RemoteJidHash, Role, Store, Write, WriteResult,
 };
 use meerkat_tests::postgres::PostgresServer;
 use sqlx::Connection;
@@ -33,7 +33,7 @@ async fn each_inconsistency_is_reported_once() {
     };
     let both = [own(romeo, ARCHIVED), own(juliet, WAITS)];
     for n in 0..10 {
-        let draft = |owners: &[Owner]| Draft {
+        let draft = |owners: &[Owner]| NewMessage {
             time: n,
             owners: owners.into(),
             stanza: "<message/>".into(),
@@ -43,11 +43,11 @@ async fn each_inconsistency_is_reported_once() {
             .await
             .expect("saves");
     }
-    let sound = Verified {
+    let sound = ArchiveCheckReport {
         messages: 20,
         archived: 20,
         waiting: 20,
-        ..Verified::default()
+        ..ArchiveCheckReport::default()
     };
     assert_eq!(store.verify_archives().await, Ok(sound));
 
@@ -58,7 +58,7 @@ async fn each_inconsistency_is_reported_once() {
         // Three entries of the deleted message remain.
         (
             format!("DELETE FROM message WHERE id = {shared} LIMIT 1)"),
-            Verified {
+            ArchiveCheckReport {
                 messages: 19,
                 without_message: 3,
                 ..sound
@@ -66,7 +66,7 @@ async fn each_inconsistency_is_reported_once() {
         ),
         (
             format!("DELETE FROM waiting WHERE id = {alone} LIMIT 1)"),
-            Verified {
+            ArchiveCheckReport {
                 messages: 19,
                 waiting: 19,
                 without_message: 3,
@@ -76,7 +76,7 @@ async fn each_inconsistency_is_reported_once() {
         ),
         (
             format!("UPDATE message SET stanza = '<message' WHERE id = {shared} OFFSET 2 LIMIT 1)"),
-            Verified {
+            ArchiveCheckReport {
                 messages: 19,
                 waiting: 19,
                 without_message: 3,
@@ -87,7 +87,7 @@ async fn each_inconsistency_is_reported_once() {
         ),
         (
             format!("UPDATE message SET owners = '{{77}}' WHERE id = {shared} OFFSET 4 LIMIT 1)"),
-            Verified {
+            ArchiveCheckReport {
                 messages: 19,
                 waiting: 19,
                 without_message: 3,
@@ -124,7 +124,7 @@ async fn search_index_rows_are_deleted_with_their_message() {
             time: 1,
             roster_epoch: 7,
         };
-        let Ok(Written::Account(number)) = store.write(write).await else {
+        let Ok(WriteResult::Account(number)) = store.write(write).await else {
             panic!("no account")
         };
         owners.push(Owner {
@@ -134,7 +134,7 @@ async fn search_index_rows_are_deleted_with_their_message() {
         });
     }
     let stanza = "<message><body>wherefore</body></message>";
-    let draft = |time: u64| Draft {
+    let draft = |time: u64| NewMessage {
         time,
         owners: owners.clone().into(),
         stanza: stanza.into(),
@@ -144,7 +144,7 @@ async fn search_index_rows_are_deleted_with_their_message() {
         .await
         .expect("saves");
     let mut connection = PgConnection::connect(&url).await.expect("connects");
-    let filter = meerkat_storage::archive::Filter {
+    let filter = meerkat_storage::archive::ArchiveFilter {
         text: Some("wherefore".to_owned()),
         ..Default::default()
     };
@@ -158,7 +158,7 @@ async fn search_index_rows_are_deleted_with_their_message() {
             before: 10,
             limit: 99,
         };
-        assert_eq!(store.write(purge).await, Ok(Written::Dropped(10)));
+        assert_eq!(store.write(purge).await, Ok(WriteResult::Dropped(10)));
         let words = sqlx::query_scalar::<_, i64>("SELECT count(*) FROM message_text");
         assert_eq!(words.fetch_one(&mut connection).await.expect("reads"), left);
     }

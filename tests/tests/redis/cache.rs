@@ -11,7 +11,7 @@ use meerkat_backends::redis::{Options, Redis};
 use meerkat_base::finding::Level;
 use meerkat_config::redis_url::RedisUrl;
 use meerkat_storage::cache::{
-    Attempt, Cache, CacheError, FailureCounts, Failures, Identity, Look, Token,
+    Attempt, Cache, CacheError, CacheIdentity, FailureCounter, FailureCounts, Lookup, Token,
 };
 use meerkat_telemetry::metrics::Metrics;
 use meerkat_tests::redis::{Kind, RedisCluster, RedisServer};
@@ -27,7 +27,7 @@ fn options(url: &str, cluster: bool, authority: Option<&RedisServer>) -> Options
     Options {
         url: RedisUrl::parse(url).expect("a URL"),
         sentinels: None,
-        authority: authority.map(|server| std::fs::read(server.authority()).expect("reads")),
+        ca: authority.map(|server| std::fs::read(server.authority()).expect("reads")),
         cluster,
         // These tests check results. Timeouts are tested separately.
         timeout: Duration::from_secs(2),
@@ -37,7 +37,7 @@ fn options(url: &str, cluster: bool, authority: Option<&RedisServer>) -> Options
 }
 
 /// Waits for the connection and returns the cache's identity.
-async fn identity(redis: &Redis) -> Identity {
+async fn identity(redis: &Redis) -> CacheIdentity {
     let began = Instant::now();
     loop {
         if let Some(identity) = redis.identity() {
@@ -130,7 +130,7 @@ async fn replica_is_not_used_as_the_cache() {
     follow(&other, &one);
     let began = Instant::now();
     while identity(&redis).await == of {
-        let _ = redis.look(of, EPOCH, "account", None).await;
+        let _ = redis.lookup(of, EPOCH, "account", None).await;
         assert!(
             began.elapsed() < Duration::from_secs(30),
             "the client still uses the demoted primary"
@@ -148,7 +148,7 @@ async fn a_redis_cluster() {
     let of = identity(&redis).await;
     for number in 0..100 {
         let key = format!("account{number}");
-        let Ok(Look::Absent(token)) = redis.look(of, EPOCH, &key, None).await else {
+        let Ok(Lookup::Absent(token)) = redis.lookup(of, EPOCH, &key, None).await else {
             panic!("expected a cache miss")
         };
         redis
@@ -167,13 +167,13 @@ async fn a_redis_cluster() {
     redis.clear(of).await.expect("clears");
     for number in 0..100 {
         let look = redis
-            .look(of, Token(9), &format!("account{number}"), None)
+            .lookup(of, Token(9), &format!("account{number}"), None)
             .await;
-        assert!(matches!(look, Ok(Look::Absent(_))), "{look:?}");
+        assert!(matches!(look, Ok(Lookup::Absent(_))), "{look:?}");
     }
     // Restarting one server changes the identity of the whole cluster.
     cluster.servers[1].stop();
-    let lost = redis.look(of, EPOCH, "account1", None).await;
+    let lost = redis.lookup(of, EPOCH, "account1", None).await;
     let _ = lost;
     cluster.servers[1].start_again();
     let began = Instant::now();
@@ -185,8 +185,8 @@ async fn a_redis_cluster() {
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
     assert_eq!(
-        redis.look(of, EPOCH, "account1", None).await,
-        Err(CacheError::Away)
+        redis.lookup(of, EPOCH, "account1", None).await,
+        Err(CacheError::Unavailable)
     );
 }
 
@@ -199,13 +199,13 @@ async fn suite(redis: &Redis) {
     redis.clear(of).await.expect("clears");
 }
 
-async fn values(redis: &Redis, of: Identity) {
-    let absent = redis.look(of, EPOCH, "juliet", None).await;
-    let Ok(Look::Absent(token)) = absent else {
+async fn values(redis: &Redis, of: CacheIdentity) {
+    let absent = redis.lookup(of, EPOCH, "juliet", None).await;
+    let Ok(Lookup::Absent(token)) = absent else {
         panic!("{absent:?}")
     };
     // A second lookup gets the same token, which stays valid after the first put.
-    assert_eq!(redis.look(of, EPOCH, "juliet", None).await, absent);
+    assert_eq!(redis.lookup(of, EPOCH, "juliet", None).await, absent);
     let value = Bytes::from_static(b"\0\xff value\r\n");
     for _ in 0..2 {
         redis
@@ -214,19 +214,19 @@ async fn values(redis: &Redis, of: Identity) {
             .expect("puts");
     }
     assert_eq!(
-        redis.look(of, EPOCH, "juliet", None).await,
-        Ok(Look::Value(token, value.clone()))
+        redis.lookup(of, EPOCH, "juliet", None).await,
+        Ok(Lookup::Value(token, value.clone()))
     );
     assert_eq!(
-        redis.look(of, EPOCH, "juliet", Some(token)).await,
-        Ok(Look::Same)
+        redis.lookup(of, EPOCH, "juliet", Some(token)).await,
+        Ok(Lookup::Unchanged)
     );
     assert_eq!(
-        redis.look(of, EPOCH, "juliet", Some(Token(7))).await,
-        Ok(Look::Value(token, value))
+        redis.lookup(of, EPOCH, "juliet", Some(Token(7))).await,
+        Ok(Lookup::Value(token, value))
     );
     // A version can be stored without its value.
-    let Ok(Look::Absent(token)) = redis.look(of, EPOCH, "large", None).await else {
+    let Ok(Lookup::Absent(token)) = redis.lookup(of, EPOCH, "large", None).await else {
         panic!("expected a cache miss")
     };
     redis
@@ -234,15 +234,15 @@ async fn values(redis: &Redis, of: Identity) {
         .await
         .expect("puts");
     assert_eq!(
-        redis.look(of, EPOCH, "large", Some(token)).await,
-        Ok(Look::Same)
+        redis.lookup(of, EPOCH, "large", Some(token)).await,
+        Ok(Lookup::Unchanged)
     );
     assert_eq!(
-        redis.look(of, EPOCH, "large", None).await,
-        Ok(Look::Absent(token))
+        redis.lookup(of, EPOCH, "large", None).await,
+        Ok(Lookup::Absent(token))
     );
     // In another epoch the entry is absent, and the old token is invalid.
-    let Ok(Look::Absent(next)) = redis.look(of, Token(2), "juliet", Some(token)).await else {
+    let Ok(Lookup::Absent(next)) = redis.lookup(of, Token(2), "juliet", Some(token)).await else {
         panic!()
     };
     redis
@@ -250,17 +250,19 @@ async fn values(redis: &Redis, of: Identity) {
         .await
         .expect("is no error");
     assert_eq!(
-        redis.look(of, Token(2), "juliet", None).await,
-        Ok(Look::Absent(next))
+        redis.lookup(of, Token(2), "juliet", None).await,
+        Ok(Lookup::Absent(next))
     );
     assert_eq!(
-        redis.look(Identity(of.0 ^ 1), EPOCH, "juliet", None).await,
-        Err(CacheError::Away)
+        redis
+            .lookup(CacheIdentity(of.0 ^ 1), EPOCH, "juliet", None)
+            .await,
+        Err(CacheError::Unavailable)
     );
 }
 
-async fn changes(redis: &Redis, of: Identity) {
-    let look = async || redis.look(of, EPOCH, "romeo", None).await;
+async fn changes(redis: &Redis, of: CacheIdentity) {
+    let look = async || redis.lookup(of, EPOCH, "romeo", None).await;
     let put = async |token| {
         redis
             .put(of, EPOCH, "romeo", token, Some("old".into()), LIFETIME)
@@ -268,13 +270,18 @@ async fn changes(redis: &Redis, of: Identity) {
     };
     let begin = async |change| {
         redis
-            .begin(of, "romeo", Token(change), LIFETIME)
+            .begin_change(of, "romeo", Token(change), LIFETIME)
             .await
             .expect("begins")
     };
-    let end = async |change| redis.end(of, "romeo", Token(change)).await.expect("ends");
+    let end = async |change| {
+        redis
+            .end_change(of, "romeo", Token(change))
+            .await
+            .expect("ends")
+    };
     let absent = async || match look().await {
-        Ok(Look::Absent(token)) => token,
+        Ok(Lookup::Absent(token)) => token,
         other => panic!("{other:?}"),
     };
     let mut tokens = HashSet::new();
@@ -288,13 +295,13 @@ async fn changes(redis: &Redis, of: Identity) {
             }
             match step {
                 0 => begin(1).await,
-                1 => assert_eq!(look().await, Ok(Look::Changing)),
+                1 => assert_eq!(look().await, Ok(Lookup::Changing)),
                 2 => end(1).await,
                 _ => {}
             }
         }
         assert!(
-            matches!(look().await, Ok(Look::Absent(now)) if now != token),
+            matches!(look().await, Ok(Lookup::Absent(now)) if now != token),
             "{moment}"
         );
     }
@@ -302,11 +309,11 @@ async fn changes(redis: &Redis, of: Identity) {
     begin(1).await;
     begin(2).await;
     end(1).await;
-    assert_eq!(look().await, Ok(Look::Changing));
+    assert_eq!(look().await, Ok(Lookup::Changing));
     end(2).await;
     let token = absent().await;
     put(token).await.expect("puts");
-    assert!(matches!(look().await, Ok(Look::Value(..))));
+    assert!(matches!(look().await, Ok(Lookup::Value(..))));
     // An end without a begin, as for an account that was identified only during the commit.
     // Repeating it is harmless.
     end(3).await;
@@ -315,14 +322,14 @@ async fn changes(redis: &Redis, of: Identity) {
     // Clearing removes everything except the markers of changes in progress.
     begin(4).await;
     redis.clear(of).await.expect("clears");
-    assert_eq!(look().await, Ok(Look::Changing));
+    assert_eq!(look().await, Ok(Lookup::Changing));
     end(4).await;
     absent().await;
 }
 
-async fn lifetimes(redis: &Redis, of: Identity) {
+async fn lifetimes(redis: &Redis, of: CacheIdentity) {
     let short = Duration::from_millis(50);
-    let Ok(Look::Absent(token)) = redis.look(of, EPOCH, "nurse", None).await else {
+    let Ok(Lookup::Absent(token)) = redis.lookup(of, EPOCH, "nurse", None).await else {
         panic!("expected a cache miss")
     };
     redis
@@ -330,30 +337,36 @@ async fn lifetimes(redis: &Redis, of: Identity) {
         .await
         .expect("puts");
     redis
-        .begin(of, "tybalt", Token(1), short)
+        .begin_change(of, "tybalt", Token(1), short)
         .await
         .expect("begins");
     tokio::time::sleep(2 * short).await;
-    let look = redis.look(of, EPOCH, "nurse", Some(token)).await;
+    let look = redis.lookup(of, EPOCH, "nurse", Some(token)).await;
     assert!(
-        matches!(look, Ok(Look::Absent(now)) if now != token),
+        matches!(look, Ok(Lookup::Absent(now)) if now != token),
         "{look:?}"
     );
     assert!(matches!(
-        redis.look(of, EPOCH, "tybalt", None).await,
-        Ok(Look::Absent(_))
+        redis.lookup(of, EPOCH, "tybalt", None).await,
+        Ok(Lookup::Absent(_))
     ));
 }
 
 async fn failures(redis: &Redis) {
     let within = Duration::from_secs(80);
-    let of = |group: &str, one: &str| Failures {
+    let of = |group: &str, one: &str| FailureCounter {
         group: group.into(),
-        one: one.into(),
-        within,
+        member: one.into(),
+        window: within,
         share: 2,
     };
-    let counts = |one, share, group| Ok(FailureCounts { one, share, group });
+    let counts = |one, share, group| {
+        Ok(FailureCounts {
+            member: one,
+            share,
+            group,
+        })
+    };
     for failed in 1..=5 {
         let share = failed.min(2);
         let failed = counts(failed, share, share);
@@ -387,8 +400,8 @@ async fn failures(redis: &Redis) {
         counts(1, 1, 1)
     );
     // Failures expire at the end of their window.
-    let soon = Failures {
-        within: Duration::from_millis(160),
+    let soon = FailureCounter {
+        window: Duration::from_millis(160),
         ..of("padua", "kate")
     };
     assert_eq!(
@@ -407,7 +420,7 @@ async fn paused_redis_adds_little_latency() {
     let redis = Redis::open(Options {
         url,
         sentinels: None,
-        authority: None,
+        ca: None,
         cluster: false,
         timeout: Duration::from_millis(20),
         prefix: "meerkat:test:".to_owned(),
@@ -417,9 +430,9 @@ async fn paused_redis_adds_little_latency() {
     server.pause();
     let began = Instant::now();
     for _ in 0..1_000 {
-        let look = redis.look(of, EPOCH, "juliet", None).await;
+        let look = redis.lookup(of, EPOCH, "juliet", None).await;
         assert!(
-            matches!(look, Err(CacheError::Slow | CacheError::Away)),
+            matches!(look, Err(CacheError::Timeout | CacheError::Unavailable)),
             "{look:?}"
         );
     }
@@ -433,7 +446,7 @@ async fn paused_redis_adds_little_latency() {
     // The server did not restart, so its identity is unchanged.
     assert_eq!(identity(&redis).await, of);
     server.stop();
-    assert!(redis.look(of, EPOCH, "juliet", None).await.is_err());
+    assert!(redis.lookup(of, EPOCH, "juliet", None).await.is_err());
     server.start_again();
     assert_ne!(identity(&redis).await, of);
 }

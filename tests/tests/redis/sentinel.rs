@@ -8,7 +8,7 @@ use meerkat_backends::redis::{Options, Redis};
 use meerkat_base::finding::{Finding, Level};
 use meerkat_config::Secret;
 use meerkat_config::redis_url::RedisUrl;
-use meerkat_storage::cache::{Cache, Identity};
+use meerkat_storage::cache::{Cache, CacheIdentity};
 use meerkat_telemetry::metrics::Metrics;
 use meerkat_tests::redis::sentinel::{PRIMARY, sentinel_url};
 use meerkat_tests::redis::{Kind, RedisServer};
@@ -21,8 +21,8 @@ const BLOCK: &str = "<block xmlns='urn:xmpp:blocking'><item jid='romeo@localhost
 fn options(primary: &RedisServer, sentinels: &str) -> Options {
     Options {
         url: RedisUrl::parse(&primary.url_by_name()).expect("a URL"),
-        sentinels: RedisUrl::of_sentinels(sentinels),
-        authority: Some(std::fs::read(primary.authority()).expect("reads")),
+        sentinels: RedisUrl::parse_sentinels(sentinels),
+        ca: Some(std::fs::read(primary.authority()).expect("reads")),
         cluster: false,
         timeout: Duration::from_secs(2),
         prefix: "meerkat:test:".to_owned(),
@@ -38,7 +38,7 @@ async fn until(what: &str, is_so: impl Fn() -> bool) {
     }
 }
 
-async fn identity_other_than(cache: &Redis, old: Option<Identity>) -> Option<Identity> {
+async fn identity_other_than(cache: &Redis, old: Option<CacheIdentity>) -> Option<CacheIdentity> {
     until("another identity", || {
         cache
             .identity()

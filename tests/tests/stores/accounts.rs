@@ -1,6 +1,6 @@
 //! Accounts, their SCRAM credentials, bans and last logout, and shared secrets.
 
-use meerkat_storage::{Account, Secrets, StoreError, Write, Written};
+use meerkat_storage::{Account, Secrets, StoreError, Write, WriteResult};
 use xmpp_core::sasl::{ScramHash, ScramSecret};
 
 use crate::fixture::{Fixture, bare, secret};
@@ -28,7 +28,7 @@ async fn duplicate_account_is_rejected(fixture: Fixture) {
         time,
         roster_epoch: u64::MAX,
     };
-    let Written::Account(number) = fixture.done(write.clone()).await else {
+    let WriteResult::Account(number) = fixture.done(write.clone()).await else {
         panic!("no account")
     };
     assert!(matches!(

@@ -2,10 +2,10 @@
 //! memory store, on which the scenarios rely.
 
 use bytes::Bytes;
-use meerkat_storage::subscription::Verb;
+use meerkat_storage::subscription::SubscriptionType;
 use meerkat_storage::{
     AccountNumber, MessageId, RosterItem, RosterLimits, RosterVersion, StoreError, Subscription,
-    Write, Written,
+    Write, WriteResult,
 };
 use xmpp_core::Jid;
 
@@ -42,7 +42,7 @@ async fn agree(seed: u64, mut durable: Fixture) {
         let expected = memory.write(write.clone()).await.map_err(kind);
         let done = durable.write(write.clone()).await.map_err(kind);
         assert_eq!(done, expected, "seed {seed}, step {step}: {write:?}");
-        if let Written::Account(number) = expected.unwrap_or(Written::Done) {
+        if let WriteResult::Account(number) = expected.unwrap_or(WriteResult::Done) {
             chance.owners.push(number);
         }
         let owner = chance.owner();
@@ -152,7 +152,7 @@ fn kind(error: StoreError) -> &'static str {
         StoreError::Unavailable(_) => "unavailable",
         StoreError::Conflict(_) => "conflict",
         StoreError::Full(_) => "full",
-        StoreError::Damaged(_) => "damaged",
+        StoreError::Corrupt(_) => "damaged",
         StoreError::InDoubt(_) => "in doubt",
     }
 }
@@ -279,10 +279,10 @@ impl Chance {
                 from: bare(from),
                 to: bare(to),
                 verb: self.one_of(&[
-                    Verb::Subscribe,
-                    Verb::Subscribed,
-                    Verb::Unsubscribe,
-                    Verb::Unsubscribed,
+                    SubscriptionType::Subscribe,
+                    SubscriptionType::Subscribed,
+                    SubscriptionType::Unsubscribe,
+                    SubscriptionType::Unsubscribed,
                 ]),
                 from_is_local: is_local(from),
                 to_is_local: is_local(to),

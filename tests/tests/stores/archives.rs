@@ -2,8 +2,10 @@
 //! must match.
 
 use meerkat_base::time::Millis;
-use meerkat_storage::archive::{End, Filter, RemoteJidHash};
-use meerkat_storage::{AccountNumber, Draft, MessageId, Owner, Role, Verified, Write, Written};
+use meerkat_storage::archive::{ArchiveFilter, PageEnd, RemoteJidHash};
+use meerkat_storage::{
+    AccountNumber, ArchiveCheckReport, MessageId, NewMessage, Owner, Role, Write, WriteResult,
+};
 
 use crate::fixture::{Fixture, bare};
 
@@ -42,7 +44,7 @@ struct Known {
 
 /// Builds message `n`. Out of ten, six are exchanged with the nurse, three with Romeo, and one is
 /// not in the owner's archive.
-fn message(n: u64, owner: AccountNumber) -> (Draft, Option<(RemoteJidHash, bool)>) {
+fn message(n: u64, owner: AccountNumber) -> (NewMessage, Option<(RemoteJidHash, bool)>) {
     let peer = match n % 10 {
         0..6 => Some("nurse@example.com"),
         6..9 => Some("romeo@example.com"),
@@ -65,7 +67,7 @@ fn message(n: u64, owner: AccountNumber) -> (Draft, Option<(RemoteJidHash, bool)
     let time = NOON + n * 1_000 - if n % 7 == 3 { 2_500 } else { 0 };
     let owners = own.into_iter().chain([other]).collect();
     (
-        Draft {
+        NewMessage {
             time,
             owners,
             stanza: format!("message {n}").into(),
@@ -93,7 +95,7 @@ async fn filled(fixture: &Fixture, owner: AccountNumber) -> Vec<Known> {
     known
 }
 
-fn matches(known: &Known, filter: &Filter) -> bool {
+fn matches(known: &Known, filter: &ArchiveFilter) -> bool {
     filter.with.is_none_or(|with| known.peer == with)
         && filter.start.is_none_or(|start| known.time >= start)
         && filter.end.is_none_or(|end| known.time <= end)
@@ -106,7 +108,7 @@ fn matches(known: &Known, filter: &Filter) -> bool {
         && (known.sent || !filter.sent)
 }
 
-async fn compare(fixture: &Fixture, owner: AccountNumber, known: &[Known], filter: &Filter) {
+async fn compare(fixture: &Fixture, owner: AccountNumber, known: &[Known], filter: &ArchiveFilter) {
     let expected: Vec<MessageId> = known
         .iter()
         .filter(|one| matches(one, filter))
@@ -115,7 +117,7 @@ async fn compare(fixture: &Fixture, owner: AccountNumber, known: &[Known], filte
     for limit in [1, 50, 10_000] {
         let first = fixture
             .store
-            .archived(owner, filter, End::Oldest, limit)
+            .archived(owner, filter, PageEnd::Oldest, limit)
             .await
             .expect("reads");
         let ids: Vec<MessageId> = first.iter().map(|message| message.id).collect();
@@ -126,7 +128,7 @@ async fn compare(fixture: &Fixture, owner: AccountNumber, known: &[Known], filte
         );
         let last = fixture
             .store
-            .archived(owner, filter, End::Newest, limit)
+            .archived(owner, filter, PageEnd::Newest, limit)
             .await
             .expect("reads");
         let ids: Vec<MessageId> = last.iter().map(|message| message.id).collect();
@@ -161,15 +163,15 @@ async fn queries_match_a_reference_list(fixture: Fixture) {
     }
     let message = fixture
         .store
-        .archived(owner, &Filter::default(), End::Oldest, 1)
+        .archived(owner, &ArchiveFilter::default(), PageEnd::Oldest, 1)
         .await
         .expect("reads");
     assert_eq!(&*message[0].stanza, b"message 0");
     assert_eq!(message[0].time, NOON);
 }
 
-fn questions(known: &[Known]) -> Vec<Filter> {
-    let all = Filter::default();
+fn questions(known: &[Known]) -> Vec<ArchiveFilter> {
+    let all = ArchiveFilter::default();
     let nurse = Some(RemoteJidHash::of(&bare("nurse@example.com")));
     let nobody = Some(RemoteJidHash::of(&bare("paris@example.com")));
     let at = |n: usize| Some(known[n].id);
@@ -182,46 +184,46 @@ fn questions(known: &[Known]) -> Vec<Filter> {
     ];
     let mut questions = vec![
         all.clone(),
-        Filter {
+        ArchiveFilter {
             with: nurse,
             ..all.clone()
         },
-        Filter {
+        ArchiveFilter {
             with: nobody,
             ..all.clone()
         },
-        Filter {
+        ArchiveFilter {
             sent: true,
             ..all.clone()
         },
-        Filter {
+        ArchiveFilter {
             ids: Some(some.clone()),
             ..all.clone()
         },
-        Filter {
+        ArchiveFilter {
             ids: Some(some),
             with: nurse,
             sent: true,
             ..all.clone()
         },
-        Filter {
+        ArchiveFilter {
             ids: Some(Vec::new()),
             ..all.clone()
         },
-        Filter {
+        ArchiveFilter {
             start: time(100),
             end: time(100),
             ..all.clone()
         },
-        Filter {
+        ArchiveFilter {
             start: time(MESSAGES * 2),
             ..all.clone()
         },
-        Filter {
+        ArchiveFilter {
             end: Some(NOON - 3_600_000),
             ..all.clone()
         },
-        Filter {
+        ArchiveFilter {
             start: time(0),
             end: time(MESSAGES * 2),
             with: nurse,
@@ -229,31 +231,31 @@ fn questions(known: &[Known]) -> Vec<Filter> {
         },
     ];
     for (first, last) in [(10, 20), (1_000, 3_000), (0, 4_499), (4_400, 4_499)] {
-        questions.push(Filter {
+        questions.push(ArchiveFilter {
             after: at(first),
             ..all.clone()
         });
-        questions.push(Filter {
+        questions.push(ArchiveFilter {
             before: at(last),
             with: nurse,
             ..all.clone()
         });
-        questions.push(Filter {
+        questions.push(ArchiveFilter {
             after: at(first),
             before: at(last),
             ..all.clone()
         });
         let (start, end) = (time(first as u64), time(last as u64));
-        questions.push(Filter {
+        questions.push(ArchiveFilter {
             start,
             ..all.clone()
         });
-        questions.push(Filter {
+        questions.push(ArchiveFilter {
             end,
             with: nurse,
             ..all.clone()
         });
-        questions.push(Filter {
+        questions.push(ArchiveFilter {
             start,
             end,
             after: at(first + 5),
@@ -278,7 +280,7 @@ async fn acknowledged_message_stays_in_the_archive(fixture: Fixture) {
     .into_iter()
     .collect();
     let ids = fixture
-        .save(vec![Draft {
+        .save(vec![NewMessage {
             time: NOON,
             owners,
             stanza: "x".into(),
@@ -289,7 +291,7 @@ async fn acknowledged_message_stays_in_the_archive(fixture: Fixture) {
     assert_eq!(fixture.waiting(owner).await.len(), 0);
     let archived = fixture
         .store
-        .archived(owner, &Filter::default(), End::Newest, 9)
+        .archived(owner, &ArchiveFilter::default(), PageEnd::Newest, 9)
         .await
         .expect("reads");
     assert_eq!(
@@ -309,14 +311,14 @@ async fn archive_is_deleted_with_its_account(fixture: Fixture) {
         for number in [owner, fixture.create("juliet@example.com").await] {
             let left = fixture
                 .store
-                .archived(number, &Filter::default(), End::Oldest, 9)
+                .archived(number, &ArchiveFilter::default(), PageEnd::Oldest, 9)
                 .await
                 .expect("reads");
             assert_eq!(left.len(), 0);
             assert_eq!(
                 fixture
                     .store
-                    .count_archived(number, &Filter::default(), 9)
+                    .count_archived(number, &ArchiveFilter::default(), 9)
                     .await
                     .expect("counts"),
                 0
@@ -335,7 +337,7 @@ async fn purge(fixture: &Fixture, owner: AccountNumber, before: Millis, limit: u
         })
         .await
     {
-        Written::Dropped(count) => count,
+        WriteResult::Dropped(count) => count,
         other => panic!("{other:?}"),
     }
 }
@@ -365,17 +367,17 @@ async fn purge_deletes_the_oldest_first_without_gaps(fixture: Fixture) {
         );
         known.drain(..old);
         for filter in [
-            Filter::default(),
-            Filter {
+            ArchiveFilter::default(),
+            ArchiveFilter {
                 with: Some(known[0].peer),
-                ..Filter::default()
+                ..ArchiveFilter::default()
             },
         ] {
             compare(&fixture, owner, &known, &filter).await;
         }
         fixture = fixture.restarted().await;
-        compare(&fixture, owner, &known, &Filter::default()).await;
-        compare(&fixture, friend, &others, &Filter::default()).await;
+        compare(&fixture, owner, &known, &ArchiveFilter::default()).await;
+        compare(&fixture, friend, &others, &ArchiveFilter::default()).await;
     }
     // IDs are not reused, even after the newest message is deleted.
     let newest = others[others.len() - 1].id;
@@ -403,7 +405,7 @@ async fn purged_message_stays_queued_until_acknowledged(fixture: Fixture) {
         .into_iter()
         .collect();
     let ids = fixture
-        .save(vec![Draft {
+        .save(vec![NewMessage {
             time: NOON,
             owners,
             stanza: "<message/>".into(),
@@ -422,14 +424,14 @@ async fn purged_message_stays_queued_until_acknowledged(fixture: Fixture) {
         assert_eq!(
             fixture
                 .store
-                .count_archived(owner, &Filter::default(), 9)
+                .count_archived(owner, &ArchiveFilter::default(), 9)
                 .await,
             Ok(0)
         );
         assert_eq!(
             fixture
                 .store
-                .count_archived(friend, &Filter::default(), 9)
+                .count_archived(friend, &ArchiveFilter::default(), 9)
                 .await,
             Ok(1)
         );
@@ -440,17 +442,17 @@ async fn purged_message_stays_queued_until_acknowledged(fixture: Fixture) {
     let seen = fixture.store.verify_archives().await.expect("reads");
     assert_eq!(
         seen,
-        Verified {
+        ArchiveCheckReport {
             messages: 1,
             waiting: 1,
-            ..Verified::default()
+            ..ArchiveCheckReport::default()
         }
     );
     fixture.store.acknowledged(owner, ids[0]);
     let fixture = fixture.restarted().await;
     assert_eq!(
         fixture.store.verify_archives().await,
-        Ok(Verified::default())
+        Ok(ArchiveCheckReport::default())
     );
 }
 
@@ -475,7 +477,7 @@ async fn verifying_a_consistent_store_finds_no_errors(fixture: Fixture) {
                     .into_iter()
                     .collect(),
             };
-            Draft {
+            NewMessage {
                 time: NOON + n,
                 owners,
                 stanza: "<message/>".into(),
@@ -485,11 +487,11 @@ async fn verifying_a_consistent_store_finds_no_errors(fixture: Fixture) {
             .save((first..first + 100).map(draft).collect())
             .await;
     }
-    let all = Verified {
+    let all = ArchiveCheckReport {
         messages: 5_000,
         archived: 7_500,
         waiting: 5_000,
-        ..Verified::default()
+        ..ArchiveCheckReport::default()
     };
     let mut fixture = fixture;
     for _ in 0..2 {
@@ -516,7 +518,7 @@ async fn offline_message_reports_whether_it_is_archived(fixture: Fixture) {
     ] {
         let owners = [own].into_iter().collect();
         fixture
-            .save(vec![Draft {
+            .save(vec![NewMessage {
                 time: NOON,
                 owners,
                 stanza: "x".into(),

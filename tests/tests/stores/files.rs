@@ -1,6 +1,8 @@
 //! Database records of uploaded files.
 
-use meerkat_storage::{AccountNumber, File, FileQuota, StoreError, Usage, Write, Written};
+use meerkat_storage::{
+    AccountNumber, FileQuota, StoreError, UploadedFile, Usage, Write, WriteResult,
+};
 
 use crate::fixture::Fixture;
 
@@ -18,8 +20,8 @@ const NONE: FileQuota = FileQuota {
     bytes: 1 << 40,
 };
 
-fn file(name: &str, owner: AccountNumber, size: u64) -> File {
-    File {
+fn file(name: &str, owner: AccountNumber, size: u64) -> UploadedFile {
+    UploadedFile {
         name: name.to_owned(),
         owner: Some(owner),
         title: "très cool.jpg".to_owned(),
@@ -52,9 +54,9 @@ async fn file_is_granted_stored_and_removed(fixture: Fixture) {
                 quota: NONE
             })
             .await,
-        Written::Done
+        WriteResult::Done
     );
-    let typed = File {
+    let typed = UploadedFile {
         media_type: Some("text/plain".to_owned()),
         expires: None,
         ..file("b", romeo, 7)
@@ -71,7 +73,7 @@ async fn file_is_granted_stored_and_removed(fixture: Fixture) {
     fixture.done(store("a")).await;
     fixture.done(store("b")).await;
     let blob = Some("disk:a".to_owned());
-    let stored = File {
+    let stored = UploadedFile {
         stored: true,
         blob,
         media_type: Some("image/jpeg".to_owned()),
@@ -81,7 +83,7 @@ async fn file_is_granted_stored_and_removed(fixture: Fixture) {
     // The media type from the slot request takes precedence.
     assert_eq!(
         fixture.store.file("b").await,
-        Ok(Some(File {
+        Ok(Some(UploadedFile {
             stored: true,
             blob: Some("disk:b".to_owned()),
             ..typed
@@ -122,7 +124,7 @@ async fn quota_counts_grants_within_its_window(fixture: Fixture) {
         bytes: 100,
     };
     let grant = |name: &str, owner, size, created| {
-        let file = File {
+        let file = UploadedFile {
             created,
             ..file(name, owner, size)
         };
@@ -159,7 +161,7 @@ async fn expired_files_and_unused_slots_are_due_for_removal(fixture: Fixture) {
     let romeo = fixture.create("romeo@example.com").await;
     for name in ["awaited", "kept", "stored"] {
         let expires = (name != "kept").then_some(9_000);
-        let file = File {
+        let file = UploadedFile {
             expires,
             ..file(name, romeo, 5)
         };

@@ -7,11 +7,11 @@ use std::time::Duration;
 use bytes::Bytes;
 use meerkat_backends::postgres::{self, Postgres};
 use meerkat_backends::sqlite::{self, Sqlite};
-use meerkat_storage::memory::Memory;
-use meerkat_storage::outbox::{Bounds, Gate};
+use meerkat_storage::memory::MemoryStore;
+use meerkat_storage::outbox::{OutboxGate, OutboxLimits};
 use meerkat_storage::{
-    AccountNumber, Draft, MessageId, Owner, RemoteJidHash, Role, Saved, Store, StoreError, Write,
-    Written,
+    AccountNumber, MessageId, NewMessage, Owner, RemoteJidHash, Role, Store, StoreError,
+    StoredMessage, Write, WriteResult,
 };
 use meerkat_tests::postgres::PostgresServer;
 use meerkat_tests::released;
@@ -28,7 +28,7 @@ const PATIENCE: Duration = Duration::from_secs(60);
 pub struct Fixture {
     pub store: Arc<dyn Store>,
     home: Home,
-    outbox: Option<Bounds>,
+    outbox: Option<OutboxLimits>,
 }
 
 /// Location of the store's data.
@@ -41,7 +41,7 @@ enum Home {
 impl Fixture {
     pub fn memory() -> Fixture {
         Fixture {
-            store: Arc::new(Memory::new()),
+            store: Arc::new(MemoryStore::new()),
             home: Home::Memory,
             outbox: None,
         }
@@ -120,10 +120,10 @@ impl Fixture {
         .await
     }
 
-    async fn at(home: Home, (full_text, outbox): (bool, Option<Bounds>)) -> Fixture {
-        let gate = outbox.map(|bounds| Arc::new(Gate::new(bounds)));
+    async fn at(home: Home, (full_text, outbox): (bool, Option<OutboxLimits>)) -> Fixture {
+        let gate = outbox.map(|bounds| Arc::new(OutboxGate::new(bounds)));
         let store: Arc<dyn Store> = match &home {
-            Home::Memory => Arc::new(Memory::with_outbox(gate)),
+            Home::Memory => Arc::new(MemoryStore::with_outbox(gate)),
             Home::Sqlite(folder) => {
                 // Small batches, so that a test has messages both in the unindexed tail and before
                 // it.
@@ -142,9 +142,9 @@ impl Fixture {
                 options.outbox = gate;
                 // These tests check results, however busy the machine is. Timeout tests set their
                 // own limits.
-                options.acquire_limit = PATIENCE;
-                options.connect_limit = PATIENCE;
-                options.statement_limit = PATIENCE;
+                options.acquire_timeout = PATIENCE;
+                options.connect_timeout = PATIENCE;
+                options.statement_timeout = PATIENCE;
                 Arc::new(Postgres::open(options).await.expect("the store opens"))
             }
         };
@@ -156,7 +156,7 @@ impl Fixture {
     }
 
     /// Restarts the store with an outbox. The memory store loses its contents.
-    pub async fn with_outbox(self, bounds: Bounds) -> Fixture {
+    pub async fn with_outbox(self, bounds: OutboxLimits) -> Fixture {
         self.store.close().await;
         Fixture::at(self.home, (false, Some(bounds))).await
     }
@@ -176,11 +176,11 @@ impl Fixture {
         Fixture::at(self.home, (full_text, self.outbox)).await
     }
 
-    pub async fn write(&self, write: Write) -> Result<Written, StoreError> {
+    pub async fn write(&self, write: Write) -> Result<WriteResult, StoreError> {
         self.store.write(write).await
     }
 
-    pub async fn done(&self, write: Write) -> Written {
+    pub async fn done(&self, write: Write) -> WriteResult {
         self.write(write).await.expect("the store writes")
     }
 
@@ -192,7 +192,7 @@ impl Fixture {
             roster_epoch: 7,
         };
         match self.done(write).await {
-            Written::Account(number) => number,
+            WriteResult::Account(number) => number,
             other => panic!("expected an account, got {other:?}"),
         }
     }
@@ -201,7 +201,7 @@ impl Fixture {
         self.done(Write::RemoveAccount { jid: bare(jid) }).await;
     }
 
-    pub async fn save(&self, drafts: Vec<Draft>) -> Vec<MessageId> {
+    pub async fn save(&self, drafts: Vec<NewMessage>) -> Vec<MessageId> {
         self.store.save(drafts).await.expect("the store saves")
     }
 
@@ -211,7 +211,7 @@ impl Fixture {
         ids[0]
     }
 
-    pub async fn waiting(&self, owner: AccountNumber) -> Vec<Saved> {
+    pub async fn waiting(&self, owner: AccountNumber) -> Vec<StoredMessage> {
         self.store
             .waiting(owner, MessageId(0), 100_000)
             .await
@@ -223,7 +223,7 @@ impl Fixture {
         let waiting = self.waiting(owner).await;
         let count = self
             .store
-            .count_waiting(owner)
+            .count_queued(owner)
             .await
             .expect("the store counts");
         assert_eq!(count, waiting.len() as u64);
@@ -264,7 +264,7 @@ pub fn bare(text: &str) -> BareJid {
     BareJid::parse(text).expect("an address")
 }
 
-pub fn draft<const N: usize>(owners: [(AccountNumber, Role); N], body: &str) -> Draft {
+pub fn draft<const N: usize>(owners: [(AccountNumber, Role); N], body: &str) -> NewMessage {
     let owners = owners
         .into_iter()
         .map(|(account, role)| Owner {
@@ -273,7 +273,7 @@ pub fn draft<const N: usize>(owners: [(AccountNumber, Role); N], body: &str) -> 
             peer: RemoteJidHash(7),
         })
         .collect();
-    Draft {
+    NewMessage {
         time: 1_795_261_800_123,
         owners,
         stanza: Bytes::from(body.to_owned()),

@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 use meerkat_storage::refusal::KEY_BYTES;
-use meerkat_storage::{AccountNumber, StoreError, Write, Written};
+use meerkat_storage::{AccountNumber, StoreError, Write, WriteResult};
 use xmpp_core::Jid;
 
 use crate::fixture::{Fixture, bare};
@@ -49,12 +49,12 @@ async fn block_list_writes_return_the_changed_jids(fixture: Fixture) {
     };
     assert_eq!(
         fixture.done(block(list[..2].to_vec())).await,
-        Written::Jids(list[..2].to_vec())
+        WriteResult::Jids(list[..2].to_vec())
     );
     // JIDs that were already blocked are not reported.
     assert_eq!(
         fixture.done(block(list.clone())).await,
-        Written::Jids(list[2..].to_vec())
+        WriteResult::Jids(list[2..].to_vec())
     );
     let fixture = fixture.restarted().await;
     assert_eq!(fixture.store.blocked(romeo).await, Ok(list.clone()));
@@ -64,13 +64,16 @@ async fn block_list_writes_return_the_changed_jids(fixture: Fixture) {
     let some = jids(&["example.net", "nobody@example.com"]);
     assert_eq!(
         fixture.done(unblock(some)).await,
-        Written::Jids(list[..1].to_vec())
+        WriteResult::Jids(list[..1].to_vec())
     );
     assert_eq!(
         fixture.done(unblock(vec![])).await,
-        Written::Jids(list[1..].to_vec())
+        WriteResult::Jids(list[1..].to_vec())
     );
-    assert_eq!(fixture.done(unblock(vec![])).await, Written::Jids(vec![]));
+    assert_eq!(
+        fixture.done(unblock(vec![])).await,
+        WriteResult::Jids(vec![])
+    );
     assert_eq!(fixture.store.blocked(romeo).await, Ok(vec![]));
 }
 
@@ -123,7 +126,7 @@ async fn a_collection_keeps_its_values(fixture: Fixture) {
         key: "prefs".into(),
     };
     for _ in 0..2 {
-        assert_eq!(fixture.done(remove.clone()).await, Written::Done);
+        assert_eq!(fixture.done(remove.clone()).await, WriteResult::Done);
         assert_eq!(
             fixture.store.item(romeo, "private", "prefs").await,
             Ok(None)
@@ -188,7 +191,7 @@ async fn oversized_keys_are_rejected(fixture: Fixture) {
         let writes = [set(romeo, &key, b"value", 100_000), shared(Bytes::new())];
         for write in writes {
             match is_taken {
-                true => assert_eq!(fixture.write(write).await, Ok(Written::Done)),
+                true => assert_eq!(fixture.write(write).await, Ok(WriteResult::Done)),
                 false => refused(fixture.write(write).await),
             }
         }
@@ -212,7 +215,7 @@ async fn oversized_keys_are_rejected(fixture: Fixture) {
     refused(fixture.write(block(vec![bare.clone(), full])).await);
     assert_eq!(
         fixture.write(block(vec![bare.clone()])).await,
-        Ok(Written::Jids(vec![bare.clone()]))
+        Ok(WriteResult::Jids(vec![bare.clone()]))
     );
     assert_eq!(fixture.store.blocked(romeo).await, Ok(vec![bare]));
 }
@@ -272,10 +275,10 @@ async fn shared_value_supports_compare_and_swap(fixture: Fixture) {
         )
     };
     refused(swap(Some("one"), "two").await);
-    assert_eq!(swap(None, "one").await, Ok(Written::Done));
+    assert_eq!(swap(None, "one").await, Ok(WriteResult::Done));
     refused(swap(None, "two").await);
     refused(swap(Some("other"), "two").await);
-    assert_eq!(swap(Some("one"), "two").await, Ok(Written::Done));
+    assert_eq!(swap(Some("one"), "two").await, Ok(WriteResult::Done));
     assert_eq!(
         fixture.store.shared_item("cache", "agreement").await,
         Ok(Some(Bytes::from("two")))

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use meerkat_storage::{Job, Lease, StoreError, Write, Written};
+use meerkat_storage::{Job, Lease, StoreError, Write, WriteResult};
 
 use crate::fixture::{Fixture, bare};
 
@@ -77,7 +77,7 @@ async fn writes_under_a_lost_lease_are_rejected(fixture: Fixture) {
             write: write("romeo@example.com"),
         })
         .await;
-    assert!(matches!(done, Written::Account(_)));
+    assert!(matches!(done, WriteResult::Account(_)));
     fixture.store.release(&first).await.expect("releases");
     for taken in [false, true] {
         if taken {

@@ -103,7 +103,7 @@ async fn acknowledged_message_leaves_the_queue(fixture: Fixture) {
     let romeo = fixture.create("romeo@example.com").await;
     let drafts = ["a", "b", "c"].map(|body| draft([(romeo, Role::QUEUED)], body));
     let ids = fixture.save(drafts.into()).await;
-    assert_eq!(fixture.store.count_waiting(romeo).await, Ok(3));
+    assert_eq!(fixture.store.count_queued(romeo).await, Ok(3));
     fixture.store.acknowledged(romeo, ids[1]);
     assert_eq!(fixture.bodies(romeo).await, ["a", "c"]);
     let fixture = fixture.restarted().await;

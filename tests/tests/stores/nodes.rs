@@ -9,30 +9,39 @@ crate::on_every_store![one_node_bootstraps_and_ids_are_never_reused];
 async fn one_node_bootstraps_and_ids_are_never_reused(fixture: Fixture) {
     let store = &fixture.store;
     assert_eq!(store.cluster().await, Ok(None));
-    let first = store.draw_node("meerkat@a", "a:4369").await.expect("draws");
-    let second = store.draw_node("meerkat@b", "b:4369").await.expect("draws");
+    let first = store
+        .register_node("meerkat@a", "a:4369")
+        .await
+        .expect("draws");
+    let second = store
+        .register_node("meerkat@b", "b:4369")
+        .await
+        .expect("draws");
     assert!(first < second);
 
-    let begun = store.begin_cluster("00aa", second).await.expect("begins");
+    let begun = store.create_cluster("00aa", second).await.expect("begins");
     assert_eq!((begun.identity.as_str(), begun.begun_by), ("00aa", second));
     assert_eq!(
-        store.begin_cluster("00bb", first).await,
+        store.create_cluster("00bb", first).await,
         Ok(begun.clone()),
         "the first bootstrap wins"
     );
     assert_eq!(store.cluster().await, Ok(Some(begun)));
 
     assert_eq!(
-        store.note_node(first, "a:99", NodeState::Member).await,
+        store.update_node(first, "a:99", NodeState::Member).await,
         Ok(true)
     );
     assert_eq!(
         store
-            .note_node(second + 100, "c:1", NodeState::Member)
+            .update_node(second + 100, "c:1", NodeState::Member)
             .await,
         Ok(false)
     );
-    let again = store.draw_node("meerkat@a", "a:4369").await.expect("draws");
+    let again = store
+        .register_node("meerkat@a", "a:4369")
+        .await
+        .expect("draws");
     assert!(again > second, "an ID is never reused");
     let nodes = store.nodes().await.expect("reads");
     let seen: Vec<_> = nodes
@@ -51,14 +60,17 @@ async fn one_node_bootstraps_and_ids_are_never_reused(fixture: Fixture) {
 
     // One member forces a new cluster, after which no other former member can.
     assert_eq!(
-        store.note_node(second, "b:4369", NodeState::Member).await,
+        store.update_node(second, "b:4369", NodeState::Member).await,
         Ok(true)
     );
     assert_eq!(
-        store.note_node(again, "a:4369", NodeState::Member).await,
+        store.update_node(again, "a:4369", NodeState::Member).await,
         Ok(true)
     );
-    let third = store.draw_node("meerkat@c", "c:4369").await.expect("draws");
+    let third = store
+        .register_node("meerkat@c", "c:4369")
+        .await
+        .expect("draws");
     assert_eq!(
         store.force_new_cluster("00bb", "00cc", again).await,
         Ok(false),

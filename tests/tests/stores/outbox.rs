@@ -1,9 +1,10 @@
 //! The outbox. A durable event is written in the same commit as its cause, and deleted once the
 //! event stream has confirmed it.
 
-use meerkat_storage::outbox::{AccountChange, Bounds, Item, WhenFull};
+use meerkat_storage::outbox::{AccountChange, OutboxEvent, OutboxLimits, WhenFull};
 use meerkat_storage::{
-    Deleted, MessageId, OutboxPosition, OutboxRow, OutboxSize, Role, StoreError, Write, Written,
+    MessageId, OutboxDeletion, OutboxPosition, OutboxRow, OutboxSize, Role, StoreError, Write,
+    WriteResult,
 };
 use xmpp_core::sasl::ScramHash;
 
@@ -23,7 +24,7 @@ crate::on_every_store![
     concurrent_saves_produce_one_event_per_message,
 ];
 
-const WIDE: Bounds = Bounds {
+const WIDE: OutboxLimits = OutboxLimits {
     max_bytes: 1 << 30,
     when_full: WhenFull::Drop,
 };
@@ -45,7 +46,10 @@ async fn rows(fixture: &Fixture) -> Vec<OutboxRow> {
         .outbox(OutboxPosition(0), EVERYTHING.0, EVERYTHING.1)
         .await
         .expect("reads");
-    assert!(rows.is_sorted_by_key(|row| row.place), "the oldest first");
+    assert!(
+        rows.is_sorted_by_key(|row| row.position),
+        "the oldest first"
+    );
     rows
 }
 
@@ -59,21 +63,21 @@ async fn told(fixture: &Fixture) -> (Vec<(String, MessageId)>, Vec<(String, Acco
         .flat_map(|row| row.items().expect("whole"))
     {
         match item {
-            Item::Message(message) => {
+            OutboxEvent::Message(message) => {
                 messages.push((
                     String::from_utf8_lossy(&message.stanza).into_owned(),
                     message.id,
                 ));
             }
-            Item::Account(event) => accounts.push((event.account.to_string(), event.change)),
+            OutboxEvent::Account(event) => accounts.push((event.account.to_string(), event.change)),
         }
     }
     (messages, accounts)
 }
 
-async fn deleted(fixture: &Fixture, write: Write) -> Deleted {
+async fn deleted(fixture: &Fixture, write: Write) -> OutboxDeletion {
     match fixture.done(write).await {
-        Written::Deleted(deleted) => deleted,
+        WriteResult::Deleted(deleted) => deleted,
         other => panic!("expected a deletion report, got {other:?}"),
     }
 }
@@ -100,7 +104,7 @@ async fn without_a_stream_nothing_is_written(fixture: Fixture) {
         },
     )
     .await;
-    assert_eq!(none, Deleted::default());
+    assert_eq!(none, OutboxDeletion::default());
 }
 
 async fn saved_messages_produce_events_in_id_order(fixture: Fixture) {
@@ -127,7 +131,7 @@ async fn saved_messages_produce_events_in_id_order(fixture: Fixture) {
         .iter()
         .flat_map(|row| row.items().expect("whole"))
         .collect::<Vec<_>>();
-    let Some(Item::Message(last)) = items.last() else {
+    let Some(OutboxEvent::Message(last)) = items.last() else {
         panic!("a message")
     };
     assert_eq!(last.time, 1_795_261_800_123);
@@ -186,12 +190,12 @@ async fn account_changes_produce_events(fixture: Fixture) {
         changes,
         [Created, PasswordChanged, Banned, Unbanned, Removed, Created]
     );
-    let items: Vec<Item> = rows(&fixture)
+    let items: Vec<OutboxEvent> = rows(&fixture)
         .await
         .iter()
         .flat_map(|row| row.items().expect("whole"))
         .collect();
-    let Item::Account(ban) = &items[2] else {
+    let OutboxEvent::Account(ban) = &items[2] else {
         panic!("an account")
     };
     assert_eq!(
@@ -235,25 +239,29 @@ async fn only_confirmed_rows_are_deleted(fixture: Fixture) {
     }
     let all = rows(&fixture).await;
     assert_eq!(all.len(), 5);
-    let confirmed = vec![all[0].place, all[3].place];
+    let confirmed = vec![all[0].position, all[3].position];
     let bytes = (all[0].content.len() + all[3].content.len()) as u64;
     let confirm = Write::ConfirmEvents { places: confirmed };
     assert_eq!(
         deleted(&fixture, confirm.clone()).await,
-        Deleted {
+        OutboxDeletion {
             rows: 2,
             events: 2,
             bytes
         }
     );
     // Confirming a row twice, or a row that never existed, has no effect.
-    assert_eq!(deleted(&fixture, confirm).await, Deleted::default());
+    assert_eq!(deleted(&fixture, confirm).await, OutboxDeletion::default());
     let never = Write::ConfirmEvents {
         places: vec![OutboxPosition(1 << 40)],
     };
-    assert_eq!(deleted(&fixture, never).await, Deleted::default());
-    let left: Vec<OutboxPosition> = rows(&fixture).await.iter().map(|row| row.place).collect();
-    assert_eq!(left, [all[1].place, all[2].place, all[4].place]);
+    assert_eq!(deleted(&fixture, never).await, OutboxDeletion::default());
+    let left: Vec<OutboxPosition> = rows(&fixture)
+        .await
+        .iter()
+        .map(|row| row.position)
+        .collect();
+    assert_eq!(left, [all[1].position, all[2].position, all[4].position]);
     // Positions are not reused, even after the outbox is emptied.
     deleted(
         &fixture,
@@ -264,7 +272,7 @@ async fn only_confirmed_rows_are_deleted(fixture: Fixture) {
     .await;
     let fixture = fixture.restarted().await;
     fixture.queue(romeo, "later").await;
-    assert!(rows(&fixture).await[0].place > left[2]);
+    assert!(rows(&fixture).await[0].position > left[2]);
 }
 
 async fn outbox_survives_a_restart(fixture: Fixture) {
@@ -304,13 +312,13 @@ async fn rows_are_read_up_to_a_limit(fixture: Fixture) {
     deleted(
         &fixture,
         Write::ConfirmEvents {
-            places: vec![all[3].place],
+            places: vec![all[3].position],
         },
     )
     .await;
     let behind = fixture
         .store
-        .outbox(all[3].place, u64::MAX, 100)
+        .outbox(all[3].position, u64::MAX, 100)
         .await
         .expect("reads");
     assert_eq!(behind, all[4..]);
@@ -333,7 +341,7 @@ async fn oldest_rows_are_discarded_first(fixture: Fixture) {
         },
     )
     .await;
-    assert_eq!(none, Deleted::default());
+    assert_eq!(none, OutboxDeletion::default());
     let gone = deleted(
         &fixture,
         Write::DiscardEvents {
@@ -364,7 +372,7 @@ async fn oldest_rows_are_discarded_first(fixture: Fixture) {
 
 async fn full_outbox_rejects_messages_under_the_wait_policy(fixture: Fixture) {
     let fixture = fixture
-        .with_outbox(Bounds {
+        .with_outbox(OutboxLimits {
             max_bytes: 3_000,
             when_full: WhenFull::Wait,
         })
@@ -394,7 +402,7 @@ async fn full_outbox_rejects_messages_under_the_wait_policy(fixture: Fixture) {
     let places = rows(&fixture)
         .await
         .iter()
-        .map(|row| row.place)
+        .map(|row| row.position)
         .take(2)
         .collect();
     deleted(&fixture, Write::ConfirmEvents { places }).await;

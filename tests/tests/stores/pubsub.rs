@@ -2,7 +2,7 @@
 
 use futures_util::future::join_all;
 use meerkat_storage::pubsub::*;
-use meerkat_storage::{RosterItem, StoreError, Subscription, Write, Written};
+use meerkat_storage::{RosterItem, StoreError, Subscription, Write, WriteResult};
 use meerkat_tests::pubsub::{QUOTA, furnished_node};
 use rand::prelude::*;
 
@@ -104,7 +104,7 @@ async fn history(fixture: Fixture) -> Vec<String> {
             }))
             .await
         {
-            Ok(Written::Nodes(nodes)) => lines.extend(
+            Ok(WriteResult::Nodes(nodes)) => lines.extend(
                 nodes
                     .iter()
                     .map(|node| format!("{:?} {:?}", node.counters, node.evicted)),

@@ -2,10 +2,10 @@
 //! node.
 
 use bytes::Bytes;
-use meerkat_storage::archive::{End, Filter};
+use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::rooms::{AFFILIATION, LISTING, ROOM};
 use meerkat_storage::{
-    AccountNumber, Draft, Fence, ItemChange, Role, RoomWrite, StoreError, Write, Written,
+    AccountNumber, Fence, ItemChange, NewMessage, Role, RoomWrite, StoreError, Write, WriteResult,
 };
 
 use crate::fixture::{Fixture, bare, draft};
@@ -23,7 +23,7 @@ fn item(collection: &str, key: &str) -> ItemChange {
     ItemChange::new(collection, key, Some(Bytes::from(collection.to_owned())))
 }
 
-fn message(fence: Fence, body: &str) -> Draft {
+fn message(fence: Fence, body: &str) -> NewMessage {
     draft(
         [(
             fence.room,
@@ -45,7 +45,7 @@ async fn create(fixture: &Fixture, jid: &str, more: ItemChange) -> Fence {
         }))
         .await
     {
-        Written::Account(room) => Fence { room, epoch: 0 },
+        WriteResult::Account(room) => Fence { room, epoch: 0 },
         other => panic!("expected a room, got {other:?}"),
     }
 }
@@ -194,13 +194,13 @@ async fn tombstone_replaces_its_message(fixture: Fixture) {
             .await;
     }
     let fixture = fixture.searchable(true).await;
-    let filter = Filter {
+    let filter = ArchiveFilter {
         ids: Some(ids),
-        ..Filter::default()
+        ..ArchiveFilter::default()
     };
     let saved = fixture
         .store
-        .archived(fence.room, &filter, End::Oldest, 9)
+        .archived(fence.room, &filter, PageEnd::Oldest, 9)
         .await
         .expect("reads");
     assert_eq!(
@@ -210,9 +210,9 @@ async fn tombstone_replaces_its_message(fixture: Fixture) {
             .collect::<Vec<_>>(),
         [true, false, true]
     );
-    let filter = Filter {
+    let filter = ArchiveFilter {
         text: Some("villain".into()),
-        ..Filter::default()
+        ..ArchiveFilter::default()
     };
     assert_eq!(
         fixture
@@ -254,7 +254,9 @@ async fn stale_fence_rejects_writes_of_its_room_only() {
         }
         save(new).await.expect("saves");
         assert_eq!(
-            store.count_archived(new.room, &Filter::default(), 9).await,
+            store
+                .count_archived(new.room, &ArchiveFilter::default(), 9)
+                .await,
             Ok(1)
         );
     }

@@ -4,7 +4,7 @@ use bytes::Bytes;
 use meerkat_storage::roster::REMEMBERED_REMOVALS;
 use meerkat_storage::{
     AccountNumber, RosterChange, RosterItem, RosterVersion, StoreError, Subscription, Write,
-    Written,
+    WriteResult,
 };
 
 use crate::fixture::{Fixture, bare};
@@ -66,7 +66,7 @@ async fn an_item_is_set_and_set_again(fixture: Fixture) {
     let first = fixture
         .done(set(romeo, "juliet@example.com", "Juliet", &groups))
         .await;
-    assert_eq!(first, Written::Item(item.clone(), version(1)));
+    assert_eq!(first, WriteResult::Item(item.clone(), version(1)));
 
     // A set that changes nothing is pushed too, and each push has its own version (section 2.6.3).
     fixture
@@ -77,7 +77,7 @@ async fn an_item_is_set_and_set_again(fixture: Fixture) {
     let third = fixture
         .done(set(romeo, "juliet@example.com", "", &[]))
         .await;
-    assert_eq!(third, Written::Item(item.clone(), version(3)));
+    assert_eq!(third, WriteResult::Item(item.clone(), version(3)));
     let fixture = fixture.restarted().await;
     let roster = fixture.store.roster(romeo).await.expect("reads");
     assert_eq!((roster.version, roster.items), (version(3), vec![item]));
@@ -166,7 +166,7 @@ async fn version_from_another_epoch_is_unknown(fixture: Fixture) {
         time: 1,
         roster_epoch: 8,
     };
-    let Written::Account(second) = fixture.done(again).await else {
+    let WriteResult::Account(second) = fixture.done(again).await else {
         panic!("no account")
     };
     assert_eq!(since(&fixture, second, 0).await, None);
@@ -253,7 +253,7 @@ async fn put_item_is_normalized_to_a_valid_state(fixture: Fixture) {
         .await;
     assert_eq!(
         written,
-        Written::Item(
+        WriteResult::Item(
             put.clone(),
             RosterVersion {
                 epoch: 7,

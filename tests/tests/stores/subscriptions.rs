@@ -1,10 +1,10 @@
 //! Storage of presence subscriptions. The state tables are tested in the module that defines them.
 
 use bytes::Bytes;
-use meerkat_storage::subscription::{Effect, Verb};
+use meerkat_storage::subscription::{Effect, SubscriptionType};
 use meerkat_storage::{
     AccountNumber, RosterItem, RosterLimits, RosterVersion, StoreError, Subscription, Write,
-    Written,
+    WriteResult,
 };
 
 use crate::fixture::{Fixture, bare};
@@ -20,7 +20,7 @@ crate::on_every_store![
 
 const REQUEST: Bytes = Bytes::from_static(b"<presence type='subscribe'><nick>R</nick></presence>");
 
-fn send(from: &str, verb: Verb, to: &str) -> Write {
+fn send(from: &str, verb: SubscriptionType, to: &str) -> Write {
     let local = |jid: &str| jid.ends_with("@example.com");
     Write::Subscribe {
         from: bare(from),
@@ -38,7 +38,7 @@ fn send(from: &str, verb: Verb, to: &str) -> Write {
 
 async fn effects(fixture: &Fixture, write: Write) -> Vec<Effect> {
     match fixture.done(write).await {
-        Written::Effects(effects, _) => effects,
+        WriteResult::Effects(effects, _) => effects,
         other => panic!("expected effects, got {other:?}"),
     }
 }
@@ -54,7 +54,7 @@ const JULIET: &str = "juliet@example.com";
 
 async fn two_accounts_subscribe_mutually_and_unsubscribe(fixture: Fixture) {
     let (romeo, juliet) = (fixture.create(ROMEO).await, fixture.create(JULIET).await);
-    let asked = effects(&fixture, send(ROMEO, Verb::Subscribe, JULIET)).await;
+    let asked = effects(&fixture, send(ROMEO, SubscriptionType::Subscribe, JULIET)).await;
     let (from, to) = (bare(ROMEO), bare(JULIET));
     let version = RosterVersion {
         epoch: 7,
@@ -67,7 +67,7 @@ async fn two_accounts_subscribe_mutually_and_unsubscribe(fixture: Fixture) {
     let deliver = Effect::Deliver {
         from: from.clone(),
         to,
-        verb: Verb::Subscribe,
+        verb: SubscriptionType::Subscribe,
         stanza: Some(REQUEST),
     };
     assert_eq!(
@@ -82,9 +82,9 @@ async fn two_accounts_subscribe_mutually_and_unsubscribe(fixture: Fixture) {
         ]
     );
 
-    effects(&fixture, send(JULIET, Verb::Subscribed, ROMEO)).await;
-    effects(&fixture, send(JULIET, Verb::Subscribe, ROMEO)).await;
-    effects(&fixture, send(ROMEO, Verb::Subscribed, JULIET)).await;
+    effects(&fixture, send(JULIET, SubscriptionType::Subscribed, ROMEO)).await;
+    effects(&fixture, send(JULIET, SubscriptionType::Subscribe, ROMEO)).await;
+    effects(&fixture, send(ROMEO, SubscriptionType::Subscribed, JULIET)).await;
     let fixture = fixture.restarted().await;
     for (owner, counter) in [(romeo, 3), (juliet, 3)] {
         let item = only_item(&fixture, owner).await;
@@ -140,7 +140,7 @@ async fn pending_request_survives_a_restart_and_is_not_listed(fixture: Fixture) 
     let juliet = fixture.create(JULIET).await;
     for asker in [ROMEO, "paris@example.com"] {
         fixture.create(asker).await;
-        effects(&fixture, send(asker, Verb::Subscribe, JULIET)).await;
+        effects(&fixture, send(asker, SubscriptionType::Subscribe, JULIET)).await;
     }
     // Adding the requester to the roster does not answer the request.
     let (name, groups) = ("Paris".to_owned(), vec![]);
@@ -189,7 +189,11 @@ async fn pending_request_survives_a_restart_and_is_not_listed(fixture: Fixture) 
         .expect("known");
     assert_eq!(changes.len(), 1);
 
-    effects(&fixture, send(JULIET, Verb::Unsubscribed, ROMEO)).await;
+    effects(
+        &fixture,
+        send(JULIET, SubscriptionType::Unsubscribed, ROMEO),
+    )
+    .await;
     let requests = fixture
         .store
         .subscription_requests(juliet)
@@ -215,7 +219,7 @@ async fn requests_are_bounded_apart_from_the_roster(fixture: Fixture) {
             &fixture,
             send(
                 &format!("suitor{number}@example.net"),
-                Verb::Subscribe,
+                SubscriptionType::Subscribe,
                 JULIET,
             ),
         )
@@ -231,20 +235,24 @@ async fn requests_are_bounded_apart_from_the_roster(fixture: Fixture) {
         3
     );
     // A flood of requests does not fill Juliet's roster.
-    effects(&fixture, send(JULIET, Verb::Subscribe, ROMEO)).await;
+    effects(&fixture, send(JULIET, SubscriptionType::Subscribe, ROMEO)).await;
     for number in 0..2 {
         effects(
             &fixture,
             send(
                 JULIET,
-                Verb::Subscribed,
+                SubscriptionType::Subscribed,
                 &format!("suitor{number}@example.net"),
             ),
         )
         .await;
     }
     let refused = fixture
-        .write(send(JULIET, Verb::Subscribe, "nurse@example.com"))
+        .write(send(
+            JULIET,
+            SubscriptionType::Subscribe,
+            "nurse@example.com",
+        ))
         .await;
     assert!(matches!(refused, Err(StoreError::Full(_))));
     let roster = fixture.store.roster(juliet).await.expect("reads");
@@ -254,12 +262,12 @@ async fn requests_are_bounded_apart_from_the_roster(fixture: Fixture) {
 async fn remote_subscription_updates_only_the_local_side(fixture: Fixture) {
     let romeo = fixture.create(ROMEO).await;
     let remote = "juliet@example.net";
-    let asked = effects(&fixture, send(ROMEO, Verb::Subscribe, remote)).await;
+    let asked = effects(&fixture, send(ROMEO, SubscriptionType::Subscribe, remote)).await;
     assert!(
         matches!(asked[..], [Effect::Push { .. }, Effect::Deliver { .. }]),
         "{asked:?}"
     );
-    let granted = effects(&fixture, send(remote, Verb::Subscribed, ROMEO)).await;
+    let granted = effects(&fixture, send(remote, SubscriptionType::Subscribed, ROMEO)).await;
     assert!(
         matches!(granted[..], [Effect::Deliver { .. }, Effect::Push { .. }]),
         "{granted:?}"
@@ -269,7 +277,7 @@ async fn remote_subscription_updates_only_the_local_side(fixture: Fixture) {
         Subscription::To
     );
     assert_eq!(
-        effects(&fixture, send(remote, Verb::Subscribed, ROMEO)).await,
+        effects(&fixture, send(remote, SubscriptionType::Subscribed, ROMEO)).await,
         []
     );
 }
@@ -277,10 +285,14 @@ async fn remote_subscription_updates_only_the_local_side(fixture: Fixture) {
 async fn a_removed_account_leaves_the_rosters_of_others(fixture: Fixture) {
     let (romeo, juliet) = (fixture.create(ROMEO).await, fixture.create(JULIET).await);
     for (from, to) in [(ROMEO, JULIET), (JULIET, ROMEO)] {
-        effects(&fixture, send(from, Verb::Subscribe, to)).await;
-        effects(&fixture, send(to, Verb::Subscribed, from)).await;
+        effects(&fixture, send(from, SubscriptionType::Subscribe, to)).await;
+        effects(&fixture, send(to, SubscriptionType::Subscribed, from)).await;
     }
-    effects(&fixture, send(ROMEO, Verb::Subscribe, "paris@example.net")).await;
+    effects(
+        &fixture,
+        send(ROMEO, SubscriptionType::Subscribe, "paris@example.net"),
+    )
+    .await;
     let told = effects(&fixture, Write::RemoveAccount { jid: bare(ROMEO) }).await;
     let delivered = told.iter().filter_map(|effect| match effect {
         Effect::Deliver { to, verb, .. } => Some((to.to_string(), *verb)),
@@ -289,9 +301,12 @@ async fn a_removed_account_leaves_the_rosters_of_others(fixture: Fixture) {
     assert_eq!(
         delivered.collect::<Vec<_>>(),
         [
-            (JULIET.to_owned(), Verb::Unsubscribe),
-            (JULIET.to_owned(), Verb::Unsubscribed),
-            ("paris@example.net".to_owned(), Verb::Unsubscribe),
+            (JULIET.to_owned(), SubscriptionType::Unsubscribe),
+            (JULIET.to_owned(), SubscriptionType::Unsubscribed),
+            (
+                "paris@example.net".to_owned(),
+                SubscriptionType::Unsubscribe
+            ),
         ]
     );
     let item = only_item(&fixture, juliet).await;
@@ -310,15 +325,27 @@ async fn a_removed_account_leaves_the_rosters_of_others(fixture: Fixture) {
 async fn subscription_stanzas_of_missing_accounts_are_ignored(fixture: Fixture) {
     fixture.create(ROMEO).await;
     assert_eq!(
-        effects(&fixture, send("nobody@example.com", Verb::Subscribe, ROMEO)).await,
+        effects(
+            &fixture,
+            send("nobody@example.com", SubscriptionType::Subscribe, ROMEO)
+        )
+        .await,
         []
     );
-    let asked = effects(&fixture, send(ROMEO, Verb::Subscribe, "nobody@example.com")).await;
+    let asked = effects(
+        &fixture,
+        send(ROMEO, SubscriptionType::Subscribe, "nobody@example.com"),
+    )
+    .await;
     assert!(matches!(asked[..], [Effect::Push { .. }]), "{asked:?}");
     assert_eq!(
         effects(
             &fixture,
-            send("x@example.net", Verb::Unsubscribed, "nobody@example.com")
+            send(
+                "x@example.net",
+                SubscriptionType::Unsubscribed,
+                "nobody@example.com"
+            )
         )
         .await,
         []

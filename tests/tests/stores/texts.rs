@@ -1,8 +1,8 @@
 //! Full-text search in MAM (XEP-0431). Every store finds the messages that contain all the words.
 
 use meerkat_base::time::Millis;
-use meerkat_storage::archive::{End, Filter, RemoteJidHash};
-use meerkat_storage::{AccountNumber, Draft, MessageId, Owner, Role, Write};
+use meerkat_storage::archive::{ArchiveFilter, PageEnd, RemoteJidHash};
+use meerkat_storage::{AccountNumber, MessageId, NewMessage, Owner, Role, Write};
 
 use crate::fixture::Fixture;
 
@@ -42,7 +42,7 @@ const QUESTIONS: [(&str, &[u64]); 14] = [
     ("", &[]),
 ];
 
-fn draft(n: u64, romeo: AccountNumber, juliet: AccountNumber) -> Draft {
+fn draft(n: u64, romeo: AccountNumber, juliet: AccountNumber) -> NewMessage {
     let body = BODIES[(n % 5) as usize];
     let own = |account, sent: bool| {
         let role = Role {
@@ -61,7 +61,7 @@ fn draft(n: u64, romeo: AccountNumber, juliet: AccountNumber) -> Draft {
         _ => [own(romeo, true), own(juliet, false)].into_iter().collect(),
     };
     let stanza = format!("<message>{body}</message>");
-    Draft {
+    NewMessage {
         time: NOON + n * 1_000,
         owners,
         stanza: stanza.into(),
@@ -112,8 +112,8 @@ impl Filled {
     async fn found(
         &self,
         owner: AccountNumber,
-        filter: &Filter,
-        end: End,
+        filter: &ArchiveFilter,
+        end: PageEnd,
         limit: usize,
     ) -> Vec<MessageId> {
         let found = self
@@ -128,24 +128,24 @@ impl Filled {
     async fn compare(&self, from: u64) {
         for owner in [self.romeo, self.juliet] {
             for (text, bodies) in QUESTIONS {
-                let filter = Filter {
+                let filter = ArchiveFilter {
                     text: Some(text.to_owned()),
-                    ..Filter::default()
+                    ..ArchiveFilter::default()
                 };
                 let all = self.expected(owner, bodies, if owner == self.romeo { from } else { 0 });
                 assert_eq!(
-                    self.found(owner, &filter, End::Oldest, 9_999).await,
+                    self.found(owner, &filter, PageEnd::Oldest, 9_999).await,
                     all,
                     "{text:?}"
                 );
                 let few = all.len().min(7);
                 assert_eq!(
-                    self.found(owner, &filter, End::Oldest, 7).await,
+                    self.found(owner, &filter, PageEnd::Oldest, 7).await,
                     all[..few],
                     "{text:?}"
                 );
                 assert_eq!(
-                    self.found(owner, &filter, End::Newest, 7).await,
+                    self.found(owner, &filter, PageEnd::Newest, 7).await,
                     all[all.len() - few..],
                     "{text:?}"
                 );
@@ -170,13 +170,13 @@ async fn search_finds_messages_with_all_words(fixture: Fixture) {
         |id: &MessageId| ids.iter().position(|one| one == id).expect("it was saved") as u64;
     let some: Vec<MessageId> = ids[50..90].to_vec();
     let (start, end) = (Some(NOON + 100_000), Some(NOON + 300_000));
-    let plain = Filter {
+    let plain = ArchiveFilter {
         text,
-        ..Filter::default()
+        ..ArchiveFilter::default()
     };
     for (filter, matches) in [
         (
-            Filter {
+            ArchiveFilter {
                 with: Some(RemoteJidHash(2)),
                 sent: true,
                 ..plain.clone()
@@ -184,7 +184,7 @@ async fn search_finds_messages_with_all_words(fixture: Fixture) {
             Box::new(|id: &MessageId| number(id) % 3 == 2) as Box<dyn Fn(&MessageId) -> bool>,
         ),
         (
-            Filter {
+            ArchiveFilter {
                 start,
                 end,
                 ..plain.clone()
@@ -192,7 +192,7 @@ async fn search_finds_messages_with_all_words(fixture: Fixture) {
             Box::new(|id| (100..=300).contains(&number(id))),
         ),
         (
-            Filter {
+            ArchiveFilter {
                 after: Some(ids[10]),
                 before: Some(ids[390]),
                 ..plain.clone()
@@ -200,7 +200,7 @@ async fn search_finds_messages_with_all_words(fixture: Fixture) {
             Box::new(|id| (11..390).contains(&number(id))),
         ),
         (
-            Filter {
+            ArchiveFilter {
                 ids: Some(some.clone()),
                 ..plain.clone()
             },
@@ -210,12 +210,16 @@ async fn search_finds_messages_with_all_words(fixture: Fixture) {
         let expected: Vec<MessageId> = all.iter().filter(|id| matches(id)).copied().collect();
         assert!(!expected.is_empty());
         assert_eq!(
-            filled.found(filled.romeo, &filter, End::Oldest, 999).await,
+            filled
+                .found(filled.romeo, &filter, PageEnd::Oldest, 999)
+                .await,
             expected,
             "{filter:?}"
         );
         assert_eq!(
-            filled.found(filled.romeo, &filter, End::Newest, 999).await,
+            filled
+                .found(filled.romeo, &filter, PageEnd::Newest, 999)
+                .await,
             expected,
             "{filter:?}"
         );
@@ -247,19 +251,19 @@ async fn deleted_messages_are_not_found(fixture: Fixture) {
     filled.fixture.done(write).await;
     filled.compare(200).await;
     filled.fixture.remove("romeo@example.com").await;
-    let filter = Filter {
+    let filter = ArchiveFilter {
         text: Some("thou".to_owned()),
-        ..Filter::default()
+        ..ArchiveFilter::default()
     };
     for owner in [
         filled.romeo,
         filled.fixture.create("romeo@example.com").await,
     ] {
-        assert_eq!(filled.found(owner, &filter, End::Oldest, 9).await, []);
+        assert_eq!(filled.found(owner, &filter, PageEnd::Oldest, 9).await, []);
     }
     assert!(
         !filled
-            .found(filled.juliet, &filter, End::Oldest, 9)
+            .found(filled.juliet, &filter, PageEnd::Oldest, 9)
             .await
             .is_empty()
     );
@@ -272,9 +276,9 @@ async fn a_retraction_replaces_a_message_for_all_its_owners(fixture: Fixture) {
         fixture.create("juliet@example.com").await,
     );
     let ids = fixture.save(vec![draft(1, romeo, juliet); 2]).await;
-    let bold = Filter {
+    let bold = ArchiveFilter {
         text: Some("bold".into()),
-        ..Filter::default()
+        ..ArchiveFilter::default()
     };
     assert_eq!(fixture.store.count_archived(juliet, &bold, 9).await, Ok(2));
     for id in [ids[0], MessageId(ids[1].0 + 1_000)] {
@@ -291,7 +295,7 @@ async fn a_retraction_replaces_a_message_for_all_its_owners(fixture: Fixture) {
         copies.push(
             fixture
                 .store
-                .archived(owner, &Filter::default(), End::Oldest, 9)
+                .archived(owner, &ArchiveFilter::default(), PageEnd::Oldest, 9)
                 .await
                 .expect("reads"),
         );

@@ -7,8 +7,8 @@ use std::sync::Arc;
 use meerkat_base::time::Clock;
 use meerkat_config::{C2sListener, Config, HttpListener, HttpTls, S2sListener, Tables};
 use meerkat_services::uploads::{Slot, SlotRequest};
-use meerkat_storage::memory::Memory;
-use meerkat_storage::{AccountNumber, Store, Users, Write, Written};
+use meerkat_storage::memory::MemoryStore;
+use meerkat_storage::{AccountNumber, Store, Users, Write, WriteResult};
 use meerkat_telemetry::metrics::Metrics;
 use server::node::{ClusterParts, Node};
 use tempfile::TempDir;
@@ -18,7 +18,7 @@ use crate::client::{Answer, ask};
 
 pub struct Fixture {
     pub node: Arc<Node>,
-    pub store: Arc<Memory>,
+    pub store: Arc<MemoryStore>,
     pub owner: AccountNumber,
     pub plain: SocketAddr,
     pub tls: SocketAddr,
@@ -39,7 +39,7 @@ impl Fixture {
 
     pub async fn configured(configure: impl FnOnce(&mut Config)) -> Fixture {
         let folder = Arc::new(TempDir::new().expect("a directory"));
-        Fixture::build(Arc::new(Memory::new()), folder, configure).await
+        Fixture::build(Arc::new(MemoryStore::new()), folder, configure).await
     }
 
     /// Starts another node with the same store and directory.
@@ -48,7 +48,7 @@ impl Fixture {
     }
 
     async fn build(
-        store: Arc<Memory>,
+        store: Arc<MemoryStore>,
         folder: Arc<TempDir>,
         configure: impl FnOnce(&mut Config),
     ) -> Fixture {
@@ -82,7 +82,7 @@ impl Fixture {
             shared,
             Clock::System,
             metrics,
-            ClusterParts::nobody(),
+            ClusterParts::single_node(),
         )
         .await
         .expect("a node");
@@ -100,7 +100,7 @@ impl Fixture {
                     time: 1,
                     roster_epoch: 1,
                 };
-                let Ok(Written::Account(owner)) = store.write(write).await else {
+                let Ok(WriteResult::Account(owner)) = store.write(write).await else {
                     panic!("no account")
                 };
                 owner
@@ -119,7 +119,7 @@ impl Fixture {
     pub async fn grant(&self, title: &str, size: u64, media_type: Option<&str>) -> Slot {
         let media_type = media_type.map(str::to_owned);
         let request = SlotRequest {
-            title: title.to_owned(),
+            file_name: title.to_owned(),
             size,
             media_type,
             until: None,

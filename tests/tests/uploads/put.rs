@@ -284,7 +284,7 @@ async fn shutdown_waits_for_uploads_until_the_drain_timeout() {
             slot.put
         );
         stream.write_all(head.as_bytes()).await.expect("sent");
-        until(|| fixture.node.uploads.coming() == 1).await;
+        until(|| fixture.node.uploads.in_progress() == 1).await;
         let node = fixture.node.clone();
         let stopping = tokio::spawn(async move { node.stop().await });
         until(|| fixture.node.is_stopping()).await;
@@ -298,7 +298,7 @@ async fn shutdown_waits_for_uploads_until_the_drain_timeout() {
         }
         stopping.await.expect("the node stops");
         assert_eq!(
-            (fixture.node.uploads.coming(), fixture.files().len()),
+            (fixture.node.uploads.in_progress(), fixture.files().len()),
             (0, usize::from(in_time))
         );
     }

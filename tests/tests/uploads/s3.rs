@@ -172,10 +172,10 @@ async fn an_interrupted_upload_leaves_nothing_in_the_bucket() {
     );
     stream.write_all(head.as_bytes()).await.expect("sent");
     stream.write_all(&[7; 1 << 19]).await.expect("sent");
-    until(|| fixture.node.uploads.coming() == 1).await;
+    until(|| fixture.node.uploads.in_progress() == 1).await;
     assert_eq!(fixture.get(&slot.get, &[]).await.status, 404);
     drop(stream);
-    fixture.node.uploads.until_empty().await;
+    fixture.node.uploads.wait_until_idle().await;
     // This S3 server stores the partial upload, which is deleted shortly afterwards.
     tokio::time::sleep(std::time::Duration::from_millis(500)).await;
     until(|| server.objects(&bucket).is_empty()).await;

@@ -5,7 +5,7 @@ use std::time::{Duration, Instant, SystemTime};
 use meerkat_backends::s3::{self, Options};
 use meerkat_config::{S3, Secret};
 use meerkat_services::uploads::{SlotError, SlotRequest};
-use meerkat_storage::{Blobs, StoreError};
+use meerkat_storage::{BlobStore, StoreError};
 use meerkat_tests::ports::free_port;
 use meerkat_tests::s3::S3Server;
 use tokio::io::AsyncWriteExt;
@@ -17,7 +17,7 @@ use crate::s3::in_bucket;
 
 fn request() -> SlotRequest {
     SlotRequest {
-        title: "a.txt".to_owned(),
+        file_name: "a.txt".to_owned(),
         size: 2,
         media_type: None,
         until: None,

@@ -7,7 +7,7 @@ use std::sync::{Arc, Mutex};
 
 use meerkat_backends::s3::{self, Options};
 use meerkat_config::{S3, S3Put, Secret};
-use meerkat_storage::{BlobName, Blobs};
+use meerkat_storage::{BlobName, BlobStore};
 
 /// Maximum number of keys per page. Every second page is empty.
 const PAGE: usize = 3;
@@ -138,9 +138,9 @@ async fn short_pages_and_empty_ones_hide_nothing() {
     let (mut arrived, mut from) = (Vec::new(), None);
     loop {
         let page = s3
-            .around()
+            .direct_uploads()
             .expect("direct uploads are enabled")
-            .arrivals(from, 200)
+            .pending_uploads(from, 200)
             .await
             .expect("a listing");
         arrived.extend(page.files);

@@ -16,11 +16,12 @@ use crate::hex;
 
 /// Parts of up to this length are folded at each comparison.
 const SHORT_BYTES: usize = 96;
-/// A fingerprint is the digest of the folded part in hexadecimal, followed by `VALID` or `KEPT`.
+/// A fingerprint is the digest of the folded part in hexadecimal, followed by `VALID` or
+/// `NON_PRECIS`.
 const DIGEST_BYTES: usize = 16;
 const FINGERPRINT_BYTES: usize = 2 * DIGEST_BYTES + 1;
 const VALID: char = '+';
-const KEPT: char = '-';
+const NON_PRECIS: char = '-';
 /// The character before the fingerprints. No JID contains it.
 const SEPARATOR: char = '\0';
 
@@ -83,7 +84,7 @@ impl Part {
                         .map_or_else(|| self.fingerprint(jid).into(), Cow::Borrowed)
                 });
                 first.get(..2 * DIGEST_BYTES) == second.get(..2 * DIGEST_BYTES)
-                    && (first.ends_with(KEPT) || second.ends_with(KEPT))
+                    && (first.ends_with(NON_PRECIS) || second.ends_with(NON_PRECIS))
             }
             (first, second) => first == second,
         }
@@ -112,7 +113,11 @@ impl Part {
             foreign::folded(text).collect()
         };
         let mut fingerprint = hex(&Sha256::digest(folded)[..DIGEST_BYTES]);
-        fingerprint.push(if self.is_valid(text) { VALID } else { KEPT });
+        fingerprint.push(if self.is_valid(text) {
+            VALID
+        } else {
+            NON_PRECIS
+        });
         fingerprint
     }
 

@@ -55,7 +55,7 @@ pub fn is_prepared(
 pub fn local(local: &str, rules: Rules) -> Result<Cow<'_, str>, JidError> {
     match username(local, rules) {
         Err(JidError::BadLocal) if rules.keeps_foreign_parts() && foreign::is_local(local) => {
-            bounded(Cow::Borrowed(local))
+            check_length(Cow::Borrowed(local))
         }
         prepared => prepared,
     }
@@ -64,7 +64,7 @@ pub fn local(local: &str, rules: Rules) -> Result<Cow<'_, str>, JidError> {
 /// UsernameCaseMapped without `"&'/:<>@` (RFC 7622 section 3.3).
 pub fn username(local: &str, rules: Rules) -> Result<Cow<'_, str>, JidError> {
     if all(local, LOCAL) {
-        return bounded(Cow::Borrowed(local));
+        return check_length(Cow::Borrowed(local));
     }
     let prepared = if local.is_ascii() {
         Cow::Owned(local.to_ascii_lowercase())
@@ -80,13 +80,13 @@ pub fn username(local: &str, rules: Rules) -> Result<Cow<'_, str>, JidError> {
     {
         return Err(JidError::BadLocal);
     }
-    bounded(prepared)
+    check_length(prepared)
 }
 
 /// Prepares a domain: an IDNA name in Unicode, or an IP address (RFC 7622 section 3.2).
 pub fn domain(domain: &str) -> Result<Cow<'_, str>, JidError> {
     if is_prepared_domain(domain) {
-        return bounded(Cow::Borrowed(domain));
+        return check_length(Cow::Borrowed(domain));
     }
     if let Some(address) = domain
         .strip_prefix('[')
@@ -125,7 +125,7 @@ pub fn domain(domain: &str) -> Result<Cow<'_, str>, JidError> {
             DnsLength::Verify,
         )
         .map_err(|_| JidError::BadDomain)?;
-    bounded(unicode)
+    check_length(unicode)
 }
 
 /// OpaqueString (RFC 7622 section 3.4).
@@ -136,9 +136,9 @@ pub fn resource(resource: &str, rules: Rules) -> Result<Cow<'_, str>, JidError> 
         Err(JidError::BadResource)
             if rules.keeps_foreign_parts() && foreign::is_resource(resource) =>
         {
-            bounded(Cow::Borrowed(resource))
+            check_length(Cow::Borrowed(resource))
         }
-        prepared => bounded(prepared?),
+        prepared => check_length(prepared?),
     }
 }
 
@@ -179,7 +179,7 @@ fn stable<'t>(
     Err(error)
 }
 
-fn bounded(part: Cow<'_, str>) -> Result<Cow<'_, str>, JidError> {
+fn check_length(part: Cow<'_, str>) -> Result<Cow<'_, str>, JidError> {
     match part.len() {
         0 => Err(JidError::EmptyPart),
         1..=PART_MAX_BYTES => Ok(part),

@@ -88,7 +88,7 @@ impl Offer {
             .iter()
             .chain(configured)
             .copied()
-            .filter(|mechanism| credentials.serve(*mechanism))
+            .filter(|mechanism| credentials.supports(*mechanism))
         {
             let allowed = match mechanism {
                 Mechanism::Scram { plus: true, .. } => !bindings.is_empty(),
@@ -240,7 +240,7 @@ impl Offer {
 }
 
 impl Credentials {
-    fn serve(&self, mechanism: Mechanism) -> bool {
+    fn supports(&self, mechanism: Mechanism) -> bool {
         match (self, mechanism) {
             (Credentials::Secrets(hashes), Mechanism::Scram { hash, .. }) => hashes.contains(&hash),
             (Credentials::Secrets(hashes), Mechanism::Plain) => !hashes.is_empty(),

@@ -13,7 +13,7 @@ use crate::sasl::{AuthError, Offer, ScramHash, ScramSecret};
 
 /// The state after the client-first message, which needs the account's secret.
 #[derive(Debug)]
-pub(crate) struct Asked {
+pub(crate) struct ExpectSecret {
     pub username: String,
     pub authzid: Option<String>,
     hash: ScramHash,
@@ -34,13 +34,13 @@ pub(crate) struct ExpectProof {
     signed: String,
 }
 
-impl Asked {
+impl ExpectSecret {
     pub(crate) fn parse(
         hash: ScramHash,
         plus: bool,
         offer: &Offer,
         client_first: &[u8],
-    ) -> Result<Asked, AuthError> {
+    ) -> Result<ExpectSecret, AuthError> {
         let message = ClientFirst::parse(client_first)?;
         let mut channel_binding = message.gs2_header.as_bytes().to_vec();
         match (plus, message.flag) {
@@ -57,7 +57,7 @@ impl Asked {
             }
             (false, BindingFlag::NotOffered | BindingFlag::No) => {}
         }
-        Ok(Asked {
+        Ok(ExpectSecret {
             username: message.username,
             authzid: message.authzid,
             hash,

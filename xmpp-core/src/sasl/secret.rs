@@ -89,7 +89,7 @@ impl ScramSecret {
             inputs.extend(forms.map(|form| (form.as_bytes(), *salt)));
         }
         let salted = hash.salted_passwords(&inputs, iterations).into_iter();
-        let mut keys = salted.map(|salted| ScramKeys::of(hash, &salted));
+        let mut keys = salted.map(|salted| ScramKeys::from_salted_password(hash, &salted));
         let secret = |(password, salt): &(&PreparedPassword, &[u8])| {
             let first = keys.next()?;
             let saslprep = password.saslprep().and_then(|_| keys.next());
@@ -100,13 +100,17 @@ impl ScramSecret {
     }
 
     /// Creates a secret from a SaltedPassword that the client computed (XEP-0480).
-    pub(crate) fn of_salted(
+    pub(crate) fn from_salted_password(
         hash: ScramHash,
         salted: &[u8],
         salt: &[u8],
         iterations: u32,
     ) -> ScramSecret {
-        ScramSecret::new((hash, salt, iterations), ScramKeys::of(hash, salted), None)
+        ScramSecret::new(
+            (hash, salt, iterations),
+            ScramKeys::from_salted_password(hash, salted),
+            None,
+        )
     }
 
     fn new(
@@ -152,13 +156,13 @@ impl ScramSecret {
 
 impl ScramKeys {
     fn derive(hash: ScramHash, password: &str, salt: &[u8], iterations: u32) -> ScramKeys {
-        ScramKeys::of(
+        ScramKeys::from_salted_password(
             hash,
             &hash.salted_password(password.as_bytes(), salt, iterations),
         )
     }
 
-    fn of(hash: ScramHash, salted: &[u8]) -> ScramKeys {
+    fn from_salted_password(hash: ScramHash, salted: &[u8]) -> ScramKeys {
         let client_key = hash.hmac(salted, b"Client Key");
         ScramKeys {
             stored_key: hash.digest(&client_key),

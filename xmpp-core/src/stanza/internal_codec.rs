@@ -139,8 +139,8 @@ fn payload(mut bytes: Bytes) -> Option<Payload> {
         for number in &mut numbers {
             *number = bytes.try_get_u32().ok()?;
         }
-        let child = Child::of_numbers(numbers);
-        reach = child.end_behind(reach)?;
+        let child = Child::from_numbers(numbers);
+        reach = child.checked_end(reach)?;
         children.push(child);
     }
     str::from_utf8(&bytes).ok()?;

@@ -58,7 +58,7 @@ impl Child {
         self.end = end as u32;
     }
 
-    /// Returns all fields, in the order that `of_numbers` expects.
+    /// Returns all fields, in the order that `from_numbers` expects.
     pub(super) fn numbers(&self) -> [u32; 4] {
         [
             self.start,
@@ -68,7 +68,7 @@ impl Child {
         ]
     }
 
-    pub(super) fn of_numbers([start, end, name_length, namespace_length]: [u32; 4]) -> Child {
+    pub(super) fn from_numbers([start, end, name_length, namespace_length]: [u32; 4]) -> Child {
         Child {
             start,
             end,
@@ -79,7 +79,7 @@ impl Child {
 
     /// Returns the end offset, if the child begins at or after `start` and is long enough for its
     /// name and namespace.
-    pub(super) fn end_behind(&self, start: u32) -> Option<u32> {
+    pub(super) fn checked_end(&self, start: u32) -> Option<u32> {
         let namespace = match self.namespace_length {
             INHERITS => 0,
             length => u64::from(length) + " xmlns=''".len() as u64,
@@ -304,17 +304,17 @@ impl Builder {
     fn push(&mut self, element: &Element) {
         let start = self.bytes.len();
         element.write(ns::CLIENT, &mut self.bytes);
-        self.note(start);
+        self.index_child(start);
     }
 
     fn push_raw(&mut self, xml: &[u8]) {
         let start = self.bytes.len();
         self.bytes.extend_from_slice(xml);
-        self.note(start);
+        self.index_child(start);
     }
 
     /// Indexes the child that spans from `start` to the end of the buffer.
-    fn note(&mut self, start: usize) {
+    fn index_child(&mut self, start: usize) {
         let name = self.bytes.get(start + 1..).unwrap_or_default();
         let name_length = name
             .iter()

@@ -160,20 +160,20 @@ fn offer(
 
 impl ExpectTls {
     pub(super) fn frame(self, frame: Frame, core: &mut Core) -> Transition {
-        match sort(frame, &self.host)? {
-            Early::StartTls => Ok(start_tls(core)),
-            Early::Sasl(element) => {
-                core.count_aside()?;
+        match classify(frame, &self.host)? {
+            PreAuthRequest::StartTls => Ok(start_tls(core)),
+            PreAuthRequest::Sasl(element) => {
+                core.count_unexpected_request()?;
                 core.send_element(&failure(element.ns(), AuthError::EncryptionRequired));
                 Ok(State::ExpectTls(self))
             }
             // The password would be sent in plaintext.
-            Early::Registration(request) => {
+            PreAuthRequest::Registration(request) => {
                 let error = StanzaError::policy_violation().with_text("TLS is required.");
                 answer_registration(&request, &error, &self.host, core)?;
                 Ok(State::ExpectTls(self))
             }
-            Early::StreamManagement => {
+            PreAuthRequest::StreamManagement => {
                 refuse_stream_management(core)?;
                 Ok(State::ExpectTls(self))
             }
@@ -183,13 +183,15 @@ impl ExpectTls {
 
 impl ExpectAuth {
     pub(super) fn frame(self, frame: Frame, core: &mut Core) -> Transition {
-        match sort(frame, &self.host)? {
-            Early::StartTls if core.tls.is_none() && core.settings.start_tls != StartTls::Off => {
+        match classify(frame, &self.host)? {
+            PreAuthRequest::StartTls
+                if core.tls.is_none() && core.settings.start_tls != StartTls::Off =>
+            {
                 Ok(start_tls(core))
             }
-            Early::StartTls => Ok(refuse_tls(core)),
-            Early::Sasl(element) => self.sasl(&element, core),
-            Early::Registration(request) => {
+            PreAuthRequest::StartTls => Ok(refuse_tls(core)),
+            PreAuthRequest::Sasl(element) => self.sasl(&element, core),
+            PreAuthRequest::Registration(request) => {
                 match self
                     .host
                     .registration
@@ -214,7 +216,7 @@ impl ExpectAuth {
                     }
                 }
             }
-            Early::StreamManagement => {
+            PreAuthRequest::StreamManagement => {
                 refuse_stream_management(core)?;
                 Ok(State::ExpectAuth(self))
             }
@@ -223,25 +225,27 @@ impl ExpectAuth {
 }
 
 /// The elements that are allowed before authentication.
-enum Early {
+enum PreAuthRequest {
     StartTls,
     Sasl(Element),
     Registration(Stanza),
     StreamManagement,
 }
 
-fn sort(frame: Frame, host: &Host) -> Result<Early, StreamError> {
+fn classify(frame: Frame, host: &Host) -> Result<PreAuthRequest, StreamError> {
     match frame {
         Frame::Element(element) => match (element.ns(), element.name()) {
-            (ns::TLS, "starttls") => Ok(Early::StartTls),
-            (ns::SASL, "auth" | "response" | "abort") => Ok(Early::Sasl(element)),
+            (ns::TLS, "starttls") => Ok(PreAuthRequest::StartTls),
+            (ns::SASL, "auth" | "response" | "abort") => Ok(PreAuthRequest::Sasl(element)),
             (ns::SASL2, "authenticate" | "response" | "abort") if host.sasl2.is_some() => {
-                Ok(Early::Sasl(element))
+                Ok(PreAuthRequest::Sasl(element))
             }
-            (ns::SM, "enable" | "resume" | "r" | "a") => Ok(Early::StreamManagement),
+            (ns::SM, "enable" | "resume" | "r" | "a") => Ok(PreAuthRequest::StreamManagement),
             _ => Err(StreamCondition::UnsupportedStanzaType.into()),
         },
-        Frame::Stanza(stanza) if is_registration(&stanza, host) => Ok(Early::Registration(stanza)),
+        Frame::Stanza(stanza) if is_registration(&stanza, host) => {
+            Ok(PreAuthRequest::Registration(stanza))
+        }
         // RFC 6120 section 4.9.3.12.
         Frame::Stanza(_) | Frame::Malformed(_) => Err(StreamCondition::NotAuthorized.into()),
         Frame::Header(_) | Frame::Close => Err(StreamCondition::BadFormat.into()),
@@ -264,7 +268,7 @@ fn answer_registration(
     host: &Host,
     core: &mut Core,
 ) -> Result<(), StreamError> {
-    core.count_aside()?;
+    core.count_unexpected_request()?;
     if let Some(mut reply) = request.error_reply(error) {
         reply.from = Jid::new(None, &host.name, None).ok();
         core.send_stanza(&reply);
@@ -274,7 +278,7 @@ fn answer_registration(
 
 /// Rejects stream management before authentication (XEP-0198 section 3).
 fn refuse_stream_management(core: &mut Core) -> Result<(), StreamError> {
-    core.count_aside()?;
+    core.count_unexpected_request()?;
     core.send(crate::sm::failed(Condition::UnexpectedRequest, None));
     Ok(())
 }

@@ -44,7 +44,7 @@ impl ExpectBind {
         match frame {
             Frame::Stanza(stanza) => self.stanza(stanza, core, chance),
             Frame::Malformed(malformed) => {
-                core.count_aside()?;
+                core.count_unexpected_request()?;
                 answer_error(
                     &malformed.stanza,
                     &StanzaError::new(malformed.condition),
@@ -76,7 +76,7 @@ impl ExpectBind {
         {
             return self.bind(stanza, &bind, core, chance);
         }
-        core.count_aside()?;
+        core.count_unexpected_request()?;
         answer_error(&stanza, &StanzaError::unexpected_request(), core);
         Ok(State::ExpectBind(self))
     }
@@ -104,7 +104,7 @@ impl ExpectBind {
                 .map(Element::content)
                 .map(|text| match account.with_resource(&text) {
                     Ok(_) => text,
-                    Err(_) => conforming(account, &text),
+                    Err(_) => sanitize_resource(account, &text),
                 });
         let wanted = wanted.filter(|text| !text.is_empty());
         let by_server = wanted.is_none();
@@ -136,7 +136,7 @@ impl ExpectBind {
             }
             // XEP-0352: no stanzas are buffered yet, and a bound session starts as active.
             (ns::CSI, "active" | "inactive") => {
-                core.count_aside()?;
+                core.count_unexpected_request()?;
                 Ok(State::ExpectBind(self))
             }
             _ => Err(StreamCondition::UnsupportedStanzaType.into()),
@@ -148,7 +148,7 @@ impl ExpectBind {
             None => Condition::BadRequest,
             Some(_) if !core.settings.resumption => Condition::FeatureNotImplemented,
             Some(resume) => {
-                core.count_aside()?;
+                core.count_unexpected_request()?;
                 core.act(Action::Resume {
                     account: self.login.account.clone(),
                     resume,
@@ -200,14 +200,14 @@ fn answer_error(stanza: &Stanza, error: &StanzaError, core: &mut Core) {
 }
 
 fn refuse(condition: Condition, core: &mut Core) -> Result<(), StreamError> {
-    core.count_aside()?;
+    core.count_unexpected_request()?;
     core.send(sm::failed(condition, None));
     Ok(())
 }
 
 /// Removes invalid characters from a resource and truncates it. Device names can have any length
 /// and contain emoji, whose joiners are not allowed.
-pub(super) fn conforming(account: &BareJid, resource: &str) -> String {
+pub(super) fn sanitize_resource(account: &BareJid, resource: &str) -> String {
     let mut conforming = String::new();
     for character in resource.chars() {
         let mut bytes = [0; 4];

@@ -19,7 +19,7 @@ const EXCHANGES_PER_LOGIN: u32 = 4;
 const BINDS_MAX: u32 = 10;
 /// Maximum harmless but unexpected requests per stream, such as premature elements or registration
 /// while it is disabled.
-const ASIDES_MAX: u32 = 30;
+const UNEXPECTED_REQUESTS_MAX: u32 = 30;
 
 #[derive(Debug)]
 pub(super) struct Core {
@@ -39,7 +39,7 @@ pub(super) struct Core {
     logins: u32,
     exchanges: u32,
     binds: u32,
-    asides: u32,
+    unexpected_requests: u32,
     registrations: u32,
     /// The error that closed the stream.
     pub error: Option<StreamError>,
@@ -60,7 +60,7 @@ impl Core {
             logins: 0,
             exchanges: 0,
             binds: 0,
-            asides: 0,
+            unexpected_requests: 0,
             registrations: 0,
             error: None,
         }
@@ -176,9 +176,9 @@ impl Core {
         }
     }
 
-    pub(super) fn count_aside(&mut self) -> Result<(), StreamError> {
-        self.asides += 1;
-        if self.asides >= ASIDES_MAX {
+    pub(super) fn count_unexpected_request(&mut self) -> Result<(), StreamError> {
+        self.unexpected_requests += 1;
+        if self.unexpected_requests >= UNEXPECTED_REQUESTS_MAX {
             Err(too_many("too many unexpected requests"))
         } else {
             Ok(())

@@ -13,7 +13,7 @@ use crate::sasl::{
 };
 use crate::stream::before_auth::{ExpectAuth, ExpectHeader};
 use crate::stream::core::Core;
-use crate::stream::sasl2::{Inline, Proved};
+use crate::stream::sasl2::{AuthenticatedLogin, Inline};
 use crate::stream::{Action, Chance, Host, Lookup, State, Transition, Verdict};
 use crate::stream_error::{StreamCondition, StreamError};
 use crate::xml::Frame;
@@ -131,15 +131,15 @@ impl Attempt {
     }
 
     /// Handles the result of `Action::Secret`.
-    pub(super) fn found(
+    pub(super) fn handle_lookup(
         mut self,
         lookup: Lookup,
         core: &mut Core,
         chance: Chance<'_>,
     ) -> Transition {
         let secret = match lookup {
-            Lookup::Found(secret) if self.serves(&secret) => Some(secret),
-            Lookup::Refused { secret, error } if self.serves(&secret) => {
+            Lookup::Found(secret) if self.matches_mechanism(&secret) => Some(secret),
+            Lookup::Refused { secret, error } if self.matches_mechanism(&secret) => {
                 self.refusal = Some(error);
                 Some(secret)
             }
@@ -276,7 +276,9 @@ impl Attempt {
 
     fn step(self, step: Step, core: &mut Core) -> Transition {
         match step {
-            Step::Ask { username, authzid } => self.asked(&username, authzid.as_deref(), core),
+            Step::Ask { username, authzid } => {
+                self.request_credentials(&username, authzid.as_deref(), core)
+            }
             Step::Challenge(data) => {
                 core.send_element(&with_data("challenge", self.profile(), &data));
                 Ok(State::ExpectSaslReply(self))
@@ -299,7 +301,12 @@ impl Attempt {
         }
     }
 
-    fn asked(mut self, username: &str, authzid: Option<&str>, core: &mut Core) -> Transition {
+    fn request_credentials(
+        mut self,
+        username: &str,
+        authzid: Option<&str>,
+        core: &mut Core,
+    ) -> Transition {
         let Ok(account) = self.account_named(username) else {
             return self.fail(AuthError::BadUsername, core);
         };
@@ -355,7 +362,7 @@ impl Attempt {
             core.restart();
             return State::ExpectHeader(ExpectHeader::after(login));
         };
-        let proved = Proved {
+        let proved = AuthenticatedLogin {
             auth: self.auth,
             login,
             inline,
@@ -363,7 +370,7 @@ impl Attempt {
         };
         // No upgrade after a token login: an attacker with a stolen token could set a new password.
         if proved.inline.upgrades.is_empty() || mechanism.is_token() {
-            return proved.ask_for_session(core);
+            return proved.request_session(core);
         }
         core.act(Action::StoredHashes { account });
         State::WaitHashes(proved)
@@ -387,7 +394,7 @@ impl Attempt {
         Ok(State::ExpectAuth(self.auth))
     }
 
-    fn serves(&self, secret: &ScramSecret) -> bool {
+    fn matches_mechanism(&self, secret: &ScramSecret) -> bool {
         self.exchange
             .mechanism()
             .hash()

@@ -231,9 +231,9 @@ enum State {
     ExpectSaslReply(login::Attempt),
     WaitSecret(login::Attempt),
     WaitCheck(login::Attempt),
-    WaitHashes(sasl2::Proved),
+    WaitHashes(sasl2::AuthenticatedLogin),
     ExpectTask(upgrade::ExpectTask),
-    WaitInline(sasl2::Proved),
+    WaitInline(sasl2::AuthenticatedLogin),
     ExpectBind(bind::ExpectBind),
     WaitBind(bind::WaitBind),
     WaitResume(bind::ExpectBind),
@@ -356,7 +356,7 @@ impl Negotiation {
     /// Answers `Action::Secret`.
     pub fn answer_secret(&mut self, lookup: Lookup, chance: Chance<'_>) {
         self.advance(|state, core| match state {
-            State::WaitSecret(attempt) => attempt.found(lookup, core, chance),
+            State::WaitSecret(attempt) => attempt.handle_lookup(lookup, core, chance),
             state => Ok(state),
         });
     }
@@ -433,8 +433,8 @@ impl Negotiation {
         });
     }
 
-    /// Answers `Action::Resume` with a failure, such as `item-not-found`. `h` is set for a session
-    /// that timed out on this node. The client may then bind a resource.
+    /// Answers `Action::Resume` with a failure, such as `item-not-handle_lookup`. `h` is set for a
+    /// session that timed out on this node. The client may then bind a resource.
     pub fn resume_failed(&mut self, condition: Condition, h: Option<u32>) {
         self.advance(|state, core| match state {
             State::WaitResume(expect) => {

@@ -7,7 +7,7 @@ use crate::ns;
 use crate::sasl::{Mechanism, Offer, ScramHash, ScramSecret};
 use crate::sm::{Enable, Resume};
 use crate::stream::before_auth::ExpectAuth;
-use crate::stream::bind::{ExpectBind, conforming};
+use crate::stream::bind::{ExpectBind, sanitize_resource};
 use crate::stream::core::Core;
 use crate::stream::login::{Login, with_data};
 use crate::stream::{Action, Sasl2, Settings, State, features, upgrade};
@@ -77,7 +77,7 @@ pub enum InlineSession {
 
 /// The state in which the client is authenticated but `<success/>` has not been sent.
 #[derive(Debug)]
-pub(super) struct Proved {
+pub(super) struct AuthenticatedLogin {
     pub auth: ExpectAuth,
     pub login: Login,
     pub inline: Box<Inline>,
@@ -139,12 +139,12 @@ impl Inline {
     fn conform_to(&mut self, account: &BareJid) {
         self.bind
             .iter_mut()
-            .for_each(|bind| bind.tag = conforming(account, &bind.tag));
+            .for_each(|bind| bind.tag = sanitize_resource(account, &bind.tag));
     }
 }
 
-impl Proved {
-    pub(super) fn ask_for_session(mut self, core: &mut Core) -> State {
+impl AuthenticatedLogin {
+    pub(super) fn request_session(mut self, core: &mut Core) -> State {
         self.inline.conform_to(&self.login.account);
         core.act(Action::Inline {
             account: self.login.account.clone(),

@@ -5,7 +5,7 @@ use crate::ns;
 use crate::sasl::{AuthError, Offer, SALT_BYTES, ScramHash, ScramSecret};
 use crate::stream::core::Core;
 use crate::stream::login::{decode, failure, with_data};
-use crate::stream::sasl2::Proved;
+use crate::stream::sasl2::AuthenticatedLogin;
 use crate::stream::{Chance, State, Transition};
 use crate::stream_error::StreamCondition;
 use crate::xml::Frame;
@@ -17,15 +17,15 @@ const SCRAM_UPGRADE: &str = "urn:xmpp:scram-upgrade:0";
 /// The state that expects `<next/>` and then, after sending the salt, the salted password.
 #[derive(Debug)]
 pub(super) struct ExpectTask {
-    proved: Proved,
+    proved: AuthenticatedLogin,
     hash: ScramHash,
     salt: Option<[u8; SALT_BYTES]>,
 }
 
-impl Proved {
+impl AuthenticatedLogin {
     pub(super) fn next_task(mut self, core: &mut Core) -> State {
         let Some(hash) = self.inline.upgrades.pop() else {
-            return self.ask_for_session(core);
+            return self.request_session(core);
         };
         let tasks = Element::new("tasks", ns::SASL2)
             .child(Element::new("task", ns::SASL2).text(&task(hash)));
@@ -60,9 +60,12 @@ impl ExpectTask {
             (ns::SASL2, "task-data", Some(salt)) => {
                 match element.find("hash", SCRAM_UPGRADE).map(decode) {
                     Some(Ok(Some(salted))) if salted.len() == self.hash.output_bytes() => {
-                        self.proved.inline.secrets.push(ScramSecret::of_salted(
-                            self.hash, &salted, &salt, iterations,
-                        ));
+                        self.proved
+                            .inline
+                            .secrets
+                            .push(ScramSecret::from_salted_password(
+                                self.hash, &salted, &salt, iterations,
+                            ));
                         return Ok(self.proved.next_task(core));
                     }
                     _ => AuthError::Malformed,

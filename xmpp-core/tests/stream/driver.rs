@@ -93,7 +93,7 @@ impl Setup {
     }
 
     /// The server's default configuration.
-    pub fn usual() -> Setup {
+    pub fn default_config() -> Setup {
         Setup {
             start_tls: StartTls::Required,
             mechanisms: Mechanism::ALL.to_vec(),
@@ -147,7 +147,7 @@ pub struct Server {
     /// The stream IDs extracted from the output.
     pub ids: Vec<String>,
     /// A log of the negotiation's requests and login events, in order.
-    pub facts: Vec<String>,
+    pub events: Vec<String>,
     pub established: Option<Established>,
     pub closed: bool,
 }
@@ -177,7 +177,7 @@ impl Server {
             chance: state,
             out: Vec::new(),
             ids: Vec::new(),
-            facts: Vec::new(),
+            events: Vec::new(),
             established: None,
             closed: false,
         }
@@ -200,7 +200,7 @@ impl Server {
     }
 
     /// Returns the output since the last call, with `#` in place of each stream ID.
-    pub fn said(&mut self) -> String {
+    pub fn take_output(&mut self) -> String {
         let mut rest = String::from_utf8(std::mem::take(&mut self.out)).expect("text");
         let mut said = String::new();
         while let Some(header) = rest.find("<?xml") {
@@ -260,14 +260,14 @@ impl Server {
             }
             Action::NewStream => self.scanner.reset(),
             Action::Secret { account, mechanism } => {
-                self.facts
+                self.events
                     .push(format!("secret of {account} for {}", mechanism.name()));
                 let lookup = self.look_up(account.as_str(), mechanism);
                 self.negotiation
                     .answer_secret(lookup, &mut chance(&mut self.chance));
             }
             Action::CheckPassword(check) => {
-                self.facts.push("check".to_owned());
+                self.events.push("check".to_owned());
                 let verdict = if check.run() {
                     Verdict::Right
                 } else {
@@ -276,7 +276,7 @@ impl Server {
                 self.negotiation.answer_checked(verdict);
             }
             Action::VerifyPassword { account, password } => {
-                self.facts.push(format!("verify {account}"));
+                self.events.push(format!("verify {account}"));
                 self.negotiation.answer_checked(match password.as_str() {
                     "token" => Verdict::Right,
                     "old token" => Verdict::Refused(AuthError::CredentialsExpired),
@@ -285,15 +285,15 @@ impl Server {
                 });
             }
             Action::Authenticated { account, mechanism } => {
-                self.facts
+                self.events
                     .push(format!("{account} by {}", mechanism.name()));
             }
             Action::AuthFailed { account, error, .. } => {
                 let account = account.map_or("nobody".to_owned(), |account| account.to_string());
-                self.facts.push(format!("{account}: {error}"));
+                self.events.push(format!("{account}: {error}"));
             }
             Action::Register { host, request } => {
-                self.facts.push(format!("register at {}", host.name));
+                self.events.push(format!("register at {}", host.name));
                 self.negotiation.answer_register(&request.result());
             }
             Action::Bind { jid, by_server } => match &self.setup.bind_error {
@@ -309,7 +309,7 @@ impl Server {
                 }
             },
             Action::Resume { account, resume } => {
-                self.facts.push(format!(
+                self.events.push(format!(
                     "resume {} of {account} from {}",
                     resume.previd, resume.h
                 ));
@@ -365,14 +365,18 @@ pub fn play(setup: &Setup, lines: &[Line]) -> Server {
             match line {
                 C(text) if by_byte => server.feed_by_byte(text.as_bytes()),
                 C(text) => server.feed(text.as_bytes()),
-                S(text) => assert_eq!(server.said(), **text, "byte by byte: {by_byte}"),
+                S(text) => assert_eq!(server.take_output(), **text, "byte by byte: {by_byte}"),
             }
         }
-        assert_eq!(server.said(), "", "output not covered by the transcript");
+        assert_eq!(
+            server.take_output(),
+            "",
+            "output not covered by the transcript"
+        );
         server
     };
     let (server, slow) = (once(false), once(true));
-    assert_eq!((&server.facts, server.closed), (&slow.facts, slow.closed));
+    assert_eq!((&server.events, server.closed), (&slow.events, slow.closed));
     assert_eq!(server.established.is_some(), slow.established.is_some());
     server
 }

@@ -38,7 +38,7 @@ fn pieces() -> impl Strategy<Value = Vec<&'static str>> {
 fn setups() -> impl Strategy<Value = Setup> {
     (any::<bool>(), any::<bool>(), any::<bool>()).prop_map(|(required, registration, tls)| {
         let setup = if required {
-            Setup::usual()
+            Setup::default_config()
         } else {
             Setup::open()
         };
@@ -61,10 +61,10 @@ proptest! {
         server.with(|negotiation| negotiation.handle_eof());
         prop_assert!(server.closed);
         prop_assert!(server.established.is_none());
-        prop_assert!(!server.said().contains("<success"));
+        prop_assert!(!server.take_output().contains("<success"));
         server.feed(CLIENT_HEADER.as_bytes());
         server.with(|negotiation| negotiation.handle_timeout());
-        prop_assert_eq!(server.said(), "");
+        prop_assert_eq!(server.take_output(), "");
     }
 
     #[test]

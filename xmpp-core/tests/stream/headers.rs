@@ -18,15 +18,15 @@ const NO_STREAM: &str = "<?xml version='1.0'?><stream:stream xmlns='jabber:clien
 #[test]
 fn non_xml_input_is_rejected_immediately() {
     for bytes in ["\x04", "GET / HTTP/1.1\r\n", "\x16\x03\x01", "hello"] {
-        let mut server = Server::new(&Setup::usual());
+        let mut server = Server::new(&Setup::default_config());
         server.feed(bytes.as_bytes());
-        assert_eq!(server.said(), NO_STREAM, "{bytes:?}");
+        assert_eq!(server.take_output(), NO_STREAM, "{bytes:?}");
         assert!(server.closed);
         assert!(server.ids[0].parse::<u64>().is_ok());
     }
     let modern = Setup {
         rfc3920_error_name: false,
-        ..Setup::usual()
+        ..Setup::default_config()
     };
     play(
         &modern,
@@ -36,7 +36,7 @@ fn non_xml_input_is_rejected_immediately() {
     play(
         &Setup {
             tls: Some(tls_1_3()),
-            ..Setup::usual()
+            ..Setup::default_config()
         },
         &[C("\x04"), S(NO_STREAM)],
     );
@@ -44,11 +44,11 @@ fn non_xml_input_is_rejected_immediately() {
 
 #[test]
 fn error_after_a_header_uses_the_rfc_6120_name() {
-    let mut server = Server::new(&Setup::usual());
+    let mut server = Server::new(&Setup::default_config());
     server.feed(CLIENT_HEADER.as_bytes());
-    server.said();
+    server.take_output();
     server.feed(b"<a></b>");
-    let said = server.said();
+    let said = server.take_output();
     assert!(
         said.starts_with("<stream:error><not-well-formed "),
         "{said}"
@@ -56,12 +56,12 @@ fn error_after_a_header_uses_the_rfc_6120_name() {
     assert!(said.ends_with("</stream:error></stream:stream>") && server.closed);
 
     // The header was on this connection, though not on this stream.
-    let mut server = Server::new(&Setup::usual());
+    let mut server = Server::new(&Setup::default_config());
     server.feed(CLIENT_HEADER.as_bytes());
     server.feed(STARTTLS.as_bytes());
-    server.said();
+    server.take_output();
     server.feed(b"\x04");
-    let said = server.said();
+    let said = server.take_output();
     assert!(
         said.starts_with(&format!("{HEADER}<stream:error><not-well-formed ")),
         "{said}"
@@ -70,19 +70,23 @@ fn error_after_a_header_uses_the_rfc_6120_name() {
 
 #[test]
 fn silent_probe_is_closed_without_output() {
-    let mut server = Server::new(&Setup::usual());
+    let mut server = Server::new(&Setup::default_config());
     server.with(|negotiation| negotiation.handle_eof());
     assert_eq!(
-        (server.said().as_str(), server.closed, server.facts.len()),
+        (
+            server.take_output().as_str(),
+            server.closed,
+            server.events.len()
+        ),
         ("", true, 0)
     );
 
-    let mut server = Server::new(&Setup::usual());
+    let mut server = Server::new(&Setup::default_config());
     server.feed(CLIENT_HEADER.as_bytes());
-    server.said();
+    server.take_output();
     server.with(|negotiation| negotiation.handle_eof());
     assert_eq!(
-        (server.said().as_str(), server.closed),
+        (server.take_output().as_str(), server.closed),
         ("</stream:stream>", true)
     );
 }
@@ -91,7 +95,7 @@ fn silent_probe_is_closed_without_output() {
 fn the_closing_tag_is_answered() {
     let mechanisms = format!("{HEADER}{TLS_ONLY}");
     let server = play(
-        &Setup::usual(),
+        &Setup::default_config(),
         &[
             C(CLIENT_HEADER),
             S(&mechanisms),
@@ -119,7 +123,7 @@ fn the_response_header_answers_the_clients() {
         let expected = HEADER.replace(" from='localhost'", &format!(" from='{from}'{to}"));
         let expected = expected.replace("xml:lang='en'", &format!("xml:lang='{lang}'"));
         play(
-            &Setup::usual(),
+            &Setup::default_config(),
             &[C(&header(attributes)), S(&format!("{expected}{TLS_ONLY}"))],
         );
     };
@@ -159,7 +163,7 @@ fn the_response_header_answers_the_clients() {
 fn headers_that_are_refused() {
     let refused = |text: &str, condition: &str| {
         let server = play(
-            &Setup::usual(),
+            &Setup::default_config(),
             &[C(text), S(&format!("{HEADER}{}", stream_error(condition)))],
         );
         assert!(server.closed);
@@ -192,9 +196,9 @@ fn headers_that_are_refused() {
 
 #[test]
 fn a_restricted_feature_is_an_error_in_place_of_a_header() {
-    let mut server = Server::new(&Setup::usual());
+    let mut server = Server::new(&Setup::default_config());
     server.feed(b"<!DOCTYPE x>");
-    let said = server.said();
+    let said = server.take_output();
     assert!(
         said.starts_with(&format!("{HEADER}<stream:error><restricted-xml ")),
         "{said}"
@@ -219,7 +223,7 @@ fn only_starttls_is_offered_when_tls_is_required() {
             max_bytes: Some(262_144),
             idle_seconds: Some(300),
         },
-        ..Setup::usual()
+        ..Setup::default_config()
     };
     let encryption_required = failure("encryption-required");
     let registration = "<iq type='get' id='r1'><query xmlns='jabber:iq:register'/></iq>";
@@ -242,7 +246,7 @@ fn only_starttls_is_offered_when_tls_is_required() {
             S(&mechanisms),
         ],
     );
-    assert_eq!(server.facts, Vec::<String>::new());
+    assert_eq!(server.events, Vec::<String>::new());
     assert_eq!(server.ids.len(), 2);
 }
 
@@ -250,7 +254,7 @@ fn only_starttls_is_offered_when_tls_is_required() {
 fn optional_starttls_is_offered_with_the_mechanisms() {
     let setup = Setup {
         start_tls: StartTls::Optional,
-        ..Setup::usual()
+        ..Setup::default_config()
     };
     let clear = format!(
         "{HEADER}<stream:features><starttls xmlns='urn:ietf:params:xml:ns:xmpp-tls'/>\
@@ -269,7 +273,7 @@ fn optional_starttls_is_offered_with_the_mechanisms() {
             S(PROCEED),
         ],
     );
-    assert_eq!(server.facts, ["nobody: encryption required"]);
+    assert_eq!(server.events, ["nobody: encryption required"]);
 }
 
 #[test]
@@ -277,14 +281,14 @@ fn tls_on_tls_ends_the_stream() {
     let setup = Setup {
         tls: Some(tls_1_3()),
         start_tls: StartTls::Optional,
-        ..Setup::usual()
+        ..Setup::default_config()
     };
     let mut server = Server::new(&setup);
     server.feed(CLIENT_HEADER.as_bytes());
-    assert!(!server.said().contains("starttls"));
+    assert!(!server.take_output().contains("starttls"));
     server.feed(STARTTLS.as_bytes());
     assert_eq!(
-        server.said(),
+        server.take_output(),
         "<failure xmlns='urn:ietf:params:xml:ns:xmpp-tls'/></stream:stream>"
     );
     assert!(server.closed);
@@ -293,23 +297,23 @@ fn tls_on_tls_ends_the_stream() {
 #[test]
 fn plaintext_injected_after_starttls_is_rejected() {
     let injected = format!("{STARTTLS}{CLIENT_HEADER}{ROMEO}");
-    let mut server = Server::new(&Setup::usual());
+    let mut server = Server::new(&Setup::default_config());
     server.feed(CLIENT_HEADER.as_bytes());
-    server.said();
+    server.take_output();
     server.feed(injected.as_bytes());
-    let said = server.said();
+    let said = server.take_output();
     assert!(
         said.starts_with("<stream:error><policy-violation "),
         "{said}"
     );
-    assert!(server.closed && server.facts.is_empty());
+    assert!(server.closed && server.events.is_empty());
     assert_eq!(server.rest(), "");
 
-    let mut server = Server::new(&Setup::usual());
+    let mut server = Server::new(&Setup::default_config());
     server.feed(CLIENT_HEADER.as_bytes());
-    server.said();
+    server.take_output();
     server.feed(format!("{STARTTLS} \n").as_bytes());
-    assert_eq!(server.said(), PROCEED, "white space is ignored");
+    assert_eq!(server.take_output(), PROCEED, "white space is ignored");
 }
 
 #[test]
@@ -322,7 +326,7 @@ fn the_server_ends_streams_in_every_state() {
                 .iter()
                 .take(stage)
                 .for_each(|text| server.feed(text.as_bytes()));
-            server.said();
+            server.take_output();
             server
         };
         let header = if matches!(stage, 0 | 1 | 3) {
@@ -333,17 +337,17 @@ fn the_server_ends_streams_in_every_state() {
         let mut server = run();
         server.with(|negotiation| negotiation.handle_timeout());
         assert_eq!(
-            server.said(),
+            server.take_output(),
             format!("{header}{}", stream_error("connection-timeout"))
         );
         let mut server = run();
         server.with(|negotiation| negotiation.handle_shutdown());
         assert_eq!(
-            server.said(),
+            server.take_output(),
             format!("{header}{}", stream_error("system-shutdown"))
         );
         assert!(server.closed);
         server.with(|negotiation| negotiation.handle_error(StreamCondition::Reset.into()));
-        assert_eq!(server.said(), "", "a stream is closed only once");
+        assert_eq!(server.take_output(), "", "a stream is closed only once");
     }
 }

@@ -56,7 +56,7 @@ fn plain_login_and_bind_succeed() {
         (Mechanism::Plain, false)
     );
     assert_eq!(
-        server.facts,
+        server.events,
         [
             "secret of romeo@localhost for PLAIN",
             "check",
@@ -73,7 +73,7 @@ fn a_whole_login_in_one_segment() {
         format!("{CLIENT_HEADER}{ROMEO}{CLIENT_HEADER}{bind}<presence/><r xmlns='urn:xmpp:sm:3'/>");
     let mut server = Server::new(&Setup::open());
     server.feed(all.as_bytes());
-    let said = server.said();
+    let said = server.take_output();
     let jid = server
         .established
         .as_ref()
@@ -100,7 +100,7 @@ fn each_failure_has_its_condition() {
     let fails = |element: &str, condition: &str, fact: &str| {
         let server = offered(&Setup::open(), &[C(element), S(&failure(condition))]);
         assert_eq!(
-            server.facts.last().map(String::as_str),
+            server.events.last().map(String::as_str),
             Some(fact),
             "{element}"
         );
@@ -190,7 +190,7 @@ fn own_authzid_is_accepted() {
         &[C(&plain("Romeo@LOCALHOST\0ROMEO\0pencil")), S(SUCCESS)],
     );
     assert_eq!(
-        server.facts.last().map(String::as_str),
+        server.events.last().map(String::as_str),
         Some("romeo@localhost by PLAIN")
     );
 }
@@ -278,8 +278,8 @@ fn unknown_account_costs_as_much_as_a_wrong_password() {
         &Setup::open(),
         &[C(&plain("\0nobody\0wrong")), S(&failure("not-authorized"))],
     );
-    assert_eq!(known.facts.len(), unknown.facts.len());
-    assert_eq!(unknown.facts[1], "check");
+    assert_eq!(known.events.len(), unknown.events.len());
+    assert_eq!(unknown.events[1], "check");
 }
 
 #[test]
@@ -298,7 +298,7 @@ fn account_disabled_is_revealed_only_with_the_correct_password() {
         ],
     );
     assert_eq!(
-        server.facts.last().map(String::as_str),
+        server.events.last().map(String::as_str),
         Some("romeo@localhost: account disabled")
     );
 }
@@ -323,7 +323,7 @@ fn a_domain_that_only_verifies_offers_plain() {
     let features = format!("{HEADER}{MECHANISMS}").replace("localhost", "tokens.example");
     let setup = Setup {
         tls: Some(tls_1_3()),
-        ..Setup::usual()
+        ..Setup::default_config()
     };
     let server = play(
         &setup,
@@ -343,7 +343,7 @@ fn a_domain_that_only_verifies_offers_plain() {
         ],
     );
     assert_eq!(
-        server.facts,
+        server.events,
         [
             "verify anybody@tokens.example",
             "anybody@tokens.example: wrong password",
@@ -491,7 +491,7 @@ fn registration_is_forwarded_only_if_enabled() {
             S(SUCCESS),
         ],
     );
-    assert_eq!(server.facts[0], "register at localhost");
+    assert_eq!(server.events[0], "register at localhost");
 }
 
 #[test]
@@ -502,7 +502,7 @@ fn unexpected_requests_are_limited() {
         server.feed(b"<r xmlns='urn:xmpp:sm:3'/>");
     }
     assert!(server.closed);
-    assert!(server.said().contains("policy-violation"));
+    assert!(server.take_output().contains("policy-violation"));
 }
 
 /// Tools that provision accounts never log in.
@@ -518,12 +518,12 @@ fn registrations_have_a_separate_limit() {
     for _ in 0..100 {
         server.feed(request.as_bytes());
     }
-    assert!(!server.closed && server.said().ends_with("type='result'/>"));
+    assert!(!server.closed && server.take_output().ends_with("type='result'/>"));
     server.feed(request.as_bytes());
     assert!(
         server.closed
             && server
-                .said()
+                .take_output()
                 .contains("too many registrations on one stream")
     );
 }

@@ -27,7 +27,7 @@ fn server_generates_a_missing_resource() {
     ] {
         let mut server = with_romeo(&Setup::open(), &[]);
         server.feed(bind("1", nothing).as_bytes());
-        let said = server.said();
+        let said = server.take_output();
         let jid = server.established.expect("established").jid;
         assert!(said.contains(&format!("<jid>{jid}</jid>")), "{said}");
         assert_eq!(jid.bare_str(), "romeo@localhost");
@@ -79,10 +79,13 @@ fn ten_binds_may_be_refused() {
     let request = bind("1", "<resource>orchard</resource>");
     for _ in 0..9 {
         server.feed(request.as_bytes());
-        assert_eq!(server.said(), refusal("1", "wait", "resource-constraint"));
+        assert_eq!(
+            server.take_output(),
+            refusal("1", "wait", "resource-constraint")
+        );
     }
     server.feed(request.as_bytes());
-    assert!(server.closed && server.said().contains("<policy-violation "));
+    assert!(server.closed && server.take_output().contains("<policy-violation "));
 }
 
 #[test]
@@ -91,9 +94,9 @@ fn header_after_login_must_match_the_account() {
         let mut server = Server::new(&Setup::open());
         server.feed(CLIENT_HEADER.as_bytes());
         server.feed(ROMEO.as_bytes());
-        server.said();
+        server.take_output();
         server.feed_by_byte(header.as_bytes());
-        assert_eq!(server.said(), said, "{header}");
+        assert_eq!(server.take_output(), said, "{header}");
         server
     };
     let with = |attributes: &str| CLIENT_HEADER.replace(" to='localhost'", attributes);
@@ -130,7 +133,7 @@ fn header_after_login_must_match_the_account() {
     server.feed(format!("{CLIENT_HEADER}{ROMEO}").as_bytes());
     server.feed(with(" to='tokens.example'").as_bytes());
     assert!(
-        server.closed && server.said().contains("<not-authorized "),
+        server.closed && server.take_output().contains("<not-authorized "),
         "another domain's stream"
     );
 }
@@ -219,7 +222,7 @@ fn resumption_succeeds_or_falls_back_to_bind() {
     let established = server.established.expect("established");
     assert!(established.resumed && established.jid.as_str() == "romeo@localhost");
     assert_eq!(
-        server.facts.last().map(String::as_str),
+        server.events.last().map(String::as_str),
         Some("resume some-long-sm-id of romeo@localhost from 7")
     );
 

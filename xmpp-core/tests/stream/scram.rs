@@ -33,10 +33,10 @@ fn content(said: &str, name: &str) -> Vec<u8> {
 fn tls_server() -> Server {
     let mut server = Server::new(&Setup {
         tls: Some(tls_1_3()),
-        ..Setup::usual()
+        ..Setup::default_config()
     });
     server.feed(CLIENT_HEADER.as_bytes());
-    server.said();
+    server.take_output();
     server
 }
 
@@ -45,7 +45,7 @@ fn log_in(server: &mut Server, client: &mut dyn Mechanism) -> String {
     let message = client.initial();
     let first = auth(client.name(), &message);
     server.feed_by_byte(first.as_bytes());
-    let said = server.said();
+    let said = server.take_output();
     if said.starts_with("<failure") {
         return said;
     }
@@ -53,7 +53,7 @@ fn log_in(server: &mut Server, client: &mut dyn Mechanism) -> String {
         .response(&content(&said, "challenge"))
         .expect("a valid challenge");
     server.feed_by_byte(response(&last).as_bytes());
-    let said = server.said();
+    let said = server.take_output();
     if said.starts_with("<success") {
         client
             .success(&content(&said, "success"))
@@ -71,7 +71,7 @@ fn another_implementation_logs_in() {
     let mut server = tls_server();
     assert!(log_in(&mut server, &mut client("romeo", "pencil")).starts_with("<success"));
     assert_eq!(
-        server.facts.last().map(String::as_str),
+        server.events.last().map(String::as_str),
         Some("romeo@localhost by SCRAM-SHA-256")
     );
 
@@ -81,7 +81,7 @@ fn another_implementation_logs_in() {
         Scram::<Sha1>::new("romeo", "pencil", exporter).expect("randomness is available");
     assert!(log_in(&mut server, &mut bound).starts_with("<success"));
     assert_eq!(
-        server.facts.last().map(String::as_str),
+        server.events.last().map(String::as_str),
         Some("romeo@localhost by SCRAM-SHA-1-PLUS")
     );
 }
@@ -134,7 +134,7 @@ fn downgrade_is_detected() {
         Scram::<Sha256>::new("romeo", "pencil", fooled).expect("randomness is available");
     assert_eq!(log_in(&mut server, &mut client), failure("not-authorized"));
     assert_eq!(
-        server.facts.last().map(String::as_str),
+        server.events.last().map(String::as_str),
         Some("nobody: channel binding was removed from the offer")
     );
 }
@@ -145,7 +145,7 @@ fn fake_challenge_is_stable_and_looks_real() {
     let challenge = |name: &str| {
         let mut server = tls_server();
         server.feed(auth("SCRAM-SHA-256", format!("n,,n={name},r=nonce").as_bytes()).as_bytes());
-        let text = String::from_utf8(content(&server.said(), "challenge")).expect("text");
+        let text = String::from_utf8(content(&server.take_output(), "challenge")).expect("text");
         let attributes: Vec<_> = text.split(',').map(str::to_owned).collect();
         let names: String = attributes.iter().map(|attribute| &attribute[..2]).collect();
         assert_eq!(names, "r=s=i=h=t=");
@@ -168,16 +168,16 @@ fn replayed_login_is_rejected() {
     let mut honest = client("romeo", "pencil");
     let first = auth("SCRAM-SHA-256", &honest.initial());
     server.feed(first.as_bytes());
-    let challenge = content(&server.said(), "challenge");
+    let challenge = content(&server.take_output(), "challenge");
     let last = response(&honest.response(&challenge).expect("a valid challenge"));
     server.feed(b"<abort xmlns='urn:ietf:params:xml:ns:xmpp-sasl'/>");
-    assert_eq!(server.said(), failure("aborted"));
+    assert_eq!(server.take_output(), failure("aborted"));
     server.feed(first.as_bytes());
-    assert_ne!(content(&server.said(), "challenge"), challenge);
+    assert_ne!(content(&server.take_output(), "challenge"), challenge);
     server.feed(last.as_bytes());
-    assert_eq!(server.said(), failure("not-authorized"));
+    assert_eq!(server.take_output(), failure("not-authorized"));
     assert_eq!(
-        server.facts.last().map(String::as_str),
+        server.events.last().map(String::as_str),
         Some("romeo@localhost: nonce does not match")
     );
 }
@@ -187,11 +187,11 @@ fn the_authorization_identity_is_checked_before_anything_is_looked_up() {
     let mut server = tls_server();
     let message = b"n,a=juliet@localhost,n=romeo,r=nonce";
     server.feed(auth("SCRAM-SHA-256", message).as_bytes());
-    assert_eq!(server.said(), failure("invalid-authzid"));
+    assert_eq!(server.take_output(), failure("invalid-authzid"));
     assert_eq!(
-        server.facts,
+        server.events,
         ["romeo@localhost: invalid authorization identity"]
     );
     server.feed(auth("SCRAM-SHA-256", b"n,a=romeo@localhost,n=romeo,r=nonce").as_bytes());
-    assert!(server.said().starts_with("<challenge"));
+    assert!(server.take_output().starts_with("<challenge"));
 }

@@ -9,7 +9,7 @@ use bytes::Bytes;
 use hyper::{Request, header};
 use meerkat_config::{HttpAuthMethod, HttpDirectory};
 use meerkat_net::http_client::{FORM, HttpClient, HttpError, form};
-use meerkat_storage::authenticator::{Authenticator, Identified};
+use meerkat_storage::authenticator::{Authenticator, VerifiedIdentity};
 use meerkat_storage::{StoreError, StoreFut};
 
 const CHECK_PASSWORD: &str = "check_password";
@@ -42,7 +42,7 @@ impl HttpAuth {
         })
     }
 
-    async fn ask(&self, path: &str, fields: &[(&str, &str)]) -> Result<Reply, StoreError> {
+    async fn request(&self, path: &str, fields: &[(&str, &str)]) -> Result<Reply, StoreError> {
         let (base, fields) = (
             self.settings.url.as_ref().map_or("", |url| url.base()),
             form(fields),
@@ -99,33 +99,33 @@ impl Authenticator for HttpAuth {
         user: Option<&'a str>,
         domain: &'a str,
         secret: &'a str,
-    ) -> StoreFut<'a, Option<Identified>> {
+    ) -> StoreFut<'a, Option<VerifiedIdentity>> {
         Box::pin(async move {
             let Some(user) = user else { return Ok(None) };
             let reply = self
-                .ask(
+                .request(
                     CHECK_PASSWORD,
                     &[("user", user), ("server", domain), ("pass", secret)],
                 )
                 .await?;
-            Ok(Identified::by_password(user, domain).filter(|_| reply == Reply::Yes))
+            Ok(VerifiedIdentity::by_password(user, domain).filter(|_| reply == Reply::Yes))
         })
     }
 
     fn exists<'a>(&'a self, user: &'a str, domain: &'a str) -> StoreFut<'a, Option<bool>> {
         Box::pin(async move {
             Ok(Some(
-                self.ask(USER_EXISTS, &[("user", user), ("server", domain)])
+                self.request(USER_EXISTS, &[("user", user), ("server", domain)])
                     .await?
                     == Reply::Yes,
             ))
         })
     }
 
-    fn is_withdrawn<'a>(&'a self, user: &'a str, domain: &'a str) -> StoreFut<'a, bool> {
+    fn is_deleted_or_disabled<'a>(&'a self, user: &'a str, domain: &'a str) -> StoreFut<'a, bool> {
         Box::pin(async move {
             match self
-                .ask(USER_EXISTS, &[("user", user), ("server", domain)])
+                .request(USER_EXISTS, &[("user", user), ("server", domain)])
                 .await?
             {
                 // A reverse proxy returns 404 during a deployment, which must not revoke every

@@ -38,7 +38,7 @@ pub struct Chain(Arc<Shared>);
 
 /// Credentials and their origin.
 #[derive(Debug, Clone)]
-pub struct Loaded {
+pub struct LoadedCredentials {
     pub credentials: Credentials,
     pub source: Source,
 }
@@ -55,7 +55,7 @@ struct Shared {
 
 #[derive(Debug)]
 struct Cache {
-    loaded: Option<Loaded>,
+    loaded: Option<LoadedCredentials>,
     /// The failure of the last load.
     error: Option<ChainError>,
     /// The source that is being queried, or was queried last.
@@ -86,7 +86,7 @@ impl Chain {
         &self,
         wanted: Duration,
         patience: Duration,
-    ) -> Result<Loaded, ChainError> {
+    ) -> Result<LoadedCredentials, ChainError> {
         let is_due = self.0.cache.lock().refresh_at <= Instant::now();
         if is_due && let Ok(turn) = self.0.loading.clone().try_lock_owned() {
             // A separate task, so that a caller's timeout does not cancel the load.
@@ -96,7 +96,7 @@ impl Chain {
                 drop(turn);
             });
         }
-        let cached = self.0.cache.lock().lasting(wanted);
+        let cached = self.0.cache.lock().valid_for(wanted);
         if let Some(loaded) = cached {
             return Ok(loaded);
         }
@@ -106,9 +106,9 @@ impl Chain {
             cache
                 .error
                 .clone()
-                .unwrap_or(ChainError::Silent(cache.querying))
+                .unwrap_or(ChainError::TimedOut(cache.querying))
         };
-        cache.lasting(Duration::ZERO).ok_or_else(error)
+        cache.valid_for(Duration::ZERO).ok_or_else(error)
     }
 
     /// Returns the source of the cached credentials.
@@ -144,7 +144,7 @@ impl ProvideCredentials for Chain {
     }
 }
 
-impl Loaded {
+impl LoadedCredentials {
     /// Returns the remaining lifetime, or `None` for credentials without an expiry.
     pub fn remaining(&self) -> Option<Duration> {
         let expiry = self.credentials.expiry()?;
@@ -175,7 +175,7 @@ impl Shared {
                     tracing::warn!(%error, "failed to load AWS credentials");
                 }
                 cache.error = Some(error);
-                if cache.lasting(REQUEST_TIME).is_some() {
+                if cache.valid_for(REQUEST_TIME).is_some() {
                     RETRY_WHILE_VALID
                 } else {
                     RETRY_AFTER
@@ -187,7 +187,7 @@ impl Shared {
 }
 
 impl Cache {
-    fn lasting(&self, wanted: Duration) -> Option<Loaded> {
+    fn valid_for(&self, wanted: Duration) -> Option<LoadedCredentials> {
         self.loaded.clone().filter(|loaded| {
             loaded
                 .remaining()

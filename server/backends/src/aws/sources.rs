@@ -21,7 +21,7 @@ use aws_smithy_runtime_api::client::http::SharedHttpClient;
 use futures_util::FutureExt;
 use tokio::time::timeout;
 
-use super::Loaded;
+use super::LoadedCredentials;
 
 /// The time limit of one source, including its retries.
 const SOURCE_LIMIT: Duration = Duration::from_secs(8);
@@ -52,7 +52,7 @@ pub enum ChainError {
     /// A configured source failed. Later sources are not tried: they would supply another identity.
     Failed(Source, String),
     /// A source did not respond in time.
-    Silent(Source),
+    TimedOut(Source),
     /// A source supplied credentials that have expired.
     Expired(Source),
 }
@@ -79,7 +79,7 @@ pub async fn load(
     http: &SharedHttpClient,
     region: &str,
     querying: impl Fn(Source),
-) -> Result<Loaded, ChainError> {
+) -> Result<LoadedCredentials, ChainError> {
     let region = Region::new(region_of_environment().unwrap_or_else(|| region.to_owned()));
     let config = ProviderConfig::without_region()
         .with_http_client(http.clone())
@@ -89,9 +89,9 @@ pub async fn load(
         querying(source);
         let provider = source.provider(&config);
         let provided = timeout(SOURCE_LIMIT, provider.provide_credentials()).await;
-        match provided.map_err(|_| ChainError::Silent(source))? {
+        match provided.map_err(|_| ChainError::TimedOut(source))? {
             Ok(credentials) => {
-                let loaded = Loaded {
+                let loaded = LoadedCredentials {
                     credentials,
                     source,
                 };
@@ -190,7 +190,7 @@ impl fmt::Display for ChainError {
             ChainError::Failed(source, why) => {
                 write!(f, "failed to get AWS credentials from {source}: {why}")
             }
-            ChainError::Silent(source) => {
+            ChainError::TimedOut(source) => {
                 write!(f, "timed out waiting for AWS credentials from {source}")
             }
             ChainError::Expired(source) => {

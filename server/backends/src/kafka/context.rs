@@ -8,7 +8,7 @@ use std::time::Instant;
 
 use meerkat_base::topic::Topic;
 use meerkat_storage::events::StreamStatus;
-use meerkat_storage::{InState, Operation, Plugin, Pooled, StoreObserver};
+use meerkat_storage::{Operation, Plugin, PoolState, PoolStateGuard, StoreObserver};
 use parking_lot::Mutex;
 use rdkafka::client::OAuthToken;
 use rdkafka::config::RDKafkaLogLevel;
@@ -31,7 +31,7 @@ pub struct State {
     pub tokens: Option<Arc<Tokens>>,
     /// The error of the last token request.
     token_failure: Mutex<Option<String>>,
-    trouble: Mutex<Option<String>>,
+    last_error: Mutex<Option<String>>,
     lost: AtomicU64,
     delivered: AtomicU64,
 }
@@ -44,7 +44,7 @@ impl State {
             login_keys: Sasl::keys(options.sasl.as_ref()),
             tokens,
             token_failure: Mutex::new(None),
-            trouble: Mutex::new(None),
+            last_error: Mutex::new(None),
             lost: AtomicU64::new(0),
             delivered: AtomicU64::new(0),
         }
@@ -52,8 +52,8 @@ impl State {
 
     pub fn status(&self) -> StreamStatus {
         StreamStatus {
-            place: format!("Kafka at {} (storage.kafka.brokers)", self.brokers),
-            trouble: self.trouble.lock().clone(),
+            address: format!("Kafka at {} (storage.kafka.brokers)", self.brokers),
+            error: self.last_error.lock().clone(),
             lost: self.lost.load(Relaxed),
             delivered: self.delivered.load(Relaxed),
         }
@@ -70,15 +70,15 @@ impl State {
             .iter()
             .find(|(known, _)| *known == topic)
             .and_then(|(_, name)| name.as_deref());
-        failure::refusal(&self.brokers, topic, name.unwrap_or_default(), bytes, error)
+        failure::describe_rejection(&self.brokers, topic, name.unwrap_or_default(), bytes, error)
     }
 
-    pub fn set_trouble(&self, trouble: String) {
-        *self.trouble.lock() = Some(trouble);
+    pub fn set_error(&self, trouble: String) {
+        *self.last_error.lock() = Some(trouble);
     }
 
-    fn clear_trouble(&self) {
-        let mut trouble = self.trouble.lock();
+    fn clear_error(&self) {
+        let mut trouble = self.last_error.lock();
         if trouble.is_some() {
             *trouble = None;
         }
@@ -90,7 +90,7 @@ impl State {
         let is_login = error.rdkafka_error_code() == Some(RDKafkaErrorCode::Authentication);
         let token_failure = self.token_failure.lock().clone().filter(|_| is_login);
         let reason = token_failure.as_deref().unwrap_or(reason);
-        failure::trouble(&self.brokers, self.login_keys, error, reason)
+        failure::describe_connection_error(&self.brokers, self.login_keys, error, reason)
     }
 
     fn token(&self) -> Result<OAuthToken, Box<dyn Error>> {
@@ -103,15 +103,15 @@ impl State {
         Ok(token?)
     }
 
-    fn hear(&self, error: &KafkaError, reason: &str) {
+    fn handle_error(&self, error: &KafkaError, reason: &str) {
         tracing::debug!(%error, reason, "Kafka");
         let Some(trouble) = self.describe(error, reason) else {
             return;
         };
         // "All brokers down" must not replace a more specific error.
         let says_why = *error != KafkaError::Global(RDKafkaErrorCode::AllBrokersDown);
-        if says_why || self.trouble.lock().is_none() {
-            self.set_trouble(trouble);
+        if says_why || self.last_error.lock().is_none() {
+            self.set_error(trouble);
         }
     }
 }
@@ -119,15 +119,15 @@ impl State {
 /// Tracks the delivery reports of the batch in flight.
 #[derive(Default)]
 pub struct Window {
-    state: Mutex<Underway>,
+    state: Mutex<InFlightBatch>,
     settled: Notify,
 }
 
 #[derive(Default)]
-struct Underway {
+struct InFlightBatch {
     /// The batch number. Reports for earlier batches are ignored.
     number: u32,
-    left: usize,
+    expected: usize,
     outcomes: Vec<(usize, Option<KafkaError>)>,
 }
 
@@ -140,9 +140,9 @@ impl Window {
     pub fn begin(&self, events: usize) -> u32 {
         let mut state = self.state.lock();
         let number = state.number.wrapping_add(1);
-        *state = Underway {
+        *state = InFlightBatch {
             number,
-            left: 0,
+            expected: 0,
             outcomes: Vec::with_capacity(events),
         };
         number
@@ -152,7 +152,7 @@ impl Window {
     pub fn sent(&self, number: u32) {
         let mut state = self.state.lock();
         if state.number == number {
-            state.left += 1;
+            state.expected += 1;
         }
     }
 
@@ -160,7 +160,7 @@ impl Window {
     pub fn settle(&self, number: u32, place: usize, outcome: Option<KafkaError>) {
         let mut state = self.state.lock();
         if state.number == number {
-            state.left += 1;
+            state.expected += 1;
             state.outcomes.push((place, outcome));
         }
     }
@@ -170,7 +170,7 @@ impl Window {
         if state.number as usize == ticket >> 32 {
             state.outcomes.push((ticket & 0xffff_ffff, outcome));
             // This may wake the sender early, while it is still sending. `settled` checks again.
-            if state.outcomes.len() >= state.left {
+            if state.outcomes.len() >= state.expected {
                 self.settled.notify_one();
             }
         }
@@ -181,7 +181,7 @@ impl Window {
         loop {
             {
                 let state = self.state.lock();
-                if state.outcomes.len() >= state.left {
+                if state.outcomes.len() >= state.expected {
                     return;
                 }
             }
@@ -202,7 +202,7 @@ impl Window {
 /// The open connections of one producer, according to its latest statistics.
 pub struct Connections {
     watch: Arc<dyn StoreObserver>,
-    open: Mutex<Vec<InState>>,
+    open: Mutex<Vec<PoolStateGuard>>,
 }
 
 impl Connections {
@@ -213,43 +213,43 @@ impl Connections {
         }
     }
 
-    fn told(&self, statistics: &Statistics) {
+    fn update(&self, statistics: &Statistics) {
         let up = statistics
             .brokers
             .values()
             .filter(|broker| broker.state == "UP")
             .count();
-        let in_use = || InState::new(&self.watch, Plugin::Kafka, Pooled::InUse);
+        let in_use = || PoolStateGuard::new(&self.watch, Plugin::Kafka, PoolState::InUse);
         self.open.lock().resize_with(up, in_use);
     }
 }
 
 /// The context of the producer for events that must not be lost.
-pub struct Kept {
+pub struct DurableContext {
     pub state: Arc<State>,
     pub window: Arc<Window>,
     pub connections: Connections,
 }
 
 /// The context of the best-effort producer.
-pub struct Loose {
+pub struct BestEffortContext {
     pub state: Arc<State>,
     pub connections: Connections,
 }
 
-impl ProducerContext for Kept {
+impl ProducerContext for DurableContext {
     type DeliveryOpaque = usize;
 
     fn delivery(&self, result: &DeliveryResult<'_>, ticket: usize) {
         let outcome = result.as_ref().err().map(|(error, _)| error.clone());
         if outcome.is_none() {
-            self.state.clear_trouble();
+            self.state.clear_error();
         }
         self.window.deliver(ticket, outcome);
     }
 }
 
-impl ProducerContext for Loose {
+impl ProducerContext for BestEffortContext {
     /// The time at which the event was queued.
     type DeliveryOpaque = Box<Instant>;
 
@@ -258,13 +258,15 @@ impl ProducerContext for Loose {
             Ok(_) => self.state.delivered.fetch_add(1, Relaxed),
             Err(_) => self.state.lost.fetch_add(1, Relaxed),
         };
-        self.connections
-            .watch
-            .operated(Operation::KafkaOffer, offered.elapsed(), result.is_ok());
+        self.connections.watch.operation_finished(
+            Operation::KafkaOffer,
+            offered.elapsed(),
+            result.is_ok(),
+        );
     }
 }
 
-impl ClientContext for Kept {
+impl ClientContext for DurableContext {
     const ENABLE_REFRESH_OAUTH_TOKEN: bool = true;
 
     fn generate_oauth_token(&self, _: Option<&str>) -> Result<OAuthToken, Box<dyn Error>> {
@@ -276,15 +278,15 @@ impl ClientContext for Kept {
     }
 
     fn error(&self, error: KafkaError, reason: &str) {
-        self.state.hear(&error, reason);
+        self.state.handle_error(&error, reason);
     }
 
     fn stats(&self, statistics: Statistics) {
-        self.connections.told(&statistics);
+        self.connections.update(&statistics);
     }
 }
 
-impl ClientContext for Loose {
+impl ClientContext for BestEffortContext {
     const ENABLE_REFRESH_OAUTH_TOKEN: bool = true;
 
     fn generate_oauth_token(&self, _: Option<&str>) -> Result<OAuthToken, Box<dyn Error>> {
@@ -296,11 +298,11 @@ impl ClientContext for Loose {
     }
 
     fn error(&self, error: KafkaError, reason: &str) {
-        self.state.hear(&error, reason);
+        self.state.handle_error(&error, reason);
     }
 
     fn stats(&self, statistics: Statistics) {
-        self.connections.told(&statistics);
+        self.connections.update(&statistics);
     }
 }
 

@@ -20,7 +20,7 @@ const CHECK: &str = "kafka";
 const LIMIT: Duration = Duration::from_secs(5);
 /// The time to wait despite a known error. If only one of several brokers is down, another responds
 /// within this time.
-const ENOUGH: Duration = Duration::from_secs(1);
+const WAIT_AFTER_ERROR: Duration = Duration::from_secs(1);
 /// The number of replicas that must have an event before it is acknowledged.
 const REPLICAS: &str = "min.insync.replicas";
 const STEP: Duration = Duration::from_millis(250);
@@ -30,13 +30,13 @@ pub async fn examine(options: Options) -> Vec<Finding> {
         Ok(kafka) => Arc::new(kafka),
         Err(why) => return vec![Finding::failed(CHECK, why, "correct [storage.kafka]")],
     };
-    let findings = examine_brokers(&kafka).await;
+    let findings = check_brokers(&kafka).await;
     // Dropping a producer joins its thread, which may be waiting for a token.
     tokio::task::spawn_blocking(move || drop(kafka));
     findings
 }
 
-async fn examine_brokers(kafka: &Arc<Kafka>) -> Vec<Finding> {
+async fn check_brokers(kafka: &Arc<Kafka>) -> Vec<Finding> {
     let brokers = &kafka.options.brokers;
     let wanted: Vec<_> = kafka
         .options
@@ -58,12 +58,12 @@ async fn examine_brokers(kafka: &Arc<Kafka>) -> Vec<Finding> {
     // The metadata request blocks its thread.
     let answer = tokio::task::spawn_blocking(move || {
         loop {
-            let answer = asked.loose.client().fetch_metadata(None, STEP);
+            let answer = asked.best_effort.client().fetch_metadata(None, STEP);
             let waited = begun.elapsed();
             // Stop early on a known error, which waiting does not fix.
             if answer.is_ok()
                 || waited >= LIMIT
-                || (waited >= ENOUGH && asked.status().trouble.is_some())
+                || (waited >= WAIT_AFTER_ERROR && asked.status().error.is_some())
             {
                 return answer;
             }
@@ -75,7 +75,7 @@ async fn examine_brokers(kafka: &Arc<Kafka>) -> Vec<Finding> {
         Ok(Err(error)) => {
             let why = kafka
                 .status()
-                .trouble
+                .error
                 .or_else(|| kafka.state.describe(&error, &error.to_string()));
             let why = why.unwrap_or_else(|| format!("{brokers} (storage.kafka.brokers): {error}"));
             return vec![Finding::failed(
@@ -108,11 +108,11 @@ async fn examine_brokers(kafka: &Arc<Kafka>) -> Vec<Finding> {
             format!(
                 "create it unless the brokers create topics automatically, or configure another \
                  (storage.kafka.topics.{})",
-                topic.word().replace('.', "_")
+                topic.as_str().replace('.', "_")
             ),
         )
     });
-    let weak = weak(kafka, token, &wanted).await;
+    let weak = check_replication(kafka, token, &wanted).await;
     std::iter::once(Finding::ok(CHECK, seen))
         .chain(missing)
         .chain(weak)
@@ -121,14 +121,18 @@ async fn examine_brokers(kafka: &Arc<Kafka>) -> Vec<Finding> {
 
 /// Warns about durable topics whose events may exist on only one broker. Returns nothing without
 /// permission to read the topic configuration.
-async fn weak(kafka: &Kafka, token: Option<Token>, wanted: &[(Topic, String)]) -> Vec<Finding> {
+async fn check_replication(
+    kafka: &Kafka,
+    token: Option<Token>,
+    wanted: &[(Topic, String)],
+) -> Vec<Finding> {
     let Ok(admin) = kafka.settings.create::<AdminClient<DefaultClientContext>>() else {
         return Vec::new();
     };
     if token.is_some_and(|token| !set_token(&admin, &token)) {
         return Vec::new();
     }
-    let kept = wanted.iter().filter(|(topic, _)| topic.is_kept());
+    let kept = wanted.iter().filter(|(topic, _)| topic.is_durable());
     let topics: Vec<ResourceSpecifier<'_>> = kept
         .map(|(_, name)| ResourceSpecifier::Topic(name))
         .collect();

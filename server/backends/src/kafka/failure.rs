@@ -4,7 +4,7 @@ use meerkat_base::topic::Topic;
 use rdkafka::error::{KafkaError, RDKafkaErrorCode as Code};
 
 /// Describes a failure to create a client from the settings.
-pub fn unusable(brokers: &str, error: &KafkaError) -> String {
+pub fn describe_invalid_settings(brokers: &str, error: &KafkaError) -> String {
     if error.to_string().contains("key values mismatch") {
         return "storage.kafka.key is not the private key of storage.kafka.certificate".to_owned();
     }
@@ -12,14 +12,14 @@ pub fn unusable(brokers: &str, error: &KafkaError) -> String {
 }
 
 /// Describes why an event was rejected.
-pub fn refusal(
+pub fn describe_rejection(
     brokers: &str,
     topic: Topic,
     name: &str,
     bytes: usize,
     error: &KafkaError,
 ) -> String {
-    let key = format!("storage.kafka.topics.{}", topic.word().replace('.', "_"));
+    let key = format!("storage.kafka.topics.{}", topic.as_str().replace('.', "_"));
     match code(error) {
         Some(Code::UnknownTopic | Code::UnknownTopicOrPartition | Code::UnknownPartition) => {
             format!(
@@ -42,7 +42,7 @@ pub fn refusal(
 }
 
 /// Describes a connection error. Returns `None` for errors that do not matter to the operator.
-pub fn trouble(
+pub fn describe_connection_error(
     brokers: &str,
     login_keys: &str,
     error: &KafkaError,

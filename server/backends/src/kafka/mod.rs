@@ -26,25 +26,25 @@ use std::time::{Duration, Instant};
 
 use meerkat_base::future::Fut;
 use meerkat_base::topic::Topic;
-use meerkat_net::tls::CertificateFault;
+use meerkat_net::tls::CertificateErrorKind;
 use meerkat_net::tls::pem::{self, PemContent};
 use meerkat_storage::events::{Event, EventBatch, EventStream, StreamStatus};
-use meerkat_storage::{Operation, Plugin, StoreObserver, watched};
+use meerkat_storage::{Operation, Plugin, StoreObserver, observe};
 use parking_lot::Mutex;
 use rdkafka::ClientConfig;
 use rdkafka::error::{KafkaError, RDKafkaErrorCode};
 use rdkafka::producer::{BaseRecord, Producer as _, ThreadedProducer};
 
-use context::{Connections, Kept, Loose, State, Window};
+use context::{BestEffortContext, Connections, DurableContext, State, Window};
 pub use login::{ClientCertificate, Sasl};
 use token::Tokens;
 
 /// The retry delay when the producer's queue is full.
 const QUEUE_WAIT: Duration = Duration::from_millis(5);
 /// The bytes of the message size limit that are reserved for the key, headers and batch framing.
-const AROUND_AN_EVENT: usize = 512;
+const EVENT_OVERHEAD_BYTES: usize = 512;
 /// The time limit for flushing best-effort events at shutdown.
-const LAST_WORDS: Duration = Duration::from_secs(1);
+const SHUTDOWN_FLUSH_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// The broker addresses and connection settings.
 #[derive(Debug, Clone)]
@@ -70,12 +70,12 @@ pub struct Kafka {
     state: Arc<State>,
     /// The durable producer. `None` after an error that requires a new one. A synchronous mutex,
     /// because nothing waits while holding it.
-    kept: Mutex<Option<Arc<ThreadedProducer<Kept>>>>,
+    durable: Mutex<Option<Arc<ThreadedProducer<DurableContext>>>>,
     window: Arc<Window>,
     /// Set after a batch was rejected as too large. Events are then sent one at a time to find the
     /// oversized one.
     one_by_one: AtomicBool,
-    loose: ThreadedProducer<Loose>,
+    best_effort: ThreadedProducer<BestEffortContext>,
 }
 
 impl Kafka {
@@ -85,7 +85,7 @@ impl Kafka {
         // OpenSSL also accepts a directory, and its own format with trust settings.
         if let Some(ca) = options.ca.as_ref().filter(|ca| options.tls && ca.is_file())
             && let Err(fault) = pem::read_certificates(ca)
-            && !matches!(fault, CertificateFault::Unsupported { .. })
+            && !matches!(fault, CertificateErrorKind::Unsupported { .. })
         {
             return Err(format!("{} (storage.kafka.ca) {fault}", ca.display()));
         }
@@ -97,20 +97,21 @@ impl Kafka {
             _ => None,
         };
         let state = Arc::new(State::new(&options, tokens));
-        let context = Loose {
+        let context = BestEffortContext {
             state: state.clone(),
             connections: Connections::new(&options.watch),
         };
-        let loose = loose_settings(settings.clone(), &options).create_with_context(context);
-        let loose = loose.map_err(|error| failure::unusable(&options.brokers, &error))?;
+        let loose = best_effort_settings(settings.clone(), &options).create_with_context(context);
+        let loose =
+            loose.map_err(|error| failure::describe_invalid_settings(&options.brokers, &error))?;
         let kafka = Kafka {
             options,
             settings,
             state,
-            kept: Mutex::new(None),
+            durable: Mutex::new(None),
             window: Arc::default(),
             one_by_one: AtomicBool::new(false),
-            loose,
+            best_effort: loose,
         };
         kafka.producer()?;
         Ok(kafka)
@@ -126,29 +127,29 @@ impl Kafka {
     }
 
     /// Returns the durable producer, re-creating it after a fatal error.
-    fn producer(&self) -> Result<Arc<ThreadedProducer<Kept>>, String> {
-        let mut kept = self.kept.lock();
+    fn producer(&self) -> Result<Arc<ThreadedProducer<DurableContext>>, String> {
+        let mut kept = self.durable.lock();
         if let Some(producer) = kept
             .as_ref()
             .filter(|producer| producer.client().fatal_error().is_none())
         {
             return Ok(producer.clone());
         }
-        self.drop_apart(kept.take());
+        self.drop_in_background(kept.take());
         let connections = Connections::new(&self.options.watch);
-        let context = Kept {
+        let context = DurableContext {
             state: self.state.clone(),
             window: self.window.clone(),
             connections,
         };
-        let producer = kept_settings(self.settings.clone()).create_with_context(context);
-        let producer =
-            producer.map_err(|error| failure::unusable(&self.options.brokers, &error))?;
+        let producer = durable_settings(self.settings.clone()).create_with_context(context);
+        let producer = producer
+            .map_err(|error| failure::describe_invalid_settings(&self.options.brokers, &error))?;
         Ok(kept.insert(Arc::new(producer)).clone())
     }
 
     /// Drops a producer on another thread, because dropping it blocks briefly.
-    fn drop_apart(&self, producer: Option<Arc<ThreadedProducer<Kept>>>) {
+    fn drop_in_background(&self, producer: Option<Arc<ThreadedProducer<DurableContext>>>) {
         if let Some(producer) = producer {
             std::thread::spawn(move || drop(producer));
         }
@@ -156,7 +157,7 @@ impl Kafka {
 
     async fn send(
         &self,
-        producer: &ThreadedProducer<Kept>,
+        producer: &ThreadedProducer<DurableContext>,
         ticket: usize,
         event: &Event,
         name: &str,
@@ -179,7 +180,7 @@ impl Kafka {
         let producer = self.producer()?;
         // If this future is cancelled, the producer is dropped too. Its queued events must not
         // arrive after those that another node sends in the meantime.
-        let mut giving_up = GivingUp {
+        let mut giving_up = CancelGuard {
             kafka: self,
             done: false,
         };
@@ -195,7 +196,7 @@ impl Kafka {
                 .send(&producer, Window::ticket(window, place), event, name)
                 .await
             {
-                if is_for_size(&error) {
+                if is_too_large(&error) {
                     too_large.push(place);
                     continue;
                 }
@@ -211,9 +212,9 @@ impl Kafka {
         for (place, refused) in self.window.take() {
             match refused {
                 None => batch.confirm(place),
-                Some(error) if one_by_one && is_for_size(&error) => too_large.push(place),
+                Some(error) if one_by_one && is_too_large(&error) => too_large.push(place),
                 Some(error) => {
-                    self.one_by_one.fetch_or(is_for_size(&error), Relaxed);
+                    self.one_by_one.fetch_or(is_too_large(&error), Relaxed);
                     let event = batch.pending().find(|(pending, _)| *pending == place);
                     let (topic, bytes) = event.map_or((Topic::Account, 0), |(_, event)| {
                         (event.topic, event.payload.len())
@@ -222,9 +223,7 @@ impl Kafka {
                 }
             }
         }
-        too_large
-            .into_iter()
-            .for_each(|place| batch.leave_out(place));
+        too_large.into_iter().for_each(|place| batch.skip(place));
         giving_up.done = true;
         match trouble {
             None => {
@@ -232,46 +231,46 @@ impl Kafka {
                 Ok(())
             }
             Some(trouble) => {
-                self.state.set_trouble(trouble.clone());
+                self.state.set_error(trouble.clone());
                 Err(trouble)
             }
         }
     }
 }
 
-fn is_for_size(error: &KafkaError) -> bool {
+fn is_too_large(error: &KafkaError) -> bool {
     error.rdkafka_error_code() == Some(RDKafkaErrorCode::MessageSizeTooLarge)
 }
 
-struct GivingUp<'k> {
+struct CancelGuard<'k> {
     kafka: &'k Kafka,
     done: bool,
 }
 
-impl Drop for GivingUp<'_> {
+impl Drop for CancelGuard<'_> {
     fn drop(&mut self) {
         if !self.done {
             self.kafka.window.abandon();
-            let producer = self.kafka.kept.lock().take();
-            self.kafka.drop_apart(producer);
+            let producer = self.kafka.durable.lock().take();
+            self.kafka.drop_in_background(producer);
         }
     }
 }
 
 impl EventStream for Kafka {
-    fn takes(&self, topic: Topic) -> bool {
+    fn is_enabled(&self, topic: Topic) -> bool {
         self.name(topic).is_some()
     }
 
     fn max_event_bytes(&self) -> usize {
-        self.options.max_event_bytes - AROUND_AN_EVENT
+        self.options.max_event_bytes - EVENT_OVERHEAD_BYTES
     }
 
     fn publish<'a>(&'a self, batch: &'a mut EventBatch) -> Fut<'a, Result<(), String>> {
         self.options
             .watch
             .batched(Plugin::Kafka, batch.pending().count());
-        Box::pin(watched(
+        Box::pin(observe(
             &self.options.watch,
             Operation::KafkaPublish,
             self.publish_now(batch),
@@ -285,7 +284,7 @@ impl EventStream for Kafka {
         let record = BaseRecord::with_opaque_to(name, Box::new(Instant::now()))
             .key(&event.key)
             .payload(&event.payload);
-        if self.loose.send(record).is_err() {
+        if self.best_effort.send(record).is_err() {
             self.state.lost();
         }
     }
@@ -295,10 +294,10 @@ impl EventStream for Kafka {
     }
 
     fn close<'a>(&'a self) -> Fut<'a, ()> {
-        let loose = self.loose.clone();
+        let loose = self.best_effort.clone();
         Box::pin(async move {
             // Events that are not flushed in time may be lost.
-            let _ = tokio::task::spawn_blocking(move || loose.flush(LAST_WORDS)).await;
+            let _ = tokio::task::spawn_blocking(move || loose.flush(SHUTDOWN_FLUSH_TIMEOUT)).await;
         })
     }
 }
@@ -347,7 +346,7 @@ fn settings(options: &Options) -> Result<ClientConfig, String> {
 
 /// Configures the durable producer. It never times out: its events are also in the outbox, and its
 /// queue holds only one batch.
-fn kept_settings(mut settings: ClientConfig) -> ClientConfig {
+fn durable_settings(mut settings: ClientConfig) -> ClientConfig {
     settings
         .set("enable.idempotence", "true")
         .set("enable.gapless.guarantee", "true");
@@ -358,7 +357,7 @@ fn kept_settings(mut settings: ClientConfig) -> ClientConfig {
 /// Configures the best-effort producer. Idempotence is off, because an idempotent producer may stop
 /// permanently after a broker error, and these events may be lost or duplicated. A single request
 /// in flight preserves their order.
-fn loose_settings(mut settings: ClientConfig, options: &Options) -> ClientConfig {
+fn best_effort_settings(mut settings: ClientConfig, options: &Options) -> ClientConfig {
     settings
         .set("enable.idempotence", "false")
         .set("max.in.flight.requests.per.connection", "1")

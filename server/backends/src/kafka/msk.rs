@@ -15,7 +15,7 @@ use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use meerkat_base::percent;
 
 use super::token::{TOKEN_LIMIT, Token, TokenError};
-use crate::aws::{self, Chain, Loaded};
+use crate::aws::{self, Chain, LoadedCredentials};
 
 const SERVICE: &str = "kafka-cluster";
 const LIFETIME: Duration = Duration::from_secs(900);
@@ -65,7 +65,11 @@ impl Signer {
         format!("AWS credentials{source}, for {}", self.region)
     }
 
-    fn presigned(&self, loaded: &Loaded, now: SystemTime) -> Result<String, Box<dyn Error>> {
+    fn presigned(
+        &self,
+        loaded: &LoadedCredentials,
+        now: SystemTime,
+    ) -> Result<String, Box<dyn Error>> {
         let mut url = format!(
             "https://kafka.{}.amazonaws.com/?Action={SERVICE}%3AConnect",
             self.region

@@ -25,7 +25,7 @@ fn options(brokers: String) -> Options {
         compression: "none",
         max_event_bytes: 100_000,
         buffer_events: 100,
-        watch: Arc::new(meerkat_storage::Unwatched),
+        watch: Arc::new(meerkat_storage::NoopObserver),
     }
 }
 
@@ -51,7 +51,7 @@ fn batch(from: usize, to: usize) -> EventBatch {
 }
 
 /// Retries until the batch is delivered, and returns the errors of the failed attempts.
-async fn insist(kafka: &Kafka, mut batch: EventBatch) -> Vec<String> {
+async fn publish_with_retries(kafka: &Kafka, mut batch: EventBatch) -> Vec<String> {
     let mut troubles = Vec::new();
     for _ in 0..50 {
         match kafka.publish(&mut batch).await {
@@ -128,18 +128,18 @@ async fn published_events_arrive_in_order() {
     let (_cluster, kafka, brokers) = cluster();
     for n in 0..5 {
         assert_eq!(
-            insist(&kafka, batch(n * 100, (n + 1) * 100)).await,
+            publish_with_retries(&kafka, batch(n * 100, (n + 1) * 100)).await,
             Vec::<String>::new()
         );
     }
     let found = consumed(&brokers);
     assert_eq!(found.len(), 500, "no duplicates without failures");
     assert_in_order(&found, 500);
-    assert_eq!(kafka.status().trouble, None);
+    assert_eq!(kafka.status().error, None);
     assert!(
-        kafka.takes(Topic::MessageAccepted)
-            && !kafka.takes(Topic::Push)
-            && !kafka.takes(Topic::Room)
+        kafka.is_enabled(Topic::MessageAccepted)
+            && !kafka.is_enabled(Topic::Push)
+            && !kafka.is_enabled(Topic::Room)
     );
 }
 
@@ -158,7 +158,7 @@ async fn transient_errors_lose_and_reorder_no_events() {
     .enumerate()
     {
         cluster.request_errors(RDKafkaApiKey::Produce, &[error; 3]);
-        insist(&kafka, batch(part * 50, (part + 1) * 50)).await;
+        publish_with_retries(&kafka, batch(part * 50, (part + 1) * 50)).await;
     }
     assert_in_order(&consumed(&brokers), 200);
 }
@@ -167,7 +167,7 @@ async fn transient_errors_lose_and_reorder_no_events() {
 #[tokio::test]
 async fn rejected_batch_is_not_overtaken() {
     let (cluster, kafka, brokers) = cluster();
-    insist(&kafka, batch(0, 10)).await;
+    publish_with_retries(&kafka, batch(0, 10)).await;
     use RDKafkaRespErr::*;
     for (part, error) in [
         RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE,
@@ -178,7 +178,7 @@ async fn rejected_batch_is_not_overtaken() {
     {
         cluster.request_errors(RDKafkaApiKey::Produce, &[error]);
         let from = 10 + part * 1_000;
-        let troubles = insist(&kafka, batch(from, from + 1_000)).await;
+        let troubles = publish_with_retries(&kafka, batch(from, from + 1_000)).await;
         assert!(
             troubles[0].contains(TOPIC) && troubles[0].contains(&brokers),
             "{troubles:?}"
@@ -201,7 +201,7 @@ async fn oversized_event_is_skipped() {
     let mut left_out = 0;
     for _ in 0..50 {
         let arrived = kafka.publish(&mut batch).await.is_ok();
-        left_out += batch.take_left_out();
+        left_out += batch.take_skipped();
         if arrived {
             break;
         }
@@ -250,32 +250,32 @@ async fn error_names_the_missing_topic() {
         assert!(trouble.contains(part), "{part} is not in {trouble}");
     }
     assert_eq!(batch.pending().count(), 10);
-    assert_eq!(kafka.status().trouble, Some(trouble));
+    assert_eq!(kafka.status().error, Some(trouble));
     // The topic is created.
     cluster
         .topic_error(TOPIC, RD_KAFKA_RESP_ERR_NO_ERROR)
         .expect("set");
-    insist(&kafka, batch).await;
-    assert_eq!(kafka.status().trouble, None);
+    publish_with_retries(&kafka, batch).await;
+    assert_eq!(kafka.status().error, None);
     assert_in_order(&consumed(&brokers), 10);
 }
 
 #[tokio::test]
 async fn publish_waits_for_an_unavailable_broker() {
     let (cluster, kafka, brokers) = cluster();
-    insist(&kafka, batch(0, 10)).await;
+    publish_with_retries(&kafka, batch(0, 10)).await;
     cluster.broker_down(1).expect("down");
     let mut waiting = batch(10, 20);
     let waited = tokio::time::timeout(Duration::from_secs(3), kafka.publish(&mut waiting)).await;
     assert!(waited.is_err(), "publish must neither succeed nor fail");
-    let trouble = kafka.status().trouble.expect("the broker is down");
+    let trouble = kafka.status().error.expect("the broker is down");
     assert!(
         trouble.contains(&brokers) && trouble.contains("storage.kafka.brokers"),
         "{trouble}"
     );
     // The cancelled batch is not sent in the background.
     cluster.broker_up(1).expect("up");
-    insist(&kafka, batch(10, 30)).await;
+    publish_with_retries(&kafka, batch(10, 30)).await;
     assert_in_order(&consumed(&brokers), 30);
 }
 

@@ -55,7 +55,7 @@ pub enum TokenError {
     /// The MSK token cannot be signed.
     Msk(String),
     /// The server is stopping, or the source hangs.
-    Unanswered,
+    TimedOut,
 }
 
 /// The tokens of all producers.
@@ -105,7 +105,7 @@ impl Tokens {
             Issuer::File(file) => {
                 let file = file.clone();
                 let read = tokio::task::spawn_blocking(move || read_file(&file));
-                read.await.unwrap_or(Err(TokenError::Unanswered))
+                read.await.unwrap_or(Err(TokenError::TimedOut))
             }
             #[cfg(feature = "s3")]
             Issuer::Msk(signer) => signer.token().await,
@@ -133,7 +133,7 @@ impl Tokens {
         let limit = TOKEN_LIMIT + Duration::from_millis(500);
         let token = receiver
             .recv_timeout(limit)
-            .map_err(|_| TokenError::Unanswered)??;
+            .map_err(|_| TokenError::TimedOut)??;
         Ok(OAuthToken {
             lifetime_ms: token.expires_ms(),
             token: token.value,
@@ -187,7 +187,7 @@ fn read_file(file: &Path) -> Result<Token, TokenError> {
             "is not a regular file of at most {FILE_MAX_BYTES} bytes"
         )));
     }
-    let value = text_encoding::one_value(file)
+    let value = text_encoding::read_value(file)
         .map_err(unreadable)?
         .trim()
         .to_owned();
@@ -224,7 +224,7 @@ impl fmt::Display for TokenError {
             TokenError::Msk(why) => {
                 write!(f, "no token for Amazon MSK (storage.kafka.sasl): {why}")
             }
-            TokenError::Unanswered => write!(f, "no token within {} s", TOKEN_LIMIT.as_secs()),
+            TokenError::TimedOut => write!(f, "no token within {} s", TOKEN_LIMIT.as_secs()),
         }
     }
 }

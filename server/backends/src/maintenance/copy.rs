@@ -1,7 +1,7 @@
 //! Copies an SQLite database into PostgreSQL. One backend exports pages and the other imports them.
 //! Row counts and checksums of both sides are compared at the end.
 
-use meerkat_storage::{Draft, StoreError};
+use meerkat_storage::{NewMessage, StoreError};
 
 use crate::postgres::import::Import;
 use crate::sqlite::export::Export;
@@ -15,7 +15,7 @@ pub struct Rows {
 }
 
 /// A page of accounts, with the rows that they own.
-pub struct Accounts {
+pub struct AccountPage {
     /// The highest account number in the page.
     pub last: u64,
     /// The rows of the accounts and their data, by table.
@@ -23,17 +23,17 @@ pub struct Accounts {
 }
 
 /// A page of messages.
-pub struct Messages {
+pub struct MessagePage {
     /// The highest message id that the page covers.
     pub last: u64,
     /// The message ids, parallel to `drafts`.
     pub ids: Vec<i64>,
     /// The messages, with the accounts that store them.
-    pub drafts: Vec<Draft>,
+    pub drafts: Vec<NewMessage>,
 }
 
 /// A page of outbox rows.
-pub struct Outgoing {
+pub struct OutboxPage {
     /// The highest outbox position in the page.
     pub last: u64,
     /// Position, first message id, time written, event count and content.
@@ -100,8 +100,8 @@ pub const PLAIN_TABLES: [PlainTable; 4] = [
 ];
 
 impl PlainTable {
-    /// Returns the table name and the query for its [`Sum`]. Numbers are reduced modulo a prime,
-    /// because whole timestamps would overflow the sum.
+    /// Returns the table name and the query for its [`TableChecksum`]. Numbers are reduced modulo a
+    /// prime, because whole timestamps would overflow the sum.
     pub fn sum(&self) -> (&'static str, String) {
         let numbers = self
             .numbers
@@ -138,7 +138,7 @@ pub struct Progress {
 
 /// The row count and checksum of a table.
 #[derive(Debug, PartialEq, Eq)]
-pub struct Sum {
+pub struct TableChecksum {
     /// The table name.
     pub table: &'static str,
     /// The number of rows.
@@ -195,7 +195,7 @@ pub async fn copy(
         }
     }
     let mut copied = compare(&mut export, &mut import).await?;
-    copied.extend(export.left_out().await?);
+    copied.extend(export.omitted_rows().await?);
     import.finish(last_account, export.last_message).await?;
     tell(1000);
     Ok(copied)
@@ -205,7 +205,7 @@ async fn compare(export: &mut Export, import: &mut Import) -> Result<Vec<String>
     let mut lines = Vec::new();
     for (read, there) in export.sums().await?.into_iter().zip(import.sums().await?) {
         if read != there {
-            return Err(StoreError::Damaged(format!(
+            return Err(StoreError::Corrupt(format!(
                 "the copy differs from the source: expected {read:?}, found {there:?}"
             )));
         }
@@ -216,7 +216,7 @@ async fn compare(export: &mut Export, import: &mut Import) -> Result<Vec<String>
     }
     let (read, there) = import.message_sums().await?;
     if read != there {
-        return Err(StoreError::Damaged(format!(
+        return Err(StoreError::Corrupt(format!(
             "the copy differs from the source: expected {read:?} messages, bytes and entries, found {there:?}"
         )));
     }

@@ -21,7 +21,7 @@ pub fn all<'a>(config: &'a Config, data_dir: &'a Path) -> Vec<Fut<'a, Vec<Findin
     #[cfg(feature = "kafka")]
     if !config.storage.kafka.brokers.is_empty() {
         all.push(Box::pin(crate::kafka::diagnose::examine(
-            crate::kafka_options(config, std::sync::Arc::new(meerkat_storage::Unwatched)),
+            crate::kafka_options(config, std::sync::Arc::new(meerkat_storage::NoopObserver)),
         )));
     }
     #[cfg(feature = "s3")]
@@ -40,17 +40,17 @@ async fn cold(config: &Config, data_dir: &Path) -> Finding {
     let opened = crate::open_cold(
         config,
         data_dir,
-        std::sync::Arc::new(meerkat_storage::Unwatched),
+        std::sync::Arc::new(meerkat_storage::NoopObserver),
     );
     let place = match opened.map(|places| places.into_iter().next()) {
         Ok(Some(place)) => place,
         Ok(None) => return Finding::failed("cold archive", "no store is configured", remedy),
         Err(error) => return Finding::failed("cold archive", error.to_string(), remedy),
     };
-    match meerkat_storage::blobs::try_out(&*place).await {
+    match meerkat_storage::blobs::probe(&*place).await {
         Ok(_) => Finding::ok(
             "cold archive",
-            format!("{}: written, read and removed", place.place()),
+            format!("{}: written, read and removed", place.location()),
         ),
         Err(error) => Finding::failed("cold archive", error.to_string(), remedy),
     }
@@ -61,7 +61,7 @@ async fn redis(config: &Config) -> Vec<Finding> {
     match crate::redis_options(
         config,
         "doctor",
-        std::sync::Arc::new(meerkat_storage::Unwatched),
+        std::sync::Arc::new(meerkat_storage::NoopObserver),
     ) {
         Ok(Some(options)) => crate::redis::diagnose::examine(&options).await,
         Ok(None) => Vec::new(),
@@ -76,7 +76,7 @@ async fn redis(config: &Config) -> Vec<Finding> {
 /// Writes an object, reads it and removes it, as an upload would.
 #[cfg(feature = "s3")]
 async fn s3(config: &Config) -> Vec<Finding> {
-    use meerkat_storage::Blobs;
+    use meerkat_storage::BlobStore;
     let remedy =
         "correct [storage.s3], the bucket or the user's permissions; until then uploads fail";
     let opened = crate::s3::Options::configured(&config.storage.s3).and_then(crate::s3::S3::open);
@@ -91,7 +91,7 @@ async fn s3(config: &Config) -> Vec<Finding> {
         0
     };
     let credentials = bucket
-        .examine_credentials(std::time::Duration::from_secs(url_seconds))
+        .check_credentials(std::time::Duration::from_secs(url_seconds))
         .await;
     let mut findings = Vec::from_iter(credentials);
     if findings
@@ -100,7 +100,7 @@ async fn s3(config: &Config) -> Vec<Finding> {
     {
         return findings;
     }
-    let tried = match meerkat_storage::blobs::try_out(&bucket).await {
+    let tried = match meerkat_storage::blobs::probe(&bucket).await {
         Ok(tried) => tried,
         Err(error) => {
             findings.push(Finding::failed("s3", error.to_string(), remedy));
@@ -109,12 +109,12 @@ async fn s3(config: &Config) -> Vec<Finding> {
     };
     let seen = format!(
         "{}: written in {:.1} ms, read in {:.1} ms and removed",
-        bucket.place(),
+        bucket.location(),
         tried.put.as_secs_f64() * 1e3,
         tried.get.as_secs_f64() * 1e3
     );
     findings.push(Finding::ok("s3", seen));
-    findings.extend(bucket.examine().await);
+    findings.extend(bucket.diagnose().await);
     findings
 }
 
@@ -167,7 +167,7 @@ async fn sqlite(config: &Config, data_dir: &Path) -> Vec<Finding> {
 /// Reports a database on a network file system, as startup does.
 #[cfg(feature = "sqlite")]
 fn sqlite_disk(options: &crate::sqlite::Options) -> Option<Finding> {
-    let (kind, is_there) = crate::sqlite::wrong_disk(options)?;
+    let (kind, is_there) = crate::sqlite::disallowed_file_system(options)?;
     let seen = format!(
         "{} is on a network file system ({kind})",
         options.path.display()

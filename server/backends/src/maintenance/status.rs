@@ -4,15 +4,15 @@ use std::path::Path;
 
 use meerkat_base::time::Millis;
 use meerkat_config::{Config, MainStore};
-use meerkat_storage::leases::Held;
-use meerkat_storage::schema::SeenServer;
+use meerkat_storage::leases::LeaseStatus;
+use meerkat_storage::schema::DatabaseClient;
 use meerkat_storage::{SchemaStatus, StoreError};
 use serde::Serialize;
 
 /// The status of a database.
 #[derive(Debug, Serialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Status {
+pub struct DatabaseStatus {
     /// The backend's name, as in `storage.main`.
     pub store: &'static str,
     /// The database's location, without a password.
@@ -35,7 +35,7 @@ pub struct Status {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub finishes: Option<Millis>,
     /// The running nodes, for a database that several can share.
-    pub servers: Vec<SeenServer>,
+    pub servers: Vec<DatabaseClient>,
     /// The size of the database.
     pub bytes: u64,
     /// The number of accounts.
@@ -50,12 +50,12 @@ pub struct Status {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub unindexed: Option<u64>,
     /// The holder of each job that runs on only one node at a time.
-    pub leases: Vec<Held>,
+    pub leases: Vec<LeaseStatus>,
 }
 
 /// The database that `meerkatctl db accept` accepted.
 #[derive(Debug, Serialize)]
-pub struct Accepted {
+pub struct AcceptedDatabase {
     /// The host that serves the database.
     pub host: String,
     /// PostgreSQL's system identifier, which is too large for a number in JSON.
@@ -66,7 +66,7 @@ pub struct Accepted {
     pub generation: u64,
 }
 
-impl Status {
+impl DatabaseStatus {
     /// Returns the finished, prepared and newest schema versions.
     pub fn schema_status(&self) -> SchemaStatus {
         let [version, prepared, newest] = [self.schema, self.prepared_schema, self.newest_schema]
@@ -111,7 +111,7 @@ pub fn sqlite_has_data(_: &Path) -> bool {
 }
 
 /// Returns the status of the database selected by `storage.main`. Fails for the in-memory store.
-pub async fn status(config: &Config, data_dir: &Path) -> Result<Status, StoreError> {
+pub async fn status(config: &Config, data_dir: &Path) -> Result<DatabaseStatus, StoreError> {
     let status = match config.storage.main {
         #[cfg(feature = "postgres")]
         MainStore::Postgres => {
@@ -121,7 +121,7 @@ pub async fn status(config: &Config, data_dir: &Path) -> Result<Status, StoreErr
         MainStore::Sqlite => {
             crate::sqlite::tools::status(&crate::sqlite_options(config, data_dir)).await
         }
-        _ => Err(nothing_there(data_dir)),
+        _ => Err(no_persistent_store(data_dir)),
     };
     let after = config.storage.finish_after();
     status.map(|status| {
@@ -129,7 +129,7 @@ pub async fn status(config: &Config, data_dir: &Path) -> Result<Status, StoreErr
             .new_since
             .zip(after)
             .map(|(since, after)| since + after.as_millis() as Millis);
-        Status { finishes, ..status }
+        DatabaseStatus { finishes, ..status }
     })
 }
 
@@ -144,12 +144,12 @@ pub async fn schema_status(config: &Config, data_dir: &Path) -> Result<SchemaSta
         MainStore::Sqlite => {
             crate::sqlite::tools::schema_status(&crate::sqlite_options(config, data_dir)).await
         }
-        _ => Err(nothing_there(data_dir)),
+        _ => Err(no_persistent_store(data_dir)),
     }
 }
 
 /// Applies the additive schema migrations that this release needs, and returns the new status.
-pub async fn migrate(config: &Config, data_dir: &Path) -> Result<Status, StoreError> {
+pub async fn migrate(config: &Config, data_dir: &Path) -> Result<DatabaseStatus, StoreError> {
     match config.storage.main {
         #[cfg(feature = "postgres")]
         MainStore::Postgres => {
@@ -159,14 +159,14 @@ pub async fn migrate(config: &Config, data_dir: &Path) -> Result<Status, StoreEr
         MainStore::Sqlite => {
             crate::sqlite::tools::migrate(&crate::sqlite_options(config, data_dir)).await?
         }
-        _ => return Err(nothing_there(data_dir)),
+        _ => return Err(no_persistent_store(data_dir)),
     }
     status(config, data_dir).await
 }
 
 /// Migrates the schema and finishes the upgrade. Earlier releases cannot use the database
 /// afterwards.
-pub async fn finish(config: &Config, data_dir: &Path) -> Result<Status, StoreError> {
+pub async fn finish(config: &Config, data_dir: &Path) -> Result<DatabaseStatus, StoreError> {
     let status = migrate(config, data_dir).await?;
     if status.schema_status().is_finished() {
         return Ok(status);
@@ -180,13 +180,13 @@ pub async fn finish(config: &Config, data_dir: &Path) -> Result<Status, StoreErr
         MainStore::Sqlite => {
             crate::sqlite::tools::finish(&crate::sqlite_options(config, data_dir)).await?
         }
-        _ => return Err(nothing_there(data_dir)),
+        _ => return Err(no_persistent_store(data_dir)),
     }
     self::status(config, data_dir).await
 }
 
 /// Records that the database intentionally replaces the previous one.
-pub async fn accept(config: &Config, data_dir: &Path) -> Result<Accepted, StoreError> {
+pub async fn accept(config: &Config, data_dir: &Path) -> Result<AcceptedDatabase, StoreError> {
     #[cfg(feature = "postgres")]
     if config.storage.main == MainStore::Postgres {
         return crate::postgres::tools::accept(&crate::postgres_options(config, data_dir)?).await;
@@ -208,7 +208,7 @@ pub async fn check(config: &Config, data_dir: &Path) -> Result<Vec<String>, Stor
         MainStore::Sqlite => {
             crate::sqlite::tools::check(&crate::sqlite_options(config, data_dir)).await
         }
-        _ => Err(nothing_there(data_dir)),
+        _ => Err(no_persistent_store(data_dir)),
     }
 }
 
@@ -233,7 +233,7 @@ pub async fn copy(_: &Config, _: &Path, _: &mut dyn FnMut(u64)) -> Result<Vec<St
     Err(StoreError::Unavailable(why.to_owned()))
 }
 
-fn nothing_there(_: &Path) -> StoreError {
+fn no_persistent_store(_: &Path) -> StoreError {
     StoreError::Unavailable(
         "storage.main does not select a persistent store that this binary supports".to_owned(),
     )

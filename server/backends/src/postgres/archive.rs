@@ -11,7 +11,9 @@
 //! (`spans.rs`). A page starts at its own end of the archive, and is usually full within those.
 
 use meerkat_base::time::Millis;
-use meerkat_storage::archive::{DISORDER, End, Filter, Keep, Tended};
+use meerkat_storage::archive::{
+    ArchiveFilter, MAX_TIME_SKEW, MaintenanceReport, PageEnd, RetentionPolicy,
+};
 use meerkat_storage::*;
 use sqlx::AssertSqlSafe;
 
@@ -30,8 +32,8 @@ use super::text::lexemes;
 /// The search cycles through four probes. The first two interpolate, half a minute to either side,
 /// because ids increase evenly with time on a busy server. The third bisects, which works for any
 /// distribution. The fourth takes the very next message, which may be followed by a long gap.
-fn around(span: Span) -> String {
-    let within = span.has("id");
+fn time_bounds_sql(span: Span) -> String {
+    let within = span.condition("id");
     format!(
         "WITH RECURSIVE search (low, high, low_at, high_at, step) AS (
         SELECT oldest.id, newest.id + 1, oldest.at, newest.at, 0
@@ -65,9 +67,9 @@ fn around(span: Span) -> String {
 }
 
 /// An archive query, from which a statement and its parameters are built.
-pub struct Question<'a> {
+pub struct ArchiveQuery<'a> {
     owner: i64,
-    filter: &'a Filter,
+    filter: &'a ArchiveFilter,
     after: i64,
     before: i64,
     peer: i64,
@@ -80,12 +82,12 @@ impl Archive for Postgres {
     fn archived<'a>(
         &'a self,
         owner: AccountNumber,
-        filter: &'a Filter,
-        end: End,
+        filter: &'a ArchiveFilter,
+        end: PageEnd,
         limit: usize,
-    ) -> StoreFut<'a, Vec<Saved>> {
+    ) -> StoreFut<'a, Vec<StoredMessage>> {
         Box::pin(async move {
-            let Some(question) = self.question(owner, filter).await? else {
+            let Some(question) = self.build_query(owner, filter).await? else {
                 return Ok(Vec::new());
             };
             let mut rows = Vec::new();
@@ -101,7 +103,7 @@ impl Archive for Postgres {
                         .await?,
                 );
             }
-            if end == End::Newest {
+            if end == PageEnd::Newest {
                 rows.reverse();
             }
             Ok(rows.into_iter().map(saved).collect())
@@ -111,17 +113,17 @@ impl Archive for Postgres {
     fn count_archived<'a>(
         &'a self,
         owner: AccountNumber,
-        filter: &'a Filter,
+        filter: &'a ArchiveFilter,
         at_most: u64,
     ) -> StoreFut<'a, u64> {
         Box::pin(async move {
-            let Some(question) = self.question(owner, filter).await? else {
+            let Some(question) = self.build_query(owner, filter).await? else {
                 return Ok(0);
             };
             let mut count = 0;
             for span in self
                 .spans
-                .between(&self.pool, question.range(), End::Newest)
+                .between(&self.pool, question.range(), PageEnd::Newest)
                 .await
             {
                 if count == at_most {
@@ -136,26 +138,30 @@ impl Archive for Postgres {
         })
     }
 
-    fn verify_archives<'a>(&'a self) -> StoreFut<'a, Verified> {
+    fn verify_archives<'a>(&'a self) -> StoreFut<'a, ArchiveCheckReport> {
         Box::pin(self.verify_all())
     }
 
-    fn drops_months(&self) -> bool {
+    fn drops_partitions(&self) -> bool {
         true
     }
 
-    fn tend_archives<'a>(&'a self, lease: &'a Lease, keep: &'a Keep) -> StoreFut<'a, Tended> {
-        Box::pin(self.tend_parts(lease, keep))
+    fn maintain_archives<'a>(
+        &'a self,
+        lease: &'a Lease,
+        keep: &'a RetentionPolicy,
+    ) -> StoreFut<'a, MaintenanceReport> {
+        Box::pin(self.maintain_partitions(lease, keep))
     }
 }
 
 impl Postgres {
     /// Builds the query for a filter. Returns `None` if nothing can match.
-    async fn question<'a>(
+    async fn build_query<'a>(
         &self,
         owner: AccountNumber,
-        filter: &'a Filter,
-    ) -> Result<Option<Question<'a>>, StoreError> {
+        filter: &'a ArchiveFilter,
+    ) -> Result<Option<ArchiveQuery<'a>>, StoreError> {
         let lexemes = match &filter.text {
             None => None,
             Some(text) => {
@@ -169,10 +175,15 @@ impl Postgres {
         let mut after = filter.after.map_or(-1, |id| signed(id.0));
         let mut before = filter.before.map_or(i64::MAX, |id| signed(id.0));
         if let Some(start) = filter.start {
-            after = after.max(self.around(start.saturating_sub(DISORDER)).await?.0 - 1);
+            after = after.max(
+                self.ids_around(start.saturating_sub(MAX_TIME_SKEW))
+                    .await?
+                    .0
+                    - 1,
+            );
         }
         if let Some(end) = filter.end {
-            before = before.min(self.around(end.saturating_add(DISORDER)).await?.1);
+            before = before.min(self.ids_around(end.saturating_add(MAX_TIME_SKEW)).await?.1);
         }
         let mut ids: Vec<i64> = filter.ids.iter().flatten().map(|id| signed(id.0)).collect();
         ids.sort_unstable();
@@ -182,7 +193,7 @@ impl Postgres {
             before = before.min(last.saturating_add(1));
         }
         let peer = filter.with.map_or(0, |peer| peer.0 as i64);
-        Ok(Some(Question {
+        Ok(Some(ArchiveQuery {
             owner: owner.0 as i64,
             filter,
             after,
@@ -195,22 +206,22 @@ impl Postgres {
 
     /// Returns two ids. Messages below the first are earlier than `time`; messages from the second
     /// on are at `time` or later.
-    async fn around(&self, time: Millis) -> Result<(i64, i64), StoreError> {
+    async fn ids_around(&self, time: Millis) -> Result<(i64, i64), StoreError> {
         let time = millis(time);
         // Ids encode times, so try this span first. Imported ids and ids assigned under a wrong
         // clock need the full search.
         let id = time.min(i64::MAX >> 20) << 20;
         let spans = self
             .spans
-            .between(&self.pool, (id - 1, id.saturating_add(1)), End::Newest)
+            .between(&self.pool, (id - 1, id.saturating_add(1)), PageEnd::Newest)
             .await;
         for span in spans.into_iter().chain([Span::ALL]) {
-            let sql = around(span);
+            let sql = time_bounds_sql(span);
             let query = || sqlx::query_as(AssertSqlSafe(sql.as_str())).bind(time);
             let found: Option<(i64, i64, bool, bool)> = self.pool.one(query).await?;
             if let Some((low, high, begins_before, ends_behind)) = found
                 && (begins_before || span.first == Span::ALL.first)
-                && (ends_behind || span.behind == Span::ALL.behind)
+                && (ends_behind || span.upper_bound == Span::ALL.upper_bound)
             {
                 return Ok((low, high));
             }
@@ -221,23 +232,23 @@ impl Postgres {
 
 /// Returns the join that adds an entry's message row.
 pub fn message_of(entry: &str, span: Span) -> String {
-    let within = span.has("id");
+    let within = span.condition("id");
     format!(
         "CROSS JOIN LATERAL (
             SELECT time, stanza FROM message WHERE id = {entry}.id AND {within} OFFSET 0) AS message"
     )
 }
 
-impl Question<'_> {
+impl ArchiveQuery<'_> {
     /// Returns the exclusive lower and upper id bounds.
     fn range(&self) -> (i64, i64) {
         (self.after, self.before)
     }
 
-    fn page(&self, end: End, span: Span) -> String {
+    fn page(&self, end: PageEnd, span: Span) -> String {
         let order = match end {
-            End::Oldest => "",
-            End::Newest => " DESC",
+            PageEnd::Oldest => "",
+            PageEnd::Newest => " DESC",
         };
         let (key, entries) = self.entries(order, span);
         format!(
@@ -265,8 +276,8 @@ impl Question<'_> {
 
     /// Returns the sort key and the source of the entries.
     fn entries(&self, order: &str, span: Span) -> (&'static str, String) {
-        let [_, _, _, ids, lexemes] = self.places();
-        let within = span.has("id");
+        let [_, _, _, ids, lexemes] = self.placeholders();
+        let within = span.condition("id");
         // Look up the owner's entry for an id that was already found.
         let entry = format!(
             "CROSS JOIN LATERAL (SELECT owner, id, peer, sent FROM archive
@@ -302,9 +313,9 @@ impl Question<'_> {
         let mut sql = format!(
             "archive.owner = $1 AND archive.id > $2 AND archive.id < $3 AND {}
              AND EXISTS (SELECT FROM account WHERE number = $1)",
-            span.has("archive.id")
+            span.condition("archive.id")
         );
-        let [start, end, peer, ids, lexemes] = self.places();
+        let [start, end, peer, ids, lexemes] = self.placeholders();
         let mut and = |condition: Option<String>| {
             condition
                 .into_iter()
@@ -323,7 +334,7 @@ impl Question<'_> {
 
     /// Returns the placeholders of the optional parameters that are present, in bind order: start
     /// time, end time, peer, ids, words.
-    fn places(&self) -> [Option<String>; 5] {
+    fn placeholders(&self) -> [Option<String>; 5] {
         let mut next = 4;
         let mut place = |is_there: bool| {
             next += i32::from(is_there);

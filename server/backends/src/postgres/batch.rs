@@ -1,7 +1,7 @@
 //! The messages of one commit, laid out as the array parameters of one statement.
 
 use meerkat_storage::outbox::{PackedRow, Packer};
-use meerkat_storage::{AccountNumber, Draft, Fence, Owner};
+use meerkat_storage::{AccountNumber, Fence, NewMessage, Owner};
 use sqlx::postgres::PgConnection;
 
 use super::primary::history::Commit;
@@ -23,7 +23,7 @@ pub struct Batch {
 }
 
 /// The result of saving a batch.
-pub struct Saved {
+pub struct SavedBatch {
     /// The first id. The others are consecutive.
     pub first: i64,
     /// All owners existed, as far as is known.
@@ -57,14 +57,14 @@ const SAVE_WITH_EVENTS: &str = "WITH saved AS MATERIALIZED (
     SELECT first, complete FROM saved";
 
 impl Batch {
-    pub fn new<'a>(drafts: impl Iterator<Item = &'a Draft>) -> Batch {
+    pub fn new<'a>(drafts: impl Iterator<Item = &'a NewMessage>) -> Batch {
         let mut batch = Batch::default();
         drafts.for_each(|draft| batch.push(draft));
         batch
     }
 
     /// Builds a batch that also writes events to the outbox.
-    pub fn with_events<'a>(drafts: impl Iterator<Item = &'a Draft>) -> Batch {
+    pub fn with_events<'a>(drafts: impl Iterator<Item = &'a NewMessage>) -> Batch {
         let (mut batch, mut packer) = (Batch::default(), Packer::default());
         for (draft, offset) in drafts.zip(0..) {
             packer.message(offset, draft);
@@ -75,12 +75,12 @@ impl Batch {
     }
 
     /// Returns the number of rows and bytes that the batch adds to the outbox.
-    pub fn told(&self) -> (u64, u64) {
+    pub fn outbox_usage(&self) -> (u64, u64) {
         let bytes = self.events.iter().map(|row| row.content.len() as u64).sum();
         (self.events.len() as u64, bytes)
     }
 
-    fn push(&mut self, draft: &Draft) {
+    fn push(&mut self, draft: &NewMessage) {
         let first = self.places.len();
         self.times.push(draft.time as i64);
         let place = self.times.len() as i32;
@@ -148,7 +148,7 @@ impl Batch {
         commit: Commit,
         node: &str,
         guard: Guard,
-    ) -> Result<Saved, sqlx::Error> {
+    ) -> Result<SavedBatch, sqlx::Error> {
         let sql = if self.events.is_empty() {
             SAVE
         } else {
@@ -184,7 +184,7 @@ impl Batch {
             save = save.bind(events).bind(contents);
         }
         let (first, complete) = save.fetch_one(connection).await?;
-        Ok(Saved { first, complete })
+        Ok(SavedBatch { first, complete })
     }
 
     #[cfg(feature = "sqlite")]
@@ -257,7 +257,7 @@ mod tests {
             role,
             peer: RemoteJidHash(3),
         });
-        let draft = Draft {
+        let draft = NewMessage {
             time: 7,
             owners: owners.collect(),
             stanza: "<message/>".into(),

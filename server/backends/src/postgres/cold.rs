@@ -4,12 +4,12 @@
 //! dropped, so no rows are deleted individually.
 
 use meerkat_base::time::Millis;
-use meerkat_storage::archive::End;
+use meerkat_storage::archive::PageEnd;
 use meerkat_storage::*;
 
 use super::Postgres;
 use super::read::bounded;
-use crate::sql::cold::{BothRow, FileRow, PartRow, both, file, part};
+use crate::sql::cold::{FileAndPartRow, FileRow, PartRow, file, file_and_part, part};
 
 /// id, time, stanza, owners.
 type MessageRow = (i64, i64, Vec<u8>, Option<Vec<i64>>);
@@ -67,7 +67,7 @@ const FILES: [&str; 2] = [
 ];
 
 impl Catalogue for Postgres {
-    fn cold_reach<'a>(&'a self) -> StoreFut<'a, MessageId> {
+    fn cold_high_water_mark<'a>(&'a self) -> StoreFut<'a, MessageId> {
         Box::pin(async move {
             let sql = "SELECT coalesce(max(last), 0) FROM cold_file";
             let row: Option<(i64,)> = self.pool.one(|| sqlx::query_as(sql)).await?;
@@ -75,7 +75,7 @@ impl Catalogue for Postgres {
         })
     }
 
-    fn cold_border<'a>(&'a self, before: Millis) -> StoreFut<'a, MessageId> {
+    fn cold_cutoff_id<'a>(&'a self, before: Millis) -> StoreFut<'a, MessageId> {
         Box::pin(async move {
             // Ids can encode times up to the year 2248.
             let before = before.min((i64::MAX >> 20) as Millis) as i64;
@@ -92,7 +92,7 @@ impl Catalogue for Postgres {
         after: MessageId,
         below: MessageId,
         limit: usize,
-    ) -> StoreFut<'a, Vec<Candidate>> {
+    ) -> StoreFut<'a, Vec<ColdCandidate>> {
         Box::pin(async move {
             let (after, below, limit) = (after.0 as i64, below.0 as i64, bounded(limit));
             let query = || sqlx::query_as(MESSAGES).bind(after).bind(below).bind(limit);
@@ -124,7 +124,7 @@ impl Catalogue for Postgres {
                         peer: RemoteJidHash(peer as u64),
                     });
                 }
-                Candidate {
+                ColdCandidate {
                     id: MessageId(id as u64),
                     time: time as u64,
                     owners,
@@ -143,7 +143,7 @@ impl Catalogue for Postgres {
                 let Some((name,)): Option<(String,)> = oldest else {
                     return Ok(dropped);
                 };
-                self.drop_part(&name, lease).await?;
+                self.drop_partition(&name, lease).await?;
                 dropped += 1;
             }
         })
@@ -154,11 +154,11 @@ impl Catalogue for Postgres {
         owner: AccountNumber,
         after: MessageId,
         before: MessageId,
-        end: End,
+        end: PageEnd,
         limit: usize,
     ) -> StoreFut<'a, Vec<(ColdFile, ColdPart)>> {
         Box::pin(async move {
-            let sql = PARTS[usize::from(end == End::Newest)];
+            let sql = PARTS[usize::from(end == PageEnd::Newest)];
             let signed = |id: MessageId| i64::try_from(id.0).unwrap_or(i64::MAX);
             let (owner, after, before) = (owner.0 as i64, signed(after), signed(before));
             let query = || {
@@ -168,8 +168,8 @@ impl Catalogue for Postgres {
                     .bind(before)
                     .bind(bounded(limit))
             };
-            let rows: Vec<BothRow> = self.pool.all(query).await?;
-            Ok(rows.into_iter().map(both).collect())
+            let rows: Vec<FileAndPartRow> = self.pool.all(query).await?;
+            Ok(rows.into_iter().map(file_and_part).collect())
         })
     }
 
@@ -222,7 +222,7 @@ impl Catalogue for Postgres {
         })
     }
 
-    fn cold_notes<'a>(&'a self, due: Millis, limit: usize) -> StoreFut<'a, Vec<String>> {
+    fn cold_deletions_due<'a>(&'a self, due: Millis, limit: usize) -> StoreFut<'a, Vec<String>> {
         Box::pin(async move {
             let sql = "SELECT place FROM cold_note WHERE due <= $1
                        AND NOT EXISTS (SELECT FROM cold_file WHERE cold_file.place = cold_note.place)

@@ -5,14 +5,14 @@ use std::time::Duration;
 
 use futures_util::StreamExt;
 use futures_util::stream::FuturesUnordered;
-use meerkat_storage::{Operation, StoreError, watched};
+use meerkat_storage::{Operation, StoreError, observe};
 use rand::RngCore;
 use sqlx::postgres::PgConnection;
 use sqlx::{AssertSqlSafe, ConnectOptions, Connection};
 use tokio::time::{Instant, timeout, timeout_at};
 
 use super::Options;
-use super::failure::{Meaning, Named, meaning, postgres};
+use super::failure::{ErrorClass, ErrorContext, classify, postgres};
 
 /// The oldest supported version of PostgreSQL.
 const OLDEST: i32 = 13;
@@ -20,7 +20,7 @@ const OLDEST: i32 = 13;
 /// connection dead.
 pub const GRACE: Duration = Duration::from_secs(2);
 /// The timeout for pinging an idle connection.
-const ANSWERS: Duration = Duration::from_millis(500);
+const PING_TIMEOUT: Duration = Duration::from_millis(500);
 /// Once one primary has responded, the other hosts have this long to report a newer timeline.
 const OTHER_HOSTS: Duration = Duration::from_secs(1);
 
@@ -48,47 +48,49 @@ pub struct Server {
 
 /// The reason why a connection or the store could not be opened.
 #[derive(Debug, Clone)]
-pub enum Opening {
+pub enum OpenError {
     /// The database is unreachable, starting, or not yet the writable primary. A retry may succeed.
-    Late(StoreError),
+    Unavailable(StoreError),
     /// The database is running, but accepts no more connections at the moment.
     Busy(StoreError),
-    Never(StoreError),
+    Permanent(StoreError),
 }
 
-impl Opening {
+impl OpenError {
     pub fn error(self) -> StoreError {
         match self {
-            Opening::Late(error) | Opening::Busy(error) | Opening::Never(error) => error,
+            OpenError::Unavailable(error)
+            | OpenError::Busy(error)
+            | OpenError::Permanent(error) => error,
         }
     }
 
-    pub fn of(error: sqlx::Error, named: &Named) -> Opening {
+    pub fn of(error: sqlx::Error, named: &ErrorContext) -> OpenError {
         let said = named.error(&error);
         match postgres(&error) {
             // Starting, stopping, or a replica.
             Some(error) if matches!(error.code(), "57P01" | "57P02" | "57P03" | "25006") => {
-                Opening::Late(said)
+                OpenError::Unavailable(said)
             }
             // PgBouncer's own errors, which usually mean that the database behind it is starting.
             Some(error)
                 if error.code() == "08P01" && !error.message().contains("unsupported startup") =>
             {
-                Opening::Late(said)
+                OpenError::Unavailable(said)
             }
             // Insufficient resources, such as too many connections.
-            Some(error) if error.code().starts_with("53") => Opening::Busy(said),
-            Some(_) => Opening::Never(said),
-            None if is_about_us(&error) => Opening::Never(said),
+            Some(error) if error.code().starts_with("53") => OpenError::Busy(said),
+            Some(_) => OpenError::Permanent(said),
+            None if is_configuration_error(&error) => OpenError::Permanent(said),
             // This includes name resolution, which usually succeeds later.
-            None => Opening::Late(said),
+            None => OpenError::Unavailable(said),
         }
     }
 }
 
 /// Returns whether the configuration or the certificate is wrong, which a retry cannot fix. A
 /// failed TLS handshake is reported as an I/O error.
-fn is_about_us(error: &sqlx::Error) -> bool {
+fn is_configuration_error(error: &sqlx::Error) -> bool {
     match error {
         sqlx::Error::Configuration(_) | sqlx::Error::Tls(_) => true,
         sqlx::Error::Io(error) => error.kind() == std::io::ErrorKind::InvalidData,
@@ -97,31 +99,32 @@ fn is_about_us(error: &sqlx::Error) -> bool {
 }
 
 /// Connects to the writable primary, for a task that has no open store.
-pub async fn connect(options: &Options) -> Result<PgConnection, Opening> {
+pub async fn connect(options: &Options) -> Result<PgConnection, OpenError> {
     Ok(find_primaries(options).await?.swap_remove(0).connection)
 }
 
 /// Tries all hosts at once. Returns at least one writable primary: the highest timeline first, then
 /// in the URL's order.
-pub async fn find_primaries(options: &Options) -> Result<Vec<Session>, Opening> {
+pub async fn find_primaries(options: &Options) -> Result<Vec<Session>, OpenError> {
     let mut attempts: FuturesUnordered<_> = (0..options.hosts.len())
         .map(|host| open(options, host))
         .collect();
     let (mut primaries, mut failures) = (Vec::new(), Vec::new());
-    let mut deadline = Instant::now() + options.connect_limit + GRACE;
+    let mut deadline = Instant::now() + options.connect_timeout + GRACE;
     while let Ok(Some(attempt)) = timeout_at(deadline, attempts.next()).await {
         match attempt {
             Ok(session) if session.server.is_none() || session.is_read_only => {
-                failures.push((2, Opening::Late(read_only(&options.named))));
+                failures.push((2, OpenError::Unavailable(read_only(&options.context))));
             }
             Ok(session) => {
                 primaries.push(session);
                 deadline = deadline.min(Instant::now() + OTHER_HOSTS);
             }
             // Prefer to report a temporary failure over another host's permanent one.
-            Err(failure) => {
-                failures.push((u8::from(!matches!(failure, Opening::Never(_))), failure))
-            }
+            Err(failure) => failures.push((
+                u8::from(!matches!(failure, OpenError::Permanent(_))),
+                failure,
+            )),
         }
     }
     primaries.sort_by_key(|session| {
@@ -135,22 +138,22 @@ pub async fn find_primaries(options: &Options) -> Result<Vec<Session>, Opening> 
     }
     Err(match failures.into_iter().max_by_key(|(rank, _)| *rank) {
         Some((_, failure)) => failure,
-        None => Opening::Late(no_answer(&options.named, options.connect_limit)),
+        None => OpenError::Unavailable(no_answer(&options.context, options.connect_timeout)),
     })
 }
 
 /// Connects to one host, whatever its role.
-pub async fn open(options: &Options, host: usize) -> Result<Session, Opening> {
-    let (named, limit) = (&options.named, options.connect_limit);
+pub async fn open(options: &Options, host: usize) -> Result<Session, OpenError> {
+    let (named, limit) = (&options.context, options.connect_timeout);
     let connecting = async {
-        let failed = |error| Opening::of(error, named);
+        let failed = |error| OpenError::of(error, named);
         let mut connection = options.hosts[host].connect().await.map_err(failed)?;
         let (version, encoding, pid, is_read_only) =
-            set_up(&mut connection, options.statement_limit)
+            set_up(&mut connection, options.statement_timeout)
                 .await
                 .map_err(failed)?;
         check_supported(version, &encoding, named)?;
-        let server = Server::behind(&mut connection).await.map_err(failed)?;
+        let server = Server::identify(&mut connection).await.map_err(failed)?;
         Ok(Session {
             connection,
             host,
@@ -162,13 +165,13 @@ pub async fn open(options: &Options, host: usize) -> Result<Session, Opening> {
     let in_time = async {
         timeout(limit, connecting)
             .await
-            .unwrap_or_else(|_| Err(Opening::Late(no_answer(named, limit))))
+            .unwrap_or_else(|_| Err(OpenError::Unavailable(no_answer(named, limit))))
     };
     // The handshake's future is large, and rarely needed.
-    Box::pin(watched(&named.watch, Operation::PostgresConnect, in_time)).await
+    Box::pin(observe(&named.watch, Operation::PostgresConnect, in_time)).await
 }
 
-pub fn no_answer(named: &Named, limit: Duration) -> StoreError {
+pub fn no_answer(named: &ErrorContext, limit: Duration) -> StoreError {
     StoreError::Unavailable(format!(
         "{} did not answer within {} s",
         named.place,
@@ -176,7 +179,7 @@ pub fn no_answer(named: &Named, limit: Duration) -> StoreError {
     ))
 }
 
-pub fn read_only(named: &Named) -> StoreError {
+pub fn read_only(named: &ErrorContext) -> StoreError {
     StoreError::Unavailable(format!(
         "{} is read-only: waiting for a writable primary",
         named.place
@@ -217,7 +220,7 @@ async fn set_up(
     .await
 }
 
-fn check_supported(version: i32, encoding: &str, named: &Named) -> Result<(), Opening> {
+fn check_supported(version: i32, encoding: &str, named: &ErrorContext) -> Result<(), OpenError> {
     let place = &named.place;
     let wrong = if version < OLDEST {
         format!("{place} is PostgreSQL {version}: version {OLDEST} or newer is required")
@@ -226,12 +229,12 @@ fn check_supported(version: i32, encoding: &str, named: &Named) -> Result<(), Op
     } else {
         return Ok(());
     };
-    Err(Opening::Never(StoreError::Unavailable(wrong)))
+    Err(OpenError::Permanent(StoreError::Unavailable(wrong)))
 }
 
 impl Server {
     /// Identifies the server behind a connection. Returns `None` for a standby.
-    pub async fn behind(connection: &mut PgConnection) -> Result<Option<Server>, sqlx::Error> {
+    pub async fn identify(connection: &mut PgConnection) -> Result<Option<Server>, sqlx::Error> {
         const STARTED: &str =
             "SELECT (extract(epoch FROM pg_postmaster_start_time()) * 1000000)::bigint, oid::bigint
             FROM pg_database WHERE datname = current_database() AND NOT pg_is_in_recovery()";
@@ -270,7 +273,7 @@ async fn optional_number(
 ) -> Result<i64, sqlx::Error> {
     // Not supported, not in the required state, not permitted, not defined.
     let is_not_offered = |error: &sqlx::Error| {
-        meaning(error) == Meaning::No
+        classify(error) == ErrorClass::Permanent
             && postgres(error)
                 .is_some_and(|error| matches!(error.code(), "0A000" | "55000" | "42501" | "42883"))
     };
@@ -281,15 +284,15 @@ async fn optional_number(
 }
 
 /// Returns whether an idle connection still responds to a ping.
-pub async fn answers(connection: &mut PgConnection) -> bool {
-    timeout(ANSWERS, connection.ping())
+pub async fn responds_to_ping(connection: &mut PgConnection) -> bool {
+    timeout(PING_TIMEOUT, connection.ping())
         .await
         .is_ok_and(|answer| answer.is_ok())
 }
 
 /// Runs a statement with a client-side timeout. After a timeout, the connection must not be used
 /// again.
-pub async fn within<T>(
+pub async fn with_timeout<T>(
     limit: Duration,
     statement: impl Future<Output = Result<T, sqlx::Error>>,
 ) -> Result<T, sqlx::Error> {

@@ -9,8 +9,8 @@ use sqlx::Connection;
 use sqlx::postgres::PgConnection;
 use tokio::time::Instant;
 
-use super::connect::{self, Opening, Session};
-use super::locks::Locks;
+use super::connect::{self, OpenError, Session};
+use super::locks::LockTable;
 use super::primary::{State, history};
 use super::{Options, replication, schema};
 
@@ -35,31 +35,31 @@ pub async fn examine(options: &Options) -> Vec<Finding> {
         Err(opening) => return vec![unreachable(opening)],
     };
     let connected = begun.elapsed();
-    let place = options.named.place.clone();
-    match connect::within(
-        options.statement_limit,
-        look(&mut session, options, connected),
+    let place = options.context.place.clone();
+    match connect::with_timeout(
+        options.statement_timeout,
+        run_checks(&mut session, options, connected),
     )
     .await
     {
         Ok(findings) => findings,
         Err(error) => vec![Finding::failed(
             CHECK,
-            options.named.error(&error).to_string(),
+            options.context.error(&error).to_string(),
             advice(&place),
         )],
     }
 }
 
-fn unreachable(opening: Opening) -> Finding {
+fn unreachable(opening: OpenError) -> Finding {
     let advice = match &opening {
-        Opening::Late(_) => {
+        OpenError::Unavailable(_) => {
             "start the database, or correct storage.postgres.url; a starting server waits for it"
         }
-        Opening::Busy(_) => {
+        OpenError::Busy(_) => {
             "raise the database server's max_connections, or lower storage.postgres.connections"
         }
-        Opening::Never(_) => {
+        OpenError::Permanent(_) => {
             "the server cannot start with this database: correct storage.postgres.url, or the database"
         }
     };
@@ -70,12 +70,12 @@ fn advice(place: &str) -> String {
     format!("check the log of {place} and the privileges of its user")
 }
 
-async fn look(
+async fn run_checks(
     session: &mut Session,
     options: &Options,
     connected: Duration,
 ) -> Result<Vec<Finding>, sqlx::Error> {
-    let (connection, place) = (&mut session.connection, &options.named.place);
+    let (connection, place) = (&mut session.connection, &options.context.place);
     let (version, tls): (String, bool) = sqlx::query_as(
         "SELECT current_setting('server_version'),
              coalesce((SELECT ssl FROM pg_stat_ssl WHERE pid = pg_backend_pid()), false)",
@@ -102,7 +102,7 @@ async fn look(
     findings.push(write(connection, options).await?);
     findings.extend(sequence_rights(connection).await?);
     findings.extend(lineage_rights(connection).await?);
-    findings.push(room(connection, options).await?);
+    findings.push(connection_capacity(connection, options).await?);
     findings.extend(locks(connection).await?);
     findings.push(clock(connection, place).await?);
     findings.extend(unsafe_settings(connection).await?);
@@ -129,14 +129,14 @@ async fn latency(connection: &mut PgConnection) -> Result<Duration, sqlx::Error>
 /// Commits a row, reads it back, and deletes it. If migrations are pending, checks instead that
 /// tables can be created.
 async fn write(connection: &mut PgConnection, options: &Options) -> Result<Finding, sqlx::Error> {
-    let named = &options.named;
-    let schema = schema::look(connection).await?;
+    let named = &options.context;
+    let schema = schema::read_status(connection).await?;
     let SchemaStatus {
         version,
         prepared,
         newest,
     } = schema;
-    if schema.is_of_newer() {
+    if schema.is_too_new() {
         let seen = format!(
             "{} has schema {version}, created by a newer Meerkat; this release supports up to {newest}",
             named.place
@@ -245,7 +245,10 @@ async fn lineage_rights(connection: &mut PgConnection) -> Result<Option<Finding>
 }
 
 /// Checks that enough connections are free for one node with this configuration.
-async fn room(connection: &mut PgConnection, options: &Options) -> Result<Finding, sqlx::Error> {
+async fn connection_capacity(
+    connection: &mut PgConnection,
+    options: &Options,
+) -> Result<Finding, sqlx::Error> {
     let (most, used): (i64, i64) = sqlx::query_as(
         "SELECT current_setting('max_connections')::bigint - current_setting('superuser_reserved_connections')::bigint,
              (SELECT count(*) FROM pg_stat_activity
@@ -269,10 +272,10 @@ async fn room(connection: &mut PgConnection, options: &Options) -> Result<Findin
 
 /// Checks that the lock table is large enough for the existing monthly partitions.
 async fn locks(connection: &mut PgConnection) -> Result<Option<Finding>, sqlx::Error> {
-    if schema::look(connection).await?.version < schema::PARTS {
+    if schema::read_status(connection).await?.version < schema::FIRST_WITH_PARTITIONS {
         return Ok(None);
     }
-    let too_few = Locks::look(connection).await?.too_few();
+    let too_few = LockTable::query(connection).await?.shortage();
     Ok(too_few.map(|(seen, advice)| Finding::warning(CHECK, seen, advice)))
 }
 

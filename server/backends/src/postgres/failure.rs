@@ -2,67 +2,67 @@
 
 use std::sync::Arc;
 
-use meerkat_storage::{AccountNumber, Crowded, StoreError, StoreObserver};
+use meerkat_storage::{AccountNumber, QueueFull, StoreError, StoreObserver};
 use sqlx::postgres::{PgDatabaseError, PgSeverity};
 
 /// The reason why a write failed.
-pub enum Failure {
+pub enum WriteFailure {
     /// The write was rejected and had no effect.
     Refused(StoreError),
     Broken(sqlx::Error),
 }
 
-impl From<StoreError> for Failure {
-    fn from(error: StoreError) -> Failure {
-        Failure::Refused(error)
+impl From<StoreError> for WriteFailure {
+    fn from(error: StoreError) -> WriteFailure {
+        WriteFailure::Refused(error)
     }
 }
 
-impl From<sqlx::Error> for Failure {
-    fn from(error: sqlx::Error) -> Failure {
-        Failure::Broken(error)
+impl From<sqlx::Error> for WriteFailure {
+    fn from(error: sqlx::Error) -> WriteFailure {
+        WriteFailure::Broken(error)
     }
 }
 
 /// The consequence of an error for the statement that caused it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Meaning {
+pub enum ErrorClass {
     /// The statement had no effect, and a retry may succeed, as after a deadlock or a serialisation
     /// failure.
-    Again,
+    Retry,
     /// The statement had no effect, and a retry will not help.
-    No,
+    Permanent,
     /// The statement had no effect, and may succeed on a new connection.
     Reconnect,
     /// The connection is lost or unusable. If the statement was a commit, its outcome is unknown.
-    Lost,
+    ConnectionLost,
 }
 
-impl Meaning {
+impl ErrorClass {
     pub fn keeps_connection(self) -> bool {
-        matches!(self, Meaning::Again | Meaning::No)
+        matches!(self, ErrorClass::Retry | ErrorClass::Permanent)
     }
 }
 
-pub fn meaning(error: &sqlx::Error) -> Meaning {
+pub fn classify(error: &sqlx::Error) -> ErrorClass {
     let Some(error) = postgres(error) else {
         return match error {
-            sqlx::Error::ColumnDecode { .. } | sqlx::Error::Decode(_) => Meaning::No,
-            sqlx::Error::RowNotFound | sqlx::Error::ColumnNotFound(_) => Meaning::No,
-            sqlx::Error::Encode(_) | sqlx::Error::TypeNotFound { .. } => Meaning::No,
-            _ => Meaning::Lost,
+            sqlx::Error::ColumnDecode { .. } | sqlx::Error::Decode(_) => ErrorClass::Permanent,
+            sqlx::Error::RowNotFound | sqlx::Error::ColumnNotFound(_) => ErrorClass::Permanent,
+            sqlx::Error::Encode(_) | sqlx::Error::TypeNotFound { .. } => ErrorClass::Permanent,
+            _ => ErrorClass::ConnectionLost,
         };
     };
     if matches!(error.severity(), PgSeverity::Fatal | PgSeverity::Panic) {
-        return Meaning::Lost;
+        return ErrorClass::ConnectionLost;
     }
     match error.code() {
-        SERIALIZATION_FAILURE | DEADLOCK_DETECTED | ARRIVED_LATE => Meaning::Again,
+        SERIALIZATION_FAILURE | DEADLOCK_DETECTED | ARRIVED_LATE => ErrorClass::Retry,
         // The session may have been opened while the database was read-only.
-        READ_ONLY => Meaning::Reconnect,
+        READ_ONLY => ErrorClass::Reconnect,
         // The cached plan predates a schema change. A new connection plans again.
-        "0A000" if error.message().contains("cached plan") => Meaning::Reconnect,
-        _ => Meaning::No,
+        "0A000" if error.message().contains("cached plan") => ErrorClass::Reconnect,
+        _ => ErrorClass::Permanent,
     }
 }
 
@@ -76,12 +76,12 @@ pub fn postgres(error: &sqlx::Error) -> Option<&PgDatabaseError> {
 /// The context for errors: the database's location, without its password, and the observer that
 /// counts them.
 #[derive(Debug, Clone)]
-pub struct Named {
+pub struct ErrorContext {
     pub place: String,
     pub watch: Arc<dyn StoreObserver>,
 }
 
-impl Named {
+impl ErrorContext {
     pub fn error(&self, error: &sqlx::Error) -> StoreError {
         let place = &self.place;
         let Some(said) = postgres(error) else {
@@ -117,8 +117,8 @@ impl Named {
     }
 
     /// Counts and returns the error for a write queue that has reached its count or byte limit.
-    pub fn crowded(&self, queue: Crowded) -> StoreError {
-        self.watch.crowded(queue);
+    pub fn queue_full(&self, queue: QueueFull) -> StoreError {
+        self.watch.queue_full(queue);
         self.counted(StoreError::Unavailable(
             "database write queue is full".to_owned(),
         ))
@@ -132,7 +132,7 @@ impl Named {
 
     pub fn damaged(&self, why: impl std::fmt::Display) -> StoreError {
         let place = &self.place;
-        StoreError::Damaged(format!(
+        StoreError::Corrupt(format!(
             "{place}: {why}; run `meerkatctl db check` to find further damage"
         ))
     }

@@ -20,7 +20,7 @@ type FileRow = (
 );
 
 impl Files for Postgres {
-    fn file<'a>(&'a self, name: &'a str) -> StoreFut<'a, Option<File>> {
+    fn file<'a>(&'a self, name: &'a str) -> StoreFut<'a, Option<UploadedFile>> {
         Box::pin(async move {
             let sql =
                 "SELECT name, owner, title, media_type, size, (extract(epoch FROM created) * 1000)::bigint,
@@ -37,7 +37,7 @@ impl Files for Postgres {
         owner: Option<AccountNumber>,
         after: &'a str,
         limit: usize,
-    ) -> StoreFut<'a, Vec<File>> {
+    ) -> StoreFut<'a, Vec<UploadedFile>> {
         Box::pin(async move {
             let sql = "SELECT name, owner, title, media_type, size, (extract(epoch FROM created) * 1000)::bigint,
                            (extract(epoch FROM awaited_until) * 1000)::bigint,
@@ -103,9 +103,9 @@ impl Files for Postgres {
     }
 }
 
-fn file(row: FileRow) -> File {
+fn file(row: FileRow) -> UploadedFile {
     let (name, owner, title, media_type, size, created, awaited_until, expires, stored, blob) = row;
-    File {
+    UploadedFile {
         name,
         owner: owner.map(|owner| AccountNumber(owner as u64)),
         title,

@@ -7,10 +7,11 @@ use sqlx::postgres::PgConnection;
 use sqlx::{AssertSqlSafe, Connection, Postgres, Transaction};
 
 use super::batch::Batch;
-use super::connect::{self, Opening};
+use super::connect::{self, OpenError};
 use super::{Options, schema};
 use crate::maintenance::copy::{
-    Accounts, ColdRows, Messages, Outgoing, PLAIN_TABLES, PlainTable, Progress, Rows, Sum,
+    AccountPage, ColdRows, MessagePage, OutboxPage, PLAIN_TABLES, PlainTable, Progress, Rows,
+    TableChecksum,
 };
 
 pub struct Import {
@@ -33,10 +34,10 @@ CREATE TABLE meerkat_copy (
 impl Import {
     /// Starts a copy, or resumes an unfinished copy from the same source.
     pub async fn open(options: &Options, source: &str) -> Result<(Import, Progress), StoreError> {
-        let connection = connect::connect(options).await.map_err(Opening::error)?;
-        let connection = schema::migrate(connection, &options.named)
+        let connection = connect::connect(options).await.map_err(OpenError::error)?;
+        let connection = schema::migrate(connection, &options.context)
             .await
-            .map_err(Opening::error)?;
+            .map_err(OpenError::error)?;
         let mut import = Import {
             connection,
             options: options.clone(),
@@ -44,7 +45,7 @@ impl Import {
         let progress = import
             .begin(source)
             .await
-            .map_err(|error| options.named.error(&error))??;
+            .map_err(|error| options.context.error(&error))??;
         Ok((import, progress))
     }
 
@@ -53,7 +54,7 @@ impl Import {
         sqlx::raw_sql(settings)
             .execute(&mut self.connection)
             .await?;
-        let place = &self.options.named.place;
+        let place = &self.options.context.place;
         let refuse = |why: String| Ok(Err(StoreError::Conflict(why)));
         if !schema::is_copy_unfinished(&mut self.connection).await? {
             let is_empty: bool = sqlx::query_scalar(
@@ -90,19 +91,19 @@ impl Import {
         }))
     }
 
-    pub async fn accounts(&mut self, page: Accounts) -> Result<(), StoreError> {
+    pub async fn accounts(&mut self, page: AccountPage) -> Result<(), StoreError> {
         let note = sqlx::query("UPDATE meerkat_copy SET account = $1").bind(page.last as i64);
         let written = write_rows(&mut self.connection, &page.rows, note).await;
-        written.map_err(|error| self.options.named.error(&error))
+        written.map_err(|error| self.options.context.error(&error))
     }
 
     pub async fn shared(&mut self, rows: &[Rows]) -> Result<(), StoreError> {
         let note = sqlx::query("UPDATE meerkat_copy SET shared = $1").bind(true);
         let written = write_rows(&mut self.connection, rows, note).await;
-        written.map_err(|error| self.options.named.error(&error))
+        written.map_err(|error| self.options.context.error(&error))
     }
 
-    pub async fn messages(&mut self, page: Messages) -> Result<(), StoreError> {
+    pub async fn messages(&mut self, page: MessagePage) -> Result<(), StoreError> {
         let batch = Batch::new(page.drafts.iter());
         let bytes: usize = page.drafts.iter().map(|draft| draft.stanza.len()).sum();
         let write = async {
@@ -121,11 +122,11 @@ impl Import {
         };
         write
             .await
-            .map_err(|error| self.options.named.error(&error))
+            .map_err(|error| self.options.context.error(&error))
     }
 
     /// Imports outbox rows with their existing positions.
-    pub async fn outbox(&mut self, page: Outgoing) -> Result<(), StoreError> {
+    pub async fn outbox(&mut self, page: OutboxPage) -> Result<(), StoreError> {
         for (place, first, written, events, content) in page.rows {
             let put = sqlx::query(
                 "INSERT INTO outbox (place, first, written, events, content)
@@ -139,7 +140,7 @@ impl Import {
                 .bind(content);
             put.execute(&mut self.connection)
                 .await
-                .map_err(|error| self.options.named.error(&error))?;
+                .map_err(|error| self.options.context.error(&error))?;
         }
         Ok(())
     }
@@ -149,7 +150,7 @@ impl Import {
         // No progress is recorded, because existing rows are skipped.
         let note = sqlx::query("SELECT 1");
         let written = write_rows(&mut self.connection, &page.rows, note).await;
-        written.map_err(|error| self.options.named.error(&error))
+        written.map_err(|error| self.options.context.error(&error))
     }
 
     pub async fn plain(&mut self, Rows { table, json }: Rows) -> Result<(), StoreError> {
@@ -162,11 +163,11 @@ impl Import {
             .await;
         written
             .map(drop)
-            .map_err(|error| self.options.named.error(&error))
+            .map_err(|error| self.options.context.error(&error))
     }
 
     /// Computes the same checksums as the export (`sqlite/export.rs`).
-    pub async fn sums(&mut self) -> Result<Vec<Sum>, StoreError> {
+    pub async fn sums(&mut self) -> Result<Vec<TableChecksum>, StoreError> {
         let mut sums = Vec::new();
         for (table, sql) in SUMS
             .iter()
@@ -176,8 +177,9 @@ impl Import {
             let sum = sqlx::query_as(AssertSqlSafe(sql))
                 .fetch_one(&mut self.connection)
                 .await;
-            let (rows, sum): (i64, i64) = sum.map_err(|error| self.options.named.error(&error))?;
-            sums.push(Sum { table, rows, sum });
+            let (rows, sum): (i64, i64) =
+                sum.map_err(|error| self.options.context.error(&error))?;
+            sums.push(TableChecksum { table, rows, sum });
         }
         Ok(sums)
     }
@@ -194,7 +196,7 @@ impl Import {
         )
         .fetch_one(&mut self.connection)
         .await;
-        let (read, there) = sums.map_err(|error| self.options.named.error(&error))?;
+        let (read, there) = sums.map_err(|error| self.options.context.error(&error))?;
         let three = |sums: Vec<i64>| <[i64; 3]>::try_from(sums).unwrap_or_default();
         Ok((three(read), three(there)))
     }
@@ -202,7 +204,7 @@ impl Import {
     /// Advances the sequences so that no number is reused, and releases the database for use by
     /// nodes.
     pub async fn finish(mut self, last_account: u64, last_message: u64) -> Result<(), StoreError> {
-        let named = self.options.named.clone();
+        let named = self.options.context.clone();
         let finish = async {
             let mut transaction: Transaction<'_, Postgres> = self.connection.begin().await?;
             sqlx::query(

@@ -8,7 +8,7 @@ use meerkat_storage::in_doubt::{Outcome, Resolver};
 use sqlx::postgres::PgConnection;
 use tokio::time::{Instant, sleep, timeout};
 
-use super::connect::Opening;
+use super::connect::OpenError;
 use super::primary::history::Commit;
 use super::primary::{Backend, Primary};
 
@@ -64,7 +64,7 @@ pub async fn resolve(primary: Arc<Primary>, commit: Commit, resolver: Resolver) 
 async fn try_to_settle(primary: &Primary, commit: Commit) -> Result<Settled, StoreError> {
     let options = &primary.options;
     primary.check_writable().await?;
-    let (mut connection, backend) = primary.connect().await.map_err(Opening::error)?;
+    let (mut connection, backend) = primary.connect().await.map_err(OpenError::error)?;
     let lookup = sqlx::query_as("SELECT done, first FROM meerkat_settle($1, $2, $3, $4)")
         .bind(commit.boot)
         .bind(commit.slot)
@@ -72,10 +72,10 @@ async fn try_to_settle(primary: &Primary, commit: Commit) -> Result<Settled, Sto
         .bind(commit.number)
         .fetch_one(&mut connection);
     let found: Result<(bool, Option<i64>), _> = primary
-        .supervise(backend, options.statement_limit, lookup)
+        .supervise(backend, options.statement_timeout, lookup)
         .await;
     let recorded = found.and_then(|found| primary.record_commit(backend, commit).map(|()| found));
-    let (is_committed, first_id) = recorded.map_err(|error| options.named.error(&error))?;
+    let (is_committed, first_id) = recorded.map_err(|error| options.context.error(&error))?;
     Ok(Settled {
         first_id: is_committed.then(|| first_id.unwrap_or(0)),
         connection,

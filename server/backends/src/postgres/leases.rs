@@ -2,12 +2,12 @@
 
 use std::time::Duration;
 
-use meerkat_storage::leases::Held;
+use meerkat_storage::leases::LeaseStatus;
 use meerkat_storage::{Job, Lease, Leases, StoreFut};
 use sqlx::postgres::PgConnection;
 
 use super::Postgres;
-use super::failure::Failure;
+use super::failure::WriteFailure;
 
 impl Leases for Postgres {
     fn lease<'a>(
@@ -48,7 +48,7 @@ impl Leases for Postgres {
 }
 
 /// Fails if the lease is no longer held. Call this first in each transaction of a job.
-pub async fn check(connection: &mut PgConnection, lease: &Lease) -> Result<(), Failure> {
+pub async fn check(connection: &mut PgConnection, lease: &Lease) -> Result<(), WriteFailure> {
     let check = sqlx::query("SELECT meerkat_check_lease($1, $2)");
     check
         .bind(lease.job.name())
@@ -59,7 +59,7 @@ pub async fn check(connection: &mut PgConnection, lease: &Lease) -> Result<(), F
 }
 
 /// Returns the unexpired leases, for the operator.
-pub async fn held(connection: &mut PgConnection) -> Result<Vec<Held>, sqlx::Error> {
+pub async fn held(connection: &mut PgConnection) -> Result<Vec<LeaseStatus>, sqlx::Error> {
     let rows: Vec<(String, String, i64, i64, i64)> = sqlx::query_as(
         "SELECT job, holder, epoch, (extract(epoch FROM since) * 1000)::bigint,
              (extract(epoch FROM until) * 1000)::bigint
@@ -69,7 +69,7 @@ pub async fn held(connection: &mut PgConnection) -> Result<Vec<Held>, sqlx::Erro
     .await?;
     let held = rows
         .into_iter()
-        .map(|(job, holder, epoch, since, until)| Held {
+        .map(|(job, holder, epoch, since, until)| LeaseStatus {
             job,
             holder,
             epoch: epoch as u64,

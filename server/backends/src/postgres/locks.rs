@@ -4,22 +4,22 @@
 use sqlx::postgres::PgConnection;
 
 /// The locks per partition: three tables and five indexes.
-const OF_A_PART: u64 = 8;
+const LOCKS_PER_PARTITION: u64 = 8;
 /// The number of connections that may open all partitions at once: those that delete acknowledged,
 /// purged or orphaned messages.
-const AT_ONCE: u64 = 4;
+const CONCURRENT_DELETERS: u64 = 4;
 /// PostgreSQL's default for `max_locks_per_transaction`. The recommended value is a multiple of it.
-const USUAL: u64 = 64;
+const DEFAULT_LOCKS_PER_TRANSACTION: u64 = 64;
 
 /// The inputs for sizing the lock table. Half of the table is reserved for other uses.
-pub struct Locks {
-    parts: u64,
-    of_a_connection: u64,
+pub struct LockTable {
+    partitions: u64,
+    locks_per_connection: u64,
     connections: u64,
 }
 
-impl Locks {
-    pub async fn look(connection: &mut PgConnection) -> Result<Locks, sqlx::Error> {
+impl LockTable {
+    pub async fn query(connection: &mut PgConnection) -> Result<LockTable, sqlx::Error> {
         let (parts, of_a_connection, connections): (i64, i64, i64) = sqlx::query_as(
             "SELECT (SELECT count(*) FROM part), current_setting('max_locks_per_transaction')::bigint,
                  current_setting('max_connections')::bigint + current_setting('max_prepared_transactions')::bigint",
@@ -28,31 +28,31 @@ impl Locks {
         .await?;
         let [parts, of_a_connection, connections] =
             [parts, of_a_connection, connections].map(|number| number.max(0) as u64);
-        Ok(Locks {
-            parts,
-            of_a_connection,
+        Ok(LockTable {
+            partitions: parts,
+            locks_per_connection: of_a_connection,
             connections,
         })
     }
 
     /// Returns the problem and advice, or `None` if the lock table is large enough.
-    pub fn too_few(&self) -> Option<(String, String)> {
+    pub fn shortage(&self) -> Option<(String, String)> {
         let (room, wanted) = (
-            self.of_a_connection * self.connections,
-            self.parts * OF_A_PART * AT_ONCE,
+            self.locks_per_connection * self.connections,
+            self.partitions * LOCKS_PER_PARTITION * CONCURRENT_DELETERS,
         );
         if wanted * 2 <= room {
             return None;
         }
         let enough = (wanted * 2)
             .div_ceil(self.connections.max(1))
-            .div_ceil(USUAL)
-            * USUAL;
+            .div_ceil(DEFAULT_LOCKS_PER_TRANSACTION)
+            * DEFAULT_LOCKS_PER_TRANSACTION;
         Some((
             format!(
                 "max_locks_per_transaction is {}: with {} connections that is room for {room} locks, and {} months of \
                  messages take up to {wanted}",
-                self.of_a_connection, self.connections, self.parts
+                self.locks_per_connection, self.connections, self.partitions
             ),
             format!(
                 "set max_locks_per_transaction = {enough} in the database server's configuration, and restart it"
@@ -67,13 +67,13 @@ mod tests {
 
     #[test]
     fn twenty_years_of_partitions_exceed_the_default_lock_table() {
-        let after = |years: u64| Locks {
-            parts: 12 * years + 3,
-            of_a_connection: 64,
+        let after = |years: u64| LockTable {
+            partitions: 12 * years + 3,
+            locks_per_connection: 64,
             connections: 100,
         };
-        assert!(after(5).too_few().is_none());
-        let (seen, advice) = after(20).too_few().expect("too few");
+        assert!(after(5).shortage().is_none());
+        let (seen, advice) = after(20).shortage().expect("too few");
         assert!(
             seen.contains("room for 6400 locks, and 243 months"),
             "{seen}"

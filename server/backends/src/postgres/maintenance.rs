@@ -15,7 +15,7 @@ use super::text;
 use super::write_state::{Pair, WriteState};
 
 /// The maximum number of acknowledgements per statement.
-const ACKS: usize = 2048;
+const ACK_BATCH_SIZE: usize = 2048;
 /// The delay for batching acknowledgements.
 const ACKS_WAIT: Duration = Duration::from_millis(100);
 /// The retry delay after a failure to write acknowledgements.
@@ -28,10 +28,10 @@ const TEXT_EVERY: Duration = Duration::from_secs(2);
 /// The pause between two batches of a long job, during which others can take its locks.
 const BETWEEN_BATCHES: Duration = Duration::from_millis(10);
 /// Entries deleted in one transaction.
-const SWEPT: i32 = 512;
+const SWEEP_BATCH_SIZE: i32 = 512;
 /// The time limit for flushing acknowledgements on close. Messages whose acknowledgement is lost
 /// are redelivered, as after a crash.
-const LAST_WRITES: Duration = Duration::from_secs(5);
+const CLOSE_FLUSH_TIMEOUT: Duration = Duration::from_secs(5);
 
 pub struct Maintenance {
     pool: Arc<Pool>,
@@ -63,7 +63,7 @@ impl Maintenance {
     /// Writes the remaining acknowledgements, and closes the pool.
     pub async fn close(self) {
         self.closing.send_replace(true);
-        let _ = timeout(LAST_WRITES, self.tasks.join_all()).await;
+        let _ = timeout(CLOSE_FLUSH_TIMEOUT, self.tasks.join_all()).await;
         self.pool.close();
     }
 }
@@ -104,7 +104,7 @@ async fn write_acks(
 }
 
 async fn write_batch_of_acks(pool: &Pool, write_state: &WriteState) -> Result<(), StoreError> {
-    let pairs: Vec<Pair> = write_state.acks(ACKS);
+    let pairs: Vec<Pair> = write_state.acks(ACK_BATCH_SIZE);
     let owners: Vec<i64> = pairs.iter().map(|(owner, _)| owner.0 as i64).collect();
     let ids: Vec<i64> = pairs.iter().map(|(_, id)| id.0 as i64).collect();
     // The statement is idempotent, so a lost reply is harmless.
@@ -137,7 +137,7 @@ async fn sweep(pool: Arc<Pool>) {
             SELECT number FROM account_removed WHERE removed < now() - interval '1 minute'
             ORDER BY number LIMIT 1 FOR UPDATE SKIP LOCKED
         ) AS gone";
-    if let Err(error) = forget_commits(&pool).await {
+    if let Err(error) = delete_old_commit_records(&pool).await {
         tracing::debug!(%error, "failed to delete old commit records");
     }
     let mut has_more = false;
@@ -149,7 +149,7 @@ async fn sweep(pool: Arc<Pool>) {
         })
         .await;
         has_more = match pool
-            .one(|| sqlx::query_as::<_, (bool,)>(FORGET).bind(SWEPT))
+            .one(|| sqlx::query_as::<_, (bool,)>(FORGET).bind(SWEEP_BATCH_SIZE))
             .await
         {
             Ok(swept) => swept.is_some(),
@@ -162,7 +162,7 @@ async fn sweep(pool: Arc<Pool>) {
 }
 
 /// Deletes commit records that are older than seven days.
-async fn forget_commits(pool: &Pool) -> Result<(), StoreError> {
+async fn delete_old_commit_records(pool: &Pool) -> Result<(), StoreError> {
     let forget = "DELETE FROM committed WHERE time < now() - interval '7 days' RETURNING number";
     pool.all(|| sqlx::query_as::<_, (i64,)>(forget))
         .await

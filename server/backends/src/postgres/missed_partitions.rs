@@ -33,50 +33,54 @@ const REST: &str =
     "SELECT first, (meerkat_month(meerkat_now(), 2)).first, (meerkat_month(meerkat_now(), 0)).name
     FROM part WHERE name = 'rest' AND EXISTS (SELECT FROM message_rest)";
 /// The time limit for validating `rest`. An unfinished validation is retried later.
-const READING: Duration = Duration::from_secs(60 * 60);
+const VALIDATION_TIMEOUT: Duration = Duration::from_secs(60 * 60);
 
 /// Turns `rest` into a bounded partition and returns its name. Returns `None` if `rest` is empty or
 /// another node is converting it.
-pub async fn make_part(pool: &Pool) -> Result<Option<String>, StoreError> {
-    let (limit, named) = (pool.options.statement_limit, pool.named());
-    let mut taken = pool.take().await?;
-    let making = alone(&mut taken.connection, limit);
+pub async fn convert_rest(pool: &Pool) -> Result<Option<String>, StoreError> {
+    let (limit, named) = (pool.options.statement_timeout, pool.context());
+    let mut taken = pool.acquire().await?;
+    let making = convert_under_lock(&mut taken.connection, limit);
     let error = match pool
         .primary
-        .supervise(taken.backend, READING * (TABLES.len() as u32 + 1), making)
+        .supervise(
+            taken.backend,
+            VALIDATION_TIMEOUT * (TABLES.len() as u32 + 1),
+            making,
+        )
         .await
     {
         Ok(made) => {
-            pool.give_back(taken);
+            pool.release(taken);
             return Ok(made);
         }
         Err(error) => named.error(&error),
     };
     // Closing the connection aborts whatever it was doing.
     drop(taken);
-    let mut taken = pool.take().await?;
-    take_back(&mut taken.connection, limit)
+    let mut taken = pool.acquire().await?;
+    drop_constraint(&mut taken.connection, limit)
         .await
         .map_err(|error| named.error(&error))?;
-    pool.give_back(taken);
+    pool.release(taken);
     Err(error)
 }
 
 /// Runs the steps under a session-level advisory lock, because a lease could expire during the
 /// validation.
-async fn alone(
+async fn convert_under_lock(
     connection: &mut PgConnection,
     limit: Duration,
 ) -> Result<Option<String>, sqlx::Error> {
     let lock =
         sqlx::query_scalar("SELECT pg_try_advisory_lock(19819, 12)").fetch_one(&mut *connection);
-    let is_alone: bool = connect::within(limit, lock).await?;
+    let is_alone: bool = connect::with_timeout(limit, lock).await?;
     if !is_alone {
         return Ok(None);
     }
-    let made = match begin(connection, limit).await? {
+    let made = match add_constraint(connection, limit).await? {
         Some(part) => {
-            end(connection, &part, limit).await?;
+            validate_and_attach(connection, &part, limit).await?;
             Some(part.name)
         }
         None => None,
@@ -87,20 +91,20 @@ async fn alone(
     Ok(made)
 }
 
-struct Part {
+struct Partition {
     name: String,
     first: i64,
-    behind: i64,
+    upper_bound: i64,
 }
 
 /// Step 1: adds the constraint without validating it.
-async fn begin(
+async fn add_constraint(
     connection: &mut PgConnection,
     limit: Duration,
-) -> Result<Option<Part>, sqlx::Error> {
-    take_back(connection, limit).await?;
+) -> Result<Option<Partition>, sqlx::Error> {
+    drop_constraint(connection, limit).await?;
     let rest = sqlx::query_as(REST).fetch_optional(&mut *connection);
-    let rest: Option<(i64, i64, String)> = connect::within(limit, rest).await?;
+    let rest: Option<(i64, i64, String)> = connect::with_timeout(limit, rest).await?;
     let Some((first, behind, name)) = rest else {
         return Ok(None);
     };
@@ -109,35 +113,38 @@ async fn begin(
             "ALTER TABLE {table}_rest ADD CONSTRAINT meerkat_ends CHECK (id >= '{first}'::bigint AND id < \
              '{behind}'::bigint) NOT VALID"
         );
-        in_a_moment(connection, &promise, limit).await?;
+        run_with_lock_timeout(connection, &promise, limit).await?;
     }
-    Ok(Some(Part {
+    Ok(Some(Partition {
         name,
         first,
-        behind,
+        upper_bound: behind,
     }))
 }
 
 /// Steps 2 and 3: validates the constraint and attaches the partition.
-async fn end(
+async fn validate_and_attach(
     connection: &mut PgConnection,
-    part: &Part,
+    part: &Partition,
     limit: Duration,
 ) -> Result<(), sqlx::Error> {
-    let Part {
+    let Partition {
         name,
         first,
-        behind,
+        upper_bound: behind,
     } = part;
     for table in TABLES {
         let mut reading = connection.begin().await?;
-        let unhurried = format!("SET LOCAL statement_timeout = {}", READING.as_millis());
+        let unhurried = format!(
+            "SET LOCAL statement_timeout = {}",
+            VALIDATION_TIMEOUT.as_millis()
+        );
         sqlx::raw_sql(AssertSqlSafe(unhurried))
             .execute(&mut *reading)
             .await?;
         let read = format!("ALTER TABLE {table}_rest VALIDATE CONSTRAINT meerkat_ends");
-        connect::within(
-            READING,
+        connect::with_timeout(
+            VALIDATION_TIMEOUT,
             sqlx::raw_sql(AssertSqlSafe(read)).execute(&mut *reading),
         )
         .await?;
@@ -164,25 +171,28 @@ async fn end(
          END $$",
         TABLES.map(change).concat()
     );
-    in_a_moment(connection, &changes, limit).await
+    run_with_lock_timeout(connection, &changes, limit).await
 }
 
 /// Drops the constraints of step 1, if they still exist.
-async fn take_back(connection: &mut PgConnection, limit: Duration) -> Result<(), sqlx::Error> {
+async fn drop_constraint(
+    connection: &mut PgConnection,
+    limit: Duration,
+) -> Result<(), sqlx::Error> {
     let left = "SELECT conrelid::regclass::text FROM pg_constraint WHERE conname = 'meerkat_ends'
          AND connamespace = current_schema()::regnamespace";
     let left: Vec<String> =
-        connect::within(limit, sqlx::query_scalar(left).fetch_all(&mut *connection)).await?;
+        connect::with_timeout(limit, sqlx::query_scalar(left).fetch_all(&mut *connection)).await?;
     for table in left {
         let drop = format!("ALTER TABLE {table} DROP CONSTRAINT IF EXISTS meerkat_ends");
-        in_a_moment(connection, &drop, limit).await?;
+        run_with_lock_timeout(connection, &drop, limit).await?;
     }
     Ok(())
 }
 
 /// Runs a statement that needs an exclusive lock. It times out quickly and retries, so that it does
 /// not block others for long.
-async fn in_a_moment(
+async fn run_with_lock_timeout(
     connection: &mut PgConnection,
     sql: &str,
     limit: Duration,
@@ -193,7 +203,7 @@ async fn in_a_moment(
         sqlx::raw_sql("SET LOCAL lock_timeout = '500ms'")
             .execute(&mut *transaction)
             .await?;
-        let error = match connect::within(
+        let error = match connect::with_timeout(
             limit,
             sqlx::raw_sql(AssertSqlSafe(sql)).execute(&mut *transaction),
         )

@@ -57,7 +57,7 @@ use tokio::time::Instant;
 
 use crate::sql::pubsub::SqlPubsub;
 use apply::Changes;
-use connect::Opening;
+use connect::OpenError;
 use maintenance::Maintenance;
 pub use options::Options;
 use pool::Pool;
@@ -67,7 +67,7 @@ pub use schema::STEPS;
 pub use schema::pgsql;
 use spans::Spans;
 use write_state::WriteState;
-use writer::{Job, Saving, Writer};
+use writer::{Job, SaveRequest, Writer};
 
 /// The maximum delay between connection attempts at startup.
 const RETRY_AT_MOST: Duration = Duration::from_secs(5);
@@ -76,7 +76,7 @@ const RETRY_AT_MOST: Duration = Duration::from_secs(5);
 pub struct Postgres {
     jobs: mpsc::Sender<Job>,
     /// Limits the total bytes of queued messages.
-    room: Arc<Semaphore>,
+    queue_bytes: Arc<Semaphore>,
     waiting_bytes: usize,
     pool: Arc<Pool>,
     pubsub: SqlPubsub<Arc<Pool>>,
@@ -94,42 +94,42 @@ impl Postgres {
     /// Opens the database and applies pending additive migrations. Retries while the database is
     /// temporarily unavailable, so an error is permanent. Its message is meant for the operator.
     pub fn open(options: Options) -> StoreFut<'static, Postgres> {
-        Box::pin(Postgres::open_when_there(options))
+        Box::pin(Postgres::open_with_retries(options))
     }
 
-    async fn open_when_there(options: Options) -> Result<Postgres, StoreError> {
+    async fn open_with_retries(options: Options) -> Result<Postgres, StoreError> {
         let mut pause = Duration::from_millis(200);
         loop {
             // Boxed because the future is large and is needed only at startup.
             match Box::pin(Postgres::open_now(options.clone())).await {
-                Err(Opening::Late(error) | Opening::Busy(error)) => {
+                Err(OpenError::Unavailable(error) | OpenError::Busy(error)) => {
                     tracing::warn!(%error, retry_in = ?pause, "waiting for the database to become available");
                     tokio::time::sleep(pause).await;
                     pause = (pause * 2).min(RETRY_AT_MOST);
                 }
-                Err(Opening::Never(error)) => return Err(error),
+                Err(OpenError::Permanent(error)) => return Err(error),
                 Ok(store) => return Ok(store),
             }
         }
     }
 
-    async fn open_now(options: Options) -> Result<Postgres, Opening> {
+    async fn open_now(options: Options) -> Result<Postgres, OpenError> {
         let options = Arc::new(options);
         let (primary, monitors) = open_primary(&options).await?;
         let (mut connection, backend) = primary.connect().await?;
         let pool = Arc::new(Pool::new(primary.clone()));
         let write_state = Arc::new(WriteState::default());
         let due = Arc::new(Notify::new());
-        let (sender, jobs) = mpsc::channel(options.waiting_writes.max(1));
-        let waiting_bytes = options.waiting_bytes.clamp(1, Semaphore::MAX_PERMITS);
+        let (sender, jobs) = mpsc::channel(options.max_queued_writes.max(1));
+        let waiting_bytes = options.max_queued_bytes.clamp(1, Semaphore::MAX_PERMITS);
         let boot = connect::new_boot();
         let registered = upgrade::register(&mut connection, boot).await;
-        registered.map_err(|error| Opening::of(error, &options.named))?;
+        registered.map_err(|error| OpenError::of(error, &options.context))?;
         let full_text = options.full_text;
         let of_text = text::set_up(&mut connection, full_text).await;
-        of_text.map_err(|error| Opening::of(error, &options.named))?;
+        of_text.map_err(|error| OpenError::of(error, &options.context))?;
         // The daily job retries. Until then, new messages go to the partition `rest`.
-        if let Err(error) = partitions::make_months(&pool).await {
+        if let Err(error) = partitions::create_partitions(&pool).await {
             tracing::warn!(%error, "failed to create the partitions for the coming months");
         }
         let spans = Spans::default();
@@ -145,7 +145,7 @@ impl Postgres {
         tokio::spawn(writer.run(maintenance, monitors));
         Ok(Postgres {
             jobs: sender,
-            room: Arc::new(Semaphore::new(waiting_bytes)),
+            queue_bytes: Arc::new(Semaphore::new(waiting_bytes)),
             waiting_bytes,
             changes: Changes::new(pool.clone(), boot, options),
             pubsub: SqlPubsub(pool.clone()),
@@ -157,10 +157,10 @@ impl Postgres {
         })
     }
 
-    async fn save_under(
+    async fn save_fenced(
         &self,
         fence: Option<Fence>,
-        drafts: Vec<Draft>,
+        drafts: Vec<NewMessage>,
     ) -> Result<Vec<MessageId>, StoreError> {
         if drafts.is_empty() && !self.jobs.is_closed() {
             return Ok(Vec::new());
@@ -177,53 +177,53 @@ impl Postgres {
 
     async fn submit(
         &self,
-        drafts: Vec<Draft>,
+        drafts: Vec<NewMessage>,
         fence: Option<Fence>,
         deadline: Option<Instant>,
     ) -> Result<Option<Vec<MessageId>>, StoreError> {
-        drafts.iter().try_for_each(Draft::check)?;
-        let room = self.room(&drafts)?;
+        drafts.iter().try_for_each(NewMessage::check)?;
+        let room = self.reserve_bytes(&drafts)?;
         let (answer, answered) = oneshot::channel();
-        self.hand_over(Job::Save(Saving {
+        self.enqueue(Job::Save(SaveRequest {
             drafts,
             fence,
             deadline,
-            answer,
-            room,
+            reply: answer,
+            byte_permits: room,
         }))?;
         answered.await.map_err(|_| StoreError::closed())?
     }
 
     /// Queues a job for the writer. Fails if the queue is full, so that a slow database cannot
     /// exhaust memory.
-    fn hand_over(&self, job: Job) -> Result<(), StoreError> {
+    fn enqueue(&self, job: Job) -> Result<(), StoreError> {
         self.jobs.try_send(job).map_err(|error| match error {
-            TrySendError::Full(_) => self.pool.named().crowded(Crowded::Writes),
+            TrySendError::Full(_) => self.pool.context().queue_full(QueueFull::Writes),
             TrySendError::Closed(_) => StoreError::closed(),
         })
     }
 
-    fn room(&self, drafts: &[Draft]) -> Result<OwnedSemaphorePermit, StoreError> {
+    fn reserve_bytes(&self, drafts: &[NewMessage]) -> Result<OwnedSemaphorePermit, StoreError> {
         let bytes: usize = drafts.iter().map(|draft| draft.stanza.len()).sum();
         let bytes = u32::try_from(bytes.min(self.waiting_bytes)).unwrap_or(u32::MAX);
-        self.room
+        self.queue_bytes
             .clone()
             .try_acquire_many_owned(bytes)
-            .map_err(|_| self.pool.named().crowded(Crowded::Bytes))
+            .map_err(|_| self.pool.context().queue_full(QueueFull::Bytes))
     }
 }
 
 /// Finds the primary, checks that it is the right database, and migrates its schema.
 async fn open_primary(
     options: &Arc<Options>,
-) -> Result<(Arc<Primary>, primary::Monitors), Opening> {
+) -> Result<(Arc<Primary>, primary::Monitors), OpenError> {
     let (named, state) = (
-        &options.named,
-        State::load(options).map_err(Opening::Never)?,
+        &options.context,
+        State::load(options).map_err(OpenError::Permanent)?,
     );
     let mut session = history::find_acceptable(options, &state)
         .await?
-        .map_err(Opening::Late)?;
+        .map_err(OpenError::Unavailable)?;
     session.connection = schema::migrate(session.connection, named).await?;
     schema::refuse_unfinished_copy(&mut session.connection, named).await?;
     Primary::start(options.clone(), state, session).await
@@ -234,7 +234,7 @@ impl Store for Postgres {
         &self.pubsub
     }
 
-    fn write<'a>(&'a self, write: Write) -> StoreFut<'a, Written> {
+    fn write<'a>(&'a self, write: Write) -> StoreFut<'a, WriteResult> {
         Box::pin(async move {
             let removed = match &write {
                 Write::RemoveAccount { jid } => {
@@ -250,13 +250,13 @@ impl Store for Postgres {
         })
     }
 
-    fn save<'a>(&'a self, drafts: Vec<Draft>) -> StoreFut<'a, Vec<MessageId>> {
-        Box::pin(self.save_under(None, drafts))
+    fn save<'a>(&'a self, drafts: Vec<NewMessage>) -> StoreFut<'a, Vec<MessageId>> {
+        Box::pin(self.save_fenced(None, drafts))
     }
 
     fn save_before<'a>(
         &'a self,
-        drafts: Vec<Draft>,
+        drafts: Vec<NewMessage>,
         deadline: Instant,
     ) -> StoreFut<'a, Option<Vec<MessageId>>> {
         Box::pin(self.submit(drafts, None, Some(deadline)))

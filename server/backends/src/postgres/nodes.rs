@@ -20,7 +20,7 @@ impl Nodes for Postgres {
         })
     }
 
-    fn begin_cluster<'a>(&'a self, identity: &'a str, by: u32) -> StoreFut<'a, ClusterRow> {
+    fn create_cluster<'a>(&'a self, identity: &'a str, by: u32) -> StoreFut<'a, ClusterRow> {
         Box::pin(async move {
             // The first row committed wins. A node that loses the race reads the winner's row
             // below.
@@ -30,7 +30,7 @@ impl Nodes for Postgres {
             let query = || sqlx::query_as(sql).bind(identity).bind(by);
             self.pool.one::<(String,)>(query).await?;
             let gone = || {
-                StoreError::Damaged(
+                StoreError::Corrupt(
                     "the cluster row disappeared right after it was created".to_owned(),
                 )
             };
@@ -59,7 +59,7 @@ impl Nodes for Postgres {
         })
     }
 
-    fn draw_node<'a>(&'a self, name: &'a str, address: &'a str) -> StoreFut<'a, u32> {
+    fn register_node<'a>(&'a self, name: &'a str, address: &'a str) -> StoreFut<'a, u32> {
         Box::pin(async move {
             let query = || {
                 sqlx::query_as("SELECT meerkat_draw_node($1, $2)")
@@ -69,12 +69,17 @@ impl Nodes for Postgres {
             let row: Option<(i32,)> = self.pool.one(query).await?;
             let id = row.and_then(|(id,)| u32::try_from(id).ok());
             id.ok_or_else(|| {
-                StoreError::Damaged("the database did not allocate a node id".to_owned())
+                StoreError::Corrupt("the database did not allocate a node id".to_owned())
             })
         })
     }
 
-    fn note_node<'a>(&'a self, id: u32, address: &'a str, state: NodeState) -> StoreFut<'a, bool> {
+    fn update_node<'a>(
+        &'a self,
+        id: u32,
+        address: &'a str,
+        state: NodeState,
+    ) -> StoreFut<'a, bool> {
         Box::pin(async move {
             let sql =
                 "UPDATE cluster_node SET address = $2, state = $3, changed = clock_timestamp()
@@ -99,7 +104,7 @@ impl Nodes for Postgres {
                 self.pool.all(|| sqlx::query_as(sql)).await?;
             rows.into_iter()
                 .map(|(id, name, address, state, changed)| {
-                    let state = NodeState::of_name(&state)?;
+                    let state = NodeState::from_name(&state)?;
                     Ok(NodeRow {
                         id: id.max(0) as u32,
                         name,
@@ -122,5 +127,5 @@ fn cluster((identity, begun_by, begun): Cluster) -> ClusterRow {
 }
 
 fn number(id: u32) -> Result<i32, StoreError> {
-    i32::try_from(id).map_err(|_| StoreError::Damaged(format!("no node has the id {id}")))
+    i32::try_from(id).map_err(|_| StoreError::Corrupt(format!("no node has the id {id}")))
 }

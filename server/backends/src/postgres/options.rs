@@ -4,12 +4,12 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
-use meerkat_storage::outbox::Gate;
-use meerkat_storage::{StoreError, Unwatched};
+use meerkat_storage::outbox::OutboxGate;
+use meerkat_storage::{NoopObserver, StoreError};
 use sqlx::ConnectOptions;
 use sqlx::postgres::PgConnectOptions;
 
-use super::failure::Named;
+use super::failure::ErrorContext;
 use super::{hosts, tls_files};
 
 /// The configuration key of the URL.
@@ -24,27 +24,27 @@ pub struct Options {
     /// One entry for each host in the URL; never empty.
     pub(super) hosts: Vec<PgConnectOptions>,
     /// The database's description for error messages, and the metrics observer.
-    pub named: Named,
+    pub context: ErrorContext,
     /// This node's name, for operators who inspect the database.
     pub node: String,
     /// The size of the pool. The writer and the monitor of each host use additional connections.
     pub connections: usize,
     /// The timeout for getting a connection from the pool.
-    pub acquire_limit: Duration,
+    pub acquire_timeout: Duration,
     /// The timeout for opening and configuring a connection.
-    pub connect_limit: Duration,
+    pub connect_timeout: Duration,
     /// The timeout for one statement, and for an idle transaction.
-    pub statement_limit: Duration,
+    pub statement_timeout: Duration,
     /// A connection that was idle for this long is pinged before use: firewalls and load balancers
     /// drop idle connections silently.
-    pub silence_limit: Duration,
+    pub ping_after_idle: Duration,
     /// The maximum number of queued writes and saves. Further requests are rejected.
-    pub waiting_writes: usize,
+    pub max_queued_writes: usize,
     /// The maximum total size of queued stanzas. Further saves are rejected.
-    pub waiting_bytes: usize,
+    pub max_queued_bytes: usize,
     /// Admits events to the outbox. If `None`, no event stream is configured and no events are
     /// written.
-    pub outbox: Option<Arc<Gate>>,
+    pub outbox: Option<Arc<OutboxGate>>,
     /// Whether archives have full-text search.
     pub full_text: bool,
     /// Records which database this node used, so that it recognises an old primary or a rollback
@@ -57,7 +57,7 @@ impl Options {
     /// password.
     pub fn new(url: &str) -> Result<Options, StoreError> {
         let one = |url: &String| -> Result<PgConnectOptions, StoreError> {
-            let connect: PgConnectOptions = url.parse().map_err(|_| not_understood())?;
+            let connect: PgConnectOptions = url.parse().map_err(|_| invalid_url())?;
             let connect = connect
                 .application_name("meerkat")
                 .statement_cache_capacity(PREPARED);
@@ -76,7 +76,7 @@ impl Options {
             .iter()
             .map(one)
             .collect::<Result<Vec<_>, _>>()?;
-        let first = hosts.first().ok_or_else(not_understood)?;
+        let first = hosts.first().ok_or_else(invalid_url)?;
         let database = first.get_database().unwrap_or(first.get_username());
         let addresses: Vec<String> = hosts.iter().map(address).collect();
         let place = format!(
@@ -85,18 +85,18 @@ impl Options {
         );
         Ok(Options {
             hosts,
-            named: Named {
+            context: ErrorContext {
                 place,
-                watch: Arc::new(Unwatched),
+                watch: Arc::new(NoopObserver),
             },
             node: String::new(),
             connections: 10,
-            acquire_limit: Duration::from_secs(5),
-            connect_limit: Duration::from_secs(5),
-            statement_limit: Duration::from_secs(10),
-            silence_limit: Duration::from_secs(60),
-            waiting_writes: 16_384,
-            waiting_bytes: 64 << 20,
+            acquire_timeout: Duration::from_secs(5),
+            connect_timeout: Duration::from_secs(5),
+            statement_timeout: Duration::from_secs(10),
+            ping_after_idle: Duration::from_secs(60),
+            max_queued_writes: 16_384,
+            max_queued_bytes: 64 << 20,
             outbox: None,
             full_text: false,
             state_file: None,
@@ -113,7 +113,7 @@ fn address(host: &PgConnectOptions) -> String {
     format!("{}:{}", host.get_host(), host.get_port())
 }
 
-fn not_understood() -> StoreError {
+fn invalid_url() -> StoreError {
     StoreError::Unavailable(format!(
         "{KEY} is invalid: use postgres://USER:PASSWORD@HOST:PORT/DATABASE, and percent-encode special characters in \
          the password"

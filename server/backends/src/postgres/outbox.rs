@@ -7,7 +7,7 @@ use meerkat_storage::outbox::{AccountEvent, PackedRow, Packer};
 use meerkat_storage::*;
 use sqlx::postgres::PgConnection;
 
-use super::failure::Failure;
+use super::failure::WriteFailure;
 use super::writer::now;
 use super::{Options, Postgres};
 
@@ -57,23 +57,23 @@ pub async fn put(connection: &mut PgConnection, row: &PackedRow) -> Result<(), s
 pub fn committed(
     options: &Options,
     told: Option<PackedRow>,
-    outcome: &Result<Written, StoreError>,
+    outcome: &Result<WriteResult, StoreError>,
 ) {
     let (Some(gate), Ok(written)) = (&options.outbox, outcome) else {
         return;
     };
     if let Some(row) = told {
-        gate.put(1, row.content.len() as u64);
+        gate.record_added(1, row.content.len() as u64);
     }
-    if let Written::Deleted(deleted) = written {
-        gate.gone(deleted.rows, deleted.bytes);
+    if let WriteResult::Deleted(deleted) = written {
+        gate.record_deleted(deleted.rows, deleted.bytes);
     }
 }
 
 pub async fn confirm(
     connection: &mut PgConnection,
     places: &[OutboxPosition],
-) -> Result<Written, Failure> {
+) -> Result<WriteResult, WriteFailure> {
     let places: Vec<i64> = places.iter().map(|place| place.0 as i64).collect();
     let row = sqlx::query_as(CONFIRM)
         .bind(places)
@@ -87,7 +87,7 @@ pub async fn discard(
     bytes: u64,
     before: Millis,
     limit: u32,
-) -> Result<Written, Failure> {
+) -> Result<WriteResult, WriteFailure> {
     let bytes = i64::try_from(bytes).unwrap_or(i64::MAX);
     let discard = sqlx::query_as(DISCARD)
         .bind(bytes)
@@ -97,8 +97,8 @@ pub async fn discard(
     Ok(deleted(row))
 }
 
-fn deleted((rows, events, bytes): (i64, i64, i64)) -> Written {
-    Written::Deleted(Deleted {
+fn deleted((rows, events, bytes): (i64, i64, i64)) -> WriteResult {
+    WriteResult::Deleted(OutboxDeletion {
         rows: rows as u64,
         events: events as u64,
         bytes: bytes as u64,
@@ -122,7 +122,7 @@ impl Outbox for Postgres {
             };
             let rows: Vec<(i64, i64, Vec<u8>)> = self.pool.all(query).await?;
             let row = |(place, first, content): (i64, i64, Vec<u8>)| OutboxRow {
-                place: OutboxPosition(place as u64),
+                position: OutboxPosition(place as u64),
                 first: MessageId(first as u64),
                 content: content.into(),
             };

@@ -17,7 +17,7 @@
 use std::time::Duration;
 
 use meerkat_base::time::Millis;
-use meerkat_storage::archive::{Keep, Tended};
+use meerkat_storage::archive::{MaintenanceReport, RetentionPolicy};
 use meerkat_storage::{Lease, StoreError};
 
 use super::pool::Pool;
@@ -28,7 +28,7 @@ pub const ATTEMPTS: u32 = 10;
 /// The pause between those attempts, during which others can use the tables.
 pub const PAUSE: Duration = Duration::from_millis(700);
 /// The number of rows checked per statement.
-const SLICE: i64 = 20_000;
+const BATCH_SIZE: i64 = 20_000;
 
 /// Selects the oldest partition, and whether it is past the retention of every domain: it ended by
 /// $1 (milliseconds since the Unix epoch), and no account is outside the domains $2. Never selects
@@ -41,25 +41,25 @@ const OLDEST: &str = "SELECT name, first, behind, behind <= $1::bigint << 20
 const UNARCHIVED: &str = "SELECT NOT EXISTS (SELECT FROM archive WHERE id >= $1 AND id < $2)";
 /// Selects the last id of the next batch of messages, and whether any of them has a time of $3 or
 /// later.
-const YOUNG: &str =
+const HAS_NEWER: &str =
     "SELECT max(id), bool_or(time >= 'epoch'::timestamptz + $3::bigint * interval '1 millisecond')
     FROM (SELECT id, time FROM message WHERE id > $1 AND id < $2 ORDER BY id LIMIT $4) AS slice";
 
 impl Postgres {
-    pub(super) async fn tend_parts(
+    pub(super) async fn maintain_partitions(
         &self,
         lease: &Lease,
-        keep: &Keep,
-    ) -> Result<Tended, StoreError> {
-        let late = missed_partitions::make_part(&self.pool).await?;
+        keep: &RetentionPolicy,
+    ) -> Result<MaintenanceReport, StoreError> {
+        let late = missed_partitions::convert_rest(&self.pool).await?;
         let was_late = late.is_some();
         let made = late
             .into_iter()
-            .chain(make_months(&self.pool).await?)
+            .chain(create_partitions(&self.pool).await?)
             .collect();
-        let mut tended = Tended {
-            made,
-            ..Tended::default()
+        let mut tended = MaintenanceReport {
+            created: made,
+            ..MaintenanceReport::default()
         };
         // The conversion may have outlasted the lease, so partitions are dropped in the next daily
         // run.
@@ -76,7 +76,7 @@ impl Postgres {
             let Some((name, first, behind, is_old)) = oldest else {
                 return Ok(tended);
             };
-            let mut goes = is_old && !self.has_young(behind, before).await?;
+            let mut goes = is_old && !self.has_newer_messages(behind, before).await?;
             if is_old && !goes {
                 tracing::warn!(
                     part = name,
@@ -94,22 +94,22 @@ impl Postgres {
             if !goes {
                 return Ok(tended);
             }
-            tended.still_waiting += self.drop_part(&name, lease).await?;
+            tended.still_queued += self.drop_partition(&name, lease).await?;
             tended.dropped.push(name);
         }
     }
 
     /// Returns whether a message below the id `behind` has a time of `before` or later. Clocks may
     /// be wrong, and imported ids do not encode times.
-    async fn has_young(&self, behind: i64, before: i64) -> Result<bool, StoreError> {
+    async fn has_newer_messages(&self, behind: i64, before: i64) -> Result<bool, StoreError> {
         let mut last = -1;
         loop {
             let query = || {
-                sqlx::query_as(YOUNG)
+                sqlx::query_as(HAS_NEWER)
                     .bind(last)
                     .bind(behind)
                     .bind(before)
-                    .bind(SLICE)
+                    .bind(BATCH_SIZE)
             };
             let row: Option<(Option<i64>, Option<bool>)> = self.pool.one(query).await?;
             match row {
@@ -122,7 +122,11 @@ impl Postgres {
 
     /// Drops the oldest partition. Returns the number of its messages that are kept because they
     /// are still in an offline queue.
-    pub(super) async fn drop_part(&self, name: &str, lease: &Lease) -> Result<u64, StoreError> {
+    pub(super) async fn drop_partition(
+        &self,
+        name: &str,
+        lease: &Lease,
+    ) -> Result<u64, StoreError> {
         let (job, epoch) = (lease.job.name(), lease.epoch as i64);
         let loosen = "SELECT meerkat_loosen_part($1, $2, $3)";
         self.pool
@@ -150,7 +154,7 @@ impl Postgres {
 /// Creates the missing monthly partitions, at startup and in the daily job. It is idempotent, so it
 /// needs no lease. It does nothing while `rest` has messages: `rest` must be converted first, and
 /// startup does not wait for that.
-pub async fn make_months(pool: &Pool) -> Result<Vec<String>, StoreError> {
+pub async fn create_partitions(pool: &Pool) -> Result<Vec<String>, StoreError> {
     let mut attempt = 1;
     loop {
         let make = "SELECT meerkat_make_months() WHERE NOT EXISTS (SELECT FROM message_rest)";

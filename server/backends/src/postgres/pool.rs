@@ -6,14 +6,14 @@
 
 use std::sync::Arc;
 
-use meerkat_storage::{InState, Operation, Plugin, Pooled, StoreError, watched};
+use meerkat_storage::{Operation, Plugin, PoolState, PoolStateGuard, StoreError, observe};
 use parking_lot::Mutex;
 use sqlx::FromRow;
 use sqlx::postgres::{PgArguments, PgConnection, PgRow};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tokio::time::Instant;
 
-use super::failure::{Meaning, Named, meaning};
+use super::failure::{ErrorClass, ErrorContext, classify};
 use super::primary::{Backend, Primary};
 use super::{Options, connect};
 
@@ -25,7 +25,7 @@ pub type Query<'q, T> = sqlx::query::QueryAs<'q, sqlx::Postgres, T, PgArguments>
 pub struct Pool {
     pub options: Arc<Options>,
     pub primary: Arc<Primary>,
-    places: Arc<Semaphore>,
+    permits: Arc<Semaphore>,
     /// Last in, first out, so that the server can close surplus idle connections.
     idle: Mutex<Vec<Idle>>,
 }
@@ -34,15 +34,15 @@ struct Idle {
     connection: PgConnection,
     backend: Backend,
     since: Instant,
-    _counted: InState,
+    _counted: PoolStateGuard,
 }
 
 /// A checked-out connection and its pool permit.
-pub struct Taken {
+pub struct PooledConnection {
     pub connection: PgConnection,
     pub backend: Backend,
-    place: OwnedSemaphorePermit,
-    _counted: InState,
+    permit: OwnedSemaphorePermit,
+    _counted: PoolStateGuard,
 }
 
 impl Pool {
@@ -52,43 +52,43 @@ impl Pool {
         Pool {
             options,
             primary,
-            places,
+            permits: places,
             idle: Mutex::new(Vec::new()),
         }
     }
 
-    pub fn named(&self) -> &Named {
-        &self.options.named
+    pub fn context(&self) -> &ErrorContext {
+        &self.options.context
     }
 
-    pub async fn take(&self) -> Result<Taken, StoreError> {
-        let limit = self.options.acquire_limit;
-        let waiting = self.counted(Pooled::Waiting);
-        let place = match tokio::time::timeout(limit, self.places.clone().acquire_owned()).await {
+    pub async fn acquire(&self) -> Result<PooledConnection, StoreError> {
+        let limit = self.options.acquire_timeout;
+        let waiting = self.counted(PoolState::Waiting);
+        let place = match tokio::time::timeout(limit, self.permits.clone().acquire_owned()).await {
             Ok(Ok(place)) => place,
             Ok(Err(_)) => return Err(StoreError::closed()),
             Err(_) => {
                 return Err(StoreError::Unavailable(format!(
                     "all {} connections to {} are busy",
-                    self.options.connections, self.options.named.place
+                    self.options.connections, self.options.context.place
                 )));
             }
         };
         drop(waiting);
-        let counted = self.counted(Pooled::InUse);
+        let counted = self.counted(PoolState::InUse);
         let idle = {
             let mut idle = self.idle.lock();
             idle.retain(|idle| self.primary.is_current(idle.backend));
             idle.pop()
         };
         let connection = match idle {
-            Some(idle) if idle.since.elapsed() < self.options.silence_limit => {
+            Some(idle) if idle.since.elapsed() < self.options.ping_after_idle => {
                 Some((idle.connection, idle.backend))
             }
             Some(mut idle) => {
-                let answers = connect::answers(&mut idle.connection).await;
+                let answers = connect::responds_to_ping(&mut idle.connection).await;
                 if !answers {
-                    self.forget_idle();
+                    self.close_idle();
                 }
                 answers.then_some((idle.connection, idle.backend))
             }
@@ -100,36 +100,36 @@ impl Pool {
                 .primary
                 .connect()
                 .await
-                .map_err(connect::Opening::error)?,
+                .map_err(connect::OpenError::error)?,
         };
-        Ok(Taken {
+        Ok(PooledConnection {
             connection,
             backend,
-            place,
+            permit: place,
             _counted: counted,
         })
     }
 
-    fn counted(&self, state: Pooled) -> InState {
-        InState::new(&self.options.named.watch, Plugin::Postgres, state)
+    fn counted(&self, state: PoolState) -> PoolStateGuard {
+        PoolStateGuard::new(&self.options.context.watch, Plugin::Postgres, state)
     }
 
-    pub fn give_back(&self, taken: Taken) {
-        if !self.places.is_closed() {
+    pub fn release(&self, taken: PooledConnection) {
+        if !self.permits.is_closed() {
             let idle = Idle {
                 connection: taken.connection,
                 backend: taken.backend,
                 since: Instant::now(),
-                _counted: self.counted(Pooled::Idle),
+                _counted: self.counted(PoolState::Idle),
             };
             self.idle.lock().push(idle);
         }
-        drop(taken.place);
+        drop(taken.permit);
     }
 
     /// Closes the idle connections after one was found dead, since they probably failed for the
     /// same reason.
-    pub fn forget_idle(&self) {
+    pub fn close_idle(&self) {
         self.idle.lock().clear();
         self.primary.report_lost_connection();
     }
@@ -139,8 +139,8 @@ impl Pool {
     where
         T: Send + Unpin + for<'r> FromRow<'r, PgRow>,
     {
-        watched(
-            &self.options.named.watch,
+        observe(
+            &self.options.context.watch,
             Operation::PostgresRead,
             self.read(query),
         )
@@ -153,34 +153,34 @@ impl Pool {
     {
         let mut attempt = 1;
         loop {
-            let taken = self.take().await;
-            let mut taken = taken.map_err(|error| self.options.named.counted(error))?;
+            let taken = self.acquire().await;
+            let mut taken = taken.map_err(|error| self.options.context.counted(error))?;
             let rows = query().fetch_all(&mut taken.connection);
             let error = match self
                 .primary
-                .supervise(taken.backend, self.options.statement_limit, rows)
+                .supervise(taken.backend, self.options.statement_timeout, rows)
                 .await
             {
                 Ok(rows) => {
-                    self.give_back(taken);
+                    self.release(taken);
                     return Ok(rows);
                 }
                 Err(error) => error,
             };
-            let meaning = meaning(&error);
+            let meaning = classify(&error);
             match meaning {
-                Meaning::Lost => self.forget_idle(),
+                ErrorClass::ConnectionLost => self.close_idle(),
                 // A background write to a read-only database must not cost the readers their
                 // connections.
-                Meaning::Reconnect if self.primary.is_read_only() => {
-                    self.give_back(taken);
-                    return Err(self.named().counted(self.named().error(&error)));
+                ErrorClass::Reconnect if self.primary.is_read_only() => {
+                    self.release(taken);
+                    return Err(self.context().counted(self.context().error(&error)));
                 }
-                Meaning::Reconnect => self.forget_idle(),
-                Meaning::Again | Meaning::No => self.give_back(taken),
+                ErrorClass::Reconnect => self.close_idle(),
+                ErrorClass::Retry | ErrorClass::Permanent => self.release(taken),
             }
-            if meaning == Meaning::No || attempt == ATTEMPTS {
-                let named = &self.options.named;
+            if meaning == ErrorClass::Permanent || attempt == ATTEMPTS {
+                let named = &self.options.context;
                 return Err(named.counted(named.error(&error)));
             }
             attempt += 1;
@@ -199,7 +199,7 @@ impl Pool {
 
     /// Closes the pool. Connections that are checked out remain usable.
     pub fn close(&self) {
-        self.places.close();
+        self.permits.close();
         self.idle.lock().clear();
     }
 }

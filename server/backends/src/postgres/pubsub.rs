@@ -7,7 +7,7 @@ use sqlx::postgres::{PgArguments, PgRow};
 use sqlx::query::QueryAs;
 use sqlx::{AssertSqlSafe, FromRow, PgConnection, Row, TypeInfo, ValueRef};
 
-use super::failure::Failure;
+use super::failure::WriteFailure;
 use super::pool::Pool;
 use crate::sql::pubsub::{Dialect, SqlReader, SqlRow, SqlTransaction, SqlValue};
 
@@ -37,9 +37,9 @@ impl SqlReader for Arc<Pool> {
 
 impl SqlTransaction for PgConnection {
     const DIALECT: Dialect = <Arc<Pool>>::DIALECT;
-    type Failure = Failure;
+    type Failure = WriteFailure;
 
-    async fn rows(&mut self, sql: &str, values: &[SqlValue]) -> Result<Vec<SqlRow>, Failure> {
+    async fn rows(&mut self, sql: &str, values: &[SqlValue]) -> Result<Vec<SqlRow>, WriteFailure> {
         Ok(query(sql, values).fetch_all(self).await?)
     }
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use bytes::Bytes;
 use meerkat_base::time::Millis;
-use meerkat_storage::archive::End;
+use meerkat_storage::archive::PageEnd;
 use meerkat_storage::*;
 use sqlx::AssertSqlSafe;
 use xmpp_core::{BareJid, Jid};
@@ -27,7 +27,7 @@ impl Users for Postgres {
                 .pool
                 .one(|| sqlx::query_as(sql).bind(jid.as_str()))
                 .await?;
-            row.map(|row| account(row, self.pool.named())).transpose()
+            row.map(|row| account(row, self.pool.context())).transpose()
         })
     }
 
@@ -49,7 +49,9 @@ impl Users for Postgres {
                 .await?;
             let (known, banned) = rows.first().map_or((false, false), |row| (row.0, row.1));
             let secrets = rows.into_iter().filter(|row| row.2.is_some());
-            let by_hash: Result<_, _> = secrets.map(|row| secret(row, self.pool.named())).collect();
+            let by_hash: Result<_, _> = secrets
+                .map(|row| secret(row, self.pool.context()))
+                .collect();
             if known {
                 Ok(Some(Secrets {
                     by_hash: by_hash?,
@@ -75,7 +77,7 @@ impl Users for Postgres {
             let query = || sqlx::query_as(sql).bind(domain).bind(after).bind(limit);
             let rows: Vec<AccountRow> = self.pool.all(query).await?;
             rows.into_iter()
-                .map(|row| account(row, self.pool.named()))
+                .map(|row| account(row, self.pool.context()))
                 .collect()
         })
     }
@@ -123,7 +125,7 @@ impl Users for Postgres {
             let row: Option<(Vec<u8>,)> = self.pool.one(|| sqlx::query_as(read).bind(name)).await?;
             let lost = || {
                 self.pool
-                    .named()
+                    .context()
                     .damaged(format!("the shared secret {name} was lost"))
             };
             row.map(|row| row.0).ok_or_else(lost)
@@ -140,7 +142,7 @@ impl Rosters for Postgres {
                 .map_or(RosterVersion::default(), |row| row.version());
             let items = rows
                 .into_iter()
-                .filter_map(|row| row.item(self.pool.named()).transpose());
+                .filter_map(|row| row.item(self.pool.context()).transpose());
             let items: Result<Vec<RosterItem>, StoreError> = items.collect();
             Ok(Roster {
                 version,
@@ -173,7 +175,7 @@ impl Rosters for Postgres {
                     ..now
                 };
                 let removed = row.listed == Some(false);
-                match row.item(self.pool.named())? {
+                match row.item(self.pool.context())? {
                     Some(item) if removed => changes.push(RosterChange::Removed(item.contact, at)),
                     Some(item) => changes.push(RosterChange::Put(item, at)),
                     None => {}
@@ -194,7 +196,7 @@ impl Rosters for Postgres {
             let rows: Vec<(String, Vec<u8>)> = self.pool.all(query).await?;
             let requests = rows
                 .into_iter()
-                .map(|(jid, stanza)| Ok((contact(&jid, self.pool.named())?, stanza.into())));
+                .map(|(jid, stanza)| Ok((contact(&jid, self.pool.context())?, stanza.into())));
             requests.collect()
         })
     }
@@ -207,7 +209,7 @@ impl Rosters for Postgres {
                 .all(|| sqlx::query_as(sql).bind(owner.0 as i64))
                 .await?;
             rows.iter()
-                .map(|row| full_jid(&row.0, self.pool.named()))
+                .map(|row| full_jid(&row.0, self.pool.context()))
                 .collect()
         })
     }
@@ -219,12 +221,12 @@ impl OfflineQueue for Postgres {
         owner: AccountNumber,
         after: MessageId,
         limit: usize,
-    ) -> StoreFut<'a, Vec<Saved>> {
+    ) -> StoreFut<'a, Vec<StoredMessage>> {
         Box::pin(async move {
             let (mut attempt, mut after) = (1, after);
             loop {
                 let reading = self.write_state.begin(owner);
-                let taken = reading.taken().clone();
+                let taken = reading.acknowledged().clone();
                 let rows = self.waiting_rows(owner, after, limit, &taken).await?;
                 let later = reading.end();
                 if later.is_none() && attempt < ATTEMPTS {
@@ -238,7 +240,7 @@ impl OfflineQueue for Postgres {
                 let left = rows
                     .into_iter()
                     .filter(|row| !later.contains(&MessageId(row.0 as u64)));
-                let left: Vec<Saved> = left.map(saved).collect();
+                let left: Vec<StoredMessage> = left.map(saved).collect();
                 if !left.is_empty() {
                     return Ok(left);
                 }
@@ -249,7 +251,7 @@ impl OfflineQueue for Postgres {
         })
     }
 
-    fn count_waiting<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, u64> {
+    fn count_queued<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, u64> {
         Box::pin(async move {
             let mut count = 0;
             for _ in 0..ATTEMPTS {
@@ -257,13 +259,17 @@ impl OfflineQueue for Postgres {
                     return Ok(count);
                 }
                 let reading = self.write_state.begin(owner);
-                let taken: Vec<i64> = reading.taken().iter().map(|id| id.0 as i64).collect();
+                let taken: Vec<i64> = reading
+                    .acknowledged()
+                    .iter()
+                    .map(|id| id.0 as i64)
+                    .collect();
                 let sql = "SELECT count(*) FROM waiting WHERE owner = $1 AND NOT id = ANY ($2)
                            AND EXISTS (SELECT FROM account WHERE number = $1)";
                 let query = || sqlx::query_as(sql).bind(owner.0 as i64).bind(&taken);
                 let row: Option<(i64,)> = self.pool.one(query).await?;
                 count = row.map_or(0, |row| row.0 as u64);
-                if reading.learn(count) {
+                if reading.cache_count(count) {
                     break;
                 }
             }
@@ -272,7 +278,7 @@ impl OfflineQueue for Postgres {
     }
 
     fn acknowledged(&self, owner: AccountNumber, id: MessageId) {
-        if self.write_state.take(owner, id) {
+        if self.write_state.acknowledge(owner, id) {
             self.due.notify_one();
         }
     }
@@ -280,7 +286,7 @@ impl OfflineQueue for Postgres {
     fn unwritten_acks(&self, owner: AccountNumber) -> Vec<MessageId> {
         self.write_state
             .begin(owner)
-            .taken()
+            .acknowledged()
             .iter()
             .copied()
             .collect()
@@ -353,7 +359,7 @@ impl Items for Postgres {
                         .bind(key)
                 })
                 .await
-                .map(LoginItem::of_rows)
+                .map(LoginItem::from_rows)
         })
     }
 
@@ -380,7 +386,7 @@ impl Items for Postgres {
                 .map(|(number, jid)| {
                     Ok((
                         AccountNumber(number as u64),
-                        contact(&jid, self.pool.named())?,
+                        contact(&jid, self.pool.context())?,
                     ))
                 })
                 .collect()
@@ -456,7 +462,7 @@ impl Postgres {
         let mut rows = Vec::new();
         for span in self
             .spans
-            .between(&self.pool, (after, before), End::Oldest)
+            .between(&self.pool, (after, before), PageEnd::Oldest)
             .await
         {
             if rows.len() == limit {
@@ -467,7 +473,7 @@ impl Postgres {
                 "SELECT waiting.id, (extract(epoch FROM time) * 1000)::bigint, bond = 2, stanza
                  FROM waiting {} WHERE {WAITS} AND {} ORDER BY waiting.id LIMIT $3",
                 message_of("waiting", span),
-                span.has("waiting.id")
+                span.condition("waiting.id")
             );
             let query = || {
                 let query = sqlx::query_as(AssertSqlSafe(sql.as_str()));

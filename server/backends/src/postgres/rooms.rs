@@ -35,7 +35,7 @@ impl RoomStore for Postgres {
                     room: AccountNumber(number as u64),
                     epoch: epoch as u64,
                 };
-                let jid = contact(&jid, self.pool.named())?;
+                let jid = contact(&jid, self.pool.context())?;
                 claimed.insert(
                     number,
                     ClaimedRoom {
@@ -66,9 +66,9 @@ impl RoomStore for Postgres {
     fn save_for_room<'a>(
         &'a self,
         fence: Fence,
-        drafts: Vec<Draft>,
+        drafts: Vec<NewMessage>,
     ) -> StoreFut<'a, Vec<MessageId>> {
-        Box::pin(self.save_under(Some(fence), drafts))
+        Box::pin(self.save_fenced(Some(fence), drafts))
     }
 
     fn rooms<'a>(
@@ -110,7 +110,7 @@ impl Postgres {
             .map(|(number, jid, value)| {
                 Ok((
                     AccountNumber(number as u64),
-                    contact(&jid, self.pool.named())?,
+                    contact(&jid, self.pool.context())?,
                     value.into(),
                 ))
             })

@@ -7,7 +7,7 @@ use sqlx::{FromRow, Row};
 use xmpp_core::sasl::{ScramHash, ScramKeys, ScramSecret};
 use xmpp_core::{BareJid, Jid};
 
-use super::failure::Named;
+use super::failure::ErrorContext;
 
 /// contact, name, groups, subscription, ask, approved, request, listed.
 pub type ItemRow = (
@@ -38,7 +38,7 @@ pub type SecretRow = (
 /// id, time, archived, stanza.
 pub type SavedRow = (i64, i64, bool, Vec<u8>);
 
-pub fn item(row: ItemRow, named: &Named) -> Result<RosterItem, StoreError> {
+pub fn item(row: ItemRow, named: &ErrorContext) -> Result<RosterItem, StoreError> {
     let (jid, name, groups, subscription, ask, approved, request, listed) = row;
     let subscription = match subscription.as_str() {
         "to" => Subscription::To,
@@ -59,18 +59,18 @@ pub fn item(row: ItemRow, named: &Named) -> Result<RosterItem, StoreError> {
     })
 }
 
-pub fn contact(text: &str, named: &Named) -> Result<BareJid, StoreError> {
+pub fn contact(text: &str, named: &ErrorContext) -> Result<BareJid, StoreError> {
     BareJid::parse_stored(text)
         .map_err(|error| named.damaged(format!("invalid JID {text:?}: {error}")))
 }
 
-pub fn full_jid(text: &str, named: &Named) -> Result<Jid, StoreError> {
+pub fn full_jid(text: &str, named: &ErrorContext) -> Result<Jid, StoreError> {
     Jid::parse_stored(text).map_err(|error| named.damaged(format!("invalid JID {text:?}: {error}")))
 }
 
 pub fn account(
     (number, jid, created, banned): AccountRow,
-    named: &Named,
+    named: &ErrorContext,
 ) -> Result<Account, StoreError> {
     let jid = contact(&jid, named)?;
     Ok(Account {
@@ -81,7 +81,7 @@ pub fn account(
     })
 }
 
-pub fn secret(row: SecretRow, named: &Named) -> Result<ScramSecret, StoreError> {
+pub fn secret(row: SecretRow, named: &ErrorContext) -> Result<ScramSecret, StoreError> {
     let garbled = || named.damaged("stored SCRAM credentials are corrupt");
     let (_, _, Some(hash), Some(salt), Some(iterations), Some(stored_key), Some(server_key), ..) =
         row
@@ -104,8 +104,8 @@ pub fn secret(row: SecretRow, named: &Named) -> Result<ScramSecret, StoreError> 
     })
 }
 
-pub fn saved((id, time, archived, stanza): SavedRow) -> Saved {
-    Saved {
+pub fn saved((id, time, archived, stanza): SavedRow) -> StoredMessage {
+    StoredMessage {
         id: MessageId(id as u64),
         time: time as u64,
         archived,
@@ -127,7 +127,7 @@ impl RosterRow {
         self.version
     }
 
-    pub fn item(self, named: &Named) -> Result<Option<RosterItem>, StoreError> {
+    pub fn item(self, named: &ErrorContext) -> Result<Option<RosterItem>, StoreError> {
         self.contact.map(|row| item(row, named)).transpose()
     }
 }

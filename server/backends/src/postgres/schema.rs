@@ -9,12 +9,12 @@ use meerkat_storage::{SchemaStatus, StoreError};
 use sqlx::postgres::PgConnection;
 use sqlx::{AssertSqlSafe, Connection, Postgres, Transaction};
 
-use super::connect::Opening;
-use super::failure::{Named, postgres};
-use crate::sql::migrations::{RELEASED, Step, Steps, refuse_newer};
+use super::connect::OpenError;
+use super::failure::{ErrorContext, postgres};
+use crate::sql::migrations::{Migration, Migrations, RELEASED, refuse_newer};
 
 /// The migrations. A released migration is never changed.
-pub static STEPS: Steps = Steps {
+pub static STEPS: Migrations = Migrations {
     released: [
         include_str!("migrations/0001.sql"),
         include_str!("migrations/0002.sql"),
@@ -27,27 +27,27 @@ pub static STEPS: Steps = Steps {
         include_str!("migrations/0009.sql"),
     ],
     later: &[
-        Step {
+        Migration {
             adds: include_str!("migrations/0010.sql"),
             finish: "",
         },
-        Step {
+        Migration {
             adds: include_str!("migrations/0011.sql"),
             finish: "",
         },
-        Step {
+        Migration {
             adds: include_str!("migrations/0012.sql"),
             finish: "",
         },
-        Step {
+        Migration {
             adds: include_str!("migrations/0013.sql"),
             finish: "",
         },
-        Step {
+        Migration {
             adds: include_str!("migrations/0014.sql"),
             finish: "",
         },
-        Step {
+        Migration {
             adds: include_str!("migrations/0015.sql"),
             finish: "",
         },
@@ -55,7 +55,7 @@ pub static STEPS: Steps = Steps {
 };
 
 /// The first schema version with partitioned messages.
-pub const PARTS: u32 = 4;
+pub const FIRST_WITH_PARTITIONS: u32 = 4;
 
 /// The single-row table that holds the schema version. Migration 10 adds columns to it.
 const VERSION_TABLE: &str = "\
@@ -81,7 +81,7 @@ pub fn pgsql() -> String {
          -- Generated from server/backends/src/postgres/migrations: do not change it here.\n\nBEGIN;\n\n",
     );
     sql.push_str(VERSION_TABLE);
-    for part in STEPS.whole() {
+    for part in STEPS.all_sql() {
         sql.push('\n');
         sql.push_str(part);
     }
@@ -100,7 +100,7 @@ fn first_version() -> String {
 }
 
 /// Reads the schema versions without changing anything.
-pub async fn look(connection: &mut PgConnection) -> Result<SchemaStatus, sqlx::Error> {
+pub async fn read_status(connection: &mut PgConnection) -> Result<SchemaStatus, sqlx::Error> {
     // `to_regclass` could return a result that the session cached before it waited for the lock.
     let there: bool = sqlx::query_scalar(
         "SELECT EXISTS (SELECT FROM pg_class WHERE relname = 'meerkat_schema' AND pg_table_is_visible(oid))",
@@ -120,25 +120,28 @@ pub async fn look(connection: &mut PgConnection) -> Result<SchemaStatus, sqlx::E
 
 /// Creates the tables of a new database, or applies the additive part of each pending migration.
 /// Rejects a schema that a newer Meerkat has finished.
-pub async fn migrate(mut connection: PgConnection, named: &Named) -> Result<PgConnection, Opening> {
-    let error = |error: sqlx::Error| Opening::of(error, named);
-    let mut schema = look(&mut connection).await.map_err(error)?;
+pub async fn migrate(
+    mut connection: PgConnection,
+    named: &ErrorContext,
+) -> Result<PgConnection, OpenError> {
+    let error = |error: sqlx::Error| OpenError::of(error, named);
+    let mut schema = read_status(&mut connection).await.map_err(error)?;
     if schema.version < RELEASED {
-        schema = make(&mut connection)
+        schema = create(&mut connection)
             .await
             .map_err(|error| refused(error, named))?;
     }
-    while schema.prepared < schema.newest && !schema.is_of_newer() {
-        schema = change(&mut connection, Part::Adds)
+    while schema.prepared < schema.newest && !schema.is_too_new() {
+        schema = change(&mut connection, MigrationPhase::Adds)
             .await
             .map_err(|error| refused(error, named))?;
     }
-    refuse_newer(schema, &named.place).map_err(Opening::Never)?;
+    refuse_newer(schema, &named.place).map_err(OpenError::Permanent)?;
     Ok(connection)
 }
 
 /// Starts a transaction that holds the schema lock, and reads the schema versions.
-async fn alone(
+async fn lock_schema(
     connection: &mut PgConnection,
 ) -> Result<(Transaction<'_, Postgres>, SchemaStatus), sqlx::Error> {
     let mut transaction = connection.begin().await?;
@@ -151,21 +154,21 @@ async fn alone(
     sqlx::raw_sql("SELECT pg_advisory_xact_lock(19819, 2)")
         .execute(&mut *transaction)
         .await?;
-    let schema = look(&mut transaction).await?;
+    let schema = read_status(&mut transaction).await?;
     Ok((transaction, schema))
 }
 
 /// Creates the whole schema in a new database, or upgrades a pre-release database to the first
 /// release's schema. Another node may have done so meanwhile.
-async fn make(connection: &mut PgConnection) -> Result<SchemaStatus, sqlx::Error> {
-    let (mut transaction, found) = alone(connection).await?;
+async fn create(connection: &mut PgConnection) -> Result<SchemaStatus, sqlx::Error> {
+    let (mut transaction, found) = lock_schema(connection).await?;
     if found.version >= RELEASED {
         // Roll back explicitly rather than on drop, because other nodes wait for the lock.
         transaction.rollback().await?;
         return Ok(found);
     }
     if found.version == 0 {
-        for sql in std::iter::once(VERSION_TABLE).chain(STEPS.whole()) {
+        for sql in std::iter::once(VERSION_TABLE).chain(STEPS.all_sql()) {
             sqlx::raw_sql(sql).execute(&mut *transaction).await?;
         }
         sqlx::raw_sql(AssertSqlSafe(first_version()))
@@ -181,7 +184,7 @@ async fn make(connection: &mut PgConnection) -> Result<SchemaStatus, sqlx::Error
             .bind(version as i32);
         note.execute(&mut *transaction).await?;
     }
-    let schema = look(&mut transaction).await?;
+    let schema = read_status(&mut transaction).await?;
     transaction.commit().await?;
     tracing::info!(version = schema.version, "initialised the database schema");
     Ok(schema)
@@ -189,7 +192,7 @@ async fn make(connection: &mut PgConnection) -> Result<SchemaStatus, sqlx::Error
 
 /// The two phases of a migration.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Part {
+pub enum MigrationPhase {
     Adds,
     Finish,
 }
@@ -198,11 +201,11 @@ pub enum Part {
 /// the resulting schema versions.
 pub async fn change(
     connection: &mut PgConnection,
-    part: Part,
+    part: MigrationPhase,
 ) -> Result<SchemaStatus, sqlx::Error> {
     for _ in 1..LOCK_ATTEMPTS {
         match try_to_change(connection, part).await {
-            Err(error) if is_in_the_way(&error) => tokio::time::sleep(LOCK_PAUSE).await,
+            Err(error) if is_lock_conflict(&error) => tokio::time::sleep(LOCK_PAUSE).await,
             outcome => return outcome,
         }
     }
@@ -211,16 +214,16 @@ pub async fn change(
 
 async fn try_to_change(
     connection: &mut PgConnection,
-    part: Part,
+    part: MigrationPhase,
 ) -> Result<SchemaStatus, sqlx::Error> {
-    let (mut transaction, found) = alone(connection).await?;
+    let (mut transaction, found) = lock_schema(connection).await?;
     let version = 1 + match part {
-        Part::Adds => found.prepared,
-        Part::Finish => found.version,
+        MigrationPhase::Adds => found.prepared,
+        MigrationPhase::Finish => found.version,
     };
     let step = STEPS
         .get(version)
-        .filter(|_| part == Part::Adds || version <= found.prepared);
+        .filter(|_| part == MigrationPhase::Adds || version <= found.prepared);
     let Some(step) = step else {
         transaction.rollback().await?;
         return Ok(found);
@@ -231,14 +234,14 @@ async fn try_to_change(
         transaction.rollback().await?;
         return Err(error);
     }
-    let schema = look(&mut transaction).await?;
+    let schema = read_status(&mut transaction).await?;
     transaction.commit().await?;
     match part {
-        Part::Adds => tracing::info!(
+        MigrationPhase::Adds => tracing::info!(
             version,
             "the database is prepared for this version's schema"
         ),
-        Part::Finish => {
+        MigrationPhase::Finish => {
             tracing::info!(
                 version,
                 "the schema is finished: older releases can no longer use the database"
@@ -250,17 +253,17 @@ async fn try_to_change(
 
 async fn apply(
     connection: &mut PgConnection,
-    part: Part,
+    part: MigrationPhase,
     version: u32,
-    step: &'static Step,
+    step: &'static Migration,
 ) -> Result<(), sqlx::Error> {
     sqlx::raw_sql(LOCK_WAIT).execute(&mut *connection).await?;
     let (sql, note) = match part {
-        Part::Adds => (
+        MigrationPhase::Adds => (
             step.adds,
             "UPDATE meerkat_schema SET prepared = $1, since = clock_timestamp()",
         ),
-        Part::Finish => (
+        MigrationPhase::Finish => (
             step.finish,
             "UPDATE meerkat_schema SET version = $1, changed = clock_timestamp()",
         ),
@@ -276,7 +279,7 @@ async fn apply(
 }
 
 /// Returns whether the migration failed only because other sessions are using the tables.
-fn is_in_the_way(error: &sqlx::Error) -> bool {
+fn is_lock_conflict(error: &sqlx::Error) -> bool {
     postgres(error).is_some_and(|error| matches!(error.code(), LOCK_TIMEOUT | DEADLOCK_DETECTED))
 }
 
@@ -297,22 +300,22 @@ pub async fn is_copy_unfinished(connection: &mut PgConnection) -> Result<bool, s
 /// that are still to be copied.
 pub async fn refuse_unfinished_copy(
     connection: &mut PgConnection,
-    named: &Named,
-) -> Result<(), Opening> {
+    named: &ErrorContext,
+) -> Result<(), OpenError> {
     let unfinished = is_copy_unfinished(connection)
         .await
-        .map_err(|error| Opening::of(error, named))?;
+        .map_err(|error| OpenError::of(error, named))?;
     if !unfinished {
         return Ok(());
     }
-    Err(Opening::Never(StoreError::Unavailable(format!(
+    Err(OpenError::Permanent(StoreError::Unavailable(format!(
         "{} has an unfinished copy of another store: run `meerkatctl db copy` again to resume it, or \
          start over with an empty database",
         named.place
     ))))
 }
 
-fn refused(error: sqlx::Error, named: &Named) -> Opening {
+fn refused(error: sqlx::Error, named: &ErrorContext) -> OpenError {
     let code = postgres(&error)
         .map(|error| error.code().to_owned())
         .unwrap_or_default();
@@ -321,19 +324,21 @@ fn refused(error: sqlx::Error, named: &Named) -> Opening {
         .unwrap_or_default();
     match &*code {
         // The table, function or object already exists.
-        "42P07" | "42723" | "42710" => Opening::Never(StoreError::Unavailable(format!(
+        "42P07" | "42723" | "42710" => OpenError::Permanent(StoreError::Unavailable(format!(
             "{} holds tables of another program ({said}): give storage.postgres.url a database of its own",
             named.place
         ))),
-        "42501" => Opening::Never(StoreError::Unavailable(format!(
+        "42501" => OpenError::Permanent(StoreError::Unavailable(format!(
             "in {} this user may not create tables ({said}): GRANT CREATE ON SCHEMA public, or make it the owner",
             named.place
         ))),
         // A starting node retries.
-        LOCK_TIMEOUT | DEADLOCK_DETECTED => Opening::Late(StoreError::Unavailable(format!(
-            "the schema migration of {} is blocked by a long-running session that uses its tables, such as a backup ({said})",
-            named.place
-        ))),
-        _ => Opening::of(error, named),
+        LOCK_TIMEOUT | DEADLOCK_DETECTED => {
+            OpenError::Unavailable(StoreError::Unavailable(format!(
+                "the schema migration of {} is blocked by a long-running session that uses its tables, such as a backup ({said})",
+                named.place
+            )))
+        }
+        _ => OpenError::of(error, named),
     }
 }

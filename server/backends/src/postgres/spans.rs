@@ -9,7 +9,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use meerkat_storage::archive::End;
+use meerkat_storage::archive::PageEnd;
 use parking_lot::Mutex;
 use tokio::time::Instant;
 
@@ -17,16 +17,16 @@ use super::pool::Pool;
 
 /// The number of partitions per span. The newest span covers three future partitions and a few past
 /// months, which satisfies most queries.
-const PARTS: usize = 8;
+const PARTITIONS_PER_SPAN: usize = 8;
 /// The lifetime of the cached partition bounds. Other nodes create and drop partitions, but stale
 /// bounds affect only how many are opened, never the results.
-const KNOWN_FOR: Duration = Duration::from_secs(60 * 60);
+const CACHE_LIFETIME: Duration = Duration::from_secs(60 * 60);
 
 #[derive(Default)]
-pub struct Spans(Mutex<Option<Known>>);
+pub struct Spans(Mutex<Option<CachedBounds>>);
 
 #[derive(Clone)]
-struct Known {
+struct CachedBounds {
     /// The first id of each partition, in order.
     firsts: Arc<[i64]>,
     since: Instant,
@@ -37,20 +37,25 @@ struct Known {
 pub struct Span {
     pub first: i64,
     /// The exclusive upper bound.
-    pub behind: i64,
+    pub upper_bound: i64,
 }
 
 impl Spans {
     /// Returns the spans that contain ids between `after` and `before` (both exclusive), in reading
     /// order.
-    pub async fn between(&self, pool: &Pool, (after, before): (i64, i64), end: End) -> Vec<Span> {
+    pub async fn between(
+        &self,
+        pool: &Pool,
+        (after, before): (i64, i64),
+        end: PageEnd,
+    ) -> Vec<Span> {
         cut(&self.firsts(pool).await, (after, before), end)
     }
 
     async fn firsts(&self, pool: &Pool) -> Arc<[i64]> {
         let known = self.0.lock().clone();
         match known {
-            Some(known) if known.since.elapsed() < KNOWN_FOR => known.firsts,
+            Some(known) if known.since.elapsed() < CACHE_LIFETIME => known.firsts,
             known => self
                 .read(pool)
                 .await
@@ -65,7 +70,7 @@ impl Spans {
         let read = || sqlx::query_as("SELECT first FROM part ORDER BY first");
         let rows: Vec<(i64,)> = pool.all(read).await.ok()?;
         let firsts: Arc<[i64]> = rows.into_iter().map(|row| row.0).collect();
-        *self.0.lock() = Some(Known {
+        *self.0.lock() = Some(CachedBounds {
             firsts: firsts.clone(),
             since: Instant::now(),
         });
@@ -75,7 +80,7 @@ impl Spans {
 
 /// Splits a range into spans. Span bounds do not depend on the range, so few distinct statements
 /// need preparing.
-fn cut(firsts: &[i64], (after, before): (i64, i64), end: End) -> Vec<Span> {
+fn cut(firsts: &[i64], (after, before): (i64, i64), end: PageEnd) -> Vec<Span> {
     // Ids start at 0. Every id is in a span, even if the partition bounds are unknown.
     let starts: Vec<i64> = std::iter::once(0)
         .chain(firsts.iter().copied().filter(|first| *first > 0))
@@ -83,15 +88,18 @@ fn cut(firsts: &[i64], (after, before): (i64, i64), end: End) -> Vec<Span> {
     let mut behind = i64::MAX;
     let mut spans: Vec<Span> = Vec::new();
     for first in starts
-        .rchunks(PARTS)
+        .rchunks(PARTITIONS_PER_SPAN)
         .filter_map(|parts| parts.first().copied())
     {
         if behind > after.saturating_add(1) && first < before && after < before {
-            spans.push(Span { first, behind });
+            spans.push(Span {
+                first,
+                upper_bound: behind,
+            });
         }
         behind = first;
     }
-    if end == End::Oldest {
+    if end == PageEnd::Oldest {
         spans.reverse();
     }
     spans
@@ -100,12 +108,12 @@ fn cut(firsts: &[i64], (after, before): (i64, i64), end: End) -> Vec<Span> {
 impl Span {
     pub const ALL: Span = Span {
         first: 0,
-        behind: i64::MAX,
+        upper_bound: i64::MAX,
     };
 
     /// Returns the SQL condition that `id` is in this span. The newest span has no upper bound.
-    pub fn has(&self, id: &str) -> String {
-        match self.behind {
+    pub fn condition(&self, id: &str) -> String {
+        match self.upper_bound {
             i64::MAX => format!("{id} >= {}", self.first),
             behind => format!("{id} >= {} AND {id} < {behind}", self.first),
         }
@@ -116,11 +124,11 @@ impl Span {
 mod tests {
     use super::*;
 
-    fn spans(count: i64, range: (i64, i64), end: End) -> Vec<(i64, i64)> {
+    fn spans(count: i64, range: (i64, i64), end: PageEnd) -> Vec<(i64, i64)> {
         let firsts: Vec<i64> = (0..count).map(|part| part * 10).collect();
         cut(&firsts, range, end)
             .into_iter()
-            .map(|span| (span.first, span.behind))
+            .map(|span| (span.first, span.upper_bound))
             .collect()
     }
 
@@ -128,28 +136,31 @@ mod tests {
     fn spans_group_partitions_without_gaps() {
         let all = (-1, i64::MAX);
         assert_eq!(
-            spans(20, all, End::Newest),
+            spans(20, all, PageEnd::Newest),
             [(120, i64::MAX), (40, 120), (0, 40)]
         );
         assert_eq!(
-            spans(20, all, End::Oldest),
+            spans(20, all, PageEnd::Oldest),
             [(0, 40), (40, 120), (120, i64::MAX)]
         );
         assert_eq!(
-            spans(0, all, End::Newest),
+            spans(0, all, PageEnd::Newest),
             [(0, i64::MAX)],
             "the partition bounds are unknown"
         );
-        assert_eq!(spans(3, all, End::Newest), [(0, i64::MAX)]);
+        assert_eq!(spans(3, all, PageEnd::Newest), [(0, i64::MAX)]);
     }
 
     #[test]
     fn spans_outside_the_range_are_skipped() {
-        assert_eq!(spans(20, (50, 60), End::Oldest), [(40, 120)]);
-        assert_eq!(spans(20, (39, 41), End::Newest), [(40, 120)]);
-        assert_eq!(spans(20, (38, 41), End::Newest), [(40, 120), (0, 40)]);
-        assert_eq!(spans(20, (40, 120), End::Newest), [(40, 120)]);
-        assert_eq!(spans(20, (i64::MAX, i64::MAX), End::Newest), []);
-        assert_eq!(spans(20, (500, i64::MAX), End::Oldest), [(120, i64::MAX)]);
+        assert_eq!(spans(20, (50, 60), PageEnd::Oldest), [(40, 120)]);
+        assert_eq!(spans(20, (39, 41), PageEnd::Newest), [(40, 120)]);
+        assert_eq!(spans(20, (38, 41), PageEnd::Newest), [(40, 120), (0, 40)]);
+        assert_eq!(spans(20, (40, 120), PageEnd::Newest), [(40, 120)]);
+        assert_eq!(spans(20, (i64::MAX, i64::MAX), PageEnd::Newest), []);
+        assert_eq!(
+            spans(20, (500, i64::MAX), PageEnd::Oldest),
+            [(120, i64::MAX)]
+        );
     }
 }

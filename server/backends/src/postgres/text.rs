@@ -6,7 +6,7 @@
 //! search to the requesting account. The nodes of one database take turns filling the table, and
 //! must agree on whether the feature is enabled.
 
-use meerkat_storage::archive::words;
+use meerkat_storage::archive::search_terms;
 use meerkat_storage::{AccountNumber, StoreError};
 use sqlx::postgres::PgConnection;
 use sqlx::{Connection, Postgres as Database, Transaction};
@@ -16,9 +16,9 @@ use super::Postgres;
 use super::pool::Pool;
 
 /// The number of messages indexed per transaction.
-const SLICE: i64 = 256;
+const BATCH_SIZE: i64 = 256;
 /// The maximum number of batches that a search waits for.
-const SLICES: usize = 16;
+const CATCH_UP_BATCHES: usize = 16;
 /// The limits on indexed text per message and per word. PostgreSQL allows 1 MiB per `tsvector` and
 /// 2,046 bytes per word.
 const INDEXED_BYTES: usize = 256 << 10;
@@ -54,39 +54,39 @@ pub async fn set_up(connection: &mut PgConnection, on: bool) -> Result<(), sqlx:
 /// Returns the `tsquery` for a search, or `None` if the text has no words.
 pub fn lexemes(owner: AccountNumber, text: &str) -> Option<String> {
     // Words consist of letters and digits, so they cannot contain a quotation mark.
-    let words: Vec<String> = words(text)
-        .map(|word| format!("'{}' & ", cut(&word)))
+    let words: Vec<String> = search_terms(text)
+        .map(|word| format!("'{}' & ", truncate(&word)))
         .collect();
     (!words.is_empty()).then(|| format!("{}'@{}'", words.concat(), owner.0))
 }
 
 /// Indexes one batch of messages. Returns false if no more are pending.
 pub async fn fill(pool: &Pool) -> Result<bool, StoreError> {
-    let mut taken = pool.take().await?;
-    let filling = fill_slice(&mut taken.connection);
+    let mut taken = pool.acquire().await?;
+    let filling = fill_batch(&mut taken.connection);
     match pool
         .primary
-        .supervise(taken.backend, pool.options.statement_limit, filling)
+        .supervise(taken.backend, pool.options.statement_timeout, filling)
         .await
     {
         Ok(more) => {
-            pool.give_back(taken);
+            pool.release(taken);
             Ok(more)
         }
         // Dropping the connection aborts its transaction.
-        Err(error) => Err(pool.named().error(&error)),
+        Err(error) => Err(pool.context().error(&error)),
     }
 }
 
 impl Postgres {
-    /// Indexes recently saved messages before a search, up to `SLICES` batches. A larger backlog,
-    /// as just after enabling the feature, becomes searchable later.
+    /// Indexes recently saved messages before a search, up to `CATCH_UP_BATCHES` batches. A larger
+    /// backlog, as just after enabling the feature, becomes searchable later.
     pub(super) async fn catch_up_text(&self) -> Result<(), StoreError> {
         if !self.full_text {
             let why = "full-text search of archives requires modules.mam.full_text";
             return Err(StoreError::Unavailable(why.to_owned()));
         }
-        for _ in 0..SLICES {
+        for _ in 0..CATCH_UP_BATCHES {
             if !fill(&self.pool).await? {
                 break;
             }
@@ -95,20 +95,20 @@ impl Postgres {
     }
 }
 
-async fn fill_slice(connection: &mut PgConnection) -> Result<bool, sqlx::Error> {
+async fn fill_batch(connection: &mut PgConnection) -> Result<bool, sqlx::Error> {
     let mut transaction: Transaction<'_, Database> = connection.begin().await?;
     // The row lock makes nodes take turns.
     let read = sqlx::query_scalar("SELECT indexed FROM text_progress FOR UPDATE");
     let indexed: Option<i64> = read.fetch_optional(&mut *transaction).await?;
     let read = sqlx::query_as(READ)
         .bind(indexed.unwrap_or(i64::MAX))
-        .bind(SLICE);
+        .bind(BATCH_SIZE);
     let messages: Vec<(i64, Option<Vec<u8>>, Vec<i64>)> = read.fetch_all(&mut *transaction).await?;
     let Some(last) = messages.last().map(|message| message.0) else {
         transaction.rollback().await?;
         return Ok(false);
     };
-    let more = messages.len() as i64 == SLICE;
+    let more = messages.len() as i64 == BATCH_SIZE;
     let texts = messages
         .into_iter()
         .filter_map(|(id, stanza, owners)| Some((id, text(&stanza?, &owners)?)));
@@ -139,11 +139,11 @@ fn text(stanza: &[u8], owners: &[i64]) -> Option<String> {
         .filter(|child| child.name == "body" && child.ns == ns::CLIENT);
     let mut text = String::new();
     for body in bodies {
-        for word in words(&body.element().content()) {
+        for word in search_terms(&body.element().content()) {
             if text.len() > INDEXED_BYTES {
                 break;
             }
-            text.push_str(cut(&word));
+            text.push_str(truncate(&word));
             text.push(' ');
         }
     }
@@ -155,7 +155,7 @@ fn text(stanza: &[u8], owners: &[i64]) -> Option<String> {
     Some(text)
 }
 
-fn cut(word: &str) -> &str {
+fn truncate(word: &str) -> &str {
     word.char_indices()
         .nth(WORD_CHARS)
         .map_or(word, |(end, _)| word.get(..end).unwrap_or(word))
@@ -179,7 +179,7 @@ mod tests {
     #[test]
     fn long_words_are_truncated_to_the_index_limit() {
         let long = "\u{10400}".repeat(600);
-        assert_eq!(cut(&long).len(), 4 * WORD_CHARS);
+        assert_eq!(truncate(&long).len(), 4 * WORD_CHARS);
         let stanza = format!("<message><body>{long} a</body></message>");
         let text = text(stanza.as_bytes(), &[3]).expect("words");
         // The character is a capital letter whose lower-case form has the same length.

@@ -4,19 +4,19 @@ use meerkat_storage::{Finish, Lineage, SchemaStatus, StoreError};
 use sqlx::Connection;
 use sqlx::postgres::PgConnection;
 
-use super::connect::{self, Opening};
+use super::connect::{self, OpenError};
 use super::failure::is_out_of_locks;
-use super::locks::Locks;
+use super::locks::LockTable;
 use super::primary::{State, history};
 use super::{Options, leases, schema, upgrade};
-use crate::maintenance::status::{Accepted, Status};
+use crate::maintenance::status::{AcceptedDatabase, DatabaseStatus};
 use crate::sql::migrations::RELEASED;
 
 /// Returns the database's schema versions, size, row counts, running nodes and leases.
-pub async fn status(options: &Options) -> Result<Status, StoreError> {
-    let mut connection = connect::connect(options).await.map_err(Opening::error)?;
-    let error = |error: sqlx::Error| options.named.error(&error);
-    let schema = schema::look(&mut connection).await.map_err(error)?;
+pub async fn status(options: &Options) -> Result<DatabaseStatus, StoreError> {
+    let mut connection = connect::connect(options).await.map_err(OpenError::error)?;
+    let error = |error: sqlx::Error| options.context.error(&error);
+    let schema = schema::read_status(&mut connection).await.map_err(error)?;
     let (software, bytes): (String, i64) = sqlx::query_as(
         "SELECT 'PostgreSQL ' || current_setting('server_version'), pg_database_size(current_database())",
     )
@@ -62,9 +62,9 @@ pub async fn status(options: &Options) -> Result<Status, StoreError> {
         new_since = upgrade::new_since(&mut connection).await.map_err(error)?;
     }
     let [accounts, messages, waiting] = counts.map(|count| count as u64);
-    Ok(Status {
+    Ok(DatabaseStatus {
         store: "postgres",
-        place: options.named.place.clone(),
+        place: options.context.place.clone(),
         software,
         schema: schema.version.into(),
         newest_schema: schema.newest.into(),
@@ -87,11 +87,11 @@ const WORDS: u32 = 4;
 
 /// Creates the schema, or applies the additive part of each pending migration.
 pub async fn migrate(options: &Options) -> Result<(), StoreError> {
-    let connection = connect::connect(options).await.map_err(Opening::error)?;
-    schema::migrate(connection, &options.named)
+    let connection = connect::connect(options).await.map_err(OpenError::error)?;
+    schema::migrate(connection, &options.context)
         .await
         .map(|_| ())
-        .map_err(Opening::error)
+        .map_err(OpenError::error)
 }
 
 /// Finishes the schema upgrade. Fails while a node of an older release uses the database.
@@ -100,10 +100,10 @@ pub async fn finish(options: &Options) -> Result<(), StoreError> {
 }
 
 /// Makes the nodes use this database, whichever they used before.
-pub async fn accept(options: &Options) -> Result<Accepted, StoreError> {
+pub async fn accept(options: &Options) -> Result<AcceptedDatabase, StoreError> {
     let mut others = connect::find_primaries(options)
         .await
-        .map_err(Opening::error)?;
+        .map_err(OpenError::error)?;
     let mut session = others.remove(0);
     if let Some(other) = others.iter().find(|other| other.server != session.server) {
         return Err(StoreError::Conflict(format!(
@@ -114,10 +114,10 @@ pub async fn accept(options: &Options) -> Result<Accepted, StoreError> {
     }
     let server = session
         .server
-        .ok_or_else(|| connect::read_only(&options.named))?;
-    session.connection = schema::migrate(session.connection, &options.named)
+        .ok_or_else(|| connect::read_only(&options.context))?;
+    session.connection = schema::migrate(session.connection, &options.context)
         .await
-        .map_err(Opening::error)?;
+        .map_err(OpenError::error)?;
     // The file only guards against a clock that is far behind, and the command may run on any
     // machine.
     let known = State::load(options).unwrap_or_default().lineage.generation;
@@ -127,8 +127,8 @@ pub async fn accept(options: &Options) -> Result<Accepted, StoreError> {
         timeline,
         generation,
         ..
-    } = accepted.map_err(|error| options.named.error(&error))?;
-    Ok(Accepted {
+    } = accepted.map_err(|error| options.context.error(&error))?;
+    Ok(AcceptedDatabase {
         host: options.address(session.host),
         system: system.to_string(),
         timeline,
@@ -138,26 +138,26 @@ pub async fn accept(options: &Options) -> Result<Accepted, StoreError> {
 
 /// Returns the schema versions without counting any rows.
 pub async fn schema_status(options: &Options) -> Result<SchemaStatus, StoreError> {
-    let mut connection = connect::connect(options).await.map_err(Opening::error)?;
-    schema::look(&mut connection)
+    let mut connection = connect::connect(options).await.map_err(OpenError::error)?;
+    schema::read_status(&mut connection)
         .await
-        .map_err(|error| options.named.error(&error))
+        .map_err(|error| options.context.error(&error))
 }
 
 /// Returns all inconsistencies in one snapshot of the database. Nodes may keep writing meanwhile.
 pub async fn check(options: &Options) -> Result<Vec<String>, StoreError> {
-    let mut connection = connect::connect(options).await.map_err(Opening::error)?;
-    let error = |error: sqlx::Error| options.named.error(&error);
-    let schema = schema::look(&mut connection).await.map_err(error)?;
-    if schema.prepared < schema.newest || schema.is_of_newer() {
+    let mut connection = connect::connect(options).await.map_err(OpenError::error)?;
+    let error = |error: sqlx::Error| options.context.error(&error);
+    let schema = schema::read_status(&mut connection).await.map_err(error)?;
+    if schema.prepared < schema.newest || schema.is_too_new() {
         return Ok(vec![format!(
             "the schema is {}, and {} is the newest",
             schema.version, schema.newest
         )]);
     }
-    let locks = Locks::look(&mut connection).await.map_err(error)?;
+    let locks = LockTable::query(&mut connection).await.map_err(error)?;
     let locks = locks
-        .too_few()
+        .shortage()
         .map(|(seen, advice)| format!("{seen}: {advice}"));
     match find(&mut connection).await {
         Ok(mut findings) => {
@@ -177,7 +177,7 @@ async fn find(connection: &mut PgConnection) -> Result<Vec<String>, sqlx::Error>
         .await?;
     let settings = "SET LOCAL statement_timeout = 0; SET LOCAL enable_seqscan = on";
     sqlx::raw_sql(settings).execute(&mut *reading).await?;
-    for (what, sql) in CONTRADICTIONS {
+    for (what, sql) in CONSISTENCY_CHECKS {
         let count: i64 = sqlx::query_scalar(sql).fetch_one(&mut *reading).await?;
         if count > 0 {
             findings.push(format!("{count} {what}"));
@@ -209,7 +209,7 @@ pub const SETTINGS: [(&str, &str); 2] = [
 ];
 
 /// The consistency checks: a description, and a query that counts the offending rows.
-const CONTRADICTIONS: [(&str, &str); 10] = [
+const CONSISTENCY_CHECKS: [(&str, &str); 10] = [
     (
         "messages that no entry refers to",
         "SELECT count(*) FROM message WHERE NOT EXISTS (SELECT FROM waiting WHERE waiting.id = message.id)

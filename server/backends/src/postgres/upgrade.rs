@@ -4,20 +4,20 @@
 use std::time::Duration;
 
 use meerkat_base::time::Millis;
-use meerkat_storage::schema::SeenServer;
+use meerkat_storage::schema::DatabaseClient;
 use meerkat_storage::{Finish, SchemaStatus, StoreError, StoreFut, Upgrade};
 use sqlx::postgres::PgConnection;
 
-use super::connect::{self, Opening};
-use super::failure::Named;
-use super::schema::{self, Part, STEPS};
+use super::connect::{self, OpenError};
+use super::failure::ErrorContext;
+use super::schema::{self, MigrationPhase, STEPS};
 use super::{Options, Postgres};
 use crate::sql::migrations::RELEASED;
 
 /// A node counts as stopped after this long without a commit. Running nodes commit a probe every
 /// five seconds.
 const GONE_AFTER: Duration = Duration::from_secs(20);
-const LOOK_EVERY: Duration = Duration::from_millis(500);
+const POLL_EVERY: Duration = Duration::from_millis(500);
 
 impl Upgrade for Postgres {
     fn schema<'a>(&'a self) -> StoreFut<'a, SchemaStatus> {
@@ -25,7 +25,7 @@ impl Upgrade for Postgres {
             let sql = "SELECT version, prepared FROM meerkat_schema";
             let row: Option<(i32, i32)> = self.pool.one(|| sqlx::query_as(sql)).await?;
             let (version, prepared) =
-                row.ok_or_else(|| self.pool.named().damaged("no schema version is recorded"))?;
+                row.ok_or_else(|| self.pool.context().damaged("no schema version is recorded"))?;
             Ok(schema::STEPS.status(version.into(), prepared.into()))
         })
     }
@@ -38,15 +38,15 @@ impl Upgrade for Postgres {
 /// Finishes the schema upgrade. Uses a dedicated connection, because it may take longer than any
 /// other statement.
 pub async fn finish(options: &Options, when: Finish) -> Result<SchemaStatus, StoreError> {
-    let named = &options.named;
+    let named = &options.context;
     let error = |error: sqlx::Error| named.error(&error);
-    let mut connection = connect::connect(options).await.map_err(Opening::error)?;
-    let mut schema = schema::look(&mut connection).await.map_err(error)?;
+    let mut connection = connect::connect(options).await.map_err(OpenError::error)?;
+    let mut schema = schema::read_status(&mut connection).await.map_err(error)?;
     if schema.is_finished() {
         return Ok(schema);
     }
     match when {
-        Finish::Now => until_older_are_gone(&mut connection, named).await?,
+        Finish::Now => wait_for_older_nodes(&mut connection, named).await?,
         Finish::After(time) => {
             if !is_new_for(&mut connection, time).await.map_err(error)? {
                 return Ok(schema);
@@ -54,7 +54,7 @@ pub async fn finish(options: &Options, when: Finish) -> Result<SchemaStatus, Sto
         }
     }
     while !schema.is_finished() && schema.version < schema.prepared {
-        schema = schema::change(&mut connection, Part::Finish)
+        schema = schema::change(&mut connection, MigrationPhase::Finish)
             .await
             .map_err(error)?;
     }
@@ -102,7 +102,7 @@ async fn starts(connection: &mut PgConnection) -> Result<Vec<Start>, sqlx::Error
 
 /// Returns the running nodes, for the operator. Returns none if the user may not read the tables,
 /// which happens if they were created after its privileges were granted.
-pub async fn servers(connection: &mut PgConnection) -> Result<Vec<SeenServer>, sqlx::Error> {
+pub async fn servers(connection: &mut PgConnection) -> Result<Vec<DatabaseClient>, sqlx::Error> {
     let may_read = "SELECT coalesce(has_table_privilege(to_regclass('server_start'), 'SELECT')
          AND has_table_privilege('committed', 'SELECT'), false)";
     if !sqlx::query_scalar::<_, bool>(may_read)
@@ -111,7 +111,7 @@ pub async fn servers(connection: &mut PgConnection) -> Result<Vec<SeenServer>, s
     {
         return Ok(Vec::new());
     }
-    let seen = |(_, name, knows, seen): Start| SeenServer {
+    let seen = |(_, name, knows, seen): Start| DatabaseClient {
         name,
         knows: knows.max(0) as u32,
         seen: seen.max(0) as Millis,
@@ -121,9 +121,9 @@ pub async fn servers(connection: &mut PgConnection) -> Result<Vec<SeenServer>, s
 
 /// Waits until recently stopped nodes of older releases count as stopped. Fails as soon as such a
 /// node proves to be running.
-async fn until_older_are_gone(
+async fn wait_for_older_nodes(
     connection: &mut PgConnection,
-    named: &Named,
+    named: &ErrorContext,
 ) -> Result<(), StoreError> {
     let mut first: Option<Vec<Start>> = None;
     loop {
@@ -141,7 +141,7 @@ async fn until_older_are_gone(
                 named.place
             )));
         }
-        tokio::time::sleep(LOOK_EVERY).await;
+        tokio::time::sleep(POLL_EVERY).await;
     }
 }
 

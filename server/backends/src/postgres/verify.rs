@@ -3,14 +3,14 @@
 //! as its last entry, so concurrent deletions are not reported as errors. Messages saved during the
 //! run are not checked.
 
-use meerkat_storage::archive::DISORDER;
+use meerkat_storage::archive::MAX_TIME_SKEW;
 use meerkat_storage::*;
 use xmpp_core::Stanza;
 
 use super::Postgres;
 
-const MESSAGES_SLICE: i64 = 500;
-const ENTRIES_SLICE: i64 = 5_000;
+const MESSAGE_BATCH_SIZE: i64 = 500;
+const ENTRY_BATCH_SIZE: i64 = 5_000;
 /// The batch size for checking single-entry messages. It is large because the offline queue has no
 /// index by message id.
 const ALONE: usize = 100_000;
@@ -25,7 +25,7 @@ pub const MESSAGES: &str =
             JOIN waiting ON waiting.owner = o.account AND waiting.id = message.id)
     FROM message WHERE id > $1 AND id <= $2 ORDER BY id LIMIT $3";
 /// Counts the given single-entry messages that have no offline queue entry.
-const FORSAKEN: &str =
+const ORPHANED: &str =
     "WITH waits AS MATERIALIZED (SELECT id FROM waiting WHERE bond = 0 AND id BETWEEN $2 AND $3)
     SELECT count(*) FROM unnest($1::bigint[]) AS alone (id) JOIN message USING (id)
     WHERE NOT EXISTS (SELECT FROM waits WHERE waits.id = alone.id)";
@@ -45,19 +45,17 @@ type Message = (i64, i64, Vec<u8>, bool, bool);
 type Entry = (i64, i64, bool, bool);
 
 impl Postgres {
-    pub(super) async fn verify_all(&self) -> Result<Verified, StoreError> {
-        let mut verified = Verified::default();
+    pub(super) async fn verify_all(&self) -> Result<ArchiveCheckReport, StoreError> {
+        let mut verified = ArchiveCheckReport::default();
         let newest = "SELECT last_value FROM message_id";
         let newest = self
             .pool
             .one(|| sqlx::query_as(newest))
             .await?
             .map_or(0, |row: (i64,)| row.0);
-        self.look_at_messages(newest, &mut verified).await?;
-        verified.archived = self
-            .look_at_entries(ARCHIVED, newest, &mut verified)
-            .await?;
-        verified.waiting = self.look_at_entries(WAITING, newest, &mut verified).await?;
+        self.verify_messages(newest, &mut verified).await?;
+        verified.archived = self.verify_entries(ARCHIVED, newest, &mut verified).await?;
+        verified.waiting = self.verify_entries(WAITING, newest, &mut verified).await?;
         // An id above the sequence would be assigned a second time.
         let early = "SELECT count(*) FROM message WHERE id > (SELECT last_value FROM message_id)";
         let early: Option<(i64,)> = self.pool.one(|| sqlx::query_as(early)).await?;
@@ -65,10 +63,10 @@ impl Postgres {
         Ok(verified)
     }
 
-    async fn look_at_messages(
+    async fn verify_messages(
         &self,
         newest: i64,
-        verified: &mut Verified,
+        verified: &mut ArchiveCheckReport,
     ) -> Result<(), StoreError> {
         let (mut last, mut latest) = (-1, 0);
         let mut alone = Vec::new();
@@ -77,7 +75,7 @@ impl Postgres {
                 sqlx::query_as(MESSAGES)
                     .bind(last)
                     .bind(newest)
-                    .bind(MESSAGES_SLICE)
+                    .bind(MESSAGE_BATCH_SIZE)
             };
             let slice: Vec<Message> = self.pool.all(query).await?;
             let Some(end) = slice.last().map(|message| message.0) else {
@@ -87,7 +85,8 @@ impl Postgres {
             for (id, time, stanza, is_alone, has_entry) in slice {
                 verified.messages += 1;
                 verified.unreadable += u64::from(Stanza::read(&stanza).is_err());
-                verified.out_of_order += u64::from(time.saturating_add(DISORDER as i64) < latest);
+                verified.out_of_order +=
+                    u64::from(time.saturating_add(MAX_TIME_SKEW as i64) < latest);
                 latest = latest.max(time);
                 match is_alone {
                     true => alone.push(id),
@@ -95,34 +94,39 @@ impl Postgres {
                 }
             }
             if alone.len() >= ALONE {
-                verified.without_entry += self.forsaken(&alone).await?;
+                verified.without_entry += self.count_orphaned(&alone).await?;
                 alone.clear();
             }
         }
-        verified.without_entry += self.forsaken(&alone).await?;
+        verified.without_entry += self.count_orphaned(&alone).await?;
         Ok(())
     }
 
     /// Counts the messages of `alone`, which is sorted by id, that have no offline queue entry.
-    async fn forsaken(&self, alone: &[i64]) -> Result<u64, StoreError> {
+    async fn count_orphaned(&self, alone: &[i64]) -> Result<u64, StoreError> {
         let (Some(first), Some(last)) = (alone.first(), alone.last()) else {
             return Ok(0);
         };
-        let query = || sqlx::query_as(FORSAKEN).bind(alone).bind(first).bind(last);
+        let query = || sqlx::query_as(ORPHANED).bind(alone).bind(first).bind(last);
         let row: Option<(i64,)> = self.pool.one(query).await?;
         Ok(row.map_or(0, |row| row.0 as u64))
     }
 
     /// Checks the entries that `sql` selects, and returns their number.
-    async fn look_at_entries(
+    async fn verify_entries(
         &self,
         sql: &'static str,
         newest: i64,
-        verified: &mut Verified,
+        verified: &mut ArchiveCheckReport,
     ) -> Result<u64, StoreError> {
         let (mut owner, mut id, mut count) = (0, 0, 0);
         loop {
-            let query = || sqlx::query_as(sql).bind(owner).bind(id).bind(ENTRIES_SLICE);
+            let query = || {
+                sqlx::query_as(sql)
+                    .bind(owner)
+                    .bind(id)
+                    .bind(ENTRY_BATCH_SIZE)
+            };
             let slice: Vec<Entry> = self.pool.all(query).await?;
             let Some(last) = slice.last() else {
                 return Ok(count);

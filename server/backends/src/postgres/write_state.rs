@@ -15,7 +15,7 @@ use tokio::time::Instant;
 
 /// The maximum number of unwritten acknowledgements. Further ones are dropped, so their messages
 /// may be delivered again, as happens anyway when the database is unavailable.
-const WAITING_ACKS: usize = 65_536;
+const MAX_PENDING_ACKS: usize = 65_536;
 /// The number of cached counts, and their lifetime. Messages that other nodes saved are counted
 /// after it expires.
 const COUNTS: NonZeroUsize = NonZeroUsize::new(65_536).unwrap();
@@ -52,12 +52,12 @@ struct Changes {
 }
 
 /// A guard that spans a database read of an owner's queue.
-pub struct Reading<'a> {
+pub struct QueueRead<'a> {
     write_state: &'a WriteState,
     owner: AccountNumber,
     /// The value of `Changes::any` at the start.
     before: u64,
-    taken: BTreeSet<MessageId>,
+    acknowledged: BTreeSet<MessageId>,
 }
 
 impl Default for WriteState {
@@ -73,9 +73,9 @@ impl Default for WriteState {
 
 impl WriteState {
     /// Queues an acknowledgement. Returns true if no others were waiting to be written.
-    pub fn take(&self, owner: AccountNumber, id: MessageId) -> bool {
+    pub fn acknowledge(&self, owner: AccountNumber, id: MessageId) -> bool {
         let mut inner = self.0.lock();
-        if inner.acks_len >= WAITING_ACKS {
+        if inner.acks_len >= MAX_PENDING_ACKS {
             return false;
         }
         let first = inner.acks_len == 0;
@@ -113,17 +113,17 @@ impl WriteState {
         (Instant::now() < count.until).then_some(count.count)
     }
 
-    pub fn begin(&self, owner: AccountNumber) -> Reading<'_> {
+    pub fn begin(&self, owner: AccountNumber) -> QueueRead<'_> {
         let mut inner = self.0.lock();
         let changes = inner.readings.entry(owner).or_default();
         changes.readers += 1;
         let before = changes.any;
         let taken = inner.acks.get(&owner).cloned().unwrap_or_default();
-        Reading {
+        QueueRead {
             write_state: self,
             owner,
             before,
-            taken,
+            acknowledged: taken,
         }
     }
 
@@ -146,7 +146,7 @@ impl WriteState {
         for (owner, id) in pairs {
             if let Some(changes) = inner.readings.get_mut(owner) {
                 changes.any += 1;
-                match changes.deleted.len() < WAITING_ACKS {
+                match changes.deleted.len() < MAX_PENDING_ACKS {
                     true => _ = changes.deleted.insert(*id),
                     false => changes.is_incomplete = true,
                 }
@@ -175,11 +175,11 @@ impl Inner {
     }
 }
 
-impl Reading<'_> {
+impl QueueRead<'_> {
     /// Returns the messages acknowledged before the read began. The database may or may not reflect
     /// them yet.
-    pub fn taken(&self) -> &BTreeSet<MessageId> {
-        &self.taken
+    pub fn acknowledged(&self) -> &BTreeSet<MessageId> {
+        &self.acknowledged
     }
 
     /// Returns the messages acknowledged so far, including those written to the database during the
@@ -198,7 +198,7 @@ impl Reading<'_> {
 
     /// Caches `count`, which excludes the messages acknowledged before the read. Returns false if
     /// it is already out of date.
-    pub fn learn(self, count: u64) -> bool {
+    pub fn cache_count(self, count: u64) -> bool {
         let mut inner = self.write_state.0.lock();
         let current = inner
             .readings
@@ -217,7 +217,7 @@ impl Reading<'_> {
     }
 }
 
-impl Drop for Reading<'_> {
+impl Drop for QueueRead<'_> {
     fn drop(&mut self) {
         let mut inner = self.write_state.0.lock();
         if let Some(changes) = inner.readings.get_mut(&self.owner) {
@@ -236,7 +236,7 @@ mod tests {
     const JULIET: AccountNumber = AccountNumber(2);
 
     fn learn(write_state: &WriteState, count: u64) -> bool {
-        write_state.begin(JULIET).learn(count)
+        write_state.begin(JULIET).cache_count(count)
     }
 
     #[tokio::test(start_paused = true)]
@@ -249,7 +249,7 @@ mod tests {
         tokio::time::advance(COUNT_FOR).await;
         assert_eq!(write_state.count(JULIET), None);
         assert!(learn(&write_state, 3));
-        write_state.take(JULIET, MessageId(1));
+        write_state.acknowledge(JULIET, MessageId(1));
         assert_eq!(write_state.count(JULIET), None);
     }
 
@@ -258,7 +258,7 @@ mod tests {
         let write_state = WriteState::default();
         let reading = write_state.begin(JULIET);
         write_state.saved(JULIET, true);
-        assert!(!reading.learn(1));
+        assert!(!reading.cache_count(1));
         assert_eq!(write_state.count(JULIET), None);
         assert!(write_state.0.lock().readings.is_empty());
     }
@@ -266,10 +266,10 @@ mod tests {
     #[test]
     fn acks_written_during_a_read_are_still_reported() {
         let write_state = WriteState::default();
-        assert!(write_state.take(JULIET, MessageId(1)));
+        assert!(write_state.acknowledge(JULIET, MessageId(1)));
         let reading = write_state.begin(JULIET);
-        assert_eq!(reading.taken().len(), 1);
-        write_state.take(JULIET, MessageId(2));
+        assert_eq!(reading.acknowledged().len(), 1);
+        write_state.acknowledge(JULIET, MessageId(2));
         assert_eq!(
             reading.end(),
             Some(BTreeSet::from([MessageId(1), MessageId(2)]))
@@ -293,9 +293,9 @@ mod tests {
     #[test]
     fn acks_are_bounded() {
         let write_state = WriteState::default();
-        for id in 0..WAITING_ACKS as u64 + 1 {
-            write_state.take(JULIET, MessageId(id));
+        for id in 0..MAX_PENDING_ACKS as u64 + 1 {
+            write_state.acknowledge(JULIET, MessageId(id));
         }
-        assert_eq!(write_state.acks(usize::MAX).len(), WAITING_ACKS);
+        assert_eq!(write_state.acks(usize::MAX).len(), MAX_PENDING_ACKS);
     }
 }

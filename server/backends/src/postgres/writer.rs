@@ -19,15 +19,16 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use meerkat_base::time::Millis;
 use meerkat_storage::in_doubt::Outcome;
 use meerkat_storage::{
-    AccountNumber, Crowded, Doubt, Draft, Fence, MessageId, Operation, Plugin, StoreError,
+    AccountNumber, Fence, InDoubtCommit, MessageId, NewMessage, Operation, Plugin, QueueFull,
+    StoreError,
 };
 use sqlx::postgres::PgConnection;
 use tokio::sync::{OwnedSemaphorePermit, mpsc, oneshot};
 use tokio::time::{Instant, sleep, timeout, timeout_at};
 
-use super::batch::{Batch, Guard, Saved};
-use super::connect::{self, Opening};
-use super::failure::{Meaning, fenced_rooms, meaning};
+use super::batch::{Batch, Guard, SavedBatch};
+use super::connect::{self, OpenError};
+use super::failure::{ErrorClass, classify, fenced_rooms};
 use super::in_doubt_commit::{self, Settled};
 use super::maintenance::Maintenance;
 use super::primary::history::Commit;
@@ -51,19 +52,19 @@ const OVERDUE: Duration = Duration::from_secs(2);
 const FULL_FOR: Duration = Duration::from_secs(5);
 
 pub enum Job {
-    Save(Saving),
+    Save(SaveRequest),
     Close { done: oneshot::Sender<()> },
 }
 
-pub struct Saving {
+pub struct SaveRequest {
     /// Empty for a probe, which commits like any other save.
-    pub drafts: Vec<Draft>,
+    pub drafts: Vec<NewMessage>,
     pub fence: Option<Fence>,
     /// No attempt starts after this time. The result is then `None`.
     pub deadline: Option<Instant>,
-    pub answer: oneshot::Sender<Result<Option<Vec<MessageId>>, StoreError>>,
+    pub reply: oneshot::Sender<Result<Option<Vec<MessageId>>, StoreError>>,
     /// Permits for the bytes of the drafts, released when they are committed.
-    pub room: OwnedSemaphorePermit,
+    pub byte_permits: OwnedSemaphorePermit,
 }
 
 pub struct Writer {
@@ -84,7 +85,7 @@ pub struct Writer {
 
 /// The result of one attempt.
 enum Attempt {
-    Saved(Saved),
+    Saved(SavedBatch),
     /// Other nodes have claimed these rooms.
     Fenced(Vec<AccountNumber>),
     /// Nothing was committed, and another attempt may succeed.
@@ -146,7 +147,7 @@ impl Writer {
 
     async fn next(&mut self) -> Option<Job> {
         loop {
-            match timeout(self.primary.options.silence_limit, self.jobs.recv()).await {
+            match timeout(self.primary.options.ping_after_idle, self.jobs.recv()).await {
                 Ok(job) => return job,
                 Err(_) => self.keep_alive().await,
             }
@@ -157,20 +158,20 @@ impl Writer {
     /// connection that a firewall has dropped.
     async fn keep_alive(&mut self) {
         if let Some((connection, _)) = &mut self.connection
-            && !connect::answers(connection).await
+            && !connect::responds_to_ping(connection).await
         {
             self.connection = self.primary.connect().await.ok();
         }
     }
 
-    fn gather(&mut self, first: Job) -> Vec<Saving> {
+    fn gather(&mut self, first: Job) -> Vec<SaveRequest> {
         let (mut savings, mut rows, mut bytes) = (Vec::new(), 0, 0);
         let mut next = Some(first);
         while let Some(job) = next {
             match job {
                 Job::Save(saving) => {
                     rows += saving.drafts.len();
-                    bytes += saving.room.num_permits();
+                    bytes += saving.byte_permits.num_permits();
                     savings.push(saving);
                 }
                 Job::Close { done } => self.begin_closing(done),
@@ -192,7 +193,7 @@ impl Writer {
     }
 
     /// Commits the saves atomically and sends each caller its result.
-    async fn commit(&mut self, mut savings: Vec<Saving>) {
+    async fn commit(&mut self, mut savings: Vec<SaveRequest>) {
         self.refuse_unadmitted(&mut savings);
         let (begun, mut attempts) = (Instant::now(), 0);
         let error = loop {
@@ -227,10 +228,11 @@ impl Writer {
                     return;
                 }
                 Attempt::Fenced(rooms) => {
-                    let is_fenced =
-                        |saving: &mut Saving| saving.fence.is_some_and(|f| rooms.contains(&f.room));
+                    let is_fenced = |saving: &mut SaveRequest| {
+                        saving.fence.is_some_and(|f| rooms.contains(&f.room))
+                    };
                     let fenced = savings.extract_if(.., is_fenced);
-                    fenced.for_each(|saving| saving.finish(Err(StoreError::fence_passed())));
+                    fenced.for_each(|saving| saving.finish(Err(StoreError::stale_fence())));
                 }
                 Attempt::Retry(error) if attempts + 1 == ATTEMPTS => break error,
                 Attempt::Retry(_) => {
@@ -250,7 +252,7 @@ impl Writer {
     }
 
     /// Rejects saves while the outbox is full, and probes while the disk is full.
-    fn refuse_unadmitted(&self, savings: &mut Vec<Saving>) {
+    fn refuse_unadmitted(&self, savings: &mut Vec<SaveRequest>) {
         let options = &self.primary.options;
         if let Some((error @ StoreError::Full(_), since)) = &self.failed
             && since.elapsed() < FULL_FOR
@@ -258,11 +260,11 @@ impl Writer {
             let probes = savings.extract_if(.., |saving| saving.is_probe());
             probes.for_each(|probe| probe.finish(Err(error.clone())));
         }
-        if !savings.iter().all(Saving::is_probe)
+        if !savings.iter().all(SaveRequest::is_probe)
             && let Some(error) = options.outbox.as_ref().and_then(|gate| gate.admit().err())
         {
-            options.named.watch.crowded(Crowded::Outbox);
-            let error = options.named.counted(error);
+            options.context.watch.queue_full(QueueFull::Outbox);
+            let error = options.context.counted(error);
             let messages = savings.extract_if(.., |saving| !saving.is_probe());
             messages.for_each(|saving| saving.finish(Err(error.clone())));
         }
@@ -276,11 +278,11 @@ impl Writer {
             .filter(|(_, backend)| self.primary.is_current(*backend))
         {
             Some(connection) => Ok(connection),
-            None => self.primary.connect().await.map_err(Opening::error),
+            None => self.primary.connect().await.map_err(OpenError::error),
         }
     }
 
-    fn batch(&self, savings: &[Saving]) -> Batch {
+    fn batch(&self, savings: &[SaveRequest]) -> Batch {
         let drafts = savings.iter().flat_map(|saving| &saving.drafts);
         let mut batch = match &self.primary.options.outbox {
             None => Batch::new(drafts),
@@ -305,7 +307,7 @@ impl Writer {
         };
         let saving = batch.save(&mut connection, commit, &options.node, guard);
         let saved = primary
-            .supervise(backend, options.statement_limit, saving)
+            .supervise(backend, options.statement_timeout, saving)
             .await;
         // A probe acknowledges nothing, so losing it is not a rollback.
         let record = || {
@@ -322,20 +324,20 @@ impl Writer {
             }
             Err(error) => error,
         };
-        let (meaning, described) = (meaning(&error), options.named.error(&error));
+        let (meaning, described) = (classify(&error), options.context.error(&error));
         self.connection = meaning.keeps_connection().then_some((connection, backend));
         if let Some(rooms) = fenced_rooms(&error) {
             return Attempt::Fenced(rooms);
         }
-        if meaning != Meaning::No {
+        if meaning != ErrorClass::Permanent {
             primary.report_lost_connection();
         }
         match meaning {
-            Meaning::No => Attempt::Failed(described),
-            Meaning::Again | Meaning::Reconnect => Attempt::Retry(described),
+            ErrorClass::Permanent => Attempt::Failed(described),
+            ErrorClass::Retry | ErrorClass::Reconnect => Attempt::Retry(described),
             // It does not matter whether a probe was committed.
-            Meaning::Lost if batch.is_empty() => Attempt::Retry(described),
-            Meaning::Lost => {
+            ErrorClass::ConnectionLost if batch.is_empty() => Attempt::Retry(described),
+            ErrorClass::ConnectionLost => {
                 tracing::warn!(%error, "lost the reply to a commit: looking up its outcome");
                 match timeout_at(
                     in_doubt_commit::deadline(sent),
@@ -352,9 +354,9 @@ impl Writer {
         }
     }
 
-    fn settled(&mut self, settled: Settled) -> Option<Saved> {
+    fn settled(&mut self, settled: Settled) -> Option<SavedBatch> {
         self.connection = Some((settled.connection, settled.backend));
-        settled.first_id.map(|first| Saved {
+        settled.first_id.map(|first| SavedBatch {
             first,
             complete: false,
         })
@@ -364,17 +366,17 @@ impl Writer {
     /// may start meanwhile, since it would overwrite the record of this one.
     async fn resolve(
         &mut self,
-        savings: Vec<Saving>,
+        savings: Vec<SaveRequest>,
         batch: Batch,
         error: StoreError,
         begun: Instant,
     ) {
         self.fail(&error, begun);
         let (primary, mut resolvers) = (self.primary.clone(), Vec::new());
-        primary.options.named.watch.in_doubt();
+        primary.options.context.watch.in_doubt();
         tracing::error!(messages = batch.len(), %error, "the outcome of a commit is unknown");
         for saving in savings {
-            let (doubt, resolver) = Doubt::new(error.reason().to_owned(), None);
+            let (doubt, resolver) = InDoubtCommit::new(error.reason().to_owned(), None);
             resolvers.push((resolver, saving.drafts.len()));
             saving.finish(Err(StoreError::InDoubt(doubt)));
         }
@@ -386,7 +388,7 @@ impl Writer {
             tokio::select! {
                 settled = &mut lookup => break settled,
                 job = self.jobs.recv() => match job {
-                    Some(Job::Save(saving)) => saving.finish(Err(primary.options.named.counted(error.clone()))),
+                    Some(Job::Save(saving)) => saving.finish(Err(primary.options.context.counted(error.clone()))),
                     Some(Job::Close { done }) => self.begin_closing(done),
                     None => return,
                 },
@@ -410,16 +412,19 @@ impl Writer {
     }
 
     /// Accounts for a committed batch, and returns its ids.
-    fn record(&mut self, batch: &Batch, saved: &Saved, begun: Instant) -> Range<u64> {
+    fn record(&mut self, batch: &Batch, saved: &SavedBatch, begun: Instant) -> Range<u64> {
         let options = &self.primary.options;
         let ids = saved.first as u64..saved.first as u64 + batch.len() as u64;
         if !batch.is_empty() {
-            let (watch, took) = (&options.named.watch, begun.elapsed());
+            let (watch, took) = (&options.context.watch, begun.elapsed());
             watch.committed(batch.len(), took);
-            watch.operated(Operation::PostgresSave, took, true);
+            watch.operation_finished(Operation::PostgresSave, took, true);
             watch.batched(Plugin::Postgres, batch.len());
-            let (rows, bytes) = batch.told();
-            options.outbox.iter().for_each(|gate| gate.put(rows, bytes));
+            let (rows, bytes) = batch.outbox_usage();
+            options
+                .outbox
+                .iter()
+                .for_each(|gate| gate.record_added(rows, bytes));
             batch
                 .waiting()
                 .for_each(|owner| self.write_state.saved(owner, saved.complete));
@@ -433,8 +438,8 @@ impl Writer {
     }
 
     fn fail(&mut self, error: &StoreError, begun: Instant) {
-        let watch = &self.primary.options.named.watch;
-        watch.operated(Operation::PostgresSave, begun.elapsed(), false);
+        let watch = &self.primary.options.context.watch;
+        watch.operation_finished(Operation::PostgresSave, begun.elapsed(), false);
         watch.failed(error);
         if self.failed.as_ref().is_none_or(|(last, _)| last != error) {
             tracing::error!(%error, "failed to write to the store");
@@ -444,14 +449,14 @@ impl Writer {
     }
 }
 
-impl Saving {
+impl SaveRequest {
     fn is_probe(&self) -> bool {
         self.drafts.is_empty()
     }
 
     fn finish(self, outcome: Result<Option<Vec<MessageId>>, StoreError>) {
         // The caller may be gone.
-        let _ = self.answer.send(outcome);
+        let _ = self.reply.send(outcome);
     }
 }
 

@@ -20,17 +20,15 @@ const REMEDY: &str = "correct storage.redis.url, or start Redis; without it, nod
 
 /// Checks the Redis server, and the Sentinels if any are configured.
 pub async fn examine(options: &Options) -> Vec<Finding> {
-    let (mut findings, sentinels) = tokio::join!(
-        Box::pin(examine_server(options)),
-        examine_sentinels(options)
-    );
+    let (mut findings, sentinels) =
+        tokio::join!(Box::pin(check_server(options)), check_sentinels(options));
     findings.extend(sentinels);
     findings
 }
 
 /// Checks that the Sentinels agree. Returns `None` if none responds, because the server check
 /// reports that.
-async fn examine_sentinels(options: &Options) -> Option<Finding> {
+async fn check_sentinels(options: &Options) -> Option<Finding> {
     const CHECK: &str = "redis sentinel";
     let views = Sentinels::of(options)?.views().await;
     let (host, port) = &views.iter().flatten().next()?.address;
@@ -58,7 +56,7 @@ async fn examine_sentinels(options: &Options) -> Option<Finding> {
     })
 }
 
-async fn examine_server(options: &Options) -> Vec<Finding> {
+async fn check_server(options: &Options) -> Vec<Finding> {
     let begun = Instant::now();
     let link = match Link::connect(options, &[]).await {
         Ok(link) => link,
@@ -79,8 +77,8 @@ async fn examine_server(options: &Options) -> Vec<Finding> {
             REMEDY,
         )];
     };
-    match timeout(LIMIT, look(&mut server, &key)).await {
-        Ok(Ok((version, took))) => vec![judge(options, &version, connected, took)],
+    match timeout(LIMIT, probe(&mut server, &key)).await {
+        Ok(Ok((version, took))) => vec![latency_finding(options, &version, connected, took)],
         Ok(Err(error)) => {
             vec![Finding::failed(
                 CHECK,
@@ -98,7 +96,7 @@ async fn examine_server(options: &Options) -> Vec<Finding> {
 
 /// Writes, reads and deletes a test key. Returns the Redis version and the average time per
 /// command.
-async fn look(
+async fn probe(
     server: &mut MultiplexedConnection,
     key: &str,
 ) -> Result<(String, Duration), RedisError> {
@@ -122,7 +120,12 @@ async fn look(
     ))
 }
 
-fn judge(options: &Options, version: &str, connected: Duration, took: Duration) -> Finding {
+fn latency_finding(
+    options: &Options,
+    version: &str,
+    connected: Duration,
+    took: Duration,
+) -> Finding {
     let millis = |time: Duration| time.as_secs_f64() * 1e3;
     let seen = format!(
         "{}: Redis {version}, {}; connected in {:.1} ms, responds in {:.1} ms",

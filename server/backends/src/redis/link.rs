@@ -8,8 +8,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use meerkat_config::redis_url::RedisUrl;
-use meerkat_storage::cache::Identity;
-use meerkat_storage::{InState, Plugin, Pooled, StoreObserver};
+use meerkat_storage::cache::CacheIdentity;
+use meerkat_storage::{Plugin, PoolState, PoolStateGuard, StoreObserver};
 use redis::aio::MultiplexedConnection;
 use redis::{
     AsyncConnectionConfig, Client, ConnectionAddr, ConnectionInfo, FromRedisValue, InfoDict,
@@ -26,11 +26,11 @@ const CONNECT_LIMIT: Duration = Duration::from_secs(2);
 const PIPELINE: usize = 1_024;
 const SLOTS: u16 = 16_384;
 /// The ACL rules for every command that Meerkat uses. docs/configure/redis.md lists them too.
-pub const RIGHTS: &str = "+info +ping +select +scan +script|load +evalsha +eval +cluster|slots +time +get +set +del \
+pub const ACL_RULES: &str = "+info +ping +select +scan +script|load +evalsha +eval +cluster|slots +time +get +set +del \
     +hget +hset +hdel +hexists +hgetall +hincrby +hlen +hmget +pexpire";
 
 pub struct Link {
-    pub identity: Identity,
+    pub identity: CacheIdentity,
     /// The server that was connected to first.
     pub address: Address,
     /// A single connection, or one for each primary of a cluster.
@@ -38,7 +38,7 @@ pub struct Link {
     /// First slot, last slot, and index in `servers`. Empty without a cluster.
     slots: Vec<(u16, u16, usize)>,
     /// Guards that count the connections in the metrics while they exist.
-    _counted: Vec<InState>,
+    _counted: Vec<PoolStateGuard>,
 }
 
 impl Link {
@@ -51,11 +51,10 @@ impl Link {
         for address in &addresses {
             let (host, port) = address;
             let connected = async {
-                let first =
-                    connect(&options.url, options.authority.as_deref(), host, *port).await?;
+                let first = connect(&options.url, options.ca.as_deref(), host, *port).await?;
                 let mut link = match options.cluster {
                     true => Link::cluster(options, address, first).await?,
-                    false => Link::alone(options, address, first).await?,
+                    false => Link::standalone(options, address, first).await?,
                 };
                 for server in &mut link.servers {
                     for script in scripts {
@@ -67,11 +66,11 @@ impl Link {
             match tokio::time::timeout(CONNECT_LIMIT, connected).await {
                 Ok(Ok(mut link)) => {
                     let watch: Arc<dyn StoreObserver> = options.watch.clone();
-                    let counted = |_| InState::new(&watch, Plugin::Redis, Pooled::InUse);
+                    let counted = |_| PoolStateGuard::new(&watch, Plugin::Redis, PoolState::InUse);
                     link._counted = link.servers.iter().map(counted).collect();
                     return Ok(link);
                 }
-                Ok(Err(why)) => error = format!("{host}:{port}: {why}{}", rights(&why)),
+                Ok(Err(why)) => error = format!("{host}:{port}: {why}{}", permission_advice(&why)),
                 Err(_) => {
                     error = format!(
                         "{host}:{port}: no response within {} s",
@@ -83,7 +82,7 @@ impl Link {
         Err(error)
     }
 
-    async fn alone(
+    async fn standalone(
         options: &Options,
         address: &Address,
         mut server: MultiplexedConnection,
@@ -131,13 +130,8 @@ impl Link {
             let index = match places.iter().position(|known| *known == place) {
                 Some(index) => index,
                 None => {
-                    let mut server = connect(
-                        &options.url,
-                        options.authority.as_deref(),
-                        &place.0,
-                        place.1,
-                    )
-                    .await?;
+                    let mut server =
+                        connect(&options.url, options.ca.as_deref(), &place.0, place.1).await?;
                     ids.push(run_id(&mut server).await?);
                     servers.push(server);
                     places.push(place);
@@ -236,7 +230,7 @@ async fn run_id(server: &mut MultiplexedConnection) -> Result<String, RedisError
 /// Returns the identity of a primary under Sentinel. It includes the replication ID, which changes
 /// with each promotion: after two failovers the same process can be the primary again, with the
 /// data of a replica that lost writes.
-async fn history(server: &mut MultiplexedConnection) -> Result<Identity, RedisError> {
+async fn history(server: &mut MultiplexedConnection) -> Result<CacheIdentity, RedisError> {
     let info = primary_info(server).await?;
     let ids = info
         .get::<String>("run_id")
@@ -265,17 +259,17 @@ async fn primary_info(server: &mut MultiplexedConnection) -> Result<InfoDict, Re
 
 /// Returns advice for a permission error. It lists all required permissions, because more than one
 /// may be missing.
-fn rights(error: &RedisError) -> String {
+fn permission_advice(error: &RedisError) -> String {
     match error.code() {
-        Some("NOPERM") => format!("; its user needs `~meerkat:* {RIGHTS}` (ACL SETUSER)"),
+        Some("NOPERM") => format!("; its user needs `~meerkat:* {ACL_RULES}` (ACL SETUSER)"),
         _ => String::new(),
     }
 }
 
-fn identity(run_ids: &[String]) -> Identity {
+fn identity(run_ids: &[String]) -> CacheIdentity {
     let digest = Sha256::digest(run_ids.join(" "));
     let (first, _) = digest.split_at(8);
-    Identity(
+    CacheIdentity(
         first
             .iter()
             .fold(0, |number, byte| number << 8 | u64::from(*byte)),

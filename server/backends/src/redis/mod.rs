@@ -19,10 +19,10 @@ use bytes::Bytes;
 use meerkat_config::redis_url::RedisUrl;
 use meerkat_net::tls::pem::{self, PemContent};
 use meerkat_storage::cache::{
-    Attempt, Cache, CacheAction, CacheError, CacheFut, CacheOutcome, CacheWatch, FailureCounts,
-    Failures, Identity, Look, Token,
+    Attempt, Cache, CacheAction, CacheError, CacheFut, CacheIdentity, CacheObserver, CacheOutcome,
+    FailureCounter, FailureCounts, Lookup, Token,
 };
-use meerkat_storage::{Operation, StoreError, StoreObserver, watched};
+use meerkat_storage::{Operation, StoreError, StoreObserver, observe};
 use redis::aio::MultiplexedConnection;
 use redis::{FromRedisValue, RedisError, Script, ScriptInvocation, Value, cmd, pipe};
 use tokio::sync::Notify;
@@ -35,16 +35,16 @@ const PING_EVERY: Duration = Duration::from_millis(100);
 /// The interval at which the Sentinels are queried for a new primary.
 const FOLLOW_EVERY: Duration = Duration::from_secs(1);
 /// The minimum and maximum delay between connection attempts.
-const RETRY_LEAST: Duration = Duration::from_millis(50);
-const RETRY_MOST: Duration = Duration::from_secs(1);
+const MIN_RETRY_DELAY: Duration = Duration::from_millis(50);
+const MAX_RETRY_DELAY: Duration = Duration::from_secs(1);
 /// The number of consecutive timeouts after which Redis is bypassed.
-const SLOW_MOST: u32 = 3;
+const MAX_TIMEOUTS: u32 = 3;
 /// The time after which an unresponsive connection is replaced.
-const SILENT_MOST: Duration = Duration::from_secs(5);
+const MAX_SILENCE: Duration = Duration::from_secs(5);
 /// The lifetime of a version for which no value has been stored yet.
 const ABSENT_LIFETIME: Duration = Duration::from_secs(10);
 /// The number of keys per batch when clearing the cache.
-const CLEARED_AT_ONCE: usize = 500;
+const CLEAR_BATCH_SIZE: usize = 500;
 
 /// The settings of the Redis cache.
 #[derive(Clone)]
@@ -55,7 +55,7 @@ pub struct Options {
     /// The Sentinels to query for the primary. If `None`, `url` is connected to directly.
     pub sentinels: Option<RedisUrl>,
     /// CA certificates in PEM format, used instead of the system's.
-    pub authority: Option<Vec<u8>>,
+    pub ca: Option<Vec<u8>>,
     /// Whether `url` names members of a Redis Cluster.
     pub cluster: bool,
     /// The timeout for each cache request.
@@ -63,7 +63,7 @@ pub struct Options {
     /// The prefix of all keys, because other applications may share the same Redis.
     pub prefix: String,
     /// Receives the outcome and duration of each request.
-    pub watch: Arc<dyn CacheWatch>,
+    pub watch: Arc<dyn CacheObserver>,
 }
 
 /// The shared cache backed by Redis. Requests fail immediately while it is unavailable.
@@ -72,8 +72,8 @@ pub struct Redis {
     scripts: Scripts,
     link: ArcSwapOption<Link>,
     /// Redis was slow, and is bypassed until a ping succeeds.
-    rests: AtomicBool,
-    slow: AtomicU32,
+    is_bypassed: AtomicBool,
+    timeouts: AtomicU32,
     /// Notified when the connection is dropped.
     lost: Notify,
 }
@@ -115,19 +115,19 @@ impl Redis {
             options,
             scripts,
             link: ArcSwapOption::empty(),
-            rests: AtomicBool::new(false),
-            slow: AtomicU32::new(0),
+            is_bypassed: AtomicBool::new(false),
+            timeouts: AtomicU32::new(0),
             lost: Notify::new(),
         });
-        tokio::spawn(keep(Arc::downgrade(&redis)));
+        tokio::spawn(maintain_connection(Arc::downgrade(&redis)));
         if let Some(sentinels) = Sentinels::of(&redis.options) {
-            tokio::spawn(follow(Arc::downgrade(&redis), sentinels));
+            tokio::spawn(follow_primary(Arc::downgrade(&redis), sentinels));
         }
         redis
     }
 
     /// Reads a CA certificate file.
-    pub fn authority(file: &Path) -> Result<Vec<u8>, StoreError> {
+    pub fn read_ca(file: &Path) -> Result<Vec<u8>, StoreError> {
         pem::read_clean(file, PemContent::Certificates)
             .map(String::into_bytes)
             .map_err(|fault| {
@@ -147,44 +147,44 @@ impl Redis {
 
     /// Returns the connections, if Redis is usable. If `of` is given, the cache must have that
     /// identity.
-    fn link(&self, of: Option<Identity>) -> Result<Arc<Link>, CacheError> {
-        if self.rests.load(Ordering::Relaxed) {
-            return Err(CacheError::Away);
+    fn link(&self, of: Option<CacheIdentity>) -> Result<Arc<Link>, CacheError> {
+        if self.is_bypassed.load(Ordering::Relaxed) {
+            return Err(CacheError::Unavailable);
         }
-        let link = self.link.load_full().ok_or(CacheError::Away)?;
+        let link = self.link.load_full().ok_or(CacheError::Unavailable)?;
         if of.is_some_and(|of| of != link.identity) {
-            Err(CacheError::Away)
+            Err(CacheError::Unavailable)
         } else {
             Ok(link)
         }
     }
 
     /// Runs a script on the server that holds the key.
-    async fn ask<T: FromRedisValue>(
+    async fn run_script<T: FromRedisValue>(
         &self,
-        of: Option<Identity>,
+        of: Option<CacheIdentity>,
         key: &str,
         script: &ScriptInvocation<'_>,
     ) -> Result<T, CacheError> {
         let link = self.link(of)?;
-        let mut server = link.server(key).ok_or(CacheError::Away)?;
+        let mut server = link.server(key).ok_or(CacheError::Unavailable)?;
         match tokio::time::timeout(self.options.timeout, script.invoke_async(&mut server)).await {
             Ok(Ok(answer)) => {
-                self.slow.store(0, Ordering::Relaxed);
+                self.timeouts.store(0, Ordering::Relaxed);
                 Ok(answer)
             }
             Ok(Err(error)) => Err(self.failed(&link, &error)),
             Err(_) => {
-                if self.slow.fetch_add(1, Ordering::Relaxed) + 1 >= SLOW_MOST {
-                    self.rest();
+                if self.timeouts.fetch_add(1, Ordering::Relaxed) + 1 >= MAX_TIMEOUTS {
+                    self.bypass();
                 }
-                Err(CacheError::Slow)
+                Err(CacheError::Timeout)
             }
         }
     }
 
-    fn rest(&self) {
-        if !self.rests.swap(true, Ordering::Relaxed) {
+    fn bypass(&self) {
+        if !self.is_bypassed.swap(true, Ordering::Relaxed) {
             tracing::warn!("{} is slow: falling back to the database", self.place());
         }
     }
@@ -207,12 +207,12 @@ impl Redis {
             || error.is_connection_dropped()
             || error.is_unrecoverable_error()
         {
-            self.give_up(link, &error.to_string());
+            self.disconnect(link, &error.to_string());
         }
-        CacheError::Broken(error.to_string())
+        CacheError::Failed(error.to_string())
     }
 
-    fn give_up(&self, link: &Arc<Link>, why: &str) {
+    fn disconnect(&self, link: &Arc<Link>, why: &str) {
         let current = self.link.load_full();
         if current.is_some_and(|current| Arc::ptr_eq(&current, link)) {
             self.link.store(None);
@@ -236,12 +236,14 @@ impl Redis {
             let outcome = result
                 .as_ref()
                 .map_or_else(|_| CacheOutcome::of(&result), outcome);
-            self.options.watch.asked(action, outcome);
+            self.options.watch.record(action, outcome);
             // No request is sent while Redis is unavailable.
             if outcome != CacheOutcome::Away {
-                self.options
-                    .watch
-                    .operated(operation(action), began.elapsed(), result.is_ok());
+                self.options.watch.operation_finished(
+                    operation(action),
+                    began.elapsed(),
+                    result.is_ok(),
+                );
             }
             result
         })
@@ -249,37 +251,37 @@ impl Redis {
 }
 
 impl Cache for Redis {
-    fn identity(&self) -> Option<Identity> {
+    fn identity(&self) -> Option<CacheIdentity> {
         self.link(None).ok().map(|link| link.identity)
     }
 
-    fn look<'a>(
+    fn lookup<'a>(
         &'a self,
-        of: Identity,
+        of: CacheIdentity,
         epoch: Token,
         key: &'a str,
         known: Option<Token>,
-    ) -> CacheFut<'a, Look> {
-        let outcome = |look: &Look| match look {
-            Look::Same | Look::Value(..) => CacheOutcome::Hit,
-            Look::Absent(_) | Look::Changing => CacheOutcome::Miss,
+    ) -> CacheFut<'a, Lookup> {
+        let outcome = |look: &Lookup| match look {
+            Lookup::Unchanged | Lookup::Value(..) => CacheOutcome::Hit,
+            Lookup::Absent(_) | Lookup::Changing => CacheOutcome::Miss,
         };
         self.watched(CacheAction::Look, outcome, async move {
             let key = self.account_key(key);
             let mut script = self.scripts.look.key(&key);
             script
-                .arg(word(epoch))
-                .arg(known.map(word).unwrap_or_default())
-                .arg(word(Token(rand::random())));
+                .arg(hex_token(epoch))
+                .arg(known.map(hex_token).unwrap_or_default())
+                .arg(hex_token(Token(rand::random())));
             script.arg(millis(ABSENT_LIFETIME));
-            let answer: Value = self.ask(Some(of), &key, &script).await?;
-            parse_look(answer).ok_or_else(|| CacheError::Broken("invalid reply".to_owned()))
+            let answer: Value = self.run_script(Some(of), &key, &script).await?;
+            parse_look(answer).ok_or_else(|| CacheError::Failed("invalid reply".to_owned()))
         })
     }
 
     fn put<'a>(
         &'a self,
-        of: Identity,
+        of: CacheIdentity,
         epoch: Token,
         key: &'a str,
         token: Token,
@@ -290,19 +292,21 @@ impl Cache for Redis {
             let key = self.account_key(key);
             let mut script = self.scripts.put.key(&key);
             script
-                .arg(word(epoch))
-                .arg(word(token))
+                .arg(hex_token(epoch))
+                .arg(hex_token(token))
                 .arg(millis(lifetime));
             if let Some(value) = &value {
                 script.arg(value.as_ref());
             }
-            self.ask::<Value>(Some(of), &key, &script).await.map(drop)
+            self.run_script::<Value>(Some(of), &key, &script)
+                .await
+                .map(drop)
         })
     }
 
-    fn begin<'a>(
+    fn begin_change<'a>(
         &'a self,
-        of: Identity,
+        of: CacheIdentity,
         key: &'a str,
         change: Token,
         lifetime: Duration,
@@ -310,21 +314,30 @@ impl Cache for Redis {
         self.watched(CacheAction::Begin, done, async move {
             let key = self.account_key(key);
             let mut script = self.scripts.begin.key(&key);
-            script.arg(word(change)).arg(millis(lifetime));
-            self.ask::<Value>(Some(of), &key, &script).await.map(drop)
+            script.arg(hex_token(change)).arg(millis(lifetime));
+            self.run_script::<Value>(Some(of), &key, &script)
+                .await
+                .map(drop)
         })
     }
 
-    fn end<'a>(&'a self, of: Identity, key: &'a str, change: Token) -> CacheFut<'a, ()> {
+    fn end_change<'a>(
+        &'a self,
+        of: CacheIdentity,
+        key: &'a str,
+        change: Token,
+    ) -> CacheFut<'a, ()> {
         self.watched(CacheAction::End, done, async move {
             let key = self.account_key(key);
             let mut script = self.scripts.end.key(&key);
-            script.arg(word(change));
-            self.ask::<Value>(Some(of), &key, &script).await.map(drop)
+            script.arg(hex_token(change));
+            self.run_script::<Value>(Some(of), &key, &script)
+                .await
+                .map(drop)
         })
     }
 
-    fn clear<'a>(&'a self, of: Identity) -> CacheFut<'a, ()> {
+    fn clear<'a>(&'a self, of: CacheIdentity) -> CacheFut<'a, ()> {
         self.watched(CacheAction::Clear, done, async move {
             let link = self.link(Some(of))?;
             for server in &link.servers {
@@ -335,13 +348,20 @@ impl Cache for Redis {
         })
     }
 
-    fn failures<'a>(&'a self, of: &'a Failures, attempt: Attempt) -> CacheFut<'a, FailureCounts> {
+    fn failures<'a>(
+        &'a self,
+        of: &'a FailureCounter,
+        attempt: Attempt,
+    ) -> CacheFut<'a, FailureCounts> {
         self.watched(CacheAction::Failures, |_| CacheOutcome::Done, async move {
             // The hash tag keeps all three keys on one server of a cluster.
             let group = format!("{}f:{{{}}}", self.options.prefix, of.group);
-            let mut script = self.scripts.failures.key(format!("{group}:o:{}", of.one));
+            let mut script = self
+                .scripts
+                .failures
+                .key(format!("{group}:o:{}", of.member));
             script
-                .key(format!("{group}:s:{}", of.one))
+                .key(format!("{group}:s:{}", of.member))
                 .key(format!("{group}:g"));
             let attempt = match attempt {
                 Attempt::Check => "check",
@@ -350,30 +370,34 @@ impl Cache for Redis {
             };
             script
                 .arg(attempt)
-                .arg(millis(of.within))
+                .arg(millis(of.window))
                 .arg(of.share.min(u64::from(u32::MAX)));
-            let (one, share, group) = self.ask(None, &group, &script).await?;
-            Ok(FailureCounts { one, share, group })
+            let (one, share, group) = self.run_script(None, &group, &script).await?;
+            Ok(FailureCounts {
+                member: one,
+                share,
+                group,
+            })
         })
     }
 }
 
 /// Connects, pings and reconnects until the cache is dropped.
-async fn keep(redis: Weak<Redis>) {
-    let (mut retry, mut told, mut silent_since) = (RETRY_LEAST, false, None);
+async fn maintain_connection(redis: Weak<Redis>) {
+    let (mut retry, mut told, mut silent_since) = (MIN_RETRY_DELAY, false, None);
     while let Some(redis) = redis.upgrade() {
         let Some(link) = redis.link.load_full() else {
             let watch: Arc<dyn StoreObserver> = redis.options.watch.clone();
             let scripts = redis.scripts.all();
             let connecting = Link::connect(&redis.options, &scripts);
-            match watched(&watch, Operation::RedisConnect, connecting).await {
+            match observe(&watch, Operation::RedisConnect, connecting).await {
                 Ok(link) => {
                     let (host, port) = &link.address;
                     tracing::info!(%host, port, "connected to {}", redis.place());
-                    redis.slow.store(0, Ordering::Relaxed);
-                    redis.rests.store(false, Ordering::Relaxed);
+                    redis.timeouts.store(0, Ordering::Relaxed);
+                    redis.is_bypassed.store(false, Ordering::Relaxed);
                     redis.link.store(Some(Arc::new(link)));
-                    (retry, told, silent_since) = (RETRY_LEAST, false, None);
+                    (retry, told, silent_since) = (MIN_RETRY_DELAY, false, None);
                 }
                 Err(why) => {
                     if !std::mem::replace(&mut told, true) {
@@ -384,7 +408,7 @@ async fn keep(redis: Weak<Redis>) {
                     }
                     drop(redis);
                     tokio::time::sleep(retry).await;
-                    retry = (retry * 2).min(RETRY_MOST);
+                    retry = (retry * 2).min(MAX_RETRY_DELAY);
                 }
             }
             continue;
@@ -392,16 +416,16 @@ async fn keep(redis: Weak<Redis>) {
         match ping(&redis, &link).await {
             Ok(()) => {
                 silent_since = None;
-                redis.slow.store(0, Ordering::Relaxed);
-                if redis.rests.swap(false, Ordering::Relaxed) {
+                redis.timeouts.store(0, Ordering::Relaxed);
+                if redis.is_bypassed.swap(false, Ordering::Relaxed) {
                     tracing::info!("{} responds in time again", redis.place());
                 }
             }
-            Err(CacheError::Slow) => {
+            Err(CacheError::Timeout) => {
                 let since = *silent_since.get_or_insert_with(Instant::now);
-                redis.rest();
-                if since.elapsed() > SILENT_MOST {
-                    redis.give_up(&link, "it does not respond");
+                redis.bypass();
+                if since.elapsed() > MAX_SILENCE {
+                    redis.disconnect(&link, "it does not respond");
                     silent_since = None;
                 }
             }
@@ -415,7 +439,7 @@ async fn keep(redis: Weak<Redis>) {
 /// Drops the connection after a failover. The old primary may still be reachable and accept writes,
 /// so a failover need not cause a connection error. The connection is kept while no Sentinel
 /// responds.
-async fn follow(redis: Weak<Redis>, mut sentinels: Sentinels) {
+async fn follow_primary(redis: Weak<Redis>, mut sentinels: Sentinels) {
     let mut is_failing = false;
     loop {
         tokio::time::sleep(FOLLOW_EVERY).await;
@@ -427,7 +451,7 @@ async fn follow(redis: Weak<Redis>, mut sentinels: Sentinels) {
         let was_failing = std::mem::replace(&mut is_failing, primary.is_err());
         match primary {
             Ok(address) if address != link.address => {
-                redis.give_up(
+                redis.disconnect(
                     &link,
                     &format!("the primary is now {}:{}", address.0, address.1),
                 );
@@ -442,7 +466,7 @@ async fn follow(redis: Weak<Redis>, mut sentinels: Sentinels) {
             _ => {}
         }
         if link.has_new_history().await {
-            redis.give_up(&link, "its replication ID has changed");
+            redis.disconnect(&link, "its replication ID has changed");
         }
     }
 }
@@ -450,7 +474,7 @@ async fn follow(redis: Weak<Redis>, mut sentinels: Sentinels) {
 /// Pings every server, with a longer timeout than other requests have, so that one late reply does
 /// not disable the cache.
 async fn ping(redis: &Redis, link: &Arc<Link>) -> Result<(), CacheError> {
-    let patience = if redis.rests.load(Ordering::Relaxed) {
+    let patience = if redis.is_bypassed.load(Ordering::Relaxed) {
         4
     } else {
         10
@@ -462,7 +486,7 @@ async fn ping(redis: &Redis, link: &Arc<Link>) -> Result<(), CacheError> {
         match tokio::time::timeout(redis.options.timeout * patience, answered).await {
             Ok(Ok(_)) => {}
             Ok(Err(error)) => return Err(redis.failed(link, &error)),
-            Err(_) => return Err(CacheError::Slow),
+            Err(_) => return Err(CacheError::Timeout),
         }
     }
     Ok(())
@@ -478,7 +502,7 @@ async fn clear(mut server: MultiplexedConnection, prefix: &str) -> Result<(), Re
             .arg("MATCH")
             .arg(&pattern)
             .arg("COUNT")
-            .arg(CLEARED_AT_ONCE)
+            .arg(CLEAR_BATCH_SIZE)
             .to_owned();
         let (next, keys): (u64, Vec<String>) = scan.query_async(&mut server).await?;
         if !keys.is_empty() {
@@ -494,9 +518,9 @@ async fn clear(mut server: MultiplexedConnection, prefix: &str) -> Result<(), Re
     }
 }
 
-fn parse_look(answer: Value) -> Option<Look> {
+fn parse_look(answer: Value) -> Option<Lookup> {
     if matches!(answer, Value::Int(1)) {
-        return Some(Look::Same);
+        return Some(Lookup::Unchanged);
     }
     let Value::Array(fields) = answer else {
         return None;
@@ -506,14 +530,14 @@ fn parse_look(answer: Value) -> Option<Look> {
         _ => None,
     });
     let Some(token) = fields.next() else {
-        return Some(Look::Changing);
+        return Some(Lookup::Changing);
     };
     let token = u64::from_str_radix(std::str::from_utf8(&token?).ok()?, 16)
         .ok()
         .map(Token)?;
     match fields.next() {
-        None => Some(Look::Absent(token)),
-        Some(value) => Some(Look::Value(token, Bytes::from(value?))),
+        None => Some(Lookup::Absent(token)),
+        Some(value) => Some(Lookup::Value(token, Bytes::from(value?))),
     }
 }
 
@@ -544,7 +568,7 @@ fn done(_: &()) -> CacheOutcome {
     CacheOutcome::Done
 }
 
-fn word(token: Token) -> String {
+fn hex_token(token: Token) -> String {
     format!("{:x}", token.0)
 }
 

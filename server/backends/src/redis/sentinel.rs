@@ -47,7 +47,7 @@ impl Sentinels {
         let connections = vec![None; url.servers.len()];
         Some(Sentinels {
             url,
-            authority: options.authority.clone(),
+            authority: options.ca.clone(),
             name,
             connections,
         })

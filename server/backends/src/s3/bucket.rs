@@ -14,18 +14,18 @@ const CHECK: &str = "s3";
 impl S3 {
     /// Checks Object Lock and versioning. Skips settings that the credentials may not read or the
     /// server does not support.
-    pub(super) async fn examine_bucket(&self) -> Vec<Finding> {
+    pub(super) async fn check_bucket(&self) -> Vec<Finding> {
         let bucket = &self.options.bucket;
-        let lock = self.answered(Box::pin(
+        let lock = self.response_or_none(Box::pin(
             self.client
                 .get_object_lock_configuration()
                 .bucket(bucket)
                 .send(),
         ));
-        let versions = self.answered(Box::pin(
+        let versions = self.response_or_none(Box::pin(
             self.client.get_bucket_versioning().bucket(bucket).send(),
         ));
-        let rules = self.answered(Box::pin(
+        let rules = self.response_or_none(Box::pin(
             self.client
                 .get_bucket_lifecycle_configuration()
                 .bucket(bucket)
@@ -39,7 +39,7 @@ impl S3 {
                 CHECK,
                 format!(
                     "{} has Object Lock: deleted objects may be retained, and uploads may be rejected",
-                    self.named
+                    self.context
                 ),
                 "use a bucket without it (storage.s3.bucket)",
             ));
@@ -55,7 +55,7 @@ impl S3 {
                 CHECK,
                 format!(
                     "{} has versioning enabled: it keeps every deleted file",
-                    self.named
+                    self.context
                 ),
                 "add a lifecycle rule that expires noncurrent versions and delete markers",
             ));
@@ -63,7 +63,7 @@ impl S3 {
         findings
     }
 
-    async fn answered<T, E>(
+    async fn response_or_none<T, E>(
         &self,
         sent: impl Future<Output = Result<T, SdkError<E>>>,
     ) -> Option<T> {

@@ -10,7 +10,7 @@ use aws_sdk_s3::config::{
     ResponseChecksumValidation, SharedHttpClient, StalledStreamProtectionConfig,
 };
 use aws_smithy_async::time::TimeSource;
-use meerkat_net::tls::CertificateFault;
+use meerkat_net::tls::CertificateErrorKind;
 use meerkat_net::tls::pem::{self, PemContent};
 use meerkat_storage::StoreError;
 
@@ -31,7 +31,7 @@ fn checked(authorities: &[u8]) -> Result<Vec<u8>, StoreError> {
     for certificate in pem::certificates(authorities).map_err(refused)? {
         roots
             .add(certificate)
-            .map_err(|error| refused(CertificateFault::BadCertificate(error.to_string())))?;
+            .map_err(|error| refused(CertificateErrorKind::BadCertificate(error.to_string())))?;
     }
     pem::clean(authorities, PemContent::Certificates)
         .map(String::into_bytes)

@@ -7,7 +7,7 @@ use aws_sdk_s3::types::MetadataDirective;
 use meerkat_storage::*;
 use tokio::time::Instant;
 
-use super::{Put, Read, S3, health};
+use super::{DownloadMode, S3, UploadMode, health};
 
 const INCOMING: &str = "incoming/";
 /// The timeout of a copy within S3, as a multiple of the normal request timeout.
@@ -21,9 +21,9 @@ impl S3 {
     async fn signed_for(&self, valid: Duration) -> Result<PresigningConfig, StoreError> {
         let valid = self
             .keys
-            .url_lifetime(valid, self.options.wait.min(health::PROBE))
+            .url_lifetime(valid, self.options.wait.min(health::PROBE_TIMEOUT))
             .await;
-        let valid = valid.map_err(|error| self.named.unsigned("sign", &error).error)?;
+        let valid = valid.map_err(|error| self.context.unsigned("sign", &error).error)?;
         let config = PresigningConfig::builder().start_time((self.options.clock)());
         let config = config.expires_in(valid.max(Duration::from_secs(1))).build();
         config.map_err(|error| {
@@ -57,7 +57,7 @@ impl S3 {
     }
 }
 
-impl Around for S3 {
+impl DirectUploads for S3 {
     fn put_url<'a>(
         &'a self,
         file: &'a BlobName,
@@ -66,7 +66,7 @@ impl Around for S3 {
         valid: Duration,
     ) -> StoreFut<'a, Option<String>> {
         Box::pin(async move {
-            if self.options.put != Put::Direct {
+            if self.options.put != UploadMode::Direct {
                 return Ok(None);
             }
             // Both are signed headers, so S3 rejects any other length, and any other type if one is
@@ -80,7 +80,7 @@ impl Around for S3 {
                 .content_length(size as i64)
                 .set_content_type(media_type.map(str::to_owned));
             let signed = put.presigned(self.signed_for(valid).await?).await;
-            let signed = signed.map_err(|error| self.named.failure("sign", &error).error)?;
+            let signed = signed.map_err(|error| self.context.failure("sign", &error).error)?;
             Ok(Some(signed.uri().to_owned()))
         })
     }
@@ -88,14 +88,14 @@ impl Around for S3 {
     fn read_url<'a>(
         &'a self,
         name: &'a BlobName,
-        shown: &'a Shown,
+        shown: &'a BlobHeaders,
         valid: Duration,
     ) -> StoreFut<'a, Option<String>> {
         Box::pin(async move {
             match &self.options.read {
-                Read::Through => Ok(None),
-                Read::Public(base) => self.public_url(base.as_deref(), name).map(Some),
-                Read::Signed => {
+                DownloadMode::Through => Ok(None),
+                DownloadMode::Public(base) => self.public_url(base.as_deref(), name).map(Some),
+                DownloadMode::Signed => {
                     let get = self
                         .signer
                         .get_object()
@@ -109,32 +109,36 @@ impl Around for S3 {
                     let get = get.response_content_disposition(&shown.disposition);
                     let signed = get.presigned(self.signed_for(valid).await?).await;
                     let signed =
-                        signed.map_err(|error| self.named.failure("sign", &error).error)?;
+                        signed.map_err(|error| self.context.failure("sign", &error).error)?;
                     Ok(Some(signed.uri().to_owned()))
                 }
             }
         })
     }
 
-    fn arrivals<'a>(&'a self, from: Option<String>, limit: usize) -> StoreFut<'a, ArrivalPage> {
+    fn pending_uploads<'a>(
+        &'a self,
+        from: Option<String>,
+        limit: usize,
+    ) -> StoreFut<'a, PendingUploadPage> {
         Box::pin(async move {
-            if self.options.put != Put::Direct {
-                return Ok(ArrivalPage::default());
+            if self.options.put != UploadMode::Direct {
+                return Ok(PendingUploadPage::default());
             }
             let beginning = format!("{}{INCOMING}", self.options.prefix);
             let limit = i32::try_from(limit).unwrap_or(super::PAGE).min(super::PAGE);
             let (keys, next) = self.keys(&beginning, from, limit).await?;
             let names = keys.iter().filter_map(|key| key.strip_prefix(&beginning));
-            Ok(ArrivalPage {
+            Ok(PendingUploadPage {
                 files: names.filter_map(BlobName::parse).collect(),
                 next,
             })
         })
     }
 
-    fn arrival<'a>(&'a self, file: &'a BlobName) -> StoreFut<'a, Option<Arrival>> {
+    fn pending_upload<'a>(&'a self, file: &'a BlobName) -> StoreFut<'a, Option<PendingUpload>> {
         Box::pin(async move {
-            if self.options.put != Put::Direct {
+            if self.options.put != UploadMode::Direct {
                 return Ok(None);
             }
             let head = self
@@ -142,8 +146,8 @@ impl Around for S3 {
                 .head_object()
                 .bucket(&self.options.bucket)
                 .key(self.incoming(file));
-            match self.ask(Operation::S3Head, Box::pin(head.send())).await {
-                Ok(found) => Ok(Some(Arrival {
+            match self.request(Operation::S3Head, Box::pin(head.send())).await {
+                Ok(found) => Ok(Some(PendingUpload {
                     file: file.clone(),
                     size: found
                         .content_length
@@ -158,11 +162,11 @@ impl Around for S3 {
         })
     }
 
-    fn take<'a>(
+    fn finalize<'a>(
         &'a self,
-        arrival: &'a Arrival,
+        arrival: &'a PendingUpload,
         blob: &'a BlobName,
-        shown: &'a Shown,
+        shown: &'a BlobHeaders,
     ) -> StoreFut<'a, bool> {
         Box::pin(async move {
             let bucket = &self.options.bucket;
@@ -180,7 +184,7 @@ impl Around for S3 {
                 .content_disposition(&shown.disposition);
             let (wait, begun) = (self.options.wait * COPY_WAITS, Instant::now());
             match self
-                .ask_for(wait, Operation::S3Copy, begun, Box::pin(copy.send()))
+                .request_with_timeout(wait, Operation::S3Copy, begun, Box::pin(copy.send()))
                 .await
             {
                 Ok(_) => Ok(true),
@@ -193,8 +197,8 @@ impl Around for S3 {
     fn discard<'a>(&'a self, file: &'a BlobName) -> StoreFut<'a, ()> {
         Box::pin(async move {
             match self.options.put {
-                Put::Through => Ok(()),
-                Put::Direct => self.delete(&self.incoming(file)).await,
+                UploadMode::Through => Ok(()),
+                UploadMode::Direct => self.delete(&self.incoming(file)).await,
             }
         })
     }

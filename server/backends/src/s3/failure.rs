@@ -13,7 +13,7 @@ use crate::aws::{Chain, ChainError};
 const ACTIONS: &str = "PutObject, GetObject, DeleteObject and ListBucket";
 
 /// The context for errors: the bucket and its location.
-pub struct Named {
+pub struct ErrorContext {
     endpoint: String,
     bucket: String,
     region: String,
@@ -22,14 +22,14 @@ pub struct Named {
 }
 
 /// A failed request.
-pub struct Failure {
+pub struct RequestFailure {
     /// The HTTP status of the response, if there was one.
     status: Option<u16>,
     code: Option<String>,
     pub error: StoreError,
 }
 
-impl Failure {
+impl RequestFailure {
     /// Returns whether the object does not exist.
     pub fn is_missing(&self) -> bool {
         self.status == Some(404) && self.code.as_deref() != Some("NoSuchBucket")
@@ -41,15 +41,15 @@ impl Failure {
     }
 
     /// Returns whether S3 is unavailable, as opposed to rejecting this request.
-    pub fn is_away(&self) -> bool {
+    pub fn is_unavailable(&self) -> bool {
         self.status.is_none_or(|status| status >= 500)
     }
 }
 
-impl Named {
-    pub fn new(options: &Options, chain: Option<Chain>) -> Named {
+impl ErrorContext {
+    pub fn new(options: &Options, chain: Option<Chain>) -> ErrorContext {
         let usual = || format!("https://s3.{}.amazonaws.com", options.region);
-        Named {
+        ErrorContext {
             endpoint: options.endpoint.clone().unwrap_or_else(usual),
             bucket: options.bucket.clone(),
             region: options.region.clone(),
@@ -58,12 +58,12 @@ impl Named {
     }
 
     /// Builds the failure for a timeout.
-    pub fn silent(&self, doing: &str, wait: Duration) -> Failure {
+    pub fn timed_out(&self, doing: &str, wait: Duration) -> RequestFailure {
         let why = format!(
             "no response for {} s (storage.s3.wait_seconds)",
             wait.as_secs()
         );
-        Failure {
+        RequestFailure {
             status: None,
             code: None,
             error: self.unavailable(doing, &why),
@@ -71,16 +71,16 @@ impl Named {
     }
 
     /// Builds the failure for missing credentials.
-    pub fn unsigned(&self, doing: &str, error: &ChainError) -> Failure {
+    pub fn unsigned(&self, doing: &str, error: &ChainError) -> RequestFailure {
         let why = format!("storage.s3.access_key is not set; {error}");
-        Failure {
+        RequestFailure {
             status: None,
             code: None,
             error: self.unavailable(doing, &why),
         }
     }
 
-    pub fn failure<E>(&self, doing: &str, error: &SdkError<E>) -> Failure
+    pub fn failure<E>(&self, doing: &str, error: &SdkError<E>) -> RequestFailure
     where
         E: ProvideErrorMetadata + Error + 'static,
     {
@@ -95,10 +95,10 @@ impl Named {
             .and_then(|error| error.message())
             .unwrap_or_default();
         let error = match status {
-            None => self.unreachable(doing, &last(error)),
+            None => self.unreachable(doing, &root_cause(error)),
             Some(status) => self.refusal(doing, status, code.as_deref().unwrap_or_default(), said),
         };
-        Failure {
+        RequestFailure {
             status,
             code,
             error,
@@ -175,7 +175,7 @@ impl Named {
     }
 }
 
-impl fmt::Display for Named {
+impl fmt::Display for ErrorContext {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(
             f,
@@ -186,7 +186,7 @@ impl fmt::Display for Named {
 }
 
 /// Returns the innermost cause, which is the most specific.
-fn last(error: &(dyn Error + 'static)) -> String {
+fn root_cause(error: &(dyn Error + 'static)) -> String {
     let mut innermost = error;
     while let Some(source) = innermost.source() {
         innermost = source;

@@ -7,27 +7,27 @@ use meerkat_storage::StoreError;
 use parking_lot::Mutex;
 use tokio::time::Instant;
 
-use super::failure::Failure;
+use super::failure::RequestFailure;
 
 /// The timeout of a health probe.
-pub const PROBE: Duration = Duration::from_secs(3);
+pub const PROBE_TIMEOUT: Duration = Duration::from_secs(3);
 /// The time for which a success is cached.
-const WELL: Duration = Duration::from_secs(10);
+const SUCCESS_LIFETIME: Duration = Duration::from_secs(10);
 /// The time for which a failure is cached.
-const AWAY: Duration = Duration::from_secs(2);
+const FAILURE_LIFETIME: Duration = Duration::from_secs(2);
 
 #[derive(Default)]
-pub struct Known {
+pub struct HealthCache {
     last: Mutex<Option<(Instant, Result<(), StoreError>)>>,
     /// Held during a probe, so that concurrent callers share its result.
-    asking: tokio::sync::Mutex<()>,
+    probing: tokio::sync::Mutex<()>,
 }
 
-impl Known {
+impl HealthCache {
     /// Records the outcome of a request.
-    pub fn heard(&self, failure: Option<&Failure>) {
+    pub fn record(&self, failure: Option<&RequestFailure>) {
         let state = match failure {
-            Some(failure) if failure.is_away() => Err(failure.error.clone()),
+            Some(failure) if failure.is_unavailable() => Err(failure.error.clone()),
             // A rejection shows that S3 responds, but not whether the bucket is writable.
             Some(_) => return,
             None => Ok(()),
@@ -43,7 +43,7 @@ impl Known {
         if let Some(known) = self.fresh() {
             return known;
         }
-        let _turn = self.asking.lock().await;
+        let _turn = self.probing.lock().await;
         if let Some(known) = self.fresh() {
             return known;
         }
@@ -55,7 +55,11 @@ impl Known {
     fn fresh(&self) -> Option<Result<(), StoreError>> {
         let last = self.last.lock();
         let (time, state) = last.as_ref()?;
-        let holds = if state.is_ok() { WELL } else { AWAY };
+        let holds = if state.is_ok() {
+            SUCCESS_LIFETIME
+        } else {
+            FAILURE_LIFETIME
+        };
         (time.elapsed() < holds).then(|| state.clone())
     }
 }
@@ -66,7 +70,7 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn cached_health_is_not_probed() {
-        let known = Known::default();
+        let known = HealthCache::default();
         let away = || Err(StoreError::Unavailable("away".to_owned()));
         assert_eq!(known.or_probe(|| async { away() }).await, away());
         assert_eq!(
@@ -74,20 +78,20 @@ mod tests {
             away(),
             "the failure is still cached"
         );
-        tokio::time::advance(AWAY).await;
+        tokio::time::advance(FAILURE_LIFETIME).await;
         assert_eq!(known.or_probe(|| async { Ok(()) }).await, Ok(()));
         assert_eq!(known.or_probe(|| async { away() }).await, Ok(()));
-        tokio::time::advance(WELL).await;
+        tokio::time::advance(SUCCESS_LIFETIME).await;
         assert_eq!(known.or_probe(|| async { away() }).await, away());
     }
 
     #[tokio::test(start_paused = true)]
     async fn concurrent_callers_share_one_probe() {
-        let known = Known::default();
+        let known = HealthCache::default();
         let asked = std::sync::atomic::AtomicU32::new(0);
         let ask = || async {
             asked.fetch_add(1, std::sync::atomic::Ordering::Relaxed);
-            tokio::time::sleep(PROBE).await;
+            tokio::time::sleep(PROBE_TIMEOUT).await;
             Err(StoreError::Unavailable("away".to_owned()))
         };
         let begun = Instant::now();
@@ -97,6 +101,6 @@ mod tests {
             known.or_probe(ask)
         );
         assert!(one.is_err() && two.is_err() && three.is_err());
-        assert_eq!((begun.elapsed(), asked.into_inner()), (PROBE, 1));
+        assert_eq!((begun.elapsed(), asked.into_inner()), (PROBE_TIMEOUT, 1));
     }
 }

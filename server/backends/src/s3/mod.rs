@@ -31,9 +31,9 @@ use tokio::runtime::Handle;
 use tokio::time::{Instant, timeout, timeout_at};
 
 use credentials::Keys;
-use failure::{Failure, Named};
-use health::Known;
-pub use options::{Options, Put, Read};
+use failure::{ErrorContext, RequestFailure};
+use health::HealthCache;
+pub use options::{DownloadMode, Options, UploadMode};
 
 /// The delays, in seconds, before each attempt to delete the remains of a failed or cancelled
 /// upload.
@@ -44,12 +44,12 @@ const PAGE: i32 = 1_000;
 /// A blob store backed by one S3 bucket.
 pub struct S3 {
     options: Options,
-    named: Named,
+    context: ErrorContext,
     keys: Keys,
     client: Client,
     /// Presigns URLs for clients. It sends no requests.
     signer: Client,
-    known: Known,
+    health: HealthCache,
 }
 
 impl S3 {
@@ -57,7 +57,7 @@ impl S3 {
     pub fn open(options: Options) -> Result<S3, StoreError> {
         let connector = connection::connector(&options)?;
         let keys = Keys::new(&options, &connector);
-        let named = Named::new(&options, keys.chain().cloned());
+        let named = ErrorContext::new(&options, keys.chain().cloned());
         let client = connection::client(
             &options,
             &keys,
@@ -71,17 +71,17 @@ impl S3 {
         let signer = connection::client(&options, &keys, seen, connector);
         Ok(S3 {
             options,
-            named,
+            context: named,
             keys,
             client,
             signer,
-            known: Known::default(),
+            health: HealthCache::default(),
         })
     }
 
     /// Reports the source of the credentials, unless they are configured. `url_lifetime` is the
     /// desired lifetime of presigned URLs.
-    pub async fn examine_credentials(&self, url_lifetime: Duration) -> Option<Finding> {
+    pub async fn check_credentials(&self, url_lifetime: Duration) -> Option<Finding> {
         self.keys.examine(url_lifetime, self.options.wait).await
     }
 
@@ -90,33 +90,33 @@ impl S3 {
     }
 
     /// Sends one request with the default timeout.
-    async fn ask<T, E: ProvideErrorMetadata + std::error::Error + 'static>(
+    async fn request<T, E: ProvideErrorMetadata + std::error::Error + 'static>(
         &self,
         operation: Operation,
         sent: impl Future<Output = Result<T, SdkError<E>>>,
-    ) -> Result<T, Failure> {
-        self.ask_for(self.options.wait, operation, Instant::now(), sent)
+    ) -> Result<T, RequestFailure> {
+        self.request_with_timeout(self.options.wait, operation, Instant::now(), sent)
             .await
     }
 
     /// Awaits a request for up to `wait`. `begun` is its start time for the metrics, since it may
     /// already be in flight.
-    async fn ask_for<T, E: ProvideErrorMetadata + std::error::Error + 'static>(
+    async fn request_with_timeout<T, E: ProvideErrorMetadata + std::error::Error + 'static>(
         &self,
         wait: Duration,
         operation: Operation,
         begun: Instant,
         sent: impl Future<Output = Result<T, SdkError<E>>>,
-    ) -> Result<T, Failure> {
+    ) -> Result<T, RequestFailure> {
         let deadline = Instant::now() + wait;
         // Leave half of the time for the request, in case the refresh times out and the old
         // credentials are used.
         self.until_signable(operation, begun, wait / 2).await?;
         let answer = match timeout_at(deadline, sent).await {
-            Ok(answer) => answer.map_err(|error| self.named.failure(operation.as_str(), &error)),
-            Err(_) => Err(self.named.silent(operation.as_str(), wait)),
+            Ok(answer) => answer.map_err(|error| self.context.failure(operation.as_str(), &error)),
+            Err(_) => Err(self.context.timed_out(operation.as_str(), wait)),
         };
-        self.ended(operation, begun, answer.as_ref().err());
+        self.record_outcome(operation, begun, answer.as_ref().err());
         answer
     }
 
@@ -125,29 +125,34 @@ impl S3 {
         operation: Operation,
         begun: Instant,
         wait: Duration,
-    ) -> Result<(), Failure> {
+    ) -> Result<(), RequestFailure> {
         let Err(error) = self.keys.until_ready(wait).await else {
             return Ok(());
         };
-        let failure = self.named.unsigned(operation.as_str(), &error);
-        self.ended(operation, begun, Some(&failure));
+        let failure = self.context.unsigned(operation.as_str(), &error);
+        self.record_outcome(operation, begun, Some(&failure));
         Err(failure)
     }
 
-    fn ended(&self, operation: Operation, begun: Instant, failure: Option<&Failure>) {
-        self.known.heard(failure);
+    fn record_outcome(
+        &self,
+        operation: Operation,
+        begun: Instant,
+        failure: Option<&RequestFailure>,
+    ) {
+        self.health.record(failure);
         // A missing object does not count as a failure.
-        let well = failure.is_none_or(Failure::is_missing);
+        let well = failure.is_none_or(RequestFailure::is_missing);
         self.options
             .watch
-            .operated(operation, begun.elapsed(), well);
+            .operation_finished(operation, begun.elapsed(), well);
     }
 
     async fn receive(
         &self,
         name: &BlobName,
         size: u64,
-        shown: &Shown,
+        shown: &BlobHeaders,
         content: Content,
     ) -> Result<(), PutError> {
         let begun = Instant::now();
@@ -170,21 +175,21 @@ impl S3 {
         // Run both concurrently, so that the body is sent as it arrives.
         let (pumped, early) = tokio::select! {
             pumped = pump.run() => (pumped, None),
-            answer = &mut sent => (request_body::Pumped::Refused, Some(answer)),
+            answer = &mut sent => (request_body::PumpOutcome::Refused, Some(answer)),
         };
         match pumped {
-            request_body::Pumped::Whole | request_body::Pumped::Refused => {}
+            request_body::PumpOutcome::Complete | request_body::PumpOutcome::Refused => {}
             // The request is dropped with its connection, and S3 discards it.
-            request_body::Pumped::Broken(why) => return Err(PutError::Incomplete(why)),
-            request_body::Pumped::Stalled => {
-                let failure = self.named.silent("put", self.options.wait);
-                self.ended(Operation::S3Put, begun, Some(&failure));
+            request_body::PumpOutcome::Broken(why) => return Err(PutError::Incomplete(why)),
+            request_body::PumpOutcome::Stalled => {
+                let failure = self.context.timed_out("put", self.options.wait);
+                self.record_outcome(Operation::S3Put, begun, Some(&failure));
                 return Err(PutError::Store(failure.error));
             }
         }
         let answer = match early {
             Some(answer) => {
-                self.ask_for(
+                self.request_with_timeout(
                     self.options.wait,
                     Operation::S3Put,
                     begun,
@@ -193,7 +198,7 @@ impl S3 {
                 .await
             }
             None => {
-                self.ask_for(self.options.wait, Operation::S3Put, begun, sent)
+                self.request_with_timeout(self.options.wait, Operation::S3Put, begun, sent)
                     .await
             }
         };
@@ -217,7 +222,7 @@ impl S3 {
             .bucket(&self.options.bucket)
             .key(self.key(name))
             .range(part);
-        let object = match self.ask(Operation::S3Get, Box::pin(get.send())).await {
+        let object = match self.request(Operation::S3Get, Box::pin(get.send())).await {
             Ok(object) => object,
             Err(failure) if failure.is_missing() => return Ok(None),
             Err(failure) => return Err(failure.error),
@@ -247,20 +252,23 @@ impl S3 {
             .delete_object()
             .bucket(&self.options.bucket)
             .key(key);
-        match self.ask(Operation::S3Delete, Box::pin(delete.send())).await {
+        match self
+            .request(Operation::S3Delete, Box::pin(delete.send()))
+            .await
+        {
             Err(failure) if !failure.is_missing() => Err(failure.error),
             _ => Ok(()),
         }
     }
 
     /// Returns a guard that deletes the object under `key` unless it is disarmed.
-    fn unwanted(&self, key: String) -> Unwanted {
+    fn delete_on_drop(&self, key: String) -> DeleteOnDrop {
         let delete = self
             .client
             .delete_object()
             .bucket(&self.options.bucket)
             .key(key);
-        Unwanted {
+        DeleteOnDrop {
             delete: Some(delete),
             wait: self.options.wait,
         }
@@ -282,7 +290,7 @@ impl S3 {
             .prefix(beginning);
         let list = list.set_continuation_token(from).max_keys(limit);
         let listed = self
-            .ask(Operation::S3List, Box::pin(list.send()))
+            .request(Operation::S3List, Box::pin(list.send()))
             .await
             .map_err(|failure| failure.error)?;
         let next = listed
@@ -302,18 +310,18 @@ impl S3 {
 /// A guard that deletes a partial upload. Amazon discards a request with a truncated body, but
 /// other services keep the object, under a name that is never served. It is deleted shortly after
 /// the guard is dropped, or otherwise with the file's row.
-struct Unwanted {
+struct DeleteOnDrop {
     delete: Option<DeleteObjectFluentBuilder>,
     wait: Duration,
 }
 
-impl Unwanted {
+impl DeleteOnDrop {
     fn disarm(mut self) {
         self.delete = None;
     }
 }
 
-impl Drop for Unwanted {
+impl Drop for DeleteOnDrop {
     fn drop(&mut self) {
         // No request can be sent once the runtime has stopped.
         let (Some(delete), Ok(runtime)) = (self.delete.take(), Handle::try_current()) else {
@@ -334,22 +342,22 @@ impl Drop for Unwanted {
     }
 }
 
-impl Blobs for S3 {
+impl BlobStore for S3 {
     fn kind(&self) -> BlobKind {
         BlobKind::S3
     }
 
-    fn place(&self) -> String {
-        self.named.to_string()
+    fn location(&self) -> String {
+        self.context.to_string()
     }
 
     fn health<'a>(&'a self) -> StoreFut<'a, ()> {
-        Box::pin(self.known.or_probe(|| async {
+        Box::pin(self.health.or_probe(|| async {
             let list = self.client.list_objects_v2().bucket(&self.options.bucket);
             let list = list.prefix(&self.options.prefix).max_keys(1);
-            let (wait, begun) = (self.options.wait.min(health::PROBE), Instant::now());
+            let (wait, begun) = (self.options.wait.min(health::PROBE_TIMEOUT), Instant::now());
             let listed = self
-                .ask_for(wait, Operation::S3List, begun, Box::pin(list.send()))
+                .request_with_timeout(wait, Operation::S3List, begun, Box::pin(list.send()))
                 .await;
             listed.map(drop).map_err(|failure| failure.error)
         }))
@@ -359,11 +367,11 @@ impl Blobs for S3 {
         &'a self,
         name: &'a BlobName,
         size: u64,
-        shown: &'a Shown,
+        shown: &'a BlobHeaders,
         content: Content,
     ) -> Fut<'a, Result<(), PutError>> {
         Box::pin(async move {
-            let unwanted = self.unwanted(self.key(name));
+            let unwanted = self.delete_on_drop(self.key(name));
             let put = self.receive(name, size, shown, content).await;
             if put.is_ok() {
                 unwanted.disarm();
@@ -398,17 +406,18 @@ impl Blobs for S3 {
         })
     }
 
-    /// Does nothing, because `Unwanted` deletes the remains of interrupted uploads.
-    fn tidy<'a>(&'a self, _: Duration) -> StoreFut<'a, u64> {
+    /// Does nothing, because `DeleteOnDrop` deletes the remains of interrupted uploads.
+    fn remove_partial<'a>(&'a self, _: Duration) -> StoreFut<'a, u64> {
         Box::pin(std::future::ready(Ok(0)))
     }
 
-    fn examine<'a>(&'a self) -> Fut<'a, Vec<Finding>> {
-        Box::pin(self.examine_bucket())
+    fn diagnose<'a>(&'a self) -> Fut<'a, Vec<Finding>> {
+        Box::pin(self.check_bucket())
     }
 
-    fn around(&self) -> Option<&dyn Around> {
-        let is_used = self.options.put == Put::Direct || self.options.read != Read::Through;
-        is_used.then_some(self as &dyn Around)
+    fn direct_uploads(&self) -> Option<&dyn DirectUploads> {
+        let is_used =
+            self.options.put == UploadMode::Direct || self.options.read != DownloadMode::Through;
+        is_used.then_some(self as &dyn DirectUploads)
     }
 }

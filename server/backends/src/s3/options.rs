@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::{Duration, SystemTime};
 
 use meerkat_config::{S3Get, S3Put};
-use meerkat_storage::{StoreError, StoreObserver, Unwatched};
+use meerkat_storage::{NoopObserver, StoreError, StoreObserver};
 
 use crate::aws;
 
@@ -29,9 +29,9 @@ pub struct Options {
     /// CA certificates in PEM format, trusted in addition to the system's.
     pub authorities: Option<Vec<u8>>,
     /// The route that uploads take.
-    pub put: Put,
+    pub put: UploadMode,
     /// The route that downloads take.
-    pub read: Read,
+    pub read: DownloadMode,
     /// The longest time to wait for S3 to respond or make progress.
     pub wait: Duration,
     /// The clock used for signing requests.
@@ -42,7 +42,7 @@ pub struct Options {
 
 /// The route by which clients upload.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Put {
+pub enum UploadMode {
     /// Through Meerkat, which streams the body to S3.
     Through,
     /// Directly to S3, with a presigned URL.
@@ -51,7 +51,7 @@ pub enum Put {
 
 /// The route by which clients download.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Read {
+pub enum DownloadMode {
     /// Through Meerkat, which streams the object from S3.
     Through,
     /// Directly from S3, with a presigned URL.
@@ -97,17 +97,17 @@ impl Options {
             prefix: settings.prefix.clone(),
             authorities: authorities.transpose()?,
             put: match settings.put {
-                S3Put::Through => Put::Through,
-                S3Put::Direct => Put::Direct,
+                S3Put::Through => UploadMode::Through,
+                S3Put::Direct => UploadMode::Direct,
             },
             read: match settings.get {
-                S3Get::Through => Read::Through,
-                S3Get::Redirect => Read::Signed,
-                S3Get::Public => Read::Public(url(&settings.public_url)),
+                S3Get::Through => DownloadMode::Through,
+                S3Get::Redirect => DownloadMode::Signed,
+                S3Get::Public => DownloadMode::Public(url(&settings.public_url)),
             },
             wait: Duration::from_secs(settings.wait_seconds.into()),
             clock: SystemTime::now,
-            watch: Arc::new(Unwatched),
+            watch: Arc::new(NoopObserver),
         })
     }
 }

@@ -22,16 +22,16 @@ pub struct Pump {
 }
 
 /// The body that the HTTP client reads.
-pub struct Parts {
+pub struct StreamedBody {
     parts: mpsc::Receiver<io::Result<Bytes>>,
     left: u64,
 }
 
 /// The outcome of forwarding a body.
 #[derive(Debug, PartialEq, Eq)]
-pub enum Pumped {
+pub enum PumpOutcome {
     /// The whole body was forwarded.
-    Whole,
+    Complete,
     /// The content failed or had the wrong length.
     Broken(String),
     /// The HTTP client did not accept the next chunk in time.
@@ -41,7 +41,7 @@ pub enum Pumped {
 }
 
 /// Creates the pump and its body. At most one chunk is buffered.
-pub fn channel(content: Content, size: u64, wait: Duration) -> (Pump, Parts) {
+pub fn channel(content: Content, size: u64, wait: Duration) -> (Pump, StreamedBody) {
     let (sender, receiver) = mpsc::channel(1);
     let pump = Pump {
         content,
@@ -52,7 +52,7 @@ pub fn channel(content: Content, size: u64, wait: Duration) -> (Pump, Parts) {
     };
     (
         pump,
-        Parts {
+        StreamedBody {
             parts: receiver,
             left: size,
         },
@@ -60,7 +60,7 @@ pub fn channel(content: Content, size: u64, wait: Duration) -> (Pump, Parts) {
 }
 
 impl Pump {
-    pub async fn run(mut self) -> Pumped {
+    pub async fn run(mut self) -> PumpOutcome {
         while let Some(part) = self.content.next().await {
             let part = match part {
                 Ok(part) => part,
@@ -77,12 +77,12 @@ impl Pump {
             }
             match timeout(self.wait, self.parts.send(Ok(part))).await {
                 Ok(Ok(())) => {}
-                Ok(Err(_)) => return Pumped::Refused,
-                Err(_) => return Pumped::Stalled,
+                Ok(Err(_)) => return PumpOutcome::Refused,
+                Err(_) => return PumpOutcome::Stalled,
             }
         }
         match self.left {
-            0 => Pumped::Whole,
+            0 => PumpOutcome::Complete,
             left => {
                 let (came, size) = (self.size - left, self.size);
                 self.broken(format!("received {came} of {size} bytes"))
@@ -92,15 +92,15 @@ impl Pump {
     }
 
     /// Fails the body, so that S3 does not treat the request as complete.
-    async fn broken(self, why: String) -> Pumped {
+    async fn broken(self, why: String) -> PumpOutcome {
         let error = io::Error::new(io::ErrorKind::UnexpectedEof, why.clone());
         // A reader that has stopped does not need the error.
         let _ = timeout(self.wait, self.parts.send(Err(error))).await;
-        Pumped::Broken(why)
+        PumpOutcome::Broken(why)
     }
 }
 
-impl Body for Parts {
+impl Body for StreamedBody {
     type Data = Bytes;
     type Error = io::Error;
 
@@ -140,7 +140,7 @@ mod tests {
         Box::pin(stream::iter(parts))
     }
 
-    async fn all(mut parts: Parts) -> (Vec<u8>, bool) {
+    async fn all(mut parts: StreamedBody) -> (Vec<u8>, bool) {
         let mut bytes = Vec::new();
         while let Some(part) = std::future::poll_fn(|cx| Pin::new(&mut parts).poll_frame(cx)).await
         {
@@ -157,7 +157,7 @@ mod tests {
         let (pump, parts) = channel(content(&["to", "to", "to"]), 6, WAIT);
         assert_eq!(
             tokio::join!(pump.run(), all(parts)),
-            (Pumped::Whole, (b"tototo".to_vec(), true))
+            (PumpOutcome::Complete, (b"tototo".to_vec(), true))
         );
     }
 
@@ -166,7 +166,10 @@ mod tests {
         for parts in [&["to", "to"][..], &["to", "to", "to", "t"], &[]] {
             let (pump, parts) = channel(content(parts), 6, WAIT);
             let (pumped, (_, whole)) = tokio::join!(pump.run(), all(parts));
-            assert!(matches!(pumped, Pumped::Broken(_)) && !whole, "{pumped:?}");
+            assert!(
+                matches!(pumped, PumpOutcome::Broken(_)) && !whole,
+                "{pumped:?}"
+            );
         }
     }
 
@@ -174,11 +177,11 @@ mod tests {
     async fn pump_stops_when_the_reader_stalls_or_is_dropped() {
         let (pump, parts) = channel(content(&["to", "to", "to"]), 6, WAIT);
         let begun = tokio::time::Instant::now();
-        assert_eq!(pump.run().await, Pumped::Stalled);
+        assert_eq!(pump.run().await, PumpOutcome::Stalled);
         assert_eq!(begun.elapsed(), WAIT);
         drop(parts);
         let (pump, parts) = channel(content(&["to", "to", "to"]), 6, WAIT);
         drop(parts);
-        assert_eq!(pump.run().await, Pumped::Refused);
+        assert_eq!(pump.run().await, PumpOutcome::Refused);
     }
 }

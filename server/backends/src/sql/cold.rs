@@ -20,7 +20,7 @@ pub type FileRow = (
 /// owner, first, last, entries.
 pub type PartRow = (i64, i64, i64, i64);
 /// A `FileRow` followed by a `PartRow`.
-pub type BothRow = (
+pub type FileAndPartRow = (
     i64,
     String,
     i64,
@@ -78,7 +78,7 @@ pub fn part((owner, first, last, entries): PartRow) -> ColdPart {
     }
 }
 
-pub fn both(row: BothRow) -> (ColdFile, ColdPart) {
+pub fn file_and_part(row: FileAndPartRow) -> (ColdFile, ColdPart) {
     let (a, b, c, d, e, f, g, h, i, j, k, l, owner, first, last, entries) = row;
     (
         file((a, b, c, d, e, f, g, h, i, j, k, l)),

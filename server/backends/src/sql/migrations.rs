@@ -25,7 +25,7 @@ use meerkat_storage::{SchemaStatus, StoreError};
 pub const RELEASED: u32 = 9;
 
 /// One schema migration.
-pub struct Step {
+pub struct Migration {
     /// `00NN.sql`, applied when a node starts.
     pub adds: &'static str,
     /// `00NN-finish.sql`, or empty. Applied once nodes of older releases have stopped permanently.
@@ -33,14 +33,14 @@ pub struct Step {
 }
 
 /// All migrations of a database.
-pub struct Steps {
+pub struct Migrations {
     /// The migrations up to [`RELEASED`], by version. They are never changed.
     pub released: [&'static str; RELEASED as usize],
     /// The later migrations. A released migration is never changed.
-    pub later: &'static [Step],
+    pub later: &'static [Migration],
 }
 
-impl Steps {
+impl Migrations {
     pub const fn newest(&self) -> u32 {
         RELEASED + self.later.len() as u32
     }
@@ -57,7 +57,7 @@ impl Steps {
     }
 
     /// Returns the two-phase migration of this version, if there is one.
-    pub fn get(&self, version: u32) -> Option<&'static Step> {
+    pub fn get(&self, version: u32) -> Option<&'static Migration> {
         let index = version.checked_sub(RELEASED + 1)?;
         self.later.get(index as usize)
     }
@@ -68,7 +68,7 @@ impl Steps {
     }
 
     /// Returns both phases of all migrations, for a new database, which no older node uses.
-    pub fn whole(&self) -> impl Iterator<Item = &'static str> {
+    pub fn all_sql(&self) -> impl Iterator<Item = &'static str> {
         let later = self.later.iter().flat_map(|step| [step.adds, step.finish]);
         self.released
             .into_iter()
@@ -82,7 +82,7 @@ pub fn refuse_newer(schema: SchemaStatus, place: &str) -> Result<(), StoreError>
     let SchemaStatus {
         version, newest, ..
     } = schema;
-    if !schema.is_of_newer() {
+    if !schema.is_too_new() {
         return Ok(());
     }
     Err(StoreError::Unavailable(format!(
@@ -101,7 +101,7 @@ mod tests {
     /// An applied migration never runs again, so a change would affect only new databases.
     #[test]
     fn released_migrations_are_unchanged() {
-        let sum = |steps: &Steps| hex::encode(Sha256::digest(steps.released.concat()));
+        let sum = |steps: &Migrations| hex::encode(Sha256::digest(steps.released.concat()));
         assert_eq!(
             sum(&postgres::STEPS),
             "cf99fe740c2d1a7169dea25ba4f4bac047ca462a4644d158d4684b9053c276b5"

@@ -14,7 +14,7 @@ use std::fmt::Write;
 use futures_util::TryStreamExt;
 use meerkat_base::time::Millis;
 use meerkat_storage::outbox::PackedRow;
-use meerkat_storage::{Draft, MessageId, Owner};
+use meerkat_storage::{MessageId, NewMessage, Owner};
 use sqlx::{Connection, Executor, SqliteConnection};
 use xmpp_core::date::format_utc;
 
@@ -70,7 +70,7 @@ impl Batch {
         }
     }
 
-    pub fn push(&mut self, draft: &Draft) -> MessageId {
+    pub fn push(&mut self, draft: &NewMessage) -> MessageId {
         self.add(draft.time, &draft.owners, &draft.stanza)
     }
 

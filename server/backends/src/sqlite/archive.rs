@@ -6,7 +6,7 @@
 //! from there on are compared exactly.
 
 use meerkat_base::time::Millis;
-use meerkat_storage::archive::{DISORDER, End, Filter};
+use meerkat_storage::archive::{ArchiveFilter, MAX_TIME_SKEW, PageEnd};
 use meerkat_storage::*;
 use xmpp_core::date::format_utc;
 
@@ -16,7 +16,7 @@ use super::read::{SavedRow, saved};
 use super::text::matching;
 
 /// Strings that sort before and after all timestamps.
-const EVER: (&str, &str) = ("", "~");
+const ALL_TIMES: (&str, &str) = ("", "~");
 
 /// Selects the first id at or after a time, by binary search over the ids. Gaps are skipped.
 pub const FIRST_AT: &str = "WITH RECURSIVE search (low, high) AS (
@@ -177,23 +177,23 @@ impl Archive for Sqlite {
     fn archived<'a>(
         &'a self,
         owner: AccountNumber,
-        filter: &'a Filter,
-        end: End,
+        filter: &'a ArchiveFilter,
+        end: PageEnd,
         limit: usize,
-    ) -> StoreFut<'a, Vec<Saved>> {
+    ) -> StoreFut<'a, Vec<StoredMessage>> {
         Box::pin(async move {
             let (indexed, mut tail) = self.sources(owner, filter).await?;
             let bounds = self.bounds(filter, indexed, limit as u64).await?;
             if filter.start.is_none() && filter.end.is_none() {
                 // All of them match, so only one page of them needs reading.
                 match end {
-                    End::Oldest => tail.truncate(limit),
-                    End::Newest => drop(tail.drain(..tail.len().saturating_sub(limit))),
+                    PageEnd::Oldest => tail.truncate(limit),
+                    PageEnd::Newest => drop(tail.drain(..tail.len().saturating_sub(limit))),
                 }
             }
             let mut rows = match end {
-                End::Oldest => self.entries(owner, filter, &bounds, Form::Oldest).await?,
-                End::Newest => self.tail(tail.clone(), &bounds, Form::Newest).await?,
+                PageEnd::Oldest => self.entries(owner, filter, &bounds, Form::Oldest).await?,
+                PageEnd::Newest => self.tail(tail.clone(), &bounds, Form::Newest).await?,
             };
             // Fill the rest of the page from the other source, which comes next in reading order.
             let bounds = Bounds {
@@ -202,15 +202,15 @@ impl Archive for Sqlite {
             };
             if bounds.limit > 0 {
                 rows.extend(match end {
-                    End::Oldest => self.tail(tail, &bounds, Form::Oldest).await?,
-                    End::Newest => self.entries(owner, filter, &bounds, Form::Newest).await?,
+                    PageEnd::Oldest => self.tail(tail, &bounds, Form::Oldest).await?,
+                    PageEnd::Newest => self.entries(owner, filter, &bounds, Form::Newest).await?,
                 });
             }
-            if end == End::Newest {
+            if end == PageEnd::Newest {
                 rows.reverse();
             }
             rows.into_iter()
-                .map(|row| saved(row, owner, &self.named))
+                .map(|row| saved(row, owner, &self.context))
                 .collect()
         })
     }
@@ -218,7 +218,7 @@ impl Archive for Sqlite {
     fn count_archived<'a>(
         &'a self,
         owner: AccountNumber,
-        filter: &'a Filter,
+        filter: &'a ArchiveFilter,
         at_most: u64,
     ) -> StoreFut<'a, u64> {
         Box::pin(async move {
@@ -231,7 +231,7 @@ impl Archive for Sqlite {
         })
     }
 
-    fn verify_archives<'a>(&'a self) -> StoreFut<'a, Verified> {
+    fn verify_archives<'a>(&'a self) -> StoreFut<'a, ArchiveCheckReport> {
         Box::pin(self.verify_all())
     }
 }
@@ -242,7 +242,7 @@ impl Sqlite {
     async fn sources(
         &self,
         owner: AccountNumber,
-        filter: &Filter,
+        filter: &ArchiveFilter,
     ) -> Result<(MessageId, Vec<MessageId>), StoreError> {
         let Some(text) = &filter.text else {
             return Ok(self.write_state.lock().archived(owner, filter));
@@ -250,7 +250,7 @@ impl Sqlite {
         let Some(matching) = matching(owner, text) else {
             return Ok(Default::default());
         };
-        self.change(Change::FindText).await?;
+        self.change(Change::UpdateTextIndex).await?;
         let (indexed, tail) = self.write_state.lock().archived(owner, filter);
         if tail.is_empty() {
             return Ok((indexed, tail));
@@ -271,7 +271,7 @@ impl Sqlite {
 
     async fn bounds(
         &self,
-        filter: &Filter,
+        filter: &ArchiveFilter,
         indexed: MessageId,
         limit: u64,
     ) -> Result<Bounds, StoreError> {
@@ -282,21 +282,21 @@ impl Sqlite {
             .min(indexed.0 + 1);
         if let Some(start) = filter.start {
             after = after.max(
-                self.first_at(start.saturating_sub(DISORDER))
+                self.first_at(start.saturating_sub(MAX_TIME_SKEW))
                     .await?
                     .saturating_sub(1),
             );
         }
         if let Some(end) = filter.end {
-            before = before.min(self.first_at(end.saturating_add(DISORDER)).await?);
+            before = before.min(self.first_at(end.saturating_add(MAX_TIME_SKEW)).await?);
         }
         let text =
             |time: Option<Millis>, ever: &str| time.map_or_else(|| ever.to_owned(), format_utc);
         Ok(Bounds {
             after: number(after),
             before: number(before),
-            first: text(filter.start, EVER.0),
-            last: text(filter.end, EVER.1),
+            first: text(filter.start, ALL_TIMES.0),
+            last: text(filter.end, ALL_TIMES.1),
             limit: number(limit),
         })
     }
@@ -311,7 +311,7 @@ impl Sqlite {
     async fn entries<T: Row>(
         &self,
         owner: AccountNumber,
-        filter: &Filter,
+        filter: &ArchiveFilter,
         bounds: &Bounds,
         form: Form,
     ) -> Result<Vec<T>, StoreError> {

@@ -6,13 +6,13 @@ use std::path::Path;
 use std::pin::pin;
 use std::time::Duration;
 
-use meerkat_storage::{BlobPlace, StoreError};
+use meerkat_storage::{BlobLocation, StoreError};
 use parking_lot::Mutex;
 use sqlx::Connection;
 use tokio::fs::File;
 use tokio::time::sleep;
 
-use super::failure::{Named, is_damage};
+use super::failure::{ErrorContext, is_damage};
 use super::load::load;
 use super::maintenance::Maintenance;
 use super::open::{self, Options};
@@ -23,12 +23,12 @@ use crate::sql::migrations::refuse_newer;
 
 /// The number of ids skipped on restore. It exceeds what a server assigns between a backup and the
 /// loss of its database.
-const IDS_LEFT_OUT: i64 = 1 << 36;
+const ID_GAP: i64 = 1 << 36;
 /// The corresponding gaps for the numbers of accounts, PubSub nodes and cold files, and for event
 /// positions.
-const NUMBERS_LEFT_OUT: i64 = 1 << 24;
-const EVENTS_LEFT_OUT: i64 = 1 << 32;
-const LEAVE_OUT_NUMBERS: &str = "INSERT INTO sqlite_sequence (name, seq)
+const NUMBER_GAP: i64 = 1 << 24;
+const EVENT_GAP: i64 = 1 << 32;
+const SKIP_NUMBERS: &str = "INSERT INTO sqlite_sequence (name, seq)
         SELECT column1, 0 FROM (VALUES ('account'), ('pubsub_node'), ('outbox'), ('cold_file'))
         WHERE column1 NOT IN (SELECT name FROM sqlite_sequence);
     UPDATE sqlite_sequence SET seq = seq + iif(name = 'outbox', ?, ?);
@@ -36,16 +36,16 @@ const LEAVE_OUT_NUMBERS: &str = "INSERT INTO sqlite_sequence (name, seq)
 
 /// A new file is synced each time it has grown by this many bytes.
 pub const SYNC_BYTES: u64 = 4 << 20;
-const LOOK_EVERY: Duration = Duration::from_millis(10);
+const POLL_EVERY: Duration = Duration::from_millis(10);
 
 /// Selects the locations of uploads. NULL means on disk, under the file's own name.
 const UPLOADS: &str = "SELECT coalesce(blob, 'disk:' || name) FROM file WHERE stored";
 const COLD: &str = "SELECT place FROM cold_file";
 
 /// The locations of the files that a database refers to.
-pub struct Places {
-    pub uploads: Vec<BlobPlace>,
-    pub cold: Vec<BlobPlace>,
+pub struct BlobLocations {
+    pub uploads: Vec<BlobLocation>,
+    pub cold: Vec<BlobLocation>,
 }
 
 /// Copies all committed data into a new file. It acts as a reader, so its only effect on writers is
@@ -58,7 +58,7 @@ pub async fn copy(from: &Options, to: &Path) -> Result<(), StoreError> {
             to.display()
         ))
     })?;
-    let named = |path: &Path| Named::new(path, from.watch.clone());
+    let named = |path: &Path| ErrorContext::new(path, from.watch.clone());
     let mut connection = read(from, &named(&from.path)).await?;
     let mut copying = pin!(
         sqlx::query("VACUUM INTO ?")
@@ -69,7 +69,7 @@ pub async fn copy(from: &Options, to: &Path) -> Result<(), StoreError> {
     let copied = loop {
         tokio::select! {
             copied = &mut copying => break copied,
-            () = sleep(LOOK_EVERY) => synced = sync_if_grown(to, synced).await?,
+            () = sleep(POLL_EVERY) => synced = sync_if_grown(to, synced).await?,
         }
     };
     // Except for corruption, errors concern the new file.
@@ -99,8 +99,8 @@ async fn sync_if_grown(path: &Path, synced: u64) -> Result<u64, StoreError> {
 }
 
 /// Returns the locations of the files that the database refers to.
-pub async fn places(of: &Options) -> Result<Places, StoreError> {
-    let named = Named::new(&of.path, of.watch.clone());
+pub async fn places(of: &Options) -> Result<BlobLocations, StoreError> {
+    let named = ErrorContext::new(&of.path, of.watch.clone());
     let mut connection = read(of, &named).await?;
     let mut all = async |sql: &'static str| {
         let places: Vec<String> = sqlx::query_scalar(sql)
@@ -108,22 +108,22 @@ pub async fn places(of: &Options) -> Result<Places, StoreError> {
             .await
             .map_err(|error| named.error(&error))?;
         let parse = |place: &String| {
-            BlobPlace::parse(place)
+            BlobLocation::parse(place)
                 .ok_or_else(|| named.damaged(format!("{place} is not a valid file location")))
         };
         places
             .iter()
             .map(parse)
-            .collect::<Result<Vec<BlobPlace>, StoreError>>()
+            .collect::<Result<Vec<BlobLocation>, StoreError>>()
     };
-    Ok(Places {
+    Ok(BlobLocations {
         uploads: all(UPLOADS).await?,
         cold: all(COLD).await?,
     })
 }
 
 pub async fn accounts(of: &Options) -> Result<u64, StoreError> {
-    let named = Named::new(&of.path, of.watch.clone());
+    let named = ErrorContext::new(&of.path, of.watch.clone());
     let mut connection = read(of, &named).await?;
     let count = sqlx::query_scalar(
         "SELECT count(*) FROM account WHERE domain <> 'meerkat.invalid'
@@ -137,7 +137,7 @@ pub async fn accounts(of: &Options) -> Result<u64, StoreError> {
 }
 
 /// Checks that the file is an intact Meerkat database that this release can use.
-pub async fn examine(copy: &Options) -> Result<(), StoreError> {
+pub async fn validate(copy: &Options) -> Result<(), StoreError> {
     let damaged = |why: &dyn std::fmt::Display| {
         StoreError::Unavailable(format!(
             "{} is damaged, or is not a backup ({why}): use another backup",
@@ -152,7 +152,7 @@ pub async fn examine(copy: &Options) -> Result<(), StoreError> {
         let application: i64 = sqlx::query_scalar("PRAGMA application_id")
             .fetch_one(&mut connection)
             .await?;
-        let schema = schema::look(&mut connection).await?;
+        let schema = schema::read_status(&mut connection).await?;
         let finding: String = sqlx::query_scalar("PRAGMA integrity_check(1)")
             .fetch_one(&mut connection)
             .await?;
@@ -172,9 +172,9 @@ pub async fn examine(copy: &Options) -> Result<(), StoreError> {
 
 /// Prepares a restored copy for use. Clients remember message ids and roster versions that were
 /// assigned after the backup, and none of these may be reused with another meaning.
-pub async fn revive(copy: &Path) -> Result<(), StoreError> {
+pub async fn prepare_restored(copy: &Path) -> Result<(), StoreError> {
     let options = Options::new(copy);
-    let named = Named::new(copy, options.watch.clone());
+    let named = ErrorContext::new(copy, options.watch.clone());
     let error = |error: sqlx::Error| named.error(&error);
     let mut connection = open::open(&options, &named).await?;
     // Once every message is indexed, the next id is the one after `indexed`.
@@ -189,17 +189,17 @@ pub async fn revive(copy: &Path) -> Result<(), StoreError> {
     // The same backup may be restored twice, and must continue with different numbers each time.
     let spread = rand::random_range(0..4096);
     let gap = |least: i64| least + (least >> 8) * spread;
-    let last = start.next.0 as i64 + gap(IDS_LEFT_OUT);
+    let last = start.next.0 as i64 + gap(ID_GAP);
     leave_out
         .bind(last)
         .execute(&mut connection)
         .await
         .map_err(error)?;
-    let leave_out = sqlx::query(LEAVE_OUT_NUMBERS)
-        .bind(gap(EVENTS_LEFT_OUT))
-        .bind(gap(NUMBERS_LEFT_OUT));
+    let leave_out = sqlx::query(SKIP_NUMBERS)
+        .bind(gap(EVENT_GAP))
+        .bind(gap(NUMBER_GAP));
     leave_out
-        .bind(gap(IDS_LEFT_OUT))
+        .bind(gap(ID_GAP))
         .execute(&mut connection)
         .await
         .map_err(error)?;

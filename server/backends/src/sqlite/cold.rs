@@ -4,14 +4,14 @@
 //! are still in an offline queue.
 
 use meerkat_base::time::Millis;
-use meerkat_storage::archive::End;
+use meerkat_storage::archive::PageEnd;
 use meerkat_storage::*;
 
 use super::Sqlite;
 use super::apply::Change;
 use super::packed::unpack_owners;
 use super::read::millis;
-use crate::sql::cold::{BothRow, FileRow, PartRow, both, file, part};
+use crate::sql::cold::{FileAndPartRow, FileRow, PartRow, file, file_and_part, part};
 
 /// id, time, owners, stanza.
 type MessageRow = (i64, String, Vec<u8>, Vec<u8>);
@@ -62,10 +62,10 @@ pub const FILES: [&str; 2] = [
 ];
 
 /// The number of messages whose entries one commit deletes. This takes a few milliseconds.
-const SLICE: u32 = 512;
+const BATCH_SIZE: u32 = 512;
 
 impl Catalogue for Sqlite {
-    fn cold_reach<'a>(&'a self) -> StoreFut<'a, MessageId> {
+    fn cold_high_water_mark<'a>(&'a self) -> StoreFut<'a, MessageId> {
         Box::pin(async move {
             let sql = "SELECT coalesce(max(last), 0) FROM cold_file";
             let row: Option<(i64,)> = self.one(sqlx::query_as(sql)).await?;
@@ -73,7 +73,7 @@ impl Catalogue for Sqlite {
         })
     }
 
-    fn cold_border<'a>(&'a self, before: Millis) -> StoreFut<'a, MessageId> {
+    fn cold_cutoff_id<'a>(&'a self, before: Millis) -> StoreFut<'a, MessageId> {
         Box::pin(async move {
             self.change(Change::IndexOld(before)).await?;
             Ok(MessageId(self.write_state.lock().tail().indexed().0 + 1))
@@ -85,18 +85,18 @@ impl Catalogue for Sqlite {
         after: MessageId,
         below: MessageId,
         limit: usize,
-    ) -> StoreFut<'a, Vec<Candidate>> {
+    ) -> StoreFut<'a, Vec<ColdCandidate>> {
         Box::pin(async move {
             let query = sqlx::query_as(MESSAGES)
                 .bind(after.0 as i64)
                 .bind(below.0 as i64)
-                .bind(many(limit));
+                .bind(sql_limit(limit));
             let messages: Vec<MessageRow> = self.all(query).await?;
             let mut pairs = Vec::new();
             for (id, _, owners, _) in &messages {
                 let owners = unpack_owners(owners);
                 let owners = owners
-                    .ok_or_else(|| self.named.damaged(format!("message {id} has no owners")))?;
+                    .ok_or_else(|| self.context.damaged(format!("message {id} has no owners")))?;
                 let archived = owners.into_iter().filter(|owner| owner.role.archived);
                 pairs.extend(archived.map(|owner| (owner.account.0, *id)));
             }
@@ -120,8 +120,8 @@ impl Catalogue for Sqlite {
                         peer: RemoteJidHash(peer as u64),
                     });
                 }
-                let (id, time) = (MessageId(id as u64), millis(&time, &self.named)?);
-                candidates.push(Candidate {
+                let (id, time) = (MessageId(id as u64), millis(&time, &self.context)?);
+                candidates.push(ColdCandidate {
                     id,
                     time,
                     owners,
@@ -141,11 +141,11 @@ impl Catalogue for Sqlite {
                     .change(Change::ClearCold {
                         after,
                         up_to,
-                        limit: SLICE,
+                        limit: BATCH_SIZE,
                     })
                     .await?
                 {
-                    Written::Cleared {
+                    WriteResult::Cleared {
                         last: Some(last),
                         entries,
                     } => (after, cleared) = (last, cleared + entries),
@@ -160,20 +160,20 @@ impl Catalogue for Sqlite {
         owner: AccountNumber,
         after: MessageId,
         before: MessageId,
-        end: End,
+        end: PageEnd,
         limit: usize,
     ) -> StoreFut<'a, Vec<(ColdFile, ColdPart)>> {
         Box::pin(async move {
-            let sql = PARTS[usize::from(end == End::Newest)];
+            let sql = PARTS[usize::from(end == PageEnd::Newest)];
             let signed = |id: MessageId| i64::try_from(id.0).unwrap_or(i64::MAX);
             let (owner, after, before) = (owner.0 as i64, signed(after), signed(before));
             let query = sqlx::query_as(sql)
                 .bind(owner)
                 .bind(after)
                 .bind(before)
-                .bind(many(limit));
-            let rows: Vec<BothRow> = self.all(query).await?;
-            Ok(rows.into_iter().map(both).collect())
+                .bind(sql_limit(limit));
+            let rows: Vec<FileAndPartRow> = self.all(query).await?;
+            Ok(rows.into_iter().map(file_and_part).collect())
         })
     }
 
@@ -190,7 +190,7 @@ impl Catalogue for Sqlite {
             let query = sqlx::query_as(sql)
                 .bind(number)
                 .bind(after)
-                .bind(many(limit));
+                .bind(sql_limit(limit));
             let rows: Vec<PartRow> = self.all(query).await?;
             Ok(rows.into_iter().map(part).collect())
         })
@@ -204,7 +204,9 @@ impl Catalogue for Sqlite {
     ) -> StoreFut<'a, Vec<ColdFile>> {
         Box::pin(async move {
             let sql = FILES[usize::from(stale)];
-            let query = sqlx::query_as(sql).bind(after as i64).bind(many(limit));
+            let query = sqlx::query_as(sql)
+                .bind(after as i64)
+                .bind(sql_limit(limit));
             let rows: Vec<FileRow> = self.all(query).await?;
             Ok(rows.into_iter().map(file).collect())
         })
@@ -224,12 +226,12 @@ impl Catalogue for Sqlite {
         })
     }
 
-    fn cold_notes<'a>(&'a self, due: Millis, limit: usize) -> StoreFut<'a, Vec<String>> {
+    fn cold_deletions_due<'a>(&'a self, due: Millis, limit: usize) -> StoreFut<'a, Vec<String>> {
         Box::pin(async move {
             let sql = "SELECT place FROM cold_note WHERE due <= ?1
                        AND NOT EXISTS (SELECT 1 FROM cold_file WHERE cold_file.place = cold_note.place)
                        ORDER BY place LIMIT ?2";
-            let query = sqlx::query_as(sql).bind(due as i64).bind(many(limit));
+            let query = sqlx::query_as(sql).bind(due as i64).bind(sql_limit(limit));
             let rows: Vec<(String,)> = self.all(query).await?;
             Ok(rows.into_iter().map(|row| row.0).collect())
         })
@@ -246,6 +248,6 @@ impl Catalogue for Sqlite {
     }
 }
 
-fn many(limit: usize) -> i64 {
+fn sql_limit(limit: usize) -> i64 {
     i64::try_from(limit).unwrap_or(i64::MAX)
 }

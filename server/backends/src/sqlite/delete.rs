@@ -6,7 +6,7 @@
 use std::collections::HashSet;
 
 use meerkat_base::time::Millis;
-use meerkat_storage::{AccountNumber, MessageId, RemoteJidHash, Written};
+use meerkat_storage::{AccountNumber, MessageId, RemoteJidHash, WriteResult};
 use sqlx::{Connection, SqliteConnection};
 use xmpp_core::date::format_utc;
 
@@ -15,7 +15,7 @@ use super::packed::{Owners, Pair, unpack_owners};
 use super::unindexed_tail::Entry;
 
 /// Deletes the offline entries of acknowledged messages. Returns the pairs that existed.
-pub async fn delete_taken(
+pub async fn delete_acknowledged(
     connection: &mut SqliteConnection,
     pairs: &[Pair],
 ) -> Result<Vec<Pair>, sqlx::Error> {
@@ -94,7 +94,7 @@ pub async fn clear_cold(
     after: MessageId,
     up_to: MessageId,
     limit: u32,
-) -> Result<Written, sqlx::Error> {
+) -> Result<WriteResult, sqlx::Error> {
     let read = sqlx::query_scalar(ARCHIVED_OF)
         .bind(after.0 as i64)
         .bind(up_to.0 as i64)
@@ -111,7 +111,7 @@ pub async fn clear_cold(
     let read = sqlx::query_scalar(IN_ARCHIVES).bind(serde_json::json!(pairs).to_string());
     let found: String = read.fetch_one(&mut *connection).await?;
     let entries = delete_oldest(connection, found).await?;
-    Ok(Written::Cleared { last, entries })
+    Ok(WriteResult::Cleared { last, entries })
 }
 
 /// Deletes entries that are the oldest of their archives, and the runs that end with them. Returns

@@ -97,7 +97,7 @@ pub struct Inserts<Row: 'static, const COLUMNS: usize> {
 impl<Row: Copy, const COLUMNS: usize> Inserts<Row, COLUMNS> {
     /// Inserts up to `at_most` rows after the first `made`, and advances `made`. Returns false if
     /// no rows were left.
-    pub async fn slice(
+    pub async fn insert_batch(
         &'static self,
         connection: &mut SqliteConnection,
         rows: &[Row],

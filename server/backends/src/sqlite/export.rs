@@ -7,17 +7,19 @@ use std::collections::{HashMap, HashSet};
 
 use bytes::Bytes;
 use meerkat_storage::refusal::KEY_BYTES;
-use meerkat_storage::{AccountNumber, Draft, MessageId, Owner, RemoteJidHash, Role, StoreError};
+use meerkat_storage::{
+    AccountNumber, MessageId, NewMessage, Owner, RemoteJidHash, Role, StoreError,
+};
 use sqlx::{AssertSqlSafe, SqliteConnection};
 use xmpp_core::date::parse_utc;
 
-use super::failure::Named;
-use super::load::{self, existing};
+use super::failure::ErrorContext;
+use super::load::{self, existing_accounts};
 use super::open::{self, Lock, Options};
 use super::packed::{Owners, unpack_owners};
 use super::unindexed_tail::UnindexedTail;
 use crate::maintenance::copy::{
-    Accounts, ColdRows, Messages, Outgoing, PLAIN_TABLES, PlainTable, Rows, Sum,
+    AccountPage, ColdRows, MessagePage, OutboxPage, PLAIN_TABLES, PlainTable, Rows, TableChecksum,
 };
 
 /// The page sizes for accounts, messages and plain tables.
@@ -29,7 +31,7 @@ const OUTBOX_ROWS: i64 = 8;
 
 pub struct Export {
     connection: SqliteConnection,
-    named: Named,
+    named: ErrorContext,
     tail: UnindexedTail,
     /// The highest message id assigned.
     pub last_message: u64,
@@ -38,7 +40,7 @@ pub struct Export {
 
 impl Export {
     pub async fn open(options: &Options) -> Result<Export, StoreError> {
-        let named = Named::new(&options.path, options.watch.clone());
+        let named = ErrorContext::new(&options.path, options.watch.clone());
         if !options.path.exists() {
             return Err(StoreError::Unavailable(format!(
                 "{} does not exist",
@@ -66,7 +68,7 @@ impl Export {
     }
 
     /// Returns the next page of accounts after a number, with all their data except messages.
-    pub async fn accounts(&mut self, after: u64) -> Result<Option<Accounts>, StoreError> {
+    pub async fn accounts(&mut self, after: u64) -> Result<Option<AccountPage>, StoreError> {
         let error = |error: sqlx::Error| self.named.error(&error);
         let last: Option<i64> = sqlx::query_scalar(
             "SELECT max(number) FROM (SELECT number FROM account WHERE number > ? ORDER BY number LIMIT ?)",
@@ -83,7 +85,7 @@ impl Export {
             let json: String = page.fetch_one(&mut self.connection).await.map_err(error)?;
             rows.push(Rows { table, json });
         }
-        Ok(Some(Accounts {
+        Ok(Some(AccountPage {
             last: last as u64,
             rows,
         }))
@@ -105,7 +107,7 @@ impl Export {
     }
 
     /// Returns the next page of messages after an id. Messages without entries are omitted.
-    pub async fn messages(&mut self, after: u64) -> Result<Option<Messages>, StoreError> {
+    pub async fn messages(&mut self, after: u64) -> Result<Option<MessagePage>, StoreError> {
         let rows: Vec<(i64, String, Vec<u8>, Vec<u8>)> = sqlx::query_as(
             "SELECT id, time, owners, stanza FROM message WHERE id > ? AND owners <> x'' ORDER BY id LIMIT ?",
         )
@@ -128,7 +130,7 @@ impl Export {
             .entries(&named)
             .await
             .map_err(|error| self.named.error(&error))?;
-        let mut page = Messages {
+        let mut page = MessagePage {
             last,
             ids: Vec::new(),
             drafts: Vec::new(),
@@ -143,7 +145,7 @@ impl Export {
                     .damaged(format!("message {id} has an invalid time"))
             })?;
             page.ids.push(id);
-            page.drafts.push(Draft {
+            page.drafts.push(NewMessage {
                 time,
                 owners,
                 stanza: Bytes::from(stanza),
@@ -153,7 +155,7 @@ impl Export {
     }
 
     /// Returns the next page of outbox rows after a position.
-    pub async fn outbox(&mut self, after: u64) -> Result<Option<Outgoing>, StoreError> {
+    pub async fn outbox(&mut self, after: u64) -> Result<Option<OutboxPage>, StoreError> {
         let rows: Vec<(i64, i64, String, i64, Vec<u8>)> = sqlx::query_as(
             "SELECT place, first, written, events, content FROM outbox WHERE place > ? ORDER BY place LIMIT ?",
         )
@@ -165,7 +167,7 @@ impl Export {
         Ok(rows
             .last()
             .map(|row| row.0 as u64)
-            .map(|last| Outgoing { last, rows }))
+            .map(|last| OutboxPage { last, rows }))
     }
 
     /// Returns the next cold archive file after a number.
@@ -244,7 +246,7 @@ impl Export {
         &mut self,
         rows: &[(MessageId, Owners)],
     ) -> Result<HashMap<MessageId, Owners>, sqlx::Error> {
-        let accounts = existing(&mut self.connection, rows).await?;
+        let accounts = existing_accounts(&mut self.connection, rows).await?;
         let indexed = self.tail.indexed();
         let (old, new): (Vec<_>, Vec<_>) = rows.iter().partition(|row| row.0 <= indexed);
         let pairs = old
@@ -258,7 +260,7 @@ impl Export {
             let mut owners = owners.clone();
             owners.retain(|of| accounts.contains(&of.account));
             for of in &mut owners {
-                of.role.waits &= self.tail.waits(of.account, *id);
+                of.role.waits &= self.tail.is_pending(of.account, *id);
             }
             owners.retain(|of| of.role.waits || of.role.archived);
             if !owners.is_empty() {
@@ -310,7 +312,7 @@ impl Export {
     }
 
     /// Returns the row count and checksum of each table that is copied unchanged.
-    pub async fn sums(&mut self) -> Result<Vec<Sum>, StoreError> {
+    pub async fn sums(&mut self) -> Result<Vec<TableChecksum>, StoreError> {
         let mut sums = Vec::new();
         for (table, sql) in SUMS
             .iter()
@@ -321,14 +323,14 @@ impl Export {
                 .fetch_one(&mut self.connection)
                 .await;
             let (rows, sum): (i64, i64) = sum.map_err(|error| self.named.error(&error))?;
-            sums.push(Sum { table, rows, sum });
+            sums.push(TableChecksum { table, rows, sum });
         }
         Ok(sums)
     }
 
     /// Returns a message for each table with rows that are omitted because their keys are too long
     /// for any store.
-    pub async fn left_out(&mut self) -> Result<Vec<String>, StoreError> {
+    pub async fn omitted_rows(&mut self) -> Result<Vec<String>, StoreError> {
         let mut lines = Vec::new();
         for (table, key) in LONG_KEYS {
             let sql =

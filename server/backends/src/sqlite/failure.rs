@@ -3,45 +3,45 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use meerkat_storage::{Crowded, Operation, StoreError, StoreObserver, watched};
+use meerkat_storage::{Operation, QueueFull, StoreError, StoreObserver, observe};
 
 /// The reason why a write in a commit failed.
-pub enum Failure {
+pub enum WriteFailure {
     /// This write was rejected and had no effect. The other writes of the commit are unaffected.
     Refused(StoreError),
     /// The whole commit failed, and the connection is discarded.
     Broken(sqlx::Error),
 }
 
-impl From<StoreError> for Failure {
-    fn from(error: StoreError) -> Failure {
-        Failure::Refused(error)
+impl From<StoreError> for WriteFailure {
+    fn from(error: StoreError) -> WriteFailure {
+        WriteFailure::Refused(error)
     }
 }
 
-impl From<sqlx::Error> for Failure {
-    fn from(error: sqlx::Error) -> Failure {
-        Failure::Broken(error)
+impl From<sqlx::Error> for WriteFailure {
+    fn from(error: sqlx::Error) -> WriteFailure {
+        WriteFailure::Broken(error)
     }
 }
 
 /// The context for errors: the database's path, and the observer that counts them.
 #[derive(Debug, Clone)]
-pub struct Named {
+pub struct ErrorContext {
     path: PathBuf,
     watch: Arc<dyn StoreObserver>,
 }
 
-impl Named {
-    pub fn new(path: &Path, watch: Arc<dyn StoreObserver>) -> Named {
-        Named {
+impl ErrorContext {
+    pub fn new(path: &Path, watch: Arc<dyn StoreObserver>) -> ErrorContext {
+        ErrorContext {
             path: path.to_owned(),
             watch,
         }
     }
 
     pub fn error(&self, error: &sqlx::Error) -> StoreError {
-        self.counted(self.sorted(error))
+        self.counted(self.classify(error))
     }
 
     pub fn damaged(&self, why: impl std::fmt::Display) -> StoreError {
@@ -49,19 +49,19 @@ impl Named {
     }
 
     /// Counts and returns the error for a write queue that has reached its count or byte limit.
-    pub fn crowded(&self, queue: Crowded) -> StoreError {
-        self.watch.crowded(queue);
+    pub fn crowded(&self, queue: QueueFull) -> StoreError {
+        self.watch.queue_full(queue);
         self.counted(StoreError::Unavailable(
             "database write queue is full".to_owned(),
         ))
     }
 
     /// Runs a read, and records it in the metrics.
-    pub async fn reading<T>(
+    pub async fn observe_read<T>(
         &self,
         read: impl Future<Output = Result<T, sqlx::Error>>,
     ) -> Result<T, sqlx::Error> {
-        watched(&self.watch, Operation::SqliteRead, read).await
+        observe(&self.watch, Operation::SqliteRead, read).await
     }
 
     pub fn counted(&self, error: StoreError) -> StoreError {
@@ -69,7 +69,7 @@ impl Named {
         error
     }
 
-    fn sorted(&self, error: &sqlx::Error) -> StoreError {
+    fn classify(&self, error: &sqlx::Error) -> StoreError {
         let file = self.path.display();
         let code = match error {
             sqlx::Error::Database(error) => error.code().and_then(|code| code.parse::<u32>().ok()),
@@ -107,7 +107,7 @@ impl Named {
 
     fn damage(&self, why: impl std::fmt::Display) -> StoreError {
         let file = self.path.display();
-        StoreError::Damaged(format!(
+        StoreError::Corrupt(format!(
             "{file}: {why}; stop the server, then restore a backup or salvage what can be read \
              with: sqlite3 {file} .recover"
         ))

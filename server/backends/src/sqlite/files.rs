@@ -5,7 +5,7 @@ use meerkat_storage::*;
 use xmpp_core::date::format_utc;
 
 use super::Sqlite;
-use super::failure::Named;
+use super::failure::ErrorContext;
 use super::read::millis;
 
 type FileRow = (
@@ -22,13 +22,13 @@ type FileRow = (
 );
 
 impl Files for Sqlite {
-    fn file<'a>(&'a self, name: &'a str) -> StoreFut<'a, Option<File>> {
+    fn file<'a>(&'a self, name: &'a str) -> StoreFut<'a, Option<UploadedFile>> {
         Box::pin(async move {
             let sql =
                 "SELECT name, owner, title, media_type, size, created, awaited_until, expires, stored, blob
                        FROM file WHERE name = ?";
             let row: Option<FileRow> = self.one(sqlx::query_as(sql).bind(name)).await?;
-            row.map(|row| file(row, &self.named)).transpose()
+            row.map(|row| file(row, &self.context)).transpose()
         })
     }
 
@@ -37,7 +37,7 @@ impl Files for Sqlite {
         owner: Option<AccountNumber>,
         after: &'a str,
         limit: usize,
-    ) -> StoreFut<'a, Vec<File>> {
+    ) -> StoreFut<'a, Vec<UploadedFile>> {
         Box::pin(async move {
             let sql =
                 "SELECT name, owner, title, media_type, size, created, awaited_until, expires, stored, blob
@@ -45,8 +45,10 @@ impl Files for Sqlite {
             let query = sqlx::query_as(sql)
                 .bind(after)
                 .bind(owner.map(|owner| owner.0 as i64));
-            let rows: Vec<FileRow> = self.all(query.bind(many(limit))).await?;
-            rows.into_iter().map(|row| file(row, &self.named)).collect()
+            let rows: Vec<FileRow> = self.all(query.bind(sql_limit(limit))).await?;
+            rows.into_iter()
+                .map(|row| file(row, &self.context))
+                .collect()
         })
     }
 
@@ -62,11 +64,11 @@ impl Files for Sqlite {
             let query = sqlx::query_as(sql)
                 .bind(owner.0 as i64)
                 .bind(format_utc(since))
-                .bind(many(limit));
+                .bind(sql_limit(limit));
             let rows: Vec<(String, i64)> = self.all(query).await?;
             let granted = rows
                 .into_iter()
-                .map(|(time, size)| Ok((millis(&time, &self.named)?, size as u64)));
+                .map(|(time, size)| Ok((millis(&time, &self.context)?, size as u64)));
             granted.collect()
         })
     }
@@ -78,7 +80,9 @@ impl Files for Sqlite {
                        UNION SELECT name FROM file WHERE stored = 0 AND awaited_until <= ?1
                        UNION SELECT name FROM file WHERE owner IS NULL
                        ORDER BY name LIMIT ?2";
-            let query = sqlx::query_as(sql).bind(format_utc(now)).bind(many(limit));
+            let query = sqlx::query_as(sql)
+                .bind(format_utc(now))
+                .bind(sql_limit(limit));
             let rows: Vec<(String,)> = self.all(query).await?;
             Ok(rows.into_iter().map(|row| row.0).collect())
         })
@@ -99,13 +103,13 @@ impl Files for Sqlite {
     }
 }
 
-fn many(limit: usize) -> i64 {
+fn sql_limit(limit: usize) -> i64 {
     i64::try_from(limit).unwrap_or(i64::MAX)
 }
 
-fn file(row: FileRow, named: &Named) -> Result<File, StoreError> {
+fn file(row: FileRow, named: &ErrorContext) -> Result<UploadedFile, StoreError> {
     let (name, owner, title, media_type, size, created, awaited_until, expires, stored, blob) = row;
-    Ok(File {
+    Ok(UploadedFile {
         name,
         owner: owner.map(|owner| AccountNumber(owner as u64)),
         title,

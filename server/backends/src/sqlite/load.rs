@@ -5,12 +5,12 @@ use std::collections::HashSet;
 use meerkat_storage::{AccountNumber, MessageId, RemoteJidHash, StoreError};
 use sqlx::SqliteConnection;
 
-use super::failure::Named;
+use super::failure::ErrorContext;
 use super::packed::{Owners, Range, unpack_owners, unpack_pairs, unpack_ranges};
 use super::unindexed_tail::{Entry, Row, UnindexedTail};
 
 /// The state from which the writer resumes.
-pub struct Start {
+pub struct StartupState {
     pub tail: UnindexedTail,
     pub next: MessageId,
     pub dead: Vec<Range>,
@@ -21,7 +21,10 @@ pub struct Start {
 /// interrupted bulk, and are re-created later.
 const CHUNK: usize = 512;
 
-pub async fn load(connection: &mut SqliteConnection, named: &Named) -> Result<Start, StoreError> {
+pub async fn load(
+    connection: &mut SqliteConnection,
+    named: &ErrorContext,
+) -> Result<StartupState, StoreError> {
     let error = |error: sqlx::Error| named.error(&error);
     let (indexed, dead): (i64, Vec<u8>) =
         sqlx::query_as("SELECT indexed, dead FROM progress WHERE one = 1")
@@ -47,8 +50,8 @@ pub async fn load(connection: &mut SqliteConnection, named: &Named) -> Result<St
         owned.push((MessageId(*id as u64), owners));
         taken.extend(noted);
     }
-    let accounts = existing(connection, &owned).await.map_err(error)?;
-    unmake_entries(connection, &owned).await.map_err(error)?;
+    let accounts = existing_accounts(connection, &owned).await.map_err(error)?;
+    delete_entries(connection, &owned).await.map_err(error)?;
 
     let next = owned.last().map_or(indexed as u64, |last| last.0.0) + 1;
     let mut tail = UnindexedTail::new(MessageId(indexed as u64));
@@ -61,9 +64,9 @@ pub async fn load(connection: &mut SqliteConnection, named: &Named) -> Result<St
         });
     }
     for (owner, id) in taken {
-        tail.take(owner, id);
+        tail.acknowledge(owner, id);
     }
-    Ok(Start {
+    Ok(StartupState {
         tail,
         next: MessageId(next),
         dead: unpack_ranges(&dead).ok_or_else(|| named.damaged("the table progress is corrupt"))?,
@@ -90,7 +93,7 @@ async fn rows_past(
     .await
 }
 
-pub async fn existing(
+pub async fn existing_accounts(
     connection: &mut SqliteConnection,
     owned: &[(MessageId, Owners)],
 ) -> Result<HashSet<AccountNumber>, sqlx::Error> {
@@ -112,7 +115,7 @@ pub async fn existing(
         .collect())
 }
 
-async fn unmake_entries(
+async fn delete_entries(
     connection: &mut SqliteConnection,
     owned: &[(MessageId, Owners)],
 ) -> Result<(), sqlx::Error> {

@@ -7,23 +7,23 @@ use std::collections::{BTreeMap, HashSet};
 use std::time::Duration;
 
 use meerkat_base::time::Millis;
-use meerkat_storage::{AccountNumber, Written};
+use meerkat_storage::{AccountNumber, WriteResult};
 use sqlx::SqliteConnection;
 use tokio::time::Instant;
 use xmpp_core::date::format_utc;
 
 use super::delete::parsed;
-use super::writer::Answer;
+use super::writer::Reply;
 
 /// The minimum interval between two batches.
 const INTERVAL: Duration = Duration::from_millis(20);
 /// The batch size that triggers a write before the interval has passed.
-const MOST: usize = 512;
+const BATCH_SIZE: usize = 512;
 
 /// Updates accounts from a JSON array of `[account, time, status]`.
 pub const SET: &str = "UPDATE account SET last_logout = value ->> 1, last_status = value ->> 2
     FROM json_each(?) WHERE number = value ->> 0";
-pub const GONE: &str = "SELECT json_group_array(value ->> 0) FROM json_each(?)
+pub const MISSING_ACCOUNTS: &str = "SELECT json_group_array(value ->> 0) FROM json_each(?)
     WHERE value ->> 0 NOT IN (SELECT number FROM account)";
 
 pub struct Logout {
@@ -35,28 +35,32 @@ pub struct Logout {
 /// The pending logouts, each with the channel for its result.
 #[derive(Default)]
 pub struct Logouts {
-    waiting: Vec<(Logout, Answer<Written>)>,
+    pending: Vec<(Logout, Reply<WriteResult>)>,
     written: Option<Instant>,
 }
 
 impl Logouts {
-    pub fn push(&mut self, logout: Logout, answer: Answer<Written>) {
-        self.waiting.push((logout, answer));
+    pub fn push(&mut self, logout: Logout, answer: Reply<WriteResult>) {
+        self.pending.push((logout, answer));
     }
 
     /// Returns the time at which the pending logouts are due to be written.
     pub fn due(&self) -> Option<Instant> {
-        if self.waiting.is_empty() {
+        if self.pending.is_empty() {
             return None;
         }
         let now = Instant::now();
         let due = self.written.map_or(now, |written| written + INTERVAL);
-        Some(if self.waiting.len() >= MOST { now } else { due })
+        Some(if self.pending.len() >= BATCH_SIZE {
+            now
+        } else {
+            due
+        })
     }
 
-    pub fn take(&mut self) -> (Vec<Logout>, Vec<Answer<Written>>) {
+    pub fn take(&mut self) -> (Vec<Logout>, Vec<Reply<WriteResult>>) {
         self.written = Some(Instant::now());
-        self.waiting.drain(..).unzip()
+        self.pending.drain(..).unzip()
     }
 }
 
@@ -87,7 +91,7 @@ pub async fn write(
     if set.rows_affected() == latest.len() as u64 {
         return Ok(HashSet::new());
     }
-    let gone: String = sqlx::query_scalar(GONE)
+    let gone: String = sqlx::query_scalar(MISSING_ACCOUNTS)
         .bind(&rows)
         .fetch_one(connection)
         .await?;

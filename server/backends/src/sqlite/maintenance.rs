@@ -29,29 +29,29 @@ const SLICE_TIME: Duration = Duration::from_millis(2);
 pub const SLICE_ROWS: std::ops::RangeInclusive<usize> = 128..=1024;
 
 pub struct Maintenance {
-    filling: Option<Filling>,
+    filling: Option<BulkInProgress>,
     /// The id ranges still to be deleted. They stay in `progress.dead` until the last is done.
     dead: VecDeque<Range>,
     removals: VecDeque<AccountNumber>,
     slice_rows: usize,
     bulk_rows: usize,
     /// The disk is full, so dead rows in the tail must be deleted however few they are.
-    pub pressed: bool,
+    pub is_disk_full: bool,
     /// The tail must be indexed up to this id, however short it is.
-    wanted: MessageId,
+    index_up_to: MessageId,
     /// The last id in the full-text index, or `None` if full-text search is disabled.
     text: Option<MessageId>,
 }
 
 /// A bulk, and the progress of inserting it.
-struct Filling {
+struct BulkInProgress {
     bulk: Bulk,
     runs: Vec<Run>,
-    made: Made,
+    inserted: InsertedRows,
 }
 
 #[derive(Default)]
-struct Made {
+struct InsertedRows {
     waiting: usize,
     archive: usize,
     runs: usize,
@@ -70,8 +70,8 @@ impl Maintenance {
             removals: removals.into(),
             slice_rows: 256,
             bulk_rows: bulk_rows.max(1),
-            pressed: false,
-            wanted: MessageId(0),
+            is_disk_full: false,
+            index_up_to: MessageId(0),
             text,
         }
     }
@@ -80,7 +80,7 @@ impl Maintenance {
     /// short that is.
     pub fn removed(&mut self, owner: AccountNumber, tail: &UnindexedTail) {
         self.removals.push_back(owner);
-        self.wanted = tail.newest();
+        self.index_up_to = tail.newest();
     }
 
     /// Indexes the whole tail at once, for rare operations that read only entries.
@@ -89,7 +89,7 @@ impl Maintenance {
         connection: &mut SqliteConnection,
         write_state: &parking_lot::Mutex<WriteState>,
     ) -> Result<(), sqlx::Error> {
-        self.wanted = write_state.lock().tail().newest();
+        self.index_up_to = write_state.lock().tail().newest();
         while self.filling.is_some() || self.bulk_is_due(write_state.lock().tail()) {
             self.fill(connection, write_state).await?;
         }
@@ -97,7 +97,7 @@ impl Maintenance {
     }
 
     /// Returns whether a slice is due.
-    pub fn waiting(&self, tail: &UnindexedTail) -> bool {
+    pub fn is_due(&self, tail: &UnindexedTail) -> bool {
         self.filling.is_some()
             || !self.dead.is_empty()
             || !self.removals.is_empty()
@@ -141,11 +141,11 @@ impl Maintenance {
     fn bulk_is_due(&self, tail: &UnindexedTail) -> bool {
         tail.len() >= self.bulk_rows
             || tail.bytes() >= BULK_BYTES
-            || (self.pressed && tail.len() > 0)
-            || (tail.indexed() < self.wanted && tail.len() > 0)
+            || (self.is_disk_full && tail.len() > 0)
+            || (tail.indexed() < self.index_up_to && tail.len() > 0)
     }
 
-    pub fn behind(&self, tail: &UnindexedTail) -> bool {
+    pub fn is_lagging(&self, tail: &UnindexedTail) -> bool {
         tail.len() >= LONG_TAIL * self.bulk_rows || tail.bytes() >= LONG_TAIL * BULK_BYTES
     }
 
@@ -235,21 +235,28 @@ impl Maintenance {
     ) -> Result<(), sqlx::Error> {
         let filling = self.filling.get_or_insert_with(|| {
             let bulk = write_state.lock().tail().read_bulk(self.bulk_rows);
-            Filling {
+            BulkInProgress {
                 runs: runs_of(&bulk.archive),
                 bulk,
-                made: Made::default(),
+                inserted: InsertedRows::default(),
             }
         });
-        let (Filling { bulk, runs, made }, rows) = (filling, self.slice_rows);
+        let (
+            BulkInProgress {
+                bulk,
+                runs,
+                inserted: made,
+            },
+            rows,
+        ) = (filling, self.slice_rows);
         let made = INTO_WAITING
-            .slice(connection, &bulk.waiting, &mut made.waiting, rows)
+            .insert_batch(connection, &bulk.waiting, &mut made.waiting, rows)
             .await?
             || INTO_ARCHIVE
-                .slice(connection, &bulk.archive, &mut made.archive, rows)
+                .insert_batch(connection, &bulk.archive, &mut made.archive, rows)
                 .await?
             || INTO_RUNS
-                .slice(connection, runs, &mut made.runs, rows)
+                .insert_batch(connection, runs, &mut made.runs, rows)
                 .await?;
         if made {
             return Ok(());

@@ -45,9 +45,9 @@ use std::time::Duration;
 
 use meerkat_base::future::Fut;
 use meerkat_storage::has_own_nodes;
-use meerkat_storage::leases::OwnLeases;
-use meerkat_storage::nodes::OwnNodes;
-use meerkat_storage::outbox::Gate;
+use meerkat_storage::leases::LocalLeases;
+use meerkat_storage::nodes::LocalNodes;
+use meerkat_storage::outbox::OutboxGate;
 use meerkat_storage::*;
 use parking_lot::Mutex;
 use tokio::sync::mpsc::error::TrySendError;
@@ -55,18 +55,18 @@ use tokio::sync::{Notify, OwnedSemaphorePermit, Semaphore, mpsc, oneshot};
 
 use crate::sql::pubsub::SqlPubsub;
 use apply::Change;
-use failure::Named;
+use failure::ErrorContext;
 use logouts::{Logout, Logouts};
 use maintenance::Maintenance;
-pub use open::{Options, lock_for_tool, suffixed, wrong_disk};
+pub use open::{Options, disallowed_file_system, lock_for_tool, suffixed};
 use pubsub::PubsubReader;
 use readers::Readers;
 #[cfg(test)]
 pub use schema::STEPS;
 pub use schema::schema;
-use wal::Log;
+use wal::Wal;
 use write_state::WriteState;
-use writer::{Job, Saving, Writer};
+use writer::{Job, SaveRequest, Writer};
 
 /// The minimum interval between commits under load. A sync and its overhead cost as much as routing
 /// ten messages.
@@ -76,7 +76,7 @@ const COMMIT_INTERVAL: Duration = Duration::from_millis(3);
 pub struct Sqlite {
     jobs: mpsc::Sender<Job>,
     /// Limits the total bytes of queued messages.
-    room: Arc<Semaphore>,
+    queue_bytes: Arc<Semaphore>,
     waiting_bytes: usize,
     readers: Arc<Readers>,
     pubsub: SqlPubsub<PubsubReader>,
@@ -84,11 +84,11 @@ pub struct Sqlite {
     write_state: Arc<Mutex<WriteState>>,
     /// Notifies the writer of new acknowledgements.
     due: Arc<Notify>,
-    named: Named,
+    context: ErrorContext,
     /// Shared with the writer.
-    gate: Option<Arc<Gate>>,
-    leases: OwnLeases,
-    nodes: OwnNodes,
+    gate: Option<Arc<OutboxGate>>,
+    leases: LocalLeases,
+    nodes: LocalNodes,
 }
 
 impl Sqlite {
@@ -98,28 +98,28 @@ impl Sqlite {
     }
 
     async fn open_now(options: Options) -> Result<Sqlite, StoreError> {
-        let named = Named::new(&options.path, options.watch.clone());
+        let named = ErrorContext::new(&options.path, options.watch.clone());
         let lock = open::lock(&options.path)?;
         let mut connection = open::open(&options, &named).await?;
         let start = load::load(&mut connection, &named).await?;
-        outbox::look(&mut connection, &options)
+        outbox::init_gate(&mut connection, &options)
             .await
             .map_err(|error| named.error(&error))?;
         let text = text::set_up(&mut connection, options.full_text, &named).await?;
         let readers = Arc::new(Readers::new(options.clone()));
         let write_state = Arc::new(Mutex::new(WriteState::new(start.tail)));
         let due = Arc::new(Notify::new());
-        let (sender, jobs) = mpsc::channel(options.waiting_writes.max(1));
-        let waiting_bytes = options.waiting_bytes.clamp(1, Semaphore::MAX_PERMITS);
+        let (sender, jobs) = mpsc::channel(options.max_queued_writes.max(1));
+        let waiting_bytes = options.max_queued_bytes.clamp(1, Semaphore::MAX_PERMITS);
         let gate = options.outbox.clone();
         let maintenance = Maintenance::new(start.dead, start.removals, text, options.bulk_rows);
-        let mut log = Log::default();
-        log.take(&mut connection)
+        let mut log = Wal::default();
+        log.prepare_connection(&mut connection)
             .await
             .map_err(|error| named.error(&error))?;
         let writer = Writer {
             options,
-            named: named.clone(),
+            context: named.clone(),
             connection: Some(connection),
             readers: readers.clone(),
             jobs,
@@ -138,7 +138,7 @@ impl Sqlite {
         let room = Arc::new(Semaphore::new(waiting_bytes));
         Ok(Sqlite {
             jobs: sender,
-            room,
+            queue_bytes: room,
             waiting_bytes,
             pubsub: SqlPubsub(PubsubReader {
                 readers: readers.clone(),
@@ -147,41 +147,41 @@ impl Sqlite {
             readers,
             write_state,
             due,
-            named,
-            leases: OwnLeases::default(),
-            nodes: OwnNodes::default(),
+            context: named,
+            leases: LocalLeases::default(),
+            nodes: LocalNodes::default(),
             gate,
         })
     }
 
-    async fn change(&self, change: Change) -> Result<Written, StoreError> {
+    async fn change(&self, change: Change) -> Result<WriteResult, StoreError> {
         let (answer, answered) = oneshot::channel();
-        self.hand_over(Job::Change { change, answer })?;
+        self.enqueue(Job::Change { change, answer })?;
         answered.await.map_err(|_| StoreError::closed())?
     }
 
-    async fn log_out(&self, logout: Logout) -> Result<Written, StoreError> {
+    async fn log_out(&self, logout: Logout) -> Result<WriteResult, StoreError> {
         let (answer, answered) = oneshot::channel();
-        self.hand_over(Job::Logout { logout, answer })?;
+        self.enqueue(Job::Logout { logout, answer })?;
         answered.await.map_err(|_| StoreError::closed())?
     }
 
     /// Queues a job for the writer. Fails if the queue is full, so that a slow disk cannot exhaust
     /// memory.
-    fn hand_over(&self, job: Job) -> Result<(), StoreError> {
+    fn enqueue(&self, job: Job) -> Result<(), StoreError> {
         self.jobs.try_send(job).map_err(|error| match error {
-            TrySendError::Full(_) => self.named.crowded(Crowded::Writes),
+            TrySendError::Full(_) => self.context.crowded(QueueFull::Writes),
             TrySendError::Closed(_) => StoreError::closed(),
         })
     }
 
-    fn room(&self, drafts: &[Draft]) -> Result<OwnedSemaphorePermit, StoreError> {
+    fn reserve_bytes(&self, drafts: &[NewMessage]) -> Result<OwnedSemaphorePermit, StoreError> {
         let bytes: usize = drafts.iter().map(|draft| draft.stanza.len()).sum();
         let bytes = u32::try_from(bytes.min(self.waiting_bytes)).unwrap_or(u32::MAX);
-        self.room
+        self.queue_bytes
             .clone()
             .try_acquire_many_owned(bytes)
-            .map_err(|_| self.named.crowded(Crowded::Bytes))
+            .map_err(|_| self.context.crowded(QueueFull::Bytes))
     }
 }
 
@@ -210,7 +210,7 @@ impl Store for Sqlite {
         &self.pubsub
     }
 
-    fn write<'a>(&'a self, write: Write) -> StoreFut<'a, Written> {
+    fn write<'a>(&'a self, write: Write) -> StoreFut<'a, WriteResult> {
         Box::pin(async move {
             let mut write = write;
             while let Write::Under {
@@ -239,15 +239,15 @@ impl Store for Sqlite {
         })
     }
 
-    fn save<'a>(&'a self, drafts: Vec<Draft>) -> StoreFut<'a, Vec<MessageId>> {
+    fn save<'a>(&'a self, drafts: Vec<NewMessage>) -> StoreFut<'a, Vec<MessageId>> {
         Box::pin(async move {
-            drafts.iter().try_for_each(Draft::check)?;
-            let room = self.room(&drafts)?;
+            drafts.iter().try_for_each(NewMessage::check)?;
+            let room = self.reserve_bytes(&drafts)?;
             let (answer, answered) = oneshot::channel();
-            self.hand_over(Job::Save(Saving {
+            self.enqueue(Job::Save(SaveRequest {
                 drafts,
                 answer,
-                room,
+                byte_permits: room,
             }))?;
             answered.await.map_err(|_| StoreError::closed())?
         })
@@ -272,7 +272,7 @@ impl Store for Sqlite {
     fn flush<'a>(&'a self) -> StoreFut<'a, ()> {
         Box::pin(async {
             let (answer, answered) = oneshot::channel();
-            self.hand_over(Job::Flush { answer })?;
+            self.enqueue(Job::Flush { answer })?;
             answered.await.map_err(|_| StoreError::closed())?
         })
     }

@@ -16,7 +16,7 @@ const KINDS: [&str; 15] = [
 
 /// FUSE file systems that are known to be local, such as a container's own layers. Any other may be
 /// remote.
-const OF_THIS_MACHINE: [&str; 1] = ["fuse.fuse-overlayfs"];
+const LOCAL_KINDS: [&str; 1] = ["fuse.fuse-overlayfs"];
 
 /// Returns the file system type if it is a network file system. Detection works only on Linux.
 pub fn network_file_system(file: &Path) -> Option<String> {
@@ -36,7 +36,7 @@ fn kind(mounts: &str, device: &str) -> Option<String> {
         .find(|line| line.split(' ').nth(2) == Some(device))?;
     let kind = mounted.split(" - ").nth(1)?.split(' ').next()?;
     let is_known = KINDS.contains(&kind) || kind.starts_with("fuse.");
-    (is_known && !OF_THIS_MACHINE.contains(&kind)).then(|| kind.to_owned())
+    (is_known && !LOCAL_KINDS.contains(&kind)).then(|| kind.to_owned())
 }
 
 #[cfg(test)]

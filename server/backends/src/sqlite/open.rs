@@ -8,16 +8,16 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
-use meerkat_storage::outbox::Gate;
-use meerkat_storage::{StoreError, StoreObserver, Unwatched};
+use meerkat_storage::outbox::OutboxGate;
+use meerkat_storage::{NoopObserver, StoreError, StoreObserver};
 use sqlx::sqlite::{SqliteConnectOptions, SqliteJournalMode, SqliteSynchronous};
 use sqlx::{ConnectOptions, SqliteConnection};
 
-use super::failure::Named;
+use super::failure::ErrorContext;
 use super::network_disk::network_file_system;
 use super::plan_once::plan_once;
 use super::schema::{self, APPLICATION_ID};
-use super::wal::LONG;
+use super::wal::CHECKPOINT_PAGES;
 
 /// Files up to this size are checked completely at startup, which takes a fraction of a second.
 const CHECKED_BYTES: u64 = 64 << 20;
@@ -33,18 +33,18 @@ pub struct Options {
     /// Whether the database may be created on a network file system.
     pub network_disk: bool,
     /// The time for which a write waits while another process has the file locked.
-    pub lock_wait: Duration,
+    pub busy_timeout: Duration,
     /// The maximum number of queued writes and saves. Further requests are rejected.
-    pub waiting_writes: usize,
+    pub max_queued_writes: usize,
     /// The maximum total size of queued stanzas. Further saves are rejected.
-    pub waiting_bytes: usize,
+    pub max_queued_bytes: usize,
     /// The maximum number of concurrent read connections.
     pub readers: u32,
     /// Whether full-text search of archives is enabled.
     pub full_text: bool,
     /// Admits events to the outbox. If `None`, no event stream is configured and no events are
     /// written.
-    pub outbox: Option<Arc<Gate>>,
+    pub outbox: Option<Arc<OutboxGate>>,
     /// The number of messages whose entries are created together. Until then they form the tail. A
     /// larger bulk puts more of an owner's entries on each page written: an archived message cost
     /// 26 us with 2,048, and 15 us with 8,192.
@@ -60,14 +60,14 @@ impl Options {
             path: path.into(),
             max_bytes: None,
             network_disk: false,
-            lock_wait: Duration::from_secs(2),
-            waiting_writes: 16_384,
-            waiting_bytes: 64 << 20,
+            busy_timeout: Duration::from_secs(2),
+            max_queued_writes: 16_384,
+            max_queued_bytes: 64 << 20,
             readers: 4,
             full_text: false,
             outbox: None,
             bulk_rows: 8192,
-            watch: Arc::new(Unwatched),
+            watch: Arc::new(NoopObserver),
         }
     }
 
@@ -77,14 +77,14 @@ impl Options {
             .filename(&self.path)
             .journal_mode(SqliteJournalMode::Wal)
             .synchronous(SqliteSynchronous::Full)
-            .busy_timeout(self.lock_wait)
+            .busy_timeout(self.busy_timeout)
             .pragma("cell_size_check", "ON")
             .pragma("secure_delete", "FAST")
             // In KiB. Entries go to pages all over the file, which are rewritten repeatedly.
             .pragma("cache_size", "-16000")
             // Applies to connections that do not manage checkpoints themselves, as the server's
             // writer does.
-            .pragma("wal_autocheckpoint", LONG.to_string())
+            .pragma("wal_autocheckpoint", CHECKPOINT_PAGES.to_string())
             .pragma("journal_size_limit", "67108864");
         if let Some(bytes) = self.max_bytes {
             options = options.pragma("max_page_count", (bytes / PAGE_BYTES).max(1).to_string());
@@ -100,7 +100,7 @@ impl Options {
             .filename(&self.path)
             .read_only(true)
             .row_buffer_size(256)
-            .busy_timeout(self.lock_wait)
+            .busy_timeout(self.busy_timeout)
             .pragma("cell_size_check", "ON");
         let mut connection = options.disable_statement_logging().connect().await?;
         plan_once(&mut connection).await?;
@@ -174,7 +174,7 @@ fn lock_or_advise(path: &Path, advice: &str) -> Result<Lock, StoreError> {
 }
 
 /// Opens the database, checks that it is an intact Meerkat database, and migrates its schema.
-pub async fn open(options: &Options, named: &Named) -> Result<SqliteConnection, StoreError> {
+pub async fn open(options: &Options, named: &ErrorContext) -> Result<SqliteConnection, StoreError> {
     let path = &options.path;
     check_disk(options)?;
     make_private(path).map_err(|error| {
@@ -194,7 +194,7 @@ pub async fn open(options: &Options, named: &Named) -> Result<SqliteConnection, 
 
 /// If the path is on a network file system that the options do not allow, returns its type and
 /// whether the database already exists.
-pub fn wrong_disk(options: &Options) -> Option<(String, bool)> {
+pub fn disallowed_file_system(options: &Options) -> Option<(String, bool)> {
     let kind = network_file_system(&options.path).filter(|_| !options.network_disk)?;
     Some((
         kind,
@@ -206,7 +206,7 @@ pub fn wrong_disk(options: &Options) -> Option<(String, bool)> {
 /// because its accounts depend on it.
 fn check_disk(options: &Options) -> Result<(), StoreError> {
     let path = options.path.display();
-    let Some((kind, is_there)) = wrong_disk(options) else {
+    let Some((kind, is_there)) = disallowed_file_system(options) else {
         return Ok(());
     };
     let advice =
@@ -251,7 +251,7 @@ fn make_private(path: &Path) -> std::io::Result<()> {
 async fn check(
     connection: &mut SqliteConnection,
     path: &Path,
-    named: &Named,
+    named: &ErrorContext,
 ) -> Result<(), StoreError> {
     let error = |error: sqlx::Error| named.error(&error);
     let application: i64 = sqlx::query_scalar("PRAGMA application_id")

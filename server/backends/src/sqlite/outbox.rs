@@ -5,14 +5,14 @@ use std::sync::Arc;
 
 use meerkat_base::future::Fut;
 use meerkat_base::time::Millis;
-use meerkat_storage::outbox::{AccountEvent, Gate, PackedRow, Packer};
+use meerkat_storage::outbox::{AccountEvent, OutboxGate, PackedRow, Packer};
 use meerkat_storage::*;
 use sqlx::SqliteConnection;
 use xmpp_core::date::format_utc;
 
 use super::Sqlite;
 use super::delete::parsed;
-use super::failure::Failure;
+use super::failure::WriteFailure;
 use super::open::Options;
 use super::read::millis;
 
@@ -32,7 +32,7 @@ pub const FOUND: &str =
 pub const DELETE: &str = "DELETE FROM outbox WHERE place IN (SELECT value FROM json_each(?))";
 
 /// Selects, among the oldest ?3 rows, those that add up to ?1 bytes and those written before ?2.
-const TOO_MUCH: &str = "SELECT json_group_array(place) FROM (
+const TO_DISCARD: &str = "SELECT json_group_array(place) FROM (
         SELECT place, written, sum(size) OVER (ORDER BY place) - size AS older
         FROM (SELECT place, written, length(content) AS size FROM outbox ORDER BY place LIMIT ?3)
     ) WHERE older < ?1 OR written < ?2";
@@ -41,7 +41,7 @@ const OLDEST: &str = "SELECT written FROM outbox ORDER BY place LIMIT 1";
 
 /// The events of one commit, if an event stream is configured.
 pub struct Events {
-    gate: Option<Arc<Gate>>,
+    gate: Option<Arc<OutboxGate>>,
     packer: Packer,
     rows: u64,
     bytes: u64,
@@ -57,7 +57,7 @@ impl Events {
         }
     }
 
-    pub fn message(&mut self, offset: u64, draft: &Draft) {
+    pub fn message(&mut self, offset: u64, draft: &NewMessage) {
         if self.gate.is_some() {
             self.packer.message(offset, draft);
         }
@@ -79,19 +79,22 @@ impl Events {
 
     /// Updates the outbox gate after the commit: adds the new rows, and subtracts those that
     /// `outcomes` report as deleted.
-    pub fn committed(self, outcomes: &[Result<Written, StoreError>]) {
+    pub fn committed(self, outcomes: &[Result<WriteResult, StoreError>]) {
         let Some(gate) = self.gate else { return };
-        gate.put(self.rows, self.bytes);
+        gate.record_added(self.rows, self.bytes);
         for outcome in outcomes {
-            if let Ok(Written::Deleted(deleted)) = outcome {
-                gate.gone(deleted.rows, deleted.bytes);
+            if let Ok(WriteResult::Deleted(deleted)) = outcome {
+                gate.record_deleted(deleted.rows, deleted.bytes);
             }
         }
     }
 }
 
 /// Initialises the outbox gate at startup from the rows that remain.
-pub async fn look(connection: &mut SqliteConnection, options: &Options) -> Result<(), sqlx::Error> {
+pub async fn init_gate(
+    connection: &mut SqliteConnection,
+    options: &Options,
+) -> Result<(), sqlx::Error> {
     let Some(gate) = &options.outbox else {
         return Ok(());
     };
@@ -109,7 +112,7 @@ pub async fn look(connection: &mut SqliteConnection, options: &Options) -> Resul
 pub async fn confirm(
     connection: &mut SqliteConnection,
     places: &[OutboxPosition],
-) -> Result<Written, Failure> {
+) -> Result<WriteResult, WriteFailure> {
     let places: Vec<u64> = places.iter().map(|place| place.0).collect();
     delete(connection, &serde_json::json!(places).to_string()).await
 }
@@ -120,9 +123,9 @@ pub async fn discard(
     bytes: u64,
     before: Millis,
     limit: u32,
-) -> Result<Written, Failure> {
+) -> Result<WriteResult, WriteFailure> {
     let bytes = i64::try_from(bytes).unwrap_or(i64::MAX);
-    let places: String = sqlx::query_scalar(TOO_MUCH)
+    let places: String = sqlx::query_scalar(TO_DISCARD)
         .bind(bytes)
         .bind(format_utc(before))
         .bind(limit)
@@ -131,18 +134,21 @@ pub async fn discard(
     delete(connection, &places).await
 }
 
-async fn delete(connection: &mut SqliteConnection, places: &str) -> Result<Written, Failure> {
+async fn delete(
+    connection: &mut SqliteConnection,
+    places: &str,
+) -> Result<WriteResult, WriteFailure> {
     let (rows, events, bytes): (i64, i64, i64) = sqlx::query_as(FOUND)
         .bind(places)
         .fetch_one(&mut *connection)
         .await?;
     sqlx::query(DELETE).bind(places).execute(connection).await?;
-    let deleted = Deleted {
+    let deleted = OutboxDeletion {
         rows: rows as u64,
         events: events as u64,
         bytes: bytes as u64,
     };
-    Ok(Written::Deleted(deleted))
+    Ok(WriteResult::Deleted(deleted))
 }
 
 impl Outbox for Sqlite {
@@ -159,7 +165,7 @@ impl Outbox for Sqlite {
                 || Ok(Vec::new()),
                 |(json,)| parsed::<Vec<(u64, u64)>>(&json),
             );
-            let sizes = sizes.map_err(|error| self.named.error(&error))?;
+            let sizes = sizes.map_err(|error| self.context.error(&error))?;
             let mut together = 0;
             let fitting = sizes.into_iter().take_while(|(_, size)| {
                 let fits = together < bytes;
@@ -172,7 +178,7 @@ impl Outbox for Sqlite {
             let query = sqlx::query_as(ROWS).bind(after.0 as i64).bind(last as i64);
             let rows: Vec<(i64, i64, Vec<u8>)> = self.all(query).await?;
             let row = |(place, first, content): (i64, i64, Vec<u8>)| OutboxRow {
-                place: OutboxPosition(place as u64),
+                position: OutboxPosition(place as u64),
                 first: MessageId(first as u64),
                 content: content.into(),
             };
@@ -186,7 +192,9 @@ impl Outbox for Sqlite {
                 let row: Option<(i64, i64, Option<String>)> =
                     self.one(sqlx::query_as(SIZE)).await?;
                 let (rows, bytes, oldest) = row.unwrap_or_default();
-                let oldest = oldest.map(|time| millis(&time, &self.named)).transpose()?;
+                let oldest = oldest
+                    .map(|time| millis(&time, &self.context))
+                    .transpose()?;
                 return Ok(OutboxSize {
                     rows: rows as u64,
                     bytes: bytes as u64,
@@ -197,9 +205,9 @@ impl Outbox for Sqlite {
             // needed.
             let oldest: Option<(String,)> = self.one(sqlx::query_as(OLDEST)).await?;
             let oldest = oldest
-                .map(|(time,)| millis(&time, &self.named))
+                .map(|(time,)| millis(&time, &self.context))
                 .transpose()?;
-            let (rows, bytes) = gate.counted();
+            let (rows, bytes) = gate.estimated_size();
             Ok(OutboxSize {
                 rows,
                 bytes,

@@ -7,14 +7,14 @@ use sqlx::query::QueryAs;
 use sqlx::sqlite::{SqliteArguments, SqliteRow};
 use sqlx::{AssertSqlSafe, FromRow, Row, SqliteConnection, TypeInfo, ValueRef};
 
-use super::failure::{Failure, Named};
+use super::failure::{ErrorContext, WriteFailure};
 use super::read::all;
 use super::readers::Readers;
 use crate::sql::pubsub::{Dialect, SqlReader, SqlRow, SqlTransaction, SqlValue};
 
 pub struct PubsubReader {
     pub readers: Arc<Readers>,
-    pub named: Named,
+    pub named: ErrorContext,
 }
 
 impl SqlReader for PubsubReader {
@@ -32,9 +32,9 @@ impl SqlReader for PubsubReader {
 
 impl SqlTransaction for SqliteConnection {
     const DIALECT: Dialect = PubsubReader::DIALECT;
-    type Failure = Failure;
+    type Failure = WriteFailure;
 
-    async fn rows(&mut self, sql: &str, values: &[SqlValue]) -> Result<Vec<SqlRow>, Failure> {
+    async fn rows(&mut self, sql: &str, values: &[SqlValue]) -> Result<Vec<SqlRow>, WriteFailure> {
         Ok(query(sql, values).fetch_all(self).await?)
     }
 }

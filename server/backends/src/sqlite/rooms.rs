@@ -35,7 +35,11 @@ impl RoomStore for Sqlite {
         })
     }
 
-    fn save_for_room<'a>(&'a self, _: Fence, drafts: Vec<Draft>) -> StoreFut<'a, Vec<MessageId>> {
+    fn save_for_room<'a>(
+        &'a self,
+        _: Fence,
+        drafts: Vec<NewMessage>,
+    ) -> StoreFut<'a, Vec<MessageId>> {
         self.save(drafts)
     }
 
@@ -74,7 +78,7 @@ impl Sqlite {
             .map(|(number, jid, value)| {
                 Ok((
                     AccountNumber(number as u64),
-                    contact(&jid, &self.named)?,
+                    contact(&jid, &self.context)?,
                     value.into(),
                 ))
             })

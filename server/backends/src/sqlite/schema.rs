@@ -11,11 +11,11 @@ use xmpp_core::date::parse_utc;
 
 use super::Sqlite;
 use super::apply::Change;
-use super::failure::Named;
-use crate::sql::migrations::{Step, Steps, refuse_newer};
+use super::failure::ErrorContext;
+use crate::sql::migrations::{Migration, Migrations, refuse_newer};
 
 /// The migrations. A released migration is never changed.
-pub static STEPS: Steps = Steps {
+pub static STEPS: Migrations = Migrations {
     released: [
         include_str!("migrations/0001.sql"),
         include_str!("migrations/0002.sql"),
@@ -28,27 +28,27 @@ pub static STEPS: Steps = Steps {
         include_str!("migrations/0009.sql"),
     ],
     later: &[
-        Step {
+        Migration {
             adds: include_str!("migrations/0010.sql"),
             finish: "",
         },
-        Step {
+        Migration {
             adds: include_str!("migrations/0011.sql"),
             finish: "",
         },
-        Step {
+        Migration {
             adds: include_str!("migrations/0012.sql"),
             finish: "",
         },
-        Step {
+        Migration {
             adds: include_str!("migrations/0013.sql"),
             finish: "",
         },
-        Step {
+        Migration {
             adds: include_str!("migrations/0014.sql"),
             finish: "",
         },
-        Step {
+        Migration {
             adds: include_str!("migrations/0015.sql"),
             finish: "",
         },
@@ -66,7 +66,7 @@ pub fn schema() -> String {
          -- The server makes and updates its tables by itself; this is for whoever would rather do it by hand.\n\
          -- Generated from server/backends/src/sqlite/migrations: do not change it here.\n\nBEGIN;\n\n",
     );
-    STEPS.whole().for_each(|part| sql.push_str(part));
+    STEPS.all_sql().for_each(|part| sql.push_str(part));
     sql.push_str(&format!("\n{}\nCOMMIT;\n", first_version()));
     sql
 }
@@ -85,7 +85,7 @@ fn marks(version: u32) -> String {
 }
 
 /// Reads the schema versions without changing anything.
-pub async fn look(connection: &mut SqliteConnection) -> Result<SchemaStatus, sqlx::Error> {
+pub async fn read_status(connection: &mut SqliteConnection) -> Result<SchemaStatus, sqlx::Error> {
     let (version, has_steps): (i64, bool) = sqlx::query_as(
         "SELECT user_version, EXISTS (SELECT 1 FROM sqlite_schema WHERE name = 'meerkat_schema')
          FROM pragma_user_version",
@@ -106,16 +106,16 @@ pub async fn look(connection: &mut SqliteConnection) -> Result<SchemaStatus, sql
 pub async fn migrate(
     connection: &mut SqliteConnection,
     path: &Path,
-    named: &Named,
+    named: &ErrorContext,
 ) -> Result<(), StoreError> {
     let error = |error: sqlx::Error| named.error(&error);
-    let found = look(connection).await.map_err(error)?;
+    let found = read_status(connection).await.map_err(error)?;
     refuse_newer(found, &path.display().to_string())?;
     let SchemaStatus {
         version, newest, ..
     } = found;
     if version == 0 {
-        let whole: Vec<&str> = STEPS.whole().collect();
+        let whole: Vec<&str> = STEPS.all_sql().collect();
         change(connection, &whole, first_version())
             .await
             .map_err(error)?;
@@ -127,7 +127,7 @@ pub async fn migrate(
             .map_err(error)?;
         tracing::info!(path = %path.display(), version, "migrated the database schema");
     }
-    let prepared = look(connection).await.map_err(error)?.prepared;
+    let prepared = read_status(connection).await.map_err(error)?.prepared;
     for version in prepared + 1..=newest {
         let Some(step) = STEPS.get(version) else {
             continue;
@@ -191,7 +191,7 @@ pub async fn probe(connection: &mut SqliteConnection) -> Result<(), sqlx::Error>
 /// Finishes the prepared migrations if they are due. Runs inside the writer's transaction or on its
 /// own.
 pub async fn finish(connection: &mut SqliteConnection, when: Finish) -> Result<(), sqlx::Error> {
-    let schema = look(connection).await?;
+    let schema = read_status(connection).await?;
     if let Finish::After(time) = when
         && !is_new_for(connection, time).await?
     {
@@ -248,7 +248,7 @@ impl Upgrade for Sqlite {
             let sql = "SELECT user_version, prepared FROM pragma_user_version, meerkat_schema";
             let row: Option<(i64, i64)> = self.one(sqlx::query_as(sql)).await?;
             let (version, prepared) =
-                row.ok_or_else(|| self.named.damaged("no schema version is recorded"))?;
+                row.ok_or_else(|| self.context.damaged("no schema version is recorded"))?;
             Ok(STEPS.status(version, prepared))
         })
     }

@@ -5,13 +5,13 @@
 //! The account numbers of a message's owners are indexed as words too, so that the index restricts
 //! a search to the requesting account.
 
-use meerkat_storage::archive::words;
+use meerkat_storage::archive::search_terms;
 use meerkat_storage::{AccountNumber, MessageId, StoreError};
 use sqlx::{Connection, SqliteConnection};
 use xmpp_core::{Stanza, ns};
 
 use super::delete::{secure_delete_fast, secure_delete_on};
-use super::failure::Named;
+use super::failure::ErrorContext;
 use super::packed::{Owners, unpack_owners};
 
 /// Creates the index. `secure-delete` ensures that a deleted message's words leave no trace in it.
@@ -37,7 +37,7 @@ const PUT: &str = "INSERT INTO message_text (rowid, owned, body)
 pub async fn set_up(
     connection: &mut SqliteConnection,
     on: bool,
-    named: &Named,
+    named: &ErrorContext,
 ) -> Result<Option<MessageId>, StoreError> {
     let error = |error: sqlx::Error| named.error(&error);
     if !on {
@@ -104,7 +104,9 @@ pub async fn fill(
 /// words.
 pub fn matching(owner: AccountNumber, text: &str) -> Option<String> {
     // Words consist of letters and digits, so they cannot contain a quotation mark.
-    let words: Vec<String> = words(text).map(|word| format!("\"{word}\"")).collect();
+    let words: Vec<String> = search_terms(text)
+        .map(|word| format!("\"{word}\""))
+        .collect();
     (!words.is_empty()).then(|| {
         format!(
             "owned : \"o{}\" AND body : ({})",

@@ -3,16 +3,16 @@
 use meerkat_storage::{Finish, SchemaStatus, StoreError};
 use sqlx::{Connection, SqliteConnection};
 
-use super::failure::Named;
+use super::failure::ErrorContext;
 use super::open::{self, Options};
 use super::schema;
-use crate::maintenance::status::Status;
+use crate::maintenance::status::DatabaseStatus;
 
-pub async fn status(options: &Options) -> Result<Status, StoreError> {
-    let named = Named::new(&options.path, options.watch.clone());
+pub async fn status(options: &Options) -> Result<DatabaseStatus, StoreError> {
+    let named = ErrorContext::new(&options.path, options.watch.clone());
     let mut connection = read(options, &named).await?;
     let error = |error: sqlx::Error| named.error(&error);
-    let schema = schema::look(&mut connection).await.map_err(error)?;
+    let schema = schema::read_status(&mut connection).await.map_err(error)?;
     let software: String = sqlx::query_scalar("SELECT 'SQLite ' || sqlite_version()")
         .fetch_one(&mut connection)
         .await
@@ -51,7 +51,7 @@ pub async fn status(options: &Options) -> Result<Status, StoreError> {
                 .map_err(error)?,
         ),
     };
-    Ok(Status {
+    Ok(DatabaseStatus {
         store: "sqlite",
         place: options.path.display().to_string(),
         software,
@@ -91,14 +91,14 @@ pub async fn has_data(options: &Options) -> Result<bool, sqlx::Error> {
 }
 
 pub async fn migrate(options: &Options) -> Result<(), StoreError> {
-    let named = Named::new(&options.path, options.watch.clone());
+    let named = ErrorContext::new(&options.path, options.watch.clone());
     let _lock = open::lock_for_tool(&options.path)?;
     open::open(options, &named).await.map(|_| ())
 }
 
 /// Finishes the schema upgrade. Fails if a server is using the file.
 pub async fn finish(options: &Options) -> Result<(), StoreError> {
-    let named = Named::new(&options.path, options.watch.clone());
+    let named = ErrorContext::new(&options.path, options.watch.clone());
     let _lock = open::lock_for_tool(&options.path)?;
     let mut connection = open::open(options, &named).await?;
     schema::finish(&mut connection, Finish::Now)
@@ -107,16 +107,16 @@ pub async fn finish(options: &Options) -> Result<(), StoreError> {
 }
 
 pub async fn schema_status(options: &Options) -> Result<SchemaStatus, StoreError> {
-    let named = Named::new(&options.path, options.watch.clone());
+    let named = ErrorContext::new(&options.path, options.watch.clone());
     let mut connection = read(options, &named).await?;
-    schema::look(&mut connection)
+    schema::read_status(&mut connection)
         .await
         .map_err(|error| named.error(&error))
 }
 
 /// Returns a description of each inconsistency.
 pub async fn check(options: &Options) -> Result<Vec<String>, StoreError> {
-    let named = Named::new(&options.path, options.watch.clone());
+    let named = ErrorContext::new(&options.path, options.watch.clone());
     let mut connection = read(options, &named).await?;
     let error = |error: sqlx::Error| named.error(&error);
     let mut findings: Vec<String> = sqlx::query_scalar("PRAGMA integrity_check(20)")
@@ -124,15 +124,15 @@ pub async fn check(options: &Options) -> Result<Vec<String>, StoreError> {
         .await
         .map_err(error)?;
     findings.retain(|finding| finding != "ok");
-    let schema = schema::look(&mut connection).await.map_err(error)?;
-    if schema.prepared < schema.newest || schema.is_of_newer() {
+    let schema = schema::read_status(&mut connection).await.map_err(error)?;
+    if schema.prepared < schema.newest || schema.is_too_new() {
         findings.push(format!(
             "the schema is {}, and {} is the newest",
             schema.version, schema.newest
         ));
         return Ok(findings);
     }
-    for (what, sql) in CONTRADICTIONS {
+    for (what, sql) in CONSISTENCY_CHECKS {
         let count: i64 = sqlx::query_scalar(sql)
             .fetch_one(&mut connection)
             .await
@@ -144,7 +144,10 @@ pub async fn check(options: &Options) -> Result<Vec<String>, StoreError> {
     Ok(findings)
 }
 
-pub(super) async fn read(options: &Options, named: &Named) -> Result<SqliteConnection, StoreError> {
+pub(super) async fn read(
+    options: &Options,
+    named: &ErrorContext,
+) -> Result<SqliteConnection, StoreError> {
     if !options.path.exists() {
         return Err(StoreError::Unavailable(format!(
             "{} does not exist: start the server or run `meerkatctl db migrate` to create it",
@@ -158,7 +161,7 @@ pub(super) async fn read(options: &Options, named: &Named) -> Result<SqliteConne
 }
 
 /// The consistency checks: a description, and a query that counts the offending rows.
-const CONTRADICTIONS: [(&str, &str); 3] = [
+const CONSISTENCY_CHECKS: [(&str, &str); 3] = [
     ("rows that violate a foreign key", "SELECT count(*) FROM pragma_foreign_key_check"),
     (
         "entries whose message is missing",

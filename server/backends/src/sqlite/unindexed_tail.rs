@@ -13,7 +13,7 @@
 
 use std::collections::{HashMap, VecDeque};
 
-use meerkat_storage::archive::Filter;
+use meerkat_storage::archive::ArchiveFilter;
 use meerkat_storage::{AccountNumber, MessageId, RemoteJidHash};
 
 use super::packed::{Owners, Pair, Range};
@@ -106,7 +106,7 @@ impl UnindexedTail {
         self.rows.push_back(row);
     }
 
-    pub fn take(&mut self, owner: AccountNumber, id: MessageId) -> AckedIn {
+    pub fn acknowledge(&mut self, owner: AccountNumber, id: MessageId) -> AckedIn {
         if id <= self.indexed {
             return AckedIn::Entries;
         }
@@ -149,7 +149,11 @@ impl UnindexedTail {
 
     /// Returns the last indexed id, and in order the owner's archived messages in the tail that
     /// match the filter apart from its time range.
-    pub fn archived(&self, owner: AccountNumber, filter: &Filter) -> (MessageId, Vec<MessageId>) {
+    pub fn archived(
+        &self,
+        owner: AccountNumber,
+        filter: &ArchiveFilter,
+    ) -> (MessageId, Vec<MessageId>) {
         let first = filter
             .after
             .map_or(0, |after| self.rows.partition_point(|row| row.id <= after));
@@ -167,7 +171,7 @@ impl UnindexedTail {
         (self.indexed, rows.map(|row| row.id).collect())
     }
 
-    pub fn waits(&self, owner: AccountNumber, id: MessageId) -> bool {
+    pub fn is_pending(&self, owner: AccountNumber, id: MessageId) -> bool {
         self.waiting
             .get(&owner)
             .is_some_and(|ids| ids.binary_search(&id).is_ok())
@@ -217,7 +221,7 @@ impl UnindexedTail {
             match bulk.dead.last_mut() {
                 Some(range) if is_dead && was_dead => range.1 = row.id.0,
                 _ if is_dead => bulk.dead.push((row.id.0, row.id.0)),
-                _ => row.enter_into(&mut bulk),
+                _ => row.add_entries_to(&mut bulk),
             }
             was_dead = is_dead;
         }
@@ -258,7 +262,7 @@ impl UnindexedTail {
 }
 
 impl Row {
-    fn enter_into(&self, bulk: &mut Bulk) {
+    fn add_entries_to(&self, bulk: &mut Bulk) {
         let roles = self.owners.iter().map(|owner| owner.role);
         let alone = roles
             .map(|role| u8::from(role.waits) + u8::from(role.archived))
@@ -349,10 +353,10 @@ mod tests {
         let mut tail = tail_of((1..=5).map(|id| (id, owners([(JULIET, Role::QUEUED)]))));
         assert_eq!(tail.count_waiting(JULIET), 5);
         for id in [1, 2, 4] {
-            assert_eq!(tail.take(JULIET, MessageId(id)), AckedIn::Tail);
+            assert_eq!(tail.acknowledge(JULIET, MessageId(id)), AckedIn::Tail);
         }
-        assert_eq!(tail.take(JULIET, MessageId(1)), AckedIn::Nowhere);
-        assert_eq!(tail.take(ROMEO, MessageId(3)), AckedIn::Nowhere);
+        assert_eq!(tail.acknowledge(JULIET, MessageId(1)), AckedIn::Nowhere);
+        assert_eq!(tail.acknowledge(ROMEO, MessageId(3)), AckedIn::Nowhere);
         assert_eq!(waits(&tail, JULIET), [3, 5]);
 
         let bulk = tail.read_bulk(4);
@@ -371,7 +375,7 @@ mod tests {
             (waits(&tail, JULIET), tail.len(), tail.bytes()),
             (vec![5], 1, 100)
         );
-        assert_eq!(tail.take(JULIET, MessageId(3)), AckedIn::Entries);
+        assert_eq!(tail.acknowledge(JULIET, MessageId(3)), AckedIn::Entries);
     }
 
     #[test]
@@ -379,8 +383,8 @@ mod tests {
         let mut tail = tail_of((1..=3).map(|id| (id, owners([(JULIET, Role::QUEUED)]))));
         let bulk = tail.read_bulk(2);
         assert_eq!(bulk.dead, []);
-        assert_eq!(tail.take(JULIET, MessageId(2)), AckedIn::Tail);
-        assert_eq!(tail.take(JULIET, MessageId(3)), AckedIn::Tail);
+        assert_eq!(tail.acknowledge(JULIET, MessageId(2)), AckedIn::Tail);
+        assert_eq!(tail.acknowledge(JULIET, MessageId(3)), AckedIn::Tail);
         assert_eq!(tail.advance(bulk.end), [(JULIET, MessageId(2))]);
         assert_eq!(tail.read_bulk(2).waiting, []);
     }
@@ -392,8 +396,8 @@ mod tests {
             (2, owners([(ROMEO, Role::QUEUED), (JULIET, Role::QUEUED)])),
             (4, owners([(ROMEO, Role::QUEUED), (JULIET, Role::QUEUED)])),
         ]);
-        tail.take(JULIET, MessageId(1));
-        tail.take(ROMEO, MessageId(2));
+        tail.acknowledge(JULIET, MessageId(1));
+        tail.acknowledge(ROMEO, MessageId(2));
         let bulk = tail.read_bulk(10);
         let waiting = vec![
             entry(ROMEO, 4, false),
@@ -434,7 +438,7 @@ mod tests {
     fn dead_ranges_span_unassigned_ids() {
         let mut tail = tail_of([1, 5, 9].map(|id| (id, owners([(JULIET, Role::QUEUED)]))));
         for id in [1, 5, 9] {
-            tail.take(JULIET, MessageId(id));
+            tail.acknowledge(JULIET, MessageId(id));
         }
         assert_eq!(tail.read_bulk(2).dead, [(1, 5)]);
         assert_eq!(tail.read_bulk(3).dead, [(1, 9)]);

@@ -2,7 +2,7 @@
 //! be checkpointed meanwhile, and a message is never seen partly deleted.
 
 use meerkat_base::time::Millis;
-use meerkat_storage::archive::DISORDER;
+use meerkat_storage::archive::MAX_TIME_SKEW;
 use meerkat_storage::*;
 use sqlx::{Connection, SqliteConnection};
 use xmpp_core::Stanza;
@@ -12,7 +12,7 @@ use super::Sqlite;
 use super::delete::{NEEDED, parsed};
 use super::packed::{Owners, Range, unpack_owners, unpack_ranges};
 
-const PART: i64 = 1_000;
+const BATCH_SIZE: i64 = 1_000;
 
 pub const MESSAGES: &str =
     "SELECT id, time, owners, stanza FROM message WHERE id > ? ORDER BY id LIMIT ?";
@@ -31,8 +31,8 @@ type Message = (i64, String, Vec<u8>, Vec<u8>);
 type Entry = (i64, i64, i64, i64, Option<Vec<u8>>, bool);
 
 impl Sqlite {
-    pub(super) async fn verify_all(&self) -> Result<Verified, StoreError> {
-        let mut verified = Verified::default();
+    pub(super) async fn verify_all(&self) -> Result<ArchiveCheckReport, StoreError> {
+        let mut verified = ArchiveCheckReport::default();
         // Entries created during the run are counted through their messages.
         let indexed = self
             .one(sqlx::query_as(PROGRESS))
@@ -40,7 +40,7 @@ impl Sqlite {
             .map_or(0, |row: (i64, Vec<u8>)| row.0);
         let (mut last, mut newest) = (0, 0);
         loop {
-            let error = |error: sqlx::Error| self.named.error(&error);
+            let error = |error: sqlx::Error| self.context.error(&error);
             let mut reader = self.readers.get().await.map_err(error)?;
             let mut reading = reader.begin().await.map_err(error)?;
             let part = self
@@ -50,7 +50,7 @@ impl Sqlite {
             let Some(times) = part else { break };
             for (id, time) in times {
                 verified.wrong_ids += u64::from(id <= last);
-                verified.out_of_order += u64::from(time.saturating_add(DISORDER) < newest);
+                verified.out_of_order += u64::from(time.saturating_add(MAX_TIME_SKEW) < newest);
                 (last, newest) = (id, newest.max(time));
             }
         }
@@ -65,9 +65,9 @@ impl Sqlite {
         reading: &mut SqliteConnection,
         after: i64,
         counted_below: i64,
-        verified: &mut Verified,
+        verified: &mut ArchiveCheckReport,
     ) -> Result<Option<Vec<(i64, Millis)>>, sqlx::Error> {
-        let read = sqlx::query_as(MESSAGES).bind(after).bind(PART);
+        let read = sqlx::query_as(MESSAGES).bind(after).bind(BATCH_SIZE);
         let messages: Vec<Message> = read.fetch_all(&mut *reading).await?;
         if messages.is_empty() {
             return Ok(None);
@@ -98,7 +98,7 @@ impl Sqlite {
                 let waits = || {
                     self.write_state
                         .lock()
-                        .waits(owner.account, MessageId(id as u64))
+                        .is_pending(owner.account, MessageId(id as u64))
                 };
                 verified.waiting += u64::from(owner.role.waits && waits());
             }
@@ -110,11 +110,14 @@ impl Sqlite {
         &self,
         statement: &'static str,
         counted: i64,
-        verified: &mut Verified,
+        verified: &mut ArchiveCheckReport,
     ) -> Result<(), StoreError> {
         let (mut owner, mut id) = (0, 0);
         loop {
-            let part = sqlx::query_as(statement).bind(owner).bind(id).bind(PART);
+            let part = sqlx::query_as(statement)
+                .bind(owner)
+                .bind(id)
+                .bind(BATCH_SIZE);
             let part: Vec<Entry> = self.all(part).await?;
             let Some(last) = part.last() else {
                 return Ok(());
@@ -134,7 +137,9 @@ impl Sqlite {
                     // A corrupt owner list is counted with its message.
                     Some(owners) => {
                         let named = unpack_owners(owners).is_none_or(|owners| {
-                            owners.iter().any(|owner| names(owner, &entry, statement))
+                            owners
+                                .iter()
+                                .any(|owner| matches_entry(owner, &entry, statement))
                         });
                         // The entries of an unfinished bulk have no run yet.
                         verified.not_named += u64::from(!named || (!entry.5 && entry.1 <= counted));
@@ -169,7 +174,7 @@ fn is_dead(dead: &[Range], id: u64) -> bool {
         .any(|(first, last)| (*first..=*last).contains(&id))
 }
 
-fn names(owner: &Owner, (account, _, sent, peer, ..): &Entry, statement: &str) -> bool {
+fn matches_entry(owner: &Owner, (account, _, sent, peer, ..): &Entry, statement: &str) -> bool {
     let of_role = match statement == ARCHIVED {
         true => {
             owner.role.archived && owner.role.sent == (*sent != 0) && owner.peer.0 as i64 == *peer

@@ -21,21 +21,21 @@ use super::open::Options;
 
 /// The log size, in pages, that triggers a checkpoint. A page that was written several times
 /// meanwhile is copied only once.
-pub const LONG: i64 = 4000;
+pub const CHECKPOINT_PAGES: i64 = 4000;
 /// The maximum number of pages that the writer checkpoints itself, which takes little longer than
 /// two syncs.
-const REST: i64 = 400;
+const MAX_INLINE_PAGES: i64 = 400;
 /// The log size at which commits wait because background checkpoints do not keep up. This bounds
 /// the log.
-const LONGEST: i64 = 4 * LONG;
+const MAX_PAGES: i64 = 4 * CHECKPOINT_PAGES;
 const PAGE_BYTES: usize = 4096;
 /// The approximate number of pages between checks of the log size. Each check costs a statement.
-const LOOK_AFTER: usize = 500;
+const CHECK_EVERY_PAGES: usize = 500;
 // https://www.sqlite.org/rescode.html
 const SQLITE_IOERR: u32 = 10;
 
 #[derive(Default)]
-pub struct Log {
+pub struct Wal {
     /// The estimated number of pages written since the last check.
     written: usize,
     may_have_a_hole: bool,
@@ -49,7 +49,7 @@ pub struct Log {
 /// checkpointed.
 type Checkpoint = (i64, i64, i64);
 
-impl Log {
+impl Wal {
     pub fn wrote(&mut self, bytes: usize) {
         // Each commit also changes an index page.
         self.written += 2 + bytes / PAGE_BYTES;
@@ -66,7 +66,10 @@ impl Log {
     }
 
     /// Prepares a connection for writing.
-    pub async fn take(&mut self, connection: &mut SqliteConnection) -> Result<(), sqlx::Error> {
+    pub async fn prepare_connection(
+        &mut self,
+        connection: &mut SqliteConnection,
+    ) -> Result<(), sqlx::Error> {
         sqlx::query("PRAGMA wal_autocheckpoint = 0")
             .execute(&mut *connection)
             .await?;
@@ -104,16 +107,16 @@ impl Log {
 
     pub fn is_due(&self) -> bool {
         let pages = if self.checkpoint.is_some() {
-            LONGEST as usize
+            MAX_PAGES as usize
         } else {
-            LOOK_AFTER
+            CHECK_EVERY_PAGES
         };
         self.written >= pages
     }
 
     /// Starts a checkpoint if the log is long, or completes the remainder of one. Call this between
     /// commits.
-    pub async fn fold_if_long(
+    pub async fn checkpoint_if_long(
         &mut self,
         options: &Options,
         connection: &mut SqliteConnection,
@@ -123,10 +126,10 @@ impl Log {
         self.written = 0;
         let look = sqlx::query_as("PRAGMA wal_checkpoint(NOOP)").fetch_one(&mut *connection);
         let (_, pages, folded): Checkpoint = look.await?;
-        if pages < LONG || folded >= pages {
+        if pages < CHECKPOINT_PAGES || folded >= pages {
             return Ok(());
         }
-        if pages - folded <= REST || pages >= LONGEST {
+        if pages - folded <= MAX_INLINE_PAGES || pages >= MAX_PAGES {
             return sqlx::query("PRAGMA wal_checkpoint(PASSIVE)")
                 .execute(connection)
                 .await
@@ -165,7 +168,7 @@ impl Log {
         // The task does not panic, and if the runtime stops, so does the writer.
         self.connection = Some(checkpoint.await.map_err(|_| sqlx::Error::WorkerCrashed)??);
         // Check again soon, so that the remainder stays small.
-        self.written = LOOK_AFTER;
+        self.written = CHECK_EVERY_PAGES;
         Ok(())
     }
 }

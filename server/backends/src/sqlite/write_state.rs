@@ -5,7 +5,7 @@ use std::collections::{BTreeSet, HashMap};
 use std::num::NonZeroUsize;
 
 use lru::LruCache;
-use meerkat_storage::archive::Filter;
+use meerkat_storage::archive::ArchiveFilter;
 use meerkat_storage::{AccountNumber, MessageId};
 
 use super::packed::Pair;
@@ -13,7 +13,7 @@ use super::unindexed_tail::{AckedIn, Bulk, Row, UnindexedTail};
 
 /// The maximum number of unwritten acknowledgements of each kind. Further ones are dropped, so
 /// their messages may be delivered again, as happens anyway when the disk fails.
-const WAITING_ACKS: usize = 65_536;
+const MAX_PENDING_ACKS: usize = 65_536;
 /// The number of cached counts.
 const COUNTS: NonZeroUsize = NonZeroUsize::new(65_536).unwrap();
 
@@ -38,7 +38,7 @@ pub struct Sources {
     /// Entries are valid up to this id.
     pub indexed: MessageId,
     /// The entries acknowledged before the read. The database may or may not reflect them yet.
-    pub taken: BTreeSet<MessageId>,
+    pub acknowledged: BTreeSet<MessageId>,
     pub tail: Vec<MessageId>,
 }
 
@@ -46,7 +46,7 @@ pub struct Sources {
 pub enum WaitingCount {
     Known(u64),
     /// The caller must count the owner's entries up to `up_to`, and pass the result with `state` to
-    /// `learn_count`.
+    /// `cache_count`.
     CountFirst {
         state: u64,
         up_to: MessageId,
@@ -57,7 +57,7 @@ pub enum WaitingCount {
 pub enum Counted {
     Exactly(u64),
     /// The entries changed while they were counted.
-    About(u64),
+    Approximately(u64),
 }
 
 impl WriteState {
@@ -81,23 +81,25 @@ impl WriteState {
     /// Queues an acknowledgement. Returns true if no others were waiting to be written.
     pub fn take(&mut self, owner: AccountNumber, id: MessageId) -> bool {
         let first = !self.has_acks_or_notes();
-        match self.tail.take(owner, id) {
-            AckedIn::Tail if self.notes.len() < WAITING_ACKS => self.notes.push((owner, id)),
-            AckedIn::Entries if self.acks_len < WAITING_ACKS => self.take_entry((owner, id)),
+        match self.tail.acknowledge(owner, id) {
+            AckedIn::Tail if self.notes.len() < MAX_PENDING_ACKS => self.notes.push((owner, id)),
+            AckedIn::Entries if self.acks_len < MAX_PENDING_ACKS => {
+                self.acknowledge_entry((owner, id))
+            }
             AckedIn::Tail | AckedIn::Entries | AckedIn::Nowhere => return false,
         }
         first
     }
 
-    fn take_entry(&mut self, (owner, id): Pair) {
+    fn acknowledge_entry(&mut self, (owner, id): Pair) {
         let new = self.acks.entry(owner).or_default().insert(id);
         self.acks_len += usize::from(new);
     }
 
     /// Returns whether a message that was read from the database is still pending for the owner.
-    pub fn waits(&self, owner: AccountNumber, id: MessageId) -> bool {
+    pub fn is_pending(&self, owner: AccountNumber, id: MessageId) -> bool {
         if id > self.tail.indexed() {
-            return self.tail.waits(owner, id);
+            return self.tail.is_pending(owner, id);
         }
         !self.acks.get(&owner).is_some_and(|ids| ids.contains(&id))
     }
@@ -106,12 +108,16 @@ impl WriteState {
         let (indexed, tail) = self.tail.waiting(owner, after, limit);
         Sources {
             indexed,
-            taken: self.acks.get(&owner).cloned().unwrap_or_default(),
+            acknowledged: self.acks.get(&owner).cloned().unwrap_or_default(),
             tail,
         }
     }
 
-    pub fn archived(&self, owner: AccountNumber, filter: &Filter) -> (MessageId, Vec<MessageId>) {
+    pub fn archived(
+        &self,
+        owner: AccountNumber,
+        filter: &ArchiveFilter,
+    ) -> (MessageId, Vec<MessageId>) {
         self.tail.archived(owner, filter)
     }
 
@@ -127,9 +133,9 @@ impl WriteState {
     }
 
     /// Caches the number of the owner's entries, unless they have changed since `state`.
-    pub fn learn_count(&mut self, owner: AccountNumber, entries: u64, state: u64) -> Counted {
+    pub fn cache_count(&mut self, owner: AccountNumber, entries: u64, state: u64) -> Counted {
         if state != self.changes || self.deleting {
-            return Counted::About(self.add_up(owner, entries));
+            return Counted::Approximately(self.add_up(owner, entries));
         }
         self.counts.put(owner, entries);
         Counted::Exactly(self.add_up(owner, entries))
@@ -156,9 +162,9 @@ impl WriteState {
     }
 
     /// Re-queues notes after a failed commit.
-    pub fn put_back_notes(&mut self, notes: Vec<Pair>) {
+    pub fn requeue_notes(&mut self, notes: Vec<Pair>) {
         self.notes.splice(..0, notes);
-        self.notes.truncate(WAITING_ACKS);
+        self.notes.truncate(MAX_PENDING_ACKS);
     }
 
     /// Returns a sorted batch of entries to delete. The caller must report the outcome to
@@ -202,7 +208,7 @@ impl WriteState {
             }
         }
         for pair in self.tail.advance(bulk.end) {
-            self.take_entry(pair);
+            self.acknowledge_entry(pair);
         }
         self.changes += 1;
     }
@@ -260,7 +266,7 @@ mod tests {
         let mut write_state = with_messages(4);
         let state = state_to_count_in(&mut write_state);
         assert_eq!(
-            write_state.learn_count(JULIET, 0, state),
+            write_state.cache_count(JULIET, 0, state),
             Counted::Exactly(4)
         );
         write_state.take(JULIET, MessageId(1));
@@ -287,7 +293,7 @@ mod tests {
         write_state.indexed(&bulk);
         let state = state_to_count_in(&mut write_state);
         assert_eq!(
-            write_state.learn_count(JULIET, 2, state),
+            write_state.cache_count(JULIET, 2, state),
             Counted::Exactly(2)
         );
         let pairs = [
@@ -315,8 +321,8 @@ mod tests {
         let bulk = write_state.tail().read_bulk(2);
         write_state.indexed(&bulk);
         assert!(matches!(
-            write_state.learn_count(JULIET, 0, state),
-            Counted::About(_)
+            write_state.cache_count(JULIET, 0, state),
+            Counted::Approximately(_)
         ));
         assert_eq!(count(&mut write_state), None);
     }
@@ -332,13 +338,13 @@ mod tests {
         // yet.
         let state = state_to_count_in(&mut write_state);
         assert!(matches!(
-            write_state.learn_count(JULIET, 3, state),
-            Counted::About(_)
+            write_state.cache_count(JULIET, 3, state),
+            Counted::Approximately(_)
         ));
         write_state.deleted(&acks, &acks);
         let state = state_to_count_in(&mut write_state);
         assert_eq!(
-            write_state.learn_count(JULIET, 3, state),
+            write_state.cache_count(JULIET, 3, state),
             Counted::Exactly(3)
         );
         assert_eq!(count(&mut write_state), Some(3));
@@ -347,12 +353,12 @@ mod tests {
     #[test]
     fn acks_are_bounded() {
         let mut write_state = WriteState::new(UnindexedTail::new(MessageId(1 << 40)));
-        for id in 0..WAITING_ACKS as u64 {
+        for id in 0..MAX_PENDING_ACKS as u64 {
             write_state.take(JULIET, MessageId(id));
         }
         write_state.take(JULIET, MessageId(1 << 39));
-        assert!(!write_state.waits(JULIET, MessageId(0)));
-        assert!(write_state.waits(JULIET, MessageId(1 << 39)));
+        assert!(!write_state.is_pending(JULIET, MessageId(0)));
+        assert!(write_state.is_pending(JULIET, MessageId(1 << 39)));
     }
 
     #[test]

@@ -5,7 +5,7 @@ use std::time::Duration;
 use tokio::time::Instant;
 
 /// A token bucket in which one token is one byte.
-pub struct Bucket {
+pub struct TokenBucket {
     /// Bytes per second and burst size. `None` means unlimited.
     rate: Option<(u64, u64)>,
     level: u64,
@@ -13,10 +13,10 @@ pub struct Bucket {
     at: Instant,
 }
 
-impl Bucket {
+impl TokenBucket {
     /// Creates a full bucket. `rate` is bytes per second and burst size, or `None` for no limit.
-    pub fn new(rate: Option<(u64, u64)>) -> Bucket {
-        Bucket {
+    pub fn new(rate: Option<(u64, u64)>) -> TokenBucket {
+        TokenBucket {
             rate,
             level: rate.map_or(0, |(_, burst)| burst),
             at: Instant::now(),
@@ -26,7 +26,7 @@ impl Bucket {
     /// Changes the rate and refills the bucket. Does nothing if the rate is unchanged.
     pub fn set_rate(&mut self, rate: Option<(u64, u64)>) {
         if self.rate != rate {
-            *self = Bucket::new(rate);
+            *self = TokenBucket::new(rate);
         }
     }
 

@@ -7,13 +7,13 @@ use ahash::HashMap;
 use tokio::time::Instant;
 
 /// The maximum number of counters. Further keys share one counter.
-const KEYS: usize = 262_144;
+const MAX_KEYS: usize = 262_144;
 
 /// Counts events per key, and resets all counters at the end of each window.
 pub struct RateLimit {
     window: Duration,
     /// The end of the current window.
-    pub ends: Instant,
+    pub window_end: Instant,
     counts: HashMap<u64, u32>,
 }
 
@@ -22,18 +22,18 @@ impl RateLimit {
     pub fn per(window: Duration) -> RateLimit {
         RateLimit {
             window,
-            ends: Instant::now(),
+            window_end: Instant::now(),
             counts: HashMap::default(),
         }
     }
 
     /// Counts one event. Returns false if the key has now exceeded `limit`.
     pub fn take(&mut self, key: impl Hash, limit: u32) -> bool {
-        if self.ends <= Instant::now() {
-            (self.ends, self.counts) = (Instant::now() + self.window, HashMap::default());
+        if self.window_end <= Instant::now() {
+            (self.window_end, self.counts) = (Instant::now() + self.window, HashMap::default());
         }
         let key = self.counts.hasher().hash_one(key);
-        let key = if self.counts.len() < KEYS || self.counts.contains_key(&key) {
+        let key = if self.counts.len() < MAX_KEYS || self.counts.contains_key(&key) {
             key
         } else {
             0

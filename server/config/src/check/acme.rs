@@ -1,14 +1,17 @@
 //! Validation of the ACME settings.
 
-use super::{Check, is_base};
-use crate::{Config, Fault, HttpTls};
+use super::{Check, is_base_url};
+use crate::{Config, ConfigErrorKind, HttpTls};
 
 impl Check<'_> {
     pub(super) fn acme(&mut self, config: &Config) {
         let acme = &config.tls.acme;
         if !acme.directory.as_str().starts_with("https://") {
             let wanted = "a URL that begins with https://";
-            self.fault("tls.acme.directory".into(), Fault::Malformed { wanted });
+            self.report(
+                "tls.acme.directory".into(),
+                ConfigErrorKind::Malformed { wanted },
+            );
         }
         if acme
             .contact
@@ -16,28 +19,34 @@ impl Check<'_> {
             .is_some_and(|contact| !is_email_address(contact))
         {
             let wanted = "an email address, such as \"admin@example.com\"";
-            self.fault("tls.acme.contact".into(), Fault::Malformed { wanted });
+            self.report(
+                "tls.acme.contact".into(),
+                ConfigErrorKind::Malformed { wanted },
+            );
         }
         if acme
             .dns_hook
             .as_ref()
-            .is_some_and(|hook| !is_base(hook.reveal()))
+            .is_some_and(|hook| !is_base_url(hook.reveal()))
         {
             let wanted = "an http or https URL without a query, such as \"http://127.0.0.1:8053\"";
-            self.fault("tls.acme.dns_hook".into(), Fault::Malformed { wanted });
+            self.report(
+                "tls.acme.dns_hook".into(),
+                ConfigErrorKind::Malformed { wanted },
+            );
         }
         if acme.enabled && acme.dns_hook.is_none() && config.listen.http.is_empty() {
-            self.fault(
+            self.report(
                 "listen.http".into(),
-                Fault::Needed {
+                ConfigErrorKind::RequiredBy {
                     by: "tls.acme.enabled without dns_hook",
                 },
             );
         }
-        if acme.enabled && config.cluster.is_several() && config.tls.seal_key.is_none() {
-            self.fault(
+        if acme.enabled && config.cluster.is_enabled() && config.tls.seal_key.is_none() {
+            self.report(
                 "tls.seal_key".into(),
-                Fault::Needed {
+                ConfigErrorKind::RequiredBy {
                     by: "tls.acme.enabled in a cluster",
                 },
             );
@@ -51,9 +60,9 @@ impl Check<'_> {
         for (index, listener) in config.listen.http.iter().enumerate() {
             if listener.redirect && (listener.tls == HttpTls::Direct || !has_https) {
                 let wanted = "false, unless this listener has no TLS and a TLS listener or general.http_url is configured";
-                self.fault(
+                self.report(
                     format!("listen.http[{index}].redirect"),
-                    Fault::Malformed { wanted },
+                    ConfigErrorKind::Malformed { wanted },
                 );
             }
         }

@@ -1,7 +1,7 @@
 //! Validation of the settings for authentication backends, push services and web clients.
 
 use super::Check;
-use crate::{Config, DirectoryKind, Fault, Uri};
+use crate::{Config, ConfigErrorKind, DirectoryKind, Uri};
 
 const WEB: (&[&str], &str) = (
     &["https://", "http://"],
@@ -16,7 +16,7 @@ impl Check<'_> {
     pub(super) fn clients(&mut self, config: &Config) {
         let auth = &config.auth;
         let push = &config.modules.push;
-        let uses = |kind| config.uses_directory(kind);
+        let uses = |kind| config.uses_auth_backend(kind);
         let has_jwks = auth.jwt.jwks_url.is_some();
         let has_apns = push.apns.key.is_some();
         for (key, is_missing, by) in [
@@ -72,7 +72,7 @@ impl Check<'_> {
             ),
         ] {
             if is_missing {
-                self.fault(key.into(), Fault::Needed { by });
+                self.report(key.into(), ConfigErrorKind::RequiredBy { by });
             }
         }
         for (key, secret) in [
@@ -83,7 +83,7 @@ impl Check<'_> {
                 .as_ref()
                 .is_some_and(|secret| secret.reveal().is_empty())
             {
-                self.fault(key.into(), Fault::Empty);
+                self.report(key.into(), ConfigErrorKind::Empty);
             }
         }
         self.url("general.http_url", &config.general.http_url, WEB);
@@ -94,9 +94,9 @@ impl Check<'_> {
         }
         if auth.ldap.attribute_value.matches("{user}").count() != 1 {
             let wanted = "a pattern that contains {user} once, such as \"{user}@{domain}\"";
-            self.fault(
+            self.report(
                 "auth.ldap.attribute_value".into(),
-                Fault::Malformed { wanted },
+                ConfigErrorKind::Malformed { wanted },
             );
         }
         self.url("modules.push.apns.url", &push.apns.url, WEB);
@@ -109,9 +109,9 @@ impl Check<'_> {
                     .is_none_or(|(_, host)| host.contains(['/', '*']))
             {
                 let wanted = "\"*\", or an origin such as \"https://chat.example.com\"";
-                self.fault(
+                self.report(
                     format!("modules.websocket.origins[{at}]"),
-                    Fault::Malformed { wanted },
+                    ConfigErrorKind::Malformed { wanted },
                 );
             }
         }
@@ -123,7 +123,7 @@ impl Check<'_> {
                 .iter()
                 .any(|scheme| url.as_str().starts_with(scheme))
         }) {
-            self.fault(key.into(), Fault::Malformed { wanted });
+            self.report(key.into(), ConfigErrorKind::Malformed { wanted });
         }
     }
 }

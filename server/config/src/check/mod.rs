@@ -7,7 +7,7 @@ mod service_logins;
 
 use std::net::IpAddr;
 
-use crate::error::{Fault, Problem};
+use crate::error::{ConfigError, ConfigErrorKind};
 use crate::redis_url::RedisUrl;
 use crate::source::Node;
 use crate::suggestions::nearest_word;
@@ -15,7 +15,7 @@ use crate::values::Secret;
 use crate::{ColdStore, Config, MainStore, credentials};
 
 /// Returns all inconsistencies in `config`. `tree` provides their source locations.
-pub(crate) fn check(config: &Config, tree: &Node) -> Vec<Problem> {
+pub(crate) fn check(config: &Config, tree: &Node) -> Vec<ConfigError> {
     let mut check = Check {
         tree,
         problems: Vec::new(),
@@ -37,28 +37,28 @@ pub(crate) fn check(config: &Config, tree: &Node) -> Vec<Problem> {
     check.cluster(config);
     check.tracing(config);
     for key in credentials::refused(config) {
-        check.fault(key.into(), Fault::WellKnownPassword);
+        check.report(key.into(), ConfigErrorKind::WellKnownPassword);
     }
     check.problems
 }
 
 struct Check<'a> {
     tree: &'a Node,
-    problems: Vec<Problem>,
+    problems: Vec<ConfigError>,
 }
 
 impl Check<'_> {
-    fn fault(&mut self, key: String, fault: Fault) {
-        self.problems.push(Problem {
+    fn report(&mut self, key: String, fault: ConfigErrorKind) {
+        self.problems.push(ConfigError {
             origin: self.tree.origin_of(&key),
             key,
-            fault,
+            kind: fault,
         });
     }
 
     fn hosts(&mut self, config: &Config) {
         if config.general.hosts.is_empty() {
-            self.fault("general.hosts".into(), Fault::Empty);
+            self.report("general.hosts".into(), ConfigErrorKind::Empty);
         }
         let hosts = config.general.hosts.iter().enumerate();
         self.unique(hosts.map(|(index, host)| (format!("general.hosts[{index}]"), host.as_str())));
@@ -106,20 +106,23 @@ impl Check<'_> {
                 .iter()
                 .position(|host| *host == component.name)
             {
-                let fault = Fault::Twice {
+                let fault = ConfigErrorKind::Duplicate {
                     what: component.name.to_string(),
                     first: format!("general.hosts[{host}]"),
                 };
-                self.fault(format!("component[{at}].name"), fault);
+                self.report(format!("component[{at}].name"), fault);
             }
             if component.secret.reveal().is_empty() {
-                self.fault(format!("component[{at}].secret"), Fault::Empty);
+                self.report(format!("component[{at}].secret"), ConfigErrorKind::Empty);
             }
             let has_rights =
                 !component.delegate.is_empty() || component.privileges != Default::default();
             if has_rights && config.hosts_of(component).is_empty() {
                 let by = "a component with privileges or delegations that is not a direct subdomain of one of general.hosts";
-                self.fault(format!("component[{at}].hosts"), Fault::Needed { by });
+                self.report(
+                    format!("component[{at}].hosts"),
+                    ConfigErrorKind::RequiredBy { by },
+                );
             }
         }
     }
@@ -128,14 +131,17 @@ impl Check<'_> {
         if config.tracing.endpoint.is_some() && config.tracing.url().is_none() {
             let wanted =
                 "an http or https URL without user or query, such as \"http://127.0.0.1:4318\"";
-            self.fault("tracing.endpoint".into(), Fault::Malformed { wanted });
+            self.report(
+                "tracing.endpoint".into(),
+                ConfigErrorKind::Malformed { wanted },
+            );
         }
         for (index, header) in config.tracing.parsed_headers().enumerate() {
             if header.is_none() {
                 let wanted = "a name and a value, such as \"Authorization=Bearer TOKEN\"";
-                self.fault(
+                self.report(
                     format!("tracing.headers[{index}]"),
-                    Fault::Malformed { wanted },
+                    ConfigErrorKind::Malformed { wanted },
                 );
             }
         }
@@ -146,11 +152,11 @@ impl Check<'_> {
         for (key, value) in values {
             match seen.iter().find(|(_, other)| *other == value) {
                 Some((first, _)) => {
-                    let fault = Fault::Twice {
+                    let fault = ConfigErrorKind::Duplicate {
                         what: value.to_owned(),
                         first: first.clone(),
                     };
-                    self.fault(key, fault);
+                    self.report(key, fault);
                 }
                 None => seen.push((key, value)),
             }
@@ -162,9 +168,9 @@ impl Check<'_> {
         if hosts().all(|served| served != host)
             && let Some(nearest) = nearest_word(host, hosts())
         {
-            self.fault(
+            self.report(
                 key,
-                Fault::UnknownHost {
+                ConfigErrorKind::UnknownHost {
                     host: host.to_owned(),
                     nearest: nearest.to_owned(),
                 },
@@ -213,7 +219,7 @@ impl Check<'_> {
             )
             .chain(http.map(|(index, socket)| (format!("listen.http[{index}].port"), socket)))
             .chain(metrics.map(|(index, socket)| (format!("listen.metrics[{index}].port"), socket)))
-            .chain(config.cluster.is_several().then(|| {
+            .chain(config.cluster.is_enabled().then(|| {
                 let listen = config.cluster.listen;
                 ("cluster.listen".to_owned(), (listen.ip(), listen.port()))
             }));
@@ -221,11 +227,11 @@ impl Check<'_> {
         for (key, socket) in all {
             match seen.iter().find(|(_, other)| overlap(socket, *other)) {
                 Some((first, _)) => {
-                    let fault = Fault::PortTaken {
+                    let fault = ConfigErrorKind::DuplicatePort {
                         port: socket.1,
                         first: first.clone(),
                     };
-                    self.fault(key, fault);
+                    self.report(key, fault);
                 }
                 None => seen.push((key, socket)),
             }
@@ -234,11 +240,14 @@ impl Check<'_> {
 
     fn auth(&mut self, config: &Config) {
         if config.auth.mechanisms.is_empty() {
-            self.fault("auth.mechanisms".into(), Fault::Empty);
+            self.report("auth.mechanisms".into(), ConfigErrorKind::Empty);
         }
         for (index, domain) in config.domain.iter().enumerate() {
             if domain.auth.mechanisms.as_ref().is_some_and(Vec::is_empty) {
-                self.fault(format!("domain[{index}].auth.mechanisms"), Fault::Empty);
+                self.report(
+                    format!("domain[{index}].auth.mechanisms"),
+                    ConfigErrorKind::Empty,
+                );
             }
         }
     }
@@ -254,9 +263,9 @@ impl Check<'_> {
         for (key, bytes) in queues {
             if bytes < limits.stanza_bytes {
                 let value = limits.stanza_bytes.into();
-                self.fault(
+                self.report(
                     key.into(),
-                    Fault::LessThan {
+                    ConfigErrorKind::LessThan {
                         other: "limits.stanza_bytes",
                         value,
                     },
@@ -272,39 +281,42 @@ impl Check<'_> {
             MainStore::Memory => return,
         };
         if !compiled {
-            self.fault("storage.main".into(), Fault::NotCompiled { feature });
+            self.report(
+                "storage.main".into(),
+                ConfigErrorKind::NotCompiled { feature },
+            );
         }
         let url = config.storage.postgres.url.as_ref().map(Secret::reveal);
         let is_postgres =
             |url: &str| url.starts_with("postgres://") || url.starts_with("postgresql://");
         let fault = match url {
             Some(url) if is_postgres(url) => return,
-            Some(_) => Fault::Malformed {
+            Some(_) => ConfigErrorKind::Malformed {
                 wanted: "a URL, such as \"postgres://USER:PASSWORD@HOST:PORT/DATABASE\"",
             },
-            None if config.storage.main == MainStore::Postgres => Fault::Needed {
+            None if config.storage.main == MainStore::Postgres => ConfigErrorKind::RequiredBy {
                 by: "storage.main = \"postgres\"",
             },
             None => return,
         };
-        self.fault("storage.postgres.url".into(), fault);
+        self.report("storage.postgres.url".into(), fault);
     }
 
     fn cold(&mut self, config: &Config) {
         let cold = &config.modules.mam.cold;
         if cold.store.is_none() && cold.after_days.at_most().is_some() {
-            self.fault(
+            self.report(
                 "modules.mam.cold.store".into(),
-                Fault::Needed {
+                ConfigErrorKind::RequiredBy {
                     by: "modules.mam.cold.after_days",
                 },
             );
         }
         if cold.store == Some(ColdStore::S3) && cold.prefix == config.storage.s3.prefix {
             let wanted = "different from storage.s3.prefix, which is used for uploads";
-            self.fault(
+            self.report(
                 "modules.mam.cold.prefix".into(),
-                Fault::Malformed { wanted },
+                ConfigErrorKind::Malformed { wanted },
             );
         }
     }
@@ -318,15 +330,15 @@ impl Check<'_> {
         ];
         let given = files.iter().filter(|(_, file)| file.is_some()).count();
         for (key, _) in files.iter().filter(|(_, file)| given > 0 && file.is_none()) {
-            let fault = Fault::Needed {
+            let fault = ConfigErrorKind::RequiredBy {
                 by: "cluster.ca, cluster.certificate or cluster.key",
             };
-            self.fault(format!("cluster.{key}"), fault);
+            self.report(format!("cluster.{key}"), fault);
         }
         if given > 0 && cluster.cookie.is_some() {
-            self.fault(
+            self.report(
                 "cluster.cookie".into(),
-                Fault::Malformed {
+                ConfigErrorKind::Malformed {
                     wanted: "unset when certificates are configured",
                 },
             );
@@ -336,7 +348,7 @@ impl Check<'_> {
             .as_ref()
             .is_some_and(|cookie| cookie.reveal().is_empty())
         {
-            self.fault("cluster.cookie".into(), Fault::Empty);
+            self.report("cluster.cookie".into(), ConfigErrorKind::Empty);
         }
         if let Err(cluster::BadSetting(wanted)) = cluster.settings().check() {
             let word = wanted.split(':').next().unwrap_or_default();
@@ -347,7 +359,10 @@ impl Check<'_> {
                 time => format!("{time}_ms"),
             };
             let wanted = wanted.split_once(": ").map_or(wanted, |(_, wanted)| wanted);
-            self.fault(format!("cluster.{key}"), Fault::Malformed { wanted });
+            self.report(
+                format!("cluster.{key}"),
+                ConfigErrorKind::Malformed { wanted },
+            );
         }
     }
 
@@ -357,30 +372,30 @@ impl Check<'_> {
             return;
         }
         if !cfg!(feature = "kafka") {
-            self.fault(
+            self.report(
                 "storage.kafka.brokers".into(),
-                Fault::NotCompiled { feature: "kafka" },
+                ConfigErrorKind::NotCompiled { feature: "kafka" },
             );
         }
         if kafka.uses_password() && kafka.username.is_empty() {
-            self.fault(
+            self.report(
                 "storage.kafka.username".into(),
-                Fault::Needed {
+                ConfigErrorKind::RequiredBy {
                     by: "storage.kafka.sasl",
                 },
             );
         }
         if kafka.uses_password() && kafka.password.is_none() {
-            self.fault(
+            self.report(
                 "storage.kafka.password".into(),
-                Fault::Needed {
+                ConfigErrorKind::RequiredBy {
                     by: "storage.kafka.sasl",
                 },
             );
         }
         let topics = kafka.topics.all().into_iter().filter_map(|(topic, name)| {
             Some((
-                format!("storage.kafka.topics.{}", topic.word().replace('.', "_")),
+                format!("storage.kafka.topics.{}", topic.as_str().replace('.', "_")),
                 name.name()?,
             ))
         });
@@ -393,9 +408,9 @@ impl Check<'_> {
             return;
         };
         if !cfg!(feature = "redis") {
-            self.fault(
+            self.report(
                 "storage.redis.url".into(),
-                Fault::NotCompiled { feature: "redis" },
+                ConfigErrorKind::NotCompiled { feature: "redis" },
             );
         }
         let wanted = match RedisUrl::parse(url) {
@@ -408,7 +423,10 @@ impl Check<'_> {
             }
             Some(_) => return,
         };
-        self.fault("storage.redis.url".into(), Fault::Malformed { wanted });
+        self.report(
+            "storage.redis.url".into(),
+            ConfigErrorKind::Malformed { wanted },
+        );
     }
 
     /// A path is appended to `base_url`, so it must not have a query.
@@ -416,18 +434,18 @@ impl Check<'_> {
         let Some(base) = &config.modules.upload.base_url else {
             return;
         };
-        if !is_base(base.as_str()) {
+        if !is_base_url(base.as_str()) {
             let wanted = "an http or https URL, such as \"https://files.example.com\"";
-            self.fault(
+            self.report(
                 "modules.upload.base_url".into(),
-                Fault::Malformed { wanted },
+                ConfigErrorKind::Malformed { wanted },
             );
         }
     }
 }
 
 /// Whether this is an HTTP or HTTPS URL to which a path can be appended.
-fn is_base(url: &str) -> bool {
+fn is_base_url(url: &str) -> bool {
     ["https://", "http://"]
         .iter()
         .any(|scheme| url.starts_with(scheme))

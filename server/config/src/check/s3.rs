@@ -1,7 +1,7 @@
 //! Validation of `storage.s3`, and of the upload and cold archive settings that depend on it.
 
-use super::{Check, is_base};
-use crate::error::Fault;
+use super::{Check, is_base_url};
+use crate::error::ConfigErrorKind;
 use crate::{ColdStore, Config, HttpTls, S3Get, S3Put, Secret, UploadStore};
 
 /// The largest object that Amazon S3 can store or copy in one request.
@@ -25,7 +25,7 @@ impl Check<'_> {
                 (false, true) => "modules.mam.cold.store",
                 (false, false) => "storage.s3",
             };
-            self.fault(key.into(), Fault::NotCompiled { feature: "s3" });
+            self.report(key.into(), ConfigErrorKind::NotCompiled { feature: "s3" });
         }
         let by = match (has_uploads, is_used) {
             (true, _) => "modules.upload.store = \"s3\"",
@@ -34,23 +34,32 @@ impl Check<'_> {
         };
         let is_set = |value: Option<&str>| value.is_some_and(|value| !value.is_empty());
         if !is_set(s3.bucket.as_deref()) {
-            self.fault("storage.s3.bucket".into(), Fault::Needed { by });
+            self.report(
+                "storage.s3.bucket".into(),
+                ConfigErrorKind::RequiredBy { by },
+            );
         }
         let (access_key, secret_key) = ("storage.s3.access_key", "storage.s3.secret_key");
         match (
             is_set(s3.access_key.as_deref()),
             is_set(s3.secret_key.as_ref().map(Secret::reveal)),
         ) {
-            (true, false) => self.fault(secret_key.into(), Fault::Needed { by: access_key }),
-            (false, true) => self.fault(access_key.into(), Fault::Needed { by: secret_key }),
+            (true, false) => self.report(
+                secret_key.into(),
+                ConfigErrorKind::RequiredBy { by: access_key },
+            ),
+            (false, true) => self.report(
+                access_key.into(),
+                ConfigErrorKind::RequiredBy { by: secret_key },
+            ),
             _ => {}
         }
         if has_uploads && upload.max_file_bytes > S3_OBJECT_BYTES {
-            let fault = Fault::MoreThan {
+            let fault = ConfigErrorKind::MoreThan {
                 other: "the size limit of one S3 request",
                 value: S3_OBJECT_BYTES,
             };
-            self.fault("modules.upload.max_file_bytes".into(), fault);
+            self.report("modules.upload.max_file_bytes".into(), fault);
         }
         self.s3_urls(config);
     }
@@ -63,10 +72,10 @@ impl Check<'_> {
             ("storage.s3.public_url", &s3.public_url),
         ] {
             if let Some(url) = url
-                && !is_base(url.as_str())
+                && !is_base_url(url.as_str())
             {
                 let wanted = "an http or https URL, such as \"https://s3.example.com\"";
-                self.fault(key.into(), Fault::Malformed { wanted });
+                self.report(key.into(), ConfigErrorKind::Malformed { wanted });
             }
         }
         // XEP-0363 section 4: if the server offers TLS, clients must not be sent to a plaintext
@@ -84,7 +93,7 @@ impl Check<'_> {
         if tls && sent && url.is_some_and(|url| url.as_str().starts_with("http://")) {
             let wanted =
                 "an https URL, because clients use it and a listener in listen.http has TLS";
-            self.fault(key.into(), Fault::Malformed { wanted });
+            self.report(key.into(), ConfigErrorKind::Malformed { wanted });
         }
     }
 }

@@ -1,9 +1,9 @@
 //! Validation of the settings for Kafka authentication and Redis Sentinel.
 
 use super::Check;
-use crate::error::Fault;
+use crate::error::ConfigErrorKind;
 use crate::redis_url::RedisUrl;
-use crate::{Config, KafkaOauth, KafkaSasl, is_this_machine};
+use crate::{Config, KafkaOauth, KafkaSasl, is_local_host};
 
 const OAUTHBEARER: &str = "storage.kafka.sasl = \"OAUTHBEARER\"";
 
@@ -31,9 +31,9 @@ impl Check<'_> {
             );
         }
         if is_msk && !cfg!(feature = "s3") {
-            self.fault(
+            self.report(
                 "storage.kafka.sasl".into(),
-                Fault::NotCompiled { feature: "s3" },
+                ConfigErrorKind::NotCompiled { feature: "s3" },
             );
         }
         if kafka.sasl == Some(KafkaSasl::OauthBearer) {
@@ -60,7 +60,7 @@ impl Check<'_> {
         // would be logged.
         let is_usable = url.parse::<hyper::Uri>().is_ok_and(|url| {
             let authority = url.authority().map_or("@", |authority| authority.as_str());
-            let is_local = url.scheme_str() == Some("http") && is_this_machine(authority);
+            let is_local = url.scheme_str() == Some("http") && is_local_host(authority);
             !authority.contains('@') && (url.scheme_str() == Some("https") || is_local)
         });
         if !is_usable {
@@ -86,7 +86,7 @@ impl Check<'_> {
             }
             return;
         };
-        if RedisUrl::of_sentinels(url.reveal()).is_none() {
+        if RedisUrl::parse_sentinels(url.reveal()).is_none() {
             self.malformed(
                 URL,
                 "a URL without a database, such as \"redis://USER:PASSWORD@ONE:26379,TWO:26379\"",
@@ -107,10 +107,10 @@ impl Check<'_> {
     }
 
     fn needed(&mut self, key: &str, by: &'static str) {
-        self.fault(key.into(), Fault::Needed { by });
+        self.report(key.into(), ConfigErrorKind::RequiredBy { by });
     }
 
     fn malformed(&mut self, key: &str, wanted: &'static str) {
-        self.fault(key.into(), Fault::Malformed { wanted });
+        self.report(key.into(), ConfigErrorKind::Malformed { wanted });
     }
 }

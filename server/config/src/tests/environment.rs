@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use super::{complaints, read_with};
+use super::{error_lines, read_with};
 use crate::{Limit, LogFormat, Mechanism, TlsMode};
 
 #[test]
@@ -94,7 +94,7 @@ fn file_variable_reads_value_from_file() {
         Some(PathBuf::from("/from/a/file.db"))
     );
 
-    let found = complaints(
+    let found = error_lines(
         "",
         &[variable, ("MEERKAT__STORAGE__SQLITE__PATH", "/direct.db")],
     );
@@ -105,7 +105,7 @@ fn file_variable_reads_value_from_file() {
           only one of them"
         ]
     );
-    let found = complaints("", &[("MEERKAT__GENERAL__HOSTS_FILE", "/no/such/file")]);
+    let found = error_lines("", &[("MEERKAT__GENERAL__HOSTS_FILE", "/no/such/file")]);
     assert!(
         found[0].starts_with(
             "MEERKAT__GENERAL__HOSTS_FILE: general.hosts: cannot read /no/such/file: "
@@ -116,7 +116,7 @@ fn file_variable_reads_value_from_file() {
 
 #[test]
 fn errors_name_the_variable() {
-    let found = complaints(
+    let found = error_lines(
         "[general]\ndrain_seconds = 0\n",
         &[
             ("MEERKAT__GENERAL__HOTS", "localhost"),
@@ -147,7 +147,7 @@ fn errors_name_the_variable() {
 
 #[test]
 fn variables_without_a_key_are_errors() {
-    let unknown = |variable: &str| complaints("", &[(variable, "x")]).remove(0);
+    let unknown = |variable: &str| error_lines("", &[(variable, "x")]).remove(0);
     assert!(unknown("MEERKAT__FILE").starts_with("MEERKAT__FILE: file: unknown key; "));
     assert!(unknown("MEERKAT__").starts_with("MEERKAT__: unknown key; "));
     assert!(unknown("MEERKAT___FILE").starts_with("MEERKAT___FILE: _file: unknown key; "));
@@ -157,7 +157,7 @@ fn variables_without_a_key_are_errors() {
 #[test]
 fn conflict_with_a_default_names_the_variable() {
     assert_eq!(
-        complaints("", &[("MEERKAT__LISTEN__C2S__0__PORT", "9100")]),
+        error_lines("", &[("MEERKAT__LISTEN__C2S__0__PORT", "9100")]),
         [
             "MEERKAT__LISTEN__C2S__0__PORT: listen.metrics[0].port: port 9100 is given twice, first at listen.c2s[0].port"
         ]

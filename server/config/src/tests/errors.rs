@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use super::{complaints, read};
+use super::{error_lines, read};
 use crate::{Config, Save, load};
 
 #[test]
@@ -44,7 +44,7 @@ enabled = true
         "m.toml:9: limits.mailbox_stanzas: must be from 64 to 1000000, not -1",
         "m.toml:11: modules.http_upload: unknown key; the nearest known key is modules.upload",
     ];
-    let found = complaints(toml, &[]);
+    let found = error_lines(toml, &[]);
     // The suggestion for "loud" is arbitrary, so it is not compared.
     let start = |line: &str| {
         line.split("; the nearest is")
@@ -62,7 +62,7 @@ enabled = true
 fn the_nearest_key_may_be_in_another_section() {
     let toml = "resume_seconds = 5\n[limts]\n[modules.registr]\nenabled = true\n[[listen.c2s]]\nprot = 1\n";
     assert_eq!(
-        complaints(toml, &[]),
+        error_lines(toml, &[]),
         [
             "m.toml:1: resume_seconds: unknown key; the nearest known key is c2s.resume_seconds",
             "m.toml:2: limts: unknown key; the nearest known key is limits",
@@ -74,7 +74,7 @@ fn the_nearest_key_may_be_in_another_section() {
 
 #[test]
 fn syntax_errors_are_reported_with_other_errors() {
-    let found = complaints(
+    let found = error_lines(
         "[general]\nhots = []\nlog_level = info\ndrain_seconds = 5\ndrain_seconds = 6\n",
         &[],
     );
@@ -96,7 +96,7 @@ fn duplicate_port_is_rejected() {
     let toml = "[[listen.c2s]]\nport = 5222\n[[listen.c2s]]\nip = \"127.0.0.1\"\nport = 5222\n\
                 [[listen.metrics]]\nip = \"0.0.0.0\"\nport = 5222\n";
     assert_eq!(
-        complaints(toml, &[]),
+        error_lines(toml, &[]),
         [
             "m.toml:5: listen.c2s[1].port: port 5222 is given twice, first at listen.c2s[0].port",
             "m.toml:8: listen.metrics[0].port: port 5222 is given twice, first at listen.c2s[0].port",
@@ -116,7 +116,7 @@ fn unknown_and_duplicate_domains_are_rejected() {
     let toml = "[general]\nhosts = [\"Example.com\", \"b.example\", \"example.COM\"]\n[[domain]]\nname = \"example.con\"\n\
                 [[tls.certificates]]\ncertificate = \"c\"\nkey = \"k\"\nhosts = [\"b.exampel\"]\n";
     assert_eq!(
-        complaints(toml, &[]),
+        error_lines(toml, &[]),
         [
             "m.toml:2: general.hosts[2]: \"example.com\" is given twice, first at general.hosts[0]",
             "m.toml:4: domain[0].name: \"example.con\" is not one of general.hosts; the nearest is \"example.com\"",
@@ -131,7 +131,7 @@ fn invalid_upload_url_and_duplicate_http_port_are_rejected() {
     let toml =
         "[modules.upload]\nbase_url = \"ftp://files.example.com\"\n[[listen.http]]\nport = 5222\n";
     assert_eq!(
-        complaints(toml, &[]),
+        error_lines(toml, &[]),
         [
             "m.toml:2: modules.upload.base_url: must be an http or https URL, such as \"https://files.example.com\"",
             "m.toml:4: listen.http[0].port: port 5222 is given twice, first at listen.c2s[0].port",
@@ -143,7 +143,7 @@ fn invalid_upload_url_and_duplicate_http_port_are_rejected() {
 #[test]
 fn s3_requires_a_bucket_and_https_for_clients() {
     assert_eq!(
-        complaints(
+        error_lines(
             "[modules.upload]\nstore = \"s3\"\nmax_file_bytes = 9_000_000_000\n",
             &[]
         ),
@@ -156,7 +156,7 @@ fn s3_requires_a_bucket_and_https_for_clients() {
     let direct =
         format!("[storage.s3]\nendpoint = \"http://s3.example.com\"\nput = \"direct\"\n{keys}");
     assert_eq!(
-        complaints(&direct, &[]),
+        error_lines(&direct, &[]),
         [
             "m.toml:2: storage.s3.endpoint: must be an https URL, because clients use it and a listener in listen.http \
           has TLS"
@@ -174,7 +174,7 @@ fn s3_requires_a_bucket_and_https_for_clients() {
         ))
         .is_ok()
     );
-    let none = complaints(
+    let none = error_lines(
         &format!("[storage.s3]\npublic_url = \"cdn.example.com\"\n{keys}"),
         &[],
     );
@@ -193,7 +193,7 @@ fn s3_is_rejected_without_its_feature() {
 fn missing_required_keys_are_reported() {
     let toml = "[[tls.certificates]]\ncertificate = \"/c.pem\"\n[[domain]]\nstrict_iq = true\n";
     assert_eq!(
-        complaints(toml, &[]),
+        error_lines(toml, &[]),
         [
             "m.toml:1: tls.certificates[0].key: is required but not set",
             "m.toml:3: domain[0].name: is required but not set",
@@ -207,7 +207,7 @@ fn malformed_values_are_reported() {
                 proxy_protocol_from = [\"10.0.0.0/33\"]\nmax_connections = \"no\"\ntls = true\n\
                 [modules.contact]\nabuse = [\"abuse@example.com\", 7]\n[auth]\nmechanisms = [\"PLAN\"]\n";
     assert_eq!(
-        complaints(toml, &[]),
+        error_lines(toml, &[]),
         [
             "m.toml:2: general.hosts: must not be empty",
             "m.toml:3: general.log_filters[0]: must be a log target and a level, such as \"server::c2s=debug\"",
@@ -233,7 +233,7 @@ fn module_names_of_other_servers_get_a_suggestion() {
         ("mod_muc_light", "muc_light"),
     ] {
         assert_eq!(
-            complaints(&format!("[modules.{theirs}]\nhost = \"x\"\n"), &[]),
+            error_lines(&format!("[modules.{theirs}]\nhost = \"x\"\n"), &[]),
             [format!(
                 "m.toml:1: modules.{theirs}: unknown key; the nearest known key is modules.{ours}"
             )]
@@ -244,11 +244,11 @@ fn module_names_of_other_servers_get_a_suggestion() {
 #[test]
 fn postgres_requires_a_valid_url() {
     assert_eq!(
-        complaints("[storage]\nmain = \"postgres\"\n", &[]),
+        error_lines("[storage]\nmain = \"postgres\"\n", &[]),
         ["m.toml:1: storage.postgres.url: is needed for storage.main = \"postgres\""]
     );
     assert_eq!(
-        complaints("[storage.postgres]\nurl = \"mysql://a:b@h/d\"\n", &[]),
+        error_lines("[storage.postgres]\nurl = \"mysql://a:b@h/d\"\n", &[]),
         [
             "m.toml:2: storage.postgres.url: must be a URL, such as \"postgres://USER:PASSWORD@HOST:PORT/DATABASE\""
         ]
@@ -270,7 +270,7 @@ fn password_is_masked() {
 #[test]
 fn queue_smaller_than_a_stanza_is_rejected() {
     assert_eq!(
-        complaints("[limits]\nstanza_bytes = 500_000\n", &[]),
+        error_lines("[limits]\nstanza_bytes = 500_000\n", &[]),
         [
             "m.toml:1: limits.pending_commit_bytes: must not be less than limits.stanza_bytes, which is 500000"
         ]
@@ -282,7 +282,7 @@ fn wrong_types_are_reported() {
     let toml = "general = 5\nlisten = { c2s = { port = 5222 } }\n[limits]\nconnections = { most = 5 }\nroster_items = 1.5\n\
                 block_list_items = 99999999999999999999\n";
     assert_eq!(
-        complaints(toml, &[]),
+        error_lines(toml, &[]),
         [
             "m.toml:1: general: must be a table, not a number",
             "m.toml:2: listen.c2s: must be a list of tables, not a table",
@@ -309,7 +309,7 @@ fn only_optional_limits_accept_none() {
     let config = read("[limits]\nconnections_per_address = \"none\"\n").unwrap();
     assert!(config.limits.connections_per_address.allows(u64::MAX));
     assert_eq!(
-        complaints("[limits]\nroster_items = \"none\"\n", &[]),
+        error_lines("[limits]\nroster_items = \"none\"\n", &[]),
         ["m.toml:2: limits.roster_items: must be a number from 1 to 1000000, not a string"]
     );
 }
@@ -344,7 +344,7 @@ fn redis_url_must_match_cluster_mode() {
             assert!(read(&toml).is_ok(), "{url}");
             continue;
         }
-        let mut found = complaints(&toml, &[]);
+        let mut found = error_lines(&toml, &[]);
         if !built {
             let without = found.remove(0);
             assert!(
@@ -391,7 +391,7 @@ fn cluster_credentials_and_timeouts_are_validated() {
             "m.toml:2: cluster.node: must be a node name, such as \"meerkat@meerkat-0\"",
         ),
     ] {
-        let found = complaints(&format!("[cluster]\n{toml}\n"), &[]);
+        let found = error_lines(&format!("[cluster]\n{toml}\n"), &[]);
         assert_eq!(found.len(), 1, "{found:?}");
         assert!(found[0].contains(said), "{found:?}");
     }

@@ -9,13 +9,13 @@ mod secrets;
 use std::ffi::OsString;
 use std::path::Path;
 
-use crate::{Config, Problems, parse};
+use crate::{Config, ConfigErrors, parse};
 
-fn read(toml: &str) -> Result<Config, Problems> {
+fn read(toml: &str) -> Result<Config, ConfigErrors> {
     read_with(toml, &[])
 }
 
-fn read_with(toml: &str, variables: &[(&str, &str)]) -> Result<Config, Problems> {
+fn read_with(toml: &str, variables: &[(&str, &str)]) -> Result<Config, ConfigErrors> {
     let environment: Vec<(OsString, OsString)> = variables
         .iter()
         .map(|(name, value)| (name.into(), value.into()))
@@ -24,7 +24,7 @@ fn read_with(toml: &str, variables: &[(&str, &str)]) -> Result<Config, Problems>
 }
 
 /// Returns all error messages, one per line.
-fn complaints(toml: &str, variables: &[(&str, &str)]) -> Vec<String> {
+fn error_lines(toml: &str, variables: &[(&str, &str)]) -> Vec<String> {
     let problems = read_with(toml, variables).expect_err("the configuration must be invalid");
     problems.to_string().lines().map(str::to_owned).collect()
 }

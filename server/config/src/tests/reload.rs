@@ -116,13 +116,13 @@ fn restart_keys_keep_their_value_and_are_reported_again() {
 #[test]
 fn data_dir_sets_only_unset_paths() {
     let mut config = Config::default();
-    config.settle("/data".into(), |_| false);
+    config.resolve_paths("/data".into(), |_| false);
     assert_eq!(
         config.storage.sqlite.path.as_deref(),
         Some("/data/meerkat.db".as_ref())
     );
     config.storage.sqlite.path = Some("/other.db".into());
-    config.settle("/elsewhere".into(), |_| false);
+    config.resolve_paths("/elsewhere".into(), |_| false);
     assert_eq!(
         config.storage.sqlite.path.as_deref(),
         Some("/other.db".as_ref())

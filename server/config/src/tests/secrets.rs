@@ -2,8 +2,8 @@
 
 use std::path::Path;
 
-use crate::read::Reader;
-use crate::schema::{Applies, Section, Shown};
+use crate::read::ConfigReader;
+use crate::schema::{Applies, Section, SettingView};
 use crate::{Secret, Tables, source};
 
 settings! {
@@ -19,7 +19,7 @@ settings! {
 fn read(toml: &str) -> Service {
     let mut problems = Vec::new();
     let tree = source::parse_toml(toml, Path::new("m.toml"), &mut problems);
-    let mut reader = Reader::new(problems);
+    let mut reader = ConfigReader::new(problems);
     let mut service = Service::default();
     reader.section(&mut service, &tree, "");
     assert_eq!(reader.problems, []);
@@ -33,9 +33,9 @@ fn secrets_are_masked_in_output() {
     let settings = service.settings();
     let shown: Vec<String> = settings
         .iter()
-        .filter_map(|setting| match setting.shown() {
-            Shown::Value(value) => value.map(|value| value.shown),
-            Shown::Section(_) | Shown::Sections { .. } => None,
+        .filter_map(|setting| match setting.view() {
+            SettingView::Value(value) => value.map(|value| value.masked),
+            SettingView::Section(_) | SettingView::Sections { .. } => None,
         })
         .collect();
     assert_eq!(shown, ["\"postgres://a:***@b/c\"", "\"***\""]);

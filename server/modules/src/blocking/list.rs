@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use meerkat_router::account_cache::AccountInfo;
 use meerkat_router::hooks::{Iq, IqResult};
-use meerkat_router::peers::Step;
-use meerkat_router::session::{Delivery, Put, Session, Wants};
+use meerkat_router::peers::PushTransition;
+use meerkat_router::session::{Delivery, PutResult, Session, Wants};
 use meerkat_router::{Router, stanza_error};
 use meerkat_storage::refusal::KEY_BYTES;
 use meerkat_storage::{AccountNumber, StoreError, Write};
@@ -32,7 +32,7 @@ pub async fn get(account: &AccountInfo, iq: &Iq<'_>, router: &Arc<Router>) -> Iq
 async fn catch_up(session: &Session, router: &Router, owner: AccountNumber, told: Vec<Jid>) {
     let mut told: BTreeSet<Jid> = told.into_iter().collect();
     while !session.end_list(Wants::Blocklist) {
-        match tell_changes(session, router, owner, told).await {
+        match push_stored_changes(session, router, owner, told).await {
             Some(now) => told = now,
             None => return,
         }
@@ -53,7 +53,7 @@ pub fn push_changes(session: &Session, told: &[Jid], now: &[Jid], router: &Route
 
 /// Pushes the difference between the client's list and the stored one. Returns the client's new
 /// list, or `None` if the session has ended.
-async fn tell_changes(
+async fn push_stored_changes(
     session: &Session,
     router: &Router,
     owner: AccountNumber,
@@ -69,7 +69,7 @@ async fn tell_changes(
         &now.iter().collect(),
         router,
     ) {
-        if session.put_waiting(push).await == Put::Gone {
+        if session.put_waiting(push).await == PutResult::Gone {
             return None;
         }
     }
@@ -84,7 +84,7 @@ fn difference(
 ) -> Vec<Arc<Delivery>> {
     let mut pushes = Vec::new();
     let mut push = |name, jids: &mut dyn Iterator<Item = &Jid>| {
-        pushes.push(router.push_to(session, Payload::from_element(&element(name, jids))));
+        pushes.push(router.build_push(session, Payload::from_element(&element(name, jids))));
     };
     if !now.is_subset(before) {
         push("block", &mut now.difference(before).copied());
@@ -169,19 +169,19 @@ async fn change(
     change.end(&written, &[]).await;
     written.map_err(|error| match error {
         StoreError::Full(why) => {
-            router.metrics.refused(Bound::BlockListItems);
+            router.metrics.limit_reached(Bound::BlockListItems);
             StanzaError::resource_constraint_wait().with_text(why)
         }
         error => stanza_error(&error),
     })?;
     router.refresh_account(&account.jid).await;
     if let Some(after) = read().await? {
-        router.show_difference(&before, &after).await;
+        router.send_visibility_change(&before, &after).await;
         let mut expected: BTreeSet<Jid> = before.blocked.iter().cloned().collect();
         effect(&mut expected);
         match expected == after.blocked.iter().cloned().collect() {
             true => {
-                let step = Step::Blocks {
+                let step = PushTransition::Blocks {
                     from: before.blocks_digest(),
                     to: after.blocks_digest(),
                 };
@@ -213,10 +213,11 @@ pub fn push_difference(before: &AccountInfo, after: &AccountInfo, router: &Route
         (true, true) => return,
         (false, true) => element("block", new.difference(&old).copied()),
         (true, false) => element("unblock", old.difference(&new).copied()),
-        // A `Step` carries one push, and this change needs two. Send them as missed pushes.
+        // A `PushTransition` carries one push, and this change needs two. Send them as missed
+        // pushes.
         (false, false) => return router.push_later(&after.jid),
     };
-    let step = Step::Blocks {
+    let step = PushTransition::Blocks {
         from: before.blocks_digest(),
         to: after.blocks_digest(),
     };

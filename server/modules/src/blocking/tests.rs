@@ -177,10 +177,7 @@ async fn stanzas_to_and_from_blocked_jid_are_rejected() {
         .send(&format!("<message to='{ROMEO}'><body>x</body></message>"))
         .await;
     assert_eq!(
-        server
-            .store
-            .count_waiting(server.account(ROMEO).await)
-            .await,
+        server.store.count_queued(server.account(ROMEO).await).await,
         Ok(0)
     );
 }
@@ -335,10 +332,7 @@ async fn offline_messages_from_blocked_jid_are_skipped() {
     romeo.send("<presence/>").await;
     assert!(!romeo.received().await.concat().contains("<body>"));
     assert_eq!(
-        server
-            .store
-            .count_waiting(server.account(ROMEO).await)
-            .await,
+        server.store.count_queued(server.account(ROMEO).await).await,
         Ok(0)
     );
 }

@@ -1,5 +1,6 @@
 //! A bounded cache of verified entity capabilities (XEP-0115, XEP-0390), shared by all sessions
-//! that announce the same hash. `caps/mod.rs` fills it, and [`Capabilities::of`] reads it.
+//! that announce the same hash. `caps/mod.rs` fills it, and [`Capabilities::session_features`]
+//! reads it.
 
 use std::num::NonZeroUsize;
 use std::sync::Arc;
@@ -19,10 +20,10 @@ pub struct Capabilities {
     /// Verified capabilities, keyed by hash function name and hash value.
     known: Mutex<LruCache<Arc<str>, Arc<ClientFeatures>, RandomState>>,
     /// The latest announcement of each session on this node.
-    sessions: Mutex<HashMap<SessionId, Said>>,
+    sessions: Mutex<HashMap<SessionId, SessionCaps>>,
 }
 
-struct Said {
+struct SessionCaps {
     key: Arc<str>,
     /// The features, once known. The session keeps them even if the cache evicts them.
     info: Option<Arc<ClientFeatures>>,
@@ -30,11 +31,11 @@ struct Said {
 
 /// Whether announced capabilities need a disco#info query.
 #[derive(Debug, PartialEq, Eq)]
-pub enum Heard {
+pub enum CapsStatus {
     /// No query is needed: the hash is known, or this session has announced it before.
-    Settled,
+    Known,
     /// The hash has not been verified yet.
-    New,
+    Unverified,
 }
 
 impl Capabilities {
@@ -48,7 +49,7 @@ impl Capabilities {
     }
 
     /// Returns the features of the session's client, or `None` if they are not known yet.
-    pub fn of(&self, session: SessionId) -> Option<Arc<ClientFeatures>> {
+    pub fn session_features(&self, session: SessionId) -> Option<Arc<ClientFeatures>> {
         let mut sessions = self.sessions.lock();
         let said = sessions.get_mut(&session)?;
         if said.info.is_none() {
@@ -67,24 +68,24 @@ impl Capabilities {
     }
 
     /// Records the hash that a session announces.
-    pub fn hear(&self, session: &Session, key: &Arc<str>) -> Heard {
+    pub fn record_announcement(&self, session: &Session, key: &Arc<str>) -> CapsStatus {
         let mut sessions = self.sessions.lock();
         if sessions
             .get(&session.id)
             .is_some_and(|said| said.key == *key)
             || session.ended().is_some()
         {
-            return Heard::Settled;
+            return CapsStatus::Known;
         }
         let info = self.find(key);
         let heard = if info.is_some() {
-            Heard::Settled
+            CapsStatus::Known
         } else {
-            Heard::New
+            CapsStatus::Unverified
         };
         sessions.insert(
             session.id,
-            Said {
+            SessionCaps {
                 key: key.clone(),
                 info,
             },
@@ -93,13 +94,13 @@ impl Capabilities {
     }
 
     /// Caches verified features, which apply to every entity that announces `key`.
-    pub fn learn(&self, key: &Arc<str>, info: Arc<ClientFeatures>) {
+    pub fn insert_verified(&self, key: &Arc<str>, info: Arc<ClientFeatures>) {
         self.known.lock().put(key.clone(), info);
     }
 
     /// Records unverifiable features. They apply only to this session, and only while it announces
     /// `key`.
-    pub fn learn_of(&self, session: SessionId, key: &str, info: Arc<ClientFeatures>) {
+    pub fn insert_for_session(&self, session: SessionId, key: &str, info: Arc<ClientFeatures>) {
         if let Some(said) = self.sessions.lock().get_mut(&session)
             && *said.key == *key
         {
@@ -108,7 +109,7 @@ impl Capabilities {
     }
 
     /// Removes the session's entry, because it has ended or must be queried at its next presence.
-    pub fn forget(&self, session: SessionId) {
+    pub fn remove_session(&self, session: SessionId) {
         self.sessions.lock().remove(&session);
     }
 }

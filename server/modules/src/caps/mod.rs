@@ -26,7 +26,7 @@ use meerkat_telemetry::limit::Bound;
 use parking_lot::Mutex;
 use xmpp_core::{BareJid, Element, Jid, Kind, Stanza, Type, ns};
 
-use cache::{Capabilities, Heard, INFO_MAX_BYTES};
+use cache::{Capabilities, CapsStatus, INFO_MAX_BYTES};
 use verification::{Hash, ver};
 
 /// Identifies the software (section 4): the project's URL, if it is set at build time.
@@ -39,37 +39,37 @@ const COLLECTION: &str = "caps";
 const VER_MAX_BYTES: usize = 128;
 const NODE_MAX_BYTES: usize = 1023;
 /// Maximum number of remote resources that wait for one hash. Local sessions are not limited.
-const REMOTE_WAITING: usize = 256;
+const MAX_PENDING_REMOTE: usize = 256;
 /// Maximum number of other entities that are queried if the first response fails verification.
-const SUBSTITUTES: usize = 8;
+const MAX_FALLBACK_QUERIES: usize = 8;
 /// Maximum number of sessions queued for a query. Further sessions are queried at their next
 /// presence.
-const POSTPONED: usize = 65_536;
+const MAX_POSTPONED: usize = 65_536;
 
 pub struct Caps {
     live: Arc<ArcSwap<Config>>,
-    finder: Arc<Finder>,
-    own: Mutex<Option<Own>>,
+    resolver: Arc<CapsResolver>,
+    own: Mutex<Option<ServerVer>>,
 }
 
 /// The server's own `ver`, valid as long as the configuration that it was computed from.
-struct Own {
+struct ServerVer {
     config: Arc<Config>,
     ver: Arc<str>,
 }
 
 /// Resolves announced hashes to features.
-struct Finder {
+struct CapsResolver {
     capabilities: Arc<Capabilities>,
     /// The hashes being resolved, with the other entities that have announced them in the meantime.
     /// A synchronous lock: nothing is awaited under it.
-    asking: Mutex<HashMap<Arc<str>, Waiting>>,
+    pending: Mutex<HashMap<Arc<str>, PendingAnnouncers>>,
     postponed: Mutex<VecDeque<Weak<Session>>>,
 }
 
 /// Announcers, keyed by their JID and a local account: the session's own, or the one that receives
 /// the contact's presence.
-type Waiting = HashMap<(Jid, BareJid), Announcer>;
+type PendingAnnouncers = HashMap<(Jid, BareJid), Announcer>;
 
 #[derive(Clone)]
 enum Announcer {
@@ -77,15 +77,15 @@ enum Announcer {
     Contact(Jid, BareJid),
 }
 
-enum Proof {
+enum HashFunction {
     Ver(Hash),
     HashSet(&'static aws_lc_rs::digest::Algorithm),
 }
 
 /// The content of a `<c/>` element.
-struct Announced {
+struct Announcement {
     /// `None` for an unsupported hash function.
-    hash: Option<Proof>,
+    hash: Option<HashFunction>,
     ver: String,
     key: Arc<str>,
     /// The disco node at which the client lists its features.
@@ -94,20 +94,20 @@ struct Announced {
 
 impl Caps {
     pub fn new(live: Arc<ArcSwap<Config>>, capabilities: Arc<Capabilities>) -> Caps {
-        let finder = Finder {
+        let finder = CapsResolver {
             capabilities,
-            asking: Mutex::default(),
+            pending: Mutex::default(),
             postponed: Mutex::default(),
         };
         Caps {
             live,
-            finder: Arc::new(finder),
+            resolver: Arc::new(finder),
             own: Mutex::default(),
         }
     }
 
-    fn hear(&self, session: &Arc<Session>, presence: &Stanza, router: &Arc<Router>) {
-        self.finder.hear(
+    fn handle_presence(&self, session: &Arc<Session>, presence: &Stanza, router: &Arc<Router>) {
+        self.resolver.handle_presence(
             session,
             presence,
             self.live.load().modules.caps.pending_queries as usize,
@@ -126,7 +126,7 @@ impl Caps {
                 let ver: Arc<str> = ver(Hash::Sha1, &host.server_info())
                     .unwrap_or_default()
                     .into();
-                *own = Some(Own {
+                *own = Some(ServerVer {
                     config,
                     ver: ver.clone(),
                 });
@@ -174,7 +174,7 @@ impl OnSent for Caps {
         if matches!(routed.stanza.kind, Kind::Presence)
             && let Some(session) = routed.session()
         {
-            self.hear(session, &routed.stanza, router);
+            self.handle_presence(session, &routed.stanza, router);
         }
         Answer::Now(Verdict::Pass)
     }
@@ -188,17 +188,19 @@ impl OnRemote for Caps {
         presence: &Stanza,
         router: &Arc<Router>,
     ) {
-        let Some(announced) =
-            Announced::by(contact, presence).filter(|announced| announced.hash.is_some())
+        let Some(announced) = Announcement::from_presence(contact, presence)
+            .filter(|announced| announced.hash.is_some())
         else {
             return;
         };
         let contact = Announcer::Contact(contact.clone(), account.clone());
         // Half of the queries are reserved for local sessions.
         let most = self.live.load().modules.caps.pending_queries.div_ceil(2) as usize;
-        match self.finder.capabilities.find(&announced.key) {
-            Some(info) => contact.tell(&info, router),
-            None => self.finder.begin(contact, announced, most, router),
+        match self.resolver.capabilities.find(&announced.key) {
+            Some(info) => contact.run_hooks(&info, router),
+            None => self
+                .resolver
+                .start_resolving(contact, announced, most, router),
         }
     }
 }
@@ -207,17 +209,17 @@ impl OnSession for Caps {
     /// Reads the capabilities from the presence that is transferred with the session.
     fn on_transfer_in(&self, session: &Arc<Session>, _: Option<&str>, router: &Arc<Router>) {
         if let Some(presence) = session.presence() {
-            self.hear(session, &presence.stanza, router);
+            self.handle_presence(session, &presence.stanza, router);
         }
     }
 
     fn on_ended<'a>(&'a self, session: &'a Arc<Session>, _: &'a Arc<Router>) -> Answer<'a, ()> {
-        self.finder.capabilities.forget(session.id);
+        self.resolver.capabilities.remove_session(session.id);
         Answer::Now(())
     }
 }
 
-fn tell_hooks(session: &Arc<Session>, router: &Arc<Router>) {
+fn run_session_hooks(session: &Arc<Session>, router: &Arc<Router>) {
     router
         .modules()
         .session
@@ -233,11 +235,11 @@ impl Announcer {
         }
     }
 
-    async fn ask(&self, query: &Element, router: &Arc<Router>) -> Option<Stanza> {
+    async fn send_query(&self, query: &Element, router: &Arc<Router>) -> Option<Stanza> {
         match self {
             Announcer::Session(session) => {
                 router
-                    .ask(
+                    .query_client(
                         session,
                         Jid::new(None, session.jid.domain(), None).ok()?,
                         Type::Get,
@@ -258,9 +260,9 @@ impl Announcer {
         }
     }
 
-    fn tell(&self, info: &Arc<ClientFeatures>, router: &Arc<Router>) {
+    fn run_hooks(&self, info: &Arc<ClientFeatures>, router: &Arc<Router>) {
         match self {
-            Announcer::Session(session) => tell_hooks(session, router),
+            Announcer::Session(session) => run_session_hooks(session, router),
             Announcer::Contact(jid, account) => router
                 .modules()
                 .remote
@@ -270,15 +272,15 @@ impl Announcer {
     }
 }
 
-impl Announced {
+impl Announcement {
     /// Parses the capabilities in a session's broadcast presence.
-    fn read(stanza: &Stanza, session: &Session) -> Option<Announced> {
+    fn read(stanza: &Stanza, session: &Session) -> Option<Announcement> {
         (stanza.kind == Kind::Presence && stanza.to.is_none())
-            .then(|| Announced::by(&session.jid, stanza))?
+            .then(|| Announcement::from_presence(&session.jid, stanza))?
     }
 
     /// Parses the capabilities in a presence from `jid`. XEP-0390 takes precedence over XEP-0115.
-    fn by(jid: &Jid, presence: &Stanza) -> Option<Announced> {
+    fn from_presence(jid: &Jid, presence: &Stanza) -> Option<Announcement> {
         let c = |namespace| {
             presence
                 .payload
@@ -286,20 +288,20 @@ impl Announced {
                 .filter(|_| presence.type_ == Type::None)
         };
         c(ns::CAPS_2)
-            .and_then(|c| c.elements().find_map(Announced::of_hash))
-            .or_else(|| Announced::of_ver(&c(ns::CAPS)?, jid))
+            .and_then(|c| c.elements().find_map(Announcement::from_hash))
+            .or_else(|| Announcement::from_ver(&c(ns::CAPS)?, jid))
     }
 
-    fn of_hash(hash: &Element) -> Option<Announced> {
+    fn from_hash(hash: &Element) -> Option<Announcement> {
         let (name, ver) = (
             hash.attribute("algo")?,
             Some(hash.content().trim().to_owned()).filter(|ver| ver.len() <= VER_MAX_BYTES)?,
         );
         let (hash, node) = (
-            Some(Proof::HashSet(hash_set::algorithm(name)?)),
+            Some(HashFunction::HashSet(hash_set::algorithm(name)?)),
             format!("{}#{name}.{ver}", ns::CAPS_2),
         );
-        Some(Announced {
+        Some(Announcement {
             hash,
             ver,
             key: node.as_str().into(),
@@ -309,7 +311,7 @@ impl Announced {
 
     /// Parses a XEP-0115 element. Returns `None` for the format before version 1.4, which cannot be
     /// verified (section 10).
-    fn of_ver(c: &Element, jid: &Jid) -> Option<Announced> {
+    fn from_ver(c: &Element, jid: &Jid) -> Option<Announcement> {
         let (name, node, ver) = (
             c.attribute("hash")?,
             c.attribute("node")?,
@@ -318,13 +320,13 @@ impl Announced {
         if name.len() > VER_MAX_BYTES || ver.len() > VER_MAX_BYTES || node.len() > NODE_MAX_BYTES {
             return None;
         }
-        let hash = Hash::from_name(name).map(Proof::Ver);
+        let hash = Hash::from_name(name).map(HashFunction::Ver);
         let key = match hash {
             Some(_) => format!("{name} {ver}"),
             // Section 5.4, item 2: the result applies to this client only, and must not be shared.
             None => format!("{name} {ver} {jid}"),
         };
-        Some(Announced {
+        Some(Announcement {
             hash,
             ver: ver.to_owned(),
             key: key.into(),
@@ -334,12 +336,12 @@ impl Announced {
 
     /// Returns the features in a disco#info result, or `None` if it does not match the announced
     /// hash (section 5.4, item 3).
-    fn prove(&self, query: &Element) -> Option<Arc<ClientFeatures>> {
+    fn verify(&self, query: &Element) -> Option<Arc<ClientFeatures>> {
         let proven = match self.hash {
             None => true,
-            Some(Proof::Ver(hash)) => ver(hash, query).as_ref() == Ok(&self.ver),
+            Some(HashFunction::Ver(hash)) => ver(hash, query).as_ref() == Ok(&self.ver),
             // Some clients do not include the stream's language in the hash.
-            Some(Proof::HashSet(algorithm)) => query
+            Some(HashFunction::HashSet(algorithm)) => query
                 .lang()
                 .into_iter()
                 .chain([""])
@@ -349,25 +351,30 @@ impl Announced {
     }
 }
 
-impl Finder {
-    fn hear(
+impl CapsResolver {
+    fn handle_presence(
         self: &Arc<Self>,
         session: &Arc<Session>,
         presence: &Stanza,
         most: usize,
         router: &Arc<Router>,
     ) {
-        let Some(announced) = Announced::read(presence, session) else {
+        let Some(announced) = Announcement::read(presence, session) else {
             return;
         };
-        match self.capabilities.hear(session, &announced.key) {
-            Heard::New => self.begin(Announcer::Session(session.clone()), announced, most, router),
-            Heard::Settled => tell_hooks(session, router),
+        match self
+            .capabilities
+            .record_announcement(session, &announced.key)
+        {
+            CapsStatus::Unverified => {
+                self.start_resolving(Announcer::Session(session.clone()), announced, most, router)
+            }
+            CapsStatus::Known => run_session_hooks(session, router),
         }
     }
 
-    fn hear_postponed(self: &Arc<Self>, most: usize, router: &Arc<Router>) {
-        while self.asking.lock().len() < most {
+    fn process_postponed(self: &Arc<Self>, most: usize, router: &Arc<Router>) {
+        while self.pending.lock().len() < most {
             let Some(session) = self.postponed.lock().pop_front() else {
                 return;
             };
@@ -376,59 +383,59 @@ impl Finder {
                 .filter(|session| session.ended().is_none())
                 && let Some(presence) = session.presence()
             {
-                self.hear(&session, &presence.stanza, most, router);
+                self.handle_presence(&session, &presence.stanza, most, router);
             }
         }
     }
 
     /// Starts resolving a hash, with one task per hash.
-    fn begin(
+    fn start_resolving(
         self: &Arc<Self>,
         announcer: Announcer,
-        announced: Announced,
+        announced: Announcement,
         most: usize,
         router: &Arc<Router>,
     ) {
-        let mut asking = self.asking.lock();
+        let mut asking = self.pending.lock();
         let under_way = asking.len();
         match asking.get_mut(&announced.key) {
             Some(waiting)
-                if waiting.len() >= REMOTE_WAITING
+                if waiting.len() >= MAX_PENDING_REMOTE
                     && matches!(announcer, Announcer::Contact(..)) => {}
             Some(waiting) => _ = waiting.insert(announcer.key(), announcer),
             None if under_way >= most => {
-                router.metrics.refused(Bound::PendingQueries);
+                router.metrics.limit_reached(Bound::PendingQueries);
                 if let Announcer::Session(session) = announcer {
-                    self.capabilities.forget(session.id);
+                    self.capabilities.remove_session(session.id);
                     let mut postponed = self.postponed.lock();
-                    if postponed.len() < POSTPONED {
+                    if postponed.len() < MAX_POSTPONED {
                         postponed.push_back(Arc::downgrade(&session));
                     }
                 }
             }
             None => {
-                asking.insert(announced.key.clone(), Waiting::default());
+                asking.insert(announced.key.clone(), PendingAnnouncers::default());
                 let (this, router) = (self.clone(), router.clone());
                 tokio::spawn(async move {
-                    this.find(announcer, &announced, &router).await;
-                    this.hear_postponed(most, &router);
+                    this.resolve(announcer, &announced, &router).await;
+                    this.process_postponed(most, &router);
                 });
             }
         }
     }
 
     /// Resolves a hash, and then runs the hooks for all entities that announced it.
-    async fn find(&self, first: Announcer, announced: &Announced, router: &Arc<Router>) {
-        let (mut info, mut asked) = (self.recall(announced, router).await, vec![first]);
+    async fn resolve(&self, first: Announcer, announced: &Announcement, router: &Arc<Router>) {
+        let (mut info, mut asked) = (self.load_stored(announced, router).await, vec![first]);
         let waiting = loop {
             if let (None, Some(announcer)) = (&info, asked.last()) {
-                info = self.ask(announcer, announced, router).await;
+                info = self.query_and_verify(announcer, announced, router).await;
             }
-            let mut asking = self.asking.lock();
+            let mut asking = self.pending.lock();
             // Section 5.4, item 3.9: query another entity that announces the same hash.
             let others = asking
                 .get_mut(&announced.key)
-                .filter(|_| info.is_none() && asked.len() <= SUBSTITUTES);
+                .filter(|_| info.is_none() && asked.len() <= MAX_FALLBACK_QUERIES);
             match others.and_then(|others| others.extract_if(|_, _| true).next()) {
                 Some((_, substitute)) => asked.push(substitute),
                 None => break asking.remove(&announced.key).unwrap_or_default(),
@@ -438,29 +445,34 @@ impl Finder {
             asked
                 .iter()
                 .chain(waiting.values())
-                .for_each(|announcer| announcer.tell(info, router))
+                .for_each(|announcer| announcer.run_hooks(info, router))
         });
     }
 
     /// Loads capabilities that were verified earlier, such as before a restart, from the store.
-    async fn recall(&self, announced: &Announced, router: &Router) -> Option<Arc<ClientFeatures>> {
+    async fn load_stored(
+        &self,
+        announced: &Announcement,
+        router: &Router,
+    ) -> Option<Arc<ClientFeatures>> {
         let stored = router.store.shared_item(COLLECTION, &announced.key).await;
         let stored = stored.inspect_err(
             |error| tracing::debug!(%error, "failed to load stored capabilities; querying the client"),
         );
-        let info = announced.prove(&Element::parse(&stored.ok()??).ok()?)?;
-        self.capabilities.learn(&announced.key, info.clone());
+        let info = announced.verify(&Element::parse(&stored.ok()??).ok()?)?;
+        self.capabilities
+            .insert_verified(&announced.key, info.clone());
         Some(info)
     }
 
-    async fn ask(
+    async fn query_and_verify(
         &self,
         announcer: &Announcer,
-        announced: &Announced,
+        announced: &Announcement,
         router: &Arc<Router>,
     ) -> Option<Arc<ClientFeatures>> {
         let answer = announcer
-            .ask(
+            .send_query(
                 &Element::new("query", ns::DISCO_INFO).attr("node", &announced.node),
                 router,
             )
@@ -469,16 +481,17 @@ impl Finder {
         let query = answer.payload.get("query", ns::DISCO_INFO)?;
         let inherited = answer.lang.filter(|_| query.lang().is_none());
         let query = query.attr_opt("xml:lang", inherited);
-        let Some(info) = announced.prove(&query) else {
+        let Some(info) = announced.verify(&query) else {
             tracing::debug!(jid = %announcer.key().0, "client capabilities do not match the announced hash");
             return None;
         };
         if let (None, Announcer::Session(session)) = (&announced.hash, announcer) {
             self.capabilities
-                .learn_of(session.id, &announced.key, info.clone());
+                .insert_for_session(session.id, &announced.key, info.clone());
             return Some(info);
         }
-        self.capabilities.learn(&announced.key, info.clone());
+        self.capabilities
+            .insert_verified(&announced.key, info.clone());
         let write = Write::SetSharedItem {
             collection: COLLECTION.to_owned(),
             key: announced.key.to_string(),

@@ -25,14 +25,14 @@ async fn announce(caps: &Caps, client: &Client, server: &TestServer, xml: &str) 
     let stanza = Stanza::read(xml.as_bytes())
         .expect("a stanza")
         .with_from(client.session.jid.clone());
-    let announced = Announced::read(&stanza, &client.session).expect("capabilities");
+    let announced = Announcement::read(&stanza, &client.session).expect("capabilities");
     if caps
-        .finder
+        .resolver
         .capabilities
-        .hear(&client.session, &announced.key)
-        == Heard::New
+        .record_announcement(&client.session, &announced.key)
+        == CapsStatus::Unverified
     {
-        caps.finder.begin(
+        caps.resolver.start_resolving(
             Announcer::Session(client.session.clone()),
             announced,
             100,
@@ -59,7 +59,10 @@ async fn answer(client: &mut Client, info: &str) {
 }
 
 fn knows_muc(caps: &Caps, client: &Client) -> Option<bool> {
-    let info = caps.finder.capabilities.of(client.session.id)?;
+    let info = caps
+        .resolver
+        .capabilities
+        .session_features(client.session.id)?;
     Some(info.has("http://jabber.org/protocol/muc"))
 }
 
@@ -82,7 +85,7 @@ async fn only_one_client_is_queried_per_hash() {
     );
     assert_eq!(knows_muc(&caps, &romeo), Some(true));
     assert_eq!(knows_muc(&caps, &nurse), Some(true));
-    assert!(caps.finder.asking.lock().is_empty());
+    assert!(caps.resolver.pending.lock().is_empty());
 }
 
 /// Section 5.4: a response that does not match the hash is discarded, and the next client is
@@ -116,7 +119,7 @@ async fn unanswered_query_times_out_and_is_not_repeated() {
     announce(&caps, &romeo, &server, PRESENCE).await;
     assert_eq!(romeo.received().await.len(), 1);
     tokio::time::sleep(Duration::from_secs(60)).await;
-    assert!(caps.finder.asking.lock().is_empty());
+    assert!(caps.resolver.pending.lock().is_empty());
     announce(&caps, &romeo, &server, PRESENCE).await;
     assert_eq!(romeo.received().await.len(), 0);
 }
@@ -160,14 +163,14 @@ async fn concurrent_queries_are_limited() {
     server.account("romeo@example.com").await;
     let mut romeo = server.bind("romeo@example.com/orchard").await;
     let stanza = Stanza::read(PRESENCE.as_bytes()).expect("a stanza");
-    let announced = Announced::read(&stanza, &romeo.session).expect("capabilities");
+    let announced = Announcement::read(&stanza, &romeo.session).expect("capabilities");
     assert_eq!(
-        caps.finder
+        caps.resolver
             .capabilities
-            .hear(&romeo.session, &announced.key),
-        Heard::New
+            .record_announcement(&romeo.session, &announced.key),
+        CapsStatus::Unverified
     );
-    caps.finder.begin(
+    caps.resolver.start_resolving(
         Announcer::Session(romeo.session.clone()),
         announced,
         0,
@@ -195,7 +198,7 @@ async fn unverifiable_announcements_are_ignored() {
     ] {
         let stanza = Stanza::read(presence.as_bytes()).expect("a stanza");
         assert!(
-            Announced::read(&stanza, &romeo.session).is_none(),
+            Announcement::read(&stanza, &romeo.session).is_none(),
             "{presence}"
         );
     }
@@ -244,7 +247,7 @@ async fn server_hash_matches_its_disco_info() {
         let announced = c.attribute("ver").expect("a ver").to_owned();
         let node = format!("{NODE}#{announced}");
         let query = format!("<query xmlns='http://jabber.org/protocol/disco#info' node='{node}'/>");
-        let info = romeo.ask("get", Some("example.com"), &query).await;
+        let info = romeo.send_iq("get", Some("example.com"), &query).await;
         let info = Element::parse(info.as_bytes()).expect("well-formed");
         assert_eq!(info.attribute("node"), Some(node.as_str()));
         assert_eq!(ver(Hash::Sha1, &info).as_deref(), Ok(announced.as_str()));
@@ -257,7 +260,7 @@ async fn server_hash_matches_its_disco_info() {
         vers[0]
     );
     assert_eq!(
-        romeo.ask("get", Some("example.com"), &old).await,
+        romeo.send_iq("get", Some("example.com"), &old).await,
         "cancel item-not-found"
     );
 }

@@ -16,7 +16,7 @@ pub fn is_eligible(stanza: &Stanza, answers_copied: impl Fn() -> bool) -> bool {
     }
     let is_normal = matches!(stanza.type_, Type::None | Type::Normal);
     (is_normal && stanza.payload.has("body", ns::CLIENT))
-        || is_of_a_talk(stanza)
+        || has_im_payload(stanza)
         || is_invitation(stanza)
 }
 
@@ -32,7 +32,7 @@ fn is_private(stanza: &Stanza) -> bool {
 }
 
 /// Checks for "payload elements typically used in IM": receipts, chat states and markers.
-fn is_of_a_talk(stanza: &Stanza) -> bool {
+fn has_im_payload(stanza: &Stanza) -> bool {
     [ns::RECEIPTS, ns::CHAT_STATES, ns::CHAT_MARKERS]
         .iter()
         .any(|ns| stanza.payload.has_ns(ns))

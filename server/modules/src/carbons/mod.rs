@@ -20,7 +20,7 @@ use xmpp_core::{Jid, Payload, Stanza, StanzaError, ns};
 use eligible::{is_eligible, is_room_private};
 
 /// Number of copied messages that are remembered, so that errors in reply to them are copied too.
-const REMEMBERED: usize = 16_384;
+const COPIED_CAPACITY: usize = 16_384;
 
 pub struct Carbons {
     /// The copied messages, as hashes of sender, recipient and `id`. An error in reply to one of
@@ -31,7 +31,7 @@ pub struct Carbons {
 
 impl Default for Carbons {
     fn default() -> Carbons {
-        let capacity = NonZeroUsize::new(REMEMBERED).unwrap_or(NonZeroUsize::MIN);
+        let capacity = NonZeroUsize::new(COPIED_CAPACITY).unwrap_or(NonZeroUsize::MIN);
         Carbons {
             copied: Mutex::new(LruCache::new(capacity)),
             hasher: RandomState::new(),
@@ -77,16 +77,16 @@ impl OnDelivered for Carbons {
         if has_no_other_sessions(delivered) || !is_eligible(delivered.stanza, answers_copied) {
             return;
         }
-        let to_itself = self.received(delivered, router);
+        let to_itself = self.copy_received(delivered, router);
         if let Some(sender) = delivered.sender.session.filter(|_| !to_itself) {
-            self.sent(delivered, sender, router);
+            self.copy_sent(delivered, sender, router);
         }
     }
 }
 
 /// The fast path for a message between two accounts with one session each.
 fn has_no_other_sessions(delivered: &Delivered<'_>) -> bool {
-    let recipient_has_none = match (delivered.recipient.sessions, delivered.given) {
+    let recipient_has_none = match (delivered.recipient.sessions, delivered.delivered_to) {
         ([only], [given]) => only.session == given.session,
         (sessions, _) => sessions.is_empty(),
     };
@@ -105,9 +105,9 @@ enum Direction {
 }
 
 impl Carbons {
-    /// Sends `<received/>` carbons (section 7). Returns true for a message from an account to
+    /// Sends `<copy_received/>` carbons (section 7). Returns true for a message from an account to
     /// itself, of which each client gets only one copy (delivery: message-to-self).
-    fn received(&self, delivered: &Delivered<'_>, router: &Router) -> bool {
+    fn copy_received(&self, delivered: &Delivered<'_>, router: &Router) -> bool {
         let Some(recipient) = delivered.recipient.account else {
             return false;
         };
@@ -119,9 +119,12 @@ impl Carbons {
             // The room sends a separate message to each of the occupant's clients.
             return from_itself;
         }
-        let waits = delivered.saved.is_some() && delivered.given.is_empty();
+        let waits = delivered.saved.is_some() && delivered.delivered_to.is_empty();
         let mut copies = copies_for(delivered.recipient.sessions, router, |session| {
-            let has_it = delivered.given.iter().any(|given| given.session == session);
+            let has_it = delivered
+                .delivered_to
+                .iter()
+                .any(|given| given.session == session);
             let sent_it = from_itself
                 && delivered
                     .sender
@@ -134,7 +137,7 @@ impl Carbons {
             (!waits || session.wants(Wants::Presence))
                 && !session.privacy_list_denies(delivered.sent)
         });
-        give(
+        deliver_carbons(
             &copies,
             Direction::Received,
             delivered.stanza,
@@ -144,8 +147,13 @@ impl Carbons {
         from_itself
     }
 
-    /// Sends `<sent/>` carbons (section 8).
-    fn sent(&self, delivered: &Delivered<'_>, (sender, jid): (SessionId, &Jid), router: &Router) {
+    /// Sends `<copy_sent/>` carbons (section 8).
+    fn copy_sent(
+        &self,
+        delivered: &Delivered<'_>,
+        (sender, jid): (SessionId, &Jid),
+        router: &Router,
+    ) {
         let copies = copies_for(delivered.sender.sessions, router, |session| {
             session != sender
         });
@@ -163,7 +171,7 @@ impl Carbons {
             Some((number, id)) => router.with_stanza_id(delivered.sent, &jid.bare(), number, id),
             None => delivered.sent.clone(),
         };
-        give(&copies, Direction::Sent, &sent, delivered.time, None);
+        deliver_carbons(&copies, Direction::Sent, &sent, delivered.time, None);
     }
 
     fn answers_copied(&self, error: &Stanza) -> bool {
@@ -199,7 +207,7 @@ fn copies_for(entries: &[Entry], router: &Router, lacks: impl Fn(SessionId) -> b
 
 /// Delivers carbons, which share one payload. An undeliverable carbon is dropped: its error would
 /// be addressed to the account itself and discarded (section 10.3).
-fn give(
+fn deliver_carbons(
     to: &[Arc<Session>],
     direction: Direction,
     stanza: &Stanza,

@@ -22,19 +22,19 @@ use tokio::time::{Instant, sleep};
 use xmpp_core::s2s::Pair;
 use xmpp_core::{Condition, Element, Jid, Stanza, Type, ns};
 
-use seen::{Seen, Sight};
+use seen::{PresenceTracker, TrackedPresence};
 
 /// A contact's resource is considered offline if it does not respond to a probe within this time.
-const PROBED: Duration = Duration::from_secs(30);
+const PROBE_TIMEOUT: Duration = Duration::from_secs(30);
 /// A remote domain with available resources is pinged after this long without presence from it.
-const SILENCE: Duration = Duration::from_secs(3_600);
+const IDLE_TIMEOUT: Duration = Duration::from_secs(3_600);
 /// Number of stanzas after which the resync pauses, so that the route can send them.
-const SLICE: usize = 256;
+const BATCH_STANZAS: usize = 256;
 const PAUSE: Duration = Duration::from_millis(100);
 
 #[derive(Clone)]
 pub struct FederatedPresence {
-    seen: Arc<Mutex<Seen>>,
+    seen: Arc<Mutex<PresenceTracker>>,
     pings: Arc<Once>,
 }
 
@@ -61,9 +61,13 @@ impl Module for FederatedPresence {
 impl OnRemote for FederatedPresence {
     fn on_route(&self, destination: &Destination, event: RouteEvent, router: &Arc<Router>) {
         if let Destination::Server(pair) = destination {
-            self.pings
-                .call_once(|| _ = tokio::spawn(self.clone().ping_silent(Arc::downgrade(router))));
-            tokio::spawn(self.clone().follow(pair.clone(), event, router.clone()));
+            self.pings.call_once(|| {
+                _ = tokio::spawn(self.clone().ping_idle_domains(Arc::downgrade(router)))
+            });
+            tokio::spawn(
+                self.clone()
+                    .handle_route_event(pair.clone(), event, router.clone()),
+            );
         }
     }
 
@@ -75,12 +79,12 @@ impl OnRemote for FederatedPresence {
             return;
         };
         let sight = match presence.payload.get("x", ns::MUC_USER) {
-            None => Sight::Available(Instant::now()),
+            None => TrackedPresence::Available(Instant::now()),
             Some(x)
                 if x.elements()
                     .any(|status| status.attribute("code") == Some("110")) =>
             {
-                Sight::OwnOccupant
+                TrackedPresence::OwnOccupant
             }
             // Other occupants are not tracked: a client discards them when it leaves the room.
             Some(_) => return,
@@ -110,10 +114,10 @@ impl OnSession for FederatedPresence {
     }
 
     fn on_transfer_out(&self, session: &Session) -> Option<String> {
-        let line = |(jid, sight): (&Jid, &Sight)| {
+        let line = |(jid, sight): (&Jid, &TrackedPresence)| {
             format!(
                 "{}{jid}\n",
-                if *sight == Sight::OwnOccupant {
+                if *sight == TrackedPresence::OwnOccupant {
                     'o'
                 } else {
                     'a'
@@ -142,9 +146,9 @@ impl OnSession for FederatedPresence {
                 continue;
             };
             let sight = if kind == "o" {
-                Sight::OwnOccupant
+                TrackedPresence::OwnOccupant
             } else {
-                Sight::Available(Instant::now())
+                TrackedPresence::Available(Instant::now())
             };
             self.seen.lock().insert(&pair, session.id, &jid, sight);
         }
@@ -172,7 +176,7 @@ impl OnSession for FederatedPresence {
                 let Ok(Some(own)) = router.accounts.find(&account).get().await else {
                     continue;
                 };
-                if router.shown_at(from).is_none() {
+                if router.available_on(from).is_none() {
                     let end = PresenceBroadcast {
                         stanza: &unavailable_from(from),
                         from,
@@ -203,29 +207,29 @@ impl FederatedPresence {
         }
     }
 
-    async fn follow(self, pair: Pair, event: RouteEvent, router: Arc<Router>) {
+    async fn handle_route_event(self, pair: Pair, event: RouteEvent, router: Arc<Router>) {
         let (began, ids) = (Instant::now(), self.seen.lock().sessions(&pair));
         let sessions = || ids.iter().filter_map(|id| router.sessions.find(*id));
         if event == RouteEvent::Lost {
             return sessions()
-                .for_each(|session| self.show_gone(&pair, &session, &router, |_, _| true));
+                .for_each(|session| self.send_unavailable(&pair, &session, &router, |_, _| true));
         }
         let mut stanzas = 0;
         for id in &ids {
             let Some(session) = router.sessions.find(*id) else {
                 continue;
             };
-            stanzas += self.ask_rooms(&pair, &session, &router);
+            stanzas += self.self_ping_rooms(&pair, &session, &router);
             if event == RouteEvent::Reopened {
-                stanzas += show_and_probe(&pair, &session, &router);
+                stanzas += resend_and_probe(&pair, &session, &router);
             }
-            if stanzas >= SLICE {
+            if stanzas >= BATCH_STANZAS {
                 stanzas = 0;
                 sleep(PAUSE).await;
             }
         }
         if event == RouteEvent::Reopened {
-            sleep(PROBED).await;
+            sleep(PROBE_TIMEOUT).await;
             for session in sessions() {
                 let Some(own) = session.info.load_full() else {
                     continue;
@@ -234,14 +238,14 @@ impl FederatedPresence {
                     own.contact(&jid.bare())
                         .is_some_and(|contact| contact.subscription.to())
                 };
-                self.show_gone(&pair, &session, &router, |jid, came| {
+                self.send_unavailable(&pair, &session, &router, |jid, came| {
                     came < began && was_probed(jid)
                 });
             }
         }
     }
 
-    fn show_gone(
+    fn send_unavailable(
         &self,
         pair: &Pair,
         session: &Session,
@@ -253,7 +257,7 @@ impl FederatedPresence {
         for jid in seen.remove(
             pair,
             session.id,
-            |jid, sight| matches!(sight, Sight::Available(came) if is_gone(jid, came)),
+            |jid, sight| matches!(sight, TrackedPresence::Available(came) if is_gone(jid, came)),
         ) {
             session.put(Arc::new(Delivery::new(
                 unavailable_from(&jid).with_to(session.jid.to_bare()),
@@ -263,10 +267,10 @@ impl FederatedPresence {
     }
 
     /// Self-pings the session's rooms in the remote domain, and returns their number.
-    fn ask_rooms(&self, pair: &Pair, session: &Arc<Session>, router: &Arc<Router>) -> usize {
+    fn self_ping_rooms(&self, pair: &Pair, session: &Arc<Session>, router: &Arc<Router>) -> usize {
         let seen = self.seen.lock();
         let rooms = seen.of_session(session.id).filter(|(jid, sight)| {
-            **sight == Sight::OwnOccupant && jid.domain() == pair.theirs.as_str()
+            **sight == TrackedPresence::OwnOccupant && jid.domain() == pair.theirs.as_str()
         });
         let mut count = 0;
         for (occupant, _) in rooms {
@@ -320,13 +324,13 @@ impl FederatedPresence {
         }
     }
 
-    async fn ping_silent(self, router: Weak<Router>) {
+    async fn ping_idle_domains(self, router: Weak<Router>) {
         loop {
-            sleep(SILENCE / 12).await;
+            sleep(IDLE_TIMEOUT / 12).await;
             let Some(router) = router.upgrade() else {
                 return;
             };
-            for pair in self.seen.lock().take_silent(SILENCE) {
+            for pair in self.seen.lock().take_idle(IDLE_TIMEOUT) {
                 let router = router.clone();
                 tokio::spawn(async move {
                     let error = ping(&pair.ours, &pair.theirs, &router).await;
@@ -343,7 +347,7 @@ impl FederatedPresence {
 
 /// Resends the session's presence to its remote contacts, and probes them. Returns an upper bound
 /// on the number of stanzas sent.
-fn show_and_probe(pair: &Pair, session: &Session, router: &Router) -> usize {
+fn resend_and_probe(pair: &Pair, session: &Session, router: &Router) -> usize {
     let _turn = session.presence_lock.lock();
     let (Some(presence), Some(own)) = (session.presence(), session.info.load_full()) else {
         return 0;

@@ -15,7 +15,7 @@ const ENTRIES: usize = 262_144;
 const ENTRIES_PER_PAIR: usize = ENTRIES / 4;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Sight {
+pub enum TrackedPresence {
     /// A remote resource, with the time of its latest presence.
     Available(Instant),
     /// The session itself, as the occupant of a room.
@@ -23,7 +23,7 @@ pub enum Sight {
 }
 
 #[derive(Default)]
-pub struct Seen {
+pub struct PresenceTracker {
     by_pair: HashMap<Pair, Viewers>,
     pairs_of: HashMap<SessionId, SmallVec<[Pair; 1]>>,
     entries: usize,
@@ -31,12 +31,12 @@ pub struct Seen {
 
 /// The sessions that have a contact or a room in one remote domain.
 struct Viewers {
-    sessions: HashMap<SessionId, HashMap<Jid, Sight>>,
+    sessions: HashMap<SessionId, HashMap<Jid, TrackedPresence>>,
     entries: usize,
-    heard: Instant,
+    last_presence: Instant,
 }
 
-impl Seen {
+impl PresenceTracker {
     /// Registers the session's interest in a domain pair.
     pub fn join(&mut self, pair: &Pair, session: SessionId) {
         if self.entries >= ENTRIES
@@ -50,7 +50,7 @@ impl Seen {
         let new = || Viewers {
             sessions: HashMap::default(),
             entries: 0,
-            heard: Instant::now(),
+            last_presence: Instant::now(),
         };
         self.by_pair
             .entry(pair.clone())
@@ -61,7 +61,7 @@ impl Seen {
         self.entries += 1;
     }
 
-    pub fn insert(&mut self, pair: &Pair, session: SessionId, jid: &Jid, sight: Sight) {
+    pub fn insert(&mut self, pair: &Pair, session: SessionId, jid: &Jid, sight: TrackedPresence) {
         self.join(pair, session);
         let Some(viewers) = self.by_pair.get_mut(pair) else {
             return;
@@ -69,7 +69,7 @@ impl Seen {
         let Some(seen) = viewers.sessions.get_mut(&session) else {
             return;
         };
-        viewers.heard = Instant::now();
+        viewers.last_presence = Instant::now();
         let has_room = self.entries < ENTRIES && viewers.entries < ENTRIES_PER_PAIR;
         if (has_room || seen.contains_key(jid)) && seen.insert(jid.clone(), sight).is_none() {
             viewers.entries += 1;
@@ -82,7 +82,7 @@ impl Seen {
         &mut self,
         pair: &Pair,
         session: SessionId,
-        which: impl Fn(&Jid, Sight) -> bool,
+        which: impl Fn(&Jid, TrackedPresence) -> bool,
     ) -> Vec<Jid> {
         let Some(viewers) = self.by_pair.get_mut(pair) else {
             return Vec::new();
@@ -120,7 +120,7 @@ impl Seen {
             .unwrap_or_default()
     }
 
-    pub fn of_session(&self, session: SessionId) -> impl Iterator<Item = (&Jid, &Sight)> {
+    pub fn of_session(&self, session: SessionId) -> impl Iterator<Item = (&Jid, &TrackedPresence)> {
         let pairs = self.pairs_of.get(&session).into_iter().flatten();
         pairs
             .filter_map(move |pair| self.by_pair.get(pair)?.sessions.get(&session))
@@ -129,14 +129,13 @@ impl Seen {
 
     /// Returns the pairs that have available JIDs and have been idle for `silence`, and resets
     /// their idle time.
-    pub fn take_silent(&mut self, silence: Duration) -> Vec<Pair> {
-        let silent = self
-            .by_pair
-            .iter_mut()
-            .filter(|(_, viewers)| viewers.entries > 0 && viewers.heard.elapsed() >= silence);
+    pub fn take_idle(&mut self, silence: Duration) -> Vec<Pair> {
+        let silent = self.by_pair.iter_mut().filter(|(_, viewers)| {
+            viewers.entries > 0 && viewers.last_presence.elapsed() >= silence
+        });
         silent
             .map(|(pair, viewers)| {
-                viewers.heard = Instant::now();
+                viewers.last_presence = Instant::now();
                 pair.clone()
             })
             .collect()

@@ -63,7 +63,7 @@ async fn resource_that_ignores_probe_after_reconnect_becomes_unavailable() {
     assert_eq!(sent(&server, &route).await, [shown, probe]);
     let phone = "<presence from='romeo@far.example/phone' to='juliet@example.com'/>";
     arrive(&server, phone);
-    sleep(PROBED).await;
+    sleep(PROBE_TIMEOUT).await;
     let gone =
         "<presence from='romeo@far.example/desk' to='juliet@example.com' type='unavailable'/>";
     assert_eq!(juliet.received().await, [phone, gone]);
@@ -72,7 +72,7 @@ async fn resource_that_ignores_probe_after_reconnect_becomes_unavailable() {
 #[tokio::test(start_paused = true)]
 async fn idle_domain_is_pinged_and_lost_domain_becomes_unavailable() {
     let (server, mut juliet, route) = begin().await;
-    sleep(SILENCE + Duration::from_secs(400)).await;
+    sleep(IDLE_TIMEOUT + Duration::from_secs(400)).await;
     assert!(sent(&server, &route).await[0].contains("<ping"));
     assert!(route.has_signal(Signal::Resync));
     server.router.announce_route(&route, RouteEvent::Lost);

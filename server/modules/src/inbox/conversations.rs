@@ -9,16 +9,16 @@ use std::sync::Arc;
 
 use meerkat_base::time::Millis;
 use meerkat_router::account_cache::AccountInfo;
-use meerkat_router::{Router, stanza_error, wait};
+use meerkat_router::{Router, retry_later_error, stanza_error};
 use meerkat_services::archive::reference::Reference;
-use meerkat_storage::archive::{End, Filter};
-use meerkat_storage::inbox::{CONVERSATION_SETTINGS, ReadMark, Settings};
+use meerkat_storage::archive::{ArchiveFilter, PageEnd};
+use meerkat_storage::inbox::{CONVERSATION_SETTINGS, ConversationSettings, ReadMark};
 use meerkat_storage::records::{decode, encode};
-use meerkat_storage::{AccountNumber, MessageId, RemoteJidHash, Saved, StoreError, Write};
+use meerkat_storage::{AccountNumber, MessageId, RemoteJidHash, StoreError, StoredMessage, Write};
 use serde::{Deserialize, Serialize};
 use xmpp_core::{BareJid, Element, Jid, Stanza, StanzaError, ns};
 
-use super::read_position::{ReadPosition, Synchronized};
+use super::read_position::{DisplayedMarks, ReadPosition};
 use super::replay::{Event, EventKind, Replay};
 use crate::muc::log::Message;
 use crate::muc::record::rooms_of;
@@ -52,7 +52,7 @@ pub struct Conversation {
     pub time: Millis,
     pub unread: u64,
     pub box_name: String,
-    pub settings: Settings,
+    pub settings: ConversationSettings,
     /// Total number of messages received from the peer.
     received: u64,
     /// In a room, the newest message before the account became a member.
@@ -85,7 +85,7 @@ struct Activity {
 /// The end of a conversation in an archive.
 struct Tail<'a> {
     archive: AccountNumber,
-    filter: Filter,
+    filter: ArchiveFilter,
     pages: &'a [usize],
     /// Messages up to this one are known to be read.
     read_to: MessageId,
@@ -163,7 +163,7 @@ impl Activity {
         peer: BareJid,
         archive: AccountNumber,
         since: MessageId,
-        settings: Settings,
+        settings: ConversationSettings,
     ) -> Option<Conversation> {
         let Activity {
             last,
@@ -201,7 +201,8 @@ impl Conversations<'_> {
     pub async fn read(&self, only: Option<&BareJid>) -> Result<Vec<Conversation>, StanzaError> {
         let summary = self.summary().await.map_err(|error| stanza_error(&error))?;
         let summary = summary.ok_or_else(|| {
-            wait().with_text("the inbox is still being built from a large archive; try again")
+            retry_later_error()
+                .with_text("the inbox is still being built from a large archive; try again")
         })?;
         self.with_rooms(summary, |peer| only.is_none_or(|only| only == peer))
             .await
@@ -222,10 +223,10 @@ impl Conversations<'_> {
         let settings_of = |peer: &BareJid| {
             settings
                 .get(peer.as_str())
-                .and_then(|value| decode::<Settings>(value).ok())
+                .and_then(|value| decode::<ConversationSettings>(value).ok())
                 .unwrap_or_default()
         };
-        let synchronized = Synchronized::read(store, &self.account.jid).await?;
+        let synchronized = DisplayedMarks::read(store, &self.account.jid).await?;
         let ids = &self.router.stanza_ids;
         let mut all = Vec::new();
         for (peer, mut activity) in summary.peers {
@@ -265,11 +266,11 @@ impl Conversations<'_> {
             let page = store
                 .archived(
                     own,
-                    &Filter {
+                    &ArchiveFilter {
                         after: Some(summary.through),
-                        ..Filter::default()
+                        ..ArchiveFilter::default()
                     },
-                    End::Oldest,
+                    PageEnd::Oldest,
                     CHUNK,
                 )
                 .await?;
@@ -289,7 +290,7 @@ impl Conversations<'_> {
         }
         // A conversation expires with its last message.
         let oldest = store
-            .archived(own, &Filter::default(), End::Oldest, 1)
+            .archived(own, &ArchiveFilter::default(), PageEnd::Oldest, 1)
             .await?
             .first()
             .map_or(MessageId(u64::MAX), |saved| saved.id);
@@ -331,7 +332,7 @@ impl Conversations<'_> {
     }
 
     /// Converts an entry of the account's own archive into the peer's JID and an event.
-    fn chat_event(&self, saved: &Saved) -> Option<(BareJid, Event)> {
+    fn chat_event(&self, saved: &StoredMessage) -> Option<(BareJid, Event)> {
         // Skip private MUC messages: an occupant JID does not identify a conversation.
         let stanza = Stanza::read(&saved.stanza)
             .ok()
@@ -353,7 +354,7 @@ impl Conversations<'_> {
         ))
     }
 
-    fn room_event(&self, saved: &Saved, room: AccountNumber) -> Option<Event> {
+    fn room_event(&self, saved: &StoredMessage, room: AccountNumber) -> Option<Event> {
         let Message { stanza, sender, .. } = Message::read(saved, room, self.router)?;
         // The author of a notification is the room, not the user who caused it.
         let author = stanza
@@ -368,10 +369,10 @@ impl Conversations<'_> {
 
     fn chat_tail(&self, peer: &BareJid, through: MessageId, read_to: MessageId) -> Tail<'static> {
         let before = Some(MessageId(through.0 + 1));
-        let filter = Filter {
+        let filter = ArchiveFilter {
             with: Some(RemoteJidHash::of(peer)),
             before,
-            ..Filter::default()
+            ..ArchiveFilter::default()
         };
         Tail {
             archive: self.account.number,
@@ -395,7 +396,7 @@ impl Conversations<'_> {
             let page = self
                 .router
                 .store
-                .archived(archive, &filter, End::Newest, limit)
+                .archived(archive, &filter, PageEnd::Newest, limit)
                 .await?;
             let event = |saved| match archive == self.account.number {
                 true => self.chat_event(saved).map(|(_, event)| event),
@@ -456,7 +457,7 @@ impl Conversations<'_> {
         let read_to = since.max(position.as_of(Millis::MAX).counted_to());
         let tail = Tail {
             archive: room,
-            filter: Filter::default(),
+            filter: ArchiveFilter::default(),
             pages: &ROOM_PAGES,
             read_to,
         };
@@ -482,9 +483,9 @@ impl Conversations<'_> {
         &self,
         conversation: &Conversation,
     ) -> Result<Option<Stanza>, StanzaError> {
-        let filter = Filter {
+        let filter = ArchiveFilter {
             ids: Some(vec![conversation.shown]),
-            ..Filter::default()
+            ..ArchiveFilter::default()
         };
         let Some(saved) = self.oldest(conversation.archive, &filter).await? else {
             return Ok(None);
@@ -497,9 +498,9 @@ impl Conversations<'_> {
         };
         let mut stanza = message.stanza.with_to(self.account.jid.jid());
         if stanza.payload.has("x", LIGHT_AFFILIATIONS) {
-            let filter = Filter {
+            let filter = ArchiveFilter {
                 after: Some(conversation.since),
-                ..Filter::default()
+                ..ArchiveFilter::default()
             };
             if self
                 .oldest(conversation.archive, &filter)
@@ -515,12 +516,12 @@ impl Conversations<'_> {
     async fn oldest(
         &self,
         archive: AccountNumber,
-        filter: &Filter,
-    ) -> Result<Option<Saved>, StanzaError> {
+        filter: &ArchiveFilter,
+    ) -> Result<Option<StoredMessage>, StanzaError> {
         let page = self
             .router
             .store
-            .archived(archive, filter, End::Oldest, 1)
+            .archived(archive, filter, PageEnd::Oldest, 1)
             .await;
         Ok(page.map_err(|error| stanza_error(&error))?.pop())
     }

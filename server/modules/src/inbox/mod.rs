@@ -19,7 +19,7 @@ use meerkat_router::hooks::{Answer, AnswerIq, Iq, IqResult};
 use meerkat_router::session::Delivery;
 use meerkat_router::{Router, forwarded};
 use meerkat_services::archive::rsm::Page;
-use meerkat_services::archive::send_before;
+use meerkat_services::archive::send_results;
 use xmpp_core::{Element, Stanza, StanzaError, Type, forms, ns};
 
 use conversations::{BIN, Conversation, Conversations};
@@ -71,7 +71,7 @@ impl AnswerIq for Inbox {
 
 /// Answers an inbox query (XEP-0430 section 3.1).
 async fn list(iq: &Iq<'_>, conversations: &Conversations<'_>) -> IqResult {
-    iq.is_get()?;
+    iq.require_get()?;
     let flag = |name| {
         iq.query
             .attribute(name)
@@ -84,7 +84,7 @@ async fn list(iq: &Iq<'_>, conversations: &Conversations<'_>) -> IqResult {
     all.retain(|conversation| conversation.box_name != BIN);
     let [total, unread, all_unread] = counts(&all);
     all.retain(|conversation| !is_unread_only || conversation.unread > 0);
-    let (page, set) = cut(iq, all, false)?;
+    let (page, set) = paginate(iq, all, false)?;
     let fin = Element::new("fin", INBOX)
         .attr("total", total)
         .attr("unread", unread)
@@ -121,7 +121,7 @@ fn counts(all: &[Conversation]) -> [String; 3] {
     [all.len(), unread().count(), unread().sum()].map(|count| count.to_string())
 }
 
-fn cut(
+fn paginate(
     iq: &Iq<'_>,
     all: Vec<Conversation>,
     is_ascending: bool,
@@ -135,7 +135,7 @@ fn cut(
     };
     let mut keyed: Vec<_> = all.into_iter().map(|one| (key(&one), one)).collect();
     keyed.sort_by(|one, other| one.0.cmp(&other.0));
-    Ok(Page::within(&iq.query, PAGE)?.cut(keyed))
+    Ok(Page::parse(&iq.query, PAGE)?.select(keyed))
 }
 
 /// Sends one message per conversation, followed by the IQ result. `entry` builds the children of
@@ -177,5 +177,5 @@ async fn send(
             None,
         )));
     }
-    send_before(iq, session, results, fin)
+    send_results(iq, session, results, fin)
 }

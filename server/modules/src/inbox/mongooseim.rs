@@ -7,7 +7,7 @@ use xmpp_core::forms::{self, Submitted, field, option, parse_boolean, unreadable
 use xmpp_core::{Element, Jid, Stanza, StanzaError, Type, date};
 
 use super::conversations::{self, ARCHIVE, BIN, Conversation, Conversations, DELETED};
-use super::{counts, cut, send};
+use super::{counts, paginate, send};
 
 pub const INBOX: &str = "erlang-solutions.com:xmpp:inbox:0";
 pub const CONVERSATION: &str = "erlang-solutions.com:xmpp:inbox:0#conversation";
@@ -96,7 +96,7 @@ async fn list(iq: &Iq<'_>, conversations: &Conversations<'_>, boxes: &[&str]) ->
             wanted == "all" || wanted == one.box_name
         })
     });
-    let (page, set) = cut(iq, all, is_ascending)?;
+    let (page, set) = paginate(iq, all, is_ascending)?;
     let now = conversations.router.now();
     let counts = ["count", "active-conversations", "unread-messages"]
         .into_iter()

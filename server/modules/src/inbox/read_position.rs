@@ -14,7 +14,7 @@ use xmpp_core::{BareJid, Element, ns};
 const ITEMS: u64 = 10_000;
 
 /// The stanza id and the publication time of each conversation's item, by JID.
-pub struct Synchronized(HashMap<String, (String, Millis)>);
+pub struct DisplayedMarks(HashMap<String, (String, Millis)>);
 
 /// The read position of one conversation.
 #[derive(Clone, Copy)]
@@ -24,14 +24,14 @@ pub struct ReadPosition {
     displayed_at: Millis,
 }
 
-impl Synchronized {
-    pub async fn read(store: &dyn Store, account: &BareJid) -> Result<Synchronized, StoreError> {
+impl DisplayedMarks {
+    pub async fn read(store: &dyn Store, account: &BareJid) -> Result<DisplayedMarks, StoreError> {
         let nodes = store
             .pubsub()
             .find_nodes(NodeFilter::Named(account, ns::DISPLAYED), None, 1)
             .await?;
         let Some(node) = nodes.first() else {
-            return Ok(Synchronized(HashMap::new()));
+            return Ok(DisplayedMarks(HashMap::new()));
         };
         let filter = ItemFilter {
             node: node.at.number,
@@ -56,7 +56,7 @@ impl Synchronized {
                     .to_owned();
                 Some((item.id, (id, item.published)))
             });
-        Ok(Synchronized(items.collect()))
+        Ok(DisplayedMarks(items.collect()))
     }
 
     /// Returns the read position of a conversation. `archive` contains it: the account's own, or a

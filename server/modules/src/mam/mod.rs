@@ -18,7 +18,7 @@ use meerkat_router::hooks::{
 };
 use meerkat_router::storable::is_archived;
 use meerkat_services::archive::reference::is_retraction;
-use meerkat_services::archive::{self, MAM_1, Source};
+use meerkat_services::archive::{self, ArchiveSource, MAM_1};
 use meerkat_storage::archive::RemoteJidHash;
 use xmpp_core::{Jid, Kind, StanzaError, ns};
 
@@ -43,7 +43,7 @@ impl Mam {
         }
     }
 
-    fn keeps(&self, account: &AccountInfo, peer: &Jid) -> bool {
+    fn should_archive(&self, account: &AccountInfo, peer: &Jid) -> bool {
         account.archives(peer, self.live.load().modules.mam.default)
     }
 
@@ -64,7 +64,7 @@ impl Mam {
             .to
             .clone()
             .unwrap_or_else(|| account.jid.jid());
-        if self.keeps(&account, &to) {
+        if self.should_archive(&account, &to) {
             let owner = routed.owner(account.number);
             (owner.role.archived, owner.role.sent, owner.peer) =
                 (true, true, RemoteJidHash::of(&to.bare()));
@@ -82,7 +82,7 @@ impl Mam {
             routed.owners.iter().any(|owner| owner.role.sent) || is_archived(&routed.stanza);
         let recipient = routed.recipient.clone().filter(|_| is_kept);
         if let Some((recipient, from)) = recipient.zip(routed.stanza.from.clone())
-            && self.keeps(&recipient, &from)
+            && self.should_archive(&recipient, &from)
         {
             let owner = routed.owner(recipient.number);
             // A message to the account itself is archived once (delivery: message-to-self).
@@ -169,7 +169,7 @@ impl AnswerIq for Mam {
         let account = match &iq.target {
             Target::Own(account) => account.clone(),
             // XEP-0313 section 8. Do not reveal whether the account exists.
-            Target::Other { .. } | Target::Nobody(_) => {
+            Target::Other { .. } | Target::NoAccount(_) => {
                 return Answer::Now(Err(StanzaError::forbidden()));
             }
             // The domain advertises the feature, so it answers its own clients from their archives.
@@ -192,7 +192,7 @@ impl AnswerIq for Mam {
             }
             _ => Answer::later(async move {
                 let session = iq.session.ok_or_else(StanzaError::service_unavailable)?;
-                let source = Source {
+                let source = ArchiveSource {
                     number: account.number,
                     jid: account.jid.clone(),
                     room: None,
@@ -207,7 +207,7 @@ impl AnswerIq for Mam {
                     router,
                 )
                 .await?;
-                archive::send_before(iq, session, results, fin)
+                archive::send_results(iq, session, results, fin)
             }),
         }
     }

@@ -11,8 +11,8 @@ use lru::LruCache;
 use meerkat_base::time::Millis;
 use meerkat_router::federation::fingerprint;
 use meerkat_router::hooks::{Answer, RoutedStanza, Sender, Verdict};
-use meerkat_router::{Router, wait};
-use meerkat_storage::archive::{End, Filter};
+use meerkat_router::{Router, retry_later_error};
+use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::{Owner, StoreError};
 use parking_lot::Mutex;
 use xmpp_core::{Stanza, date, ns};
@@ -68,7 +68,7 @@ impl Resent {
         Answer::later(async move {
             match read(owner, since, router).await {
                 Ok(latest) => verdict(self.0.lock().get_or_insert_mut(key, || latest)),
-                Err(_) => Verdict::Refuse(wait()),
+                Err(_) => Verdict::Refuse(retry_later_error()),
             }
         })
     }
@@ -76,16 +76,16 @@ impl Resent {
 
 async fn read(owner: Owner, since: Millis, router: &Router) -> Result<Latest, StoreError> {
     router.until_saves_settle().await?;
-    let mut filter = Filter {
+    let mut filter = ArchiveFilter {
         with: Some(owner.peer),
         start: Some(since),
-        ..Filter::default()
+        ..ArchiveFilter::default()
     };
     let mut latest = Latest::default();
     for _ in 0..LATEST / PAGE {
         let page = router
             .store
-            .archived(owner.account, &filter, End::Newest, PAGE)
+            .archived(owner.account, &filter, PageEnd::Newest, PAGE)
             .await?;
         for saved in page.iter().rev() {
             if let Some(fingerprint) = Stanza::read(&saved.stanza)

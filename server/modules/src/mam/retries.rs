@@ -14,7 +14,7 @@ use lru::LruCache;
 use meerkat_router::hooks::{Answer, RoutedStanza, Verdict};
 use meerkat_router::session::Session;
 use meerkat_router::{RETRY_MAX_AGE, Router, retry_fingerprint};
-use meerkat_storage::archive::{End, Filter};
+use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::{AccountNumber, StoreError};
 use parking_lot::Mutex;
 use tokio::time::{Instant, sleep};
@@ -26,8 +26,8 @@ const LATEST: usize = 1024;
 const SESSIONS: NonZeroUsize = NonZeroUsize::new(1024).unwrap();
 /// How long the check waits for a database that is unavailable, as during a switchover, before the
 /// stream is ended.
-const PATIENCE: Duration = Duration::from_secs(5);
-const READ_AGAIN: Duration = Duration::from_millis(250);
+const READ_TIMEOUT: Duration = Duration::from_secs(5);
+const RETRY_INTERVAL: Duration = Duration::from_millis(250);
 
 /// The fingerprints of the messages that each session's account had sent before.
 pub struct Retries(Mutex<LruCache<SessionId, HashSet<u64>>>);
@@ -67,7 +67,7 @@ impl Retries {
             return Answer::Now(verdict(is_retry));
         }
         Answer::later(async move {
-            let Ok(latest) = read_patiently(session, router).await else {
+            let Ok(latest) = read_with_retries(session, router).await else {
                 return Verdict::Refuse(routed.refusal_if_unchecked());
             };
             let is_retry = latest.contains(&fingerprint);
@@ -79,12 +79,12 @@ impl Retries {
 
 /// Reads the fingerprints, retrying while the database is unavailable. A client without stream
 /// management gets an immediate temporary error instead.
-async fn read_patiently(session: &Session, router: &Router) -> Result<HashSet<u64>, StoreError> {
-    let deadline = Instant::now() + PATIENCE;
+async fn read_with_retries(session: &Session, router: &Router) -> Result<HashSet<u64>, StoreError> {
+    let deadline = Instant::now() + READ_TIMEOUT;
     loop {
         match read(session.account, router).await {
             Err(_) if session.inbound.is_managed() && Instant::now() < deadline => {
-                sleep(READ_AGAIN).await
+                sleep(RETRY_INTERVAL).await
             }
             latest => return latest,
         }
@@ -94,14 +94,14 @@ async fn read_patiently(session: &Session, router: &Router) -> Result<HashSet<u6
 async fn read(owner: AccountNumber, router: &Router) -> Result<HashSet<u64>, StoreError> {
     router.until_saves_settle().await?;
     let start = Some(router.now().saturating_sub(RETRY_MAX_AGE));
-    let filter = Filter {
+    let filter = ArchiveFilter {
         sent: true,
         start,
-        ..Filter::default()
+        ..ArchiveFilter::default()
     };
     let latest = router
         .store
-        .archived(owner, &filter, End::Newest, LATEST)
+        .archived(owner, &filter, PageEnd::Newest, LATEST)
         .await?;
     let stanzas = latest
         .iter()

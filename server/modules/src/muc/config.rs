@@ -61,7 +61,7 @@ pub struct RoomConfig {
 /// value.
 type Field<T> = (&'static str, &'static str, fn(&mut RoomConfig) -> &mut T);
 
-const TEXTS: [(Field<String>, usize); 4] = [
+const TEXT_FIELDS: [(Field<String>, usize); 4] = [
     (("roomname", "Name", |config| &mut config.name), NAME_BYTES),
     (
         ("roomdesc", "Description", |config| &mut config.description),
@@ -81,7 +81,7 @@ const TEXTS: [(Field<String>, usize); 4] = [
     ),
 ];
 
-const SWITCHES: [Field<bool>; 8] = [
+const BOOLEAN_FIELDS: [Field<bool>; 8] = [
     (
         "persistentroom",
         "Keep the room when it is empty",
@@ -118,7 +118,7 @@ const SWITCHES: [Field<bool>; 8] = [
     ),
 ];
 
-const ROLES: [Field<Vec<Role>>; 2] = [
+const ROLE_FIELDS: [Field<Vec<Role>>; 2] = [
     (
         "presencebroadcast",
         "Roles whose presence is broadcast",
@@ -163,12 +163,12 @@ impl RoomConfig {
             .map_or("none".to_owned(), |most| most.to_string());
         let mut sizes = vec!["10", "20", "30", "50", "100", "500", "1000", "none"];
         sizes.extend((!sizes.contains(&&*most)).then_some(&*most));
-        let roles = ROLES.map(|(name, label, place)| {
+        let roles = ROLE_FIELDS.map(|(name, label, place)| {
             field("list-multi", &var(name), label)
                 .children(place(&mut self).iter().map(|role| value(role.as_str())))
                 .children(Role::PRESENT.map(|role| option(role.as_str())))
         });
-        let mut switches = SWITCHES
+        let mut switches = BOOLEAN_FIELDS
             .map(|(name, label, place)| boolean_field(&var(name), label, *place(&mut self)))
             .to_vec();
         // Directly after `enablearchiving`: scripts compare the output of `getRoomConfig`, which
@@ -178,7 +178,7 @@ impl RoomConfig {
             "Warn occupants that the room is logged",
             self.is_logged(),
         );
-        switches.insert(SWITCHES.len() - 1, logging);
+        switches.insert(BOOLEAN_FIELDS.len() - 1, logging);
         let whois = if self.non_anonymous {
             "anyone"
         } else {
@@ -186,7 +186,7 @@ impl RoomConfig {
         };
         forms::form("form", FORM_TYPE)
             .children(
-                TEXTS.map(|((name, label, place), _)| {
+                TEXT_FIELDS.map(|((name, label, place), _)| {
                     text_field(&var(name), label, place(&mut self))
                 }),
             )
@@ -227,7 +227,7 @@ impl RoomConfig {
 
     /// Applies a submitted form. Omitted fields keep their value, and unknown fields are ignored
     /// (XEP-0004 sections 3.2 and 3.5).
-    pub fn changed_by(self, form: Submitted) -> Result<RoomConfig, StanzaError> {
+    pub fn with_form(self, form: Submitted) -> Result<RoomConfig, StanzaError> {
         form.normalized()?;
         if form
             .text("FORM_TYPE")
@@ -237,9 +237,9 @@ impl RoomConfig {
                 .with_text(format!("the form's FORM_TYPE must be {FORM_TYPE}")));
         }
         let mut new = self.clone();
-        for ((name, _, place), most) in TEXTS {
+        for ((name, _, place), most) in TEXT_FIELDS {
             if let Some(text) = form.text(&var(name)) {
-                *place(&mut new) = within(&var(name), text, most)?;
+                *place(&mut new) = check_length(&var(name), text, most)?;
             }
         }
         new.pubsub = new.pubsub.trim().to_owned();
@@ -250,7 +250,7 @@ impl RoomConfig {
             );
             return Err(StanzaError::not_acceptable().with_text(text));
         }
-        for (name, _, place) in SWITCHES {
+        for (name, _, place) in BOOLEAN_FIELDS {
             if let Some(is_set) = form.boolean(&var(name))? {
                 *place(&mut new) = is_set;
             }
@@ -269,7 +269,7 @@ impl RoomConfig {
             new.persistent = true;
         }
         if let Some(password) = form.text(&var("roomsecret")) {
-            new.password = within("a password", password, NAME_BYTES)?;
+            new.password = check_length("a password", password, NAME_BYTES)?;
         }
         match form.boolean(&var("passwordprotectedroom"))? {
             Some(true) if new.password.is_empty() => {
@@ -310,7 +310,7 @@ impl RoomConfig {
             .parse(HISTORY)?
             .unwrap_or(self.history)
             .min(MAX_HISTORY);
-        for (name, _, place) in ROLES {
+        for (name, _, place) in ROLE_FIELDS {
             let Some(words) = form.values(&var(name)) else {
                 continue;
             };
@@ -331,7 +331,7 @@ pub fn var(name: &str) -> String {
     format!("muc#roomconfig_{name}")
 }
 
-pub fn within(what: &str, text: String, most: usize) -> Result<String, StanzaError> {
+pub fn check_length(what: &str, text: String, most: usize) -> Result<String, StanzaError> {
     match text.len() <= most {
         true => Ok(text),
         false => {

@@ -4,14 +4,14 @@
 use meerkat_router::Router;
 use meerkat_router::hooks::registry::{Identity, info};
 use meerkat_services::archive::rsm::{self, Page};
-use meerkat_storage::archive::words;
+use meerkat_storage::archive::search_terms;
 use meerkat_storage::records::decode;
 use meerkat_storage::rooms::LISTING;
 use xmpp_core::forms::{self, Submitted, boolean_field, field, option, text_field, value};
 use xmpp_core::{BareJid, Element, ErrorType, StanzaError, ns};
 
 use super::record::Listing;
-use super::{archive_features, store_away};
+use super::{archive_features, store_unavailable};
 
 pub const STABLE_ID: &str = "http://jabber.org/protocol/muc#stable_id";
 const BY_ADDRESS: &str = "{urn:xmpp:channel-search:0:order}address";
@@ -21,7 +21,7 @@ const SEARCH_PAGE: usize = 50;
 /// Rooms read from the store per query.
 const CHUNK: usize = 1_000;
 /// Maximum number of rooms scanned for one request.
-const LOOKED_AT: usize = 20_000;
+const MAX_SCANNED_ROOMS: usize = 20_000;
 
 pub async fn answer(
     domain: &str,
@@ -72,10 +72,10 @@ pub async fn answer(
                 )
             };
             Ok(Element::new("query", ns::DISCO_ITEMS)
-                .children(list(domain, Page::within(query, PAGE)?, item, router).await?))
+                .children(list(domain, Page::parse(query, PAGE)?, item, router).await?))
         }
         ns::CHANNEL_SEARCH => match Submitted::within(query) {
-            Some(form) => search(domain, form, Page::within(query, SEARCH_PAGE)?, router).await,
+            Some(form) => search(domain, form, Page::parse(query, SEARCH_PAGE)?, router).await,
             None => Ok(Element::new("search", ns::CHANNEL_SEARCH).child(search_form())),
         },
         _ => Err(StanzaError::service_unavailable()),
@@ -99,7 +99,7 @@ async fn list(
             .store
             .rooms(domain, LISTING, &last, CHUNK)
             .await
-            .map_err(store_away)?;
+            .map_err(store_unavailable)?;
         for (_, room, listing) in &chunk {
             last = room.to_string();
             found.extend(
@@ -110,14 +110,14 @@ async fn list(
         }
         looked_at += CHUNK;
         if chunk.len() < CHUNK
-            || looked_at >= LOOKED_AT
+            || looked_at >= MAX_SCANNED_ROOMS
             || (!needs_all && found.len() > page.index.saturating_add(page.max))
         {
             break chunk.len() < CHUNK;
         }
     };
     let count = found.len();
-    let (mut items, mut set) = page.cut(found);
+    let (mut items, mut set) = page.select(found);
     if !has_ended || page.after.is_some() {
         // Neither the count nor the index is known. If nothing matched, the client continues from
         // where the scan stopped.
@@ -128,7 +128,7 @@ async fn list(
         };
         set = rsm::set(edge("first").zip(edge("last")), None);
     }
-    items.extend((page.is_asked_for || !has_ended || items.len() < count).then_some(set));
+    items.extend((page.is_requested || !has_ended || items.len() < count).then_some(set));
     Ok(items)
 }
 
@@ -169,7 +169,7 @@ async fn search(
         );
     }
     let text = form.parse::<String>("q")?;
-    let wanted: Vec<String> = words(text.as_deref().unwrap_or_default())
+    let wanted: Vec<String> = search_terms(text.as_deref().unwrap_or_default())
         .take(32)
         .collect();
     let bad = StanzaError::bad_request();
@@ -208,12 +208,12 @@ async fn search(
             .zip(places);
         let known: Vec<String> = texts
             .filter(|(_, is_searched)| *is_searched != Some(false))
-            .flat_map(|(text, _)| words(text))
+            .flat_map(|(text, _)| search_terms(text))
             .collect();
         wanted
             .iter()
             .all(|word| known.iter().any(|known| known.contains(word)))
-            .then(|| found(room, &listing))
+            .then(|| search_result_item(room, &listing))
     };
     Ok(
         Element::new("result", ns::CHANNEL_SEARCH)
@@ -221,7 +221,7 @@ async fn search(
     )
 }
 
-fn found(room: &BareJid, listing: &Listing) -> Element {
+fn search_result_item(room: &BareJid, listing: &Listing) -> Element {
     let anonymity = if listing.is_non_anonymous {
         "{urn:xmpp:channel-search:0:anonymity}none"
     } else {

@@ -10,24 +10,24 @@ use meerkat_router::hooks::{
 };
 use meerkat_router::session::Delivery;
 use meerkat_router::{Handled, Router, Undecided};
-use meerkat_services::archive::{self, RoomView, Source};
+use meerkat_services::archive::{self, ArchiveSource, RoomView};
 use meerkat_storage::StoreFut;
 use meerkat_telemetry::limit::Bound;
 use xmpp_core::{BareJid, Element, Jid, Kind, Stanza, StanzaError, Type, ns};
 
 use super::light_service::join_refusal;
-use super::link::Weighed;
-use super::occupant::{Seat, absence, delivery};
+use super::link::EstimateSize;
+use super::occupant::{Seat, delivery, unavailable_presence};
 use super::replica::Waiter;
 use super::wire::{Action, Outcome, Reply, Request};
-use super::{Rooms, busy, discovery, is_light, log};
+use super::{Rooms, discovery, is_light, log, temporary_error};
 
 /// Maximum size of an occupant's presence, which every replica keeps in memory.
 pub(super) const PRESENCE_BYTES: usize = 8 << 10;
 
 impl OnRooms for Rooms {
     fn on_stanza<'a>(&'a self, routed: RoutedStanza, router: &'a Arc<Router>) -> Fut<'a, Handled> {
-        Box::pin(self.enter(routed, router))
+        Box::pin(self.handle_stanza(routed, router))
     }
 
     fn on_peer_message(&self, from: NodeId, message: &[u8], router: &Arc<Router>) {
@@ -69,12 +69,12 @@ impl OnAccountRemoval for Rooms {
         account: &'a BareJid,
         router: &'a Arc<Router>,
     ) -> StoreFut<'a, ()> {
-        Box::pin(self.forget(account, router))
+        Box::pin(self.remove_account(account, router))
     }
 }
 
 impl Rooms {
-    async fn enter(&self, routed: RoutedStanza, router: &Arc<Router>) -> Handled {
+    async fn handle_stanza(&self, routed: RoutedStanza, router: &Arc<Router>) -> Handled {
         let stanza = &routed.stanza;
         let (Some(from), Some(to)) = (&stanza.from, &stanza.to) else {
             return Handled::Now;
@@ -82,7 +82,7 @@ impl Rooms {
         let (room, is_for_service) = (to.bare(), to.local().is_none());
         let seat = routed
             .session()
-            .map_or_else(|| seat_at(from, router), |session| Seat::of(session));
+            .map_or_else(|| seat_for_jid(from, router), |session| Seat::of(session));
         match (stanza.kind, stanza.type_) {
             (Kind::Iq, Type::Get | Type::Set) => {
                 Box::pin(self.iq(routed, room, seat, router)).await
@@ -122,7 +122,7 @@ impl Rooms {
             )
         };
         if routed.stanza.bytes() > most as usize {
-            router.metrics.refused(Bound::MessageBytes);
+            router.metrics.limit_reached(Bound::MessageBytes);
             let error = StanzaError::policy_violation()
                 .with_text(format!("a message to a room must not exceed {most} bytes"));
             return router.finish(routed, Some(error)).await;
@@ -130,8 +130,8 @@ impl Rooms {
         while let Some(rate) = rate
             && !self.messages.lock().take((&room, &seat.jid), rate as u32)
         {
-            router.metrics.refused(Bound::MessagesPerSecond);
-            let next = self.messages.lock().ends;
+            router.metrics.limit_reached(Bound::MessagesPerSecond);
+            let next = self.messages.lock().window_end;
             tokio::time::sleep_until(next).await;
         }
         // Many of these may be in flight at once, and share a commit. The server's own stanzas come
@@ -149,7 +149,7 @@ impl Rooms {
             return Handled::AfterCommit;
         }
         let outcome = self
-            .ask(&room, seat, Action::Stanza(routed.stanza.clone()), router)
+            .send_request(&room, seat, Action::Stanza(routed.stanza.clone()), router)
             .await;
         router.finish(routed, outcome.err()).await
     }
@@ -174,22 +174,24 @@ impl Rooms {
                 "presence in a room must not exceed {PRESENCE_BYTES} bytes"
             )))
         } else if is_join(stanza) && self.other_rooms_of(&seat, &room) >= most as usize {
-            router.metrics.refused(Bound::RoomsPerSession);
-            Err(busy(&format!("a session may join at most {most} rooms")))
+            router.metrics.limit_reached(Bound::RoomsPerSession);
+            Err(temporary_error(&format!(
+                "a session may join at most {most} rooms"
+            )))
         } else if matches!(routed.sender, Sender::Server) {
             return self.submit(
                 &room,
                 Request::new(seat, action, router),
-                Waiter::Nobody,
+                Waiter::Discard,
                 router,
             );
         } else {
-            self.ask(&room, seat.clone(), action, router).await
+            self.send_request(&room, seat.clone(), action, router).await
         };
         let answer = match (outcome, &stanza.to) {
             (Ok(Reply::NotIn), Some(to)) => Some(Stanza {
                 id: stanza.id.clone(),
-                ..absence(to.clone(), &[110, 307, 333])
+                ..unavailable_presence(to.clone(), &[110, 307, 333])
             }),
             (Err(error), _) if matches!(routed.sender, Sender::Operator(_)) => {
                 router.finish(routed, Some(error)).await;
@@ -231,7 +233,7 @@ impl Rooms {
                 .map(Reply::Element),
             Some(_) if query.ns() == ns::PING => self.ping(stanza, &room, seat, router).await,
             Some(_) => {
-                self.ask(&room, seat, Action::Stanza(stanza.clone()), router)
+                self.send_request(&room, seat, Action::Stanza(stanza.clone()), router)
                     .await
             }
         };
@@ -246,7 +248,7 @@ impl Rooms {
                     sees_real_jids,
                     strip: log::strip,
                 };
-                let source = Source {
+                let source = ArchiveSource {
                     number,
                     jid: room,
                     room: Some(view),
@@ -282,11 +284,13 @@ impl Rooms {
         let replica = self.replicas.lock().get(room).cloned();
         let is_own = replica
             .is_some_and(|replica| replica.state.lock().address_of(&seat) == stanza.to.as_ref());
-        let outcome = match (is_own, self.is_cut_off()) {
+        let outcome = match (is_own, self.is_partitioned()) {
             (true, false) => Ok(Reply::Done),
-            (true, true) => Err(busy("this node has lost contact with the cluster")),
+            (true, true) => Err(temporary_error(
+                "this node has lost contact with the cluster",
+            )),
             (false, _) => {
-                self.ask(room, seat, Action::Stanza(stanza.clone()), router)
+                self.send_request(room, seat, Action::Stanza(stanza.clone()), router)
                     .await
             }
         };
@@ -309,9 +313,9 @@ impl Rooms {
         router: &Arc<Router>,
     ) -> IqResult {
         result(
-            self.ask(
+            self.send_request(
                 room,
-                seat_at(&from, router),
+                seat_for_jid(&from, router),
                 Action::Command(stanza.with_to(room.jid())),
                 router,
             )
@@ -322,7 +326,7 @@ impl Rooms {
     /// Creates a persistent room.
     pub async fn create(&self, room: &BareJid, owner: &BareJid, router: &Arc<Router>) -> IqResult {
         result(
-            self.ask(room, Seat::new(owner.jid(), None), Action::Create, router)
+            self.send_request(room, Seat::new(owner.jid(), None), Action::Create, router)
                 .await,
         )
     }
@@ -333,7 +337,7 @@ fn is_join(presence: &Stanza) -> bool {
 }
 
 /// Returns the seat for a JID. A stanza sent on behalf of a session is attributed to that session.
-fn seat_at(jid: &Jid, router: &Router) -> Seat {
+fn seat_for_jid(jid: &Jid, router: &Router) -> Seat {
     Seat::new(
         jid.clone(),
         router

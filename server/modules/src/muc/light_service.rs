@@ -17,9 +17,9 @@ use meerkat_storage::{AccountNumber, StoreError, Write};
 use xmpp_core::{BareJid, Element, StanzaError, Type, ns};
 
 use super::occupant::Seat;
-use super::record::{Record, rooms_of};
+use super::record::{RoomRecord, rooms_of};
 use super::wire::{Action, Outcome, Reply};
-use super::{Rooms, archive_features, store_away};
+use super::{Rooms, archive_features, store_unavailable};
 
 pub const LIGHT: &str = "urn:xmpp:muclight:0";
 pub const CREATE: &str = "urn:xmpp:muclight:0#create";
@@ -62,20 +62,17 @@ impl Rooms {
                 .concat();
                 Ok(Reply::Element(info(&[identity], &features)))
             }
-            (ns::DISCO_ITEMS, Type::Get) => own_rooms(
-                service,
-                &seat.jid.bare(),
-                Page::within(query, PAGE)?,
-                router,
-            )
-            .await
-            .map_err(store_away),
+            (ns::DISCO_ITEMS, Type::Get) => {
+                own_rooms(service, &seat.jid.bare(), Page::parse(query, PAGE)?, router)
+                    .await
+                    .map_err(store_unavailable)
+            }
             (BLOCKING, Type::Get) => {
                 let blocked = router
                     .store
                     .items(own()?, BLOCKED)
                     .await
-                    .map_err(store_away)?;
+                    .map_err(store_unavailable)?;
                 let items = blocked.iter().filter_map(|(key, _)| key.split_once(' '));
                 let items = items.map(|(kind, jid)| {
                     Element::new(kind, BLOCKING)
@@ -90,7 +87,7 @@ impl Rooms {
             (CREATE, Type::Set) => {
                 let room = BareJid::new(Some(&random_id()), service.domain());
                 let room = room.map_err(|_| StanzaError::jid_malformed())?;
-                self.ask(
+                self.send_request(
                     &room,
                     seat,
                     Action::Stanza(routed.stanza.clone().with_to(room.jid())),
@@ -152,14 +149,14 @@ async fn own_rooms(
         .map(|(number, room, _)| (room.to_string(), (number, room)))
         .collect();
     rooms.sort();
-    let has_set = page.is_asked_for || rooms.len() > page.max;
-    let (rooms, set) = page.cut(rooms);
+    let has_set = page.is_requested || rooms.len() > page.max;
+    let (rooms, set) = page.select(rooms);
     let mut query = Element::new("query", ns::DISCO_ITEMS);
     for (number, room) in rooms {
         let Some(record) = router.store.item(number, ROOM, "").await? else {
             continue;
         };
-        let record: Record = decode(&record)?;
+        let record: RoomRecord = decode(&record)?;
         let item = Element::new("item", ns::DISCO_ITEMS).attr("jid", room.as_str());
         query.push(
             item.attr_opt("name", record.fields.get("roomname"))
@@ -194,7 +191,7 @@ async fn block(owner: AccountNumber, query: &Element, router: &Router) -> Outcom
         .store
         .items(owner, BLOCKED)
         .await
-        .map_err(store_away)?;
+        .map_err(store_unavailable)?;
     let kept = stored
         .iter()
         .map(|(key, _)| key)
@@ -238,7 +235,7 @@ async fn block(owner: AccountNumber, query: &Element, router: &Router) -> Outcom
             .map_err(|error| match error {
                 StoreError::Full(why) => StanzaError::not_acceptable().with_text(why),
                 StoreError::InDoubt(_) => in_doubt(),
-                other => store_away(other),
+                other => store_unavailable(other),
             })?;
     }
     Ok(Reply::Done)

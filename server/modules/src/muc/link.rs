@@ -15,7 +15,7 @@ use tokio::sync::Notify;
 const SLICE_BYTES: usize = 256 << 10;
 /// Maximum number of peer messages queued for a task. Further messages are dropped, which the
 /// receiver detects from the gap in slice numbers.
-const INBOX: usize = 8_192;
+const INBOX_CAPACITY: usize = 8_192;
 /// Delay before sending is retried on a link that rejected a slice.
 pub const RETRY: Duration = Duration::from_millis(50);
 
@@ -29,7 +29,7 @@ pub struct Slice<T> {
     pub content: Vec<T>,
 }
 
-pub trait Weighed {
+pub trait EstimateSize {
     fn bytes(&self) -> usize;
 }
 
@@ -46,7 +46,7 @@ pub struct Link<T> {
     pub unsent_bytes: usize,
 }
 
-impl<T: Weighed> Link<T> {
+impl<T: EstimateSize> Link<T> {
     pub fn new(node: NodeId, token: Token, router: &Router) -> Link<T> {
         Link {
             node,
@@ -60,7 +60,7 @@ impl<T: Weighed> Link<T> {
     }
 
     /// Returns whether both nodes have been up since the link was created.
-    pub fn is_unbroken(&self, router: &Router) -> bool {
+    pub fn is_intact(&self, router: &Router) -> bool {
         self.boots == boots(self.node, router)
     }
 
@@ -126,7 +126,7 @@ fn boots(other: NodeId, router: &Router) -> [Option<Boot>; 2] {
 
 /// A task's message queue. Unlike a channel, it holds no allocation while empty.
 pub struct Inbox<T> {
-    waiting: Mutex<Vec<T>>,
+    queue: Mutex<Vec<T>>,
     has_cluster_changed: AtomicBool,
     pub wake: Notify,
 }
@@ -134,7 +134,7 @@ pub struct Inbox<T> {
 impl<T> Inbox<T> {
     pub fn new() -> Inbox<T> {
         Inbox {
-            waiting: Mutex::default(),
+            queue: Mutex::default(),
             has_cluster_changed: AtomicBool::new(false),
             wake: Notify::new(),
         }
@@ -142,22 +142,22 @@ impl<T> Inbox<T> {
 
     /// Enqueues without checking the limit. For senders that enforce their own.
     pub fn push(&self, mail: T) {
-        self.waiting.lock().push(mail);
+        self.queue.lock().push(mail);
         self.wake.notify_one();
     }
 
-    pub fn push_if_room(&self, mail: T) {
-        if self.waiting.lock().len() < INBOX {
+    pub fn try_push(&self, mail: T) {
+        if self.queue.lock().len() < INBOX_CAPACITY {
             self.push(mail);
         }
     }
 
     pub fn take(&self) -> Vec<T> {
-        std::mem::take(&mut self.waiting.lock())
+        std::mem::take(&mut self.queue.lock())
     }
 
     pub fn is_empty(&self) -> bool {
-        self.waiting.lock().is_empty()
+        self.queue.lock().is_empty()
     }
 
     pub fn signal_cluster_change(&self) {

@@ -13,12 +13,14 @@ use std::sync::Arc;
 
 use meerkat_base::time::Millis;
 use meerkat_router::Router;
-use meerkat_storage::{AccountNumber, Draft, MessageId, Owner, RemoteJidHash, Role, Saved};
+use meerkat_storage::{
+    AccountNumber, MessageId, NewMessage, Owner, RemoteJidHash, Role, StoredMessage,
+};
 use serde::{Deserialize, Serialize};
 use xmpp_core::{BareJid, Element, Jid, Stanza, date, ns};
 
 use super::affiliation::{self, Affiliation};
-use super::link::Weighed;
+use super::link::EstimateSize;
 use super::occupant;
 
 pub(super) const STORED: &str = "urn:meerkat:room";
@@ -77,12 +79,12 @@ impl Mark {
 }
 
 impl Message {
-    pub(super) fn draft(
+    pub(super) fn to_draft(
         &self,
         room: AccountNumber,
         affiliation: Affiliation,
         role: affiliation::Role,
-    ) -> Draft {
+    ) -> NewMessage {
         let mut stanza = Stanza {
             to: self.stanza.from.as_ref().map(Jid::to_bare),
             ..self.stanza.clone()
@@ -106,7 +108,7 @@ impl Message {
             role,
             peer: RemoteJidHash::of(&self.sender.bare()),
         };
-        Draft {
+        NewMessage {
             time: self.time,
             owners: [owner].into_iter().collect(),
             stanza: bytes.into(),
@@ -114,7 +116,7 @@ impl Message {
     }
 
     /// Restores an archived message to the form in which it was sent.
-    pub fn read(saved: &Saved, room: AccountNumber, router: &Router) -> Option<Message> {
+    pub fn read(saved: &StoredMessage, room: AccountNumber, router: &Router) -> Option<Message> {
         let mut stanza = Stanza::read(&saved.stanza).ok()?;
         let sender = Jid::parse(
             stanza
@@ -160,7 +162,7 @@ pub(super) fn strip(stanza: &mut Stanza, sees_real_jids: bool) {
 }
 
 impl Log {
-    pub fn behind(floor: Mark) -> Log {
+    pub fn starting_after(floor: Mark) -> Log {
         Log {
             floor,
             ..Log::default()

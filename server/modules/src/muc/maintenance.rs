@@ -14,15 +14,15 @@ use xmpp_core::BareJid;
 
 use super::link::boot_of;
 use super::occupant::Seat;
-use super::record::Records;
+use super::record::RoomCursor;
 use super::wire::Action;
-use super::{IDLE, Rooms, is_light};
+use super::{IDLE_TIMEOUT, Rooms, is_light};
 
-const WATCH_EVERY: Duration = Duration::from_millis(100);
+const WATCH_INTERVAL: Duration = Duration::from_millis(100);
 /// Time that rooms get to notify their occupants of a shutdown.
-const FAREWELL: Duration = Duration::from_secs(2);
+const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(2);
 /// Timeout for finding the rooms that have remote occupants and are not loaded.
-const WAKE_WITHIN: Duration = Duration::from_secs(5);
+const LOAD_ROOMS_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Notifies every room and replica when a node joins, leaves or starts draining.
 pub async fn watch_cluster(rooms: Weak<Rooms>, router: Weak<Router>) {
@@ -40,13 +40,17 @@ pub async fn watch_cluster(rooms: Weak<Rooms>, router: Weak<Router>) {
             rooms.signal_cluster_change();
         }
         let has_rooms = !rooms.replicas.lock().is_empty() || !rooms.owned.lock().is_empty();
-        let pause = if has_rooms { WATCH_EVERY } else { IDLE };
+        let pause = if has_rooms {
+            WATCH_INTERVAL
+        } else {
+            IDLE_TIMEOUT
+        };
         if cluster.hears_leader() {
             leader_heard = Instant::now() + pause;
         }
         let patience = Duration::from_millis(rooms.config.load().cluster.node_timeout_ms.into());
         rooms
-            .is_cut_off
+            .is_partitioned
             .store(leader_heard.elapsed() > patience, Ordering::Relaxed);
         let changed = rooms.cluster_changed.clone();
         drop((rooms, router));
@@ -75,7 +79,11 @@ impl Rooms {
     /// Shuts down the rooms of domains that are no longer served. Returns whether this node had a
     /// room to notify.
     pub async fn close_hosts(&self, hosts: &[String], router: &Arc<Router>) -> bool {
-        let woken = timeout(WAKE_WITHIN, self.wake_rooms_with_guests(hosts, router)).await;
+        let woken = timeout(
+            LOAD_ROOMS_TIMEOUT,
+            self.load_rooms_with_remote_occupants(hosts, router),
+        )
+        .await;
         if let Err(error) =
             woken.unwrap_or_else(|_| Err(StoreError::Unavailable("timed out".to_owned())))
         {
@@ -87,7 +95,7 @@ impl Rooms {
 
     /// Loads the rooms that have remote occupants. These occupants stay in a room across a crash,
     /// after which the room is not loaded until its next use.
-    async fn wake_rooms_with_guests(
+    async fn load_rooms_with_remote_occupants(
         &self,
         hosts: &[String],
         router: &Arc<Router>,
@@ -98,7 +106,7 @@ impl Rooms {
             .flat_map(|host| config.room_domains(host))
             .collect();
         for domain in domains {
-            let mut records = Records::of(&*router.store, &domain);
+            let mut records = RoomCursor::of(&*router.store, &domain);
             while let Some((number, room, _)) = records.next().await? {
                 let is_asleep_here = router.cluster.owner_node(&room) == router.node()
                     && !self.owned.lock().contains_key(&room);
@@ -107,7 +115,7 @@ impl Rooms {
                     && !router.store.items(number, GUEST).await?.is_empty()
                 {
                     let _ = self
-                        .ask(&room, Seat::new(room.jid(), None), Action::Wake, router)
+                        .send_request(&room, Seat::new(room.jid(), None), Action::Wake, router)
                         .await;
                 }
             }
@@ -124,10 +132,10 @@ impl Rooms {
                 .split_once('.')
                 .is_some_and(|(_, host)| is_host(host))
         });
-        let told = rooms
-            .iter()
-            .map(|room| self.ask(room, Seat::new(room.jid(), None), Action::Shutdown, router));
-        let _ = timeout(FAREWELL, join_all(told)).await;
+        let told = rooms.iter().map(|room| {
+            self.send_request(room, Seat::new(room.jid(), None), Action::Shutdown, router)
+        });
+        let _ = timeout(SHUTDOWN_TIMEOUT, join_all(told)).await;
         !rooms.is_empty()
     }
 
@@ -146,7 +154,7 @@ impl Rooms {
 
     /// Removes an account's affiliations, reserved nicks and hats from all rooms. Its bans are
     /// kept.
-    pub(super) async fn forget(
+    pub(super) async fn remove_account(
         &self,
         account: &BareJid,
         router: &Arc<Router>,
@@ -159,7 +167,7 @@ impl Rooms {
             };
             after = *last;
             let asked = rooms.iter().map(|(_, room, _)| {
-                self.ask(room, Seat::new(account.jid(), None), Action::Forget, router)
+                self.send_request(room, Seat::new(account.jid(), None), Action::Forget, router)
             });
             if let Some(error) = join_all(asked).await.into_iter().find_map(Result::err) {
                 return Err(StoreError::Unavailable(format!(
@@ -181,7 +189,7 @@ impl Rooms {
             .flat_map(|host| config.room_domains(host))
             .collect();
         for domain in domains {
-            let mut records = Records::of(&*router.store, &domain);
+            let mut records = RoomCursor::of(&*router.store, &domain);
             while let Some((_, room, record)) = records.next().await? {
                 if record
                     .destroyed
@@ -190,7 +198,7 @@ impl Rooms {
                     })
                 {
                     let _ = self
-                        .ask(&room, Seat::new(room.jid(), None), Action::Wake, router)
+                        .send_request(&room, Seat::new(room.jid(), None), Action::Wake, router)
                         .await;
                 }
             }
@@ -202,7 +210,7 @@ impl Rooms {
     pub async fn remove_all_of(&self, host: &str, router: &Router) -> Result<(), StoreError> {
         let domains = self.config.load().room_domains(host);
         for domain in domains {
-            let mut records = Records::of(&*router.store, &domain);
+            let mut records = RoomCursor::of(&*router.store, &domain);
             while let Some((_, room, _)) = records.next().await? {
                 for claimed in router.store.claim_rooms(&[room]).await? {
                     router

@@ -38,7 +38,7 @@ use cluster::{NodeId, SessionId};
 use meerkat_base::rate_limit::window::RateLimit;
 use meerkat_config::{Config, MUC_LIGHT_LABEL};
 use meerkat_router::federation::WIRE_VERSION;
-use meerkat_router::{Router, wait};
+use meerkat_router::{Router, retry_later_error};
 use parking_lot::Mutex;
 use tokio::sync::{Notify, Semaphore, oneshot};
 use xmpp_core::{BareJid, StanzaError, ns};
@@ -51,11 +51,11 @@ use room::Claims;
 use wire::{Action, Outcome, PeerMessage, Request, ToOwner, ToReplica};
 
 /// How long an empty room stays in memory after its last use.
-const IDLE: Duration = Duration::from_secs(60);
+const IDLE_TIMEOUT: Duration = Duration::from_secs(60);
 /// Maximum number of replicas on one node.
-const REPLICAS: usize = 500_000;
+const MAX_REPLICAS: usize = 500_000;
 /// Maximum number of relayed IQs that await an occupant's reply.
-const RELAYED_IQS: usize = 16_384;
+const MAX_RELAYED_IQS: usize = 16_384;
 
 type RoomInbox = Inbox<(NodeId, ToOwner)>;
 
@@ -80,7 +80,7 @@ pub struct Rooms {
     cluster_changed: Arc<Notify>,
     /// Set when this node has had no contact with a leader for so long that other nodes may own its
     /// rooms.
-    is_cut_off: AtomicBool,
+    is_partitioned: AtomicBool,
     is_stopped: AtomicBool,
     /// Number of times that all rooms had to be reloaded from the store.
     reloads: AtomicU64,
@@ -101,9 +101,9 @@ impl Rooms {
             claims: Claims::start(router.store.clone()),
             creations: RateLimit::per(Duration::from_secs(86_400)).into(),
             messages: RateLimit::per(Duration::from_secs(1)).into(),
-            relays: Arc::new(Semaphore::new(RELAYED_IQS)),
+            relays: Arc::new(Semaphore::new(MAX_RELAYED_IQS)),
             cluster_changed: Arc::default(),
-            is_cut_off: AtomicBool::new(false),
+            is_partitioned: AtomicBool::new(false),
             is_stopped: AtomicBool::new(false),
             reloads: AtomicU64::new(0),
         });
@@ -120,8 +120,8 @@ impl Rooms {
             .expect("the caller holds a strong reference")
     }
 
-    fn is_cut_off(&self) -> bool {
-        self.is_cut_off.load(Ordering::Relaxed)
+    fn is_partitioned(&self) -> bool {
+        self.is_partitioned.load(Ordering::Relaxed)
     }
 
     fn reloads(&self) -> u64 {
@@ -140,7 +140,7 @@ impl Rooms {
             _ if router.cluster.version() < WIRE_VERSION => {
                 "rooms are unavailable until the server's upgrade is finished"
             }
-            _ if replicas.len() >= REPLICAS && !replicas.contains_key(room) => {
+            _ if replicas.len() >= MAX_REPLICAS && !replicas.contains_key(room) => {
                 "too many rooms are in use"
             }
             _ => {
@@ -151,10 +151,10 @@ impl Rooms {
             }
         };
         drop(replicas);
-        waiter.finish(Err(busy(refusal)), router);
+        waiter.finish(Err(temporary_error(refusal)), router);
     }
 
-    async fn ask(
+    async fn send_request(
         &self,
         room: &BareJid,
         from: Seat,
@@ -170,7 +170,7 @@ impl Rooms {
         );
         outcome
             .await
-            .unwrap_or_else(|_| Err(busy("the server is shutting down")))
+            .unwrap_or_else(|_| Err(temporary_error("the server is shutting down")))
     }
 
     /// Returns the room's replica on this node, and starts it if necessary.
@@ -250,7 +250,7 @@ impl Rooms {
                 room::spawn(self.shared(), router.clone(), room.clone()),
             );
         }
-        owned[room].push_if_room((from, message));
+        owned[room].try_push((from, message));
         None
     }
 
@@ -272,7 +272,7 @@ impl Rooms {
         }
         self.replica(&mut replicas, room, router)
             .inbox
-            .push_if_room(Event::Owner(from, message));
+            .try_push(Event::Owner(from, message));
         None
     }
 }
@@ -297,12 +297,12 @@ fn archive_features(has_archive: bool) -> &'static [&'static str] {
     }
 }
 
-/// Returns a temporary error with a text. A plain [`wait`] error would stall an inbound
-/// server-to-server stream, which defers and retries the stanza.
-fn busy(why: &str) -> StanzaError {
-    wait().with_text(why)
+/// Returns a temporary error with a text. A plain [`retry_later_error`] error would stall an
+/// inbound server-to-server stream, which defers and retries the stanza.
+fn temporary_error(why: &str) -> StanzaError {
+    retry_later_error().with_text(why)
 }
 
-fn store_away<E>(_: E) -> StanzaError {
-    busy("the server's database is temporarily unavailable")
+fn store_unavailable<E>(_: E) -> StanzaError {
+    temporary_error("the server's database is temporarily unavailable")
 }

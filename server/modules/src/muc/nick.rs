@@ -20,7 +20,7 @@ pub fn key(name: &str) -> String {
     {
         match letter.is_ascii() {
             true => folded.push(letter),
-            false => folded.push_str(&look_of(letter)),
+            false => folded.push_str(&letter_skeleton(letter)),
         }
     }
     folded.split_whitespace().collect::<Vec<_>>().join(" ")
@@ -28,7 +28,7 @@ pub fn key(name: &str) -> String {
 
 /// Returns the confusable skeleton of a letter. Both cases are checked: Cyrillic `м` resembles no
 /// Latin letter, but its capital does.
-fn look_of(letter: char) -> String {
+fn letter_skeleton(letter: char) -> String {
     let [small, capital] = [letter.to_string(), letter.to_uppercase().to_string()]
         .map(|form| String::from_iter(skeleton(&form)));
     (if capital.is_ascii() && !small.is_ascii() {

@@ -40,21 +40,21 @@ pub struct Occupant {
     /// The `<hats/>` element (XEP-0317).
     pub hats: Option<Box<Element>>,
     #[serde(skip)]
-    pub cache: Cache,
+    pub cache: PresenceCache,
 }
 
 /// Values derived lazily from an occupant. A clone is empty, because an occupant is cloned in order
 /// to be modified.
 #[derive(Default)]
-pub struct Cache {
+pub struct PresenceCache {
     /// The presence for other occupants, and whether it includes the real JID.
-    shown: Mutex<Option<(bool, Arc<Delivery>)>>,
+    presence: Mutex<Option<(bool, Arc<Delivery>)>>,
     hash: OnceLock<u64>,
 }
 
 /// Details that one presence carries in addition to the occupant's state.
 #[derive(Clone, Default, Serialize, Deserialize)]
-pub struct Note {
+pub struct PresenceDetails {
     /// The ID of the stanza that the occupant sent. Echoed only to its own sessions.
     pub id: Option<String>,
     pub codes: Vec<u16>,
@@ -67,7 +67,7 @@ pub struct Note {
 
 /// The recipient of a presence.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Reader {
+pub enum PresenceRecipient {
     Other { sees_real_jids: bool },
     Own,
 }
@@ -96,39 +96,39 @@ impl Seat {
     }
 }
 
-impl Clone for Cache {
-    fn clone(&self) -> Cache {
-        Cache::default()
+impl Clone for PresenceCache {
+    fn clone(&self) -> PresenceCache {
+        PresenceCache::default()
     }
 }
 
-impl Note {
-    pub fn with_code(code: u16) -> Note {
-        Note {
+impl PresenceDetails {
+    pub fn with_code(code: u16) -> PresenceDetails {
+        PresenceDetails {
             codes: vec![code],
-            ..Note::default()
+            ..PresenceDetails::default()
         }
     }
 
-    pub fn answering(stanza: &Stanza) -> Note {
-        Note {
+    pub fn answering(stanza: &Stanza) -> PresenceDetails {
+        PresenceDetails {
             id: stanza.id.as_deref().map(str::to_owned),
-            ..Note::default()
+            ..PresenceDetails::default()
         }
     }
 
     /// Returns the note for the reply to an available presence. It has status 210 unless the
     /// occupant got exactly the requested nick (XEP-0045 sections 7.2.2 and 7.6).
-    pub fn confirming(presence: &Stanza, address: &Jid) -> Note {
+    pub fn confirming(presence: &Stanza, address: &Jid) -> PresenceDetails {
         // The c2s reader marks a nick that was changed when the JID was parsed.
         let is_changed = presence
             .to
             .as_ref()
             .is_some_and(|requested| requested != address)
             || has_status(presence, NICK_CHANGED);
-        Note {
+        PresenceDetails {
             codes: is_changed.then_some(NICK_CHANGED).into_iter().collect(),
-            ..Note::answering(presence)
+            ..PresenceDetails::answering(presence)
         }
     }
 }
@@ -155,25 +155,25 @@ impl Occupant {
     }
 
     /// Returns the presence that other occupants receive.
-    pub fn shown(&self, sees_real_jids: bool) -> Arc<Delivery> {
+    pub fn presence_for_others(&self, sees_real_jids: bool) -> Arc<Delivery> {
         delivery(self.presence(
             Type::None,
-            &Note::default(),
-            Reader::Other { sees_real_jids },
+            &PresenceDetails::default(),
+            PresenceRecipient::Other { sees_real_jids },
         ))
     }
 
-    pub fn shown_cached(&self, sees_real_jids: bool) -> Arc<Delivery> {
-        let mut cached = self.cache.shown.lock();
+    pub fn cached_presence_for_others(&self, sees_real_jids: bool) -> Arc<Delivery> {
+        let mut cached = self.cache.presence.lock();
         cached.take_if(|(has_real_jid, _)| *has_real_jid != sees_real_jids);
         cached
-            .get_or_insert_with(|| (sees_real_jids, self.shown(sees_real_jids)))
+            .get_or_insert_with(|| (sees_real_jids, self.presence_for_others(sees_real_jids)))
             .1
             .clone()
     }
 
-    pub fn forget_shown(&self) {
-        self.cache.shown.lock().take();
+    pub fn clear_cached_presence(&self) {
+        self.cache.presence.lock().take();
     }
 
     /// Returns a hash of the occupant's presence. All nodes compute the same value.
@@ -187,8 +187,13 @@ impl Occupant {
         })
     }
 
-    pub fn presence(&self, type_: Type, note: &Note, reader: Reader) -> Stanza {
-        let ((seat, presence), is_own) = (self.newest(), reader == Reader::Own);
+    pub fn presence(
+        &self,
+        type_: Type,
+        note: &PresenceDetails,
+        reader: PresenceRecipient,
+    ) -> Stanza {
+        let ((seat, presence), is_own) = (self.newest(), reader == PresenceRecipient::Own);
         let has_left = type_ == Type::Unavailable && note.new_nick.is_none();
         let item = item(
             self.affiliation,
@@ -197,7 +202,7 @@ impl Occupant {
         .attr_opt(
             "jid",
             (reader
-                != Reader::Other {
+                != PresenceRecipient::Other {
                     sees_real_jids: false,
                 })
             .then_some(seat.jid.as_str()),
@@ -269,7 +274,7 @@ pub fn has_status(presence: &Stanza, code: u16) -> bool {
 }
 
 /// Returns the unavailable presence of an occupant of which only the occupant JID is known.
-pub fn absence(address: Jid, codes: &[u16]) -> Stanza {
+pub fn unavailable_presence(address: Jid, codes: &[u16]) -> Stanza {
     let x = Element::new("x", ns::MUC_USER).child(item(Affiliation::None, Role::None));
     Stanza::presence(Type::Unavailable)
         .with_from(address)

@@ -18,7 +18,7 @@ pub const ROOMS_PER_ACCOUNT: usize = 5_000;
 /// The stored state of a room, apart from its members, remote occupants, vCard and archive.
 #[derive(Clone, Default, Serialize, Deserialize)]
 #[serde(default, rename_all = "camelCase")]
-pub struct Record {
+pub struct RoomRecord {
     /// The XEP-0045 configuration.
     pub config: RoomConfig,
     /// Incremented on each change to the configuration, the avatar or the hats.
@@ -39,7 +39,7 @@ pub struct Record {
     /// The configuration of a MUC Light room.
     pub fields: BTreeMap<String, String>,
     /// Set if the room was destroyed and this record is only its tombstone.
-    pub destroyed: Option<Destroyed>,
+    pub destroyed: Option<RoomTombstone>,
 }
 
 /// A title that admins can assign to users (XEP-0317).
@@ -53,7 +53,7 @@ pub struct Hat {
 
 /// The tombstone of a destroyed room, which keeps clients with a bookmark from re-creating it.
 #[derive(Clone, Serialize, Deserialize)]
-pub struct Destroyed {
+pub struct RoomTombstone {
     /// The time at which the tombstone expires.
     pub until: Millis,
     /// The former owners, who may re-create the room.
@@ -88,7 +88,7 @@ pub struct Member {
 
 /// A stored remote occupant: a session of another server that is in the room.
 #[derive(Serialize, Deserialize)]
-pub(super) struct Guest {
+pub(super) struct RemoteOccupant {
     pub address: Jid,
     pub role: Role,
     pub presence: Stanza,
@@ -105,7 +105,7 @@ pub(super) struct Listing {
     pub is_non_anonymous: bool,
 }
 
-impl Record {
+impl RoomRecord {
     pub(super) fn items(&self) -> Vec<ItemChange> {
         let config = &self.config;
         let listing = (config.public && self.locked_until == 0).then(|| Listing {
@@ -148,17 +148,17 @@ pub async fn rooms_of(
 }
 
 /// A cursor over the rooms of a domain, which reads them in pages.
-pub struct Records<'a> {
+pub struct RoomCursor<'a> {
     store: &'a dyn Store,
     domain: &'a str,
     page: std::vec::IntoIter<meerkat_storage::RoomItem>,
     last: String,
 }
 
-impl<'a> Records<'a> {
+impl<'a> RoomCursor<'a> {
     /// Creates a cursor before the first room of `domain`.
-    pub fn of(store: &'a dyn Store, domain: &'a str) -> Records<'a> {
-        Records {
+    pub fn of(store: &'a dyn Store, domain: &'a str) -> RoomCursor<'a> {
+        RoomCursor {
             store,
             domain,
             page: Vec::new().into_iter(),
@@ -167,7 +167,9 @@ impl<'a> Records<'a> {
     }
 
     /// Returns the account number, JID and record of the next room, or `None` after the last.
-    pub async fn next(&mut self) -> Result<Option<(AccountNumber, BareJid, Record)>, StoreError> {
+    pub async fn next(
+        &mut self,
+    ) -> Result<Option<(AccountNumber, BareJid, RoomRecord)>, StoreError> {
         if self.page.len() == 0 {
             self.page = self
                 .store

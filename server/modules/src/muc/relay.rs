@@ -8,7 +8,7 @@ use meerkat_router::Router;
 use meerkat_router::hooks::{IqResult, RoutedStanza};
 use xmpp_core::{Element, Jid, Stanza, StanzaError, Type, ns};
 
-use super::{Rooms, busy};
+use super::{Rooms, temporary_error};
 
 impl Rooms {
     /// Relays an IQ and its reply. `from` is the requester's occupant JID, and `to` is the real JID
@@ -24,7 +24,9 @@ impl Rooms {
             return router
                 .reply(
                     &routed,
-                    Err(busy("too many requests to occupants are pending")),
+                    Err(temporary_error(
+                        "too many requests to occupants are pending",
+                    )),
                 )
                 .await;
         };

@@ -12,7 +12,7 @@ use parking_lot::Mutex;
 use xmpp_core::{BareJid, Stanza, Type, ns};
 
 use super::inbound::PRESENCE_BYTES;
-use super::link::Weighed;
+use super::link::EstimateSize;
 use super::occupant::{avatar_hash, has_status, replace_avatar, without_forged};
 
 /// The status code that marks self-presence (XEP-0045 section 7.2.2).

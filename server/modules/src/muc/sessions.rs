@@ -11,12 +11,12 @@ use meerkat_router::session::Session;
 use xmpp_core::{BareJid, Stanza};
 
 use super::occupant::Seat;
-use super::replica::{Carried, Event, Replica};
+use super::replica::{Event, Replica, TransferredFollower};
 use super::{Rooms, is_light};
 
 /// Maximum size of the room state in a session transfer. The session is removed from the rooms that
 /// do not fit.
-const CARRIED_BYTES: usize = 2 << 20;
+const MAX_TRANSFER_BYTES: usize = 2 << 20;
 
 /// The hash is an item ID that the client chose, and must not inflate presence beyond its limit.
 const AVATAR_HASH_BYTES: usize = 128;
@@ -47,13 +47,13 @@ impl OnSession for Rooms {
     }
 
     fn on_resume(&self, session: &Arc<Session>, _: &Arc<Router>) {
-        self.each_replica(session, Replica::hurry);
+        self.each_replica(session, Replica::schedule_catch_up);
     }
 
     fn on_transfer_out(&self, session: &Session) -> Option<String> {
-        let (mut all, mut room_left) = (Vec::new(), CARRIED_BYTES);
+        let (mut all, mut room_left) = (Vec::new(), MAX_TRANSFER_BYTES);
         self.each_replica(session, |replica| {
-            all.extend(replica.carry(session, &mut room_left))
+            all.extend(replica.transfer_out(session, &mut room_left))
         });
         postcard::to_allocvec(&all)
             .ok()
@@ -63,7 +63,7 @@ impl OnSession for Rooms {
 
     fn on_transfer_in(&self, session: &Arc<Session>, known: Option<&str>, router: &Arc<Router>) {
         let all = known.and_then(|text| {
-            postcard::from_bytes::<Vec<Carried>>(&STANDARD.decode(text).ok()?).ok()
+            postcard::from_bytes::<Vec<TransferredFollower>>(&STANDARD.decode(text).ok()?).ok()
         });
         for carried in all.unwrap_or_default() {
             let room = carried.own.address.bare();
@@ -75,7 +75,7 @@ impl OnSession for Rooms {
     }
 
     fn on_ended<'a>(&'a self, session: &'a Arc<Session>, _: &'a Arc<Router>) -> Answer<'a, ()> {
-        self.each_replica(session, |replica| replica.forget(session));
+        self.each_replica(session, |replica| replica.remove_session(session));
         self.remote.forget(session);
         Answer::Now(())
     }

@@ -10,9 +10,9 @@ use meerkat_storage::{AccountNumber, Fence, MessageId};
 use serde::{Deserialize, Serialize};
 use xmpp_core::{Element, Jid, Kind, Stanza, StanzaError, Type};
 
-use super::link::{Slice, Token, Weighed};
+use super::link::{EstimateSize, Slice, Token};
 use super::log::{Mark, Message, RequestId};
-use super::occupant::{Note, Occupant, Seat};
+use super::occupant::{Occupant, PresenceDetails, Seat};
 
 #[derive(Serialize, Deserialize)]
 pub enum PeerMessage {
@@ -62,14 +62,14 @@ pub enum Entry {
     Present {
         #[serde(with = "shared")]
         occupant: Arc<Occupant>,
-        note: Option<Box<Note>>,
+        note: Option<Box<PresenceDetails>>,
         joiner: Option<Box<Joiner>>,
     },
     /// The listed sessions have left the room, unless the note contains their new nick.
     Left {
         #[serde(with = "shared")]
         occupant: Arc<Occupant>,
-        note: Box<Note>,
+        note: Box<PresenceDetails>,
     },
     Message(#[serde(with = "shared")] Arc<Message>),
     /// A tombstone that replaces the message with the same mark.
@@ -112,7 +112,7 @@ pub struct Direct {
 pub struct Joiner {
     pub seat: Seat,
     pub before: Vec<Stanza>,
-    pub own: Note,
+    pub own: PresenceDetails,
     pub history: Vec<Stanza>,
 }
 
@@ -242,7 +242,7 @@ impl RoomState {
 /// Approximate size of a stanza or entry without its payloads.
 const HEADER_BYTES: usize = 200;
 
-impl Weighed for Stanza {
+impl EstimateSize for Stanza {
     fn bytes(&self) -> usize {
         HEADER_BYTES
             + self.id.as_deref().map_or(0, str::len)
@@ -251,7 +251,7 @@ impl Weighed for Stanza {
     }
 }
 
-impl Weighed for Occupant {
+impl EstimateSize for Occupant {
     fn bytes(&self) -> usize {
         self.sessions
             .iter()
@@ -260,7 +260,7 @@ impl Weighed for Occupant {
     }
 }
 
-impl Weighed for Request {
+impl EstimateSize for Request {
     fn bytes(&self) -> usize {
         match &self.action {
             Action::Stanza(stanza) | Action::Command(stanza) => stanza.bytes(),
@@ -269,7 +269,7 @@ impl Weighed for Request {
     }
 }
 
-impl Weighed for Item {
+impl EstimateSize for Item {
     fn bytes(&self) -> usize {
         match self {
             Item::Seated(_, occupant) => occupant.bytes(),
@@ -280,7 +280,7 @@ impl Weighed for Item {
     }
 }
 
-impl Weighed for Entry {
+impl EstimateSize for Entry {
     fn bytes(&self) -> usize {
         match self {
             Entry::Present {

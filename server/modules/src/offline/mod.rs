@@ -14,7 +14,7 @@ use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
 use meerkat_router::hooks::{Answer, AnswerIq, Iq, IqResult, OnReceived, RoutedStanza, Verdict};
 use meerkat_router::quota::OfflineQuota;
 use meerkat_router::storable::is_queued;
-use meerkat_router::{Router, wait};
+use meerkat_router::{Router, retry_later_error};
 use meerkat_storage::AccountNumber;
 use meerkat_telemetry::limit::Bound;
 use xmpp_core::{StanzaError, ns};
@@ -23,14 +23,14 @@ use retrieval::FLEXIBLE_OFFLINE;
 
 pub struct Offline {
     live: Arc<ArcSwap<Config>>,
-    places: Arc<OfflineQuota>,
+    quota: Arc<OfflineQuota>,
 }
 
 impl Offline {
     pub fn new(live: Arc<ArcSwap<Config>>) -> Offline {
         Offline {
             live,
-            places: Arc::default(),
+            quota: Arc::default(),
         }
     }
 }
@@ -77,7 +77,7 @@ impl OnReceived for Offline {
             .any(|e| e.presence == Presence::Willing || addressed(e))
         {
             true => Answer::Now(Verdict::Pass),
-            false => Answer::later(self.room(number, routed, router)),
+            false => Answer::later(self.reserve_slot(number, routed, router)),
         }
     }
 }
@@ -85,7 +85,7 @@ impl OnReceived for Offline {
 impl Offline {
     /// Reserves a slot in the offline queue. If the queue is full, the sender gets an error
     /// (section 2).
-    async fn room(
+    async fn reserve_slot(
         &self,
         owner: AccountNumber,
         routed: &mut RoutedStanza,
@@ -93,8 +93,8 @@ impl Offline {
     ) -> Verdict {
         let limit = u64::from(self.live.load().limits.offline_messages);
         match self
-            .places
-            .take(owner, limit, || router.store.count_waiting(owner))
+            .quota
+            .take(owner, limit, || router.store.count_queued(owner))
             .await
         {
             Ok(Some(place)) => {
@@ -102,10 +102,10 @@ impl Offline {
                 Verdict::Pass
             }
             Ok(None) => {
-                router.metrics.refused(Bound::OfflineMessages);
+                router.metrics.limit_reached(Bound::OfflineMessages);
                 Verdict::Refuse(StanzaError::service_unavailable())
             }
-            Err(_) => Verdict::Refuse(wait()),
+            Err(_) => Verdict::Refuse(retry_later_error()),
         }
     }
 }

@@ -13,7 +13,7 @@ use meerkat_router::hooks::{Answer, AnswerIq, Iq, IqResult};
 use meerkat_router::session::{Delivery, Session};
 use meerkat_router::{Router, stanza_error};
 use meerkat_services::archive::put_results;
-use meerkat_storage::{MessageId, Saved, StoreError};
+use meerkat_storage::{MessageId, StoreError, StoredMessage};
 use xmpp_core::{Element, Jid, Stanza, StanzaError, date, forms, ns};
 
 pub const FLEXIBLE_OFFLINE: &str = "http://jabber.org/protocol/offline";
@@ -52,7 +52,7 @@ impl AnswerIq for DiscoNode {
 
 /// Answers service discovery requests for the node [`FLEXIBLE_OFFLINE`] (sections 2.2 and 2.3).
 async fn disco(iq: &Iq<'_>, router: &Arc<Router>) -> IqResult {
-    iq.is_get()?;
+    iq.require_get()?;
     let mut retrieval = Retrieval::open(iq, None, router).await?;
     let (mut count, mut headers) = (0, Vec::new());
     while let Some(page) = retrieval.next_page().await? {
@@ -189,7 +189,7 @@ impl Retrieval {
         }))
     }
 
-    fn message(&self, saved: &Saved) -> Option<OfflineMessage> {
+    fn message(&self, saved: &StoredMessage) -> Option<OfflineMessage> {
         if self
             .only
             .as_ref()

@@ -29,7 +29,7 @@ async fn offline_message_is_delivered_with_delay_stamp() {
         Handled::AfterCommit
     );
     assert_eq!(romeo.received().await, [""; 0]);
-    assert_eq!(server.store.count_waiting(owner).await, Ok(1));
+    assert_eq!(server.store.count_queued(owner).await, Ok(1));
     tokio::time::sleep(std::time::Duration::from_secs(3600)).await;
     let mut juliet = server.login(BALCONY).await;
     assert_eq!(
@@ -37,7 +37,7 @@ async fn offline_message_is_delivered_with_delay_stamp() {
         [""; 0],
         "the login consumed the message"
     );
-    assert_eq!(server.store.count_waiting(owner).await, Ok(0));
+    assert_eq!(server.store.count_queued(owner).await, Ok(0));
     // A message is queued again if its session ends without having written it.
     juliet.end().await;
     let before = server.router.now();
@@ -85,7 +85,7 @@ async fn quota_applies_only_to_offline_recipients() {
         2,
         "{refused:?}"
     );
-    assert_eq!(server.store.count_waiting(owner).await, Ok(2));
+    assert_eq!(server.store.count_queued(owner).await, Ok(2));
     // A session addressed by its full JID counts as online, even without presence.
     let mut juliet = server.bind(BALCONY).await;
     romeo.send(&send(BALCONY, "5")).await;
@@ -141,7 +141,7 @@ async fn quota_is_exact_under_concurrent_sends() {
     let others = senders.split_off(7);
     senders = all_send(senders, &burst("first")).await;
     tokio::time::sleep(std::time::Duration::from_secs(1)).await;
-    assert_eq!(server.store.count_waiting(owner).await, Ok(0));
+    assert_eq!(server.store.count_queued(owner).await, Ok(0));
     assert_eq!(refused(&server), 0);
 
     server.store.heal();
@@ -149,7 +149,7 @@ async fn quota_is_exact_under_concurrent_sends() {
     senders.extend(others);
     senders = all_send(senders, &burst("second")).await;
     tokio::time::sleep(std::time::Duration::from_secs(1)).await;
-    assert_eq!(server.store.count_waiting(owner).await, Ok(7));
+    assert_eq!(server.store.count_queued(owner).await, Ok(7));
     assert_eq!(refused(&server), 13);
     let mut told = 0;
     for sender in &mut senders {
@@ -211,7 +211,7 @@ async fn ineligible_messages_are_not_stored() {
             "{message}"
         );
     }
-    assert_eq!(server.store.count_waiting(owner).await, Ok(0));
+    assert_eq!(server.store.count_queued(owner).await, Ok(0));
     assert_eq!(server.store.count_messages(), 0);
 }
 
@@ -250,13 +250,13 @@ async fn only_undelivered_messages_are_saved() {
     assert!(!juliet.received().await.concat().contains("<stanza-id "));
     // This message is still in the mailbox when the session ends.
     romeo.send(&message).await;
-    assert_eq!(server.store.count_waiting(owner).await, Ok(0));
+    assert_eq!(server.store.count_queued(owner).await, Ok(0));
     juliet.end().await;
     crate::testing::settle().await;
-    assert_eq!(server.store.count_waiting(owner).await, Ok(1));
+    assert_eq!(server.store.count_queued(owner).await, Ok(1));
     assert_eq!(romeo.send(&message).await, Handled::AfterCommit);
     crate::testing::settle().await;
-    assert_eq!(server.store.count_waiting(owner).await, Ok(2));
+    assert_eq!(server.store.count_queued(owner).await, Ok(2));
 }
 
 #[tokio::test(start_paused = true)]

@@ -40,14 +40,14 @@ pub fn sent(
     {
         return Verdict::Pass;
     }
-    router.metrics.refused(Bound::DirectedPresences);
+    router.metrics.limit_reached(Bound::DirectedPresences);
     // An entity that would never get the unavailable presence must not get this one.
     let text = format!("directed presence is limited to {limit} recipients");
     Verdict::Refuse(StanzaError::resource_constraint_wait().with_text(text))
 }
 
 /// Stops tracking an entity that has sent unavailable presence (section 4.6.1).
-pub fn arrived(routed: &RoutedStanza, router: &Router) {
+pub fn handle_unavailable(routed: &RoutedStanza, router: &Router) {
     let (Some(from), Some(to)) = (&routed.stanza.from, &routed.stanza.to) else {
         return;
     };

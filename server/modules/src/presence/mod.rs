@@ -14,7 +14,7 @@ use meerkat_router::hooks::registry::{Module, RegistryBuilder};
 use meerkat_router::hooks::{Answer, OnReceived, OnSent, OnSession, RoutedStanza, Verdict};
 use meerkat_router::presence_broadcast::unavailable_from;
 use meerkat_router::session::{OwnPresence, Session, Wants};
-use meerkat_router::{Router, wait};
+use meerkat_router::{Router, retry_later_error};
 use xmpp_core::{BareJid, Kind, Stanza, StanzaError, Type, ns};
 
 pub struct PresenceModule {
@@ -71,7 +71,7 @@ impl OnReceived for PresenceModule {
         match (routed.stanza.kind, routed.stanza.type_) {
             (Kind::Presence, Type::Probe) => Answer::later(probe::answer(routed, router)),
             (Kind::Presence, Type::Unavailable) => {
-                directed::arrived(routed, router);
+                directed::handle_unavailable(routed, router);
                 Answer::Now(Verdict::Pass)
             }
             _ => Answer::Now(Verdict::Pass),
@@ -95,7 +95,7 @@ impl OnSession for PresenceModule {
     ) -> Answer<'a, ()> {
         let stanza = unavailable_from(&session.jid);
         Answer::later(async move {
-            withdraw(session, &stanza, router).await;
+            broadcast_unavailable(session, &stanza, router).await;
         })
     }
 }
@@ -111,7 +111,7 @@ async fn available(
         // Loading the account failed at bind time or after a change, so retry.
         router.refresh_session(&session).await;
         if session.info.load().is_none() {
-            return Verdict::Refuse(wait());
+            return Verdict::Refuse(retry_later_error());
         }
     }
     let before = session.presence().map(|presence| presence.priority);
@@ -128,7 +128,7 @@ async fn available(
                 router.read_or_release_backlog(&session, false);
             }
             return match error {
-                ClusterError::NoQuorum => Verdict::Refuse(wait()),
+                ClusterError::NoQuorum => Verdict::Refuse(retry_later_error()),
                 ClusterError::Unknown | ClusterError::Stopped => Verdict::Done,
             };
         }
@@ -137,17 +137,17 @@ async fn available(
         stanza: Arc::new(stanza.clone()),
         priority,
     };
-    let is_shown = show(&session, shown, router);
+    let is_shown = broadcast_presence(&session, shown, router);
     session.set_changes_presence(false);
     if is_shown && before.is_none() {
-        look_around(&session, router).await;
+        send_contact_presence(&session, router).await;
         for (_, hook) in &router.modules().session {
             hook.on_available(&session, router).get().await;
         }
     }
     match backlog {
         true => router.read_or_release_backlog(&session, first_willing),
-        false if first_willing => router.give_backlog(&session),
+        false if first_willing => router.deliver_backlog(&session),
         false => {}
     }
     Verdict::Done
@@ -177,7 +177,7 @@ async fn reclassify(
 
 /// Stores and broadcasts the session's presence. Returns false if the session has ended: its
 /// unavailable presence has been sent, or is about to be.
-fn show(session: &Session, presence: OwnPresence, router: &Router) -> bool {
+fn broadcast_presence(session: &Session, presence: OwnPresence, router: &Router) -> bool {
     let _turn = session.presence_lock.lock();
     if session.ended().is_some() {
         return false;
@@ -191,7 +191,7 @@ fn show(session: &Session, presence: OwnPresence, router: &Router) -> bool {
 
 /// Sends a newly available session the presence of its contacts and of the account's other
 /// resources (section 4.3.1).
-async fn look_around(session: &Session, router: &Router) {
+async fn send_contact_presence(session: &Session, router: &Router) {
     let Some(info) = session.info.load_full() else {
         return;
     };
@@ -205,7 +205,7 @@ async fn look_around(session: &Session, router: &Router) {
         .chain([&info.jid])
         .cloned()
         .collect();
-    router.show_contacts(&seen, session, &info).await;
+    router.probe_contacts(&seen, session, &info).await;
 }
 
 /// Handles unavailable presence from a client (section 4.5.2).
@@ -213,7 +213,7 @@ async fn unavailable(session: Arc<Session>, stanza: &Stanza, router: &Arc<Router
     if session.ended().is_some() {
         return Verdict::Done;
     }
-    if let Some(was) = withdraw(&session, stanza, router).await {
+    if let Some(was) = broadcast_unavailable(&session, stanza, router).await {
         // Without a quorum, the session table is corrected when the session ends.
         let _ = reclassify(&session, class(was), Presence::None, router).await;
     }
@@ -222,7 +222,11 @@ async fn unavailable(session: Arc<Session>, stanza: &Stanza, router: &Arc<Router
 
 /// Sends unavailable presence, once, to the session's subscribers and to the recipients of its
 /// directed presence. Returns the previous priority if the session was available.
-async fn withdraw(session: &Session, stanza: &Stanza, router: &Arc<Router>) -> Option<i8> {
+async fn broadcast_unavailable(
+    session: &Session,
+    stanza: &Stanza,
+    router: &Arc<Router>,
+) -> Option<i8> {
     let info = session.info.load_full();
     // A session that has taken over this JID may already be available. The JID must then not appear
     // offline (RFC 6120 section 7.7.2.2).
@@ -239,7 +243,7 @@ async fn withdraw(session: &Session, stanza: &Stanza, router: &Arc<Router>) -> O
         let is_shown = successor
             .as_ref()
             .is_some_and(|successor| successor.is_available())
-            || router.record_if_shown_elsewhere(session);
+            || router.record_if_available_elsewhere(session);
         if presence.is_some() && !is_shown {
             router.broadcast(stanza, session, info.as_deref());
         }

@@ -1,5 +1,5 @@
 //! Answers presence probes from clients and remote servers (RFC 6121 sections 4.3.2 and 4.6.6). The
-//! server does not probe local accounts: it looks their presence up (`Router::show_contacts`).
+//! server does not probe local accounts: it looks their presence up (`Router::probe_contacts`).
 
 use std::sync::Arc;
 

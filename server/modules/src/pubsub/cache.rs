@@ -25,7 +25,7 @@ const LIFETIME: Duration = Duration::from_secs(60);
 /// Maximum number of last items in one read for several accounts.
 const ROWS: usize = 4_096;
 /// Number of hash buckets of JIDs for which invalidations are tracked separately.
-const PARTS: u64 = 4_096;
+const INVALIDATION_BUCKETS: u64 = 4_096;
 
 /// An account's last items, by node name.
 pub type LastItems = Arc<BTreeMap<String, LastItem>>;
@@ -40,15 +40,15 @@ pub struct LastItem {
 
 #[derive(Default)]
 pub struct Cache {
-    nodes: Mutex<Weighed<(BareJid, String), Node, { 32 << 20 }>>,
+    nodes: Mutex<SizeLimitedLru<(BareJid, String), Node, { 32 << 20 }>>,
     /// Subscribers by node number, with the node's `audience` counter when they were read.
-    subscribers: Mutex<Weighed<u64, (u64, Subscribers), { 64 << 20 }>>,
+    subscribers: Mutex<SizeLimitedLru<u64, (u64, Subscribers), { 64 << 20 }>>,
     last: Mutex<LastByAccount>,
 }
 
 #[derive(Default)]
 struct LastByAccount {
-    items: Weighed<BareJid, (LastItems, Instant), { 64 << 20 }>,
+    items: SizeLimitedLru<BareJid, (LastItems, Instant), { 64 << 20 }>,
     /// Counts invalidations, so that the result of a read that began before one is not cached after
     /// it.
     events: u64,
@@ -57,7 +57,7 @@ struct LastByAccount {
 }
 
 /// An LRU cache whose total size is limited to `BYTES`.
-struct Weighed<K, V, const BYTES: usize> {
+struct SizeLimitedLru<K, V, const BYTES: usize> {
     entries: LruCache<K, (V, usize), RandomState>,
     bytes: usize,
 }
@@ -71,7 +71,7 @@ impl Cache {
         self.nodes.lock().put(
             (node.at.service.clone(), node.at.name.clone()),
             node.clone(),
-            node.weight(),
+            node.estimated_size(),
         );
     }
 
@@ -139,7 +139,7 @@ impl Cache {
             let node = Node::parse(node)?;
             let notice = (item.bytes <= SMALL_ITEM_BYTES).then(|| Notice::of_stored(&node, &item));
             let (items, bytes) = found.entry(node.at.service.clone()).or_default();
-            *bytes += 2 * (node.weight() + item.payload.len());
+            *bytes += 2 * (node.estimated_size() + item.payload.len());
             items.insert(node.at.name.clone(), LastItem { node, item, notice });
         }
         let mut last = self.last.lock();
@@ -148,7 +148,8 @@ impl Cache {
                 .remove(account)
                 .map(|(items, bytes)| (Arc::new(items), bytes))
                 .unwrap_or_default();
-            if last.cleared <= began && last.last_event.get(&last.part_of(account)) <= Some(&began)
+            if last.cleared <= began
+                && last.last_event.get(&last.bucket_of(account)) <= Some(&began)
             {
                 last.items
                     .put(account.clone(), (items.clone(), Instant::now()), bytes);
@@ -158,42 +159,42 @@ impl Cache {
         Ok(accounts.iter().map(remember).collect())
     }
 
-    pub fn forget_last_items(&self, account: &BareJid) {
+    pub fn invalidate_last_items(&self, account: &BareJid) {
         let last = &mut *self.last.lock();
         last.events += 1;
-        last.last_event.insert(last.part_of(account), last.events);
+        last.last_event.insert(last.bucket_of(account), last.events);
         last.items.remove(account);
     }
 
     pub fn clear(&self) {
-        *self.nodes.lock() = Weighed::default();
-        *self.subscribers.lock() = Weighed::default();
-        self.forget_all_last_items();
+        *self.nodes.lock() = SizeLimitedLru::default();
+        *self.subscribers.lock() = SizeLimitedLru::default();
+        self.invalidate_all_last_items();
     }
 
-    pub fn forget_all_last_items(&self) {
+    pub fn invalidate_all_last_items(&self) {
         let last = &mut *self.last.lock();
         last.events += 1;
-        (last.cleared, last.items) = (last.events, Weighed::default());
+        (last.cleared, last.items) = (last.events, SizeLimitedLru::default());
     }
 }
 
 impl LastByAccount {
-    fn part_of(&self, account: &BareJid) -> u64 {
-        self.last_event.hasher().hash_one(account) % PARTS
+    fn bucket_of(&self, account: &BareJid) -> u64 {
+        self.last_event.hasher().hash_one(account) % INVALIDATION_BUCKETS
     }
 }
 
-impl<K: Hash + Eq, V, const BYTES: usize> Default for Weighed<K, V, BYTES> {
+impl<K: Hash + Eq, V, const BYTES: usize> Default for SizeLimitedLru<K, V, BYTES> {
     fn default() -> Self {
-        Weighed {
+        SizeLimitedLru {
             entries: LruCache::unbounded_with_hasher(RandomState::new()),
             bytes: 0,
         }
     }
 }
 
-impl<K: Hash + Eq, V: Clone, const BYTES: usize> Weighed<K, V, BYTES> {
+impl<K: Hash + Eq, V: Clone, const BYTES: usize> SizeLimitedLru<K, V, BYTES> {
     const ENTRY_BYTES: usize = 192;
 
     fn get(&mut self, key: &K) -> Option<V> {

@@ -49,7 +49,7 @@ words! {
 
 /// Registered fields that are not implemented, with the values that are accepted because they have
 /// no effect. An empty value is always accepted.
-const NOT_BUILT: [(&str, &[&str]); 12] = [
+const UNIMPLEMENTED_FIELDS: [(&str, &[&str]); 12] = [
     ("node_type", &["leaf"]),
     ("collection", &[]),
     ("children", &[]),
@@ -75,8 +75,8 @@ enum Syntax {
     Choice(&'static [&'static str]),
 }
 
-/// The values that differ from the defaults in [`Field::about`], in canonical form. A field with
-/// several values has one per line. Unknown keys from a later release are preserved.
+/// The values that differ from the defaults in [`Field::definition`], in canonical form. A field
+/// with several values has one per line. Unknown keys from a later release are preserved.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct NodeConfig {
@@ -89,7 +89,7 @@ pub struct NodeConfig {
 
 impl Field {
     /// Returns the field's syntax, default and label. Stored nodes rely on these defaults.
-    fn about(self) -> (Syntax, &'static str, &'static str) {
+    fn definition(self) -> (Syntax, &'static str, &'static str) {
         use Syntax::*;
         match self {
             Field::Title => (Text, "", "Title"),
@@ -130,7 +130,7 @@ impl Field {
     }
 
     fn normalize(self, mut values: Vec<String>, limits: &Limits) -> Option<String> {
-        let (text, syntax) = (values.join("\n"), self.about().0);
+        let (text, syntax) = (values.join("\n"), self.definition().0);
         values.retain(|value| !value.is_empty());
         match syntax {
             _ if text.len() > VALUE_BYTES => None,
@@ -211,7 +211,7 @@ impl NodeConfig {
     }
 
     pub fn with(mut self, field: Field, value: &str) -> NodeConfig {
-        match value == field.about().1 {
+        match value == field.definition().1 {
             true => self.fields.remove(field.as_str()),
             false => self.fields.insert(field.to_string(), value.to_owned()),
         };
@@ -221,7 +221,7 @@ impl NodeConfig {
     pub fn text(&self, field: Field) -> &str {
         self.fields
             .get(field.as_str())
-            .map_or(field.about().1, String::as_str)
+            .map_or(field.definition().1, String::as_str)
     }
 
     pub fn is_set(&self, field: Field) -> bool {
@@ -268,7 +268,7 @@ impl NodeConfig {
             let refusal =
                 |why| StanzaError::not_acceptable().with_text(format!("{var:.100} {why}"));
             let Ok(field) = name.parse::<Field>() else {
-                let (_, taken) = NOT_BUILT
+                let (_, taken) = UNIMPLEMENTED_FIELDS
                     .iter()
                     .find(|(known, _)| *known == name)
                     .ok_or_else(|| refusal("is not a node configuration option"))?;
@@ -311,7 +311,7 @@ impl NodeConfig {
     pub fn form(&self, groups: Option<&[String]>, limits: &Limits) -> Element {
         let fields = Field::ALL.iter().filter_map(|field| {
             let shown = self.field(*field);
-            Some(match (field, field.about().0) {
+            Some(match (field, field.definition().0) {
                 (Field::RosterGroups, _) => shown.children(groups?.iter().map(forms::option)),
                 (Field::AccessModel, _) => {
                     shown.children(access_models(groups.is_some()).iter().map(forms::option))
@@ -319,7 +319,7 @@ impl NodeConfig {
                 // The registry does not define `max` for this field.
                 (Field::MaxPayloadSize, _) => forms::text_field(
                     "pubsub#max_payload_size",
-                    field.about().2,
+                    field.definition().2,
                     self.number(*field).min(limits.item_bytes.into()),
                 ),
                 (_, Syntax::Choice(words)) => shown.children(words.iter().map(forms::option)),
@@ -342,7 +342,7 @@ impl NodeConfig {
     }
 
     pub fn field(&self, field: Field) -> Element {
-        let ((syntax, _, label), text) = (field.about(), self.text(field));
+        let ((syntax, _, label), text) = (field.definition(), self.text(field));
         let (type_, values) = match syntax {
             Syntax::Text if field == Field::Language => ("list-single", vec![text]),
             Syntax::Text | Syntax::Number => ("text-single", vec![text]),

@@ -12,12 +12,12 @@ use xmpp_core::{BareJid, StanzaError};
 
 use super::access::Affiliation;
 use super::config::NodeConfig;
-use super::events::{Owed, PeerMessage};
-use super::node::{Node, Nodes, affiliate, subscriber};
+use super::events::{PeerMessage, PendingRead};
+use super::node::{Node, NodeCursor, affiliate, subscriber};
 use super::{Pubsub, Request};
 
 /// Maximum number of expired items removed in one commit.
-const EXPIRED_AT_ONCE: u64 = 1_000;
+const EXPIRY_BATCH_SIZE: u64 = 1_000;
 
 type Done = Result<(), StoreError>;
 
@@ -34,7 +34,7 @@ impl OnPubsub for PubsubHooks {
             PeerMessage::Owe(
                 viewer.jid(),
                 account.clone(),
-                Owed::LastItemsOf(account.clone()),
+                PendingRead::LastItemsOf(account.clone()),
             ),
             router,
         );
@@ -47,7 +47,7 @@ impl OnAccountRemoval for PubsubHooks {
         account: &'a BareJid,
         router: &'a Arc<Router>,
     ) -> StoreFut<'a, ()> {
-        Box::pin(self.0.release(account, router))
+        Box::pin(self.0.remove_account(account, router))
     }
 
     fn on_account_removed(&self, account: &BareJid, router: &Arc<Router>) {
@@ -59,7 +59,7 @@ impl OnAccountRemoval for PubsubHooks {
 impl Pubsub {
     /// Removes a deleted account from other PubSub nodes; its PEP nodes are deleted with its row.
     /// Nodes of the service are kept if they have another owner. The account's bans are kept.
-    async fn release(self: &Arc<Self>, jid: &BareJid, router: &Arc<Router>) -> Done {
+    async fn remove_account(self: &Arc<Self>, jid: &BareJid, router: &Arc<Router>) -> Done {
         let (store, limits) = (&*router.store, self.limits());
         let Some(account) = store.account(jid).await? else {
             return Ok(());
@@ -68,7 +68,7 @@ impl Pubsub {
             NodeFilter::RelatedTo(jid),
             NodeFilter::OfAccount(account.number),
         ] {
-            let mut nodes = Nodes::of(store, filter);
+            let mut nodes = NodeCursor::of(store, filter);
             while let Some(mut node) = nodes.next().await? {
                 if node.at.service == *jid {
                     continue;
@@ -108,7 +108,7 @@ impl Pubsub {
         let Ok(service) = BareJid::new(None, &format!("{PUBSUB_LABEL}.{host}")) else {
             return Ok(());
         };
-        let mut nodes = Nodes::of(&*router.store, NodeFilter::OfService(&service));
+        let mut nodes = NodeCursor::of(&*router.store, NodeFilter::OfService(&service));
         while let Some(node) = nodes.next().await? {
             self.apply(
                 &node,
@@ -125,11 +125,11 @@ impl Pubsub {
 
     /// Deletes expired items, which have been hidden since they expired.
     pub async fn remove_expired(self: &Arc<Self>, now: Millis, router: &Arc<Router>) -> Done {
-        let mut nodes = Nodes::of(&*router.store, NodeFilter::Expiring);
+        let mut nodes = NodeCursor::of(&*router.store, NodeFilter::Expiring);
         while let Some(Node { at, .. }) = nodes.next().await? {
             while let Some(node) = Node::find(&*router.store, &at.service, &at.name).await? {
                 let oldest = ItemFilter {
-                    limit: EXPIRED_AT_ONCE,
+                    limit: EXPIRY_BATCH_SIZE,
                     with_payloads: false,
                     ..ItemFilter::all(node.at.number)
                 };
@@ -172,7 +172,7 @@ impl Pubsub {
             ))
         };
         request.commit(node, change).await.map_err(failed)?;
-        request.tell().await;
+        request.send_notifications().await;
         Ok(())
     }
 }

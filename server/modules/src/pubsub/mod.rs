@@ -40,7 +40,7 @@ pub struct Pubsub {
     /// notified of.
     pub capabilities: Arc<Capabilities>,
     cache: cache::Cache,
-    order: events::Order,
+    order: events::EventOrder,
     listeners: events::Listeners,
     gaps: events::Gaps,
     publishes: Mutex<RateLimit>,

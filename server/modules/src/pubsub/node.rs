@@ -14,7 +14,7 @@ use xmpp_core::{BareJid, Element, Jid, ns};
 use super::access::{AccessModel, Affiliation, PublishModel, Rights};
 use super::config::{Field, NEVER, NodeConfig, ON_PRESENCE};
 
-const NODES_AT_ONCE: usize = 256;
+const NODE_PAGE_SIZE: usize = 256;
 
 /// Subscription states. A paused subscription has the `pubsub#deliver` option turned off.
 pub(super) const SUBSCRIBED: &str = "subscribed";
@@ -34,15 +34,15 @@ pub struct Node {
 }
 
 /// The data needed to evaluate a node's access model for any entity.
-pub(super) struct Gate<'a> {
+pub(super) struct AccessChecker<'a> {
     node: &'a Node,
     owner: Option<&'a AccountInfo>,
-    stranger: Rights,
+    default_rights: Rights,
     in_groups: HashSet<BareJid>,
 }
 
 /// A cursor over the nodes that match a filter, which reads them in pages.
-pub struct Nodes<'a> {
+pub struct NodeCursor<'a> {
     store: &'a dyn Store,
     filter: NodeFilter<'a>,
     /// The next page starts after this node. `None` starts at the beginning.
@@ -58,7 +58,7 @@ impl Node {
         service: &BareJid,
         name: &str,
     ) -> Result<Option<Node>, StoreError> {
-        Nodes::of(store, NodeFilter::Named(service, name))
+        NodeCursor::of(store, NodeFilter::Named(service, name))
             .next()
             .await
     }
@@ -72,7 +72,7 @@ impl Node {
         }: StoredNode,
     ) -> Result<Node, StoreError> {
         let damaged = |why| {
-            StoreError::Damaged(format!(
+            StoreError::Corrupt(format!(
                 "the configuration of the node {} of {}: {why}",
                 at.name, at.service
             ))
@@ -147,7 +147,7 @@ impl Node {
     }
 
     /// Returns the rights of an entity with no affiliation, roster entry or subscription.
-    pub(super) fn stranger(&self) -> Rights {
+    pub(super) fn default_rights(&self) -> Rights {
         Rights {
             access: self
                 .config
@@ -166,12 +166,12 @@ impl Node {
         }
     }
 
-    pub(super) async fn gate<'a>(
+    pub(super) async fn access_checker<'a>(
         &'a self,
         owner: Option<&'a AccountInfo>,
         store: &dyn Store,
-    ) -> Result<Gate<'a>, StoreError> {
-        let (stranger, mut in_groups) = (self.stranger(), HashSet::default());
+    ) -> Result<AccessChecker<'a>, StoreError> {
+        let (stranger, mut in_groups) = (self.default_rights(), HashSet::default());
         if let Some(owner) = owner.filter(|_| stranger.access == AccessModel::Roster) {
             let is_allowed = |group: &String| {
                 self.config
@@ -186,10 +186,10 @@ impl Node {
                     .map(|item| item.contact),
             );
         }
-        Ok(Gate {
+        Ok(AccessChecker {
             node: self,
             owner,
-            stranger,
+            default_rights: stranger,
             in_groups,
         })
     }
@@ -202,7 +202,7 @@ impl Node {
         store: &dyn Store,
     ) -> Result<Rights, StoreError> {
         let mut rights = self
-            .gate(owner.filter(|owner| owner.jid != jid.bare()), store)
+            .access_checker(owner.filter(|owner| owner.jid != jid.bare()), store)
             .await?
             .rights_of(jid, false);
         if !rights.may_moderate()
@@ -332,7 +332,7 @@ impl Node {
     }
 
     /// Returns the approximate memory use in bytes.
-    pub(super) fn weight(&self) -> usize {
+    pub(super) fn estimated_size(&self) -> usize {
         let texts = self
             .options()
             .map(|(_, value)| value.len())
@@ -341,7 +341,7 @@ impl Node {
     }
 }
 
-impl Gate<'_> {
+impl AccessChecker<'_> {
     pub fn rights_of(&self, jid: &Jid, is_subscribed: bool) -> Rights {
         self.rights(
             jid,
@@ -364,15 +364,15 @@ impl Gate<'_> {
             sees_presence,
             is_in_groups: self.in_groups.contains(&bare),
             is_subscribed,
-            ..self.stranger
+            ..self.default_rights
         }
     }
 }
 
-impl<'a> Nodes<'a> {
+impl<'a> NodeCursor<'a> {
     /// Creates a cursor before the first node that matches `filter`.
-    pub fn of(store: &'a dyn Store, filter: NodeFilter<'a>) -> Nodes<'a> {
-        Nodes {
+    pub fn of(store: &'a dyn Store, filter: NodeFilter<'a>) -> NodeCursor<'a> {
+        NodeCursor {
             store,
             filter,
             after: None,
@@ -387,11 +387,11 @@ impl<'a> Nodes<'a> {
             let page = self
                 .store
                 .pubsub()
-                .find_nodes(self.filter, self.after.as_ref(), NODES_AT_ONCE)
+                .find_nodes(self.filter, self.after.as_ref(), NODE_PAGE_SIZE)
                 .await?;
             (self.after, self.is_last_page) = (
                 page.last().map(|node| node.at.clone()),
-                page.len() < NODES_AT_ONCE,
+                page.len() < NODE_PAGE_SIZE,
             );
             self.page = page.into_iter();
         }

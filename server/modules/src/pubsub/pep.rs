@@ -107,7 +107,8 @@ impl OnRemote for Pep {
         presence: &Stanza,
         router: &Arc<Router>,
     ) {
-        self.0.hear_remote(contact, account, presence.type_, router);
+        self.0
+            .handle_remote_presence(contact, account, presence.type_, router);
     }
 
     fn on_capabilities(

@@ -75,7 +75,7 @@ impl OnSession for PubsubService {
     }
 
     fn on_transfer_out(&self, session: &Session) -> Option<String> {
-        self.pubsub.carry(session)
+        self.pubsub.transfer_out(session)
     }
 
     fn on_transfer_in(&self, session: &Arc<Session>, known: Option<&str>, router: &Arc<Router>) {
@@ -83,7 +83,7 @@ impl OnSession for PubsubService {
     }
 
     fn on_ended<'a>(&'a self, session: &'a Arc<Session>, _: &'a Arc<Router>) -> Answer<'a, ()> {
-        self.pubsub.forget_session(session);
+        self.pubsub.remove_session(session);
         Answer::Now(())
     }
 }

@@ -4,13 +4,13 @@
 use meerkat_router::Router;
 use meerkat_router::account_cache::AccountInfo;
 use meerkat_storage::StoreError;
-use meerkat_storage::inbox::{CONVERSATION_SETTINGS, Settings};
+use meerkat_storage::inbox::{CONVERSATION_SETTINGS, ConversationSettings};
 use meerkat_storage::pubsub::{ItemFilter, NodeFilter};
 use meerkat_storage::push::{Extensions, Notify, RoomRule};
 use meerkat_storage::records::Collection;
 use xmpp_core::{BareJid, Element, ns};
 
-use super::summary::{Excerpt, News, Topic};
+use super::summary::{Excerpt, Notification, Topic};
 use crate::muc::record::{Member, rooms_of};
 
 /// Apps write both versions.
@@ -28,7 +28,7 @@ pub struct Filter<'a> {
 
 impl Filter<'_> {
     /// Returns the part of the news that the user wants to be notified of.
-    pub async fn apply(&self, news: &News) -> Result<Option<News>, StoreError> {
+    pub async fn apply(&self, news: &Notification) -> Result<Option<Notification>, StoreError> {
         if news.is_mixed || news.topic == Topic::KeepAlive {
             return Ok(Some(news.clone()));
         }
@@ -48,9 +48,9 @@ impl Filter<'_> {
 
     async fn apply_to_groupchat(
         &self,
-        news: &News,
+        news: &Notification,
         room: &BareJid,
-    ) -> Result<Option<News>, StoreError> {
+    ) -> Result<Option<Notification>, StoreError> {
         let by_rule = self.setting_of_device(news, room).await?;
         if by_rule == Notify::Never {
             return Ok(None);
@@ -82,7 +82,7 @@ impl Filter<'_> {
                     .iter()
                     .filter(|excerpt| self.is_mentioned(excerpt, news, &nicks))
                     .collect();
-                Ok(mentions.last().map(|newest| News {
+                Ok(mentions.last().map(|newest| Notification {
                     from: newest.from.clone(),
                     body: newest.body.clone(),
                     messages: mentions.len() as u64,
@@ -95,7 +95,11 @@ impl Filter<'_> {
 
     /// Returns the setting that results from Tigase's filters and the member's push switch in the
     /// room.
-    async fn setting_of_device(&self, news: &News, room: &BareJid) -> Result<Notify, StoreError> {
+    async fn setting_of_device(
+        &self,
+        news: &Notification,
+        room: &BareJid,
+    ) -> Result<Notify, StoreError> {
         let has_list = self.extensions.rooms.is_some();
         if !has_list && !self.extensions.ignores_unknown {
             return Ok(Notify::Always);
@@ -131,7 +135,7 @@ impl Filter<'_> {
 
     /// Returns whether the sender is known. An occupant of one of the user's rooms counts as known,
     /// although it is not in the roster.
-    fn is_known(&self, news: &News, peer: &BareJid) -> bool {
+    fn is_known(&self, news: &Notification, peer: &BareJid) -> bool {
         match &news.inviter {
             Some(inviter) => self.account.contact(inviter).is_some(),
             None => {
@@ -142,7 +146,7 @@ impl Filter<'_> {
         }
     }
 
-    fn is_mentioned(&self, excerpt: &Excerpt, news: &News, nicks: &[&str]) -> bool {
+    fn is_mentioned(&self, excerpt: &Excerpt, news: &Notification, nicks: &[&str]) -> bool {
         let is_own = |name: &String| {
             let nick = name
                 .strip_prefix(news.from.bare_str())
@@ -169,7 +173,7 @@ impl Filter<'_> {
             owner: self.account.number,
             name: CONVERSATION_SETTINGS,
         };
-        let own: Settings = all.read(peer.as_str()).await?.unwrap_or_default();
+        let own: ConversationSettings = all.read(peer.as_str()).await?.unwrap_or_default();
         Ok(own.muted_until > self.router.now())
     }
 

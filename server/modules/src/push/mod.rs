@@ -41,15 +41,15 @@ use tokio::sync::Semaphore;
 use xmpp_core::{BareJid, Jid, Stanza, Type};
 
 use gateway::Gateway;
-use pending::{AllDue, Unacknowledged};
-use read::Read;
+use pending::{PendingNotifications, Unacknowledged};
+use read::ReadProgress;
 pub use recover::Recovery;
 use retractions::Retractions;
 use rooms::RoomQueues;
-use summary::{News, Priority, Topic};
+use summary::{Notification, Priority, Topic};
 
 /// Maximum number of messages whose accounts are being looked up concurrently.
-const LOOK_UPS: usize = 4_096;
+const MAX_CONCURRENT_LOOKUPS: usize = 4_096;
 
 /// The push notification state of one node.
 pub struct Push {
@@ -57,12 +57,12 @@ pub struct Push {
     /// The built-in gateway to WebPush, APNs and FCM.
     pub gateway: Gateway,
     /// The pending notifications, by account and registration.
-    pub due: AllDue,
+    pub pending: PendingNotifications,
     /// Triggers the search for lost notifications.
     pub recovery: Recovery,
     rooms: RoomQueues,
     retractions: Retractions,
-    look_ups: Arc<Semaphore>,
+    lookups: Arc<Semaphore>,
 }
 
 impl Push {
@@ -71,11 +71,11 @@ impl Push {
         Push {
             config,
             gateway,
-            due: AllDue::default(),
+            pending: PendingNotifications::default(),
             recovery: Recovery::default(),
             rooms: RoomQueues::default(),
             retractions: Retractions::default(),
-            look_ups: Arc::new(Semaphore::new(LOOK_UPS)),
+            lookups: Arc::new(Semaphore::new(MAX_CONCURRENT_LOOKUPS)),
         }
     }
 
@@ -95,7 +95,7 @@ impl Push {
             return;
         };
         self.retractions.record(stanza, router.now());
-        let Some(mut news) = News::of(stanza, delivered.saved, delivered.time) else {
+        let Some(mut news) = Notification::of(stanza, delivered.saved, delivered.time) else {
             return;
         };
         let local = |entry: &Entry| router.sessions.find(entry.session);
@@ -104,7 +104,7 @@ impl Push {
             // Only the sessions that received a no-store message will ever see it.
             if forbids_storing(stanza)
                 && !delivered
-                    .given
+                    .delivered_to
                     .iter()
                     .any(|given| device.has_session(&given.jid))
             {
@@ -129,8 +129,12 @@ impl Push {
                     .iter()
                     .find(|to| to.is_full() && to.bare_str() == news.from.bare_str());
                 if address == Some(&news.from) {
-                    self.due
-                        .mark_read(&account.jid, &news.from.bare(), true, Read::All);
+                    self.pending.mark_read(
+                        &account.jid,
+                        &news.from.bare(),
+                        true,
+                        ReadProgress::All,
+                    );
                     continue;
                 }
                 news.nick = address.and_then(Jid::resource).map(str::to_owned);
@@ -143,7 +147,7 @@ impl Push {
                     session,
                     delivery: original.clone(),
                 });
-            if given.as_ref().is_none_or(Unacknowledged::is_open) {
+            if given.as_ref().is_none_or(Unacknowledged::is_pending) {
                 self.add(account, device, &news, given, router);
             }
         }
@@ -165,9 +169,9 @@ impl Push {
                 .is_some_and(|own| own.push.is_empty())
         };
         if !router.sessions.find(id).is_some_and(lacks_push)
-            && let Some(read) = Read::of(stanza)
+            && let Some(read) = ReadProgress::of(stanza)
         {
-            self.due.mark_read(
+            self.pending.mark_read(
                 &reader.bare(),
                 &peer.bare(),
                 stanza.type_ == Type::Groupchat,
@@ -186,12 +190,12 @@ impl Push {
         router: &Arc<Router>,
     ) {
         self.retractions.record(message, router.now());
-        let news = News::of(message, saved, router.now());
+        let news = Notification::of(message, saved, router.now());
         let Some(news) = news.filter(|news| news.priority() > Priority::Silent) else {
             return;
         };
-        let Ok(turn) = self.look_ups.clone().try_acquire_owned() else {
-            router.metrics.refused(Bound::Due);
+        let Ok(turn) = self.lookups.clone().try_acquire_owned() else {
+            router.metrics.limit_reached(Bound::Due);
             return self.recovery.after_overflow();
         };
         let (push, message, router) = (self.clone(), message.clone(), router.clone());
@@ -224,7 +228,7 @@ impl Push {
         if let Ok(domain) = Jid::new(None, session.jid.domain(), None) {
             self.add_for_hibernating(
                 session,
-                &News::new(domain, Topic::KeepAlive, router.now()),
+                &Notification::new(domain, Topic::KeepAlive, router.now()),
                 router,
             );
         }
@@ -233,12 +237,17 @@ impl Push {
     /// Notifies the device of a hibernating session that an IQ is queued for it. The IQ's sender
     /// assumes that the session is online.
     pub fn handle_held_iq(self: &Arc<Self>, session: &Session, iq: &Stanza, router: &Arc<Router>) {
-        if let Some(news) = News::of(iq, None, router.now()) {
+        if let Some(news) = Notification::of(iq, None, router.now()) {
             self.add_for_hibernating(session, &news, router);
         }
     }
 
-    fn add_for_hibernating(self: &Arc<Self>, session: &Session, news: &News, router: &Arc<Router>) {
+    fn add_for_hibernating(
+        self: &Arc<Self>,
+        session: &Session,
+        news: &Notification,
+        router: &Arc<Router>,
+    ) {
         let Some(account) = session.info.load_full() else {
             return;
         };
@@ -257,7 +266,7 @@ impl Push {
         self: &Arc<Self>,
         account: &AccountInfo,
         device: &PushDevice,
-        news: &News,
+        news: &Notification,
         router: &Arc<Router>,
     ) -> bool {
         let sessions = router.cluster.find(&account.jid);
@@ -278,7 +287,7 @@ impl Push {
         self.add(
             account,
             device,
-            &News {
+            &Notification {
                 grace,
                 ..news.clone()
             },
@@ -291,7 +300,7 @@ impl Push {
     /// Returns the time that another active client of the account gets to show the message first.
     fn grace(
         &self,
-        news: &News,
+        news: &Notification,
         sessions: &[Entry],
         own: Option<SessionId>,
         router: &Router,
@@ -319,7 +328,7 @@ impl Push {
         self: &Arc<Self>,
         account: &AccountInfo,
         device: &PushDevice,
-        news: &News,
+        news: &Notification,
         given: Option<Unacknowledged>,
         router: &Arc<Router>,
     ) {

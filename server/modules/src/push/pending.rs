@@ -16,31 +16,31 @@ use tokio::time::{sleep, timeout};
 use xmpp_core::BareJid;
 
 use super::Push;
-use super::read::Read;
-use super::send::{FIRST_RETRY, TryAgain};
-use super::summary::{News, Priority, Topic};
+use super::read::ReadProgress;
+use super::send::{FIRST_RETRY, RetryAfter};
+use super::summary::{Notification, Priority, Topic};
 
 /// Maximum number of conversations that one entry tracks separately.
 const CONVERSATIONS: usize = 32;
 /// Maximum time that a call notification waits for an unresponsive device.
-const RINGING: Millis = 2_000;
+const CALL_ACK_TIMEOUT: Millis = 2_000;
 /// Minimum interval between two notifications to a device, so that a flood of messages causes few.
-const BETWEEN: Duration = Duration::from_millis(100);
-const SILENT_EVERY: Duration = Duration::from_secs(900);
-const LONGEST_RETRY: Duration = Duration::from_secs(3_600);
+const MIN_SEND_INTERVAL: Duration = Duration::from_millis(100);
+const SILENT_PUSH_INTERVAL: Duration = Duration::from_secs(900);
+const MAX_RETRY_DELAY: Duration = Duration::from_secs(3_600);
 
-pub struct AllDue {
+pub struct PendingNotifications {
     /// Lock order: before a session's state.
-    by_account: Mutex<HashMap<BareJid, Vec<Due>>>,
+    by_account: Mutex<HashMap<BareJid, Vec<PendingNotification>>>,
     silent: Mutex<RateLimit>,
 }
 
 #[derive(Default)]
-struct Due {
+struct PendingNotification {
     registration: u64,
-    news: Vec<News>,
+    news: Vec<Notification>,
     /// The newest message, if the device was connected when it arrived.
-    given: Option<Unacknowledged>,
+    unacknowledged: Option<Unacknowledged>,
     changed: Arc<Notify>,
 }
 
@@ -51,7 +51,7 @@ pub struct Unacknowledged {
 
 enum Next {
     Wait(Millis),
-    Send(Vec<News>, Option<Unacknowledged>),
+    Send(Vec<Notification>, Option<Unacknowledged>),
     End,
 }
 
@@ -59,25 +59,25 @@ pub fn add(
     push: &Arc<Push>,
     account: &BareJid,
     registration: u64,
-    news: News,
+    news: Notification,
     given: Option<Unacknowledged>,
     router: &Arc<Router>,
 ) {
     if news.topic == Topic::Update
-        && (given.is_some() || !push.due.silent.lock().take(registration, 1))
+        && (given.is_some() || !push.pending.silent.lock().take(registration, 1))
     {
         return;
     }
-    let mut all = push.due.by_account.lock();
+    let mut all = push.pending.by_account.lock();
     if find(&mut all, account, registration).is_none() {
         if push.is_full(router) {
-            router.metrics.refused(Bound::Due);
+            router.metrics.limit_reached(Bound::Due);
             return push.recovery.after_overflow();
         }
         router.metrics.push.due.add(1);
-        let due = Due {
+        let due = PendingNotification {
             registration,
-            ..Due::default()
+            ..PendingNotification::default()
         };
         tokio::spawn(run(
             push.clone(),
@@ -89,13 +89,13 @@ pub fn add(
         all.entry(account.clone()).or_default().push(due);
     }
     if let Some(due) = find(&mut all, account, registration) {
-        due.forget_acknowledged();
+        due.drop_acknowledged();
         // For a connected device, the task checks again when its own timer expires.
         if given.is_none() || news.priority() == Priority::Call {
             due.changed.notify_one();
         }
-        due.given = given;
-        due.join(news);
+        due.unacknowledged = given;
+        due.merge(news);
     }
 }
 
@@ -109,44 +109,52 @@ async fn run(
     let mut pause = FIRST_RETRY;
     loop {
         let silence = Millis::from(push.config.load().modules.push.unacknowledged_seconds) * 1000;
-        match push.due.next(&account, registration, silence, router.now()) {
+        match push
+            .pending
+            .next(&account, registration, silence, router.now())
+        {
             Next::End => return router.metrics.push.due.add(-1),
             Next::Wait(millis) => {
                 _ = timeout(Duration::from_millis(millis), changed.notified()).await
             }
             Next::Send(news, given) => {
-                let sent =
-                    Box::pin(push.wake(&account, registration, &news, given.as_ref(), &router))
-                        .await;
-                let Err(TryAgain(shortest)) = sent else {
+                let sent = Box::pin(push.notify_device(
+                    &account,
+                    registration,
+                    &news,
+                    given.as_ref(),
+                    &router,
+                ))
+                .await;
+                let Err(RetryAfter(shortest)) = sent else {
                     pause = FIRST_RETRY;
-                    sleep(BETWEEN).await;
+                    sleep(MIN_SEND_INTERVAL).await;
                     continue;
                 };
-                push.due.put_back(&account, registration, news, given);
+                push.pending.requeue(&account, registration, news, given);
                 // A new message triggers an earlier retry, but not earlier than the service allows.
                 pause = pause.max(shortest);
                 sleep(with_jitter(shortest)).await;
                 let _ = timeout(with_jitter(pause - shortest), changed.notified()).await;
-                pause = LONGEST_RETRY.min(pause * 2);
+                pause = MAX_RETRY_DELAY.min(pause * 2);
             }
         }
     }
 }
 
-impl Default for AllDue {
-    fn default() -> AllDue {
-        AllDue {
+impl Default for PendingNotifications {
+    fn default() -> PendingNotifications {
+        PendingNotifications {
             by_account: Mutex::default(),
-            silent: RateLimit::per(SILENT_EVERY).into(),
+            silent: RateLimit::per(SILENT_PUSH_INTERVAL).into(),
         }
     }
 }
 
-impl AllDue {
+impl PendingNotifications {
     /// Wakes the account's tasks after one of its sessions has lost its connection, so that they
     /// stop waiting for an acknowledgement.
-    pub fn hurry(&self, account: &BareJid) {
+    pub fn wake_tasks(&self, account: &BareJid) {
         self.by_account
             .lock()
             .get(account)
@@ -160,9 +168,9 @@ impl AllDue {
         account: &BareJid,
         peer: &BareJid,
         is_groupchat: bool,
-        read: Read,
+        read: ReadProgress,
     ) {
-        let is_read = |news: &News| {
+        let is_read = |news: &Notification| {
             !news.is_mixed
                 && news.from.bare_str() == peer.as_str()
                 && news.is_groupchat() == is_groupchat
@@ -185,16 +193,16 @@ impl AllDue {
         let Some(due) = find(&mut all, account, registration) else {
             return Next::End;
         };
-        due.forget_acknowledged();
+        due.drop_acknowledged();
         due.news.retain(|news| news.time + DAY > now);
         let heard = due
-            .given
+            .unacknowledged
             .as_ref()
             .filter(|given| given.session.is_connected())
-            .map(|given| given.session.last_heard());
-        let time = |news: &News| {
+            .map(|given| given.session.last_activity());
+        let time = |news: &Notification| {
             let silence = if news.priority() == Priority::Call {
-                RINGING.min(silence)
+                CALL_ACK_TIMEOUT.min(silence)
             } else {
                 silence
             };
@@ -208,7 +216,7 @@ impl AllDue {
         };
         match due.news.iter().map(time).min() {
             Some(time) if time > now => Next::Wait(time - now),
-            Some(_) => Next::Send(std::mem::take(&mut due.news), due.given.take()),
+            Some(_) => Next::Send(std::mem::take(&mut due.news), due.unacknowledged.take()),
             None => {
                 let mut others = all.remove(account).unwrap_or_default();
                 others.retain(|due| due.registration != registration);
@@ -218,47 +226,51 @@ impl AllDue {
         }
     }
 
-    fn put_back(
+    fn requeue(
         &self,
         account: &BareJid,
         registration: u64,
-        news: Vec<News>,
+        news: Vec<Notification>,
         given: Option<Unacknowledged>,
     ) {
         if let Some(due) = find(&mut self.by_account.lock(), account, registration) {
             if due.news.is_empty() {
-                due.given = given;
+                due.unacknowledged = given;
             }
             std::mem::replace(&mut due.news, news)
                 .into_iter()
-                .for_each(|newer| due.join(newer));
+                .for_each(|newer| due.merge(newer));
         }
     }
 }
 
-impl Due {
-    fn join(&mut self, newer: News) {
+impl PendingNotification {
+    fn merge(&mut self, newer: Notification) {
         let same = self
             .news
             .iter()
             .position(|news| news.is_same_conversation(&newer));
         let joined = match same.or((self.news.len() >= CONVERSATIONS).then_some(0)) {
-            Some(at) => self.news.remove(at).join(newer),
+            Some(at) => self.news.remove(at).merge(newer),
             None => newer,
         };
         self.news.push(joined);
     }
 
     /// Drops the pending notifications if the device has acknowledged the newest message.
-    fn forget_acknowledged(&mut self) {
-        if self.given.take_if(|given| !given.is_open()).is_some() {
+    fn drop_acknowledged(&mut self) {
+        if self
+            .unacknowledged
+            .take_if(|given| !given.is_pending())
+            .is_some()
+        {
             self.news.clear();
         }
     }
 }
 
 impl Unacknowledged {
-    pub fn is_open(&self) -> bool {
+    pub fn is_pending(&self) -> bool {
         match self.delivery.saved {
             None => !self.delivery.is_acknowledged(),
             // A private message may still be in the room's queue for the session.
@@ -276,10 +288,10 @@ fn with_jitter(pause: Duration) -> Duration {
 }
 
 fn find<'a>(
-    all: &'a mut HashMap<BareJid, Vec<Due>>,
+    all: &'a mut HashMap<BareJid, Vec<PendingNotification>>,
     account: &BareJid,
     registration: u64,
-) -> Option<&'a mut Due> {
+) -> Option<&'a mut PendingNotification> {
     all.get_mut(account)?
         .iter_mut()
         .find(|due| due.registration == registration)

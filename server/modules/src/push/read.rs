@@ -6,7 +6,7 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use smallvec::SmallVec;
 use xmpp_core::{Stanza, ns};
 
-use super::summary::{News, Priority, Topic};
+use super::summary::{Notification, Priority, Topic};
 
 /// The origin id, and the stanza ids of a room and an account.
 const STABLE_IDS: usize = 3;
@@ -17,7 +17,7 @@ const STABLE_IDS: usize = 3;
 pub struct MessageIds(SmallVec<[u64; 1 + STABLE_IDS]>);
 
 #[derive(Clone, Copy)]
-pub enum Read {
+pub enum ReadProgress {
     /// The user has replied.
     All,
     /// The user has sent a read marker for the id with this hash.
@@ -44,12 +44,12 @@ impl MessageIds {
     }
 }
 
-impl Read {
+impl ReadProgress {
     /// Returns how far a message shows its sender to have read the conversation.
-    pub fn of(message: &Stanza) -> Option<Read> {
+    pub fn of(message: &Stanza) -> Option<ReadProgress> {
         match Topic::of(message) {
-            Some(topic) if topic.priority() > Priority::Silent => Some(Read::All),
-            _ => Some(Read::UpTo(hash(
+            Some(topic) if topic.priority() > Priority::Silent => Some(ReadProgress::All),
+            _ => Some(ReadProgress::UpTo(hash(
                 message
                     .payload
                     .get("displayed", ns::CHAT_MARKERS)?
@@ -59,10 +59,12 @@ impl Read {
     }
 
     /// Returns whether the newest message that `news` represents has been read.
-    pub fn covers(self, news: &News) -> bool {
+    pub fn covers(self, news: &Notification) -> bool {
         match self {
-            Read::All => true,
-            Read::UpTo(id) => news.ids.0.contains(&id) || news.priority() == Priority::Silent,
+            ReadProgress::All => true,
+            ReadProgress::UpTo(id) => {
+                news.ids.0.contains(&id) || news.priority() == Priority::Silent
+            }
         }
     }
 }

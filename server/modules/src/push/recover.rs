@@ -14,20 +14,20 @@ use tokio::time::sleep;
 use xmpp_core::{BareJid, Stanza};
 
 use super::Push;
-use super::summary::{News, Priority};
+use super::summary::{Notification, Priority};
 
 /// Older messages do not trigger a notification.
 const RECENT: Millis = 3_600_000;
 /// Number of accounts, and of messages per account, read at a time.
 const PAGE: usize = 100;
 /// Time for devices to reconnect on their own, and for nodes to agree on owner nodes.
-const SETTLING: Duration = Duration::from_secs(2);
-const AFTER_TROUBLE: Duration = Duration::from_secs(60);
+const SETTLE_DELAY: Duration = Duration::from_secs(2);
+const RETRY_DELAY: Duration = Duration::from_secs(60);
 
 /// Triggers a scan of the offline queues for lost notifications.
 #[derive(Default)]
 pub struct Recovery {
-    wanted: Notify,
+    requested: Notify,
     /// If set, this node scans all accounts, not only those for which it is the owner node.
     has_overflowed: AtomicBool,
 }
@@ -35,12 +35,12 @@ pub struct Recovery {
 impl Recovery {
     /// Schedules a scan of the accounts that this node owns, after another node has failed.
     pub fn after_node_down(&self) {
-        self.wanted.notify_one();
+        self.requested.notify_one();
     }
 
     pub(super) fn after_overflow(&self) {
         self.has_overflowed.store(true, Ordering::Relaxed);
-        self.wanted.notify_one();
+        self.requested.notify_one();
     }
 }
 
@@ -51,15 +51,20 @@ impl Push {
             let is_for_all = self.recovery.has_overflowed.swap(false, Ordering::Relaxed);
             // Newer messages are handled by a live node.
             let until = router.now();
-            sleep(if is_for_all { AFTER_TROUBLE } else { SETTLING }).await;
+            sleep(if is_for_all {
+                RETRY_DELAY
+            } else {
+                SETTLE_DELAY
+            })
+            .await;
             while !router.cluster.hears_leader() {
-                sleep(SETTLING).await;
+                sleep(SETTLE_DELAY).await;
             }
             while let Err(error) = self.recover_all(is_for_all, until, &router).await {
                 tracing::debug!(%error, "failed to recover missed push notifications; retrying");
-                sleep(AFTER_TROUBLE).await;
+                sleep(RETRY_DELAY).await;
             }
-            self.recovery.wanted.notified().await;
+            self.recovery.requested.notified().await;
         }
     }
 
@@ -78,7 +83,7 @@ impl Push {
             after = *last;
             for (owner, jid) in page {
                 if (is_for_all || router.cluster.owner_node(&jid) == router.node())
-                    && router.store.count_waiting(owner).await? > 0
+                    && router.store.count_queued(owner).await? > 0
                 {
                     self.recover_account(&jid, until, router).await?;
                 }
@@ -100,7 +105,7 @@ impl Push {
             .registrations
         {
             let mut after = registration.woken;
-            while !self.due.has(jid, registration.device.registration) {
+            while !self.pending.has(jid, registration.device.registration) {
                 let page = router.store.waiting(account.number, after, PAGE).await?;
                 let Some(last) = page.last() else { break };
                 after = last.id;
@@ -108,7 +113,7 @@ impl Push {
                     .iter()
                     .filter(|saved| saved.time <= until && saved.time + RECENT > router.now());
                 let all = recent.filter_map(|saved| {
-                    News::of(
+                    Notification::of(
                         &Stanza::read(&saved.stanza).ok()?,
                         Some(saved.id),
                         saved.time,

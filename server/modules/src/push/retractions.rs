@@ -13,7 +13,7 @@ use meerkat_services::archive::reference::may_be_retraction;
 use parking_lot::Mutex;
 use xmpp_core::{BareJid, Stanza};
 
-use super::summary::News;
+use super::summary::Notification;
 
 /// Number of senders and rooms whose last retraction is remembered.
 const PEERS: NonZeroUsize = NonZeroUsize::new(16_384).expect("not zero");
@@ -37,7 +37,7 @@ impl Retractions {
         }
     }
 
-    pub fn remove_text(&self, news: &mut News) {
+    pub fn remove_text(&self, news: &mut Notification) {
         if news.body.is_some()
             && self
                 .0

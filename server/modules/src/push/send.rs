@@ -17,7 +17,7 @@ use xmpp_core::{BareJid, Condition, Element, ErrorType, Jid, Stanza, Type, forms
 
 use super::filter::Filter;
 use super::pending::Unacknowledged;
-use super::summary::{News, Priority, Topic, truncated};
+use super::summary::{Notification, Priority, Topic, truncated};
 use super::{Push, session_of, tigase};
 
 /// Some push services treat a notification without a body as unimportant, and deliver it late or
@@ -46,7 +46,7 @@ pub struct Summary {
 pub struct Outcome {
     pub result: WakeUp,
     /// The reason for a failure, for the log.
-    pub why: String,
+    pub reason: String,
     /// The HTTP status, if the service answered with one.
     pub status: Option<u16>,
     /// The minimum delay before another attempt.
@@ -56,13 +56,13 @@ pub struct Outcome {
 }
 
 /// The attempt must be retried, no earlier than after this delay.
-pub struct TryAgain(pub Duration);
+pub struct RetryAfter(pub Duration);
 
 impl Outcome {
     pub fn new(result: WakeUp, why: impl ToString) -> Outcome {
         Outcome {
             result,
-            why: why.to_string(),
+            reason: why.to_string(),
             status: None,
             retry_after: FIRST_RETRY,
             is_rejection: false,
@@ -70,21 +70,21 @@ impl Outcome {
     }
 }
 
-impl From<StoreError> for TryAgain {
-    fn from(_: StoreError) -> TryAgain {
-        TryAgain(FIRST_RETRY)
+impl From<StoreError> for RetryAfter {
+    fn from(_: StoreError) -> RetryAfter {
+        RetryAfter(FIRST_RETRY)
     }
 }
 
 impl Push {
-    pub(super) async fn wake(
+    pub(super) async fn notify_device(
         &self,
         jid: &BareJid,
         id: u64,
-        news: &[News],
+        news: &[Notification],
         given: Option<&Unacknowledged>,
         router: &Arc<Router>,
-    ) -> Result<(), TryAgain> {
+    ) -> Result<(), RetryAfter> {
         let Some(account) = router.accounts.find(jid).get().await? else {
             return Ok(());
         };
@@ -130,15 +130,15 @@ impl Push {
         };
         let newest = news.iter().map(|news| news.id).max().unwrap_or_default();
         let patience = Millis::from(self.config.load().modules.push.rejected_seconds) * 1000;
-        conclude(outcome, &account, registration, newest, patience, router).await
+        record_outcome(outcome, &account, registration, newest, patience, router).await
     }
 
     /// Returns the message to show and the summary of all messages, or `None` if all are muted.
     async fn summarize(
         &self,
         filter: &Filter<'_>,
-        all: &[News],
-    ) -> Result<Option<(News, Summary)>, StoreError> {
+        all: &[Notification],
+    ) -> Result<Option<(Notification, Summary)>, StoreError> {
         let Filter {
             account, router, ..
         } = filter;
@@ -152,7 +152,7 @@ impl Push {
             .filter(|news| news.is_groupchat())
             .map(|news| news.messages)
             .sum();
-        let Some(mut news) = wanted.into_iter().reduce(News::join) else {
+        let Some(mut news) = wanted.into_iter().reduce(Notification::merge) else {
             return Ok(None);
         };
         self.retractions.remove_text(&mut news);
@@ -165,7 +165,7 @@ impl Push {
             news.topic = Topic::MissedCall;
         }
         let count =
-            (router.store.count_waiting(account.number).await? + in_rooms).max(news.messages);
+            (router.store.count_queued(account.number).await? + in_rooms).max(news.messages);
         let (content, priority) = (self.config.load().modules.push.content, news.priority());
         let body = news
             .body
@@ -200,18 +200,18 @@ impl Summary {
 
 /// Counts the outcome and records it in the registration. The registration is deleted if its
 /// service has rejected every notification for the duration `patience` (XEP-0357 section 7.1).
-async fn conclude(
+async fn record_outcome(
     outcome: Outcome,
     account: &AccountInfo,
     registration: &Registration,
     newest: MessageId,
     patience: Millis,
     router: &Router,
-) -> Result<(), TryAgain> {
+) -> Result<(), RetryAfter> {
     let (jid, service, why, now) = (
         &account.jid,
         &registration.service,
-        outcome.why.as_str(),
+        outcome.reason.as_str(),
         router.now(),
     );
     let is_dead = outcome.is_rejection
@@ -223,7 +223,7 @@ async fn conclude(
     } else {
         outcome.result
     };
-    router.metrics.push.wake_ups.of(result).add(1);
+    router.metrics.push.notifications.of(result).add(1);
     let is_it =
         |known: &Registration| known.device.registration == registration.device.registration;
     let (woken, rejected_since) = match result {
@@ -257,7 +257,7 @@ async fn conclude(
         }
         WakeUp::Failed => {
             tracing::debug!(%jid, %service, why, "failed to send a push notification; retrying");
-            return Err(TryAgain(outcome.retry_after));
+            return Err(RetryAfter(outcome.retry_after));
         }
     }
     Ok(())

@@ -67,7 +67,7 @@ pub enum Topic {
 /// The data for a notification: the newest message of a conversation, which also represents the
 /// earlier ones.
 #[derive(Clone)]
-pub struct News {
+pub struct Notification {
     pub from: Jid,
     /// The real JID of a room message's sender. Available only on the room's owner node.
     pub author: Option<Jid>,
@@ -180,9 +180,9 @@ impl Topic {
     }
 }
 
-impl News {
-    pub fn new(from: Jid, topic: Topic, time: Millis) -> News {
-        News {
+impl Notification {
+    pub fn new(from: Jid, topic: Topic, time: Millis) -> Notification {
+        Notification {
             from,
             author: None,
             ids: MessageIds::default(),
@@ -201,11 +201,11 @@ impl News {
         }
     }
 
-    pub fn of(stanza: &Stanza, id: Option<MessageId>, time: Millis) -> Option<News> {
+    pub fn of(stanza: &Stanza, id: Option<MessageId>, time: Millis) -> Option<Notification> {
         let topic = Topic::of(stanza)?;
-        let mut news = News {
+        let mut news = Notification {
             id: id.unwrap_or_default(),
-            ..News::new(stanza.from.clone()?, topic, time)
+            ..Notification::new(stanza.from.clone()?, topic, time)
         };
         news.ids = MessageIds::of(stanza);
         let is_encrypted = stanza.payload.children().any(|child| is_encryption(&child));
@@ -250,11 +250,11 @@ impl News {
             .any(|sender| account.denies(None, Traffic::Message, sender))
     }
 
-    pub fn is_same_conversation(&self, other: &News) -> bool {
+    pub fn is_same_conversation(&self, other: &Notification) -> bool {
         self.from.bare_str() == other.from.bare_str() && self.is_groupchat() == other.is_groupchat()
     }
 
-    pub fn join(mut self, mut newer: News) -> News {
+    pub fn merge(mut self, mut newer: Notification) -> Notification {
         let messages = self.messages + newer.messages;
         let id = self.id.max(newer.id);
         let time = self.time.min(newer.time);
@@ -283,7 +283,7 @@ impl News {
         }
         .clone();
         let shown = if is_newer_shown { newer } else { self };
-        News {
+        Notification {
             messages,
             id,
             ids,
@@ -323,7 +323,7 @@ impl Call {
 
 impl Excerpt {
     /// Reads references (XEP-0372), explicit mentions (XEP-0513) and replies (XEP-0461).
-    fn of(stanza: &Stanza, news: &News, is_encrypted: bool) -> Excerpt {
+    fn of(stanza: &Stanza, news: &Notification, is_encrypted: bool) -> Excerpt {
         let is_mention = |child: &ChildRef| {
             child.is("reference", "urn:xmpp:reference:0")
                 || child.is("mention", "urn:xmpp:mentions:0")
@@ -339,7 +339,10 @@ impl Excerpt {
                 .attribute("jid")
                 .or(mention.attribute("to"))
                 .and_then(|jid| Jid::parse(jid).ok());
-            let jids = uri.into_iter().flat_map(xmpp_uri::readings).chain(jid);
+            let jids = uri
+                .into_iter()
+                .flat_map(xmpp_uri::candidate_jids)
+                .chain(jid);
             mentioned.extend(jids.map(|jid| jid.as_str().to_owned()));
             mentioned.extend(
                 mention

@@ -8,7 +8,7 @@ use meerkat_storage::push::{Encryption, Extensions, Notify, RoomRule};
 use serde_json::{Value, json};
 use xmpp_core::{BareJid, Condition, Element, ErrorType, Jid, StanzaError};
 
-use super::summary::{News, Priority, Topic, truncated};
+use super::summary::{Notification, Priority, Topic, truncated};
 
 const ENCRYPT: &str = "tigase:push:encrypt:0";
 const JINGLE: &str = "tigase:push:jingle:0";
@@ -60,7 +60,7 @@ pub fn read_extensions(enable: &Element) -> Result<Extensions, StanzaError> {
 /// Returns the children of `<notification/>`. An encrypted payload replaces `summary`.
 pub fn elements(
     extensions: &Extensions,
-    news: &News,
+    news: &Notification,
     unread: u64,
     summary: Element,
 ) -> Vec<Element> {

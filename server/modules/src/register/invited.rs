@@ -5,7 +5,7 @@ use std::sync::Arc;
 use meerkat_router::hooks::{IqResult, Registrant};
 use meerkat_router::{Router, stanza_error};
 use meerkat_storage::invites::Invite;
-use meerkat_storage::subscription::Verb;
+use meerkat_storage::subscription::SubscriptionType;
 use xmpp_core::{BareJid, StanzaError};
 
 use super::{Register, refusal};
@@ -37,7 +37,7 @@ impl Register {
 
     /// Creates an invited account. The invitation is consumed first: a crash in between wastes one
     /// use, but never creates two accounts from it.
-    pub(super) async fn make_invited(
+    pub(super) async fn create_invited(
         &self,
         jid: &BareJid,
         password: &str,
@@ -72,7 +72,7 @@ impl Register {
             .map_err(|_| StanzaError::internal_server_error())??;
         if let Some(inviter) = invite.inviter.as_ref().filter(|_| invite.subscribes) {
             // Pre-approve both directions, so that neither user is prompted.
-            for verb in [Verb::Subscribed, Verb::Subscribe] {
+            for verb in [SubscriptionType::Subscribed, SubscriptionType::Subscribe] {
                 self.invites.subscribe(verb, inviter, jid, router).await;
                 self.invites.subscribe(verb, jid, inviter, router).await;
             }

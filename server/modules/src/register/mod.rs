@@ -18,8 +18,8 @@ use meerkat_config::{Config, DirectoryKind, Limit};
 use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
 use meerkat_router::hooks::{Answer, AnswerIq, Iq, IqResult, RegisterAccount, Registrant, Target};
 use meerkat_router::session::Delivery;
-use meerkat_router::{Router, stanza_error, wait};
-use meerkat_services::accounts::{Directory, DirectoryError};
+use meerkat_router::{Router, retry_later_error, stanza_error};
+use meerkat_services::accounts::{AccountError, AccountManager};
 use meerkat_services::invites::Invites;
 use meerkat_telemetry::limit::Bound;
 use parking_lot::Mutex;
@@ -29,21 +29,21 @@ use xmpp_core::{BareJid, Condition, Element, ErrorType, Jid, Stanza, StanzaError
 const ADDRESSES: NonZeroUsize = NonZeroUsize::new(65_536).expect("not zero");
 /// Attempts that an IP address gets for each account that it may create. A rejected name reveals
 /// that an account exists, so attempts are limited too.
-const TRIES_PER_ACCOUNT: u64 = 10;
+const ATTEMPTS_PER_ACCOUNT: u64 = 10;
 
 pub struct Register {
     live: Arc<ArcSwap<Config>>,
-    directory: Arc<Directory>,
+    directory: Arc<AccountManager>,
     invites: Arc<Invites>,
     /// A synchronous lock: nothing is awaited under it.
-    counts: Mutex<LruCache<IpAddr, Count, RandomState>>,
+    counts: Mutex<LruCache<IpAddr, RegistrationCount, RandomState>>,
 }
 
 /// The registrations and attempts of one IP address in the current window.
-struct Count {
+struct RegistrationCount {
     since: Millis,
-    made: u64,
-    tried: u64,
+    created: u64,
+    attempts: u64,
 }
 
 /// The request of an IQ set.
@@ -59,7 +59,7 @@ enum Request {
 impl Register {
     pub fn new(
         live: Arc<ArcSwap<Config>>,
-        directory: Arc<Directory>,
+        directory: Arc<AccountManager>,
         invites: Arc<Invites>,
     ) -> Register {
         let counts = Mutex::new(LruCache::with_hasher(ADDRESSES, RandomState::new()));
@@ -118,13 +118,15 @@ impl RegisterAccount for Register {
             if has_captcha {
                 captcha::check(registrant.state.captcha.take(), &registrant.query)?;
             }
-            self.make(&registrant, router).await.map(|()| None)
+            self.create_account(&registrant, router)
+                .await
+                .map(|()| None)
         })
     }
 }
 
 impl Register {
-    async fn make(
+    async fn create_account(
         &self,
         registrant: &Registrant<'_>,
         router: &Arc<Router>,
@@ -141,7 +143,7 @@ impl Register {
         };
         let jid = self
             .directory
-            .address(&username, registrant.domain)
+            .account_jid(&username, registrant.domain)
             .map_err(|error| refusal(&error))?;
         let invitation = registrant.state.invitation.as_ref();
         if !invitation.is_some_and(|(_, invite)| invite.reserves(&jid))
@@ -155,11 +157,11 @@ impl Register {
         }
         match invitation {
             Some(invitation) => {
-                self.make_invited(&jid, &password, invitation, router)
+                self.create_invited(&jid, &password, invitation, router)
                     .await?
             }
             None => {
-                self.make_counted(&jid, &password, registrant.address, router)
+                self.create_rate_limited(&jid, &password, registrant.address, router)
                     .await?
             }
         }
@@ -168,20 +170,20 @@ impl Register {
         Ok(())
     }
 
-    async fn make_counted(
+    async fn create_rate_limited(
         &self,
         jid: &BareJid,
         password: &str,
         address: IpAddr,
         router: &Router,
     ) -> Result<(), StanzaError> {
-        if let Err(error) = self.count_try(address, router.now()) {
-            router.metrics.refused(Bound::RegistrationsPerAddress);
+        if let Err(error) = self.count_attempt(address, router.now()) {
+            router.metrics.limit_reached(Bound::RegistrationsPerAddress);
             return Err(error);
         }
         let created = self.directory.create(jid, password).await;
         if let Err(error) = created {
-            self.uncount(address);
+            self.release_quota(address);
             return Err(refusal(&error));
         }
         Ok(())
@@ -189,7 +191,7 @@ impl Register {
 
     /// Counts an attempt. The quota is reserved before the account is created, so that concurrent
     /// requests cannot exceed it.
-    fn count_try(&self, address: IpAddr, now: Millis) -> Result<(), StanzaError> {
+    fn count_attempt(&self, address: IpAddr, now: Millis) -> Result<(), StanzaError> {
         let config = self.live.load();
         let settings = &config.modules.register;
         let Limit::AtMost(most) = settings.registrations_per_address else {
@@ -197,33 +199,33 @@ impl Register {
         };
         let window = u64::from(settings.registrations_per_address_seconds) * 1000;
         let mut counts = self.counts.lock();
-        let count = counts.get_or_insert_mut(network(address), || Count {
+        let count = counts.get_or_insert_mut(network(address), || RegistrationCount {
             since: now,
-            made: 0,
-            tried: 0,
+            created: 0,
+            attempts: 0,
         });
         if now.saturating_sub(count.since) >= window {
-            *count = Count {
+            *count = RegistrationCount {
                 since: now,
-                made: 0,
-                tried: 0,
+                created: 0,
+                attempts: 0,
             };
         }
-        if count.made >= most || count.tried >= most.saturating_mul(TRIES_PER_ACCOUNT) {
+        if count.created >= most || count.attempts >= most.saturating_mul(ATTEMPTS_PER_ACCOUNT) {
             let error = StanzaError::new(Condition::ResourceConstraint).with_type(ErrorType::Wait);
             return Err(
                 error.with_text("too many registrations from your IP address; try again later")
             );
         }
-        count.made += 1;
-        count.tried += 1;
+        count.created += 1;
+        count.attempts += 1;
         Ok(())
     }
 
     /// Releases the reserved quota after account creation has failed.
-    fn uncount(&self, address: IpAddr) {
+    fn release_quota(&self, address: IpAddr) {
         if let Some(count) = self.counts.lock().get_mut(&network(address)) {
-            count.made = count.made.saturating_sub(1);
+            count.created = count.created.saturating_sub(1);
         }
     }
 
@@ -253,7 +255,7 @@ impl AnswerIq for Register {
         let of_its_own = match &iq.target {
             Target::Server(domain) => domain == iq.from.domain() && iq.session.is_some(),
             Target::Own(_) => true,
-            Target::Other { .. } | Target::Nobody(_) | Target::Service(_) => false,
+            Target::Other { .. } | Target::NoAccount(_) | Target::Service(_) => false,
         };
         if !of_its_own {
             return Answer::Now(Err(StanzaError::service_unavailable()));
@@ -284,7 +286,8 @@ impl Register {
     /// deletion erases only the data, and the user could log in again.
     fn may_remove(&self, jid: &BareJid) -> bool {
         let config = self.live.load();
-        config.modules.register.enabled || config.directory(jid.domain()) == DirectoryKind::Internal
+        config.modules.register.enabled
+            || config.auth_backend(jid.domain()) == DirectoryKind::Internal
     }
 
     async fn change_password(&self, jid: BareJid, username: String, password: String) -> IqResult {
@@ -380,17 +383,17 @@ fn registered(jid: &BareJid) -> Element {
         .child(field("password"))
 }
 
-fn refusal(error: &DirectoryError) -> StanzaError {
+fn refusal(error: &AccountError) -> StanzaError {
     match error {
-        DirectoryError::Exists(_) => StanzaError::conflict(),
-        DirectoryError::NoAddress(_) | DirectoryError::BadPassword => {
+        AccountError::Exists(_) => StanzaError::conflict(),
+        AccountError::InvalidJid(_) | AccountError::BadPassword => {
             StanzaError::not_acceptable().with_text(error.to_string())
         }
-        DirectoryError::Missing(_) => StanzaError::registration_required(),
-        DirectoryError::NotServed(_) => StanzaError::service_unavailable(),
-        DirectoryError::KeptElsewhere(_) => StanzaError::not_allowed(),
-        DirectoryError::Busy => wait(),
-        DirectoryError::Store(error) => stanza_error(error),
+        AccountError::Missing(_) => StanzaError::registration_required(),
+        AccountError::NotServed(_) => StanzaError::service_unavailable(),
+        AccountError::ExternallyManaged(_) => StanzaError::not_allowed(),
+        AccountError::Busy => retry_later_error(),
+        AccountError::Store(error) => stanza_error(error),
     }
 }
 

@@ -222,7 +222,7 @@ async fn failed_attempts_are_rate_limited() {
     })
     .await;
     server.account("romeo@example.com").await;
-    for _ in 0..TRIES_PER_ACCOUNT {
+    for _ in 0..ATTEMPTS_PER_ACCOUNT {
         assert_eq!(set(&server, HERE, &wanted("romeo", "p")).await, "conflict");
     }
     assert_eq!(
@@ -258,10 +258,10 @@ async fn registered_user_gets_registered_element() {
     let mut romeo = server.bind("romeo@example.com/orchard").await;
     let expected = query("<registered/><username>romeo</username><password/>");
     for to in [None, Some("example.com"), Some("romeo@example.com")] {
-        assert_eq!(romeo.ask("get", to, &query("")).await, expected);
+        assert_eq!(romeo.send_iq("get", to, &query("")).await, expected);
     }
     for to in ["juliet@example.com", "nobody@example.com"] {
-        let answer = romeo.ask("get", Some(to), &query("")).await;
+        let answer = romeo.send_iq("get", Some(to), &query("")).await;
         assert_eq!(answer, "cancel service-unavailable");
     }
 }
@@ -283,7 +283,9 @@ async fn a_password_is_changed_by_its_owner() {
     let mut romeo = server.bind("romeo@example.com/orchard").await;
     let to = Some("example.com");
     assert_eq!(
-        romeo.ask("set", to, &wanted("ROMEO", "therefore")).await,
+        romeo
+            .send_iq("set", to, &wanted("ROMEO", "therefore"))
+            .await,
         ""
     );
     assert_eq!(
@@ -295,23 +297,25 @@ async fn a_password_is_changed_by_its_owner() {
     );
 
     assert_eq!(
-        romeo.ask("set", to, &wanted("juliet", "mine")).await,
+        romeo.send_iq("set", to, &wanted("juliet", "mine")).await,
         "cancel not-allowed"
     );
     assert_eq!(
-        romeo.ask("set", to, &wanted("paris", "mine")).await,
+        romeo.send_iq("set", to, &wanted("paris", "mine")).await,
         "cancel not-allowed"
     );
     assert_eq!(
-        romeo.ask("set", to, &wanted("romeo", "")).await,
+        romeo.send_iq("set", to, &wanted("romeo", "")).await,
         "modify bad-request"
     );
     assert_eq!(
-        romeo.ask("set", to, &query("<password>x</password>")).await,
+        romeo
+            .send_iq("set", to, &query("<password>x</password>"))
+            .await,
         "modify bad-request"
     );
     assert_eq!(
-        romeo.ask("set", to, &wanted("romeo", "a\u{7f}")).await,
+        romeo.send_iq("set", to, &wanted("romeo", "a\u{7f}")).await,
         "modify not-acceptable"
     );
     assert_eq!(
@@ -339,10 +343,12 @@ async fn an_account_is_removed_by_its_owner() {
     let other = server.bind("romeo@example.com/street").await;
     let to = Some("example.com");
     assert_eq!(
-        romeo.ask("set", to, &query("<remove/><username/>")).await,
+        romeo
+            .send_iq("set", to, &query("<remove/><username/>"))
+            .await,
         "modify bad-request"
     );
-    assert_eq!(romeo.ask("set", None, &query("<remove/>")).await, "");
+    assert_eq!(romeo.send_iq("set", None, &query("<remove/>")).await, "");
     for session in [&romeo.session, &other.session] {
         assert_eq!(session.ended(), Some(meerkat_router::session::End::Removed));
     }
@@ -361,7 +367,7 @@ async fn account_is_kept_when_store_is_unavailable() {
         .store
         .fail_writes(meerkat_storage::StoreError::Unavailable("away".to_owned()));
     let answer = romeo
-        .ask("set", Some("example.com"), &query("<remove/>"))
+        .send_iq("set", Some("example.com"), &query("<remove/>"))
         .await;
     assert_eq!(answer, "wait resource-constraint");
     assert_eq!(romeo.session.ended(), None);

@@ -11,7 +11,7 @@ use meerkat_router::account_changes::{
 };
 use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
 use meerkat_router::hooks::{Answer, AnswerIq, Iq, IqResult, OnSession, Target};
-use meerkat_router::session::{Put, Session, Wants};
+use meerkat_router::session::{PutResult, Session, Wants};
 use meerkat_router::{Router, stanza_error};
 use meerkat_storage::subscription::Effect;
 use meerkat_storage::{
@@ -54,14 +54,14 @@ impl OnSession for RosterModule {
             ..now.roster
         };
         Answer::later(async move {
-            let news = news_since(session, router, now.number, told).await;
+            let news = delta_since(session, router, now.number, told).await;
             catch_up(session, router, now.number, news).await;
         })
     }
 }
 
 /// The changes to push to a client, and its roster version afterwards.
-struct News {
+struct RosterDelta {
     changes: Vec<RosterChange>,
     version: RosterVersion,
 }
@@ -72,7 +72,7 @@ impl AnswerIq for RosterModule {
             Target::Own(account) => account,
             // Section 2.3.3: only the account itself has access. The error is the same for a
             // nonexistent account, so that it does not reveal which accounts exist.
-            Target::Other { .. } | Target::Nobody(_) => {
+            Target::Other { .. } | Target::NoAccount(_) => {
                 return Answer::Now(Err(StanzaError::forbidden()));
             }
             Target::Server(_) | Target::Service(_) => {
@@ -102,7 +102,7 @@ async fn get(account: &AccountInfo, iq: &Iq<'_>, router: &Arc<Router>) -> IqResu
             counter: session.pushed_roster(),
             ..account.roster
         };
-        let news = news.unwrap_or_else(|| News::of(Vec::new(), told));
+        let news = news.unwrap_or_else(|| RosterDelta::of(Vec::new(), told));
         let (session, router, owner) = (session.clone(), router.clone(), account.number);
         iq.then(async move { catch_up(&session, &router, owner, news).await });
     }
@@ -115,11 +115,11 @@ async fn read(
     owner: AccountNumber,
     known: Option<&str>,
     router: &Router,
-) -> Result<(Option<Element>, News), StoreError> {
+) -> Result<(Option<Element>, RosterDelta), StoreError> {
     if let Some(known) = known.and_then(|known| known.parse().ok())
         && let Some(changes) = router.store.roster_since(owner, known).await?
     {
-        return Ok((None, News::of(changes, known)));
+        return Ok((None, RosterDelta::of(changes, known)));
     }
     let roster = router.store.roster(owner).await?;
     let items = roster
@@ -128,19 +128,19 @@ async fn read(
         .filter(|item| item.listed)
         .map(item_element);
     let answer = roster_element(roster.version).children(items);
-    Ok((Some(answer), News::of(Vec::new(), roster.version)))
+    Ok((Some(answer), RosterDelta::of(Vec::new(), roster.version)))
 }
 
 /// Pushes changes until the client is up to date.
-async fn catch_up(session: &Session, router: &Router, owner: AccountNumber, mut news: News) {
+async fn catch_up(session: &Session, router: &Router, owner: AccountNumber, mut news: RosterDelta) {
     loop {
         for change in news.changes {
             let (item, version) = match change {
                 RosterChange::Put(item, version) => (item_element(&item), version),
                 RosterChange::Removed(contact, version) => (removed_element(&contact), version),
             };
-            let push = router.push_to(session, push_payload(&item, version));
-            if session.put_waiting(push).await == Put::Gone {
+            let push = router.build_push(session, push_payload(&item, version));
+            if session.put_waiting(push).await == PutResult::Gone {
                 return;
             }
         }
@@ -150,7 +150,7 @@ async fn catch_up(session: &Session, router: &Router, owner: AccountNumber, mut 
         if is_quiet && !(session.misses_roster() && session.begin_list_again(Wants::Roster)) {
             return;
         }
-        news = news_since(session, router, owner, news.version).await;
+        news = delta_since(session, router, owner, news.version).await;
         if news.changes.is_empty() && session.end_list(Wants::Roster) {
             return;
         }
@@ -158,41 +158,45 @@ async fn catch_up(session: &Session, router: &Router, owner: AccountNumber, mut 
 }
 
 /// Reads the changes since a version. If the read fails, schedules a later push.
-async fn news_since(
+async fn delta_since(
     session: &Session,
     router: &Router,
     owner: AccountNumber,
     told: RosterVersion,
-) -> News {
+) -> RosterDelta {
     let news = match router.store.roster_since(owner, told).await {
-        Ok(Some(changes)) => Ok(News::of(changes, told)),
-        Ok(None) => router.store.roster(owner).await.map(News::of_all),
+        Ok(Some(changes)) => Ok(RosterDelta::of(changes, told)),
+        Ok(None) => router
+            .store
+            .roster(owner)
+            .await
+            .map(RosterDelta::from_full_roster),
         Err(error) => Err(error),
     };
     news.unwrap_or_else(|error| {
         tracing::warn!(jid = %session.jid, %error, "failed to load roster changes");
         router.push_later(&session.jid.bare());
-        News::of(Vec::new(), told)
+        RosterDelta::of(Vec::new(), told)
     })
 }
 
-impl News {
-    fn of(changes: Vec<RosterChange>, since: RosterVersion) -> News {
+impl RosterDelta {
+    fn of(changes: Vec<RosterChange>, since: RosterVersion) -> RosterDelta {
         let version = changes.last().map_or(since, |change| match change {
             RosterChange::Put(_, version) | RosterChange::Removed(_, version) => *version,
         });
-        News { changes, version }
+        RosterDelta { changes, version }
     }
 
     /// Pushes all items, for when the removal history does not go back far enough. The pushes carry
     /// an invalid version, so the client gets the full roster at its next login, and learns of the
     /// removals then.
-    fn of_all(roster: Roster) -> News {
+    fn from_full_roster(roster: Roster) -> RosterDelta {
         let listed = roster.items.into_iter().filter(|item| item.listed);
         let changes = listed
             .map(|item| RosterChange::Put(item, RosterVersion::default()))
             .collect();
-        News {
+        RosterDelta {
             changes,
             version: roster.version,
         }
@@ -254,7 +258,7 @@ impl RosterModule {
             Ok(()) => Ok(None),
             Err(StoreError::Conflict(_)) => Err(StanzaError::item_not_found()),
             Err(StoreError::Full(why)) => {
-                router.metrics.refused(Bound::RosterItems);
+                router.metrics.limit_reached(Bound::RosterItems);
                 Err(StanzaError::resource_constraint_wait().with_text(why))
             }
             Err(error) => Err(stanza_error(&error)),
@@ -373,7 +377,7 @@ fn parse(query: &Element, limits: &Limits, metrics: &Metrics) -> Result<Change, 
         .max()
         .unwrap_or_default();
     if longest > limits.roster_name_bytes as usize {
-        metrics.refused(Bound::RosterNameBytes);
+        metrics.limit_reached(Bound::RosterNameBytes);
         let text = format!(
             "item and group names are limited to {} bytes",
             limits.roster_name_bytes
@@ -381,7 +385,7 @@ fn parse(query: &Element, limits: &Limits, metrics: &Metrics) -> Result<Change, 
         return Err(StanzaError::not_acceptable().with_text(text));
     }
     if groups.len() > limits.roster_item_groups as usize {
-        metrics.refused(Bound::RosterItemGroups);
+        metrics.limit_reached(Bound::RosterItemGroups);
         let text = format!(
             "an item can be in at most {} groups",
             limits.roster_item_groups

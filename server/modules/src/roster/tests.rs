@@ -348,7 +348,7 @@ async fn change_during_roster_get_is_pushed_afterwards() {
         &romeo.session,
         &server.router,
         owner,
-        super::News::of(Vec::new(), before),
+        super::RosterDelta::of(Vec::new(), before),
     )
     .await;
     assert_eq!(

@@ -9,10 +9,10 @@ use meerkat_config::Config;
 use meerkat_router::account_cache::privacy::Traffic;
 use meerkat_router::hooks::registry::{Module, RegistryBuilder};
 use meerkat_router::hooks::{Answer, OnReceived, OnSent, OnSession, RoutedStanza, Verdict};
-use meerkat_router::session::{Delivery, Put, Session};
-use meerkat_router::{Router, stanza_error, wait};
+use meerkat_router::session::{Delivery, PutResult, Session};
+use meerkat_router::{Router, retry_later_error, stanza_error};
 use meerkat_services::invites::Invites;
-use meerkat_storage::subscription::Verb;
+use meerkat_storage::subscription::SubscriptionType;
 use meerkat_storage::{RosterLimits, StoreError, Write};
 use meerkat_telemetry::limit::Bound;
 use xmpp_core::{BareJid, Element, Kind, Stanza, StanzaError, Type, ns};
@@ -76,7 +76,7 @@ impl OnSession for SubscriptionModule {
     ) -> Answer<'a, ()> {
         let info = session.info.load();
         match info.as_deref().is_some_and(|info| info.requests > 0) {
-            true => Answer::later(give_requests(session, router)),
+            true => Answer::later(deliver_pending_requests(session, router)),
             false => Answer::Now(()),
         }
     }
@@ -91,13 +91,18 @@ impl SubscriptionModule {
         }
     }
 
-    async fn send(&self, verb: Verb, routed: &RoutedStanza, router: &Arc<Router>) -> Verdict {
+    async fn send(
+        &self,
+        verb: SubscriptionType,
+        routed: &RoutedStanza,
+        router: &Arc<Router>,
+    ) -> Verdict {
         let stanza = &routed.stanza;
         let (Some(from), Some(to)) = (&stanza.from, &stanza.to) else {
             return Verdict::Refuse(StanzaError::bad_request());
         };
         let to_is_served = router.is_served(to.domain());
-        if verb == Verb::Subscribe && !to_is_served {
+        if verb == SubscriptionType::Subscribe && !to_is_served {
             // Section 3.1.2: if there is no route to the remote server, the roster is not changed.
             let route = router.find_route(from.domain(), to.domain());
             if let Err(error) = route.and_then(|route| router.count_new_domain(routed, &route)) {
@@ -106,7 +111,7 @@ impl SubscriptionModule {
         }
         // Section 8.5.3.2.2: of the four types, only `subscribe` is processed if the resource is
         // not connected.
-        if verb != Verb::Subscribe
+        if verb != SubscriptionType::Subscribe
             && to.is_full()
             && to_is_served
             && router.session_at(to).is_none()
@@ -122,12 +127,12 @@ impl SubscriptionModule {
         let to_is_local = to_is_served
             && match router.accounts.find(&recipient).get().await {
                 Ok(account) => !account.is_some_and(|account| account.blocks(&sender.jid())),
-                Err(_) => return Verdict::Refuse(wait()),
+                Err(_) => return Verdict::Refuse(retry_later_error()),
             };
         if let Some(invites) = self
             .invites
             .as_ref()
-            .filter(|_| verb == Verb::Subscribe && to_is_local)
+            .filter(|_| verb == SubscriptionType::Subscribe && to_is_local)
         {
             Box::pin(invites.approve(stanza, router)).await;
         }
@@ -143,7 +148,7 @@ impl SubscriptionModule {
         match router.change_rosters(&[sender, recipient], write).await {
             Ok(_) => Verdict::Done,
             Err(StoreError::Full(why)) => {
-                router.metrics.refused(Bound::RosterItems);
+                router.metrics.limit_reached(Bound::RosterItems);
                 Verdict::Refuse(StanzaError::resource_constraint_wait().with_text(why))
             }
             Err(error) => Verdict::Refuse(stanza_error(&error)),
@@ -151,7 +156,7 @@ impl SubscriptionModule {
     }
 }
 
-async fn give_requests(session: &Session, router: &Router) {
+async fn deliver_pending_requests(session: &Session, router: &Router) {
     let requests = match router.store.subscription_requests(session.account).await {
         Ok(requests) => requests,
         Err(error) => {
@@ -171,7 +176,7 @@ async fn give_requests(session: &Session, router: &Router) {
         match Stanza::read(&request) {
             Ok(stanza) => {
                 let delivery = Arc::new(Delivery::new(stanza, router.now()));
-                if session.put_waiting(delivery).await == Put::Gone {
+                if session.put_waiting(delivery).await == PutResult::Gone {
                     return;
                 }
             }
@@ -182,19 +187,24 @@ async fn give_requests(session: &Session, router: &Router) {
     }
 }
 
-fn verb(stanza: &Stanza) -> Option<Verb> {
+fn verb(stanza: &Stanza) -> Option<SubscriptionType> {
     match (stanza.kind, stanza.type_) {
-        (Kind::Presence, Type::Subscribe) => Some(Verb::Subscribe),
-        (Kind::Presence, Type::Subscribed) => Some(Verb::Subscribed),
-        (Kind::Presence, Type::Unsubscribe) => Some(Verb::Unsubscribe),
-        (Kind::Presence, Type::Unsubscribed) => Some(Verb::Unsubscribed),
+        (Kind::Presence, Type::Subscribe) => Some(SubscriptionType::Subscribe),
+        (Kind::Presence, Type::Subscribed) => Some(SubscriptionType::Subscribed),
+        (Kind::Presence, Type::Unsubscribe) => Some(SubscriptionType::Unsubscribe),
+        (Kind::Presence, Type::Unsubscribed) => Some(SubscriptionType::Unsubscribed),
         _ => None,
     }
 }
 
 /// Serializes the presence for delivery and, if it is a request, for storage. It keeps its full
 /// payload (RFC 6120 section 8.4), and is addressed from bare JID to bare JID (section 3.1.2).
-fn encode(verb: Verb, stanza: &Stanza, from: &BareJid, to: &BareJid) -> Result<Bytes, StanzaError> {
+fn encode(
+    verb: SubscriptionType,
+    stanza: &Stanza,
+    from: &BareJid,
+    to: &BareJid,
+) -> Result<Bytes, StanzaError> {
     let presence = Stanza {
         from: Some(from.jid()),
         to: Some(to.jid()),
@@ -202,7 +212,7 @@ fn encode(verb: Verb, stanza: &Stanza, from: &BareJid, to: &BareJid) -> Result<B
     };
     let mut bytes = Vec::with_capacity(presence.payload.len_bytes() + 200);
     presence.write(&mut bytes);
-    if verb == Verb::Subscribe && bytes.len() > REQUEST_MAX_BYTES {
+    if verb == SubscriptionType::Subscribe && bytes.len() > REQUEST_MAX_BYTES {
         let text = format!("a subscription request is limited to {REQUEST_MAX_BYTES} bytes");
         return Err(StanzaError::policy_violation().with_text(text));
     }

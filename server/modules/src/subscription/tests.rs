@@ -13,7 +13,7 @@ async fn pair(server: &TestServer) -> (Client, Client) {
 }
 
 /// Summarizes each received stanza without ids or versions: `push juliet@example.com none ask`.
-async fn told(client: &mut Client) -> Vec<String> {
+async fn summaries(client: &mut Client) -> Vec<String> {
     let mut told = Vec::new();
     for stanza in client.stanzas().await {
         let from = stanza.from.as_ref().map_or("", |from| from.as_str());
@@ -60,7 +60,10 @@ async fn subscription_is_requested_approved_and_cancelled() {
     romeo
         .send("<presence type='subscribe' to='Juliet@example.com/balcony' id='r'><status>hi</status></presence>")
         .await;
-    assert_eq!(told(&mut romeo).await, ["push juliet@example.com none ask"]);
+    assert_eq!(
+        summaries(&mut romeo).await,
+        ["push juliet@example.com none ask"]
+    );
     assert_eq!(
         juliet.received().await,
         [
@@ -72,9 +75,12 @@ async fn subscription_is_requested_approved_and_cancelled() {
     send(&romeo, "subscribe", JULIET).await;
     assert!(juliet.received().await.is_empty() && romeo.received().await.is_empty());
     send(&juliet, "subscribed", ROMEO).await;
-    assert_eq!(told(&mut juliet).await, ["push romeo@example.com from"]);
     assert_eq!(
-        told(&mut romeo).await,
+        summaries(&mut juliet).await,
+        ["push romeo@example.com from"]
+    );
+    assert_eq!(
+        summaries(&mut romeo).await,
         [
             "subscribed juliet@example.com",
             "push juliet@example.com to",
@@ -88,11 +94,14 @@ async fn subscription_is_requested_approved_and_cancelled() {
     );
     // The server itself answers a request from an existing subscriber (section 3.1.3, case 2).
     send(&romeo, "subscribe", JULIET).await;
-    assert_eq!(told(&mut juliet).await, [""; 0]);
+    assert_eq!(summaries(&mut juliet).await, [""; 0]);
     send(&juliet, "unsubscribed", ROMEO).await;
-    assert_eq!(told(&mut juliet).await, ["push romeo@example.com none"]);
     assert_eq!(
-        told(&mut romeo).await,
+        summaries(&mut juliet).await,
+        ["push romeo@example.com none"]
+    );
+    assert_eq!(
+        summaries(&mut romeo).await,
         [
             "available juliet@example.com/balcony",
             "unavailable juliet@example.com/balcony",
@@ -113,14 +122,14 @@ async fn unsubscribing_delivers_unavailable_presence() {
     romeo.received().await;
     send(&romeo, "unsubscribe", JULIET).await;
     assert_eq!(
-        told(&mut romeo).await,
+        summaries(&mut romeo).await,
         [
             "push juliet@example.com from",
             "unavailable juliet@example.com/balcony"
         ]
     );
     assert_eq!(
-        told(&mut juliet).await,
+        summaries(&mut juliet).await,
         ["unsubscribe romeo@example.com", "push romeo@example.com to"]
     );
 }
@@ -176,7 +185,7 @@ async fn pending_request_is_redelivered_until_answered() {
     let mut juliet = server.bind(BALCONY).await;
     juliet.send("<presence/>").await;
     assert_eq!(
-        told(&mut juliet).await,
+        summaries(&mut juliet).await,
         ["available juliet@example.com/balcony"]
     );
 }
@@ -188,17 +197,17 @@ async fn pre_approved_request_is_granted_immediately() {
     let (mut romeo, mut juliet) = pair(&server).await;
     send(&juliet, "subscribed", ROMEO).await;
     assert_eq!(
-        told(&mut juliet).await,
+        summaries(&mut juliet).await,
         ["push romeo@example.com none approved"]
     );
     assert!(romeo.received().await.is_empty());
     send(&romeo, "subscribe", JULIET).await;
     assert_eq!(
-        told(&mut juliet).await,
+        summaries(&mut juliet).await,
         ["push romeo@example.com from approved"]
     );
     assert_eq!(
-        told(&mut romeo).await,
+        summaries(&mut romeo).await,
         [
             "push juliet@example.com none ask",
             "subscribed juliet@example.com",
@@ -207,7 +216,10 @@ async fn pre_approved_request_is_granted_immediately() {
         ]
     );
     send(&juliet, "unsubscribed", ROMEO).await;
-    assert_eq!(told(&mut juliet).await, ["push romeo@example.com none"]);
+    assert_eq!(
+        summaries(&mut juliet).await,
+        ["push romeo@example.com none"]
+    );
 }
 
 /// Requests go to available resources, and all other stanzas to interested resources (section 2.2).
@@ -227,21 +239,27 @@ async fn requests_and_pushes_reach_the_right_resources() {
         client.received().await;
     }
     send(&romeo, "subscribe", JULIET).await;
-    assert_eq!(told(&mut present).await, ["subscribe romeo@example.com"]);
-    assert_eq!(told(&mut hidden).await, [""; 0]);
+    assert_eq!(
+        summaries(&mut present).await,
+        ["subscribe romeo@example.com"]
+    );
+    assert_eq!(summaries(&mut hidden).await, [""; 0]);
     send(&juliet, "subscribed", ROMEO).await;
-    assert_eq!(told(&mut hidden).await, ["push romeo@example.com from"]);
-    assert_eq!(told(&mut present).await, [""; 0]);
+    assert_eq!(
+        summaries(&mut hidden).await,
+        ["push romeo@example.com from"]
+    );
+    assert_eq!(summaries(&mut present).await, [""; 0]);
     romeo.received().await;
     send(&romeo, "unsubscribe", JULIET).await;
     assert_eq!(
-        told(&mut hidden).await,
+        summaries(&mut hidden).await,
         [
             "unsubscribe romeo@example.com",
             "push romeo@example.com none"
         ]
     );
-    assert_eq!(told(&mut present).await, [""; 0]);
+    assert_eq!(summaries(&mut present).await, [""; 0]);
 }
 
 /// RFC 6121 sections 8.5 and 8.5.3.2.2.
@@ -251,7 +269,7 @@ async fn subscriptions_to_invalid_recipients_are_not_delivered() {
     let (mut romeo, mut juliet) = pair(&server).await;
     send(&romeo, "subscribe", "nobody@example.com").await;
     assert_eq!(
-        told(&mut romeo).await,
+        summaries(&mut romeo).await,
         ["push nobody@example.com none ask"],
         "as if the account existed"
     );
@@ -260,7 +278,7 @@ async fn subscriptions_to_invalid_recipients_are_not_delivered() {
     assert_eq!(error.condition.as_str(), "remote-server-not-found");
     send(&romeo, "subscribe", ROMEO).await;
     romeo.send("<presence type='subscribe'/>").await;
-    assert_eq!(told(&mut romeo).await, ["error "]);
+    assert_eq!(summaries(&mut romeo).await, ["error "]);
     server.put_item(JULIET, ROMEO, Subscription::Both).await;
     juliet.received().await;
     for type_ in ["subscribed", "unsubscribe", "unsubscribed"] {
@@ -279,7 +297,7 @@ async fn oversized_request_is_rejected() {
             "<presence type='subscribe' to='{JULIET}'><status>{status}</status></presence>"
         ))
         .await;
-    assert_eq!(told(&mut romeo).await, ["error juliet@example.com"]);
+    assert_eq!(summaries(&mut romeo).await, ["error juliet@example.com"]);
     assert!(juliet.received().await.is_empty());
 }
 
@@ -297,7 +315,7 @@ async fn deleting_account_cancels_its_subscriptions() {
         .expect("removed");
     romeo.end().await;
     assert_eq!(
-        told(&mut juliet).await,
+        summaries(&mut juliet).await,
         [
             "unsubscribe romeo@example.com",
             "push romeo@example.com to",
@@ -333,7 +351,7 @@ async fn subscription_does_not_read_from_store() {
         send(other, "subscribed", one.session.jid.bare_str()).await;
     }
     assert_eq!(
-        told(&mut romeo).await,
+        summaries(&mut romeo).await,
         [
             "push juliet@example.com none ask",
             "subscribed juliet@example.com",
@@ -344,13 +362,13 @@ async fn subscription_does_not_read_from_store() {
         ]
     );
     assert_eq!(
-        told(&mut juliet).await.last().map(String::as_str),
+        summaries(&mut juliet).await.last().map(String::as_str),
         Some("available romeo@example.com/orchard")
     );
     // The cached rosters contain the new subscription.
     romeo.send("<presence><show>away</show></presence>").await;
     assert_eq!(
-        told(&mut juliet).await,
+        summaries(&mut juliet).await,
         ["available romeo@example.com/orchard"]
     );
 }
@@ -394,11 +412,14 @@ async fn rows_read_by_two_nodes(contacts: u32) -> usize {
     let before = cluster.store.count_roster_rows();
     send(&romeo, "subscribe", JULIET).await;
     cluster.settle().await;
-    assert_eq!(told(&mut juliet).await, ["subscribe romeo@example.com"]);
+    assert_eq!(
+        summaries(&mut juliet).await,
+        ["subscribe romeo@example.com"]
+    );
     send(&juliet, "subscribed", ROMEO).await;
     cluster.settle().await;
     assert!(
-        told(&mut romeo)
+        summaries(&mut romeo)
             .await
             .contains(&"available juliet@example.com/balcony".to_owned())
     );

@@ -16,28 +16,28 @@ use meerkat_router::account_cache::Accounts;
 use meerkat_router::hooks::registry::ModuleRegistry;
 use meerkat_router::session::{ClientConnection, End, MailboxBounds, Session};
 use meerkat_router::{Domains, Handled, Router, StanzaIds};
-use meerkat_services::accounts::Directory;
-use meerkat_services::accounts::hashing::Passwords;
+use meerkat_services::accounts::AccountManager;
+use meerkat_services::accounts::hashing::HashingPool;
 use meerkat_services::bytestreams::Proxy;
 use meerkat_services::devices::Devices;
 use meerkat_services::invites::Invites;
 use meerkat_services::uploads::{BlobStores, Uploads};
 use meerkat_storage::disk::Disk;
 use meerkat_storage::jobs::expiry_clock::ExpiryClock;
-use meerkat_storage::memory::Memory;
-use meerkat_storage::{AccountNumber, RosterItem, Store, Subscription, Users, Write, Written};
+use meerkat_storage::memory::MemoryStore;
+use meerkat_storage::{AccountNumber, RosterItem, Store, Subscription, Users, Write, WriteResult};
 use meerkat_telemetry::metrics::Metrics;
 use xmpp_core::{BareJid, Jid, Stanza};
 
-use crate::Parts;
+use crate::ModuleDependencies;
 use crate::push::Push;
 use crate::push::gateway::{Gateway, webpush};
 pub use nodes::TestCluster;
 
 pub struct TestServer {
     pub router: Arc<Router>,
-    pub store: Arc<Memory>,
-    pub directory: Arc<Directory>,
+    pub store: Arc<MemoryStore>,
+    pub directory: Arc<AccountManager>,
     /// The live configuration. Replace it to simulate a reload.
     pub live: Arc<ArcSwap<Config>>,
 }
@@ -59,7 +59,7 @@ impl TestServer {
         TestServer::on(
             config,
             save,
-            Arc::new(Memory::new()),
+            Arc::new(MemoryStore::new()),
             Arc::new(SingleNode::new(Boot(1))),
             |_| {},
         )
@@ -68,7 +68,10 @@ impl TestServer {
 
     /// Creates a server with the test's own hooks in addition to the modules'.
     pub async fn hooked(add: impl FnOnce(&mut ModuleRegistry)) -> TestServer {
-        let (store, cluster) = (Arc::new(Memory::new()), Arc::new(SingleNode::new(Boot(1))));
+        let (store, cluster) = (
+            Arc::new(MemoryStore::new()),
+            Arc::new(SingleNode::new(Boot(1))),
+        );
         TestServer::on(
             Config::default(),
             meerkat_router::Save::Always,
@@ -83,7 +86,7 @@ impl TestServer {
     async fn on(
         mut config: Config,
         save: meerkat_router::Save,
-        store: Arc<Memory>,
+        store: Arc<MemoryStore>,
         cluster: Arc<dyn Cluster>,
         add_hooks: impl FnOnce(&mut ModuleRegistry),
     ) -> TestServer {
@@ -115,9 +118,9 @@ impl TestServer {
         let config = Arc::new(config);
         router.routes.config.store(config.clone());
         let live = Arc::new(ArcSwap::new(config.clone()));
-        let directory = Arc::new(Directory::new(
+        let directory = Arc::new(AccountManager::new(
             &router,
-            Arc::new(Passwords::new(1, 64)),
+            Arc::new(HashingPool::new(1, 64)),
             live.clone(),
         ));
         let uploads = Uploads::new(
@@ -131,7 +134,7 @@ impl TestServer {
         let uploads = Arc::new(uploads);
         let gateway = Gateway::new(&config.modules.push, &webpush::new_key(), router.clock)
             .expect("the default push configuration reads no files");
-        let parts = Parts {
+        let parts = ModuleDependencies {
             devices: Arc::new(Devices::new(
                 &router,
                 directory.clone(),
@@ -178,7 +181,7 @@ impl TestServer {
         let written = self.store.write(write).await;
         change.end(&written, &[]).await;
         match written.expect("a store") {
-            Written::Account(number) => number,
+            WriteResult::Account(number) => number,
             other => panic!("{other:?}"),
         }
     }
@@ -290,7 +293,7 @@ impl Client {
 
     /// Sends an IQ with this child, and checks the reply's envelope. Returns the reply's payload,
     /// or the error's type and condition.
-    pub async fn ask(&mut self, type_: &str, to: Option<&str>, child: &str) -> String {
+    pub async fn send_iq(&mut self, type_: &str, to: Option<&str>, child: &str) -> String {
         let to_attribute = to.map(|to| format!(" to='{to}'")).unwrap_or_default();
         self.send(&format!(
             "<iq id='asked' type='{type_}'{to_attribute}>{child}</iq>"
@@ -310,7 +313,7 @@ impl Client {
     }
 
     /// Returns another handle to the same session.
-    pub fn again(&self) -> Client {
+    pub fn handle(&self) -> Client {
         Client {
             session: self.session.clone(),
             router: self.router.clone(),

@@ -8,7 +8,7 @@ use cluster::wire::READS;
 use cluster::{Cluster, Member, MemberParts, MemoryDisk, MessageReceiver, NodeId, SessionTable};
 use meerkat_config::Config;
 use meerkat_router::peers::{PeerReceiver, on_server_runtime};
-use meerkat_storage::memory::Memory;
+use meerkat_storage::memory::MemoryStore;
 
 use super::{Client, TestServer};
 
@@ -18,9 +18,9 @@ pub struct TestCluster {
     pub nodes: Vec<TestServer>,
     pub members: Vec<Arc<Member>>,
     pub network: MemoryNetwork,
-    pub store: Arc<Memory>,
+    pub store: Arc<MemoryStore>,
     /// The nodes' receivers, kept alive here because the links hold only weak references.
-    pub arrivals: Vec<Arc<PeerReceiver>>,
+    pub receivers: Vec<Arc<PeerReceiver>>,
     disks: Vec<MemoryDisk>,
     config: Config,
     save: meerkat_router::Save,
@@ -40,7 +40,7 @@ impl TestCluster {
     }
 
     /// Creates a cluster whose nodes can read cluster versions only up to `reads`.
-    pub async fn reading(count: u32, reads: u8) -> TestCluster {
+    pub async fn with_max_version(count: u32, reads: u8) -> TestCluster {
         let network = MemoryNetwork::new(u64::from(count), Weather::calm());
         TestCluster::on(network, count, meerkat_router::Save::Always, |_| {}, reads).await
     }
@@ -73,8 +73,8 @@ impl TestCluster {
             nodes: Vec::new(),
             members: Vec::new(),
             network,
-            store: Arc::new(Memory::new()),
-            arrivals: Vec::new(),
+            store: Arc::new(MemoryStore::new()),
+            receivers: Vec::new(),
             disks: (0..count).map(|_| MemoryDisk::default()).collect(),
             config,
             save,
@@ -97,7 +97,7 @@ impl TestCluster {
             let server = cluster.server(&member, &arrivals).await;
             cluster.nodes.push(server);
             cluster.members.push(member);
-            cluster.arrivals.push(arrivals);
+            cluster.receivers.push(arrivals);
         }
         cluster.settle().await;
         cluster
@@ -127,11 +127,11 @@ impl TestCluster {
         let (member, arrivals) = self.member(node_id(node)).await;
         self.nodes[node] = self.server(&member, &arrivals).await;
         self.members[node] = member;
-        self.arrivals[node] = arrivals;
+        self.receivers[node] = arrivals;
     }
 
     /// Partitions these nodes from all others.
-    pub fn cut_off(&self, side: &[usize]) {
+    pub fn partition(&self, side: &[usize]) {
         let all = 0..self.nodes.len();
         let (side, other): (Vec<NodeId>, Vec<NodeId>) = (
             side.iter().map(|node| node_id(*node)).collect(),
@@ -143,7 +143,7 @@ impl TestCluster {
     }
 
     /// Sleeps until an unresponsive node has been declared down, and the failure has been handled.
-    pub async fn until_missed(&self) {
+    pub async fn until_failure_detected(&self) {
         tokio::time::sleep(Duration::from_secs(8)).await;
     }
 

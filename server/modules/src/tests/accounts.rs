@@ -16,7 +16,7 @@ async fn password_is_checked_and_can_be_changed() {
     let server = TestServer::new().await;
     let romeo = server
         .directory
-        .address("Romeo", "EXAMPLE.COM")
+        .account_jid("Romeo", "EXAMPLE.COM")
         .expect("valid JID");
     assert_eq!(romeo, jid("romeo@example.com"));
     server
@@ -48,7 +48,7 @@ async fn password_is_checked_and_can_be_changed() {
     );
     assert_eq!(
         server.directory.create(&romeo, "again").await,
-        Err(DirectoryError::Exists(romeo))
+        Err(AccountError::Exists(romeo))
     );
 }
 
@@ -262,7 +262,7 @@ async fn invalid_jids_and_passwords_are_rejected() {
     let create = server.directory.create(&elsewhere, "wherefore").await;
     assert_eq!(
         create,
-        Err(DirectoryError::NotServed("elsewhere.example".to_owned()))
+        Err(AccountError::NotServed("elsewhere.example".to_owned()))
     );
     let domain = server
         .directory
@@ -270,20 +270,20 @@ async fn invalid_jids_and_passwords_are_rejected() {
         .await;
     assert_eq!(
         domain,
-        Err(DirectoryError::NoAddress("example.com".to_owned()))
+        Err(AccountError::InvalidJid("example.com".to_owned()))
     );
     for bad in ["", "a\u{7}b"] {
         let create = server
             .directory
             .create(&jid("romeo@example.com"), bad)
             .await;
-        assert_eq!(create, Err(DirectoryError::BadPassword), "{bad:?}");
+        assert_eq!(create, Err(AccountError::BadPassword), "{bad:?}");
     }
     for bad in ["", "a b", "a@b", "a/b"] {
-        let address = server.directory.address(bad, "example.com");
+        let address = server.directory.account_jid(bad, "example.com");
         assert_eq!(
             address,
-            Err(DirectoryError::NoAddress(format!("{bad}@example.com")))
+            Err(AccountError::InvalidJid(format!("{bad}@example.com")))
         );
     }
     assert_eq!(server.directory.count("example.com").await, Ok(0));
@@ -294,7 +294,7 @@ async fn invalid_jids_and_passwords_are_rejected() {
 async fn operations_on_a_nonexistent_account_fail() {
     let server = TestServer::new().await;
     let nobody = jid("nobody@example.com");
-    let missing = || Err(DirectoryError::Missing(nobody.clone()));
+    let missing = || Err(AccountError::Missing(nobody.clone()));
     assert_eq!(
         server.directory.change_password(&nobody, "x").await,
         missing()
@@ -303,7 +303,7 @@ async fn operations_on_a_nonexistent_account_fail() {
     assert_eq!(server.directory.ban(&nobody, "why").await, missing());
     assert_eq!(server.directory.unban(&nobody).await, missing());
     let check = server.directory.check_password(&nobody, "x").await;
-    assert_eq!(check, Err(DirectoryError::Missing(nobody.clone())));
+    assert_eq!(check, Err(AccountError::Missing(nobody.clone())));
     assert_eq!(server.directory.find(&nobody).await, Ok(None));
 }
 
@@ -427,7 +427,7 @@ async fn an_import_tries_every_row() {
     let refused: Vec<(usize, String)> = imported
         .refused
         .iter()
-        .map(|refused| (refused.line, refused.why.to_string()))
+        .map(|refused| (refused.line, refused.reason.to_string()))
         .collect();
     let expected = [
         (3, "the account tybalt@example.com exists already"),
@@ -484,7 +484,7 @@ async fn import_accepts_scram_credentials_from_another_server() {
     let refused: Vec<(usize, String)> = imported
         .refused
         .iter()
-        .map(|refused| (refused.line, refused.why.to_string()))
+        .map(|refused| (refused.line, refused.reason.to_string()))
         .collect();
     assert_eq!(
         refused.iter().map(|refused| refused.0).collect::<Vec<_>>(),
@@ -554,7 +554,7 @@ async fn no_account_is_created_while_the_store_is_unavailable() {
         .directory
         .create(&jid("romeo@example.com"), "wherefore")
         .await;
-    assert_eq!(create, Err(DirectoryError::Store(away)));
+    assert_eq!(create, Err(AccountError::Store(away)));
     server.store.heal();
     server
         .directory

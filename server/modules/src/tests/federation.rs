@@ -14,9 +14,9 @@ use crate::testing::{TestCluster, TestServer, settle};
 
 /// A hook that records the ID of each stanza, and delays the one with the ID `slow` by a second.
 #[derive(Default)]
-struct Notes(Mutex<Vec<String>>);
+struct IdRecorder(Mutex<Vec<String>>);
 
-impl OnReceived for Notes {
+impl OnReceived for IdRecorder {
     fn on_received<'a>(
         &'a self,
         routed: &'a mut RoutedStanza,
@@ -33,8 +33,8 @@ impl OnReceived for Notes {
     }
 }
 
-async fn with_notes() -> (TestServer, Arc<Notes>) {
-    let notes = Arc::new(Notes::default());
+async fn with_recorder() -> (TestServer, Arc<IdRecorder>) {
+    let notes = Arc::new(IdRecorder::default());
     (
         TestServer::hooked(|modules| modules.received.insert(0, ("notes", notes.clone()))).await,
         notes,
@@ -47,7 +47,7 @@ fn arrive(inbound: &Arc<RemoteInbound>, server: &TestServer, xml: &str) {
 
 #[tokio::test(start_paused = true)]
 async fn slow_stanza_blocks_only_its_own_lane_and_h() {
-    let (server, notes) = with_notes().await;
+    let (server, notes) = with_recorder().await;
     let inbound = RemoteInbound::new(Arc::default(), None);
     let others = (1..=8).map(|sender| ("other", sender));
     for (id, sender) in [("slow", 0), ("behind", 0)].into_iter().chain(others) {
@@ -133,7 +133,7 @@ async fn sweep_opens_routes_with_queued_stanzas_and_removes_unused_accounts() {
 
 #[tokio::test(start_paused = true)]
 async fn federation_fails_with_an_explanation_until_the_cluster_is_upgraded() {
-    let cluster = TestCluster::reading(2, WIRE_VERSION - 1).await;
+    let cluster = TestCluster::with_max_version(2, WIRE_VERSION - 1).await;
     let _opened = cluster.nodes[0].router.routes.federate();
     let mut juliet = cluster.login(0, "juliet@example.com/a").await;
     juliet

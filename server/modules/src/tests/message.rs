@@ -1,6 +1,6 @@
 use std::time::Duration;
 
-use meerkat_router::wait;
+use meerkat_router::retry_later_error;
 use meerkat_storage::StoreError;
 use xmpp_core::Stanza;
 
@@ -174,6 +174,9 @@ async fn the_operator_waits_for_the_save() {
         server
             .store
             .fail_writes(StoreError::Unavailable("away".to_owned()));
-        assert_eq!(server.router.submit_as_operator(message).await, Err(wait()));
+        assert_eq!(
+            server.router.submit_as_operator(message).await,
+            Err(retry_later_error())
+        );
     }
 }

@@ -10,7 +10,7 @@ use meerkat_config::Config;
 use meerkat_router::hooks::registry::{Identity, Module, RegistryBuilder, Service, info};
 use meerkat_router::hooks::{Answer, AnswerIq, Iq, IqResult, Target};
 use meerkat_router::{Router, stanza_error};
-use meerkat_services::uploads::{Slot, SlotError, SlotRequest, Terms, Uploads};
+use meerkat_services::uploads::{Slot, SlotError, SlotLimits, SlotRequest, Uploads};
 use meerkat_storage::AccountNumber;
 use meerkat_telemetry::limit::Bound;
 use xmpp_core::date::format_utc;
@@ -54,7 +54,7 @@ impl AnswerIq for Upload {
         let Target::Service(domain) = &iq.target else {
             return Answer::Now(Err(StanzaError::service_unavailable()));
         };
-        if let Err(error) = iq.is_get() {
+        if let Err(error) = iq.require_get() {
             return Answer::Now(Err(error));
         }
         match iq.query.ns() {
@@ -103,7 +103,11 @@ impl Upload {
                     .grant_profile(owner, domain, request, terms)
                     .await
             }
-            false => self.uploads.grant_on(owner, domain, request, terms).await,
+            false => {
+                self.uploads
+                    .grant_with_limits(owner, domain, request, terms)
+                    .await
+            }
         };
         let slot = slot.map_err(|error| refusal(&error, router))?;
         let slot = match iq
@@ -122,9 +126,9 @@ impl Upload {
         requester: &BareJid,
         domain: &str,
         router: &Router,
-    ) -> Result<(AccountNumber, Terms), StanzaError> {
+    ) -> Result<(AccountNumber, SlotLimits), StanzaError> {
         let config = self.live.load_full();
-        let terms = Terms::of(&config.modules.upload);
+        let terms = SlotLimits::of(&config.modules.upload);
         let forbidden = |text: &str| StanzaError::forbidden().with_text(text);
         // Only the component's own JID may upload: a gateway's other JIDs represent untrusted
         // users.
@@ -145,7 +149,7 @@ impl Upload {
             );
             return Ok((
                 owner,
-                Terms {
+                SlotLimits {
                     files_per_day,
                     bytes_per_day,
                     ..terms
@@ -184,8 +188,8 @@ fn element(slot: &Slot) -> Element {
 fn refusal(error: &SlotError, router: &Router) -> StanzaError {
     let bad = |text: &str| StanzaError::bad_request().with_text(text);
     match error {
-        SlotError::TooLarge { most } => {
-            router.metrics.refused(Bound::MaxFileBytes);
+        SlotError::TooLarge { max_bytes: most } => {
+            router.metrics.limit_reached(Bound::MaxFileBytes);
             let most = most.to_string();
             let size = Element::new("max-file-size", ns::UPLOAD).text(&most);
             StanzaError::not_acceptable()
@@ -195,12 +199,12 @@ fn refusal(error: &SlotError, router: &Router) -> StanzaError {
                 ))
                 .with_extra(Element::new("file-too-large", ns::UPLOAD).child(size))
         }
-        SlotError::BadTitle => {
+        SlotError::BadFileName => {
             bad("Invalid filename: use at most 255 bytes, no path and no invisible characters")
         }
         SlotError::BadMediaType => bad("Invalid content-type"),
         SlotError::Quota { by_count, retry } => {
-            router.metrics.refused(if *by_count {
+            router.metrics.limit_reached(if *by_count {
                 Bound::FilesPerDay
             } else {
                 Bound::BytesPerDay

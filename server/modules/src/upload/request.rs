@@ -15,14 +15,14 @@ pub fn read(request: &Element) -> Result<SlotRequest, StanzaError> {
         .ok_or_else(|| bad("The filename is missing"))?;
     let size = request.attribute("size").and_then(|size| size.parse().ok());
     Ok(SlotRequest {
-        title: title.to_owned(),
+        file_name: title.to_owned(),
         size: size.ok_or_else(|| bad("The size in bytes is missing or invalid"))?,
         // Some clients send an empty content type. Treat it as missing.
         media_type: request
             .attribute("content-type")
             .filter(|text| !text.is_empty())
             .map(str::to_owned),
-        until: until(request)?,
+        until: expiry(request)?,
     })
 }
 
@@ -38,7 +38,7 @@ fn purpose(request: &Element) -> Option<&Element> {
 
 /// Returns the expiry time that the upload's purpose requires. The default purpose is `message`;
 /// unsupported purposes are rejected.
-fn until(request: &Element) -> Result<Option<u64>, StanzaError> {
+fn expiry(request: &Element) -> Result<Option<u64>, StanzaError> {
     let Some(purpose) = purpose(request) else {
         return Ok(None);
     };

@@ -16,7 +16,7 @@ async fn slot_has_unguessable_put_and_get_urls() {
     let mut names = Vec::new();
     for _ in 0..2 {
         let slot = juliet
-            .ask("get", SERVICE, &request("très cool.jpg", 23456))
+            .send_iq("get", SERVICE, &request("très cool.jpg", 23456))
             .await;
         let slot = Element::parse(slot.as_bytes()).expect("a slot");
         let url = |name| {
@@ -41,15 +41,15 @@ async fn only_accounts_of_the_domain_get_slots() {
     let server = TestServer::new().await;
     let mut tybalt = server.bind("tybalt@example.net/square").await;
     assert_eq!(
-        tybalt.ask("get", SERVICE, &request("a.txt", 1)).await,
+        tybalt.send_iq("get", SERVICE, &request("a.txt", 1)).await,
         "auth forbidden"
     );
     let own = tybalt
-        .ask("get", Some("upload.example.net"), &request("a.txt", 1))
+        .send_iq("get", Some("upload.example.net"), &request("a.txt", 1))
         .await;
     assert!(own.contains("https://example.net:5443/upload/"), "{own}");
     assert_eq!(
-        tybalt.ask("set", SERVICE, &request("a.txt", 1)).await,
+        tybalt.send_iq("set", SERVICE, &request("a.txt", 1)).await,
         "cancel not-allowed"
     );
 }
@@ -73,7 +73,7 @@ async fn invalid_slot_requests_are_rejected() {
     ];
     for request in bad {
         assert_eq!(
-            juliet.ask("get", SERVICE, &request).await,
+            juliet.send_iq("get", SERVICE, &request).await,
             "modify bad-request",
             "{request}"
         );
@@ -82,7 +82,7 @@ async fn invalid_slot_requests_are_rejected() {
         "<request {ns} filename='a' size='1'><permanent xmlns='urn:xmpp:http:upload:purpose:0'/></request>"
     );
     assert_eq!(
-        juliet.ask("get", SERVICE, &forever).await,
+        juliet.send_iq("get", SERVICE, &forever).await,
         "cancel feature-not-implemented"
     );
 }
@@ -100,29 +100,29 @@ async fn daily_quota_frees_up_after_one_day() {
     let hour = std::time::Duration::from_secs(3600);
     assert!(
         juliet
-            .ask("get", SERVICE, &request("a", 60))
+            .send_iq("get", SERVICE, &request("a", 60))
             .await
             .contains("<slot")
     );
     tokio::time::advance(hour).await;
     assert_eq!(
-        juliet.ask("get", SERVICE, &request("b", 41)).await,
+        juliet.send_iq("get", SERVICE, &request("b", 41)).await,
         "wait resource-constraint"
     );
     assert!(
         juliet
-            .ask("get", SERVICE, &request("b", 40))
+            .send_iq("get", SERVICE, &request("b", 40))
             .await
             .contains("<slot")
     );
     assert_eq!(
-        juliet.ask("get", SERVICE, &request("c", 0)).await,
+        juliet.send_iq("get", SERVICE, &request("c", 0)).await,
         "wait resource-constraint"
     );
     let mut romeo = server.bind("romeo@example.com/orchard").await;
     assert!(
         romeo
-            .ask("get", SERVICE, &request("a", 60))
+            .send_iq("get", SERVICE, &request("a", 60))
             .await
             .contains("<slot"),
         "each account has its own quota"
@@ -130,7 +130,7 @@ async fn daily_quota_frees_up_after_one_day() {
     tokio::time::advance(23 * hour).await;
     assert!(
         juliet
-            .ask("get", SERVICE, &request("c", 60))
+            .send_iq("get", SERVICE, &request("c", 60))
             .await
             .contains("<slot")
     );

@@ -17,7 +17,7 @@ use tokio::net::TcpStream;
 
 pub use zone::Zone;
 
-const PATIENCE: Duration = Duration::from_secs(3);
+const QUERY_TIMEOUT: Duration = Duration::from_secs(3);
 /// The maximum time for which a negative answer is cached, since a missing record is often added
 /// soon.
 const NEGATIVE_TTL: Duration = Duration::from_secs(10);
@@ -168,7 +168,7 @@ impl Dns {
                 .ok()
                 .filter(|answer| answer.metadata.authentic_data)
         };
-        let answer = tokio::time::timeout(PATIENCE, exchange)
+        let answer = tokio::time::timeout(QUERY_TIMEOUT, exchange)
             .await
             .ok()
             .flatten();
@@ -253,7 +253,7 @@ fn resolver(
         )
     };
     builder.options_mut().use_hosts_file = hosts_file;
-    builder.options_mut().timeout = PATIENCE;
+    builder.options_mut().timeout = QUERY_TIMEOUT;
     builder.options_mut().attempts = 1;
     builder.options_mut().negative_max_ttl = Some(NEGATIVE_TTL);
     builder.options_mut().cache_size = CACHED_ANSWERS;

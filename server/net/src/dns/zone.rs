@@ -109,8 +109,12 @@ impl Zone {
             // not exist yet.
             for zone in ancestors(name) {
                 let servers = name_servers(&dns, zone).await;
-                let asked =
-                    join_all(servers.into_iter().map(|server| ask(server, name, kind))).await;
+                let asked = join_all(
+                    servers
+                        .into_iter()
+                        .map(|server| query_server(server, name, kind)),
+                )
+                .await;
                 let answers: Vec<_> = asked.into_iter().flatten().collect();
                 if !answers.is_empty() {
                     return Ok(answers);
@@ -146,7 +150,7 @@ async fn name_servers(dns: &Dns, zone: &str) -> Vec<IpAddr> {
 }
 
 /// Returns `None` if the server is unreachable, or refers to another zone.
-async fn ask(server: IpAddr, name: &str, kind: RecordType) -> Option<Vec<RData>> {
+async fn query_server(server: IpAddr, name: &str, kind: RecordType) -> Option<Vec<RData>> {
     let resolver = resolver(&[SocketAddr::new(server, 53)], ResolveHosts::Never).ok()?;
     match resolver.lookup(format!("{name}."), kind).await {
         Ok(found) => Some(

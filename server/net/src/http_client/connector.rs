@@ -17,7 +17,7 @@ use tokio::net::TcpStream;
 use tower_service::Service;
 
 use super::proxy::{Proxy, ProxySettings};
-use super::{PRODUCT, Reach, happy_eyeballs, transport};
+use super::{AddressPolicy, PRODUCT, happy_eyeballs, transport};
 
 /// Keeps an idle connection in the tables of NAT gateways and firewalls.
 const TCP_KEEPALIVE: Duration = Duration::from_secs(60);
@@ -26,17 +26,17 @@ type Stream = TokioIo<TcpStream>;
 
 #[derive(Clone)]
 pub struct Connector {
-    reach: Reach,
+    reach: AddressPolicy,
     /// The pool may continue a connection attempt after its request has timed out.
-    limit: Duration,
+    timeout: Duration,
     proxy: Arc<ProxySettings>,
 }
 
 impl Connector {
-    pub fn new(reach: Reach, limit: Duration) -> Connector {
+    pub fn new(reach: AddressPolicy, limit: Duration) -> Connector {
         Connector {
             reach,
-            limit,
+            timeout: limit,
             proxy: Arc::new(ProxySettings::from_environment()),
         }
     }
@@ -58,8 +58,8 @@ impl Connector {
     async fn tunnel(&self, proxy: Proxy, host: &str, port: u16) -> io::Result<Stream> {
         // The proxy must not resolve a name that a user chose: it might get a private address.
         let checked = match self.reach {
-            Reach::Any => None,
-            Reach::Public => self
+            AddressPolicy::Any => None,
+            AddressPolicy::Public => self
                 .resolve(host)
                 .await?
                 .into_iter()
@@ -70,8 +70,8 @@ impl Connector {
             None => format!("https://{host}:{port}"),
         };
         let direct = Connector {
-            reach: Reach::Any,
-            limit: self.limit,
+            reach: AddressPolicy::Any,
+            timeout: self.timeout,
             proxy: Arc::default(),
         };
         let headers = HeaderMap::from_iter([(USER_AGENT, HeaderValue::from_static(PRODUCT))]);
@@ -105,7 +105,7 @@ impl Service<Uri> for Connector {
     fn call(&mut self, url: Uri) -> Self::Future {
         let connector = self.clone();
         Box::pin(
-            async move { tokio::time::timeout(connector.limit, connector.connect(url)).await? },
+            async move { tokio::time::timeout(connector.timeout, connector.connect(url)).await? },
         )
     }
 }

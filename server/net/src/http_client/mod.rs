@@ -34,8 +34,8 @@ use verifier::PinningVerifier;
 /// The content type of a form body.
 pub const FORM: &str = "application/x-www-form-urlencoded";
 /// The maximum number of idle connections per host.
-const KEPT_CONNECTIONS: usize = 32;
-const LARGEST_ANSWER_BYTES: usize = 1 << 20;
+const MAX_IDLE_CONNECTIONS: usize = 32;
+const MAX_RESPONSE_BYTES: usize = 1 << 20;
 /// The idle time after which [`HttpClient::http2_only`] closes a connection.
 const HTTP2_IDLE_TIMEOUT: Duration = Duration::from_secs(6 * 3600);
 /// Web application firewalls block requests without a User-Agent.
@@ -47,13 +47,13 @@ pub struct HttpClient {
     /// Replaces `client` for `https` URLs.
     http2: Option<Client<HttpsConnector<Connector>, Body>>,
     /// The timeout of a whole request, from the DNS lookup to the last byte of the response.
-    limit: Duration,
+    timeout: Duration,
 }
 
 /// The addresses that a host name may resolve to. They are checked when connecting, since a second
 /// lookup could return different ones.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Reach {
+pub enum AddressPolicy {
     /// All addresses.
     Any,
     /// Only public addresses, for URLs from untrusted sources.
@@ -64,7 +64,7 @@ pub enum Reach {
 #[derive(Debug)]
 pub enum HttpError {
     /// The CA file cannot be used.
-    Authorities {
+    CaFile {
         /// The path of the file.
         file: PathBuf,
         /// The cause.
@@ -82,13 +82,13 @@ impl HttpClient {
     /// Creates a client that trusts the CAs of a PEM file, or else the system's. `limit` is the
     /// request timeout.
     pub fn new(authorities: Option<&Path>, limit: Duration) -> Result<HttpClient, HttpError> {
-        HttpClient::reaching(Reach::Any, authorities, limit)
+        HttpClient::with_address_policy(AddressPolicy::Any, authorities, limit)
     }
 
     /// Like [`HttpClient::new`], but restricts the addresses that names may resolve to. The caller
     /// must check URLs that contain an IP address.
-    pub fn reaching(
-        reach: Reach,
+    pub fn with_address_policy(
+        reach: AddressPolicy,
         authorities: Option<&Path>,
         limit: Duration,
     ) -> Result<HttpClient, HttpError> {
@@ -101,15 +101,16 @@ impl HttpClient {
         Ok(HttpClient {
             client: builder(limit).build(connector),
             http2: None,
-            limit,
+            timeout: limit,
         })
     }
 
-    /// Like [`HttpClient::reaching`], for services that penalise frequent reconnects, such as APNs.
-    /// Concurrent requests to an `https` URL wait for one HTTP/2 connection, which stays open for
-    /// hours. They fail if the service lacks HTTP/2. Requests to an `http` URL use HTTP/1.1.
+    /// Like [`HttpClient::with_address_policy`], for services that penalise frequent reconnects,
+    /// such as APNs. Concurrent requests to an `https` URL wait for one HTTP/2 connection, which
+    /// stays open for hours. They fail if the service lacks HTTP/2. Requests to an `http` URL use
+    /// HTTP/1.1.
     pub fn http2_only(
-        reach: Reach,
+        reach: AddressPolicy,
         authorities: Option<&Path>,
         limit: Duration,
     ) -> Result<HttpClient, HttpError> {
@@ -126,13 +127,13 @@ impl HttpClient {
         Ok(HttpClient {
             client: builder(limit).build(connector),
             http2: Some(http2),
-            limit,
+            timeout: limit,
         })
     }
 
     /// Sends a request, and returns the body of a successful response.
     pub async fn send(&self, head: request::Builder, body: Bytes) -> Result<Bytes, HttpError> {
-        let (status, body) = self.exchange(head, body, LARGEST_ANSWER_BYTES).await?;
+        let (status, body) = self.exchange(head, body, MAX_RESPONSE_BYTES).await?;
         if status.is_success() {
             body
         } else {
@@ -181,9 +182,9 @@ impl HttpClient {
                 .map_err(transport);
             Ok((head, body))
         };
-        tokio::time::timeout(self.limit, exchange)
+        tokio::time::timeout(self.timeout, exchange)
             .await
-            .map_err(|_| HttpError::Timeout(self.limit))?
+            .map_err(|_| HttpError::Timeout(self.timeout))?
     }
 }
 
@@ -192,19 +193,19 @@ fn builder(limit: Duration) -> Builder {
     builder
         .timer(TokioTimer::new())
         .pool_timer(TokioTimer::new())
-        .pool_max_idle_per_host(KEPT_CONNECTIONS)
+        .pool_max_idle_per_host(MAX_IDLE_CONNECTIONS)
         // All requests to a host share one HTTP/2 connection, so a dead one must be detected.
         .http2_keep_alive_interval(limit / 2)
         .http2_keep_alive_timeout(limit);
     builder
 }
 
-impl Reach {
+impl AddressPolicy {
     /// Resolves a host to its permitted addresses. Fails with `PermissionDenied` if it has none.
     pub async fn addresses(self, host: &str) -> io::Result<Vec<SocketAddr>> {
         let found = tokio::net::lookup_host((host.trim_matches(['[', ']']), 0)).await?;
         let allowed: Vec<_> = found
-            .filter(|address| self == Reach::Any || is_public(address.ip()))
+            .filter(|address| self == AddressPolicy::Any || is_public(address.ip()))
             .collect();
         if allowed.is_empty() {
             Err(io::Error::new(
@@ -229,7 +230,7 @@ pub fn tls_config(authorities: Option<&Path>) -> Result<ClientConfig, HttpError>
             .with_root_certificates(crate::tls::system_roots())
             .with_no_client_auth());
     };
-    let unusable = |why: String| HttpError::Authorities {
+    let unusable = |why: String| HttpError::CaFile {
         file: file.into(),
         why,
     };
@@ -266,7 +267,7 @@ fn transport(error: impl std::error::Error) -> HttpError {
 impl fmt::Display for HttpError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            HttpError::Authorities { file, why } => write!(f, "{}: {why}", file.display()),
+            HttpError::CaFile { file, why } => write!(f, "{}: {why}", file.display()),
             HttpError::Transport(why) => f.write_str(why),
             HttpError::Timeout(limit) => write!(f, "no answer within {} s", limit.as_secs()),
             HttpError::Status(status) => write!(f, "HTTP status {status}"),

@@ -16,7 +16,7 @@ use tokio::net::TcpListener;
 use tokio::task::JoinSet;
 use tokio_rustls::TlsAcceptor;
 
-use super::{HttpClient, Reach};
+use super::{AddressPolicy, HttpClient};
 
 #[tokio::test]
 async fn a_burst_shares_one_connection_and_sees_response_headers() {
@@ -43,7 +43,8 @@ async fn a_burst_shares_one_connection_and_sees_response_headers() {
     ));
 
     let client = Arc::new(
-        HttpClient::http2_only(Reach::Any, Some(ca.path()), Duration::from_secs(30)).unwrap(),
+        HttpClient::http2_only(AddressPolicy::Any, Some(ca.path()), Duration::from_secs(30))
+            .unwrap(),
     );
     let mut burst = JoinSet::new();
     for _ in 0..40 {

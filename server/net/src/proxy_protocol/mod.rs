@@ -32,7 +32,7 @@ use tokio::net::TcpStream;
 use tokio::time::timeout;
 
 /// The timeout for the header. A proxy sends it in its first segment.
-const HEADER_WAIT: Duration = Duration::from_secs(5);
+const HEADER_TIMEOUT: Duration = Duration::from_secs(5);
 
 const SIGNATURE_V1: &[u8] = b"PROXY ";
 const SIGNATURE_V2: &[u8; 12] = b"\r\n\r\n\0\r\nQUIT\n";
@@ -104,7 +104,7 @@ pub async fn receive(
     if !proxies.iter().any(|proxy| proxy.contains(peer.ip())) {
         return Ok((stream, peer));
     }
-    let source = timeout(HEADER_WAIT, read_header(&mut stream))
+    let source = timeout(HEADER_TIMEOUT, read_header(&mut stream))
         .await
         .map_err(|_| ProxyError::TimedOut)??;
     Ok((stream, source.unwrap_or(peer)))

@@ -81,7 +81,7 @@ fn with_checksum() -> Vec<u8> {
     )
 }
 
-fn named() -> Vec<Network> {
+fn trusted_proxies() -> Vec<Network> {
     vec!["10.0.0.0/8".parse().unwrap(), "127.0.0.1".parse().unwrap()]
 }
 
@@ -119,7 +119,7 @@ async fn send(pieces: &[&[u8]]) -> (Result<Option<SocketAddr>, ProxyError>, Vec<
         }
         near.shutdown().await.unwrap();
     };
-    let proxies = named();
+    let proxies = trusted_proxies();
     let (received, ()) = tokio::join!(receive(far, peer, &proxies), write);
     match received {
         Ok((mut stream, source)) => {
@@ -310,12 +310,12 @@ async fn stalled_proxy_times_out() {
         } = ends().await;
         near.write_all(beginning).await.unwrap();
         let started = Instant::now();
-        let received = receive(far, peer, &named()).await;
+        let received = receive(far, peer, &trusted_proxies()).await;
         assert!(
             matches!(received, Err(ProxyError::TimedOut)),
             "{received:?}"
         );
-        assert_eq!(started.elapsed().as_secs(), HEADER_WAIT.as_secs());
+        assert_eq!(started.elapsed().as_secs(), HEADER_TIMEOUT.as_secs());
     }
 }
 

@@ -15,7 +15,7 @@ pub struct BoshSocket {
     /// The XML from the client's requests.
     pub from_client: MemorySocket,
     /// The XML for responses to the client.
-    pub to_client: Arc<Unpolled>,
+    pub to_client: Arc<BoshOutput>,
     /// Whether the client's HTTP connection uses TLS.
     pub is_encrypted: bool,
 }
@@ -23,7 +23,7 @@ pub struct BoshSocket {
 /// The outgoing buffer of a BOSH session. It holds one write, since writers flush before they write
 /// again.
 #[derive(Default)]
-pub struct Unpolled {
+pub struct BoshOutput {
     state: Mutex<State>,
     /// Notified when data is written or the buffer is closed.
     pub written: Notify,
@@ -33,13 +33,13 @@ pub struct Unpolled {
 #[derive(Default)]
 struct State {
     bytes: Vec<u8>,
-    is_under_way: bool,
+    is_in_flight: bool,
     is_closed: bool,
 }
 
-impl Unpolled {
+impl BoshOutput {
     /// Whether there is data to send, or the buffer is closed.
-    pub fn has_news(&self) -> bool {
+    pub fn is_ready(&self) -> bool {
         !self.state.lock().bytes.is_empty() || self.is_closed()
     }
 
@@ -49,16 +49,16 @@ impl Unpolled {
     }
 
     /// Takes the buffered data for a response. The write stays incomplete until
-    /// [`Unpolled::confirm`].
+    /// [`BoshOutput::confirm`].
     pub fn take(&self) -> Vec<u8> {
         let mut state = self.state.lock();
-        state.is_under_way |= !state.bytes.is_empty();
+        state.is_in_flight |= !state.bytes.is_empty();
         std::mem::take(&mut state.bytes)
     }
 
     /// Records that the client has received the data, and wakes the writer.
     pub fn confirm(&self) {
-        self.state.lock().is_under_way = false;
+        self.state.lock().is_in_flight = false;
         self.confirmed.notify_one();
     }
 
@@ -79,7 +79,7 @@ impl Unpolled {
         match &*self.state.lock() {
             State {
                 bytes,
-                is_under_way: false,
+                is_in_flight: false,
                 ..
             } if bytes.is_empty() => Ok(()),
             State {

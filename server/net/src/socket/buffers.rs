@@ -4,9 +4,9 @@
 use parking_lot::Mutex;
 
 /// The maximum number of buffers in each pool. Further ones are freed.
-const KEPT: usize = 64;
+const MAX_POOLED: usize = 64;
 /// The maximum capacity of a pooled write buffer.
-const KEPT_BYTES: usize = 256 * 1024;
+const MAX_POOLED_BYTES: usize = 256 * 1024;
 /// The size of a read buffer.
 pub const READ_BYTES: usize = 16 * 1024;
 
@@ -37,7 +37,7 @@ impl Drop for WriteBuffer {
     fn drop(&mut self) {
         let mut buffer = std::mem::take(&mut self.0);
         let mut kept = WRITE.lock();
-        if kept.len() < KEPT && (1..=KEPT_BYTES).contains(&buffer.capacity()) {
+        if kept.len() < MAX_POOLED && (1..=MAX_POOLED_BYTES).contains(&buffer.capacity()) {
             buffer.clear();
             kept.push(buffer);
         }
@@ -48,7 +48,7 @@ impl Drop for ReadBuffer {
     fn drop(&mut self) {
         let mut kept = READ.lock();
         if let Some(buffer) = self.0.take()
-            && kept.len() < KEPT
+            && kept.len() < MAX_POOLED
         {
             kept.push(buffer);
         }

@@ -65,7 +65,7 @@ impl Socket {
     }
 
     /// Whether the transport is WebSocket or BOSH.
-    pub fn is_of_page(&self) -> bool {
+    pub fn is_web(&self) -> bool {
         matches!(self, Socket::WebSocket(_) | Socket::Bosh(_))
     }
 
@@ -274,7 +274,7 @@ fn read_tls(
             Err(e) if e.kind() == io::ErrorKind::UnexpectedEof => return Ok(0),
             done => return done,
         }
-        if connection.read_tls(&mut NotWaiting(stream))? == 0 {
+        if connection.read_tls(&mut NonBlocking(stream))? == 0 {
             return Ok(0);
         }
         let processed = connection.process_new_packets();
@@ -288,21 +288,21 @@ fn read_tls(
 
 fn write_tls(stream: &TcpStream, connection: &mut Connection) -> io::Result<()> {
     while connection.wants_write() {
-        connection.write_tls(&mut NotWaiting(stream))?;
+        connection.write_tls(&mut NonBlocking(stream))?;
     }
     Ok(())
 }
 
 /// Adapts a Tokio stream to non-blocking `Read` and `Write`.
-struct NotWaiting<'a>(&'a TcpStream);
+struct NonBlocking<'a>(&'a TcpStream);
 
-impl Read for NotWaiting<'_> {
+impl Read for NonBlocking<'_> {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
         read_plain(self.0, buffer)
     }
 }
 
-impl Write for NotWaiting<'_> {
+impl Write for NonBlocking<'_> {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
         self.0.try_write(bytes)
     }

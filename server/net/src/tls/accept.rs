@@ -43,7 +43,7 @@ impl Tls {
     ) -> Result<Accepted, AcceptError> {
         // Boxed, so that the connection's task does not carry the handshake state for its whole
         // lifetime.
-        match timeout(within, Box::pin(self.shake_hands(socket, to, direct))).await {
+        match timeout(within, Box::pin(self.handshake(socket, to, direct))).await {
             Ok(accepted) => accepted,
             Err(_) => Err(AcceptError::TimedOut),
         }
@@ -73,13 +73,13 @@ impl Tls {
         hello: &ClientHello<'_>,
         to: Option<&str>,
     ) -> (Option<String>, Arc<Identity>) {
-        let can_use = |certificate: &Certificate| self.maker.can_use(hello, certificate);
-        let choice = self.choice.load();
+        let can_use = |certificate: &Certificate| self.builder.can_use(hello, certificate);
+        let choice = self.selector.load();
         let identity = choice.choose(hello.server_name(), to, can_use).clone();
         (hello.server_name().map(str::to_owned), identity)
     }
 
-    async fn shake_hands(
+    async fn handshake(
         &self,
         socket: TcpStream,
         to: Option<&str>,

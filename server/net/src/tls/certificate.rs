@@ -13,7 +13,7 @@ use x509_parser::prelude::X509Certificate;
 use x509_parser::signature_algorithm::SignatureAlgorithm;
 use x509_parser::x509::AlgorithmIdentifier;
 
-use super::error::{CertificateError, CertificateFault};
+use super::error::{CertificateError, CertificateErrorKind};
 use super::pem;
 use super::selection::ascii;
 
@@ -67,8 +67,8 @@ impl PairFiles {
     /// Like `load`, but takes the contents of both files.
     pub fn parse(
         &self,
-        chain: Result<Vec<u8>, CertificateFault>,
-        key: Result<Vec<u8>, CertificateFault>,
+        chain: Result<Vec<u8>, CertificateErrorKind>,
+        key: Result<Vec<u8>, CertificateErrorKind>,
         provider: &CryptoProvider,
     ) -> Result<Certificate, CertificateError> {
         let chain = chain
@@ -76,7 +76,7 @@ impl PairFiles {
             .map_err(|fault| self.certificate_error(fault))?;
         let parsed = chain
             .first()
-            .ok_or(CertificateFault::NoCertificate)
+            .ok_or(CertificateErrorKind::NoCertificate)
             .and_then(Parsed::new);
         let parsed = parsed.map_err(|fault| self.certificate_error(fault))?;
         let key = key
@@ -85,7 +85,7 @@ impl PairFiles {
         let key = provider
             .key_provider
             .load_private_key(key)
-            .map_err(|error| self.key_error(CertificateFault::BadKey(error.to_string())))?;
+            .map_err(|error| self.key_error(CertificateErrorKind::BadKey(error.to_string())))?;
 
         let certified = CertifiedKey::new(chain, key);
         match certified.keys_match() {
@@ -97,14 +97,14 @@ impl PairFiles {
                         .is_ok()
                 };
                 if let Some(at) = certified.cert.iter().position(has_key) {
-                    return Err(self.certificate_error(CertificateFault::WrongOrder(at + 1)));
+                    return Err(self.certificate_error(CertificateErrorKind::WrongOrder(at + 1)));
                 }
                 let certificate = self.certificate.clone();
-                return Err(self.key_error(CertificateFault::OtherKey { certificate }));
+                return Err(self.key_error(CertificateErrorKind::KeyMismatch { certificate }));
             }
             Err(error) => {
                 return Err(
-                    self.certificate_error(CertificateFault::BadCertificate(error.to_string()))
+                    self.certificate_error(CertificateErrorKind::BadCertificate(error.to_string()))
                 );
             }
         }
@@ -125,24 +125,24 @@ impl PairFiles {
         })
     }
 
-    pub fn certificate_error(&self, fault: CertificateFault) -> CertificateError {
+    pub fn certificate_error(&self, fault: CertificateErrorKind) -> CertificateError {
         CertificateError {
             key: format!("{}.certificate", self.table),
             file: self.certificate.clone(),
-            fault,
+            kind: fault,
         }
     }
 
-    fn key_error(&self, fault: CertificateFault) -> CertificateError {
+    fn key_error(&self, fault: CertificateErrorKind) -> CertificateError {
         CertificateError {
             key: format!("{}.key", self.table),
             file: self.key.clone(),
-            fault,
+            kind: fault,
         }
     }
 }
 
-fn read(file: &Path) -> Result<Vec<u8>, CertificateFault> {
+fn read(file: &Path) -> Result<Vec<u8>, CertificateErrorKind> {
     pem::read(file, FILE_MAX_BYTES)
 }
 
@@ -155,8 +155,8 @@ struct Parsed {
 }
 
 impl Parsed {
-    fn new(der: &CertificateDer<'_>) -> Result<Parsed, CertificateFault> {
-        let bad = |reason: String| CertificateFault::BadCertificate(reason);
+    fn new(der: &CertificateDer<'_>) -> Result<Parsed, CertificateErrorKind> {
+        let bad = |reason: String| CertificateErrorKind::BadCertificate(reason);
         let (_, certificate) =
             x509_parser::parse_x509_certificate(der).map_err(|error| bad(error.to_string()))?;
         let validity = certificate.validity();

@@ -23,7 +23,7 @@ const SOON_SHARE: i64 = 5;
 
 /// Checks the configured certificates against the served domains. `now` is the time since the Unix
 /// epoch.
-pub fn examine(
+pub fn diagnose_certificates(
     settings: &meerkat_config::Tls,
     hosts: &[Domain],
     data_dir: &Path,
@@ -44,7 +44,7 @@ pub fn examine(
     let is_ordered = |host: &Domain| settings.acme.enabled && is_public_name(host);
     if configured.is_empty() {
         return (!hosts.iter().all(is_ordered))
-            .then(|| own(data_dir, now, &provider))
+            .then(|| check_self_signed(data_dir, now, &provider))
             .into_iter()
             .collect();
     }
@@ -68,7 +68,7 @@ pub fn examine(
         if is_ordered(host)
             && !certificates
                 .iter()
-                .any(|certificate| is_for(certificate, host))
+                .any(|certificate| is_valid_for(certificate, host))
         {
             continue;
         }
@@ -79,7 +79,7 @@ pub fn examine(
 }
 
 /// Checks the self-signed certificate, which is used if none is configured.
-fn own(data_dir: &Path, now: Duration, provider: &CryptoProvider) -> Finding {
+fn check_self_signed(data_dir: &Path, now: Duration, provider: &CryptoProvider) -> Finding {
     let files = self_signed::files(data_dir);
     let advice = "clients reject it or show a warning: enable [tls.acme], or add a certificate from a CA to [[tls.certificates]] (docs/configure/tls.md)";
     let seen = if files.certificate.exists() {
@@ -141,7 +141,7 @@ fn names(host: &Domain, certificates: &[Certificate]) -> Finding {
     let check = format!("certificate {host}");
     let mut fitting = certificates
         .iter()
-        .filter(|certificate| is_for(certificate, host));
+        .filter(|certificate| is_valid_for(certificate, host));
     match fitting.next() {
         Some(certificate) => Finding::ok(
             check,
@@ -157,7 +157,7 @@ fn names(host: &Domain, certificates: &[Certificate]) -> Finding {
 
 /// Checks the name as clients do. [`Certificate::covers`] only selects a certificate, and is more
 /// lenient.
-fn is_for(certificate: &Certificate, host: &Domain) -> bool {
+fn is_valid_for(certificate: &Certificate, host: &Domain) -> bool {
     let Ok(name) = ServerName::try_from(ascii(host.as_str()).into_owned()) else {
         return false;
     };
@@ -183,7 +183,7 @@ fn chain(
 ) -> Option<Finding> {
     let certificate = certificates
         .iter()
-        .find(|certificate| is_for(certificate, host))?;
+        .find(|certificate| is_valid_for(certificate, host))?;
     let (leaf, intermediates) = certificate.certified.cert.split_first()?;
     let parsed = ParsedCertificate::try_from(leaf).ok()?;
     let now = UnixTime::since_unix_epoch(now);

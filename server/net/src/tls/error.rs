@@ -12,20 +12,20 @@ pub struct CertificateError {
     /// The affected file.
     pub file: PathBuf,
     /// The cause.
-    pub fault: CertificateFault,
+    pub kind: CertificateErrorKind,
 }
 
 impl std::error::Error for CertificateError {}
 
 impl fmt::Display for CertificateError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}: {} {}", self.key, self.file.display(), self.fault)
+        write!(f, "{}: {} {}", self.key, self.file.display(), self.kind)
     }
 }
 
 /// The cause of a certificate error. Its text completes a sentence that starts with the file name.
 #[derive(Debug)]
-pub enum CertificateFault {
+pub enum CertificateErrorKind {
     /// The file does not exist or cannot be read.
     Unreadable(io::Error),
     /// The self-signed certificate cannot be written.
@@ -58,7 +58,7 @@ pub enum CertificateFault {
     /// The key is corrupt, or its type is not supported for TLS.
     BadKey(String),
     /// The key is valid, but does not match the certificate.
-    OtherKey {
+    KeyMismatch {
         /// The certificate's file.
         certificate: PathBuf,
     },
@@ -73,9 +73,9 @@ pub enum CertificateFault {
     NotSigned(String),
 }
 
-impl fmt::Display for CertificateFault {
+impl fmt::Display for CertificateErrorKind {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        use CertificateFault::*;
+        use CertificateErrorKind::*;
         match self {
             Unreadable(error) => write!(f, "cannot be read: {error}"),
             Unwritable(error) => write!(f, "cannot be written: {error}"),
@@ -108,7 +108,7 @@ impl fmt::Display for CertificateFault {
                 write!(f, "holds a certificate that cannot be used: {reason}")
             }
             BadKey(reason) => write!(f, "holds a private key that cannot be used: {reason}"),
-            OtherKey { certificate } => {
+            KeyMismatch { certificate } => {
                 write!(
                     f,
                     "holds a key that does not belong to the certificate in {}",

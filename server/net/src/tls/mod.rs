@@ -30,26 +30,26 @@ use tokio::sync::Notify;
 
 pub use accept::Accepted;
 pub use any_certificate::AnyCertificate;
-pub use diagnose::{examine, system_roots};
-pub use error::{AcceptError, CertificateError, CertificateFault};
-use selection::{Choice, Maker};
+pub use diagnose::{diagnose_certificates, system_roots};
+pub use error::{AcceptError, CertificateError, CertificateErrorKind};
+use selection::{CertificateSelector, IdentityBuilder};
 pub use selection::{ascii, is_public_name};
-pub use trust::{Distrust, PeerCertificate, Trust, is_pinned, read_roots};
-use watch::{Patience, Watched};
+pub use trust::{PeerCertificate, TrustError, TrustStore, is_pinned, read_roots};
+use watch::{OnInvalidPair, WatchedCertificates};
 
 /// The delay before an invalid certificate and key pair is checked again. Renewal tools write the
 /// two files one after the other.
-const SETTLE: Duration = Duration::from_secs(1);
+const RECHECK_DELAY: Duration = Duration::from_secs(1);
 
 /// The server's certificates and TLS settings.
 pub struct Tls {
-    maker: Maker,
+    builder: IdentityBuilder,
     data_dir: PathBuf,
     /// The certificates that handshakes select from.
-    choice: ArcSwap<Choice>,
-    /// The configuration and files from which `choice` is built. Locked while files are read, but
+    selector: ArcSwap<CertificateSelector>,
+    /// The configuration and files from which `selector` is built. Locked while files are read, but
     /// never by a handshake.
-    watched: Mutex<Watched>,
+    watched: Mutex<WatchedCertificates>,
     /// Wakes the [`Tls::watch`] task after a reload.
     reloaded: Notify,
 }
@@ -96,7 +96,7 @@ impl StoredIdentity {
     }
 
     /// Whether the certificate covers its domain.
-    pub fn is_for_its_domain(&self) -> bool {
+    pub fn covers_domain(&self) -> bool {
         self.identity.certificate.covers(&self.domain)
     }
 }
@@ -125,16 +125,16 @@ impl Tls {
         data_dir: &Path,
         ticket_secret: [u8; 32],
     ) -> Result<Tls, Vec<CertificateError>> {
-        let maker = Maker::new(settings, ticket_secret);
-        let (watched, errors) = Watched::read(settings, hosts, data_dir, &maker, None);
-        let Some(choice) = watched.choice().filter(|_| errors.is_empty()) else {
+        let maker = IdentityBuilder::new(settings, ticket_secret);
+        let (watched, errors) = WatchedCertificates::read(settings, hosts, data_dir, &maker, None);
+        let Some(choice) = watched.selector().filter(|_| errors.is_empty()) else {
             return Err(errors);
         };
         warn(&watched, &choice);
         Ok(Tls {
-            maker,
+            builder: maker,
             data_dir: data_dir.to_owned(),
-            choice: ArcSwap::from_pointee(choice),
+            selector: ArcSwap::from_pointee(choice),
             watched: Mutex::new(watched),
             reloaded: Notify::new(),
         })
@@ -150,10 +150,15 @@ impl Tls {
         hosts: &[Domain],
     ) -> Vec<CertificateError> {
         let mut watched = self.watched.lock();
-        let (read, errors) =
-            Watched::read(settings, hosts, &self.data_dir, &self.maker, Some(&watched));
-        refuse(&errors);
-        if let Some(choice) = read.choice() {
+        let (read, errors) = WatchedCertificates::read(
+            settings,
+            hosts,
+            &self.data_dir,
+            &self.builder,
+            Some(&watched),
+        );
+        log_errors(&errors);
+        if let Some(choice) = read.selector() {
             *watched = read;
             self.swap(&watched, choice);
         }
@@ -170,9 +175,9 @@ impl Tls {
                 // The reload may have changed the interval.
                 () = self.reloaded.notified() => continue,
             }
-            if !self.look_aside(Patience::LookAgain).await {
-                tokio::time::sleep(SETTLE).await;
-                self.look_aside(Patience::Refuse).await;
+            if !self.spawn_check_files(OnInvalidPair::Retry).await {
+                tokio::time::sleep(RECHECK_DELAY).await;
+                self.spawn_check_files(OnInvalidPair::Refuse).await;
             }
         }
     }
@@ -199,10 +204,10 @@ impl Tls {
             key: named("key"),
             table: "domain".into(),
         };
-        let certificate = files.parse(Ok(chain.into()), Ok(key.into()), &self.maker.provider)?;
+        let certificate = files.parse(Ok(chain.into()), Ok(key.into()), &self.builder.provider)?;
         Ok(StoredIdentity {
             domain: domain.to_owned(),
-            identity: Arc::new(self.maker.identity(certificate)),
+            identity: Arc::new(self.builder.identity(certificate)),
         })
     }
 
@@ -216,7 +221,7 @@ impl Tls {
     pub fn set_issued(&self, issued: Vec<StoredIdentity>) {
         let mut watched = self.watched.lock();
         watched.issued = issued;
-        if let Some(choice) = watched.choice() {
+        if let Some(choice) = watched.selector() {
             self.swap(&watched, choice);
         }
     }
@@ -226,31 +231,31 @@ impl Tls {
         self.watched.lock().has_own_certificate(name)
     }
 
-    /// Runs `look` on a blocking thread, since file I/O can be slow.
-    async fn look_aside(self: &Arc<Self>, patience: Patience) -> bool {
+    /// Runs `check_files` on a blocking thread, since file I/O can be slow.
+    async fn spawn_check_files(self: &Arc<Self>, patience: OnInvalidPair) -> bool {
         let tls = self.clone();
         // Fails only if the runtime is shutting down.
-        tokio::task::spawn_blocking(move || tls.look(patience))
+        tokio::task::spawn_blocking(move || tls.check_files(patience))
             .await
             .unwrap_or(true)
     }
 
     /// Reloads changed files. Returns false if there was an error and the files should be checked
     /// again.
-    fn look(&self, patience: Patience) -> bool {
+    fn check_files(&self, patience: OnInvalidPair) -> bool {
         let mut watched = self.watched.lock();
-        let (taken_up, errors) = watched.look(&self.maker, patience);
-        if patience == Patience::Refuse {
-            refuse(&errors);
+        let (taken_up, errors) = watched.check_files(&self.builder, patience);
+        if patience == OnInvalidPair::Refuse {
+            log_errors(&errors);
         }
-        if let Some(choice) = watched.choice().filter(|_| taken_up) {
+        if let Some(choice) = watched.selector().filter(|_| taken_up) {
             self.swap(&watched, choice);
         }
         errors.is_empty()
     }
 
-    fn swap(&self, watched: &Watched, choice: Choice) {
-        let before = self.choice.load();
+    fn swap(&self, watched: &WatchedCertificates, choice: CertificateSelector) {
+        let before = self.selector.load();
         for identity in &choice.identities {
             let certificate = &identity.certificate;
             let mut known = before
@@ -262,17 +267,17 @@ impl Tls {
             }
         }
         warn(watched, &choice);
-        self.choice.store(Arc::new(choice));
+        self.selector.store(Arc::new(choice));
     }
 }
 
-fn refuse(errors: &[CertificateError]) {
+fn log_errors(errors: &[CertificateError]) {
     for error in errors {
         tracing::error!("{error}; keeping the previous certificate");
     }
 }
 
-fn warn(watched: &Watched, choice: &Choice) {
+fn warn(watched: &WatchedCertificates, choice: &CertificateSelector) {
     for warning in watched.warnings(choice) {
         tracing::warn!("{warning}");
     }

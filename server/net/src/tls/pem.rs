@@ -14,7 +14,7 @@ use base64::engine::general_purpose::{STANDARD, STANDARD_NO_PAD};
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use x509_parser::asn1_rs::{Any, FromDer};
 
-use super::error::CertificateFault;
+use super::error::CertificateErrorKind;
 
 /// Far more than a bundle of all public CAs.
 const BUNDLE_MAX_BYTES: u64 = 16 << 20;
@@ -42,17 +42,19 @@ struct Section<'a> {
 }
 
 /// Reads the certificates of a file, in order. Fails if there are none.
-pub fn read_certificates(file: &Path) -> Result<Vec<CertificateDer<'static>>, CertificateFault> {
+pub fn read_certificates(
+    file: &Path,
+) -> Result<Vec<CertificateDer<'static>>, CertificateErrorKind> {
     certificates(&read(file, BUNDLE_MAX_BYTES)?)
 }
 
 /// Reads the selected content of a file, and returns it as strict PEM that any parser accepts.
-pub fn read_clean(file: &Path, content: PemContent) -> Result<String, CertificateFault> {
+pub fn read_clean(file: &Path, content: PemContent) -> Result<String, CertificateErrorKind> {
     clean(&read(file, BUNDLE_MAX_BYTES)?, content)
 }
 
 /// Parses the certificates of a PEM text, in order. Fails if there are none.
-pub fn certificates(pem: &[u8]) -> Result<Vec<CertificateDer<'static>>, CertificateFault> {
+pub fn certificates(pem: &[u8]) -> Result<Vec<CertificateDer<'static>>, CertificateErrorKind> {
     let text = ascii_text(pem);
     let mut certificates = Vec::new();
     for section in sections(&text)? {
@@ -67,36 +69,36 @@ pub fn certificates(pem: &[u8]) -> Result<Vec<CertificateDer<'static>>, Certific
     }
     if certificates.is_empty() {
         return Err(if is_binary(pem) {
-            CertificateFault::Binary
+            CertificateErrorKind::Binary
         } else {
-            CertificateFault::NoCertificate
+            CertificateErrorKind::NoCertificate
         });
     }
     Ok(certificates)
 }
 
 /// Parses the first private key of a PEM text.
-pub fn private_key(pem: &[u8]) -> Result<PrivateKeyDer<'static>, CertificateFault> {
+pub fn private_key(pem: &[u8]) -> Result<PrivateKeyDer<'static>, CertificateErrorKind> {
     let text = ascii_text(pem);
     let Some(section) = sections(&text)?
         .into_iter()
         .find(|section| section.label.ends_with("PRIVATE KEY"))
     else {
         return Err(if is_binary(pem) {
-            CertificateFault::Binary
+            CertificateErrorKind::Binary
         } else {
-            CertificateFault::NoKey
+            CertificateErrorKind::NoKey
         });
     };
     match section.label {
-        "ENCRYPTED PRIVATE KEY" => Err(CertificateFault::EncryptedKey),
+        "ENCRYPTED PRIVATE KEY" => Err(CertificateErrorKind::EncryptedKey),
         // Legacy encryption is marked by a header inside an ordinary section (RFC 1421
         // section 4.6.1.1).
-        _ if section.body.contains("4,ENCRYPTED") => Err(CertificateFault::EncryptedKey),
+        _ if section.body.contains("4,ENCRYPTED") => Err(CertificateErrorKind::EncryptedKey),
         "PRIVATE KEY" => Ok(PrivateKeyDer::Pkcs8(section.decode()?.into())),
         "RSA PRIVATE KEY" => Ok(PrivateKeyDer::Pkcs1(section.decode()?.into())),
         "EC PRIVATE KEY" => Ok(PrivateKeyDer::Sec1(section.decode()?.into())),
-        _ => Err(CertificateFault::BadKey(format!(
+        _ => Err(CertificateErrorKind::BadKey(format!(
             "its type {} is not supported",
             section.label
         ))),
@@ -104,7 +106,7 @@ pub fn private_key(pem: &[u8]) -> Result<PrivateKeyDer<'static>, CertificateFaul
 }
 
 /// Returns the selected content of a PEM text, in the strict format of RFC 7468 section 3.
-pub fn clean(pem: &[u8], content: PemContent) -> Result<String, CertificateFault> {
+pub fn clean(pem: &[u8], content: PemContent) -> Result<String, CertificateErrorKind> {
     if content == PemContent::Certificates {
         return Ok(certificates(pem)?
             .iter()
@@ -120,13 +122,13 @@ pub fn clean(pem: &[u8], content: PemContent) -> Result<String, CertificateFault
     Ok(encode(label, key.secret_der()))
 }
 
-pub(super) fn read(file: &Path, max_bytes: u64) -> Result<Vec<u8>, CertificateFault> {
+pub(super) fn read(file: &Path, max_bytes: u64) -> Result<Vec<u8>, CertificateErrorKind> {
     let mut bytes = Vec::new();
     File::open(file)
         .and_then(|file| file.take(max_bytes + 1).read_to_end(&mut bytes))
-        .map_err(CertificateFault::Unreadable)?;
+        .map_err(CertificateErrorKind::Unreadable)?;
     if bytes.len() as u64 > max_bytes {
-        Err(CertificateFault::TooLarge(max_bytes))
+        Err(CertificateErrorKind::TooLarge(max_bytes))
     } else {
         Ok(bytes)
     }
@@ -148,7 +150,7 @@ fn is_binary(bytes: &[u8]) -> bool {
     bytes.first() == Some(&0x30) && bytes.contains(&0x02)
 }
 
-fn sections(text: &str) -> Result<Vec<Section<'_>>, CertificateFault> {
+fn sections(text: &str) -> Result<Vec<Section<'_>>, CertificateErrorKind> {
     let (mut sections, mut rest, mut line) = (Vec::new(), text, 1);
     while let Some((before, begun)) = rest.split_once(BEGIN) {
         check_between_sections(before, line)?;
@@ -158,7 +160,7 @@ fn sections(text: &str) -> Result<Vec<Section<'_>>, CertificateFault> {
             continue;
         }
         let damaged =
-            |what: &str| CertificateFault::NotPem(format!("the section at line {line} {what}"));
+            |what: &str| CertificateErrorKind::NotPem(format!("the section at line {line} {what}"));
         let (label, begun) =
             split_label(begun).ok_or_else(|| damaged("has a damaged BEGIN line"))?;
         let (body, ended) = begun
@@ -213,7 +215,7 @@ fn is_commented_out(before: &str) -> bool {
 
 /// Any text may appear between sections (RFC 7468 section 2), but a marker there is the remainder
 /// of a damaged section.
-fn check_between_sections(text: &str, first_line: usize) -> Result<(), CertificateFault> {
+fn check_between_sections(text: &str, first_line: usize) -> Result<(), CertificateErrorKind> {
     let is_marker = |line: &str| {
         let words = line.trim_matches(['-', ' ', '\t']);
         (words.starts_with("BEGIN ") || words.starts_with("END "))
@@ -221,7 +223,7 @@ fn check_between_sections(text: &str, first_line: usize) -> Result<(), Certifica
     };
     match text.lines().position(is_marker) {
         None => Ok(()),
-        Some(offset) => Err(CertificateFault::NotPem(format!(
+        Some(offset) => Err(CertificateErrorKind::NotPem(format!(
             "line {} belongs to a section whose BEGIN line is missing, or lacks its five hyphens",
             first_line + offset
         ))),
@@ -237,7 +239,7 @@ fn encode(label: &str, der: &[u8]) -> String {
 }
 
 impl Section<'_> {
-    fn certificate(&self) -> Result<CertificateDer<'static>, CertificateFault> {
+    fn certificate(&self) -> Result<CertificateDer<'static>, CertificateErrorKind> {
         let der = self.decode()?;
         // A lost or repeated line is still valid base64.
         if !Any::from_der(&der).is_ok_and(|(rest, _)| rest.is_empty()) {
@@ -245,12 +247,12 @@ impl Section<'_> {
                 "the one at line {} has the wrong length; is a line missing?",
                 self.line
             );
-            return Err(CertificateFault::BadCertificate(reason));
+            return Err(CertificateErrorKind::BadCertificate(reason));
         }
         Ok(der.into())
     }
 
-    fn decode(&self) -> Result<Vec<u8>, CertificateFault> {
+    fn decode(&self) -> Result<Vec<u8>, CertificateErrorKind> {
         let mut base64 = self.body.replace("\\n", "").replace("\\r", "");
         base64.retain(|character| !character.is_ascii_whitespace());
         STANDARD_NO_PAD
@@ -260,12 +262,12 @@ impl Section<'_> {
                     Some(character) => format!("contains {character:?}, which is not base64"),
                     None => "has missing or extra characters".to_owned(),
                 };
-                CertificateFault::NotPem(format!("the section at line {} {what}", self.line))
+                CertificateErrorKind::NotPem(format!("the section at line {} {what}", self.line))
             })
     }
 
-    fn unsupported(&self, converter: &'static str) -> CertificateFault {
-        CertificateFault::Unsupported {
+    fn unsupported(&self, converter: &'static str) -> CertificateErrorKind {
+        CertificateErrorKind::Unsupported {
             label: self.label.to_owned(),
             line: self.line,
             converter,

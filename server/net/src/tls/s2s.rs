@@ -29,12 +29,12 @@ impl Tls {
         let start = LazyConfigAcceptor::new(Acceptor::default(), socket).await?;
         let hello = start.client_hello();
         let own = self.own_certificate(to.or(hello.server_name()), |own| {
-            self.maker.can_use(&hello, own)
+            self.builder.can_use(&hello, own)
         });
-        let mut config = ServerConfig::builder_with_provider(self.maker.provider.clone())
-            .with_protocol_versions(self.maker.versions)
+        let mut config = ServerConfig::builder_with_provider(self.builder.provider.clone())
+            .with_protocol_versions(self.builder.versions)
             .map_err(io::Error::other)?
-            .with_client_cert_verifier(Arc::new(AnyCertificate(self.maker.provider.clone())))
+            .with_client_cert_verifier(Arc::new(AnyCertificate(self.builder.provider.clone())))
             .with_cert_resolver(own);
         (config.session_storage, config.send_tls13_tickets) =
             (Arc::new(NoServerSessionStorage {}), 0);
@@ -54,12 +54,12 @@ impl Tls {
         theirs: &str,
         is_direct: bool,
     ) -> io::Result<(TcpStream, Connection)> {
-        let config = ClientConfig::builder_with_provider(self.maker.provider.clone())
-            .with_protocol_versions(self.maker.versions)
+        let config = ClientConfig::builder_with_provider(self.builder.provider.clone())
+            .with_protocol_versions(self.builder.versions)
             .map_err(io::Error::other)?
             .dangerous()
             .with_custom_certificate_verifier(Arc::new(AnyCertificate(
-                self.maker.provider.clone(),
+                self.builder.provider.clone(),
             )));
         let mut config = match ours {
             Some(_) => config.with_client_cert_resolver(self.own_certificate(ours, |_| true)),
@@ -86,7 +86,7 @@ impl Tls {
     ) -> Arc<SingleCertAndKey> {
         let parent = domain.and_then(|domain| Some(domain.split_once('.')?.1));
         Arc::new(
-            self.choice
+            self.selector
                 .load()
                 .choose(domain, parent, can_use)
                 .certificate

@@ -31,16 +31,16 @@ pub struct Identity {
 }
 
 /// Builds identities from the TLS settings that they share, which are fixed until a restart.
-pub struct Maker {
+pub struct IdentityBuilder {
     pub provider: Arc<CryptoProvider>,
     pub versions: &'static [&'static SupportedProtocolVersion],
     /// The secret from which ticket keys are derived. `None` disables tickets.
     ticket_secret: Option<[u8; 32]>,
 }
 
-impl Maker {
-    pub fn new(settings: &meerkat_config::Tls, ticket_secret: [u8; 32]) -> Maker {
-        Maker {
+impl IdentityBuilder {
+    pub fn new(settings: &meerkat_config::Tls, ticket_secret: [u8; 32]) -> IdentityBuilder {
+        IdentityBuilder {
             provider: Arc::new(rustls::crypto::aws_lc_rs::default_provider()),
             versions: match settings.min_version {
                 TlsVersion::Tls12 => rustls::DEFAULT_VERSIONS,
@@ -99,7 +99,7 @@ impl Maker {
 }
 
 /// The identities in use, indexed by name.
-pub struct Choice {
+pub struct CertificateSelector {
     pub identities: Vec<Arc<Identity>>,
     /// By full name, in lower-case ASCII.
     by_name: HashMap<String, Candidates>,
@@ -130,10 +130,13 @@ enum Claim {
     Other,
 }
 
-impl Choice {
+impl CertificateSelector {
     /// Indexes the identities, each given with its configured hosts. Returns `None` if there are
     /// none.
-    pub fn new(identities: Vec<(Arc<Identity>, Vec<String>)>, served: &[String]) -> Option<Choice> {
+    pub fn new(
+        identities: Vec<(Arc<Identity>, Vec<String>)>,
+        served: &[String],
+    ) -> Option<CertificateSelector> {
         let first = identities.first()?.0.clone();
         let default = Candidates {
             claim: Claim::Other,
@@ -162,7 +165,7 @@ impl Choice {
             .into_iter()
             .map(|(identity, _)| identity)
             .collect();
-        let mut choice = Choice {
+        let mut choice = CertificateSelector {
             identities,
             by_name,
             by_wildcard,

@@ -11,7 +11,7 @@ use rcgen::{CertificateParams, DnType, ExtendedKeyUsagePurpose, IsCa, KeyPair, K
 use rustls::crypto::CryptoProvider;
 
 use super::certificate::{Certificate, PairFiles};
-use super::error::{CertificateError, CertificateFault};
+use super::error::{CertificateError, CertificateErrorKind};
 use super::selection::ascii;
 
 const DAY_SECONDS: u64 = 86_400;
@@ -59,15 +59,15 @@ pub fn ensure(
     let error = |file: &Path, fault| CertificateError {
         key: "general.data_dir".to_owned(),
         file: file.to_owned(),
-        fault,
+        kind: fault,
     };
     let (certificate, key) = sign(hosts, now).map_err(|reason| {
         error(
             &files.certificate,
-            CertificateFault::NotSigned(reason.to_string()),
+            CertificateErrorKind::NotSigned(reason.to_string()),
         )
     })?;
-    let unwritable = |file: &Path, fault| error(file, CertificateFault::Unwritable(fault));
+    let unwritable = |file: &Path, fault| error(file, CertificateErrorKind::Unwritable(fault));
     if let Some(folder) = files.key.parent() {
         DirBuilder::new()
             .recursive(true)

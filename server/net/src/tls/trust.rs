@@ -19,13 +19,13 @@ use super::certificate::names;
 use super::{ascii, pem, system_roots};
 
 /// The CAs that are trusted for remote servers.
-pub struct Trust(OnceLock<Arc<RootCertStore>>);
+pub struct TrustStore(OnceLock<Arc<RootCertStore>>);
 
 /// The certificate that a peer has presented.
 pub struct PeerCertificate {
     der: CertificateDer<'static>,
     /// The result of validating the dates and signatures, regardless of the name.
-    chain: Result<(), Distrust>,
+    chain: Result<(), TrustError>,
     /// The DNS names and IP addresses, and the domains of the SRVName and XmppAddr entries.
     names: Vec<String>,
     xmpp_names: Vec<String>,
@@ -39,7 +39,7 @@ pub struct PeerCertificate {
 
 /// The reason why a peer's certificate is not trusted.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Distrust {
+pub enum TrustError {
     /// The peer presented no certificate.
     Missing,
     /// The certificate expired at this Unix time.
@@ -51,17 +51,17 @@ pub enum Distrust {
     /// The chain does not lead to a trusted CA. Contains the issuer's name.
     UnknownAuthority(String),
     /// The certificate does not cover the domain. Contains the names that it covers.
-    OtherName(String),
+    NameMismatch(String),
     /// Parsing or validation failed for this other reason.
     Invalid(String),
 }
 
-impl Trust {
+impl TrustStore {
     /// Trusts the CAs of a PEM file, or else the system's, which are loaded on first use.
-    pub fn new(authorities: Option<&Path>) -> Result<Trust, String> {
+    pub fn new(authorities: Option<&Path>) -> Result<TrustStore, String> {
         let roots = authorities
             .map(|file| read_roots(file).map_err(|why| format!("{}: {why}", file.display())));
-        Ok(Trust(
+        Ok(TrustStore(
             roots
                 .transpose()?
                 .map(|roots| Arc::new(roots).into())
@@ -71,15 +71,15 @@ impl Trust {
 
     /// Parses a peer's chain. Fails only if the certificate is missing or malformed;
     /// [`PeerCertificate::check`] reports whether it is trusted.
-    pub fn examine(
+    pub fn inspect(
         &self,
         chain: Option<&[CertificateDer<'static>]>,
-    ) -> Result<PeerCertificate, Distrust> {
+    ) -> Result<PeerCertificate, TrustError> {
         let (der, intermediates) = chain
             .and_then(<[_]>::split_first)
-            .ok_or(Distrust::Missing)?;
+            .ok_or(TrustError::Missing)?;
         let (_, parsed) = x509_parser::parse_x509_certificate(der)
-            .map_err(|error| Distrust::Invalid(error.to_string()))?;
+            .map_err(|error| TrustError::Invalid(error.to_string()))?;
         let from = parsed.validity().not_before.timestamp();
         let expires = parsed.validity().not_after.timestamp();
         let now = UnixTime::now();
@@ -90,13 +90,13 @@ impl Trust {
             verified => verified,
         };
         let chain = verified.map_err(|error| match error {
-            _ if expires < now.as_secs() as i64 => Distrust::Expired(expires),
-            _ if from > now.as_secs() as i64 => Distrust::NotYetValid(from),
-            _ if parsed.issuer() == parsed.subject() => Distrust::SelfSigned,
+            _ if expires < now.as_secs() as i64 => TrustError::Expired(expires),
+            _ if from > now.as_secs() as i64 => TrustError::NotYetValid(from),
+            _ if parsed.issuer() == parsed.subject() => TrustError::SelfSigned,
             rustls::Error::InvalidCertificate(rustls::CertificateError::UnknownIssuer) => {
-                Distrust::UnknownAuthority(issuer.clone())
+                TrustError::UnknownAuthority(issuer.clone())
             }
-            error => Distrust::Invalid(error.to_string()),
+            error => TrustError::Invalid(error.to_string()),
         });
         let (names, xmpp_names) = (names(&parsed), xmpp_names(&parsed));
         let names = [names, xmpp_names.clone()].concat();
@@ -153,7 +153,7 @@ impl Trust {
 
 impl PeerCertificate {
     /// Checks that the chain is trusted and that the certificate covers `domain`.
-    pub fn check(&self, domain: &str) -> Result<(), Distrust> {
+    pub fn check(&self, domain: &str) -> Result<(), TrustError> {
         self.chain.clone()?;
         let domain = ascii(domain);
         let named = ParsedCertificate::try_from(&self.der)
@@ -163,7 +163,7 @@ impl PeerCertificate {
             named.is_some_and(|(parsed, name)| verify_server_name(&parsed, &name).is_ok());
         match has_dns_name || self.xmpp_names.iter().any(|name| *name == domain) {
             true => Ok(()),
-            false => Err(Distrust::OtherName(printable(&self.names.join(", ")))),
+            false => Err(TrustError::NameMismatch(printable(&self.names.join(", ")))),
         }
     }
 }
@@ -210,21 +210,21 @@ fn day(seconds: i64) -> String {
 }
 
 /// The text completes a sentence that starts with "its certificate".
-impl fmt::Display for Distrust {
+impl fmt::Display for TrustError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Distrust::Missing => f.write_str("was not presented"),
-            Distrust::Expired(time) => write!(f, "expired on {}", day(*time)),
-            Distrust::NotYetValid(time) => write!(f, "is not valid before {}", day(*time)),
-            Distrust::SelfSigned => f.write_str("is self-signed"),
-            Distrust::UnknownAuthority(issuer) => {
+            TrustError::Missing => f.write_str("was not presented"),
+            TrustError::Expired(time) => write!(f, "expired on {}", day(*time)),
+            TrustError::NotYetValid(time) => write!(f, "is not valid before {}", day(*time)),
+            TrustError::SelfSigned => f.write_str("is self-signed"),
+            TrustError::UnknownAuthority(issuer) => {
                 write!(f, "is from an untrusted CA ({issuer})")
             }
-            Distrust::OtherName(names) if names.is_empty() => {
+            TrustError::NameMismatch(names) if names.is_empty() => {
                 f.write_str("has no subject alternative name")
             }
-            Distrust::OtherName(names) => write!(f, "is for another name ({names})"),
-            Distrust::Invalid(why) => write!(f, "is not valid ({why})"),
+            TrustError::NameMismatch(names) => write!(f, "is for another name ({names})"),
+            TrustError::Invalid(why) => write!(f, "is not valid ({why})"),
         }
     }
 }

@@ -9,8 +9,8 @@ use std::time::{SystemTime, UNIX_EPOCH};
 use meerkat_config::Domain;
 
 use super::certificate::PairFiles;
-use super::error::{CertificateError, CertificateFault};
-use super::selection::{Choice, Identity, Maker};
+use super::error::{CertificateError, CertificateErrorKind};
+use super::selection::{CertificateSelector, Identity, IdentityBuilder};
 use super::{Source, StoredIdentity, is_public_name, self_signed};
 
 /// The delay after a failed renewal. Days remain until expiry, and each attempt logs an error.
@@ -19,15 +19,15 @@ const RENEWAL_PAUSE_SECONDS: u64 = 6 * 3600;
 /// The handling of an invalid pair. It may be a half-written update, so it is read again before an
 /// error is logged.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Patience {
+pub enum OnInvalidPair {
     /// Check the pair again next time.
-    LookAgain,
+    Retry,
     /// Reject the pair, and check it again only after it changes.
     Refuse,
 }
 
 /// The certificate configuration and the certificates loaded from it.
-pub struct Watched {
+pub struct WatchedCertificates {
     hosts: Vec<String>,
     data_dir: PathBuf,
     pairs: Vec<Pair>,
@@ -77,17 +77,17 @@ impl Stamp {
     }
 }
 
-impl Watched {
+impl WatchedCertificates {
     /// Loads the configured certificates, or generates a self-signed one. A pair that cannot be
     /// loaded keeps its version from `before`. Also returns all errors.
     pub fn read(
         settings: &meerkat_config::Tls,
         hosts: &[Domain],
         data_dir: &Path,
-        maker: &Maker,
-        before: Option<&Watched>,
-    ) -> (Watched, Vec<CertificateError>) {
-        let mut watched = Watched {
+        maker: &IdentityBuilder,
+        before: Option<&WatchedCertificates>,
+    ) -> (WatchedCertificates, Vec<CertificateError>) {
+        let mut watched = WatchedCertificates {
             hosts: hosts.iter().map(|host| host.as_str().to_owned()).collect(),
             data_dir: data_dir.to_owned(),
             pairs: Vec::new(),
@@ -159,7 +159,11 @@ impl Watched {
     }
 
     /// Reloads changed files. Returns whether a new certificate is in use, and the errors.
-    pub fn look(&mut self, maker: &Maker, patience: Patience) -> (bool, Vec<CertificateError>) {
+    pub fn check_files(
+        &mut self,
+        maker: &IdentityBuilder,
+        patience: OnInvalidPair,
+    ) -> (bool, Vec<CertificateError>) {
         let (mut has_changed, mut errors) = (false, Vec::new());
         if self.self_signed
             && !self.is_self_signed_good()
@@ -168,7 +172,7 @@ impl Watched {
                 self_signed::ensure(&self.data_dir, &self.hosts, &maker.provider, now())
         {
             errors.push(error);
-            if patience == Patience::Refuse {
+            if patience == OnInvalidPair::Refuse {
                 self.renew_after = now() + RENEWAL_PAUSE_SECONDS;
             }
         }
@@ -186,7 +190,7 @@ impl Watched {
                 Err(error) => {
                     pair.candidate = None;
                     errors.push(error);
-                    if patience == Patience::LookAgain {
+                    if patience == OnInvalidPair::Retry {
                         continue;
                     }
                 }
@@ -197,7 +201,7 @@ impl Watched {
             return (false, errors);
         }
         let (taken_up, refused) = self.promote_candidates();
-        if patience == Patience::LookAgain {
+        if patience == OnInvalidPair::Retry {
             // The next check rereads and reports these pairs.
             for pair in self
                 .pairs
@@ -247,7 +251,7 @@ impl Watched {
                     let (domain, names) = (domain.clone(), candidate.certificate.names.clone());
                     errors.push(
                         pair.files
-                            .certificate_error(CertificateFault::DropsDomain { domain, names }),
+                            .certificate_error(CertificateErrorKind::DropsDomain { domain, names }),
                     );
                 }
                 None => (pair.identity, taken_up) = (pair.candidate.take(), true),
@@ -262,8 +266,8 @@ impl Watched {
             .is_some_and(|identity| self_signed::serves(&identity.certificate, &self.hosts, now()))
     }
 
-    pub fn choice(&self) -> Option<Choice> {
-        Choice::new(
+    pub fn selector(&self) -> Option<CertificateSelector> {
+        CertificateSelector::new(
             self.entries()
                 .into_iter()
                 .map(|entry| (entry.identity, entry.hosts))
@@ -324,7 +328,7 @@ impl Watched {
 
     /// Returns warnings about expired and not yet valid certificates, and about served domains
     /// without one.
-    pub fn warnings(&self, choice: &Choice) -> Vec<String> {
+    pub fn warnings(&self, choice: &CertificateSelector) -> Vec<String> {
         let mut warnings = Vec::new();
         for identity in &choice.identities {
             let certificate = &identity.certificate;

@@ -27,7 +27,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use meerkat_storage::cache::{Identity, Token};
+use meerkat_storage::cache::{CacheIdentity, Token};
 use meerkat_storage::{Cache, Store, StoreError, Write};
 use parking_lot::Mutex;
 use tokio::time::Instant;
@@ -45,7 +45,7 @@ const KEY: &str = "agreement";
 pub struct CacheSwitch {
     store: Arc<dyn Store>,
     cache: Arc<dyn Cache>,
-    seen: Mutex<Option<Seen>>,
+    seen: Mutex<Option<SwitchReading>>,
     /// This node's hold on the `off` state. Locked while the hold is acquired or renewed.
     held: tokio::sync::Mutex<Option<Held>>,
 }
@@ -54,14 +54,14 @@ pub struct CacheSwitch {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Epoch {
     pub token: Token,
-    pub identity: Identity,
+    pub identity: CacheIdentity,
 }
 
 /// The result of the latest read of the switch.
 #[derive(Debug, Clone)]
-struct Seen {
+struct SwitchReading {
     raw: Option<Bytes>,
-    said: Said,
+    state: SwitchState,
     /// When the read started.
     at: Instant,
     /// When this exact value was first read.
@@ -69,7 +69,7 @@ struct Seen {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Said {
+enum SwitchState {
     On(Epoch),
     Off,
 }
@@ -99,8 +99,8 @@ impl CacheSwitch {
     /// Returns the current epoch, or `None` if the cache must not be used.
     pub fn epoch(&self) -> Option<Epoch> {
         match self.seen.lock().as_ref()? {
-            Seen {
-                said: Said::On(epoch),
+            SwitchReading {
+                state: SwitchState::On(epoch),
                 at,
                 ..
             } if at.elapsed() < TRUST => Some(*epoch),
@@ -110,9 +110,9 @@ impl CacheSwitch {
 
     /// Reads the current epoch from the database.
     pub async fn epoch_now(&self) -> Result<Option<Epoch>, StoreError> {
-        match self.read().await?.said {
-            Said::On(epoch) => Ok(Some(epoch)),
-            Said::Off => Ok(None),
+        match self.read().await?.state {
+            SwitchState::On(epoch) => Ok(Some(epoch)),
+            SwitchState::Off => Ok(None),
         }
     }
 
@@ -145,7 +145,7 @@ impl CacheSwitch {
         loop {
             let began = Instant::now();
             let seen = self.read().await?;
-            if !self.swap(seen.raw, encode(Said::Off)).await? {
+            if !self.swap(seen.raw, encode(SwitchState::Off)).await? {
                 continue;
             }
             let done = Instant::now();
@@ -163,11 +163,11 @@ impl CacheSwitch {
     }
 
     /// Polls and maintains the switch until it is dropped.
-    pub async fn keep(this: Arc<CacheSwitch>) {
+    pub async fn run(this: Arc<CacheSwitch>) {
         let weak = Arc::downgrade(&this);
         drop(this);
         while let Some(this) = weak.upgrade() {
-            if let Err(error) = this.look_after().await {
+            if let Err(error) = this.poll_once().await {
                 tracing::debug!(%error, "failed to poll the shared cache switch");
             }
             drop(this);
@@ -175,28 +175,34 @@ impl CacheSwitch {
         }
     }
 
-    async fn look_after(&self) -> Result<(), StoreError> {
+    async fn poll_once(&self) -> Result<(), StoreError> {
         let seen = self.read().await?;
         let identity = self.cache.identity();
-        match (seen.said, identity) {
+        match (seen.state, identity) {
             // The cache was restarted or replaced, so its contents cannot be trusted.
-            (Said::On(epoch), Some(identity)) if epoch.identity != identity => {
+            (SwitchState::On(epoch), Some(identity)) if epoch.identity != identity => {
                 tracing::info!("shared cache was restarted or replaced, disabling it");
-                self.swap(seen.raw, encode(Said::Off)).await.map(drop)
+                self.swap(seen.raw, encode(SwitchState::Off))
+                    .await
+                    .map(drop)
             }
-            (Said::On(_), _) => Ok(()),
-            (Said::Off, Some(identity)) if seen.raw.is_some() && seen.since.elapsed() >= QUIET => {
+            (SwitchState::On(_), _) => Ok(()),
+            (SwitchState::Off, Some(identity))
+                if seen.raw.is_some() && seen.since.elapsed() >= QUIET =>
+            {
                 self.switch_on(seen.raw, identity).await
             }
-            (Said::Off, Some(_)) if seen.raw.is_some() => Ok(()),
+            (SwitchState::Off, Some(_)) if seen.raw.is_some() => Ok(()),
             // No value is stored yet: this is the first node.
-            (Said::Off, Some(_)) => self.swap(None, encode(Said::Off)).await.map(drop),
-            (Said::Off, None) => self.hold_on().await,
+            (SwitchState::Off, Some(_)) => {
+                self.swap(None, encode(SwitchState::Off)).await.map(drop)
+            }
+            (SwitchState::Off, None) => self.extend_hold().await,
         }
     }
 
     /// Renews this node's hold, if it has one, while the cache is unreachable.
-    async fn hold_on(&self) -> Result<(), StoreError> {
+    async fn extend_hold(&self) -> Result<(), StoreError> {
         let mut held = self.held.lock().await;
         match *held {
             Some(was) if Instant::now() < was.until && was.renewed.elapsed() >= RENEW => {
@@ -206,7 +212,11 @@ impl CacheSwitch {
         }
     }
 
-    async fn switch_on(&self, raw: Option<Bytes>, identity: Identity) -> Result<(), StoreError> {
+    async fn switch_on(
+        &self,
+        raw: Option<Bytes>,
+        identity: CacheIdentity,
+    ) -> Result<(), StoreError> {
         if let Err(error) = self.cache.clear(identity).await {
             tracing::debug!(%error, "failed to clear the shared cache");
             return Ok(());
@@ -215,13 +225,13 @@ impl CacheSwitch {
             token: Token(rand::random()),
             identity,
         };
-        if self.swap(raw, encode(Said::On(epoch))).await? {
+        if self.swap(raw, encode(SwitchState::On(epoch))).await? {
             tracing::info!("shared cache enabled");
         }
         Ok(())
     }
 
-    async fn read(&self) -> Result<Seen, StoreError> {
+    async fn read(&self) -> Result<SwitchReading, StoreError> {
         let at = Instant::now();
         let raw = self.store.shared_item(COLLECTION, KEY).await?;
         let since = Instant::now();
@@ -230,8 +240,8 @@ impl CacheSwitch {
             .as_ref()
             .filter(|last| last.raw == raw)
             .map_or(since, |last| last.since.min(since));
-        let seen = Seen {
-            said: raw.as_deref().and_then(decode).unwrap_or(Said::Off),
+        let seen = SwitchReading {
+            state: raw.as_deref().and_then(decode).unwrap_or(SwitchState::Off),
             raw,
             at,
             since,
@@ -264,16 +274,16 @@ impl CacheSwitch {
 }
 
 /// Encodes the state as `on EPOCH IDENTITY` or `off NUMBER`. Every encoded value is unique.
-fn encode(said: Said) -> Bytes {
+fn encode(said: SwitchState) -> Bytes {
     let text = match said {
-        Said::On(epoch) => format!("on {:x} {:x}", epoch.token.0, epoch.identity.0),
-        Said::Off => format!("off {:x}", rand::random::<u64>()),
+        SwitchState::On(epoch) => format!("on {:x} {:x}", epoch.token.0, epoch.identity.0),
+        SwitchState::Off => format!("off {:x}", rand::random::<u64>()),
     };
     Bytes::from(text)
 }
 
 /// Decodes the state. An unknown state was written by a newer release, and is treated as off.
-fn decode(raw: &[u8]) -> Option<Said> {
+fn decode(raw: &[u8]) -> Option<SwitchState> {
     let text = std::str::from_utf8(raw).ok()?;
     let mut words = text.split(' ');
     let number =
@@ -281,11 +291,11 @@ fn decode(raw: &[u8]) -> Option<Said> {
     match words.next()? {
         "on" => {
             let token = Token(number(&mut words)?);
-            Some(Said::On(Epoch {
+            Some(SwitchState::On(Epoch {
                 token,
-                identity: Identity(number(&mut words)?),
+                identity: CacheIdentity(number(&mut words)?),
             }))
         }
-        _ => Some(Said::Off),
+        _ => Some(SwitchState::Off),
     }
 }

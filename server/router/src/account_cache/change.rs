@@ -3,12 +3,12 @@
 
 use std::sync::Arc;
 
-use meerkat_storage::subscription::Standing;
-use meerkat_storage::{StoreError, Write, Written};
+use meerkat_storage::subscription::RosterDelta;
+use meerkat_storage::{StoreError, Write, WriteResult};
 use smallvec::SmallVec;
 use xmpp_core::BareJid;
 
-use super::shared::Begun;
+use super::shared::OpenChange;
 use super::{AccountInfo, Accounts, Contact};
 
 /// An account change in progress. Finish it with `end`.
@@ -18,7 +18,7 @@ pub struct Change<'a> {
     pub(super) changed: Vec<BareJid>,
     /// This node's cached entry for each account in `changed` when the change began.
     pub(super) known: SmallVec<[Option<Arc<AccountInfo>>; 2]>,
-    pub(super) begun: Option<Begun>,
+    pub(super) begun: Option<OpenChange>,
     pub(super) is_ended: bool,
 }
 
@@ -26,7 +26,7 @@ impl Change<'_> {
     /// Removes limits that are far from being reached from a write, because the store counts every
     /// row of a roster to enforce one. The cached count may miss concurrent changes on other nodes,
     /// but half of the limit is enough margin for those.
-    pub fn spare_counting(&self, mut write: Write) -> Write {
+    pub fn without_distant_limits(&self, mut write: Write) -> Write {
         let known = |jid: &BareJid| {
             let at = self.changed.iter().position(|changed| changed == jid)?;
             self.known.get(at)?.as_deref()
@@ -60,15 +60,15 @@ impl Change<'_> {
 
     /// Ends the change and invalidates all caches. Call it once `written` is known, and before the
     /// change is announced. `more` lists further accounts that the commit turned out to change.
-    pub async fn end(mut self, written: &Result<Written, StoreError>, more: &[BareJid]) {
-        self.remember(written);
-        more.iter().for_each(|jid| self.accounts.forget(jid));
+    pub async fn end(mut self, written: &Result<WriteResult, StoreError>, more: &[BareJid]) {
+        self.update_local_cache(written);
+        more.iter().for_each(|jid| self.accounts.invalidate(jid));
         self.end_shared(written, more).await;
         if let Some(others) = self.accounts.others.get()
             && !matches!(written, Err(StoreError::Conflict(_) | StoreError::Full(_)))
         {
             others
-                .forget(self.changed.iter().chain(more).cloned().collect())
+                .invalidate(self.changed.iter().chain(more).cloned().collect())
                 .await;
         }
     }
@@ -76,7 +76,7 @@ impl Change<'_> {
     /// Updates the local cache from the write's result where possible, so that a change to one
     /// contact does not reload the roster. With a shared cache, entries are only invalidated,
     /// because that cache alone decides what is current.
-    fn remember(&mut self, written: &Result<Written, StoreError>) {
+    fn update_local_cache(&mut self, written: &Result<WriteResult, StoreError>) {
         let is_shared = self.begun.is_some();
         let mut known = std::mem::take(&mut self.known).into_iter();
         self.is_ended = true;
@@ -87,12 +87,12 @@ impl Change<'_> {
                 .and_then(|known| Some((known, known.changed_by(written.as_ref().ok()?)?)))
             {
                 Some((known, now)) => self.accounts.replace(jid, known, now),
-                None => self.accounts.forget(jid),
+                None => self.accounts.invalidate(jid),
             }
         }
     }
 
-    async fn end_shared(&mut self, written: &Result<Written, StoreError>, more: &[BareJid]) {
+    async fn end_shared(&mut self, written: &Result<WriteResult, StoreError>, more: &[BareJid]) {
         let Some(begun) = self.begun.take() else {
             return;
         };
@@ -120,7 +120,7 @@ impl Drop for Change<'_> {
         if !self.is_ended {
             self.changed
                 .iter()
-                .for_each(|jid| self.accounts.forget(jid));
+                .for_each(|jid| self.accounts.invalidate(jid));
         }
     }
 }
@@ -128,7 +128,7 @@ impl Drop for Change<'_> {
 impl AccountInfo {
     /// Applies the result of a roster write to this account. Returns `None` if the account must be
     /// reloaded: the result is insufficient, or another write has also changed the roster.
-    fn changed_by(&self, written: &Written) -> Option<AccountInfo> {
+    fn changed_by(&self, written: &WriteResult) -> Option<AccountInfo> {
         // The members of roster groups are known only from the whole roster.
         if self
             .privacy
@@ -138,20 +138,24 @@ impl AccountInfo {
             return None;
         }
         let standing = match written {
-            Written::Effects(_, standings) => standings
+            WriteResult::Effects(_, standings) => standings
                 .iter()
                 .find(|standing| standing.owner == self.jid)?
                 .clone(),
             // An operator's write may have removed a subscription request, which the item does not
             // show.
-            Written::Item(item, _) if item.request.is_none() && self.requests > 0 => return None,
-            Written::Item(item, version) => Standing::of_item(self.jid.clone(), item, *version),
+            WriteResult::Item(item, _) if item.request.is_none() && self.requests > 0 => {
+                return None;
+            }
+            WriteResult::Item(item, version) => {
+                RosterDelta::of_item(self.jid.clone(), item, *version)
+            }
             _ => return None,
         };
         if standing.since != self.roster {
             return None;
         }
-        let Standing {
+        let RosterDelta {
             contact: jid,
             item,
             version,

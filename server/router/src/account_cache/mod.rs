@@ -35,16 +35,16 @@ pub use change::Change;
 pub use contacts::{Contact, Contacts};
 use preferences::Preferences;
 use privacy::{Privacy, Traffic};
-use shared::{Found, SharedAccounts, Stamp};
+use shared::{SharedAccounts, SharedLookup, Stamp};
 
 const SHARDS: usize = 16;
 /// Number of invalidation counters. JIDs are hashed onto them.
-const CHANGES: usize = 1024;
+const INVALIDATION_COUNTERS: usize = 1024;
 /// Lifetime of an entry if other nodes can change accounts. Limits the effect of a lost
 /// invalidation.
 const LIFETIME: Duration = Duration::from_secs(60);
 /// A roster with fewer contacts is reloaded in full, which takes one query instead of two.
-const LONG: usize = 50;
+const LONG_ROSTER_CONTACTS: usize = 50;
 /// The account number of all anonymous users. No store assigns it: reads find nothing, and writes
 /// are rejected.
 const GUEST: AccountNumber = AccountNumber(0);
@@ -93,9 +93,9 @@ pub struct Accounts {
 pub trait PeerCaches: Send + Sync {
     /// Invalidates these accounts on the other nodes. Completes when they have confirmed, or after
     /// one second.
-    fn forget(&self, accounts: Vec<BareJid>) -> Fut<'static, ()>;
+    fn invalidate(&self, accounts: Vec<BareJid>) -> Fut<'static, ()>;
     /// Returns whether there is any other node.
-    fn are_there(&self) -> bool;
+    fn has_peers(&self) -> bool;
 }
 
 /// The parts of an account that are stored as items.
@@ -113,7 +113,7 @@ struct Entry {
     /// The entry's version in the shared cache, if there is one.
     stamp: Option<Stamp>,
     /// The account has changed since. The stale value is the base for an incremental reload.
-    is_old: bool,
+    is_stale: bool,
 }
 
 impl Accounts {
@@ -134,7 +134,9 @@ impl Accounts {
             store,
             shards: (0..SHARDS).map(|_| shard()).collect(),
             hasher: RandomState::new(),
-            changes: (0..CHANGES).map(|_| AtomicU64::new(0)).collect(),
+            changes: (0..INVALIDATION_COUNTERS)
+                .map(|_| AtomicU64::new(0))
+                .collect(),
             shared,
             others: OnceLock::new(),
             guests: OnceLock::new(),
@@ -142,7 +144,7 @@ impl Accounts {
     }
 
     /// Sets the peer caches to invalidate. Call it once, before the first change.
-    pub fn tell(&self, others: Arc<dyn PeerCaches>) {
+    pub fn set_peers(&self, others: Arc<dyn PeerCaches>) {
         let _ = self.others.set(others);
     }
 
@@ -155,9 +157,9 @@ impl Accounts {
         if self
             .guests
             .get()
-            .is_some_and(|config| config.load().has_guests(jid.domain()))
+            .is_some_and(|config| config.load().allows_anonymous(jid.domain()))
         {
-            let archive = Preferences::of_parts(Some(Archiving::Never), Vec::new(), Vec::new());
+            let archive = Preferences::from_parts(Some(Archiving::Never), Vec::new(), Vec::new());
             return Answer::Now(Ok(Some(Arc::new(AccountInfo {
                 archive,
                 ..AccountInfo::without_contacts(GUEST, jid.clone())
@@ -171,10 +173,10 @@ impl Accounts {
             .shard(jid)
             .lock()
             .get_mut(jid)
-            .filter(|entry| !entry.is_old)
+            .filter(|entry| !entry.is_stale)
         {
             let now = Instant::now();
-            if entry.until <= now && self.are_changed_here_alone() {
+            if entry.until <= now && self.is_only_writer() {
                 entry.until = now + LIFETIME;
             }
             if entry.until > now {
@@ -200,7 +202,7 @@ impl Accounts {
             self.shard(jid)
                 .lock()
                 .peek(jid)
-                .filter(|entry| !entry.is_old)?
+                .filter(|entry| !entry.is_stale)?
                 .info
                 .clone()
         };
@@ -215,10 +217,10 @@ impl Accounts {
     }
 
     /// Invalidates the account on this node only. A write must still use `begin` and `Change::end`.
-    pub fn forget(&self, jid: &BareJid) {
+    pub fn invalidate(&self, jid: &BareJid) {
         self.changes_of(jid).fetch_add(1, Ordering::SeqCst);
         if let Some(entry) = self.shard(jid).lock().peek_mut(jid) {
-            entry.is_old = true;
+            entry.is_stale = true;
         }
     }
 
@@ -233,13 +235,13 @@ impl Accounts {
                 .is_some_and(|info| Arc::ptr_eq(info, known))
             {
                 true => entry.info = Some(Arc::new(now)),
-                false => entry.is_old = true,
+                false => entry.is_stale = true,
             }
         }
     }
 
     /// Clears this node's cache, for when invalidations may have been missed.
-    pub fn forget_all(&self) {
+    pub fn invalidate_all(&self) {
         self.changes
             .iter()
             .for_each(|changes| _ = changes.fetch_add(1, Ordering::SeqCst));
@@ -255,25 +257,25 @@ impl Accounts {
             .shard(&jid)
             .lock()
             .get(&jid)
-            .filter(|entry| !entry.is_old)
+            .filter(|entry| !entry.is_stale)
             .and_then(|entry| {
                 let stamp = entry.stamp?;
                 Some((entry.info.clone(), stamp))
             });
         let (info, stamp) = match (
             shared
-                .look(&jid, known.as_ref().map(|(_, stamp)| *stamp))
+                .lookup(&jid, known.as_ref().map(|(_, stamp)| *stamp))
                 .await,
             known,
         ) {
-            (Found::Same, Some((info, _))) => return Ok(info),
-            (Found::There(info, stamp), _) => (info.map(Arc::new), stamp),
-            (Found::Absent(stamp), _) => {
+            (SharedLookup::Unchanged, Some((info, _))) => return Ok(info),
+            (SharedLookup::Hit(info, stamp), _) => (info.map(Arc::new), stamp),
+            (SharedLookup::Miss(stamp), _) => {
                 let info = self.read(&jid).await?;
                 shared.put(&jid, info.as_deref(), stamp).await;
                 (info, stamp)
             }
-            (Found::Nowhere | Found::Same, _) => return self.read(&jid).await,
+            (SharedLookup::Bypass | SharedLookup::Unchanged, _) => return self.read(&jid).await,
         };
         self.shard(&jid)
             .lock()
@@ -330,8 +332,8 @@ impl Accounts {
             .lock()
             .peek(jid)
             .and_then(|entry| entry.info.clone());
-        if let Some(known) =
-            known.filter(|known| known.number == owner && known.contacts.count() >= LONG)
+        if let Some(known) = known
+            .filter(|known| known.number == owner && known.contacts.count() >= LONG_ROSTER_CONTACTS)
             && let Some(changes) = self.store.roster_since(owner, known.roster).await?
         {
             let requests = self.store.subscription_requests(owner).await?.len() as u32;
@@ -405,12 +407,12 @@ impl Accounts {
     }
 
     fn changes_of(&self, jid: &BareJid) -> &AtomicU64 {
-        &self.changes[(self.hasher.hash_one(jid) % CHANGES as u64) as usize]
+        &self.changes[(self.hasher.hash_one(jid) % INVALIDATION_COUNTERS as u64) as usize]
     }
 
     /// Returns whether only this node can change accounts, so that no invalidation can be lost.
-    fn are_changed_here_alone(&self) -> bool {
-        !self.store.is_shared() && !self.others.get().is_some_and(|others| others.are_there())
+    fn is_only_writer(&self) -> bool {
+        !self.store.is_shared() && !self.others.get().is_some_and(|others| others.has_peers())
     }
 }
 
@@ -420,7 +422,7 @@ impl Entry {
             info,
             until: Instant::now() + LIFETIME,
             stamp,
-            is_old: false,
+            is_stale: false,
         }
     }
 }

@@ -50,7 +50,11 @@ impl Preferences {
     }
 
     /// Creates preferences from the values that `parts` returns.
-    pub fn of_parts(default: Option<Archiving>, always: Vec<Jid>, never: Vec<Jid>) -> Preferences {
+    pub fn from_parts(
+        default: Option<Archiving>,
+        always: Vec<Jid>,
+        never: Vec<Jid>,
+    ) -> Preferences {
         Preferences {
             default,
             always,

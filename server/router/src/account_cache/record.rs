@@ -100,7 +100,7 @@ pub fn read(jid: &BareJid, record: &[u8]) -> Option<Option<AccountInfo>> {
         jid: account.jid,
         banned: account.banned,
         blocked: account.blocked.into(),
-        archive: Preferences::of_parts(archiving, account.always, account.never),
+        archive: Preferences::from_parts(archiving, account.always, account.never),
         push: account.push,
         privacy: account.privacy.map(Arc::new),
         requests,
@@ -133,7 +133,7 @@ mod tests {
                 serde_json::from_str(privacy).expect("privacy lists"),
             )),
             blocked: Arc::from([address("a@b/c"), address("d")]),
-            archive: Preferences::of_parts(
+            archive: Preferences::from_parts(
                 Some(Archiving::Roster),
                 vec![address("e@f")],
                 vec![address("g")],

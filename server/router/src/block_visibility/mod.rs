@@ -10,7 +10,7 @@ use xmpp_core::BareJid;
 use crate::Router;
 use crate::account_cache::AccountInfo;
 use crate::account_cache::privacy::Traffic;
-use crate::peers::{ANSWERED, PeerRequest};
+use crate::peers::{PEER_REQUEST_TIMEOUT, PeerRequest};
 use crate::presence_broadcast::{PresenceBroadcast, unavailable_from};
 
 /// The effect of a block list change on presence.
@@ -18,24 +18,28 @@ use crate::presence_broadcast::{PresenceBroadcast, unavailable_from};
 pub struct VisibilityChange {
     pub account: BareJid,
     /// Newly blocked sessions, which receive unavailable presence from the account's sessions.
-    pub gone: Vec<SessionId>,
+    pub blocked: Vec<SessionId>,
     /// Newly unblocked sessions, which receive the account's current presence.
-    pub back: Vec<SessionId>,
+    pub unblocked: Vec<SessionId>,
     /// Newly unblocked contacts, whose presence the account's own sessions receive again.
-    pub seen: Vec<BareJid>,
+    pub unblocked_contacts: Vec<BareJid>,
 }
 
 impl Router {
     /// Sends the presence that a block list change requires. A newly blocked subscriber receives
     /// unavailable presence, and an unblocked one the current presence. The account also receives
     /// the presence of unblocked contacts again.
-    pub async fn show_difference(self: &Arc<Self>, before: &AccountInfo, after: &AccountInfo) {
+    pub async fn send_visibility_change(
+        self: &Arc<Self>,
+        before: &AccountInfo,
+        after: &AccountInfo,
+    ) {
         let account = after.jid.clone();
         let mut sight = VisibilityChange {
             account,
-            gone: Vec::new(),
-            back: Vec::new(),
-            seen: Vec::new(),
+            blocked: Vec::new(),
+            unblocked: Vec::new(),
+            unblocked_contacts: Vec::new(),
         };
         // With privacy lists the difference depends on the session, and `apply_visibility` finds
         // it.
@@ -46,7 +50,7 @@ impl Router {
         self.request_from_all(
             &nodes,
             &PeerRequest::ChangeVisibility(sight.clone()),
-            ANSWERED,
+            PEER_REQUEST_TIMEOUT,
         )
         .await;
         self.apply_visibility(&sight, after).await;
@@ -80,8 +84,8 @@ impl Router {
             }
             for entry in self.cluster.find(&contact.jid).iter() {
                 match (before.blocks(&entry.jid), after.blocks(&entry.jid)) {
-                    (false, true) => sight.gone.push(entry.session),
-                    (true, false) => sight.back.push(entry.session),
+                    (false, true) => sight.blocked.push(entry.session),
+                    (true, false) => sight.unblocked.push(entry.session),
                     _ => {}
                 }
             }
@@ -91,7 +95,7 @@ impl Router {
             .iter()
             .filter(|contact| contact.subscription.to());
         let is_back = |jid: &BareJid| before.blocks(&jid.jid()) && !after.blocks(&jid.jid());
-        sight.seen = seen
+        sight.unblocked_contacts = seen
             .map(|contact| &contact.jid)
             .filter(|jid| is_back(jid))
             .cloned()
@@ -119,8 +123,8 @@ impl Router {
                 own: None,
                 time: self.now(),
             };
-            showing(&gone).to_sessions(&sight.gone, self);
-            showing(&presence.stanza).to_sessions(&sight.back, self);
+            showing(&gone).to_sessions(&sight.blocked, self);
+            showing(&presence.stanza).to_sessions(&sight.unblocked, self);
         }
         for session in &own_sessions {
             Box::pin(self.apply_privacy_change(session)).await;
@@ -131,7 +135,8 @@ impl Router {
             }
         }
         for session in own_sessions.iter().filter(|session| session.is_available()) {
-            self.show_contacts(&sight.seen, session, after).await;
+            self.probe_contacts(&sight.unblocked_contacts, session, after)
+                .await;
         }
     }
 }

@@ -13,7 +13,7 @@ use crate::account_cache::AccountInfo;
 use crate::account_cache::privacy::Traffic;
 use crate::peers::Audience;
 use crate::presence_broadcast::{PresenceBroadcast, unavailable_from};
-use crate::session::{Delivery, Put, Session};
+use crate::session::{Delivery, PutResult, Session};
 
 /// One session's account before and after a change.
 struct Rules<'a> {
@@ -155,13 +155,13 @@ impl Router {
                 if session
                     .put_waiting(Arc::new(Delivery::new(unavailable, self.now())))
                     .await
-                    == Put::Gone
+                    == PutResult::Gone
                 {
                     return;
                 }
             }
         }
-        self.show_contacts(&restored, session, rules.after).await;
+        self.probe_contacts(&restored, session, rules.after).await;
     }
 
     pub(super) fn available_resources(&self, account: &BareJid) -> Vec<Jid> {

@@ -8,30 +8,34 @@ use ahash::{HashMap, HashSet};
 use cluster::SessionId;
 use futures_util::future::join_all;
 use meerkat_storage::in_doubt::Outcome;
-use meerkat_storage::{Doubt, MessageId};
+use meerkat_storage::{InDoubtCommit, MessageId};
 
-use super::Pending;
+use super::PendingStanza;
 use crate::hooks::Sender;
 use crate::session::Session;
 use crate::{Router, in_doubt};
 
 /// At most one batch, and as many later stanzas as its senders may have pending.
-pub struct Held {
-    pub doubt: Doubt,
+pub struct InDoubtBatch {
+    pub doubt: InDoubtCommit,
     /// From the batch of the commit, and from later ones.
-    stanzas: Vec<Pending>,
-    followers: Vec<Pending>,
+    stanzas: Vec<PendingStanza>,
+    followers: Vec<PendingStanza>,
     /// The senders' sessions. Each counts one extra pending stanza, which blocks its reader until
     /// the commit is resolved.
     sessions: HashMap<SessionId, Arc<Session>>,
     remote_streams: HashSet<u64>,
 }
 
-impl Held {
+impl InDoubtBatch {
     /// Removes from `batch` the stanzas that were in the commit, and their senders' later stanzas.
-    pub fn new(doubt: Doubt, batch: &mut Vec<Pending>, router: &Arc<Router>) -> Held {
+    pub fn new(
+        doubt: InDoubtCommit,
+        batch: &mut Vec<PendingStanza>,
+        router: &Arc<Router>,
+    ) -> InDoubtBatch {
         let (stanzas, followers, sessions, remote_streams) = Default::default();
-        let mut held = Held {
+        let mut held = InDoubtBatch {
             doubt,
             stanzas,
             followers,
@@ -53,7 +57,7 @@ impl Held {
     /// Holds a sender back. A client is disconnected; if it can resume, it keeps its session and
     /// learns the outcome from `h`. The stream of another server or a component waits for the
     /// outcome.
-    fn hold_sender(&mut self, pending: &Pending, router: &Arc<Router>) {
+    fn hold_sender(&mut self, pending: &PendingStanza, router: &Arc<Router>) {
         match &pending.routed.sender {
             Sender::Session(session)
                 if self.sessions.insert(session.id, session.clone()).is_none() =>
@@ -68,14 +72,14 @@ impl Held {
     }
 
     /// Removes from a later batch the stanzas that must not overtake a held one.
-    pub fn take_followers(&mut self, batch: &mut Vec<Pending>) {
-        let followers: Vec<Pending> = batch
+    pub fn take_followers(&mut self, batch: &mut Vec<PendingStanza>) {
+        let followers: Vec<PendingStanza> = batch
             .extract_if(.., |pending| self.holds_sender_of(pending))
             .collect();
         self.followers.extend(followers);
     }
 
-    fn holds_sender_of(&self, pending: &Pending) -> bool {
+    fn holds_sender_of(&self, pending: &PendingStanza) -> bool {
         match &pending.routed.sender {
             Sender::Session(session) => self.sessions.contains_key(&session.id),
             Sender::Remote(receipt) => self.remote_streams.contains(&receipt.inbound.id),
@@ -85,13 +89,13 @@ impl Held {
 
     /// Removes the stanzas that a service has already delivered, as far as their sessions can count
     /// them in order. Otherwise their clients would resend them.
-    fn take_delivered(&mut self) -> Vec<Pending> {
+    fn take_delivered(&mut self) -> Vec<PendingStanza> {
         let mut blocked = HashSet::default();
-        let is_countable = |pending: &mut Pending| {
+        let is_countable = |pending: &mut PendingStanza| {
             let Some(session) = pending.routed.session() else {
                 return false;
             };
-            if !matches!(pending.behind, super::AfterSave::Copy) {
+            if !matches!(pending.after, super::AfterSave::Copy) {
                 blocked.insert(session.id);
             }
             !blocked.contains(&session.id)
@@ -104,7 +108,7 @@ impl Held {
     ///
     /// Unsaved stanzas of clients and operators are not among them: their senders may have sent
     /// them again elsewhere.
-    pub async fn resolve(mut self, outcome: Outcome, router: &Arc<Router>) -> Vec<Pending> {
+    pub async fn resolve(mut self, outcome: Outcome, router: &Arc<Router>) -> Vec<PendingStanza> {
         match outcome {
             Outcome::Aborted => router.decide_batch(&mut self.take_delivered(), Vec::new()),
             Outcome::Committed(ids) => {
@@ -129,7 +133,8 @@ impl Held {
             session.inbound.abandon_connection();
             session.inbound.finish(0);
         }
-        let mut unsaved: Vec<Pending> = self.stanzas.into_iter().chain(self.followers).collect();
+        let mut unsaved: Vec<PendingStanza> =
+            self.stanzas.into_iter().chain(self.followers).collect();
         unsaved.retain(|pending| !matches!(pending.routed.sender, Sender::Operator(_)));
         router.drop_abandoned(&mut unsaved);
         unsaved
@@ -138,7 +143,7 @@ impl Held {
 
 /// Skips delivery if the recipient has already acknowledged the message, which other nodes could
 /// read while the commit was in doubt.
-async fn skip_delivery_if_acknowledged(pending: &mut Pending, router: &Router) {
+async fn skip_delivery_if_acknowledged(pending: &mut PendingStanza, router: &Router) {
     let owner = pending.routed.owners.iter().find(|owner| owner.role.waits);
     let Some((owner, id)) = owner.zip(pending.routed.saved) else {
         return;
@@ -148,6 +153,6 @@ async fn skip_delivery_if_acknowledged(pending: &mut Pending, router: &Router) {
         .waiting(owner.account, MessageId(id.0.saturating_sub(1)), 1)
         .await;
     if next.is_ok_and(|next| next.first().is_none_or(|saved| saved.id != id)) {
-        pending.behind = super::AfterSave::Copy;
+        pending.after = super::AfterSave::Copy;
     }
 }

@@ -12,15 +12,15 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use bytes::Bytes;
-use meerkat_storage::{Draft, MessageId, StoreError};
+use meerkat_storage::{MessageId, NewMessage, StoreError};
 use meerkat_telemetry::traces::Span;
 use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep_until, timeout};
 use xmpp_core::{Jid, StanzaError};
 
 use crate::hooks::{RoutedStanza, Verdict};
-use crate::{Handled, Router, wait};
-use held::Held;
+use crate::{Handled, Router, retry_later_error};
+use held::InDoubtBatch;
 use pacing::Pace;
 
 /// Capacity of the commit task's queue, in stanzas. Senders wait when it is full.
@@ -36,9 +36,9 @@ const LONG_STALL: Duration = Duration::from_secs(4);
 const AGREEMENT: Duration = Duration::from_secs(2);
 
 /// A stanza in the commit queue.
-pub(crate) struct Pending {
+pub(crate) struct PendingStanza {
     routed: RoutedStanza,
-    behind: AfterSave,
+    after: AfterSave,
     bytes: usize,
 }
 
@@ -54,28 +54,28 @@ enum AfterSave {
     Copy,
 }
 
-impl Pending {
-    pub(crate) fn new(routed: RoutedStanza, to: Jid) -> Pending {
-        Pending::before(routed, AfterSave::Deliver(to))
+impl PendingStanza {
+    pub(crate) fn new(routed: RoutedStanza, to: Jid) -> PendingStanza {
+        PendingStanza::with_action(routed, AfterSave::Deliver(to))
     }
 
-    pub(crate) fn for_route(routed: RoutedStanza, address: Jid) -> Pending {
-        Pending::before(routed, AfterSave::Route(address))
+    pub(crate) fn for_route(routed: RoutedStanza, address: Jid) -> PendingStanza {
+        PendingStanza::with_action(routed, AfterSave::Route(address))
     }
 
-    pub(crate) fn for_sender_only(routed: RoutedStanza, verdict: Verdict) -> Pending {
-        Pending::before(routed, AfterSave::SenderOnly(verdict))
+    pub(crate) fn for_sender_only(routed: RoutedStanza, verdict: Verdict) -> PendingStanza {
+        PendingStanza::with_action(routed, AfterSave::SenderOnly(verdict))
     }
 
-    pub(crate) fn for_copies(routed: RoutedStanza) -> Pending {
-        Pending::before(routed, AfterSave::Copy)
+    pub(crate) fn for_copies(routed: RoutedStanza) -> PendingStanza {
+        PendingStanza::with_action(routed, AfterSave::Copy)
     }
 
-    fn before(routed: RoutedStanza, behind: AfterSave) -> Pending {
+    fn with_action(routed: RoutedStanza, behind: AfterSave) -> PendingStanza {
         let bytes = routed.stanza.payload.len_bytes() + 200;
-        Pending {
+        PendingStanza {
             routed,
-            behind,
+            after: behind,
             bytes,
         }
     }
@@ -85,13 +85,13 @@ impl Pending {
         !self.routed.owners.is_empty() && self.routed.saved.is_none()
     }
 
-    pub(crate) fn draft(&self) -> Option<Draft> {
+    pub(crate) fn draft(&self) -> Option<NewMessage> {
         if !self.needs_save() {
             return None;
         }
         let mut stanza = Vec::with_capacity(self.bytes + 100);
         self.routed.stanza.write(&mut stanza);
-        Some(Draft {
+        Some(NewMessage {
             time: self.routed.time,
             owners: self.routed.owners.clone(),
             stanza: Bytes::from(stanza),
@@ -101,7 +101,7 @@ impl Pending {
 
 impl Router {
     /// Queues a stanza for the commit task.
-    pub(crate) async fn commit(self: &Arc<Self>, pending: Pending) -> Handled {
+    pub(crate) async fn commit(self: &Arc<Self>, pending: PendingStanza) -> Handled {
         if let Some(session) = pending.routed.session() {
             if !session.inbound.is_in_lane(0) {
                 Box::pin(session.inbound.change_lane(0)).await;
@@ -111,14 +111,17 @@ impl Router {
         if let Err(mpsc::error::SendError(pending)) = self.commits.send(pending).await {
             // The server is stopping. The stanza was not saved, so its sender gets a temporary
             // error.
-            self.refuse_pending(pending, wait());
+            self.refuse_pending(pending, retry_later_error());
         }
         Handled::AfterCommit
     }
 
     /// Commits a batch. Returns the stanzas whose commit is in doubt; all others are delivered or
     /// rejected.
-    async fn commit_batch(self: &Arc<Self>, batch: &mut Vec<Pending>) -> Option<Held> {
+    async fn commit_batch(
+        self: &Arc<Self>,
+        batch: &mut Vec<PendingStanza>,
+    ) -> Option<InDoubtBatch> {
         let saving = batch.iter().filter(|pending| pending.needs_save());
         let spans: Vec<Span> = saving
             .map(|pending| pending.routed.span.context().span("save"))
@@ -136,7 +139,9 @@ impl Router {
         }
         let (ids, held) = match saved {
             Ok(ids) => (ids, None),
-            Err(StoreError::InDoubt(doubt)) => (Vec::new(), Some(Held::new(doubt, batch, self))),
+            Err(StoreError::InDoubt(doubt)) => {
+                (Vec::new(), Some(InDoubtBatch::new(doubt, batch, self)))
+            }
             Err(error) => {
                 // The store logs when it begins to fail, and when it recovers.
                 tracing::debug!(%error, "failed to save messages: their senders get a temporary error");
@@ -147,12 +152,15 @@ impl Router {
         held
     }
 
-    async fn save_batch(&self, batch: &mut Vec<Pending>) -> Result<Vec<MessageId>, StoreError> {
+    async fn save_batch(
+        &self,
+        batch: &mut Vec<PendingStanza>,
+    ) -> Result<Vec<MessageId>, StoreError> {
         let _committing = self.committing.lock().await;
         let mut limits = START_WITHIN_SECONDS.into_iter();
         loop {
             self.drop_abandoned(batch);
-            let drafts: Vec<Draft> = batch.iter().filter_map(Pending::draft).collect();
+            let drafts: Vec<NewMessage> = batch.iter().filter_map(PendingStanza::draft).collect();
             if drafts.is_empty() {
                 return Ok(Vec::new());
             }
@@ -172,7 +180,7 @@ impl Router {
 
     /// Drops the unsaved stanzas that their clients will resend on another stream
     /// (delivery: client-retry).
-    fn drop_abandoned(&self, batch: &mut Vec<Pending>) {
+    fn drop_abandoned(&self, batch: &mut Vec<PendingStanza>) {
         batch.retain(|pending| {
             let Some(session) = pending.routed.session() else {
                 return true;
@@ -191,10 +199,10 @@ impl Router {
     /// Disconnects the senders of long-stalled stanzas. Such a client may have retried on a session
     /// that has since ended, which cannot be detected here. The stanzas are therefore not saved; a
     /// client that is still connected resumes and resends them.
-    fn interrupt_stalled(&self, batch: &[Pending]) {
+    fn interrupt_stalled(&self, batch: &[PendingStanza]) {
         let stalled = batch
             .iter()
-            .filter(|pending| pending.routed.came.elapsed() > LONG_STALL);
+            .filter(|pending| pending.routed.received_at.elapsed() > LONG_STALL);
         for session in stalled.filter_map(|pending| pending.routed.session()) {
             if session.inbound.is_managed() && !session.inbound.is_abandoned() {
                 session.inbound.abandon_connection();
@@ -221,23 +229,23 @@ impl Router {
     }
 
     /// Delivers the stanzas in order. Those that need a save and get no ID from `ids` are rejected.
-    fn decide_batch(self: &Arc<Self>, batch: &mut Vec<Pending>, ids: Vec<MessageId>) {
+    fn decide_batch(self: &Arc<Self>, batch: &mut Vec<PendingStanza>, ids: Vec<MessageId>) {
         let mut ids = ids.into_iter();
         for mut pending in batch.drain(..) {
             if pending.needs_save() {
                 pending.routed.saved = ids.next();
             }
             // An error for a message that a service has delivered would invite a duplicate.
-            if pending.needs_save() && !matches!(pending.behind, AfterSave::Copy) {
-                self.refuse_pending(pending, wait());
+            if pending.needs_save() && !matches!(pending.after, AfterSave::Copy) {
+                self.refuse_pending(pending, retry_later_error());
                 continue;
             }
-            let Pending {
+            let PendingStanza {
                 routed,
-                behind,
+                after: behind,
                 bytes,
             } = pending;
-            let (session, came) = (routed.session().cloned(), routed.came);
+            let (session, came) = (routed.session().cloned(), routed.received_at);
             self.after_save(routed, behind);
             if let Some(session) = session {
                 self.metrics.routed(came.elapsed());
@@ -246,10 +254,10 @@ impl Router {
         }
     }
 
-    fn refuse_pending(self: &Arc<Self>, pending: Pending, error: StanzaError) {
+    fn refuse_pending(self: &Arc<Self>, pending: PendingStanza, error: StanzaError) {
         self.refuse(&pending.routed, &error);
         if let Some(session) = pending.routed.session() {
-            self.metrics.routed(pending.routed.came.elapsed());
+            self.metrics.routed(pending.routed.received_at.elapsed());
             session.inbound.finish(pending.bytes);
         }
     }
@@ -268,12 +276,12 @@ impl Router {
 /// Runs the commit task until the router is dropped.
 pub(crate) async fn run(
     router: Weak<Router>,
-    mut pending: mpsc::Receiver<Pending>,
+    mut pending: mpsc::Receiver<PendingStanza>,
     mut pace: Pace,
 ) {
     let mut batch = Vec::new();
     while pending.recv_many(&mut batch, BATCH).await > 0 {
-        if batch.iter().any(Pending::needs_save) {
+        if batch.iter().any(PendingStanza::needs_save) {
             if let Some(until) = pace.waits_until() {
                 sleep_until(until).await;
                 let came = batch.len();
@@ -284,7 +292,7 @@ pub(crate) async fn run(
                 }
                 pace.waited(batch.len() > came);
             }
-            pace.begins();
+            pace.record_start();
         }
         let Some(router) = router.upgrade() else {
             return;
@@ -298,10 +306,10 @@ pub(crate) async fn run(
 /// Rejects other senders' saves until the outcome of a commit is known. Returns the stanzas that
 /// were held.
 async fn until_resolved(
-    mut held: Held,
-    pending: &mut mpsc::Receiver<Pending>,
+    mut held: InDoubtBatch,
+    pending: &mut mpsc::Receiver<PendingStanza>,
     router: &Arc<Router>,
-) -> Vec<Pending> {
+) -> Vec<PendingStanza> {
     let (doubt, mut batch) = (held.doubt.clone(), Vec::new());
     loop {
         tokio::select! {

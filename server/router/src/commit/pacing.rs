@@ -10,14 +10,14 @@ use std::time::Duration;
 use tokio::time::Instant;
 
 /// Maximum number of commits that skip the delay before it is tried again.
-const WITHOUT_MAX: u32 = 64;
+const MAX_SKIPS: u32 = 64;
 
 pub struct Pace {
     interval: Duration,
     begun: Option<Instant>,
     /// Commits that skip the delay after the next fruitless one. `left` counts down the current
     /// skips.
-    without: u32,
+    next_skips: u32,
     left: u32,
 }
 
@@ -26,7 +26,7 @@ impl Pace {
         Pace {
             interval,
             begun: None,
-            without: 1,
+            next_skips: 1,
             left: 0,
         }
     }
@@ -44,13 +44,13 @@ impl Pace {
 
     /// Records the result of a delay: `others` is whether more messages arrived during it.
     pub fn waited(&mut self, others: bool) {
-        (self.without, self.left) = match others {
+        (self.next_skips, self.left) = match others {
             true => (1, 0),
-            false => ((self.without * 2).min(WITHOUT_MAX), self.without),
+            false => ((self.next_skips * 2).min(MAX_SKIPS), self.next_skips),
         };
     }
 
-    pub fn begins(&mut self) {
+    pub fn record_start(&mut self) {
         self.begun = Some(Instant::now());
     }
 }
@@ -66,7 +66,7 @@ mod tests {
     fn waits(pace: &mut Pace) -> bool {
         let until = pace.waits_until();
         assert!(until.is_none_or(|until| until <= Instant::now() + INTERVAL));
-        pace.begins();
+        pace.record_start();
         until.is_some()
     }
 

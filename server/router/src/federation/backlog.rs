@@ -5,13 +5,13 @@ use std::time::Duration;
 
 use futures_util::future::join_all;
 use meerkat_base::time::Millis;
-use meerkat_storage::{AccountNumber, MessageId, Owner, Saved, StoreError, Write};
+use meerkat_storage::{AccountNumber, MessageId, Owner, StoreError, StoredMessage, Write};
 use xmpp_core::{BareJid, ErrorType, Jid, Kind, Stanza, StanzaError, Type, ns};
 
-use super::queue::{Queue, Reading};
-use super::{Destination, GUEST_PATIENCE, Route, Signal};
+use super::queue::{PageRead, Queue};
+use super::{Destination, REMOTE_OCCUPANT_TIMEOUT, Route, Signal};
 use crate::backlog::add_delay;
-use crate::commit::Pending;
+use crate::commit::PendingStanza;
 use crate::hooks::{RoutedStanza, Sender};
 use crate::session::Delivery;
 use crate::{Router, until_handled};
@@ -19,7 +19,7 @@ use crate::{Router, until_handled};
 /// Stanzas read from the store per page.
 const PAGE: usize = 128;
 /// Delay before a failed read is retried.
-const READ_AGAIN: Duration = Duration::from_secs(1);
+const RETRY_DELAY: Duration = Duration::from_secs(1);
 
 impl Router {
     /// Returns the number of an internal account, creating the account if it does not exist.
@@ -33,7 +33,7 @@ impl Router {
                 roster_epoch: 0,
             };
             match Box::pin(self.change_reserved(jid, create)).await {
-                Ok(()) | Err(StoreError::Conflict(_)) => self.accounts.forget(jid),
+                Ok(()) | Err(StoreError::Conflict(_)) => self.accounts.invalidate(jid),
                 Err(error) => return Err(error),
             }
             account = self.accounts.find(jid).get().await?;
@@ -88,13 +88,18 @@ impl Router {
                 tracing::debug!(route = %route.address, %error, "failed to read the queued stanzas of a route");
                 route.queue(Queue::fail_read);
                 route.wake_stream();
-                tokio::time::sleep(READ_AGAIN).await;
+                tokio::time::sleep(RETRY_DELAY).await;
             }
         }
         route.wake_stream();
     }
 
-    fn stored_delivery(&self, route: &Route, reading: &Reading, saved: &Saved) -> Option<Delivery> {
+    fn stored_delivery(
+        &self,
+        route: &Route,
+        reading: &PageRead,
+        saved: &StoredMessage,
+    ) -> Option<Delivery> {
         if reading.unconfirmed.contains(&saved.id) {
             return None;
         }
@@ -151,7 +156,7 @@ impl Router {
         for delivery in route.refuse_unsaved(
             error.clone(),
             self.now()
-                .saturating_sub(GUEST_PATIENCE.as_millis() as Millis),
+                .saturating_sub(REMOTE_OCCUPANT_TIMEOUT.as_millis() as Millis),
         ) {
             if delivery.copy {
                 route.signal(Signal::Resync);
@@ -163,7 +168,7 @@ impl Router {
     /// Bounces an unsaved stanza. Broadcasts and chat states are dropped silently, and a saved
     /// stanza stays queued.
     pub(crate) async fn bounce_unsaved(self: &Arc<Self>, delivery: &Delivery, error: &StanzaError) {
-        if delivery.saved.is_none() && !delivery.copy && is_worth_an_error(&delivery.stanza) {
+        if delivery.saved.is_none() && !delivery.copy && should_bounce(&delivery.stanza) {
             self.bounce(&delivery.stanza, error).await;
         }
     }
@@ -241,7 +246,7 @@ impl Router {
             let mut routed = RoutedStanza::new(reply, watcher, self.now());
             routed.owners.push(Owner::queued(account.number));
             routed.recipient = Some(account);
-            self.commit(Pending::new(routed, sender.clone()))
+            self.commit(PendingStanza::new(routed, sender.clone()))
         });
         !saved
             .await
@@ -249,7 +254,7 @@ impl Router {
     }
 }
 
-fn is_worth_an_error(stanza: &Stanza) -> bool {
+fn should_bounce(stanza: &Stanza) -> bool {
     match (stanza.kind, stanza.type_) {
         (_, Type::Headline | Type::Unavailable | Type::Probe) => false,
         (Kind::Message, _) => stanza.payload.children().any(|child| {
@@ -260,7 +265,7 @@ fn is_worth_an_error(stanza: &Stanza) -> bool {
     }
 }
 
-fn read(saved: &Saved) -> Option<Stanza> {
+fn read(saved: &StoredMessage) -> Option<Stanza> {
     let stanza = Stanza::read(&saved.stanza);
     stanza
         .inspect_err(|error| {

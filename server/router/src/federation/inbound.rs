@@ -46,18 +46,18 @@ struct State {
     /// Number of stanzas being routed, per lane.
     active: [u16; LANES],
     /// The lanes that have a task, each with its queued stanzas.
-    busy: HashMap<usize, VecDeque<(Stanza, Place)>>,
+    busy: HashMap<usize, VecDeque<(Stanza, StreamPosition)>>,
     /// Stream management is enabled. The sender keeps unacknowledged stanzas, so a store failure
     /// needs no error reply.
     is_managed: bool,
     /// Stanzas to retry because the store failed, and those that followed them.
-    deferred: Vec<(Stanza, Place)>,
+    deferred: Vec<(Stanza, StreamPosition)>,
     /// A stanza's outcome is unknown: nothing more is counted, and the stream must be closed.
     is_abandoned: bool,
 }
 
 #[derive(Clone)]
-struct Place {
+struct StreamPosition {
     number: u32,
     lane: usize,
     bytes: usize,
@@ -69,7 +69,7 @@ struct Place {
 pub struct Receipt {
     /// The stream on which the stanza arrived.
     pub inbound: Arc<RemoteInbound>,
-    place: Place,
+    place: StreamPosition,
     is_refused: AtomicBool,
     deferred: Mutex<Option<Box<Stanza>>>,
 }
@@ -115,7 +115,7 @@ impl RemoteInbound {
         self.start(
             router,
             stanza,
-            Place {
+            StreamPosition {
                 number,
                 lane,
                 bytes,
@@ -179,7 +179,7 @@ impl RemoteInbound {
         true
     }
 
-    fn start(self: &Arc<Self>, router: &Arc<Router>, stanza: Stanza, place: Place) {
+    fn start(self: &Arc<Self>, router: &Arc<Router>, stanza: Stanza, place: StreamPosition) {
         let lane = place.lane;
         if let Some(waiting) = self.state.lock().busy.get_mut(&lane) {
             return waiting.push_back((stanza, place));
@@ -203,7 +203,7 @@ impl RemoteInbound {
         });
     }
 
-    fn next_in(&self, lane: usize) -> Option<(Stanza, Place)> {
+    fn next_in(&self, lane: usize) -> Option<(Stanza, StreamPosition)> {
         let mut state = self.state.lock();
         let next = state.busy.get_mut(&lane)?.pop_front();
         if next.is_none() {
@@ -212,7 +212,7 @@ impl RemoteInbound {
         next
     }
 
-    async fn route(self: Arc<Self>, router: Arc<Router>, stanza: Stanza, place: Place) {
+    async fn route(self: Arc<Self>, router: Arc<Router>, stanza: Stanza, place: StreamPosition) {
         // The commit queue keeps messages in order. Other stanzas wait for it to drain
         // (delivery: sender-order).
         if stanza.kind != Kind::Message {
@@ -236,7 +236,7 @@ impl RemoteInbound {
         let came_before = place
             .recent
             .as_ref()
-            .is_some_and(|(recent, print)| recent.came_on_another(*print, self.id));
+            .is_some_and(|(recent, print)| recent.seen_on_other_stream(*print, self.id));
         let receipt = Receipt {
             inbound: self,
             place,
@@ -276,7 +276,7 @@ impl State {
         }
     }
 
-    fn is_turn_of(&self, place: &Place, is_barrier: bool) -> bool {
+    fn is_turn_of(&self, place: &StreamPosition, is_barrier: bool) -> bool {
         match is_barrier {
             true => self.handled == place.number || !self.deferred.is_empty() || self.is_abandoned,
             false => self.active[place.lane] == 0,

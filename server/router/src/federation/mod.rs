@@ -30,24 +30,24 @@ use xmpp_core::{Jid, StanzaError};
 use crate::peers::PeerMessage;
 use crate::quota::OfflineQuota;
 use crate::session::Delivery;
-use crate::{Router, wait};
+use crate::{Router, retry_later_error};
 pub use destination::Destination;
 use destination::choose_instance;
 pub use destination::route_address;
 pub use inbound::{Receipt, RemoteInbound};
 use outbound::NewDomains;
-pub use queue::Size;
+pub use queue::QueueSize;
 pub use recent::{RecentMessages, fingerprint};
-use route::Refused;
+use route::EnqueueError;
 pub use route::{Route, Signal};
 
 /// The first cluster version that supports routes.
 pub const WIRE_VERSION: u8 = 3;
 /// How long a remote occupant stays in our MUC rooms, with its stanzas queued, while its server is
 /// unreachable.
-pub const GUEST_PATIENCE: Duration = Duration::from_secs(300);
+pub const REMOTE_OCCUPANT_TIMEOUT: Duration = Duration::from_secs(300);
 /// Maximum routes per node.
-const ROUTES: usize = 65_536;
+const MAX_ROUTES: usize = 65_536;
 /// How long an ending route waits for its confirmations to be written to the store, which the
 /// route's next node reads.
 const ACKS_WRITTEN: Duration = Duration::from_secs(2);
@@ -87,7 +87,7 @@ pub enum RouteEvent {
 impl Routes {
     /// Enables federation. The caller must claim, serve and end each route that the channel yields.
     pub fn federate(&self) -> mpsc::Receiver<Arc<Route>> {
-        let (opener, opened) = mpsc::channel(ROUTES);
+        let (opener, opened) = mpsc::channel(MAX_ROUTES);
         let _ = self.opener.set(opener);
         opened
     }
@@ -138,7 +138,7 @@ impl Router {
             false => {
                 chosen = self
                     .instance_for(address, delivery)
-                    .ok_or_else(component_away)?;
+                    .ok_or_else(component_unavailable_error)?;
                 &chosen
             }
         };
@@ -169,7 +169,7 @@ impl Router {
         if is_taken {
             Ok(())
         } else {
-            Err(wait().with_text("no cluster node can currently send this stanza"))
+            Err(retry_later_error().with_text("no cluster node can currently send this stanza"))
         }
     }
 
@@ -193,11 +193,11 @@ impl Router {
     fn put_into(&self, route: &Route, delivery: &Arc<Delivery>) -> Option<Result<(), StanzaError>> {
         Some(match route.put(delivery) {
             Ok(()) => Ok(()),
-            Err(Refused::Gone) => return None,
-            Err(Refused::Away(error)) => Err(error),
-            Err(Refused::Full(bound)) => {
-                self.metrics.refused(bound);
-                Err(wait().with_text("too many stanzas are queued for that domain"))
+            Err(EnqueueError::Ended) => return None,
+            Err(EnqueueError::Unreachable(error)) => Err(error),
+            Err(EnqueueError::Full(bound)) => {
+                self.metrics.limit_reached(bound);
+                Err(retry_later_error().with_text("too many stanzas are queued for that domain"))
             }
         })
     }
@@ -238,7 +238,7 @@ impl Router {
         if let Some(route) = all.get(address) {
             return Some(route.clone());
         }
-        if all.len() >= ROUTES || routes.is_closed.load(Ordering::SeqCst) {
+        if all.len() >= MAX_ROUTES || routes.is_closed.load(Ordering::SeqCst) {
             return None;
         }
         let route = Route::new(
@@ -367,6 +367,6 @@ impl Router {
 }
 
 /// Returns the error for a stanza to a component that is not connected.
-pub fn component_away() -> StanzaError {
+pub fn component_unavailable_error() -> StanzaError {
     StanzaError::service_unavailable().with_text("the component is not connected")
 }

@@ -16,12 +16,12 @@ use parking_lot::Mutex;
 use xmpp_core::{Condition, ErrorType, Jid, Kind, Stanza, StanzaError, Type};
 
 use super::destination::{component_account, route_address};
-use super::{Receipt, WIRE_VERSION, component_away};
-use crate::commit::Pending;
+use super::{Receipt, WIRE_VERSION, component_unavailable_error};
+use crate::commit::PendingStanza;
 use crate::hooks::{RoutedStanza, Sender, Verdict};
 use crate::session::{Delivery, Session};
 use crate::storable::is_queued;
-use crate::{Handled, Router, is_in_doubt, until_handled, wait};
+use crate::{Handled, Router, is_in_doubt, retry_later_error, until_handled};
 
 const HOUR: Millis = 3_600_000;
 /// Maximum number of accounts that the new-domain rate limit tracks.
@@ -60,7 +60,7 @@ impl Router {
         if let Some(component) = config.component(to) {
             return component_account(&component.name)
                 .map(Jid::from)
-                .ok_or_else(component_away);
+                .ok_or_else(component_unavailable_error);
         }
         if !self.routes.is_federated() {
             return Err(not_found("federation is disabled on this server"));
@@ -124,7 +124,7 @@ impl Router {
             }
         };
         if !routed.owners.is_empty() || !routed.is_in_order() {
-            return self.commit(Pending::for_route(routed, address)).await;
+            return self.commit(PendingStanza::for_route(routed, address)).await;
         }
         self.deliver_to_route(&routed, &address);
         Handled::Now
@@ -145,15 +145,20 @@ impl Router {
         let claims = self.cluster.find(&account);
         if claims.is_empty() {
             match self.routes.config.load().component(to.domain()) {
-                Some(component) if component.wait_seconds == 0 => return Err(component_away()),
+                Some(component) if component.wait_seconds == 0 => {
+                    return Err(component_unavailable_error());
+                }
                 Some(_) => {}
                 None => self.count_new_domain(routed, &address)?,
             }
         }
-        if !may_wait(&routed.stanza) {
+        if !is_queued_durably(&routed.stanza) {
             return Ok(address);
         }
-        let owner = self.reserved_account(&account).await.map_err(|_| wait())?;
+        let owner = self
+            .reserved_account(&account)
+            .await
+            .map_err(|_| retry_later_error())?;
         if claims.is_empty()
             || claims
                 .iter()
@@ -163,11 +168,11 @@ impl Router {
             let slot = self
                 .routes
                 .quota
-                .take(owner, limit, || self.store.count_waiting(owner))
+                .take(owner, limit, || self.store.count_queued(owner))
                 .await;
-            let Some(slot) = slot.map_err(|_| wait())? else {
-                self.metrics.refused(Bound::WaitingMessages);
-                return Err(wait().with_text(format!(
+            let Some(slot) = slot.map_err(|_| retry_later_error())? else {
+                self.metrics.limit_reached(Bound::WaitingMessages);
+                return Err(retry_later_error().with_text(format!(
                     "{limit} messages are already queued for {}",
                     to.domain()
                 )));
@@ -197,8 +202,8 @@ impl Router {
         }
         let route = routes.hasher().hash_one(address);
         if routes.len() as u64 >= limit && !routes.contains(&route) {
-            self.metrics.refused(Bound::NewDomainsPerHour);
-            return Err(wait().with_text(format!(
+            self.metrics.limit_reached(Bound::NewDomainsPerHour);
+            return Err(retry_later_error().with_text(format!(
                 "an account may write to {limit} new domains in an hour"
             )));
         }
@@ -272,7 +277,7 @@ impl Router {
     /// Sends an error to a remote sender, unless the stanza can be deferred until the store
     /// recovers.
     pub(crate) fn refuse_remote(&self, receipt: &Receipt, stanza: &Stanza, error: &StanzaError) {
-        if *error == wait() && receipt.defer(stanza) {
+        if *error == retry_later_error() && receipt.defer(stanza) {
             return;
         }
         receipt.set_refused();
@@ -317,7 +322,7 @@ pub fn refused_by_policy(domain: &str) -> StanzaError {
         .with_text(text)
 }
 
-fn may_wait(stanza: &Stanza) -> bool {
+fn is_queued_durably(stanza: &Stanza) -> bool {
     is_queued(stanza)
         || matches!(
             stanza.type_,

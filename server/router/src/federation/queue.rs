@@ -16,7 +16,7 @@ use crate::session::Delivery;
 
 /// The size of a queue, or a limit on it.
 #[derive(Debug, Clone, Copy, Default)]
-pub struct Size {
+pub struct QueueSize {
     /// Number of stanzas.
     pub stanzas: usize,
     /// Total size of the stanzas, in bytes.
@@ -25,16 +25,16 @@ pub struct Size {
 
 #[derive(Default)]
 pub struct Queue {
-    most_saved: Size,
-    most_unsaved: Size,
+    max_saved: QueueSize,
+    max_unsaved: QueueSize,
     /// The stanzas in memory, each with the newest message ID seen when it arrived.
     live: VecDeque<(MessageId, Arc<Delivery>)>,
-    saved: Size,
-    unsaved: Size,
+    saved: QueueSize,
+    unsaved: QueueSize,
     newest: MessageId,
     /// The remainder of the last page read from the store.
     backlog: VecDeque<Arc<Delivery>>,
-    behind: Option<Behind>,
+    behind: Option<CatchUp>,
     /// The highest ID read from the store. IDs increase in commit order, so a stanza that arrives
     /// with an ID up to this has already been read.
     ever_read: MessageId,
@@ -45,19 +45,19 @@ pub struct Queue {
 }
 
 #[derive(Default)]
-struct Behind {
+struct CatchUp {
     read_to: MessageId,
     /// Saved stanzas were evicted from memory since the read began, so the read may not reach the
     /// end of the store's queue.
     has_overflowed: bool,
     /// The store has more than one page.
-    is_far: bool,
+    is_far_behind: bool,
     /// The last read failed. Unsaved stanzas are then sent without waiting for the store.
-    is_store_away: bool,
+    is_store_unavailable: bool,
 }
 
 /// A store read in progress.
-pub struct Reading {
+pub struct PageRead {
     pub after: MessageId,
     /// The stanzas that were unconfirmed when the read began. The page may contain them even if
     /// they are confirmed in the meantime.
@@ -66,10 +66,10 @@ pub struct Reading {
 }
 
 impl Queue {
-    pub fn new(most_saved: Size, most_unsaved: Size) -> Queue {
+    pub fn new(most_saved: QueueSize, most_unsaved: QueueSize) -> Queue {
         Queue {
-            most_saved,
-            most_unsaved,
+            max_saved: most_saved,
+            max_unsaved: most_unsaved,
             ..Queue::default()
         }
     }
@@ -81,21 +81,21 @@ impl Queue {
             Some(id) if id <= self.ever_read => return Ok(()),
             Some(id) => {
                 self.newest = self.newest.max(id);
-                if self.saved.exceeded(self.most_saved).is_some() {
+                if self.saved.exceeded(self.max_saved).is_some() {
                     self.remove_live(|queued| queued.saved.is_some());
-                    let behind = self.behind.get_or_insert(Behind {
+                    let behind = self.behind.get_or_insert(CatchUp {
                         read_to: self.ever_read,
-                        ..Behind::default()
+                        ..CatchUp::default()
                     });
-                    (behind.has_overflowed, behind.is_far) = (true, true);
+                    (behind.has_overflowed, behind.is_far_behind) = (true, true);
                 }
             }
             None => {
-                if merges || self.unsaved.exceeded(self.most_unsaved).is_some() {
+                if merges || self.unsaved.exceeded(self.max_unsaved).is_some() {
                     self.remove_live(|queued| replaces(&delivery.stanza, &queued.stanza));
                 }
                 self.unsaved
-                    .exceeded(self.most_unsaved)
+                    .exceeded(self.max_unsaved)
                     .map_or(Ok(()), Err)?;
             }
         }
@@ -115,7 +115,7 @@ impl Queue {
         };
         let next = match (self.backlog.front(), &self.behind) {
             (None, None) => self.take_live(0),
-            (None, Some(behind)) if behind.is_store_away => self.take_live(unsaved()?.0),
+            (None, Some(behind)) if behind.is_store_unavailable => self.take_live(unsaved()?.0),
             (None, Some(_)) => None,
             (Some(stored), _) => match self.live.front() {
                 Some((after, first))
@@ -157,9 +157,9 @@ impl Queue {
     pub fn reread(&mut self) {
         self.round += 1;
         self.backlog.clear();
-        self.behind = Some(Behind {
-            is_far: self.is_crowded(),
-            ..Behind::default()
+        self.behind = Some(CatchUp {
+            is_far_behind: self.is_backlogged(),
+            ..CatchUp::default()
         });
     }
 
@@ -167,10 +167,10 @@ impl Queue {
         self.behind.is_some() && self.backlog.is_empty()
     }
 
-    pub fn begin_read(&mut self) -> Option<Reading> {
+    pub fn begin_read(&mut self) -> Option<PageRead> {
         let behind = self.behind.as_mut().filter(|_| self.backlog.is_empty())?;
         behind.has_overflowed = false;
-        Some(Reading {
+        Some(PageRead {
             after: behind.read_to,
             unconfirmed: self.unconfirmed.iter().copied().collect(),
             round: self.round,
@@ -181,7 +181,7 @@ impl Queue {
     /// also in memory. An empty page is the last.
     pub fn end_read(
         &mut self,
-        reading: &Reading,
+        reading: &PageRead,
         page: Vec<(MessageId, Option<Delivery>)>,
         is_full: bool,
     ) {
@@ -189,7 +189,7 @@ impl Queue {
             return;
         };
         let last = page.last().map_or(behind.read_to, |(id, _)| *id);
-        (behind.read_to, behind.is_store_away) = (last, false);
+        (behind.read_to, behind.is_store_unavailable) = (last, false);
         let has_overflowed = behind.has_overflowed;
         self.ever_read = self.ever_read.max(last);
         let live = self.remove_live(|queued| queued.saved.is_some_and(|id| id <= last));
@@ -205,7 +205,7 @@ impl Queue {
                 .filter_map(|(id, read)| live.remove(&Some(id)).or(read.map(Arc::new))),
         );
         self.behind.take_if(|behind| {
-            behind.is_far |= is_full;
+            behind.is_far_behind |= is_full;
             has_caught_up && !has_overflowed
         });
     }
@@ -213,7 +213,7 @@ impl Queue {
     pub fn fail_read(&mut self) {
         self.behind
             .iter_mut()
-            .for_each(|behind| behind.is_store_away = true);
+            .for_each(|behind| behind.is_store_unavailable = true);
     }
 
     /// Drops the saved stanzas up to `last`, which have been bounced and removed from the store.
@@ -252,8 +252,10 @@ impl Queue {
     }
 
     /// Returns whether the backlog is so large that new messages must be counted against the limit.
-    pub fn is_crowded(&self) -> bool {
-        self.behind.as_ref().is_some_and(|behind| behind.is_far)
+    pub fn is_backlogged(&self) -> bool {
+        self.behind
+            .as_ref()
+            .is_some_and(|behind| behind.is_far_behind)
     }
 
     fn take_live(&mut self, at: usize) -> Option<Arc<Delivery>> {
@@ -262,7 +264,7 @@ impl Queue {
         Some(delivery)
     }
 
-    fn size_of(&mut self, delivery: &Delivery) -> &mut Size {
+    fn size_of(&mut self, delivery: &Delivery) -> &mut QueueSize {
         if delivery.saved.is_some() {
             &mut self.saved
         } else {
@@ -271,7 +273,7 @@ impl Queue {
     }
 }
 
-impl Size {
+impl QueueSize {
     /// Adds a delivery to the totals.
     pub fn add(&mut self, delivery: &Delivery) {
         self.stanzas += 1;
@@ -284,7 +286,7 @@ impl Size {
         self.bytes -= delivery.bytes as usize;
     }
 
-    fn exceeded(self, most: Size) -> Option<Bound> {
+    fn exceeded(self, most: QueueSize) -> Option<Bound> {
         let stanzas = (self.stanzas >= most.stanzas).then_some(Bound::UnsavedStanzas);
         stanzas.or((self.bytes >= most.bytes).then_some(Bound::UnsavedBytes))
     }
@@ -319,7 +321,7 @@ mod tests {
     fn overflows_rereads_and_late_confirmations_keep_the_order_and_repeat_nothing() {
         for seed in 0..200 {
             let mut chance = rand::rngs::StdRng::seed_from_u64(seed);
-            let most = |stanzas| Size {
+            let most = |stanzas| QueueSize {
                 stanzas,
                 bytes: usize::MAX,
             };
@@ -372,8 +374,8 @@ mod tests {
     #[test]
     fn newer_presence_replaces_older_but_no_join() {
         let mut queue = Queue::new(
-            Size::default(),
-            Size {
+            QueueSize::default(),
+            QueueSize {
                 stanzas: 2,
                 bytes: 10_000,
             },

@@ -43,7 +43,7 @@ impl RecentMessages {
 
     /// Returns whether the message was received on a different stream. A repetition within one
     /// stream is a new message, because clients reuse IDs.
-    pub(super) fn came_on_another(&self, fingerprint: u64, stream: u64) -> bool {
+    pub(super) fn seen_on_other_stream(&self, fingerprint: u64, stream: u64) -> bool {
         self.0
             .lock()
             .streams

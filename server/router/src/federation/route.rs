@@ -13,11 +13,11 @@ use tokio::time::Instant;
 use xmpp_core::{Jid, StanzaError};
 
 use super::Destination;
-use super::queue::{Queue, Size};
+use super::queue::{Queue, QueueSize};
 use crate::session::Delivery;
 
 /// Limit on the saved stanzas that a route keeps in memory. Further ones are only in the store.
-const SAVED: Size = Size {
+const SAVED: QueueSize = QueueSize {
     stanzas: 4_096,
     bytes: 4 << 20,
 };
@@ -67,10 +67,10 @@ pub enum Signal {
     End = 16,
 }
 
-pub(super) enum Refused {
-    Away(StanzaError),
+pub(super) enum EnqueueError {
+    Unreachable(StanzaError),
     Full(Bound),
-    Gone,
+    Ended,
 }
 
 impl Route {
@@ -79,11 +79,11 @@ impl Route {
         session: SessionId,
         settings: &meerkat_config::S2s,
     ) -> Option<Arc<Route>> {
-        let saved = Size {
+        let saved = QueueSize {
             stanzas: SAVED.stanzas.min(settings.waiting_messages as usize),
             ..SAVED
         };
-        let unsaved = Size {
+        let unsaved = QueueSize {
             stanzas: settings.unsaved_stanzas as usize,
             bytes: settings.unsaved_bytes as usize,
         };
@@ -104,10 +104,10 @@ impl Route {
     }
 
     /// Enqueues a stanza without blocking. A full route rejects the stanza and keeps running.
-    pub(super) fn put(&self, delivery: &Arc<Delivery>) -> Result<(), Refused> {
+    pub(super) fn put(&self, delivery: &Arc<Delivery>) -> Result<(), EnqueueError> {
         let state = &mut *self.state.lock();
         if state.is_gone {
-            return Err(Refused::Gone);
+            return Err(EnqueueError::Ended);
         }
         match &state.stream {
             Some(stream) => stream.notify_one(),
@@ -123,18 +123,18 @@ impl Route {
                 } else {
                     0
                 };
-                return Err(Refused::Away(refusal.clone()));
+                return Err(EnqueueError::Unreachable(refusal.clone()));
             }
             // The read looks up the account, which is needed to confirm stanzas.
             (Some(_), _) if self.account.get().is_none() => state.queue.reread(),
             _ => {}
         }
-        let was_crowded = state.queue.is_crowded();
+        let was_crowded = state.queue.is_backlogged();
         let put = state.queue.put(delivery, state.stream.is_none());
-        if state.queue.is_crowded() != was_crowded {
+        if state.queue.is_backlogged() != was_crowded {
             self.changed.notify_one();
         }
-        put.map_err(Refused::Full)
+        put.map_err(EnqueueError::Full)
     }
 
     /// Takes the next stanza for the stream, and wakes the route's task if the queue needs a page.

@@ -12,7 +12,7 @@ use xmpp_core::StanzaError;
 use super::{Destination, Signal};
 use crate::Router;
 
-const EVERY: Duration = Duration::from_secs(60);
+const INTERVAL: Duration = Duration::from_secs(60);
 const AFTER_ERROR: Duration = Duration::from_secs(2);
 /// A route's account is removed if its destination has not been reached for this long.
 const UNUSED: Millis = 30 * DAY;
@@ -28,7 +28,7 @@ impl Router {
                 .sweep()
                 .await
                 .inspect_err(|error| tracing::debug!(%error, "failed to sweep routes"));
-            let pause = if swept.is_ok() { EVERY } else { AFTER_ERROR };
+            let pause = if swept.is_ok() { INTERVAL } else { AFTER_ERROR };
             let _ = tokio::time::timeout(pause, self.routes.sweep_now.notified()).await;
         }
     }
@@ -55,7 +55,7 @@ impl Router {
     }
 
     async fn sweep(self: &Arc<Self>) -> Result<(), StoreError> {
-        let mut accounts = AccountPager::of(&*self.store, RESERVED_DOMAIN);
+        let mut accounts = AccountPager::new(&*self.store, RESERVED_DOMAIN);
         while let Some(account) = accounts.next().await? {
             let Some(destination) = Destination::of(&account.jid.jid()) else {
                 continue;

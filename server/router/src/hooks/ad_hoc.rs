@@ -17,10 +17,10 @@ use crate::hooks::{Iq, IqResult};
 const SESSION: Millis = 600_000;
 
 /// The result of a command: its notes and its result form.
-pub type Completed = Result<Vec<Element>, StanzaError>;
+pub type CommandResult = Result<Vec<Element>, StanzaError>;
 
 /// A command as listed for one requester.
-pub struct Offered {
+pub struct CommandInfo {
     /// The disco node that identifies the command.
     pub node: &'static str,
     /// The human-readable name.
@@ -32,7 +32,7 @@ pub struct Offered {
 /// A set of ad-hoc commands.
 pub trait Commands: Send + Sync {
     /// Lists the commands, with the permissions of the sender of `iq`.
-    fn offered(&self, iq: &Iq<'_>) -> Vec<Offered>;
+    fn offered(&self, iq: &Iq<'_>) -> Vec<CommandInfo>;
 
     /// Returns the command's input form, or `None` if it takes no input.
     fn form(&self, node: &str) -> Option<Element>;
@@ -44,7 +44,7 @@ pub trait Commands: Send + Sync {
         form: Submitted<'a>,
         iq: &'a Iq<'a>,
         router: &'a Arc<Router>,
-    ) -> Fut<'a, Completed>;
+    ) -> Fut<'a, CommandResult>;
 }
 
 /// Answers a disco query about commands (sections 2.2 and 2.3). Returns `None` if the query is for
@@ -62,7 +62,7 @@ pub fn disco(all: &[&dyn Commands], iq: &Iq<'_>) -> Option<Element> {
             allowed.find(|command| command.node == node)?.name,
         ),
     };
-    let item = |command: Offered| {
+    let item = |command: CommandInfo| {
         Element::new("item", ns::DISCO_ITEMS)
             .attr("jid", iq.to())
             .attr("node", command.node)

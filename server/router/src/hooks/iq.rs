@@ -54,7 +54,7 @@ pub enum Target {
     /// A JID in a served domain that has no account. Reply as for an account that is hidden from
     /// the requester: with `service-unavailable`, or an empty `disco#items`
     /// (delivery: no-account-probing).
-    Nobody(BareJid),
+    NoAccount(BareJid),
 }
 
 impl Iq<'_> {
@@ -78,7 +78,7 @@ impl Iq<'_> {
     }
 
     /// Fails with `not-allowed` for an IQ set. For read-only namespaces.
-    pub fn is_get(&self) -> Result<(), StanzaError> {
+    pub fn require_get(&self) -> Result<(), StanzaError> {
         if self.is_set {
             Err(StanzaError::not_allowed())
         } else {

@@ -44,16 +44,16 @@ impl<'a, T> Answer<'a, T> {
     }
 
     /// Returns a future for the result.
-    pub fn get(self) -> Awaited<'a, T> {
-        Awaited(Some(self))
+    pub fn get(self) -> AnswerFuture<'a, T> {
+        AnswerFuture(Some(self))
     }
 }
 
 /// The future of an [`Answer`]. Written by hand because every stanza calls every hook: an immediate
 /// result compiles to nothing, whereas an `async fn` would cost a call and a state machine.
-pub struct Awaited<'a, T>(Option<Answer<'a, T>>);
+pub struct AnswerFuture<'a, T>(Option<Answer<'a, T>>);
 
-impl<T: Unpin> Future for Awaited<'_, T> {
+impl<T: Unpin> Future for AnswerFuture<'_, T> {
     type Output = T;
 
     #[inline]
@@ -114,7 +114,7 @@ pub struct RoutedStanza {
     /// The arrival time.
     pub time: Millis,
     /// The arrival time on the monotonic clock, for measuring routing latency.
-    pub came: Instant,
+    pub received_at: Instant,
     /// A resource that a hook has reserved, released when the stanza is handled.
     pub reservation: Option<Box<dyn Send + Sync>>,
     /// The message ID, once the stanza is saved.
@@ -135,7 +135,7 @@ impl RoutedStanza {
             recipient: None,
             owners: SmallVec::new(),
             time,
-            came: Instant::now(),
+            received_at: Instant::now(),
             reservation: None,
             saved: None,
             is_privileged: false,
@@ -164,7 +164,7 @@ impl RoutedStanza {
     }
 
     /// Returns the recipient's entry in `owners`, if the recipient queues or archives the message.
-    pub fn recipients(&self) -> Option<&Owner> {
+    pub fn recipient_owner(&self) -> Option<&Owner> {
         let recipient = self.recipient.as_ref()?.number;
         self.owners
             .iter()
@@ -269,7 +269,7 @@ pub struct Delivered<'a> {
     /// copy.
     pub original: Option<&'a Arc<Delivery>>,
     /// The sessions that received the original, on any node.
-    pub given: &'a [Given],
+    pub delivered_to: &'a [DeliveredSession],
     /// Whether the message entered the cluster on this node. Every node with sessions of the sender
     /// or the recipient calls the hooks for its own sessions.
     pub entered_here: bool,
@@ -313,7 +313,7 @@ impl<'a> Delivered<'a> {
             recipient: RecipientSide::default(),
             sender: SenderSide::default(),
             original: None,
-            given: &[],
+            delivered_to: &[],
             entered_here: true,
         }
     }
@@ -321,17 +321,17 @@ impl<'a> Delivered<'a> {
 
 /// A session that received a message.
 #[derive(Debug, Clone)]
-pub struct Given {
+pub struct DeliveredSession {
     /// The session's ID, which includes its node.
     pub session: SessionId,
     /// The session's full JID.
     pub jid: Jid,
 }
 
-impl Given {
+impl DeliveredSession {
     /// Creates the value from a session table entry.
-    pub fn of(entry: &Entry) -> Given {
-        Given {
+    pub fn of(entry: &Entry) -> DeliveredSession {
+        DeliveredSession {
             session: entry.session,
             jid: entry.jid.clone(),
         }

@@ -11,7 +11,7 @@ use crate::Router;
 
 /// How long to wait for a session to end. A node that binds a replacement waits less
 /// (delivery: session-end).
-const END: Duration = Duration::from_secs(5);
+const END_TIMEOUT: Duration = Duration::from_secs(5);
 
 impl Router {
     pub(super) async fn answer_request(self: &Arc<Self>, ask: PeerRequest) -> PeerReply {
@@ -26,12 +26,15 @@ impl Router {
                 from: account,
                 to,
                 available,
-            } => self.show_all_local(&account, &to, available).await,
+            } => {
+                self.send_local_account_presence(&account, &to, available)
+                    .await
+            }
             PeerRequest::ShowContacts {
                 viewer,
                 jid,
                 contacts,
-            } => self.show_contacts_to(viewer, &jid, &contacts).await,
+            } => self.send_contact_presence_to(viewer, &jid, &contacts).await,
             PeerRequest::ChangeVisibility(sight) => {
                 let Ok(Some(after)) = self.accounts.find(&sight.account).get().await else {
                     return PeerReply::Failed;
@@ -71,7 +74,10 @@ impl Router {
             PeerRequest::IsTransferWanted { .. } => {}
             PeerRequest::WaitUntilMoved { jid, from } => self.wait_until_moved(&jid, from).await,
             PeerRequest::EndOldestHibernating { account } => {
-                if !self.end_oldest_hibernating(&account, None, END).await {
+                if !self
+                    .end_oldest_hibernating(&account, None, END_TIMEOUT)
+                    .await
+                {
                     return PeerReply::Failed;
                 }
             }
@@ -82,7 +88,7 @@ impl Router {
             } => {
                 if let Some(session) = self.session_numbered(session) {
                     session.end_with(why, reason.as_deref());
-                    if tokio::time::timeout(END, session.control.until_finished())
+                    if tokio::time::timeout(END_TIMEOUT, session.control.until_finished())
                         .await
                         .is_err()
                     {
@@ -109,7 +115,7 @@ impl Router {
     }
 
     /// Sends the presence of the contacts' local sessions to a viewer on another node.
-    async fn show_contacts_to(&self, viewer: SessionId, jid: &Jid, contacts: &[BareJid]) {
+    async fn send_contact_presence_to(&self, viewer: SessionId, jid: &Jid, contacts: &[BareJid]) {
         let Ok(Some(own)) = self.accounts.find(&jid.bare()).get().await else {
             return;
         };
@@ -118,7 +124,7 @@ impl Router {
             .flat_map(|contact| self.sessions_of(contact))
         {
             let _turn = session.presence_lock.lock();
-            let Some(stanza) = self.shown_to(&session, jid, &own) else {
+            let Some(stanza) = self.presence_for_viewer(&session, jid, &own) else {
                 continue;
             };
             // Hold the lock until the presence is on the link, so that newer presence cannot

@@ -22,7 +22,7 @@ use xmpp_core::{BareJid, Jid, Stanza};
 
 use super::request_codec::{put_reply, put_request, reply, request};
 use super::snapshot_codec::{deliveries, delivery, put_deliveries, put_delivery};
-use super::{Audience, Number, PeerMessage, RemoteDelivery, Step};
+use super::{Audience, PeerMessage, PushTransition, RemoteDelivery, SessionNumber};
 use crate::federation::{RouteEvent, Signal};
 
 impl PeerMessage {
@@ -83,8 +83,8 @@ impl PeerMessage {
                 out.push(b'U');
                 put_text(&mut out, owner.as_str());
                 let (list, from, to) = match *step {
-                    Step::Roster(version) => (b'r', version.epoch, version.counter),
-                    Step::Blocks { from, to } => (b'b', from, to),
+                    PushTransition::Roster(version) => (b'r', version.epoch, version.counter),
+                    PushTransition::Blocks { from, to } => (b'b', from, to),
                 };
                 out.push(list);
                 put_number(&mut out, from);
@@ -188,8 +188,10 @@ impl PeerMessage {
             b'U' => {
                 let owner = bare(&mut reader)?;
                 let step = match (reader.byte()?, reader.number()?, reader.number()?) {
-                    (b'r', epoch, counter) => Step::Roster(RosterVersion { epoch, counter }),
-                    (b'b', from, to) => Step::Blocks { from, to },
+                    (b'r', epoch, counter) => {
+                        PushTransition::Roster(RosterVersion { epoch, counter })
+                    }
+                    (b'b', from, to) => PushTransition::Blocks { from, to },
                     _ => return Err(Malformed),
                 };
                 // Wrap the payload in an IQ, because only the stanza parser can read it.
@@ -272,7 +274,7 @@ fn put_message(out: &mut Vec<u8>, passed: &RemoteDelivery) {
         put_session(out, *session);
         put_text(out, jid.as_str());
     });
-    put_sessions(out, &passed.given);
+    put_sessions(out, &passed.delivered_to);
 }
 
 fn message(reader: &mut Reader) -> Result<RemoteDelivery, Malformed> {
@@ -287,7 +289,7 @@ fn message(reader: &mut Reader) -> Result<RemoteDelivery, Malformed> {
         shows_id_of: reader.option(account)?,
         in_senders_archive: reader.option(|reader| Ok((account(reader)?, message_id(reader)?)))?,
         sender: reader.option(|reader| Ok((session(reader)?, address(reader, from.as_ref())?)))?,
-        given: sessions(reader)?,
+        delivered_to: sessions(reader)?,
     })
 }
 
@@ -339,12 +341,12 @@ pub(super) fn sessions(reader: &mut Reader) -> Result<Vec<SessionId>, Malformed>
     (0..reader.count()?).map(|_| session(reader)).collect()
 }
 
-pub(super) fn put_numbers(out: &mut Vec<u8>, numbers: &[Number]) {
+pub(super) fn put_numbers(out: &mut Vec<u8>, numbers: &[SessionNumber]) {
     put_number(out, numbers.len() as u64);
     numbers.iter().for_each(|number| put_number(out, *number));
 }
 
-pub(super) fn numbers(reader: &mut Reader) -> Result<Vec<Number>, Malformed> {
+pub(super) fn numbers(reader: &mut Reader) -> Result<Vec<SessionNumber>, Malformed> {
     (0..reader.count()?).map(|_| reader.number()).collect()
 }
 

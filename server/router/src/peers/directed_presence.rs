@@ -71,7 +71,7 @@ impl DirectedSenders {
     }
 
     /// Removes and returns the senders of a failed node.
-    pub fn take_of(&mut self, node: NodeId) -> HashSet<Jid> {
+    pub fn take_for_node(&mut self, node: NodeId) -> HashSet<Jid> {
         self.0
             .extract_if(|_, sender| sender.node == node)
             .map(|(jid, _)| jid)

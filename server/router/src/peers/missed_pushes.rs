@@ -20,9 +20,9 @@ use crate::session::Session;
 /// other nodes.
 const GRACE: Duration = Duration::from_secs(2);
 /// Maximum accounts with a pending check. Beyond this, all accounts are checked.
-const DUE: usize = 65_536;
+const MAX_PENDING: usize = 65_536;
 /// Sessions whose accounts are loaded concurrently.
-const AT_ONCE: usize = 64;
+const BATCH_SIZE: usize = 64;
 
 #[derive(Default)]
 pub struct MissedPushes {
@@ -41,7 +41,7 @@ impl MissedPushes {
     pub fn check_later(&self, account: &BareJid) {
         let at = Instant::now() + GRACE;
         let mut state = self.state.lock();
-        match state.due.len() < DUE {
+        match state.due.len() < MAX_PENDING {
             true => state.due.push_back((at, account.clone())),
             false => state.all_due = Some(at),
         }
@@ -99,8 +99,8 @@ impl Router {
             self.send_missed_pushes(&self.sessions_of(account));
         }
         if accounts.is_empty() {
-            self.accounts.forget_all();
-            for slice in self.sessions.all().chunks(AT_ONCE) {
+            self.accounts.invalidate_all();
+            for slice in self.sessions.all().chunks(BATCH_SIZE) {
                 join_all(slice.iter().map(|session| self.refresh_session(session))).await;
                 self.send_missed_pushes(slice);
             }
@@ -133,7 +133,7 @@ impl Router {
                 .collect(),
             None => self.sessions.all(),
         };
-        for slice in sessions.chunks(AT_ONCE) {
+        for slice in sessions.chunks(BATCH_SIZE) {
             // Retry the sessions whose account failed to load.
             let unread = slice.iter().filter(|session| session.info.load().is_none());
             join_all(unread.map(|session| self.refresh_session(session))).await;

@@ -52,15 +52,17 @@ pub use receive::PeerReceiver;
 pub(crate) use requests::PeerInvalidation;
 pub use send::{RemoteSessions, SessionLocation};
 pub use server_runtime::on_server_runtime;
-pub use session_details::{Described, Ended, RemoteDetails, SLICE, SessionDetails};
+pub use session_details::{
+    DESCRIBE_BATCH_SIZE, DetailsLookup, KickResult, RemoteDetails, SessionDetails,
+};
 pub use session_transfer::ReceivedSession;
 pub use state::PeerState;
 
 /// Timeout for another node to carry out a request and reply.
-pub const ANSWERED: Duration = Duration::from_secs(5);
+pub const PEER_REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The number of a session on the receiving node.
-pub type Number = u64;
+pub type SessionNumber = u64;
 
 /// A message from one node's router to another's.
 #[derive(Debug)]
@@ -74,7 +76,7 @@ pub enum PeerMessage {
         /// When the stanza arrived at the server.
         time: Millis,
         /// The recipient sessions.
-        to: Vec<Number>,
+        to: Vec<SessionNumber>,
         /// The filter that the receiving node applies to them.
         audience: Audience,
     },
@@ -86,7 +88,7 @@ pub enum PeerMessage {
         /// When the presence was broadcast.
         time: Millis,
         /// The recipient sessions.
-        to: Vec<Number>,
+        to: Vec<SessionNumber>,
         /// Whether the sender becomes unavailable to all its viewers, rather than only to some.
         is_end: bool,
     },
@@ -95,40 +97,40 @@ pub enum PeerMessage {
         /// The account whose list changed.
         owner: BareJid,
         /// The state transition that the push represents.
-        step: Step,
+        step: PushTransition,
         /// The child of the push IQ.
         payload: Payload,
     },
     /// Deliver the account's offline messages to a session.
     SendBacklog {
         /// The session that receives them.
-        session: Number,
+        session: SessionNumber,
     },
     /// An entity to which the session sent directed presence has become unavailable.
     ForgetDirected {
         /// The session that sent the directed presence.
-        session: Number,
+        session: SessionNumber,
         /// The entity to remove from its list.
         to: Jid,
     },
     /// A batch of queued stanzas of a session that is being transferred to the receiving node.
     TransferPart {
         /// The session's new number.
-        session: Number,
+        session: SessionNumber,
         /// The stanzas, in order.
         part: Vec<Arc<Delivery>>,
     },
     /// A stanza that arrived at a transferred session's previous node.
     Forwarded {
         /// The session's new number.
-        session: Number,
+        session: SessionNumber,
         /// The stanza.
         delivery: Arc<Delivery>,
     },
     /// The previous node has finished forwarding stanzas for a transferred session.
     ForwardingDone {
         /// The session's new number.
-        session: Number,
+        session: SessionNumber,
     },
     /// A stanza for a route. This variant and the next four require version 3.
     Routed {
@@ -211,12 +213,12 @@ pub struct RemoteDelivery {
     /// The sending session and its JID, if the sender is local.
     pub sender: Option<(SessionId, Jid)>,
     /// All sessions that receive the original, on any node.
-    pub given: Vec<SessionId>,
+    pub delivered_to: Vec<SessionId>,
 }
 
 /// The state transition that a push represents.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Step {
+pub enum PushTransition {
     /// From the previous roster version to this one.
     Roster(RosterVersion),
     /// From one block list to another.
@@ -305,7 +307,7 @@ pub enum PeerRequest {
     /// Check that a client is still waiting for a transfer.
     IsTransferWanted {
         /// The session's new number.
-        session: Number,
+        session: SessionNumber,
     },
     /// Reply once the receiving node sends nothing more to a transferred session's old ID.
     WaitUntilMoved {
@@ -322,7 +324,7 @@ pub enum PeerRequest {
     /// End a session, and reply when it has ended.
     EndSession {
         /// The session to end.
-        session: Number,
+        session: SessionNumber,
         /// The cause.
         why: End,
         /// The operator's text for the client, if the session is kicked.
@@ -330,8 +332,8 @@ pub enum PeerRequest {
     },
     /// Return the details of these sessions.
     DescribeSessions {
-        /// The sessions, at most `SLICE`.
-        sessions: Vec<Number>,
+        /// The sessions, at most `DESCRIBE_BATCH_SIZE`.
+        sessions: Vec<SessionNumber>,
     },
     /// Return whether the node accepts clients and is in contact with a leader.
     Readiness,

@@ -15,19 +15,19 @@ use futures_util::future::join_all;
 use parking_lot::Mutex;
 use xmpp_core::{BareJid, Jid};
 
-use super::Number;
-use super::remote_presence::Ends;
+use super::SessionNumber;
+use super::remote_presence::PendingUnavailable;
 use crate::Router;
 use crate::account_cache::AccountInfo;
 use crate::presence_broadcast::{PresenceBroadcast, unavailable_from};
 use crate::session::{Delivery, Session};
 
 /// Batch size for loading accounts and reading backlogs.
-const AT_ONCE: usize = 64;
+const BATCH_SIZE: usize = 64;
 /// Delay between batches of backlog reads, to limit the load on the store.
 const PAUSE: Duration = Duration::from_millis(10);
 /// Attempts, one second apart, to load an account while the store is unavailable.
-const READ_AGAIN: usize = 60;
+const READ_ATTEMPTS: usize = 60;
 
 /// The lowest valid boot of each node. Presence with an earlier boot was sent before the node was
 /// declared down.
@@ -49,7 +49,7 @@ impl ValidBoots {
 impl Router {
     /// Records a node failure, and returns the unavailable presence to send. Call it while the Raft
     /// log is applied, so that later presence is ordered after it.
-    pub fn begin_node_down(&self, node: NodeId, gone: &[LostSession]) -> Ends {
+    pub fn begin_node_down(&self, node: NodeId, gone: &[LostSession]) -> PendingUnavailable {
         if let Some(seen) = self.cluster.node(node) {
             self.peers
                 .valid_boots
@@ -65,11 +65,11 @@ impl Router {
         self: Arc<Self>,
         node: NodeId,
         gone: Vec<LostSession>,
-        ends: Ends,
+        ends: PendingUnavailable,
     ) {
         let begun = tokio::time::Instant::now();
-        self.send_ends(ends).await;
-        for slice in gone.chunks(AT_ONCE) {
+        self.send_unavailable(ends).await;
+        for slice in gone.chunks(BATCH_SIZE) {
             slice
                 .iter()
                 .for_each(|gone| self.send_backlog_if_local(&gone.entry.jid.bare()));
@@ -103,24 +103,29 @@ impl Router {
 
     /// Sends local sessions unavailable presence for these JIDs, except those that are available
     /// again.
-    pub(super) async fn send_ends(&self, ends: Ends) {
-        let Ends {
+    pub(super) async fn send_unavailable(&self, ends: PendingUnavailable) {
+        let PendingUnavailable {
             available: mut shown,
             directed,
         } = ends;
-        let told = self.send_directed_ends(directed);
+        let told = self.send_directed_unavailable(directed);
         shown.sort_unstable_by(|one, other| one.as_str().cmp(other.as_str()));
         let accounts: Vec<&[Jid]> = shown
             .chunk_by(|one, other| one.bare_str() == other.bare_str())
             .collect();
-        for slice in accounts.chunks(AT_ONCE) {
-            let infos = join_all(slice.iter().map(|jids| self.known(jids))).await;
+        for slice in accounts.chunks(BATCH_SIZE) {
+            let infos = join_all(
+                slice
+                    .iter()
+                    .map(|jids| self.load_account_with_retries(jids)),
+            )
+            .await;
             for (jids, info) in slice.iter().zip(infos) {
                 for jid in *jids {
                     self.peers
                         .presence
-                        .send_end(jid, self.node, self.shown_at(jid), |know| {
-                            self.show_end_here(jid, info.as_deref(), &told, know)
+                        .send_end(jid, self.node, self.available_on(jid), |know| {
+                            self.send_unavailable_locally(jid, info.as_deref(), &told, know)
                         });
                 }
             }
@@ -128,9 +133,9 @@ impl Router {
         }
     }
 
-    async fn known(&self, jids: &[Jid]) -> Option<Arc<AccountInfo>> {
+    async fn load_account_with_retries(&self, jids: &[Jid]) -> Option<Arc<AccountInfo>> {
         let account = jids.first()?.bare();
-        for _ in 0..READ_AGAIN {
+        for _ in 0..READ_ATTEMPTS {
             match self.accounts.find(&account).get().await {
                 Ok(info) => return info,
                 Err(_) => tokio::time::sleep(Duration::from_secs(1)).await,
@@ -140,12 +145,12 @@ impl Router {
         None
     }
 
-    fn show_end_here(
+    fn send_unavailable_locally(
         &self,
         jid: &Jid,
         info: Option<&AccountInfo>,
         told: &HashSet<(Jid, u64)>,
-        know: &[Number],
+        know: &[SessionNumber],
     ) {
         let stanza = unavailable_from(jid);
         let showing = PresenceBroadcast {
@@ -169,7 +174,7 @@ impl Router {
 
     /// Sends unavailable presence to the local sessions that had directed presence from these JIDs
     /// (RFC 6121 section 4.6). Returns the pairs of sender and notified session.
-    fn send_directed_ends(&self, gone: HashSet<Jid>) -> HashSet<(Jid, u64)> {
+    fn send_directed_unavailable(&self, gone: HashSet<Jid>) -> HashSet<(Jid, u64)> {
         let mut told = HashSet::default();
         if gone.is_empty() {
             return told;
@@ -190,7 +195,7 @@ impl Router {
             .first_willing(account)
             .and_then(|first| self.sessions.find(first))
         {
-            self.give_backlog(&session);
+            self.deliver_backlog(&session);
         }
     }
 
@@ -202,9 +207,9 @@ impl Router {
         for session in self.sessions.all() {
             if session.is_available() && self.first_willing(&session.jid.bare()) == Some(session.id)
             {
-                self.give_backlog(&session);
+                self.deliver_backlog(&session);
                 asked += 1;
-                if asked % AT_ONCE == 0 {
+                if asked % BATCH_SIZE == 0 {
                     tokio::time::sleep(PAUSE).await;
                 }
             }

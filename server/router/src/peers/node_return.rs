@@ -12,12 +12,12 @@ use crate::Router;
 use crate::session::Session;
 
 /// Sessions processed per batch.
-const AT_ONCE: usize = 64;
+const BATCH_SIZE: usize = 64;
 /// Number of checks, `PAUSE` apart, of a presence change that was applied late.
-const RESETTLED: usize = 10;
+const REPAIR_ATTEMPTS: usize = 10;
 const PAUSE: Duration = Duration::from_millis(200);
 /// Delay between batches of backlog reads, to limit the load on the store.
-const SLICES_APART: Duration = Duration::from_millis(10);
+const BATCH_DELAY: Duration = Duration::from_millis(10);
 
 impl Router {
     /// Prepares local sessions that have been removed from the session table. Once they are back in
@@ -32,8 +32,8 @@ impl Router {
 
     /// Delivers the backlog to each account's first eligible session, and releases the live buffers
     /// of the others.
-    async fn give_expected(self: Arc<Self>, kept: Vec<SessionId>) {
-        for slice in kept.chunks(AT_ONCE) {
+    async fn deliver_expected_backlogs(self: Arc<Self>, kept: Vec<SessionId>) {
+        for slice in kept.chunks(BATCH_SIZE) {
             if !self.cluster.nodes().contains(&self.node) {
                 // Declared down again: the next return does this.
                 return;
@@ -47,18 +47,18 @@ impl Router {
                     self.read_or_release_backlog(&session, is_first);
                 }
             }
-            tokio::time::sleep(SLICES_APART).await;
+            tokio::time::sleep(BATCH_DELAY).await;
         }
     }
 
     pub(super) async fn resync_after_return(self: Arc<Self>, kept: Vec<SessionId>) {
         // This node missed account invalidations.
-        self.accounts.forget_all();
+        self.accounts.invalidate_all();
         // Spawned, so that messages do not wait for all the presence below.
-        tokio::spawn(self.clone().give_expected(kept.clone()));
+        tokio::spawn(self.clone().deliver_expected_backlogs(kept.clone()));
         // Some contacts that local sessions see as available have left in the meantime.
         self.check_all().await;
-        for slice in kept.chunks(AT_ONCE) {
+        for slice in kept.chunks(BATCH_SIZE) {
             let sessions = slice
                 .iter()
                 .filter_map(|session| self.sessions.find(*session));
@@ -86,7 +86,7 @@ impl Router {
     /// Writes a session's actual presence to the session table, after a presence change was applied
     /// there although the client had already received a temporary error.
     pub(super) async fn repair_table_presence(self: Arc<Self>, session: SessionId) {
-        for _ in 0..RESETTLED {
+        for _ in 0..REPAIR_ATTEMPTS {
             let Some(session) = self.sessions.find(session) else {
                 return;
             };
@@ -112,7 +112,7 @@ impl Router {
                     .into_iter()
                     .for_each(|next| self.send_backlog_to(next));
                 if first.first_willing {
-                    self.give_backlog(&session);
+                    self.deliver_backlog(&session);
                 }
             }
             // The client may have retried in the meantime.
@@ -149,6 +149,6 @@ impl Router {
             .map(|contact| &contact.jid)
             .filter(|contact| **contact != info.jid);
         let seen: Vec<_> = seen.chain([&info.jid]).cloned().collect();
-        self.show_remote_contacts(&seen, session).await;
+        self.probe_contacts_on_peers(&seen, session).await;
     }
 }

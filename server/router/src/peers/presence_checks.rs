@@ -15,7 +15,7 @@ use crate::Router;
 /// How long the unavailable presence may lag behind its log entry.
 const GRACE: Duration = Duration::from_secs(2);
 /// Maximum JIDs with a pending check. Beyond this, all JIDs are checked.
-const DUE: usize = 65_536;
+const MAX_PENDING: usize = 65_536;
 
 #[derive(Default)]
 pub struct DueChecks {
@@ -25,7 +25,7 @@ pub struct DueChecks {
 
 impl DueChecks {
     pub fn add(&mut self, jid: &Jid) {
-        match self.of_address.len() < DUE {
+        match self.of_address.len() < MAX_PENDING {
             true => self
                 .of_address
                 .push_back((Instant::now() + GRACE, jid.clone())),
@@ -67,7 +67,7 @@ impl Router {
     /// Sends unavailable presence for every JID that local sessions see as available but the
     /// session table does not list.
     pub(super) async fn check_all(&self) {
-        self.peers.presence.set_away(false);
+        self.peers.presence.set_declared_down(false);
         self.check_due(true).await;
     }
 
@@ -87,7 +87,7 @@ impl Router {
                 .iter()
                 .any(|entry| entry.jid == *jid)
         };
-        self.send_ends(presence.check(due, is_bound, |jid| self.shown_at(jid)))
+        self.send_unavailable(presence.check(due, is_bound, |jid| self.available_on(jid)))
             .await;
     }
 }

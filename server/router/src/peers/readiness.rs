@@ -12,7 +12,7 @@ use super::{PeerReply, PeerRequest};
 use crate::Router;
 
 /// Timeout for a node's reply.
-const SAID: Duration = Duration::from_secs(1);
+const REPLY_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// The progress of draining a node.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -45,7 +45,7 @@ impl DrainState {
     }
 
     /// Returns the drain state.
-    pub fn is(&self) -> Drain {
+    pub fn get(&self) -> Drain {
         drain(self.0.load(Ordering::Relaxed)).unwrap_or(Drain::No)
     }
 }
@@ -57,7 +57,10 @@ impl Router {
         let nodes = self.cluster.nodes();
         let others = nodes.iter().copied().filter(|node| *node != self.node);
         let asked = others.map(async |node| {
-            match self.request_from(node, PeerRequest::Readiness, SAID).await {
+            match self
+                .request_from(node, PeerRequest::Readiness, REPLY_TIMEOUT)
+                .await
+            {
                 Some(PeerReply::Readiness(standing)) => (node, Some(standing)),
                 _ => (node, None),
             }
@@ -67,7 +70,7 @@ impl Router {
 
     pub(super) fn readiness(&self) -> Readiness {
         Readiness {
-            drain: self.peers.drain.is(),
+            drain: self.peers.drain.get(),
             hears_leader: self.cluster.hears_leader(),
         }
     }

@@ -17,22 +17,22 @@ use crate::message::unavailable;
 /// Maximum requests tracked. Further ones are not sent, because they could be left unanswered.
 const LIMIT: usize = 65_536;
 /// How long a request is tracked. A client that waits longer is expected to have its own timeout.
-const REMEMBERED: Duration = Duration::from_secs(60);
+const TRACKING_TIME: Duration = Duration::from_secs(60);
 
 /// Identifies a pending request: sender, recipient and ID.
 type Key = (Jid, Jid, Box<str>);
 
 #[derive(Default)]
-pub struct RemoteIqs(Mutex<Remembered>);
+pub struct RemoteIqs(Mutex<TrackedIqs>);
 
 #[derive(Default)]
-struct Remembered {
-    notes: HashMap<Key, Note>,
+struct TrackedIqs {
+    notes: HashMap<Key, TrackedIq>,
     /// The requests in insertion order, for expiry.
     order: VecDeque<(Instant, Key)>,
 }
 
-struct Note {
+struct TrackedIq {
     node: NodeId,
     at: Instant,
     /// This node has sent an error, so a late reply would be a duplicate.
@@ -47,13 +47,13 @@ impl RemoteIqs {
         };
         let now = Instant::now();
         let mut inner = self.0.lock();
-        inner.forget_old(now);
+        inner.expire(now);
         if inner.order.len() >= LIMIT {
             return false;
         }
         inner.notes.insert(
             key.clone(),
-            Note {
+            TrackedIq {
                 node,
                 at: now,
                 is_answered: false,
@@ -118,10 +118,10 @@ impl RemoteIqs {
     }
 }
 
-impl Remembered {
-    fn forget_old(&mut self, now: Instant) {
+impl TrackedIqs {
+    fn expire(&mut self, now: Instant) {
         while let Some((at, _)) = self.order.front()
-            && now.duration_since(*at) >= REMEMBERED
+            && now.duration_since(*at) >= TRACKING_TIME
             && let Some((at, key)) = self.order.pop_front()
         {
             // The ID may have been reused since.
@@ -182,7 +182,7 @@ mod tests {
         assert!(iqs.give_up(&request("3")) && iqs.take_open_at(NodeId(3)).is_empty());
         // A reused ID is a new request.
         assert!(iqs.sent(NodeId(2), &request("2")) && iqs.answered(&request("2").result()));
-        tokio::time::advance(REMEMBERED).await;
+        tokio::time::advance(TRACKING_TIME).await;
         assert!(iqs.sent(NodeId(2), &request("4")));
         assert_eq!(iqs.0.lock().order.len(), 1, "old requests expire");
         assert!((5..LIMIT + 4).all(|id| iqs.sent(NodeId(2), &request(&id.to_string()))));

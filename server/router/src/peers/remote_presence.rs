@@ -28,7 +28,7 @@ use tokio::sync::Notify;
 use tokio::time::Instant;
 use xmpp_core::{Jid, Stanza, Type};
 
-use super::Number;
+use super::SessionNumber;
 use super::directed_presence::DirectedSenders;
 use super::presence_checks::DueChecks;
 use crate::Router;
@@ -49,14 +49,14 @@ struct State {
     checks: DueChecks,
     /// This node was declared down. The table lacks its sessions, so no unavailable presence is
     /// derived from it. All JIDs are checked when the node returns.
-    is_away: bool,
+    is_declared_down: bool,
 }
 
 /// A full JID under which local sessions saw a session of another node.
 struct Resource {
     visibility: Visibility,
     /// Transferred sessions that already received its unavailable presence on their previous node.
-    end_known_to: Vec<Number>,
+    end_known_to: Vec<SessionNumber>,
 }
 
 /// The state of a tracked JID. An unseen JID has no entry.
@@ -70,7 +70,7 @@ enum Visibility {
 
 /// The JIDs whose unavailable presence must still be sent to local sessions.
 #[derive(Default)]
-pub struct Ends {
+pub struct PendingUnavailable {
     pub available: Vec<Jid>,
     pub directed: HashSet<Jid>,
 }
@@ -121,7 +121,7 @@ impl RemotePresence {
 
     /// Records that a session transferred to this node already received this JID's unavailable
     /// presence.
-    pub(super) fn record_end_known(&self, jid: &Jid, session: Number) {
+    pub(super) fn record_end_known(&self, jid: &Jid, session: SessionNumber) {
         if !self.is_empty() {
             self.change(|state| {
                 if let Some(resource) = state.resources.get_mut(jid) {
@@ -187,14 +187,14 @@ impl RemotePresence {
         node: NodeId,
         gone: &[LostSession],
         shown_at: impl Fn(&Jid) -> Option<NodeId>,
-    ) -> Ends {
+    ) -> PendingUnavailable {
         if self.is_empty() {
-            return Ends::default();
+            return PendingUnavailable::default();
         }
         self.change(|state| {
-            let directed = state.directed.take_of(node);
-            if state.is_away {
-                return Ends {
+            let directed = state.directed.take_for_node(node);
+            if state.is_declared_down {
+                return PendingUnavailable {
                     available: Vec::new(),
                     directed,
                 };
@@ -209,7 +209,7 @@ impl RemotePresence {
                 .iter()
                 .filter(|gone| gone.entry.presence != Presence::None);
             lost.extend(were_shown.map(|gone| gone.entry.jid.clone()));
-            Ends {
+            PendingUnavailable {
                 available: state.end(lost, shown_at),
                 directed,
             }
@@ -226,7 +226,7 @@ impl RemotePresence {
         jid: &Jid,
         here: NodeId,
         there: Option<NodeId>,
-        send: impl FnOnce(&[Number]),
+        send: impl FnOnce(&[SessionNumber]),
     ) {
         self.change(|state| {
             let Some(resource) = state
@@ -236,7 +236,7 @@ impl RemotePresence {
             else {
                 return;
             };
-            if there.is_some() || state.is_away {
+            if there.is_some() || state.is_declared_down {
                 *resource = Resource::available(there.unwrap_or(here));
             } else {
                 let known_to = std::mem::take(&mut resource.end_known_to);
@@ -246,8 +246,8 @@ impl RemotePresence {
         });
     }
 
-    pub fn set_away(&self, is_away: bool) {
-        self.change(|state| state.is_away = is_away);
+    pub fn set_declared_down(&self, is_away: bool) {
+        self.change(|state| state.is_declared_down = is_away);
     }
 
     /// Records that the session was transferred to another node, which will send its unavailable
@@ -331,19 +331,19 @@ impl RemotePresence {
         due: Vec<Jid>,
         is_bound: impl Fn(&Jid) -> bool,
         shown_at: impl Fn(&Jid) -> Option<NodeId>,
-    ) -> Ends {
+    ) -> PendingUnavailable {
         self.change(|state| {
             let gone = due.iter().filter(|jid| !is_bound(jid));
             let directed = gone
                 .filter(|jid| state.directed.forget(jid))
                 .cloned()
                 .collect();
-            let available = if state.is_away {
+            let available = if state.is_declared_down {
                 Vec::new()
             } else {
                 state.end(due, shown_at)
             };
-            Ends {
+            PendingUnavailable {
                 available,
                 directed,
             }
@@ -421,7 +421,7 @@ impl Router {
                 );
             }
             // The session becomes unavailable only to some of its viewers.
-            _ if !entry.is_some_and(|entry| is_anothers(entry, from)) => put(),
+            _ if !entry.is_some_and(|entry| is_available_on_other_node(entry, from)) => put(),
             _ => {}
         }
     }
@@ -432,7 +432,7 @@ impl Router {
         from: NodeId,
         boot: u64,
         stanza: &Stanza,
-        to: &[Number],
+        to: &[SessionNumber],
     ) -> bool {
         let Some(jid) = stanza
             .from
@@ -450,7 +450,7 @@ impl Router {
             Type::Unavailable => {
                 let entries = self.cluster.find(&jid.bare());
                 match entries.iter().find(|entry| entry.jid == *jid) {
-                    Some(entry) => !is_anothers(entry, from),
+                    Some(entry) => !is_available_on_other_node(entry, from),
                     // Unavailable presence was already sent on this node, or none is needed. A
                     // transferred session may have received the available presence on its previous
                     // node.
@@ -469,14 +469,14 @@ impl Router {
 
     /// Returns the unavailable presence due for a failed node. Call it while the Raft log is
     /// applied.
-    pub(super) fn ends_of(&self, node: NodeId, gone: &[LostSession]) -> Ends {
+    pub(super) fn ends_of(&self, node: NodeId, gone: &[LostSession]) -> PendingUnavailable {
         self.peers
             .presence
-            .apply_node_down(node, gone, |jid| self.shown_at(jid))
+            .apply_node_down(node, gone, |jid| self.available_on(jid))
     }
 }
 
 /// Returns whether the JID now belongs to an available session on a node other than `from`.
-fn is_anothers(entry: &Entry, from: NodeId) -> bool {
+fn is_available_on_other_node(entry: &Entry, from: NodeId) -> bool {
     entry.session.node != from && entry.presence != Presence::None
 }

@@ -13,7 +13,7 @@ use super::session_details::{details, put_details};
 use super::snapshot_codec::{put_snapshot, snapshot};
 use super::{PeerReply, PeerRequest};
 use crate::block_visibility::VisibilityChange;
-use crate::session::{End, Full};
+use crate::session::{End, MailboxLimit};
 
 pub(super) fn put_request(out: &mut Vec<u8>, ask: &PeerRequest) {
     match ask {
@@ -62,9 +62,9 @@ pub(super) fn put_request(out: &mut Vec<u8>, ask: &PeerRequest) {
         PeerRequest::ChangeVisibility(sight) => {
             out.push(b'B');
             put_text(out, sight.account.as_str());
-            put_sessions(out, &sight.gone);
-            put_sessions(out, &sight.back);
-            put_accounts(out, &sight.seen);
+            put_sessions(out, &sight.blocked);
+            put_sessions(out, &sight.unblocked);
+            put_accounts(out, &sight.unblocked_contacts);
         }
         PeerRequest::RecheckBacklogs => out.push(b'R'),
         PeerRequest::TransferSession {
@@ -142,9 +142,9 @@ pub(super) fn request(reader: &mut Reader) -> Result<PeerRequest, Malformed> {
         },
         b'B' => PeerRequest::ChangeVisibility(VisibilityChange {
             account: bare(reader)?,
-            gone: sessions(reader)?,
-            back: sessions(reader)?,
-            seen: accounts(reader)?,
+            blocked: sessions(reader)?,
+            unblocked: sessions(reader)?,
+            unblocked_contacts: accounts(reader)?,
         }),
         b'R' => PeerRequest::RecheckBacklogs,
         b'O' => PeerRequest::TransferSession {
@@ -272,8 +272,8 @@ fn end_byte(end: End) -> u8 {
         End::Replaced => b'r',
         End::Kicked => b'k',
         End::Removed => b'x',
-        End::Slow(Full::Stanzas) => b's',
-        End::Slow(Full::Bytes) => b'b',
+        End::Slow(MailboxLimit::Stanzas) => b's',
+        End::Slow(MailboxLimit::Bytes) => b'b',
         End::Failed => b'f',
         // Each node ends the sessions of a domain itself.
         End::Shutdown | End::HostGone => b'd',
@@ -281,7 +281,10 @@ fn end_byte(end: End) -> u8 {
 }
 
 fn end(byte: u8) -> Result<End, Malformed> {
-    let slow = [End::Slow(Full::Stanzas), End::Slow(Full::Bytes)];
+    let slow = [
+        End::Slow(MailboxLimit::Stanzas),
+        End::Slow(MailboxLimit::Bytes),
+    ];
     let all = [
         End::Closed,
         End::Lost,

@@ -21,7 +21,7 @@ use crate::account_cache::PeerCaches;
 const LIMIT: usize = 16_384;
 /// How long a change waits for other nodes to confirm its invalidation. Their cache entries expire
 /// within one minute anyway.
-const HEARD: Duration = Duration::from_secs(1);
+const INVALIDATION_TIMEOUT: Duration = Duration::from_secs(1);
 
 #[derive(Default)]
 pub struct PendingRequests {
@@ -102,7 +102,7 @@ impl Router {
             &PeerRequest::InvalidateAccounts {
                 accounts: Vec::new(),
             },
-            HEARD,
+            INVALIDATION_TIMEOUT,
         )
         .await;
     }
@@ -131,11 +131,11 @@ impl PeerInvalidation {
 }
 
 impl PeerCaches for PeerInvalidation {
-    fn are_there(&self) -> bool {
+    fn has_peers(&self) -> bool {
         self.0.upgrade().is_some_and(|router| !router.is_alone())
     }
 
-    fn forget(&self, accounts: Vec<BareJid>) -> Fut<'static, ()> {
+    fn invalidate(&self, accounts: Vec<BareJid>) -> Fut<'static, ()> {
         let Some(router) = self
             .0
             .upgrade()
@@ -154,7 +154,7 @@ impl PeerCaches for PeerInvalidation {
                 .request_from_all(
                     &others,
                     &PeerRequest::InvalidateAccounts { accounts },
-                    HEARD,
+                    INVALIDATION_TIMEOUT,
                 )
                 .await;
             if heard.len() < others.len() {

@@ -15,10 +15,10 @@ const ACCOUNTS: usize = 65_536;
 
 /// The pending work. `None` if there is none and no task is running.
 #[derive(Default)]
-pub struct ResyncQueue(Mutex<Option<Gathered>>);
+pub struct ResyncQueue(Mutex<Option<PendingResyncs>>);
 
 #[derive(Default)]
-struct Gathered {
+struct PendingResyncs {
     recheck_backlogs: bool,
     accounts: BTreeSet<BareJid>,
     all_accounts: bool,
@@ -32,7 +32,7 @@ enum Next {
 
 impl ResyncQueue {
     /// Adds work. Returns whether the caller must start the task.
-    fn gather(&self, gather: impl FnOnce(&mut Gathered)) -> bool {
+    fn gather(&self, gather: impl FnOnce(&mut PendingResyncs)) -> bool {
         let mut gathered = self.0.lock();
         let begins = gathered.is_none();
         gather(gathered.get_or_insert_default());
@@ -63,7 +63,7 @@ impl Router {
         // Invalidate immediately, so that later peer messages see no stale data.
         accounts
             .iter()
-            .for_each(|account| self.accounts.forget(account));
+            .for_each(|account| self.accounts.invalidate(account));
         let begins = self.peers.resync_queue.gather(|due| {
             due.all_accounts |=
                 accounts.is_empty() || due.accounts.len() + accounts.len() > ACCOUNTS;

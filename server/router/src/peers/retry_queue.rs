@@ -22,7 +22,7 @@ const BYTES: usize = 4 * 1024 * 1024;
 /// Maximum JIDs per set and node. When the set of backlogs or of resyncs overflows, all accounts
 /// are covered instead.
 const ADDRESSES: usize = 65_536;
-const TRY_AGAIN: Duration = Duration::from_millis(50);
+const RETRY_INTERVAL: Duration = Duration::from_millis(50);
 
 #[derive(Default)]
 pub struct RetryQueue {
@@ -395,7 +395,7 @@ pub async fn run(router: Weak<Router>) {
         }
         if !is_drained {
             drop(strong);
-            tokio::time::sleep(TRY_AGAIN).await;
+            tokio::time::sleep(RETRY_INTERVAL).await;
             continue;
         }
         // Hold no strong reference while idle. The timeout lets the task notice that the router was

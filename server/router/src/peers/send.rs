@@ -148,7 +148,11 @@ impl Router {
                 .sender
                 .session
                 .map(|(session, jid)| (session, jid.clone())),
-            given: delivered.given.iter().map(|given| given.session).collect(),
+            delivered_to: delivered
+                .delivered_to
+                .iter()
+                .map(|given| given.session)
+                .collect(),
         }));
         let bytes = peer_message.encode(self.cluster.version(), self.cluster.this_node().1.0);
         nodes.retain(|node| {

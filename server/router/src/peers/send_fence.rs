@@ -15,7 +15,7 @@ use std::time::Duration;
 use tokio::sync::Mutex;
 
 /// Polling interval. The fence is held only for microseconds.
-const LOOK: Duration = Duration::from_millis(1);
+const POLL_INTERVAL: Duration = Duration::from_millis(1);
 
 #[derive(Default)]
 pub struct SendFence {
@@ -27,14 +27,14 @@ pub struct SendFence {
 
 /// A hold on the fence. Must not be kept across an `await`.
 #[must_use]
-pub struct Held<'a>(&'a AtomicUsize);
+pub struct FenceGuard<'a>(&'a AtomicUsize);
 
 impl SendFence {
     /// Holds the fence. Holds may overlap, even on one thread.
-    pub fn hold(&self) -> Held<'_> {
+    pub fn hold(&self) -> FenceGuard<'_> {
         let holders = &self.holders[self.side.load(Ordering::SeqCst)];
         holders.fetch_add(1, Ordering::SeqCst);
-        Held(holders)
+        FenceGuard(holders)
     }
 
     /// Waits until all current holders have released the fence.
@@ -50,12 +50,12 @@ impl SendFence {
 
     async fn until_free(&self, side: usize) {
         while self.holders[side].load(Ordering::SeqCst) > 0 {
-            tokio::time::sleep(LOOK).await;
+            tokio::time::sleep(POLL_INTERVAL).await;
         }
     }
 }
 
-impl Drop for Held<'_> {
+impl Drop for FenceGuard<'_> {
     fn drop(&mut self) {
         self.0.fetch_sub(1, Ordering::SeqCst);
     }
@@ -74,14 +74,18 @@ mod tests {
             tokio::pin!(passing);
             for held in [one, other] {
                 assert!(
-                    tokio::time::timeout(10 * LOOK, &mut passing).await.is_err(),
+                    tokio::time::timeout(10 * POLL_INTERVAL, &mut passing)
+                        .await
+                        .is_err(),
                     "the fence is still held"
                 );
                 drop(held);
             }
             let later = fence.hold();
             assert!(
-                tokio::time::timeout(10 * LOOK, passing).await.is_ok(),
+                tokio::time::timeout(10 * POLL_INTERVAL, passing)
+                    .await
+                    .is_ok(),
                 "a later holder does not block"
             );
             drop(later);

@@ -20,7 +20,7 @@ struct OnServerRuntime {
 }
 
 impl OnServerRuntime {
-    fn tell(&self, event: impl FnOnce(&dyn Events)) {
+    fn dispatch(&self, event: impl FnOnce(&dyn Events)) {
         let _there = self.handle.enter();
         event(&*self.events);
     }
@@ -28,38 +28,38 @@ impl OnServerRuntime {
 
 impl Events for OnServerRuntime {
     fn replaced(&self, session: SessionId) {
-        self.tell(|events| events.replaced(session));
+        self.dispatch(|events| events.replaced(session));
     }
 
     fn node_down(&self, node: NodeId, gone: &[LostSession]) {
-        self.tell(|events| events.node_down(node, gone));
+        self.dispatch(|events| events.node_down(node, gone));
     }
 
     fn unavailable(&self, jid: &Jid) {
-        self.tell(|events| events.unavailable(jid));
+        self.dispatch(|events| events.unavailable(jid));
     }
 
     fn moved(&self, jid: &Jid, to: SessionId) {
-        self.tell(|events| events.moved(jid, to));
+        self.dispatch(|events| events.moved(jid, to));
     }
 
     fn snapshot_installed(&self) {
-        self.tell(|events| events.snapshot_installed());
+        self.dispatch(|events| events.snapshot_installed());
     }
 
     fn rejoined(&self, boot: Boot, kept: &[SessionId]) {
-        self.tell(|events| events.rejoined(boot, kept));
+        self.dispatch(|events| events.rejoined(boot, kept));
     }
 
     fn became_willing(&self, entry: &Entry) {
-        self.tell(|events| events.became_willing(entry));
+        self.dispatch(|events| events.became_willing(entry));
     }
 
     fn removed(&self) {
-        self.tell(|events| events.removed());
+        self.dispatch(|events| events.removed());
     }
 
     fn applied_late(&self, session: SessionId, first: WillingChange) {
-        self.tell(|events| events.applied_late(session, first));
+        self.dispatch(|events| events.applied_late(session, first));
     }
 }

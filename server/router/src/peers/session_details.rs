@@ -11,25 +11,25 @@ use cluster::{NodeId, SessionId};
 use futures_util::future::join_all;
 use meerkat_base::time::Millis;
 
-use super::{ANSWERED, Number, PeerReply, PeerRequest, SessionLocation};
+use super::{PEER_REQUEST_TIMEOUT, PeerReply, PeerRequest, SessionLocation, SessionNumber};
 use crate::Router;
 use crate::session::{End, Session};
 
 /// Maximum sessions queried at a time, across all nodes. Keeps a reply within a few hundred
 /// kilobytes.
-pub const SLICE: usize = 1_024;
+pub const DESCRIBE_BATCH_SIZE: usize = 1_024;
 /// Timeout for a node to describe its sessions. A node that misses it is not queried again for that
 /// listing.
-const DESCRIBED: Duration = Duration::from_secs(2);
+const DESCRIBE_TIMEOUT: Duration = Duration::from_secs(2);
 /// Timeout for a remote kick. Slightly longer than the other node's own wait for the session to
 /// end.
-const ENDED: Duration = ANSWERED.saturating_add(Duration::from_secs(1));
+const KICK_TIMEOUT: Duration = PEER_REQUEST_TIMEOUT.saturating_add(Duration::from_secs(1));
 
 /// The details of a session, from its own node.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SessionDetails {
     /// The session's number on its node.
-    pub number: Number,
+    pub number: SessionNumber,
     /// The client's address on the latest connection.
     pub address: SocketAddr,
     /// Whether that connection is encrypted.
@@ -50,23 +50,23 @@ pub struct SessionDetails {
 
 /// The result of kicking a session.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Ended {
+pub enum KickResult {
     /// The session has ended.
     Ended,
     /// The session was signaled, but did not end in time.
-    Ends,
+    StillEnding,
     /// The session's node did not reply.
     Unknown,
 }
 
 /// The result of querying another node about a session.
-pub enum Described<'a> {
+pub enum DetailsLookup<'a> {
     /// The node returned the session's details.
     Known(&'a SessionDetails),
     /// The session has ended.
     Gone,
     /// The node did not reply.
-    Silent,
+    NoReply,
 }
 
 /// The details of sessions on other nodes, fetched in batches.
@@ -74,16 +74,16 @@ pub enum Described<'a> {
 pub struct RemoteDetails {
     known: HashMap<SessionId, SessionDetails>,
     /// The nodes that did not reply, and are not queried again.
-    silent: HashSet<NodeId>,
+    unresponsive: HashSet<NodeId>,
 }
 
 impl RemoteDetails {
     /// Returns the result for a session of the latest batch.
-    pub fn of(&self, session: SessionId) -> Described<'_> {
+    pub fn of(&self, session: SessionId) -> DetailsLookup<'_> {
         match self.known.get(&session) {
-            Some(known) => Described::Known(known),
-            None if self.silent.contains(&session.node) => Described::Silent,
-            None => Described::Gone,
+            Some(known) => DetailsLookup::Known(known),
+            None if self.unresponsive.contains(&session.node) => DetailsLookup::NoReply,
+            None => DetailsLookup::Gone,
         }
     }
 }
@@ -98,14 +98,14 @@ impl Router {
             .collect()
     }
 
-    /// Fetches the details of at most `SLICE` sessions from their nodes, replacing the previous
-    /// batch in `described`.
+    /// Fetches the details of at most `DESCRIBE_BATCH_SIZE` sessions from their nodes, replacing
+    /// the previous batch in `described`.
     pub async fn describe_elsewhere(&self, sessions: &[SessionId], described: &mut RemoteDetails) {
-        let mut by_node: HashMap<NodeId, Vec<Number>> = HashMap::default();
+        let mut by_node: HashMap<NodeId, Vec<SessionNumber>> = HashMap::default();
         for session in sessions
             .iter()
-            .take(SLICE)
-            .filter(|s| !described.silent.contains(&s.node))
+            .take(DESCRIBE_BATCH_SIZE)
+            .filter(|s| !described.unresponsive.contains(&s.node))
         {
             by_node
                 .entry(session.node)
@@ -116,13 +116,17 @@ impl Router {
         let asked = by_node.into_iter().map(async |(node, sessions)| {
             (
                 node,
-                self.request_from(node, PeerRequest::DescribeSessions { sessions }, DESCRIBED)
-                    .await,
+                self.request_from(
+                    node,
+                    PeerRequest::DescribeSessions { sessions },
+                    DESCRIBE_TIMEOUT,
+                )
+                .await,
             )
         });
         for (node, told) in join_all(asked).await {
             let Some(PeerReply::Described(known)) = told else {
-                described.silent.insert(node);
+                described.unresponsive.insert(node);
                 continue;
             };
             let known = known.into_iter();
@@ -148,7 +152,7 @@ impl Router {
         }
         let mut details = RemoteDetails::default();
         self.describe_elsewhere(&[session], &mut details).await;
-        matches!(details.of(session), Described::Known(known) if !known.is_hibernating)
+        matches!(details.of(session), DetailsLookup::Known(known) if !known.is_hibernating)
     }
 
     /// Returns the details of a local session.
@@ -161,30 +165,32 @@ impl Router {
             mechanism: peer.mechanism.to_owned(),
             priority: session.presence().map(|presence| presence.priority),
             bound_for: now.saturating_sub(session.opened),
-            silent_for: now.saturating_sub(session.last_heard()),
+            silent_for: now.saturating_sub(session.last_activity()),
             is_hibernating: session.control.is_hibernating(),
             queued: session.queued_stanzas() as u64,
         }
     }
 
     /// Answers another node's `DescribeSessions` request.
-    pub(super) fn described(&self, sessions: &[Number]) -> Vec<SessionDetails> {
+    pub(super) fn described(&self, sessions: &[SessionNumber]) -> Vec<SessionDetails> {
         let sessions = sessions
             .iter()
-            .take(SLICE)
+            .take(DESCRIBE_BATCH_SIZE)
             .filter_map(|number| self.session_numbered(*number));
         sessions.map(|session| self.describe(&session)).collect()
     }
 
     /// Ends a session on any node for an operator, and waits until it has ended.
-    pub async fn kick(self: &Arc<Self>, session: SessionId, reason: Option<&str>) -> Ended {
+    pub async fn kick(self: &Arc<Self>, session: SessionId, reason: Option<&str>) -> KickResult {
         match self.locate(session) {
             SessionLocation::Local(session) => {
                 session.kick(reason);
                 // After the timeout the session still ends, only later.
-                match tokio::time::timeout(ANSWERED, session.control.until_finished()).await {
-                    Ok(()) => Ended::Ended,
-                    Err(_) => Ended::Ends,
+                match tokio::time::timeout(PEER_REQUEST_TIMEOUT, session.control.until_finished())
+                    .await
+                {
+                    Ok(()) => KickResult::Ended,
+                    Err(_) => KickResult::StillEnding,
                 }
             }
             SessionLocation::Remote(session) => {
@@ -194,13 +200,13 @@ impl Router {
                     why: End::Kicked,
                     reason,
                 };
-                match self.request_from(session.node, ask, ENDED).await {
-                    Some(PeerReply::Done) => Ended::Ended,
-                    Some(_) => Ended::Ends,
-                    None => Ended::Unknown,
+                match self.request_from(session.node, ask, KICK_TIMEOUT).await {
+                    Some(PeerReply::Done) => KickResult::Ended,
+                    Some(_) => KickResult::StillEnding,
+                    None => KickResult::Unknown,
                 }
             }
-            SessionLocation::Gone => Ended::Ended,
+            SessionLocation::Gone => KickResult::Ended,
         }
     }
 }

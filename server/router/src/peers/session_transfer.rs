@@ -19,7 +19,7 @@ use tokio::time::Instant;
 use xmpp_core::sm::SmId;
 use xmpp_core::{BareJid, Jid};
 
-use super::{Number, PeerMessage, PeerReply, PeerRequest};
+use super::{PeerMessage, PeerReply, PeerRequest, SessionNumber};
 use crate::Router;
 use crate::session::control::TransferRequest;
 use crate::session::transfer::SessionSnapshot;
@@ -27,24 +27,24 @@ use crate::session::{Delivery, End, Session};
 
 /// Time for the client's in-flight stanzas to be handled; otherwise the session stays. Shorter than
 /// the requesting node's timeout.
-const QUIET: Duration = Duration::from_secs(4);
+const QUIESCE_TIMEOUT: Duration = Duration::from_secs(4);
 /// Approximate size of the stanzas in one `TransferPart` message.
 const PART_BYTES: usize = 256 * 1024;
 /// Maximum concurrent incoming transfers. The next two constants limit the bytes of one, and of
 /// all.
-const FETCHING: usize = 4_096;
+const MAX_TRANSFERS: usize = 4_096;
 const FETCHED_BYTES: usize = 32 * 1024 * 1024;
 const ALL_FETCHED_BYTES: usize = 256 * 1024 * 1024;
 /// How long other nodes may take to learn of a transfer. Stanzas that they send later are still
 /// forwarded, but may be reordered.
-const KNOWN: Duration = Duration::from_secs(1);
+const MOVE_PROPAGATION_TIMEOUT: Duration = Duration::from_secs(1);
 /// How long a session waits for its previous node to finish forwarding.
-const SETTLED: Duration = Duration::from_secs(3);
+const FORWARDING_TIMEOUT: Duration = Duration::from_secs(3);
 /// Polling interval for the session table and the state of a transfer.
-const LOOK: Duration = Duration::from_millis(5);
+const POLL_INTERVAL: Duration = Duration::from_millis(5);
 /// Interval between attempts to close a session while there is no quorum. There is no limit on
 /// attempts, because guessing the outcome would duplicate or lose the session's stanzas.
-const ASK_AGAIN: Duration = Duration::from_secs(1);
+const RETRY_INTERVAL: Duration = Duration::from_secs(1);
 
 /// The stanzas received for incoming transfers, by the session's new number.
 #[derive(Default)]
@@ -52,7 +52,7 @@ pub struct IncomingTransfers(Mutex<AllTransfers>);
 
 #[derive(Default)]
 struct AllTransfers {
-    sessions: HashMap<Number, PartialTransfer>,
+    sessions: HashMap<SessionNumber, PartialTransfer>,
     bytes: usize,
 }
 
@@ -72,7 +72,7 @@ pub struct ReceivedSession {
 }
 
 impl AllTransfers {
-    fn remove(&mut self, session: Number) -> Option<PartialTransfer> {
+    fn remove(&mut self, session: SessionNumber) -> Option<PartialTransfer> {
         let coming = self.sessions.remove(&session)?;
         self.bytes -= coming.bytes;
         Some(coming)
@@ -82,7 +82,7 @@ impl AllTransfers {
 /// A slot for an incoming transfer, released when dropped.
 struct TransferSlot<'a> {
     fetching: &'a IncomingTransfers,
-    session: Number,
+    session: SessionNumber,
 }
 
 impl TransferSlot<'_> {
@@ -103,11 +103,11 @@ impl Drop for TransferSlot<'_> {
 }
 
 impl IncomingTransfers {
-    fn begin(&self, session: Number) -> Option<TransferSlot<'_>> {
+    fn begin(&self, session: SessionNumber) -> Option<TransferSlot<'_>> {
         let mut coming = self.0.lock();
         // Reserve the remaining capacity for transfers in progress. A session that is rejected now
         // stays intact on its node.
-        if coming.sessions.len() >= FETCHING || coming.bytes > ALL_FETCHED_BYTES / 2 {
+        if coming.sessions.len() >= MAX_TRANSFERS || coming.bytes > ALL_FETCHED_BYTES / 2 {
             return None;
         }
         coming.sessions.insert(session, PartialTransfer::default());
@@ -118,13 +118,13 @@ impl IncomingTransfers {
     }
 
     /// Returns whether a client is still waiting for this transfer.
-    pub(super) fn is_wanted(&self, session: Number) -> bool {
+    pub(super) fn is_wanted(&self, session: SessionNumber) -> bool {
         self.0.lock().sessions.contains_key(&session)
     }
 
     /// Adds stanzas to a transfer. They are dropped if the transfer was abandoned; the previous
     /// node then ends the session.
-    pub(super) fn receive_part(&self, session: Number, part: Vec<Arc<Delivery>>) {
+    pub(super) fn receive_part(&self, session: SessionNumber, part: Vec<Arc<Delivery>>) {
         let mut coming = self.0.lock();
         let AllTransfers { sessions, bytes } = &mut *coming;
         let Some(there) = sessions.get_mut(&session) else {
@@ -154,7 +154,7 @@ impl Router {
         // XEP-0198 section 5: only the same account may resume, and the ID is unguessable. Skip a
         // session that only forwards after a transfer, since the real one may have come back.
         let is_it = |session: &Arc<Session>| {
-            is_known_by(session, id)
+            has_sm_id(session, id)
                 && session.jid.bare() == *account
                 && session.ended().is_none()
                 && session.transfers_to().is_none()
@@ -224,7 +224,7 @@ impl Router {
         let leaving = self
             .sessions_of(account)
             .into_iter()
-            .filter(|session| is_known_by(session, id));
+            .filter(|session| has_sm_id(session, id));
         let further = leaving
             .filter_map(|session| session.transfers_to())
             .map(|to| to.node);
@@ -252,7 +252,7 @@ impl Router {
         let Some(session) = self.resumable(account, &id) else {
             return PeerReply::MayBeAt(self.nodes_with(account, &id).into_vec());
         };
-        let packing = tokio::time::timeout(QUIET, self.snapshot_session(&session, h, to));
+        let packing = tokio::time::timeout(QUIESCE_TIMEOUT, self.snapshot_session(&session, h, to));
         let Ok(Some((snapshot, deliveries))) = packing.await else {
             return PeerReply::Failed;
         };
@@ -285,7 +285,8 @@ impl Router {
         // The request may have been delayed and since abandoned. In that case leave the session
         // untouched.
         let wanted = PeerRequest::IsTransferWanted { session: to.number };
-        let Some(PeerReply::Done) = self.request_from(to.node, wanted, QUIET).await else {
+        let Some(PeerReply::Done) = self.request_from(to.node, wanted, QUIESCE_TIMEOUT).await
+        else {
             return None;
         };
         // Finish handling the stanzas already read. Anything that the client sent later stays
@@ -295,7 +296,7 @@ impl Router {
         // Wait for an incoming transfer to finish, because forwarded stanzas precede those that
         // arrived here.
         while session.is_transferring_in() {
-            tokio::time::sleep(LOOK).await;
+            tokio::time::sleep(POLL_INTERVAL).await;
         }
         // Another node may have requested the session in the meantime.
         if session.ended().is_some() || session.transfers_to().is_some() {
@@ -325,7 +326,7 @@ impl Router {
     /// Removes a session that was not taken over in time from the session table. Returns whether it
     /// still belonged to this node.
     pub async fn close_unless_moved(&self, session: &Session, to: SessionId) -> bool {
-        match self.close_for_certain(session).await {
+        match self.close_with_retries(session).await {
             Ok(()) => true,
             Err(()) => !self.is_at(&session.jid, to),
         }
@@ -334,17 +335,17 @@ impl Router {
     /// Removes a session whose takeover was not confirmed in time from the session table. Returns
     /// whether the takeover had been applied.
     pub async fn close_and_check_arrived(&self, session: &Session) -> bool {
-        self.close_for_certain(session).await.is_ok() || session.was_transferred_in()
+        self.close_with_retries(session).await.is_ok() || session.was_transferred_in()
     }
 
     /// Removes the session from the table, retrying until there is a quorum. Fails if the table
     /// does not have it.
-    async fn close_for_certain(&self, session: &Session) -> Result<(), ()> {
+    async fn close_with_retries(&self, session: &Session) -> Result<(), ()> {
         loop {
             match self.cluster.close(&session.jid, session.id).await {
                 Ok(_) | Err(ClusterError::Stopped) => return Ok(()),
                 Err(ClusterError::Unknown) => return Err(()),
-                Err(ClusterError::NoQuorum) => tokio::time::sleep(ASK_AGAIN).await,
+                Err(ClusterError::NoQuorum) => tokio::time::sleep(RETRY_INTERVAL).await,
             }
         }
     }
@@ -394,7 +395,7 @@ impl Router {
         };
         let asked = others
             .iter()
-            .map(|node| self.request_from(*node, ask.clone(), KNOWN));
+            .map(|node| self.request_from(*node, ask.clone(), MOVE_PROPAGATION_TIMEOUT));
         // Also wait for local senders that are about to put a stanza into the old mailbox.
         tokio::join!(join_all(asked), self.peers.fence.pass());
     }
@@ -406,9 +407,9 @@ impl Router {
 
     /// Waits until this node's session table no longer lists `from` under this JID.
     pub(super) async fn wait_until_moved(&self, jid: &Jid, from: SessionId) {
-        let until = Instant::now() + KNOWN;
+        let until = Instant::now() + MOVE_PROPAGATION_TIMEOUT;
         while self.is_at(jid, from) && Instant::now() < until {
-            tokio::time::sleep(LOOK).await;
+            tokio::time::sleep(POLL_INTERVAL).await;
         }
         // Wait for senders that looked up the old location.
         self.peers.fence.pass().await;
@@ -419,7 +420,7 @@ impl Router {
     pub fn finish_transfer_in_time(self: &Arc<Self>, session: &Arc<Session>) {
         let (router, session) = (Arc::downgrade(self), session.clone());
         tokio::spawn(async move {
-            tokio::time::sleep(SETTLED).await;
+            tokio::time::sleep(FORWARDING_TIMEOUT).await;
             if let Some(router) = router.upgrade() {
                 router.finish_transfer_in(&session, true);
             }
@@ -451,7 +452,7 @@ impl Router {
         let sessions = self.sessions_of(account).into_iter();
         let sleeping =
             sessions.filter(|s| s.control.is_hibernating() && but.is_none_or(|but| s.jid != *but));
-        let Some(oldest) = sleeping.min_by_key(|session| session.last_heard()) else {
+        let Some(oldest) = sleeping.min_by_key(|session| session.last_activity()) else {
             return false;
         };
         self.end_session(oldest.id, End::Lost, limit).await;
@@ -476,7 +477,7 @@ impl Router {
     }
 }
 
-fn is_known_by(session: &Session, id: &SmId) -> bool {
+fn has_sm_id(session: &Session, id: &SmId) -> bool {
     session.sm_id.get().is_some_and(|known| **known == *id)
 }
 

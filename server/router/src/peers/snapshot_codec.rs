@@ -65,8 +65,8 @@ pub(super) fn put_snapshot(out: &mut Vec<u8>, snapshot: &SessionSnapshot) {
     put_ids(out, &snapshot.unacknowledged_ids);
     put_ids(out, &snapshot.acknowledged_ids);
     out.push(u8::from(snapshot.flushing));
-    put_number(out, snapshot.known.len() as u64);
-    for (module, known) in &snapshot.known {
+    put_number(out, snapshot.module_state.len() as u64);
+    for (module, known) in &snapshot.module_state {
         put_text(out, module);
         put_text(out, known);
     }
@@ -97,7 +97,7 @@ pub(super) fn snapshot(reader: &mut Reader) -> Result<SessionSnapshot, Malformed
         unacknowledged_ids: ids(reader)?,
         acknowledged_ids: ids(reader)?,
         flushing: reader.flag()?,
-        known: (0..reader.count()?)
+        module_state: (0..reader.count()?)
             .map(|_| Ok((reader.text()?, reader.text()?)))
             .collect::<Result<_, _>>()?,
     })
@@ -121,7 +121,7 @@ pub(super) fn put_delivery(out: &mut Vec<u8>, delivery: &Delivery) {
     let flag = |is_set, flag| if is_set { flag } else { 0 };
     out.push(
         flag(delivery.copy, COPY)
-            | flag(delivery.asked_for, ASKED_FOR)
+            | flag(delivery.is_requested, ASKED_FOR)
             | flag(delivery.is_acknowledged(), TAKEN)
             | flag(delivery.addressing == Addressing::FullJid, TO_FULL_JID)
             | flag(delivery.addressing == Addressing::BareJid, TO_BARE_JID),
@@ -135,11 +135,11 @@ pub(super) fn delivery(reader: &mut Reader) -> Result<Arc<Delivery>, Malformed> 
     let flags = reader.byte()?;
     let mut delivery = Delivery::saved(stanza, time, saved);
     delivery.copy = flags & COPY != 0;
-    delivery.asked_for = flags & ASKED_FOR != 0;
+    delivery.is_requested = flags & ASKED_FOR != 0;
     delivery.addressing = match flags & (TO_FULL_JID | TO_BARE_JID) {
         TO_FULL_JID => Addressing::FullJid,
         TO_BARE_JID => Addressing::BareJid,
-        _ => Addressing::AsItIs,
+        _ => Addressing::Unchanged,
     };
     if flags & TAKEN != 0 {
         delivery.acknowledge();

@@ -34,7 +34,7 @@ impl Events for PeerReceiver {
             return router
                 .peers
                 .presence
-                .set_away(router.cluster.this_node().1 != Boot(0));
+                .set_declared_down(router.cluster.this_node().1 != Boot(0));
         }
         let (claims, gone): (Vec<_>, Vec<_>) = gone
             .iter()
@@ -90,7 +90,7 @@ impl Events for PeerReceiver {
             && let SessionLocation::Local(session) = router.locate(session)
             && session.is_available()
         {
-            router.give_backlog(&session);
+            router.deliver_backlog(&session);
         }
         if let Some(next) = first.next_willing {
             router.send_backlog_to(next);

@@ -46,13 +46,13 @@ fn peer_messages() -> [PeerMessage; 34] {
         shows_id_of: Some(AccountNumber(9)),
         in_senders_archive: Some((AccountNumber(1), MessageId(5))),
         sender: Some((session, account.jid())),
-        given: vec![session],
+        delivered_to: vec![session],
     };
     let sight = VisibilityChange {
         account: account.clone(),
-        gone: vec![session],
-        back: vec![],
-        seen: vec![account.clone()],
+        blocked: vec![session],
+        unblocked: vec![],
+        unblocked_contacts: vec![account.clone()],
     };
     let payload = Payload::from_element(&xmpp_core::Element::new("query", xmpp_core::ns::ROSTER));
     let version = RosterVersion {
@@ -82,7 +82,7 @@ fn peer_messages() -> [PeerMessage; 34] {
         unacknowledged_ids: vec![MessageId(5)],
         acknowledged_ids: vec![MessageId(4)],
         flushing: true,
-        known: vec![("last activity".into(), "Heading Home".into())],
+        module_state: vec![("last activity".into(), "Heading Home".into())],
     };
     let known = SessionDetails {
         number: 4,
@@ -117,12 +117,12 @@ fn peer_messages() -> [PeerMessage; 34] {
         },
         PeerMessage::Push {
             owner: account.clone(),
-            step: Step::Roster(version),
+            step: PushTransition::Roster(version),
             payload: payload.clone(),
         },
         PeerMessage::Push {
             owner: account.clone(),
-            step: Step::Blocks {
+            step: PushTransition::Blocks {
                 from: u64::MAX,
                 to: 1,
             },

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use cluster::{NodeId, Presence, SessionId};
 use xmpp_core::{Jid, Kind, Stanza, Type};
 
-use super::Number;
+use super::SessionNumber;
 use crate::Router;
 use crate::session::{Delivery, Session};
 
@@ -40,13 +40,13 @@ impl Router {
     }
 
     /// Records a presence stanza that a session brought from its previous node.
-    pub(super) fn record_transferred_presence(&self, session: Number, stanza: &Stanza) {
+    pub(super) fn record_transferred_presence(&self, session: SessionNumber, stanza: &Stanza) {
         let from = stanza
             .from
             .as_ref()
             .filter(|from| stanza.kind == Kind::Presence && from.is_full());
         let Some(from) = from else { return };
-        let there = self.shown_at(from);
+        let there = self.available_on(from);
         match (stanza.type_, there) {
             (Type::None, Some(node)) if node != self.node => {
                 self.peers.presence.record_available(from, node)

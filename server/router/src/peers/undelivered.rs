@@ -47,11 +47,11 @@ impl Router {
                 self.bounce_unsaved(&delivery, &error).await;
             }
             PeerMessage::Message(passed) => {
-                let was_there = passed.given.iter().any(|id| id.node == node);
+                let was_there = passed.delivered_to.iter().any(|id| id.node == node);
                 let RemoteDelivery {
                     recipient,
                     saved,
-                    given,
+                    delivered_to: given,
                     sent,
                     time,
                     ..

@@ -21,7 +21,7 @@ pub struct Delivery {
     pub copy: bool,
     /// The client requested it, so it is delivered even if the session has received the message
     /// before.
-    pub asked_for: bool,
+    pub is_requested: bool,
     /// How `to` is set when the stanza is written.
     pub addressing: Addressing,
     /// Approximate size, counted against queue limits.
@@ -29,7 +29,7 @@ pub struct Delivery {
     /// The trace context for the delivery spans, which start when the stanza is put into mailboxes.
     pub trace: TraceContext,
     /// One of the sessions that share this delivery has acknowledged it.
-    taken: AtomicBool,
+    acknowledged: AtomicBool,
     /// The unsaved original of a copy. Acknowledging the copy also acknowledges the original.
     original: Option<Arc<Delivery>>,
 }
@@ -38,7 +38,7 @@ pub struct Delivery {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Addressing {
     /// Keep the stanza's own `to`.
-    AsItIs,
+    Unchanged,
     /// Use the receiving session's full JID.
     FullJid,
     /// Use the receiving session's bare JID.
@@ -49,7 +49,7 @@ impl Addressing {
     /// Serializes the stanza for the session with the JID `reader`.
     pub fn write(self, stanza: &Stanza, reader: &Jid, out: &mut Vec<u8>) {
         match self {
-            Addressing::AsItIs => stanza.write(out),
+            Addressing::Unchanged => stanza.write(out),
             Addressing::FullJid => stanza.write_to(reader, out),
             Addressing::BareJid => stanza.write_to(&reader.to_bare(), out),
         }
@@ -66,11 +66,11 @@ impl Delivery {
             saved: None,
             time,
             copy: false,
-            asked_for: false,
-            addressing: Addressing::AsItIs,
+            is_requested: false,
+            addressing: Addressing::Unchanged,
             bytes,
             trace: TraceContext::default(),
-            taken: AtomicBool::new(false),
+            acknowledged: AtomicBool::new(false),
             original: None,
         }
     }
@@ -106,7 +106,7 @@ impl Delivery {
         Delivery {
             saved: id,
             copy: true,
-            asked_for: true,
+            is_requested: true,
             ..Delivery::new(stanza, time)
         }
     }
@@ -122,7 +122,7 @@ impl Delivery {
 
     /// Returns whether `to` is set separately for each recipient.
     pub fn is_shared(&self) -> bool {
-        self.addressing != Addressing::AsItIs
+        self.addressing != Addressing::Unchanged
     }
 
     /// Sets the trace context.
@@ -132,7 +132,7 @@ impl Delivery {
 
     /// Marks the delivery, and the unsaved original of a copy, as acknowledged.
     pub fn acknowledge(&self) {
-        self.taken.store(true, Ordering::Relaxed);
+        self.acknowledged.store(true, Ordering::Relaxed);
         if let Some(original) = &self.original {
             original.acknowledge();
         }
@@ -140,7 +140,7 @@ impl Delivery {
 
     /// Returns whether any session has acknowledged the delivery or a copy of it.
     pub fn is_acknowledged(&self) -> bool {
-        self.taken.load(Ordering::Relaxed)
+        self.acknowledged.load(Ordering::Relaxed)
     }
 }
 

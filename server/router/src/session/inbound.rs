@@ -118,11 +118,11 @@ impl Inbound {
     /// Starts counting from 0 after `<enable/>`. No earlier stanza may be pending (XEP-0198
     /// section 4).
     pub fn start_counting(&self) {
-        self.count_on_from(0);
+        self.resume_counting(0);
     }
 
     /// Continues the count of a session transferred from another node.
-    pub fn count_on_from(&self, handled: u32) {
+    pub fn resume_counting(&self, handled: u32) {
         self.handled.store(handled, Ordering::Release);
         self.is_managed.store(true, Ordering::Relaxed);
     }

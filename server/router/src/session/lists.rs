@@ -28,7 +28,7 @@ impl Wants {
 
 /// The result of a roster or block list push.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Pushed {
+pub enum PushResult {
     /// The client has the change, will get it with a read in progress, or never requested the list.
     Done,
     /// The client has missed an earlier change, so this one was not pushed either.
@@ -42,9 +42,9 @@ impl Session {
         &self,
         version: RosterVersion,
         push: impl FnOnce() -> Arc<Delivery>,
-    ) -> Pushed {
+    ) -> PushResult {
         if !self.record_list_change(Wants::Roster) {
-            return Pushed::Done;
+            return PushResult::Done;
         }
         let mut state = self.state.lock();
         match version.counter.checked_sub(state.pushed_roster) {
@@ -56,9 +56,9 @@ impl Session {
                 }
             }
             Some(1) => {}
-            Some(_) => return Pushed::Missed,
+            Some(_) => return PushResult::Missed,
         }
-        Pushed::Done
+        PushResult::Done
     }
 
     /// Returns the roster version counter up to which the client has received every change.
@@ -106,14 +106,19 @@ impl Session {
 
     /// Pushes a block list change if it leads from the client's list to the current one. `from` and
     /// `to` are digests.
-    pub fn push_blocks(&self, from: u64, to: u64, push: impl FnOnce() -> Arc<Delivery>) -> Pushed {
+    pub fn push_blocks(
+        &self,
+        from: u64,
+        to: u64,
+        push: impl FnOnce() -> Arc<Delivery>,
+    ) -> PushResult {
         if !self.record_list_change(Wants::Blocklist) {
-            return Pushed::Done;
+            return PushResult::Done;
         }
         let now = self.info.load_full();
         let mut state = self.state.lock();
         let (Some(now), Some(told)) = (now, &state.pushed_blocks) else {
-            return Pushed::Missed;
+            return PushResult::Missed;
         };
         match told.blocks_digest() == from && now.blocks_digest() == to {
             true if state.end.is_none() => {
@@ -124,9 +129,9 @@ impl Session {
             }
             true => {}
             false if told.blocked == now.blocked => {}
-            false => return Pushed::Missed,
+            false => return PushResult::Missed,
         }
-        Pushed::Done
+        PushResult::Done
     }
 
     /// Returns the version of the account whose block list the client has.

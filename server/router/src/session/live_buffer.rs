@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use meerkat_storage::MessageId;
 
-use super::{Delivery, Full};
+use super::{Delivery, MailboxLimit};
 
 #[derive(Default)]
 pub struct LiveBuffer {
@@ -21,13 +21,13 @@ impl LiveBuffer {
         delivery: &Arc<Delivery>,
         stanzas: usize,
         bytes: usize,
-    ) -> Result<(), Full> {
+    ) -> Result<(), MailboxLimit> {
         let with_it = self.bytes + delivery.bytes as usize;
         if self.deliveries.len() >= stanzas {
-            return Err(Full::Stanzas);
+            return Err(MailboxLimit::Stanzas);
         }
         if with_it > bytes && !self.deliveries.is_empty() {
-            return Err(Full::Bytes);
+            return Err(MailboxLimit::Bytes);
         }
         self.bytes = with_it;
         self.deliveries.push(delivery.clone());

@@ -38,9 +38,9 @@ use control::SessionControl;
 pub use delivery::{Addressing, Delivery};
 use ids::Ids;
 pub use inbound::Inbound;
-pub use lists::Pushed;
+pub use lists::PushResult;
 use live_buffer::LiveBuffer;
-pub use mailbox::{MailboxBounds, Put};
+pub use mailbox::{MailboxBounds, PutResult};
 pub use registry::Sessions;
 use transfer::Transfer;
 
@@ -79,7 +79,7 @@ pub struct Session {
     /// The peer address and encryption of the latest connection, for the operator.
     pub client: Mutex<ClientConnection>,
     /// When the client last sent anything, in milliseconds on the router's clock.
-    last_heard: AtomicU64,
+    last_activity: AtomicU64,
     /// Signals between the connection's reader and the session's task.
     pub control: SessionControl,
     /// The counters of stanzas from the client.
@@ -138,7 +138,7 @@ pub enum End {
     /// The account was removed.
     Removed,
     /// The mailbox was full.
-    Slow(Full),
+    Slow(MailboxLimit),
     /// The client violated the protocol, and was sent a stream error.
     Failed,
     /// The domain is no longer served.
@@ -165,7 +165,7 @@ pub enum DirectedChange {
 
 /// The mailbox limit that was reached.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Full {
+pub enum MailboxLimit {
     /// The limit on the number of stanzas.
     Stanzas,
     /// The limit on the total size.
@@ -186,7 +186,7 @@ struct State {
     /// The mailbox.
     queue: VecDeque<Arc<Delivery>>,
     /// Mailbox slots reserved for stanzas that are being read.
-    kept_places: usize,
+    reserved_slots: usize,
     presence: Option<OwnPresence>,
     /// The roster version counter up to which the client has received every change.
     pushed_roster: u64,
@@ -270,7 +270,7 @@ impl Backlog {
 
 /// Maximum messages buffered during a backlog, within half of the mailbox's bytes. Further saved
 /// messages stay in the store.
-const BEHIND_BACKLOG: usize = 1024;
+const LIVE_BUFFER_STANZAS: usize = 1024;
 
 impl Session {
     /// Creates an unavailable session with an empty mailbox, and no account data yet.
@@ -290,7 +290,7 @@ impl Session {
             info: ArcSwapOption::empty(),
             presence_lock: Mutex::new(()),
             client: Mutex::new(peer),
-            last_heard: AtomicU64::new(opened),
+            last_activity: AtomicU64::new(opened),
             control: SessionControl::default(),
             inbound: Inbound::default(),
             flags: AtomicU16::new(0),
@@ -542,13 +542,13 @@ impl Session {
     }
 
     /// Returns when the client last sent anything.
-    pub fn last_heard(&self) -> Millis {
-        self.last_heard.load(Ordering::Relaxed)
+    pub fn last_activity(&self) -> Millis {
+        self.last_activity.load(Ordering::Relaxed)
     }
 
     /// Records activity from the client at `now`.
-    pub fn heard(&self, now: Millis) {
-        self.last_heard.store(now, Ordering::Relaxed);
+    pub fn record_activity(&self, now: Millis) {
+        self.last_activity.store(now, Ordering::Relaxed);
     }
 
     /// Returns the saved messages that the session has received but not acknowledged.

@@ -18,7 +18,7 @@ use xmpp_core::{Jid, Kind, Stanza};
 
 use super::delivery::Delivery;
 use super::ids::Ids;
-use super::mailbox::Put;
+use super::mailbox::PutResult;
 use super::{Backlog, End, LiveBuffer, OwnPresence, Session, State, TRANSFERRED_IN};
 
 /// The complete state of a session, except the stanzas in its queues.
@@ -63,7 +63,7 @@ pub struct SessionSnapshot {
     /// Whether the backlog was being delivered.
     pub flushing: bool,
     /// Each module's state for the session, by module name.
-    pub known: Vec<(String, String)>,
+    pub module_state: Vec<(String, String)>,
 }
 
 impl SessionSnapshot {
@@ -81,7 +81,7 @@ pub(super) enum Transfer {
 }
 
 /// The stanzas of a session when its snapshot was taken.
-pub struct Contents {
+pub struct SessionContents {
     /// The stanzas in the mailbox, in order.
     pub mailbox: VecDeque<Arc<Delivery>>,
     /// The most recently delivered saved messages.
@@ -101,7 +101,7 @@ impl State {
 impl Session {
     /// Takes the session's stanzas for a snapshot. Stanzas put later are forwarded to `to`. This is
     /// atomic, so that nothing in the snapshot is also forwarded.
-    pub fn begin_transfer_out(&self, to: SessionId) -> Contents {
+    pub fn begin_transfer_out(&self, to: SessionId) -> SessionContents {
         let mut state = self.state.lock();
         let mut backlog = std::mem::take(&mut state.backlog);
         let flushing = !matches!(backlog, Backlog::Live);
@@ -114,7 +114,7 @@ impl Session {
             }
         }
         state.transfer = Some(Box::new(Transfer::Out { to, flushing }));
-        Contents {
+        SessionContents {
             mailbox: std::mem::take(&mut state.queue),
             delivered_ids: state.delivered_ids.all(),
             unacknowledged_ids: state.unacknowledged_ids.all(),
@@ -145,7 +145,7 @@ impl Session {
         mailbox: Vec<Arc<Delivery>>,
         held_back: &[Arc<Delivery>],
     ) {
-        self.inbound.count_on_from(snapshot.handled);
+        self.inbound.resume_counting(snapshot.handled);
         self.flags
             .store(u16::from(snapshot.wants), Ordering::SeqCst);
         let bytes: usize = mailbox
@@ -185,13 +185,13 @@ impl Session {
     }
 
     /// Puts a stanza forwarded by the old node, ahead of all that arrived directly.
-    pub fn put_forwarded(&self, delivery: Arc<Delivery>) -> Put {
+    pub fn put_forwarded(&self, delivery: Arc<Delivery>) -> PutResult {
         let mut state = self.state.lock();
         if state.end.is_some() {
-            return Put::Gone;
+            return PutResult::Gone;
         }
-        match delivery.saved.is_some_and(|id| state.was_given(id)) && !delivery.asked_for {
-            true => Put::Put,
+        match delivery.saved.is_some_and(|id| state.was_given(id)) && !delivery.is_requested {
+            true => PutResult::Accepted,
             false => self.queue(&mut state, delivery),
         }
     }
@@ -237,24 +237,24 @@ impl Session {
         &self,
         state: &mut State,
         delivery: Arc<Delivery>,
-    ) -> Result<Put, Arc<Delivery>> {
+    ) -> Result<PutResult, Arc<Delivery>> {
         match state.transfer.as_deref_mut() {
             None => Err(delivery),
             // The message stays in the store, after the rest of the backlog.
             Some(Transfer::Out { flushing: true, .. })
                 if delivery.saved.is_some() && delivery.stanza.kind == Kind::Message =>
             {
-                Ok(Put::Put)
+                Ok(PutResult::Accepted)
             }
             Some(Transfer::Out { .. }) => Err(delivery),
             Some(Transfer::In { live: behind }) => {
                 let Err(full) = behind.push(&delivery, self.bounds.stanzas, self.bounds.bytes)
                 else {
-                    return Ok(Put::Put);
+                    return Ok(PutResult::Accepted);
                 };
                 state.end = Some(End::Slow(full));
                 self.wake_for_end();
-                Ok(Put::Full)
+                Ok(PutResult::Full)
             }
         }
     }
@@ -266,7 +266,7 @@ mod tests {
     use xmpp_core::Type;
 
     use super::*;
-    use crate::session::Full;
+    use crate::session::MailboxLimit;
     use crate::session::testing::bare_session;
 
     fn message() -> Arc<Delivery> {
@@ -284,8 +284,8 @@ mod tests {
     #[tokio::test]
     async fn buffered_stanzas_that_overflow_the_mailbox_are_not_lost() {
         let session = arriving();
-        (0..4_090).for_each(|_| assert_eq!(session.put_forwarded(message()), Put::Put));
-        (0..20).for_each(|_| assert_eq!(session.put(message()), Put::Put));
+        (0..4_090).for_each(|_| assert_eq!(session.put_forwarded(message()), PutResult::Accepted));
+        (0..20).for_each(|_| assert_eq!(session.put(message()), PutResult::Accepted));
         assert!(session.finish_transfer_in(false));
         assert!(matches!(session.ended(), Some(End::Slow(_))));
         let in_mailbox = std::iter::from_fn(|| session.take()).count();
@@ -295,7 +295,7 @@ mod tests {
     #[tokio::test]
     async fn finishing_a_transfer_after_the_session_ended_keeps_buffered_stanzas() {
         let session = arriving();
-        assert_eq!(session.put(message()), Put::Put);
+        assert_eq!(session.put(message()), PutResult::Accepted);
         session.end(End::Kicked);
         assert!(!session.finish_transfer_in(true));
         assert_eq!(session.take_live_buffer().len(), 1);
@@ -306,7 +306,7 @@ mod tests {
         for is_read in [false, true] {
             let session = bare_session("romeo@example.com/orchard");
             assert!(session.begin_backlog());
-            assert_eq!(session.put(message()), Put::Put);
+            assert_eq!(session.put(message()), PutResult::Accepted);
             session.end(End::Lost);
             assert!(!is_read || session.end_backlog());
             let in_mailbox = std::iter::from_fn(|| session.take()).count();
@@ -325,7 +325,7 @@ mod tests {
             .push_raw(format!("<body>{}</body>", "x".repeat(100_000)).as_bytes());
         let put = (1..100).take_while(|id| {
             let id = saved.then_some(MessageId(*id));
-            session.put(Arc::new(Delivery::saved(message.clone(), 0, id))) == Put::Put
+            session.put(Arc::new(Delivery::saved(message.clone(), 0, id))) == PutResult::Accepted
         });
         put.count()
     }
@@ -334,12 +334,12 @@ mod tests {
     async fn live_buffer_is_limited_in_bytes() {
         let session = arriving();
         assert_eq!(flood(&session, true), 10);
-        assert_eq!(session.ended(), Some(End::Slow(Full::Bytes)));
+        assert_eq!(session.ended(), Some(End::Slow(MailboxLimit::Bytes)));
 
         let session = bare_session("romeo@example.com/orchard");
         assert!(session.begin_backlog());
         assert_eq!(flood(&session, false), 5);
-        assert_eq!(session.ended(), Some(End::Slow(Full::Bytes)));
+        assert_eq!(session.ended(), Some(End::Slow(MailboxLimit::Bytes)));
 
         // Saved messages stay in the store, which is read again.
         let session = bare_session("romeo@example.com/orchard");
@@ -353,11 +353,11 @@ mod tests {
     #[tokio::test]
     async fn unsaved_buffered_stanzas_are_transferred_despite_a_full_mailbox() {
         let session = bare_session("romeo@example.com/orchard");
-        (0..4_096).for_each(|_| assert_eq!(session.put(message()), Put::Put));
+        (0..4_096).for_each(|_| assert_eq!(session.put(message()), PutResult::Accepted));
         assert!(session.begin_backlog());
         let saved = Delivery::saved(Stanza::message(Type::Chat), 0, Some(MessageId(7)));
-        assert_eq!(session.put(Arc::new(saved)), Put::Put);
-        (0..5).for_each(|_| assert_eq!(session.put(message()), Put::Put));
+        assert_eq!(session.put(Arc::new(saved)), PutResult::Accepted);
+        (0..5).for_each(|_| assert_eq!(session.put(message()), PutResult::Accepted));
         let contents = session.begin_transfer_out(SessionId {
             node: cluster::NodeId(2),
             number: 1,

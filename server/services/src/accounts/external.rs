@@ -8,47 +8,47 @@ use std::time::Duration;
 
 use lru::LruCache;
 use meerkat_config::DirectoryKind;
-use meerkat_storage::authenticator::{Authenticator, Identified};
+use meerkat_storage::authenticator::{Authenticator, VerifiedIdentity};
 use meerkat_storage::{StoreError, StoreFut};
 use parking_lot::Mutex;
 use tokio::sync::Semaphore;
 use tokio::time::{Instant, timeout};
 use xmpp_core::BareJid;
 
-use super::{Directory, DirectoryError, Done};
+use super::{AccountError, AccountManager, AccountResult};
 
 /// The timeout of one request, including the time spent waiting for a permit.
-pub const PATIENCE: Duration = Duration::from_secs(5);
+pub const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
 /// The maximum number of concurrent requests to one backend.
-const QUESTIONS: usize = 64;
+const MAX_CONCURRENT_REQUESTS: usize = 64;
 /// The capacity and the entry lifetime of the negative cache, which holds JIDs that the backend did
 /// not find.
-const UNKNOWN: (NonZeroUsize, Duration) =
+const NEGATIVE_CACHE: (NonZeroUsize, Duration) =
     (NonZeroUsize::new(4_096).unwrap(), Duration::from_secs(60));
 
-pub(super) struct External {
+pub(super) struct ExternalBackend {
     kind: DirectoryKind,
     authenticator: Box<dyn Authenticator>,
-    turns: Semaphore,
+    permits: Semaphore,
     unknown: Mutex<LruCache<BareJid, Instant>>,
     /// The current error, so that it is logged only once.
-    trouble: Mutex<Option<StoreError>>,
+    last_error: Mutex<Option<StoreError>>,
 }
 
-impl Directory {
+impl AccountManager {
     /// Sets the external authentication backends.
     pub fn with_authenticators(
         self,
         all: Vec<(DirectoryKind, Box<dyn Authenticator>)>,
-    ) -> Directory {
-        let external = |(kind, authenticator)| External {
+    ) -> AccountManager {
+        let external = |(kind, authenticator)| ExternalBackend {
             kind,
             authenticator,
-            turns: Semaphore::new(QUESTIONS),
-            unknown: Mutex::new(LruCache::new(UNKNOWN.0)),
-            trouble: Mutex::default(),
+            permits: Semaphore::new(MAX_CONCURRENT_REQUESTS),
+            unknown: Mutex::new(LruCache::new(NEGATIVE_CACHE.0)),
+            last_error: Mutex::default(),
         };
-        Directory {
+        AccountManager {
             external: all.into_iter().map(external).collect(),
             ..self
         }
@@ -61,7 +61,7 @@ impl Directory {
 
     /// Returns true if this server stores the credentials of the domain's accounts.
     pub fn is_internal(&self, domain: &str) -> bool {
-        self.config.load().directory(domain) == DirectoryKind::Internal
+        self.config.load().auth_backend(domain) == DirectoryKind::Internal
     }
 
     /// Verifies a secret with the domain's backend, and creates the account's row if it is missing.
@@ -71,35 +71,35 @@ impl Directory {
         user: Option<&str>,
         domain: &str,
         secret: &str,
-    ) -> Result<Option<Identified>, DirectoryError> {
+    ) -> Result<Option<VerifiedIdentity>, AccountError> {
         let Some(external) = self.external(domain) else {
             return Ok(None);
         };
         let identified = external
-            .ask(external.authenticator.verify(user, domain, secret))
+            .request(external.authenticator.verify(user, domain, secret))
             .await?;
         if let Some(identified) = &identified {
-            self.adopt(&identified.account).await?;
+            self.ensure_row(&identified.account).await?;
         }
         Ok(identified)
     }
 
     /// Returns true if the authentication backend has deleted or disabled the account.
-    pub async fn is_withdrawn(&self, jid: &BareJid) -> Result<bool, DirectoryError> {
+    pub async fn is_deleted_or_disabled(&self, jid: &BareJid) -> Result<bool, AccountError> {
         let Some(external) = self.external(jid.domain()) else {
             return Ok(false);
         };
         external
-            .ask(
+            .request(
                 external
                     .authenticator
-                    .is_withdrawn(jid.local().unwrap_or_default(), jid.domain()),
+                    .is_deleted_or_disabled(jid.local().unwrap_or_default(), jid.domain()),
             )
             .await
     }
 
     /// Creates the row for a JID if the account exists in its authentication backend.
-    pub async fn look_up(&self, jid: &BareJid) -> Done {
+    pub async fn look_up(&self, jid: &BareJid) -> AccountResult {
         let Some(external) = self.external(jid.domain()).filter(|_| jid.is_strict()) else {
             return Ok(());
         };
@@ -107,66 +107,68 @@ impl Directory {
             .unknown
             .lock()
             .get(jid)
-            .is_some_and(|asked| asked.elapsed() < UNKNOWN.1)
+            .is_some_and(|asked| asked.elapsed() < NEGATIVE_CACHE.1)
         {
             return Ok(());
         }
         if external.exists(jid).await? == Some(true) {
-            return self.adopt(jid).await;
+            return self.ensure_row(jid).await;
         }
         external.unknown.lock().put(jid.clone(), Instant::now());
         Ok(())
     }
 
-    async fn adopt(&self, jid: &BareJid) -> Done {
+    async fn ensure_row(&self, jid: &BareJid) -> AccountResult {
         if self
             .router()?
             .accounts
             .find(jid)
             .get()
             .await
-            .map_err(DirectoryError::Store)?
+            .map_err(AccountError::Store)?
             .is_some()
         {
             return Ok(());
         }
         match self.insert(jid, Vec::new()).await {
-            Err(DirectoryError::Exists(_)) => Ok(()),
+            Err(AccountError::Exists(_)) => Ok(()),
             made => made,
         }
     }
 
-    fn external(&self, domain: &str) -> Option<&External> {
+    fn external(&self, domain: &str) -> Option<&ExternalBackend> {
         self.external
             .iter()
-            .find(|external| external.kind == self.config.load().directory(domain))
+            .find(|external| external.kind == self.config.load().auth_backend(domain))
     }
 }
 
-impl External {
-    async fn exists(&self, jid: &BareJid) -> Result<Option<bool>, DirectoryError> {
-        self.ask(
+impl ExternalBackend {
+    async fn exists(&self, jid: &BareJid) -> Result<Option<bool>, AccountError> {
+        self.request(
             self.authenticator
                 .exists(jid.local().unwrap_or_default(), jid.domain()),
         )
         .await
     }
 
-    async fn ask<T>(&self, question: StoreFut<'_, T>) -> Result<T, DirectoryError> {
+    async fn request<T>(&self, question: StoreFut<'_, T>) -> Result<T, AccountError> {
         let in_turn = async {
-            let _turn = self.turns.acquire().await;
+            let _turn = self.permits.acquire().await;
             question.await
         };
         let silent = |_| {
             Err(StoreError::Unavailable(format!(
                 "auth.{}: no answer within {} s",
                 self.kind,
-                PATIENCE.as_secs()
+                REQUEST_TIMEOUT.as_secs()
             )))
         };
-        let answer = timeout(PATIENCE, in_turn).await.unwrap_or_else(silent);
+        let answer = timeout(REQUEST_TIMEOUT, in_turn)
+            .await
+            .unwrap_or_else(silent);
         let trouble = answer.as_ref().err();
-        if std::mem::replace(&mut *self.trouble.lock(), trouble.cloned()).as_ref() != trouble {
+        if std::mem::replace(&mut *self.last_error.lock(), trouble.cloned()).as_ref() != trouble {
             match trouble {
                 Some(error) => tracing::warn!(%error, "authentication backend unavailable"),
                 None => {
@@ -174,6 +176,6 @@ impl External {
                 }
             }
         }
-        answer.map_err(DirectoryError::Store)
+        answer.map_err(AccountError::Store)
     }
 }

@@ -9,7 +9,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use tokio::sync::Semaphore;
 
 /// A concurrency limiter with a bounded queue for password hashing jobs.
-pub struct Passwords {
+pub struct HashingPool {
     /// One permit per concurrent job. Waiters are served in FIFO order.
     threads: Arc<Semaphore>,
     waiting: AtomicUsize,
@@ -18,20 +18,20 @@ pub struct Passwords {
 
 /// The error returned when the hashing queue is full.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Busy;
+pub struct HashingQueueFull;
 
-impl std::error::Error for Busy {}
+impl std::error::Error for HashingQueueFull {}
 
-impl fmt::Display for Busy {
+impl fmt::Display for HashingQueueFull {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("the password hashing queue is full")
     }
 }
 
-impl Passwords {
+impl HashingPool {
     /// Creates a limiter that runs up to `threads` jobs concurrently and queues up to `queue` more.
-    pub fn new(threads: usize, queue: usize) -> Passwords {
-        Passwords {
+    pub fn new(threads: usize, queue: usize) -> HashingPool {
+        HashingPool {
             threads: Arc::new(Semaphore::new(threads.clamp(1, Semaphore::MAX_PERMITS))),
             waiting: AtomicUsize::new(0),
             waiting_max: queue,
@@ -43,16 +43,16 @@ impl Passwords {
     pub async fn run<T: Send + 'static>(
         &self,
         job: impl FnOnce() -> T + Send + 'static,
-    ) -> Result<T, Busy> {
+    ) -> Result<T, HashingQueueFull> {
         let permit = match self.threads.clone().try_acquire_owned() {
             Ok(permit) => permit,
             Err(_) => {
-                let _place = Place::take(&self.waiting, self.waiting_max)?;
+                let _place = QueueSlot::take(&self.waiting, self.waiting_max)?;
                 self.threads
                     .clone()
                     .acquire_owned()
                     .await
-                    .map_err(|_| Busy)?
+                    .map_err(|_| HashingQueueFull)?
             }
         };
         // Use the runtime's blocking pool instead of dedicated threads, so that paused time does
@@ -64,7 +64,7 @@ impl Passwords {
         running.await.map_err(|error| match error.try_into_panic() {
             Ok(panic) => resume_unwind(panic),
             // The runtime is shutting down.
-            Err(_) => Busy,
+            Err(_) => HashingQueueFull,
         })
     }
 
@@ -75,19 +75,19 @@ impl Passwords {
 }
 
 /// A slot in the queue, released on drop.
-struct Place<'a>(&'a AtomicUsize);
+struct QueueSlot<'a>(&'a AtomicUsize);
 
-impl<'a> Place<'a> {
-    fn take(waiting: &'a AtomicUsize, most: usize) -> Result<Place<'a>, Busy> {
+impl<'a> QueueSlot<'a> {
+    fn take(waiting: &'a AtomicUsize, most: usize) -> Result<QueueSlot<'a>, HashingQueueFull> {
         let next = |count: usize| (count < most).then_some(count + 1);
         waiting
             .fetch_update(Ordering::Relaxed, Ordering::Relaxed, next)
-            .map(|_| Place(waiting))
-            .map_err(|_| Busy)
+            .map(|_| QueueSlot(waiting))
+            .map_err(|_| HashingQueueFull)
     }
 }
 
-impl Drop for Place<'_> {
+impl Drop for QueueSlot<'_> {
     fn drop(&mut self) {
         self.0.fetch_sub(1, Ordering::Relaxed);
     }
@@ -107,10 +107,10 @@ mod tests {
     struct Gate {
         begun: Receiver<()>,
         end: Sender<()>,
-        running: JoinHandle<Result<u32, Busy>>,
+        running: JoinHandle<Result<u32, HashingQueueFull>>,
     }
 
-    fn start(passwords: &Arc<Passwords>, answer: u32) -> Gate {
+    fn start(passwords: &Arc<HashingPool>, answer: u32) -> Gate {
         let ((tell, begun), (end, may_end)) = (channel(), channel());
         let passwords = passwords.clone();
         let running = tokio::spawn(async move {
@@ -130,7 +130,7 @@ mod tests {
 
     #[tokio::test]
     async fn concurrency_and_queue_limits_are_enforced() {
-        let passwords = Arc::new(Passwords::new(2, 2));
+        let passwords = Arc::new(HashingPool::new(2, 2));
         let mut gates: Vec<Gate> = Vec::new();
         for answer in 0..4 {
             gates.push(start(&passwords, answer));
@@ -139,7 +139,7 @@ mod tests {
         gates[0].begun.recv().unwrap();
         gates[1].begun.recv().unwrap();
         assert_eq!(passwords.waiting(), 2);
-        assert_eq!(passwords.run(|| ()).await, Err(Busy));
+        assert_eq!(passwords.run(|| ()).await, Err(HashingQueueFull));
         assert!(gates[2].begun.try_recv().is_err());
 
         // Queued jobs start in FIFO order.
@@ -158,7 +158,7 @@ mod tests {
 
     #[tokio::test]
     async fn cancelled_job_leaves_the_queue() {
-        let passwords = Arc::new(Passwords::new(1, 1));
+        let passwords = Arc::new(HashingPool::new(1, 1));
         let first = start(&passwords, 1);
         yield_now().await;
         first.begun.recv().unwrap();
@@ -181,7 +181,7 @@ mod tests {
 
     #[tokio::test]
     async fn panicking_job_releases_its_permit() {
-        let passwords = Arc::new(Passwords::new(1, 1));
+        let passwords = Arc::new(HashingPool::new(1, 1));
         for _ in 0..3 {
             let failing = passwords.clone();
             let job = tokio::spawn(async move { failing.run(|| panic!("on purpose")).await });
@@ -192,7 +192,7 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn paused_time_does_not_advance_while_a_job_runs() {
-        let passwords = Passwords::new(1, 1);
+        let passwords = HashingPool::new(1, 1);
         let started = Instant::now();
         let work = || (0..5_000_000u64).fold(0, |sum, number| std::hint::black_box(sum ^ number));
         let timeout = Duration::from_millis(1);

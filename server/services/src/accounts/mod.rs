@@ -22,21 +22,21 @@ use tokio::sync::Notify;
 use xmpp_core::BareJid;
 use xmpp_core::sasl::{BadPassword, PreparedPassword, ScramSecret};
 
-use hashing::{Busy, Passwords};
+use hashing::{HashingPool, HashingQueueFull};
 use import::ImportThreads;
 pub use import::rows::ListParts;
-pub use import::table::{AccountList, cleaned};
-pub use import::{Imported, ListPart, Refused, RowError};
+pub use import::table::{AccountList, normalize_account_list};
+pub use import::{ImportReport, ListPart, RejectedRow, RowError};
 use secrets::KeyPolicy;
 
 /// The account manager, for both internal accounts and those of external authentication backends.
-pub struct Directory {
+pub struct AccountManager {
     /// A weak reference, because the router's modules hold this manager.
     router: Weak<Router>,
     /// The password hashing pool, shared with logins.
-    pub passwords: Arc<Passwords>,
+    pub passwords: Arc<HashingPool>,
     import_threads: ImportThreads,
-    external: Vec<external::External>,
+    external: Vec<external::ExternalBackend>,
     config: Arc<ArcSwap<Config>>,
     /// Notified when an account is deleted, so that data it owned can be cleaned up.
     pub removals: Arc<Notify>,
@@ -44,9 +44,9 @@ pub struct Directory {
 
 /// The reason why an account operation failed. The `Display` output is meant for the operator.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum DirectoryError {
+pub enum AccountError {
     /// The JID is invalid or has no localpart.
-    NoAddress(String),
+    InvalidJid(String),
     /// This server does not serve the domain.
     NotServed(String),
     /// The password is empty or contains a disallowed character (RFC 8265 section 4.2).
@@ -56,7 +56,7 @@ pub enum DirectoryError {
     /// The account does not exist.
     Missing(BareJid),
     /// An external authentication backend manages the domain's passwords.
-    KeptElsewhere(String),
+    ExternallyManaged(String),
     /// The password hashing queue is full.
     Busy,
     /// The store or the authentication backend failed.
@@ -64,19 +64,19 @@ pub enum DirectoryError {
 }
 
 /// The timeout for closing a session on another node.
-const ELSEWHERE: Duration = Duration::from_secs(5);
+const REMOTE_CLOSE_TIMEOUT: Duration = Duration::from_secs(5);
 
-type Done = Result<(), DirectoryError>;
+type AccountResult = Result<(), AccountError>;
 
-impl Directory {
+impl AccountManager {
     /// Creates a manager without external authentication backends.
     pub fn new(
         router: &Arc<Router>,
-        passwords: Arc<Passwords>,
+        passwords: Arc<HashingPool>,
         config: Arc<ArcSwap<Config>>,
-    ) -> Directory {
+    ) -> AccountManager {
         let (router, import_threads) = (Arc::downgrade(router), ImportThreads::new());
-        Directory {
+        AccountManager {
             router,
             passwords,
             import_threads,
@@ -87,25 +87,25 @@ impl Directory {
     }
 
     /// Builds and validates an account JID on a served domain. The account need not exist.
-    pub fn address(&self, local: &str, domain: &str) -> Result<BareJid, DirectoryError> {
-        let no_address = |_| DirectoryError::NoAddress(format!("{local}@{domain}"));
+    pub fn account_jid(&self, local: &str, domain: &str) -> Result<BareJid, AccountError> {
+        let no_address = |_| AccountError::InvalidJid(format!("{local}@{domain}"));
         let jid = BareJid::new(Some(local), domain).map_err(no_address)?;
         self.check_address(&jid)?;
         Ok(jid)
     }
 
     /// Creates an account with the given password.
-    pub async fn create(&self, jid: &BareJid, password: &str) -> Done {
+    pub async fn create(&self, jid: &BareJid, password: &str) -> AccountResult {
         let policy = self.check_new(jid).await?;
         let secrets = self.secrets(policy, password).await?;
         self.insert(jid, secrets).await
     }
 
     /// Replaces the password of an existing account.
-    pub async fn change_password(&self, jid: &BareJid, password: &str) -> Done {
+    pub async fn change_password(&self, jid: &BareJid, password: &str) -> AccountResult {
         let router = self.router()?;
         if self.find(jid).await?.is_none() {
-            return Err(DirectoryError::Missing(jid.clone()));
+            return Err(AccountError::Missing(jid.clone()));
         }
         let secrets = self.secrets(self.policy(jid)?, password).await?;
         self.change(
@@ -126,17 +126,17 @@ impl Directory {
     ///
     /// These are the credentials for the SASLprep form of the password, and for hashes that the
     /// domain did not offer when the password was set or that an import did not include.
-    pub async fn complete_secrets(&self, jid: &BareJid, password: &str) -> Done {
+    pub async fn complete_secrets(&self, jid: &BareJid, password: &str) -> AccountResult {
         let (router, policy) = (self.router()?, self.policy(jid)?);
         let password =
-            PreparedPassword::new(password).map_err(|BadPassword| DirectoryError::BadPassword)?;
+            PreparedPassword::new(password).map_err(|BadPassword| AccountError::BadPassword)?;
         let secrets = router
             .store
             .secrets(jid)
             .await
-            .map_err(DirectoryError::Store)?;
+            .map_err(AccountError::Store)?;
         let secrets = secrets
-            .ok_or_else(|| DirectoryError::Missing(jid.clone()))?
+            .ok_or_else(|| AccountError::Missing(jid.clone()))?
             .by_hash;
         if policy.is_complete(&secrets, &password) {
             return Ok(());
@@ -160,7 +160,7 @@ impl Directory {
         {
             Ok(_) => tracing::info!(%jid, "added missing SCRAM credentials to an account"),
             Err(StoreError::Conflict(_)) => {}
-            Err(error) => return Err(DirectoryError::Store(error)),
+            Err(error) => return Err(AccountError::Store(error)),
         }
         Ok(())
     }
@@ -172,13 +172,13 @@ impl Directory {
         jid: &BareJid,
         proved: &ScramSecret,
         mut secrets: Vec<ScramSecret>,
-    ) -> Done {
+    ) -> AccountResult {
         let router = self.router()?;
         let stored = router
             .store
             .secrets(jid)
             .await
-            .map_err(DirectoryError::Store)?
+            .map_err(AccountError::Store)?
             .map(|stored| stored.by_hash)
             .unwrap_or_default();
         secrets.retain(|new| stored.iter().all(|old| old.hash != new.hash));
@@ -193,7 +193,7 @@ impl Directory {
             .write(swap)
             .await
             .map(drop)
-            .map_err(DirectoryError::Store)
+            .map_err(AccountError::Store)
     }
 
     /// Returns true if `password` is the account's password.
@@ -201,7 +201,7 @@ impl Directory {
         &self,
         jid: &BareJid,
         password: &str,
-    ) -> Result<bool, DirectoryError> {
+    ) -> Result<bool, AccountError> {
         let router = self.router()?;
         if !self.is_internal(jid.domain()) {
             return Ok(self
@@ -213,8 +213,8 @@ impl Directory {
             .store
             .secrets(jid)
             .await
-            .map_err(DirectoryError::Store)?;
-        let secrets = secrets.ok_or_else(|| DirectoryError::Missing(jid.clone()))?;
+            .map_err(AccountError::Store)?;
+        let secrets = secrets.ok_or_else(|| AccountError::Missing(jid.clone()))?;
         // All credentials derive from the same password, so check the cheapest.
         let Some(secret) = secrets.by_hash.into_iter().min_by_key(|secret| secret.hash) else {
             return Ok(false);
@@ -224,27 +224,27 @@ impl Directory {
     }
 
     /// Reads an account from the store. Returns `None` if it does not exist.
-    pub async fn find(&self, jid: &BareJid) -> Result<Option<Account>, DirectoryError> {
+    pub async fn find(&self, jid: &BareJid) -> Result<Option<Account>, AccountError> {
         self.router()?
             .store
             .account(jid)
             .await
-            .map_err(DirectoryError::Store)
+            .map_err(AccountError::Store)
     }
 
     /// Deletes an account and all of its data, notifies its contacts, and closes its sessions.
-    pub async fn remove(&self, jid: &BareJid) -> Done {
+    pub async fn remove(&self, jid: &BareJid) -> AccountResult {
         self.remove_and(jid, || {}).await
     }
 
     /// Deletes an account like `remove`, and calls `then` after the deletion but before the
     /// sessions are closed.
-    pub async fn remove_and(&self, jid: &BareJid, then: impl FnOnce()) -> Done {
+    pub async fn remove_and(&self, jid: &BareJid, then: impl FnOnce()) -> AccountResult {
         let router = self.router()?;
         for hook in &router.modules().account_removal {
             hook.on_account_removal(jid, &router)
                 .await
-                .map_err(DirectoryError::Store)?;
+                .map_err(AccountError::Store)?;
         }
         let write = Write::RemoveAccount { jid: jid.clone() };
         // The sessions must still exist here, so that contacts receive unavailable presence for
@@ -266,7 +266,7 @@ impl Directory {
     }
 
     /// Bans an account: rejects further logins and closes its sessions. Its data is kept.
-    pub async fn ban(&self, jid: &BareJid, reason: &str) -> Done {
+    pub async fn ban(&self, jid: &BareJid, reason: &str) -> AccountResult {
         let router = self.router()?;
         let write = Write::SetBan {
             jid: jid.clone(),
@@ -279,7 +279,7 @@ impl Directory {
     }
 
     /// Lifts the ban of an account.
-    pub async fn unban(&self, jid: &BareJid) -> Done {
+    pub async fn unban(&self, jid: &BareJid) -> AccountResult {
         let router = self.router()?;
         self.change(
             &router,
@@ -300,44 +300,44 @@ impl Directory {
         domain: &str,
         after: Option<&BareJid>,
         limit: usize,
-    ) -> Result<Vec<Account>, DirectoryError> {
+    ) -> Result<Vec<Account>, AccountError> {
         let router = self.router()?;
         served(&router, domain)?;
         router
             .store
             .accounts(domain, after, limit)
             .await
-            .map_err(DirectoryError::Store)
+            .map_err(AccountError::Store)
     }
 
     /// Returns the number of accounts in a served domain.
-    pub async fn count(&self, domain: &str) -> Result<u64, DirectoryError> {
+    pub async fn count(&self, domain: &str) -> Result<u64, AccountError> {
         let router = self.router()?;
         served(&router, domain)?;
         router
             .store
             .count_accounts(domain)
             .await
-            .map_err(DirectoryError::Store)
+            .map_err(AccountError::Store)
     }
 }
 
 /// Helpers shared by the operations above.
-impl Directory {
-    fn router(&self) -> Result<Arc<Router>, DirectoryError> {
-        let stopped = || DirectoryError::Store(StoreError::server_stopped());
+impl AccountManager {
+    fn router(&self) -> Result<Arc<Router>, AccountError> {
+        let stopped = || AccountError::Store(StoreError::server_stopped());
         self.router.upgrade().ok_or_else(stopped)
     }
 
-    fn check_address(&self, jid: &BareJid) -> Done {
+    fn check_address(&self, jid: &BareJid) -> AccountResult {
         if jid.local().is_none() || !jid.is_strict() {
-            return Err(DirectoryError::NoAddress(jid.to_string()));
+            return Err(AccountError::InvalidJid(jid.to_string()));
         }
         served(&*self.router()?, jid.domain())
     }
 
     /// Applies a write to an account that must exist, and refreshes the account cache.
-    async fn change(&self, router: &Router, jid: &BareJid, write: Write) -> Done {
+    async fn change(&self, router: &Router, jid: &BareJid, write: Write) -> AccountResult {
         let change = router.accounts.begin(std::slice::from_ref(jid)).await;
         let written = router.store.write(write).await;
         change.end(&written, &[]).await;
@@ -347,23 +347,23 @@ impl Directory {
     }
 
     /// Validates the JID of a new account, and returns the credential policy of its domain.
-    async fn check_new(&self, jid: &BareJid) -> Result<KeyPolicy, DirectoryError> {
+    async fn check_new(&self, jid: &BareJid) -> Result<KeyPolicy, AccountError> {
         self.check_address(jid)?;
         // This check only avoids needless hashing. The write detects duplicates authoritatively.
         if self.find(jid).await?.is_some() {
-            return Err(DirectoryError::Exists(jid.clone()));
+            return Err(AccountError::Exists(jid.clone()));
         }
         self.policy(jid)
     }
 
-    fn policy(&self, jid: &BareJid) -> Result<KeyPolicy, DirectoryError> {
+    fn policy(&self, jid: &BareJid) -> Result<KeyPolicy, AccountError> {
         if !self.is_internal(jid.domain()) {
-            return Err(DirectoryError::KeptElsewhere(jid.domain().to_owned()));
+            return Err(AccountError::ExternallyManaged(jid.domain().to_owned()));
         }
         Ok(KeyPolicy::of(&self.config.load(), jid.domain()))
     }
 
-    async fn insert(&self, jid: &BareJid, secrets: Vec<ScramSecret>) -> Done {
+    async fn insert(&self, jid: &BareJid, secrets: Vec<ScramSecret>) -> AccountResult {
         let router = self.router()?;
         let write = Write::CreateAccount {
             jid: jid.clone(),
@@ -378,8 +378,8 @@ impl Directory {
         let written = router.store.write(write).await;
         change.end(&written, &[]).await;
         written.map_err(|error| match error {
-            StoreError::Conflict(_) => DirectoryError::Exists(jid.clone()),
-            error => DirectoryError::Store(error),
+            StoreError::Conflict(_) => AccountError::Exists(jid.clone()),
+            error => AccountError::Store(error),
         })?;
         router.metrics.accounts_created.add(1);
         tracing::info!(%jid, "an account was created");
@@ -391,9 +391,9 @@ impl Directory {
         &self,
         policy: KeyPolicy,
         password: &str,
-    ) -> Result<Vec<ScramSecret>, DirectoryError> {
+    ) -> Result<Vec<ScramSecret>, AccountError> {
         let password =
-            PreparedPassword::new(password).map_err(|BadPassword| DirectoryError::BadPassword)?;
+            PreparedPassword::new(password).map_err(|BadPassword| AccountError::BadPassword)?;
         self.hash(move || policy.derive(&password)).await
     }
 
@@ -401,29 +401,29 @@ impl Directory {
     async fn hash<T: Send + 'static>(
         &self,
         work: impl FnOnce() -> T + Send + 'static,
-    ) -> Result<T, DirectoryError> {
-        self.passwords.run(work).await.map_err(|Busy| {
+    ) -> Result<T, AccountError> {
+        self.passwords.run(work).await.map_err(|HashingQueueFull| {
             _ = self
                 .router()
-                .map(|router| router.metrics.refused(Bound::HashingQueue));
-            DirectoryError::Busy
+                .map(|router| router.metrics.limit_reached(Bound::HashingQueue));
+            AccountError::Busy
         })
     }
 }
 
 /// Converts the store error of a write to an account that must exist.
-fn missing(jid: &BareJid, error: StoreError) -> DirectoryError {
+fn missing(jid: &BareJid, error: StoreError) -> AccountError {
     match error {
-        StoreError::Conflict(_) => DirectoryError::Missing(jid.clone()),
-        error => DirectoryError::Store(error),
+        StoreError::Conflict(_) => AccountError::Missing(jid.clone()),
+        error => AccountError::Store(error),
     }
 }
 
-fn served(router: &Router, domain: &str) -> Done {
+fn served(router: &Router, domain: &str) -> AccountResult {
     if router.is_served(domain) {
         Ok(())
     } else {
-        Err(DirectoryError::NotServed(domain.to_owned()))
+        Err(AccountError::NotServed(domain.to_owned()))
     }
 }
 
@@ -433,37 +433,39 @@ fn end_sessions(router: &Arc<Router>, jid: &BareJid, end: End) {
             SessionLocation::Local(session) => _ = session.end(end),
             SessionLocation::Remote(_) => {
                 let (router, session) = (router.clone(), entry.session);
-                tokio::spawn(async move { router.end_session(session, end, ELSEWHERE).await });
+                tokio::spawn(async move {
+                    router.end_session(session, end, REMOTE_CLOSE_TIMEOUT).await
+                });
             }
             SessionLocation::Gone => {}
         }
     }
 }
 
-impl std::fmt::Display for DirectoryError {
+impl std::fmt::Display for AccountError {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
-            DirectoryError::NoAddress(text) => {
+            AccountError::InvalidJid(text) => {
                 write!(f, "{text:?} is not the address of an account")
             }
-            DirectoryError::NotServed(domain) => {
+            AccountError::NotServed(domain) => {
                 write!(f, "this server does not serve the domain {domain}")
             }
-            DirectoryError::BadPassword => {
+            AccountError::BadPassword => {
                 f.write_str("a password must be non-empty and must not contain control characters")
             }
-            DirectoryError::Exists(jid) => write!(f, "the account {jid} exists already"),
-            DirectoryError::Missing(jid) => write!(f, "there is no account {jid}"),
-            DirectoryError::KeptElsewhere(domain) => {
+            AccountError::Exists(jid) => write!(f, "the account {jid} exists already"),
+            AccountError::Missing(jid) => write!(f, "there is no account {jid}"),
+            AccountError::ExternallyManaged(domain) => {
                 write!(
                     f,
                     "the passwords of {domain} are managed by an external backend and cannot be set here"
                 )
             }
-            DirectoryError::Busy => f.write_str("the password hashing queue is full; try again"),
-            DirectoryError::Store(error) => error.fmt(f),
+            AccountError::Busy => f.write_str("the password hashing queue is full; try again"),
+            AccountError::Store(error) => error.fmt(f),
         }
     }
 }
 
-impl std::error::Error for DirectoryError {}
+impl std::error::Error for AccountError {}

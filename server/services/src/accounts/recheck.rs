@@ -9,12 +9,12 @@ use std::time::Duration;
 
 use xmpp_core::BareJid;
 
-use super::{Directory, DirectoryError, Done};
+use super::{AccountError, AccountManager, AccountResult};
 use crate::devices::push;
 
 const REASON: &str = "the account is disabled or deleted";
 
-impl Directory {
+impl AccountManager {
     /// Checks the accounts that have sessions on this node, until the server stops. It sends one
     /// query at a time, so that logins are not delayed.
     pub async fn recheck_sessions(self: Arc<Self>) {
@@ -36,7 +36,7 @@ impl Directory {
         }
     }
 
-    fn external_accounts_with_sessions(&self) -> Result<BTreeSet<BareJid>, DirectoryError> {
+    fn external_accounts_with_sessions(&self) -> Result<BTreeSet<BareJid>, AccountError> {
         let sessions = self.router()?.sessions.all();
         let accounts = sessions.iter().map(|session| session.jid.bare());
         Ok(accounts
@@ -44,8 +44,8 @@ impl Directory {
             .collect())
     }
 
-    async fn recheck(&self, jid: &BareJid) -> Done {
-        if !self.is_withdrawn(jid).await? {
+    async fn recheck(&self, jid: &BareJid) -> AccountResult {
+        if !self.is_deleted_or_disabled(jid).await? {
             return Ok(());
         }
         let router = self.router()?;
@@ -61,6 +61,6 @@ impl Directory {
             session.kick(Some(REASON));
         }
         tracing::info!(%jid, "closed the sessions of an account that is disabled or deleted in its backend");
-        unregistered.map_err(DirectoryError::Store)
+        unregistered.map_err(AccountError::Store)
     }
 }

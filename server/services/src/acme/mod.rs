@@ -30,7 +30,7 @@ use meerkat_net::tls::Tls;
 use meerkat_router::Router;
 use meerkat_router::peers::NodeCommand;
 use meerkat_storage::StoreError;
-use meerkat_storage::jobs::lease::{ASK_EVERY, JobLease};
+use meerkat_storage::jobs::lease::{JobLease, POLL_INTERVAL};
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 use tokio::time::{sleep, timeout};
@@ -45,7 +45,7 @@ pub use status::{OrderStatus, Phase};
 pub use transport::terms_of_service;
 
 /// The timeout for announcing a new certificate. A node that misses it loads the certificate within
-/// [`ASK_EVERY`].
+/// [`POLL_INTERVAL`].
 const ANNOUNCE_TIMEOUT: Duration = Duration::from_secs(3);
 /// The pause before a step that is due is tried again, while another node has the lease or the
 /// store is unavailable.
@@ -177,10 +177,10 @@ impl Acme {
             Ok(seal_key) => seal_key,
             Err(error) => {
                 tracing::error!(%error, "failed to order certificates");
-                return Ok(Some(ASK_EVERY));
+                return Ok(Some(POLL_INTERVAL));
             }
         };
-        let mut pause = ASK_EVERY;
+        let mut pause = POLL_INTERVAL;
         for (wanted, record) in &all {
             let settings = wanted.fingerprint(&config.tls.acme, &seal_key);
             let is_new = self.compared.lock().get(&wanted.domain) != Some(&settings);
@@ -196,7 +196,7 @@ impl Acme {
             let due_in = Duration::from_millis(record.next_step().saturating_sub(self.now()));
             if !needs_comparison && !due_in.is_zero() {
                 pause = pause.min(due_in);
-            } else if lease.take().await?.is_none() {
+            } else if lease.acquire().await?.is_none() {
                 pause = pause.min(BUSY_PAUSE);
                 continue;
             } else {
@@ -210,7 +210,7 @@ impl Acme {
                 let done =
                     Box::pin(renewal.step(needs_comparison.then_some(settings.as_str()))).await;
                 drop(keeps_lease);
-                lease.give_back().await;
+                lease.release().await;
                 done?;
                 // The next round reads the new schedule.
                 pause = pause.min(RENEW_POLL);

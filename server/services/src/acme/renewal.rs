@@ -354,10 +354,10 @@ impl Renewal<'_> {
         let (domain, now) = (&self.wanted.domain, self.acme.now());
         let identity = self.acme.tls.parse_identity(domain, &chain, key.as_bytes());
         let identity =
-            identity.map_err(|error| AcmeError::BadCertificate(error.fault.to_string()))?;
+            identity.map_err(|error| AcmeError::BadCertificate(error.kind.to_string()))?;
         let status = identity.status();
         let validity = millis(status.begins)..millis(status.expires);
-        if !identity.is_for_its_domain() || validity.end <= now {
+        if !identity.covers_domain() || validity.end <= now {
             let why = "it lacks the domain's name, or has expired by this machine's clock";
             return Err(AcmeError::BadCertificate(why.to_owned()));
         }

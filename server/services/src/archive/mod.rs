@@ -11,10 +11,10 @@ use std::sync::Arc;
 use meerkat_base::future::Fut;
 use meerkat_config::Mam;
 use meerkat_router::hooks::{Iq, IqResult};
-use meerkat_router::session::{Delivery, Put, Session};
+use meerkat_router::session::{Delivery, PutResult, Session};
 use meerkat_router::{Router, stanza_error};
 use meerkat_storage::AccountNumber;
-use meerkat_storage::archive::{End, Filter};
+use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use xmpp_core::{BareJid, Element, Jid, Stanza, StanzaError, date, ns};
 
 /// The namespace of XEP-0313 up to version 0.5, which apps written for MongooseIM use. Its queries
@@ -23,10 +23,10 @@ pub const MAM_1: &str = "urn:xmpp:mam:1";
 
 /// The maximum number of result pages that may wait for space in one session's mailbox. This limits
 /// the memory that a session can tie up.
-const PAGES_AT_A_TIME: u8 = 4;
+const MAX_PENDING_PAGES: u8 = 4;
 
 /// The archive that a query reads.
-pub struct Source {
+pub struct ArchiveSource {
     /// The account number of the archive's owner.
     pub number: AccountNumber,
     /// The JID of the account or room.
@@ -47,17 +47,17 @@ pub struct RoomView {
 }
 
 /// The result messages for the requester, and the payload of the IQ result that follows them.
-pub type Answered = Result<(Vec<Arc<Delivery>>, Element), StanzaError>;
+pub type QueryResponse = Result<(Vec<Arc<Delivery>>, Element), StanzaError>;
 
 /// Handles a MAM request: a query, a request for the query form, or a metadata request.
 pub async fn answer(
-    source: &Source,
+    source: &ArchiveSource,
     query: &Element,
     is_set: bool,
     asker: &Jid,
     settings: &Mam,
     router: &Router,
-) -> Answered {
+) -> QueryResponse {
     match (query.name(), is_set) {
         ("query", true) => page::query(source, query, asker, settings, router).await,
         ("query", false) => Ok((Vec::new(), query::form(query.ns(), settings.full_text))),
@@ -69,7 +69,7 @@ pub async fn answer(
 }
 
 /// Sends the result messages, followed by the IQ result `fin` (section 4.2).
-pub fn send_before(
+pub fn send_results(
     iq: &Iq<'_>,
     session: &Arc<Session>,
     results: Vec<Arc<Delivery>>,
@@ -99,7 +99,7 @@ pub fn put_results(
     else {
         return Ok(None);
     };
-    let Some(waiting) = session.begin_page(PAGES_AT_A_TIME) else {
+    let Some(waiting) = session.begin_page(MAX_PENDING_PAGES) else {
         return Err(StanzaError::resource_constraint_wait()
             .with_text("read the results of the other queries first"));
     };
@@ -107,7 +107,7 @@ pub fn put_results(
     Ok(Some(Box::pin(async move {
         let _waiting = waiting;
         for result in rest {
-            if session.put_waiting(result).await == Put::Gone {
+            if session.put_waiting(result).await == PutResult::Gone {
                 return;
             }
         }
@@ -115,10 +115,10 @@ pub fn put_results(
 }
 
 /// Returns the archive's metadata: its first and last message (section 5).
-pub async fn metadata(source: &Source, router: &Router) -> Result<Element, StanzaError> {
+pub async fn metadata(source: &ArchiveSource, router: &Router) -> Result<Element, StanzaError> {
     let mut metadata = Element::new("metadata", ns::MAM);
-    for (name, end) in [("start", End::Oldest), ("end", End::Newest)] {
-        let filter = Filter::default();
+    for (name, end) in [("start", PageEnd::Oldest), ("end", PageEnd::Newest)] {
+        let filter = ArchiveFilter::default();
         let page = router.store.archived(source.number, &filter, end, 1).await;
         let Some(message) = page.map_err(|error| stanza_error(&error))?.pop() else {
             break;

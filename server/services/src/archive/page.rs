@@ -6,27 +6,27 @@ use std::sync::Arc;
 use meerkat_config::Mam;
 use meerkat_router::session::Delivery;
 use meerkat_router::{Router, stanza_error};
-use meerkat_storage::archive::{End, Filter};
-use meerkat_storage::{AccountNumber, MessageId, Saved};
+use meerkat_storage::archive::{ArchiveFilter, PageEnd};
+use meerkat_storage::{AccountNumber, MessageId, StoredMessage};
 use xmpp_core::{Element, Jid, Payload, Stanza, StanzaError, Type, date, ns};
 
-use super::query::{Page, Query, Reader, is_with};
+use super::query::{Page, Query, QueryParser, is_with};
 use super::rsm::set;
-use super::{Answered, Source};
+use super::{ArchiveSource, QueryResponse};
 
 /// The number of messages read from the store per query.
 const CHUNK: usize = 50;
 /// The size at which a page ends.
 const PAGE_BYTES: usize = 1 << 20;
 /// The number of scanned messages at which a page ends.
-const LOOKED_AT: usize = 5_000;
+const MAX_SCANNED: usize = 5_000;
 /// The maximum count of matches. Matches are counted only on request.
-const COUNT: u64 = 10_000;
+const MAX_COUNT: u64 = 10_000;
 
 /// The messages read for a page, in reading order.
 #[derive(Default)]
 struct Found {
-    messages: Vec<(Saved, Stanza)>,
+    messages: Vec<(StoredMessage, Stanza)>,
     /// True if there are no further matches.
     complete: bool,
     /// The last message that was scanned.
@@ -34,21 +34,21 @@ struct Found {
 }
 
 pub async fn query(
-    source: &Source,
+    source: &ArchiveSource,
     query: &Element,
     asker: &Jid,
     settings: &Mam,
     router: &Router,
-) -> Answered {
+) -> QueryResponse {
     let namespace = query.ns();
-    let query = Reader {
+    let query = QueryParser {
         source,
         ids: &router.stanza_ids,
         full_text: settings.full_text,
     }
     .read(query)?;
     let owner = source.number;
-    if !all_archived(owner, &query.named, router).await? {
+    if !all_archived(owner, &query.referenced_ids, router).await? {
         return Err(StanzaError::item_not_found());
     }
     let max = query
@@ -56,7 +56,7 @@ pub async fn query(
         .max
         .unwrap_or(settings.default_page as usize)
         .min(settings.max_page as usize);
-    let filter = on_page(&query);
+    let filter = page_filter(&query);
     if max == 0 {
         let count = count(source, &query, router).await?;
         return Ok((
@@ -65,10 +65,10 @@ pub async fn query(
         ));
     }
     let mut found = read(source, &query, filter, max, router).await?;
-    if query.page.end() == End::Newest {
+    if query.page.end() == PageEnd::Newest {
         found.messages.reverse();
     }
-    let id = |message: &(Saved, Stanza)| router.stanza_ids.encode(owner, message.0.id);
+    let id = |message: &(StoredMessage, Stanza)| router.stanza_ids.encode(owner, message.0.id);
     let edges = found
         .messages
         .first()
@@ -102,9 +102,9 @@ async fn all_archived(
     if ids.is_empty() {
         return Ok(true);
     }
-    let filter = Filter {
+    let filter = ArchiveFilter {
         ids: Some(ids.to_vec()),
-        ..Filter::default()
+        ..ArchiveFilter::default()
     };
     let found = router
         .store
@@ -116,25 +116,25 @@ async fn all_archived(
 /// Counts the matches across all pages (XEP-0059 section 2.7). A filter on a full JID requires
 /// reading the messages, and yields `None` if that exceeds the scan limit of a page.
 async fn count(
-    source: &Source,
+    source: &ArchiveSource,
     query: &Query,
     router: &Router,
 ) -> Result<Option<u64>, StanzaError> {
     if query.with.is_none() {
         let count = router
             .store
-            .count_archived(source.number, &query.filter, COUNT)
+            .count_archived(source.number, &query.filter, MAX_COUNT)
             .await;
         return count.map(Some).map_err(|error| stanza_error(&error));
     }
-    let found = read(source, query, query.filter.clone(), LOOKED_AT, router).await?;
+    let found = read(source, query, query.filter.clone(), MAX_SCANNED, router).await?;
     Ok(found.complete.then_some(found.messages.len() as u64))
 }
 
 /// Returns the query's filter, restricted to the id range of the page.
-fn on_page(query: &Query) -> Filter {
+fn page_filter(query: &Query) -> ArchiveFilter {
     let Page { after, before, .. } = &query.page;
-    Filter {
+    ArchiveFilter {
         after: query.filter.after.max(*after),
         before: query
             .filter
@@ -147,9 +147,9 @@ fn on_page(query: &Query) -> Filter {
 }
 
 async fn read(
-    source: &Source,
+    source: &ArchiveSource,
     query: &Query,
-    mut filter: Filter,
+    mut filter: ArchiveFilter,
     max: usize,
     router: &Router,
 ) -> Result<Found, StanzaError> {
@@ -166,7 +166,7 @@ async fn read(
         let mut page = page.map_err(|error| stanza_error(&error))?;
         let there_is_more = page.len() == limit;
         looked_at += page.len();
-        if end == End::Newest {
+        if end == PageEnd::Newest {
             page.reverse();
         }
         for message in page {
@@ -191,12 +191,12 @@ async fn read(
             found.complete = true;
             return Ok(found);
         }
-        if looked_at >= LOOKED_AT {
+        if looked_at >= MAX_SCANNED {
             return Ok(found);
         }
         match end {
-            End::Oldest => filter.after = found.last,
-            End::Newest => filter.before = found.last,
+            PageEnd::Oldest => filter.after = found.last,
+            PageEnd::Newest => filter.before = found.last,
         }
     }
 }
@@ -204,10 +204,10 @@ async fn read(
 /// Wraps each message in its own result stanza.
 async fn results(
     asker: &Jid,
-    source: &Source,
+    source: &ArchiveSource,
     namespace: &str,
     query: &Query,
-    messages: Vec<(Saved, Stanza)>,
+    messages: Vec<(StoredMessage, Stanza)>,
     router: &Router,
 ) -> Vec<Arc<Delivery>> {
     // A message that is still in the offline queue is acknowledged with its result, so it is not
@@ -215,7 +215,7 @@ async fn results(
     let waits = source.room.is_none()
         && router
             .store
-            .count_waiting(source.number)
+            .count_queued(source.number)
             .await
             .map_or(true, |count| count > 0);
     let results = messages.into_iter().map(|(message, mut stanza)| {

@@ -3,30 +3,34 @@
 
 use meerkat_base::time::{DAY, Millis};
 use meerkat_config::Config;
-use meerkat_storage::archive::{Keep, Tended};
+use meerkat_storage::archive::{MaintenanceReport, RetentionPolicy};
 use meerkat_storage::jobs::lease::JobLease;
-use meerkat_storage::{AccountNumber, AccountPager, Store, StoreError, Write, Written};
+use meerkat_storage::{AccountNumber, AccountPager, Store, StoreError, Write, WriteResult};
 use xmpp_core::BareJid;
 
 /// The number of entries deleted per write. A batch takes a few milliseconds, and other writes run
 /// between batches.
-const SLICE: u32 = 256;
+const BATCH_SIZE: u32 = 256;
 
 /// The shortest retention, in days, for which expiry is left to dropping monthly partitions.
 ///
 /// A partition is dropped only when all of it has expired. The domain with the longest retention
 /// thus keeps messages up to a month longer, which is small relative to this period.
-const MONTHS_FROM_DAYS: u64 = 120;
+const PARTITION_MIN_DAYS: u64 = 120;
 /// The additional delay after which messages that no partition drop has removed are deleted in
 /// batches.
-const MONTHS_LEFT: Millis = 62 * DAY;
+const PARTITION_GRACE_PERIOD: Millis = 62 * DAY;
 
 /// The name of this step in the job's cursor, whose position is the last account that is done.
 pub const STEP: &str = "archives";
 
 /// Expires the archives of all domains from the job's cursor on, while this node has the lease.
 /// Returns the number of deleted entries.
-pub async fn keep(turn: &mut JobLease, config: &Config, now: Millis) -> Result<u64, StoreError> {
+pub async fn expire_archives(
+    turn: &mut JobLease,
+    config: &Config,
+    now: Millis,
+) -> Result<u64, StoreError> {
     let store = turn.store.clone();
     let mut dropped = 0;
     let (domains, resumed) = (
@@ -43,19 +47,20 @@ pub async fn keep(turn: &mut JobLease, config: &Config, now: Millis) -> Result<u
             continue;
         };
         let by_months =
-            store.drops_months() && days >= MONTHS_FROM_DAYS && Some(days) == longest(config);
-        let before =
-            now.saturating_sub(days.saturating_mul(DAY) + if by_months { MONTHS_LEFT } else { 0 });
-        let mut accounts = AccountPager::of(&*store, &domain);
+            store.drops_partitions() && days >= PARTITION_MIN_DAYS && Some(days) == longest(config);
+        let before = now.saturating_sub(
+            days.saturating_mul(DAY) + if by_months { PARTITION_GRACE_PERIOD } else { 0 },
+        );
+        let mut accounts = AccountPager::new(&*store, &domain);
         accounts.last = resumed.clone().filter(|_| is_resumed(&domain));
         while let Some(account) = accounts.next().await? {
             loop {
-                let Some(lease) = turn.take().await? else {
+                let Some(lease) = turn.acquire().await? else {
                     return Ok(dropped);
                 };
-                let write = Box::new(slice(account.number, before));
+                let write = Box::new(purge_batch(account.number, before));
                 match store.write(Write::Under { lease, write }).await? {
-                    Written::Dropped(count) if count > 0 => dropped += count,
+                    WriteResult::Dropped(count) if count > 0 => dropped += count,
                     _ => break,
                 }
             }
@@ -67,9 +72,13 @@ pub async fn keep(turn: &mut JobLease, config: &Config, now: Millis) -> Result<u
 
 /// Creates future monthly partitions and drops those that have expired in every domain, if the
 /// store has partitions.
-pub async fn tend(turn: &mut JobLease, config: &Config, now: Millis) -> Result<Tended, StoreError> {
-    let Some(lease) = turn.take().await? else {
-        return Ok(Tended::default());
+pub async fn maintain_partitions(
+    turn: &mut JobLease,
+    config: &Config,
+    now: Millis,
+) -> Result<MaintenanceReport, StoreError> {
+    let Some(lease) = turn.acquire().await? else {
+        return Ok(MaintenanceReport::default());
     };
     let before = longest(config).map(|days| now.saturating_sub(days.saturating_mul(DAY)));
     // The internal accounts of routes have no archive, so they must not prevent dropping a
@@ -80,7 +89,7 @@ pub async fn tend(turn: &mut JobLease, config: &Config, now: Millis) -> Result<T
         .chain([cluster::RESERVED_DOMAIN.to_owned()])
         .collect();
     turn.store
-        .tend_archives(&lease, &Keep { domains, before })
+        .maintain_archives(&lease, &RetentionPolicy { domains, before })
         .await
 }
 
@@ -121,18 +130,18 @@ pub async fn purge(
 ) -> Result<u64, StoreError> {
     let mut dropped = 0;
     loop {
-        match store.write(slice(owner, before)).await? {
-            Written::Dropped(count) if count > 0 => dropped += count,
+        match store.write(purge_batch(owner, before)).await? {
+            WriteResult::Dropped(count) if count > 0 => dropped += count,
             _ => return Ok(dropped),
         }
     }
 }
 
-fn slice(owner: AccountNumber, before: Millis) -> Write {
+fn purge_batch(owner: AccountNumber, before: Millis) -> Write {
     Write::PurgeArchive {
         owner,
         before,
-        limit: SLICE,
+        limit: BATCH_SIZE,
     }
 }
 
@@ -140,17 +149,17 @@ fn slice(owner: AccountNumber, before: Millis) -> Write {
 mod tests {
     use std::sync::Arc;
 
-    use meerkat_storage::archive::{End, Filter};
-    use meerkat_storage::memory::Memory;
+    use meerkat_storage::archive::{ArchiveFilter, PageEnd};
+    use meerkat_storage::memory::MemoryStore;
     use meerkat_storage::{
-        Archive, Draft, Job, MessageId, OfflineQueue, Owner, RemoteJidHash, Role,
+        Archive, Job, MessageId, NewMessage, OfflineQueue, Owner, RemoteJidHash, Role,
     };
 
     use super::*;
 
     const NOW: Millis = 1_795_261_800_000;
 
-    async fn account(store: &Memory, jid: &str) -> AccountNumber {
+    async fn account(store: &MemoryStore, jid: &str) -> AccountNumber {
         let jid = BareJid::parse(jid).expect("valid JID");
         match store
             .write(Write::CreateAccount {
@@ -161,14 +170,14 @@ mod tests {
             })
             .await
         {
-            Ok(Written::Account(number)) => number,
+            Ok(WriteResult::Account(number)) => number,
             other => panic!("{other:?}"),
         }
     }
 
     /// Saves one message per day, ending today. Both accounts archive each message, and the second
     /// also has it queued.
-    async fn days(store: &Memory, (romeo, juliet): (AccountNumber, AccountNumber), days: u64) {
+    async fn days(store: &MemoryStore, (romeo, juliet): (AccountNumber, AccountNumber), days: u64) {
         for age in (0..days).rev() {
             let owner = |account, waits| {
                 let role = Role {
@@ -185,7 +194,7 @@ mod tests {
             let owners = [owner(romeo, false), owner(juliet, true)]
                 .into_iter()
                 .collect();
-            let draft = Draft {
+            let draft = NewMessage {
                 time: NOW - age * DAY,
                 owners,
                 stanza: "<message/>".into(),
@@ -194,9 +203,9 @@ mod tests {
         }
     }
 
-    async fn left(store: &Memory, owner: AccountNumber) -> usize {
+    async fn left(store: &MemoryStore, owner: AccountNumber) -> usize {
         store
-            .archived(owner, &Filter::default(), End::Oldest, 9_999)
+            .archived(owner, &ArchiveFilter::default(), PageEnd::Oldest, 9_999)
             .await
             .expect("reads")
             .len()
@@ -222,7 +231,7 @@ mod tests {
             [[domain]]\nname = 'c.example'\nmodules.mam.retention_days = 'none'";
         let config = meerkat_config::parse(text, std::path::Path::new("test"), &[])
             .expect("a configuration");
-        let store = Arc::new(Memory::new());
+        let store = Arc::new(MemoryStore::new());
         let mut accounts = Vec::new();
         for host in ["a.example", "b.example", "c.example"] {
             let pair = (
@@ -236,7 +245,7 @@ mod tests {
         let dropped = 2 * (1_000 - 401) + 2 * (1_000 - 11);
         let turn = |holder: &str| JobLease::new(store.clone(), Job::Retention, holder.into());
         let (mut turn, mut another) = (turn("one"), turn("another"));
-        assert_eq!(keep(&mut turn, &config, NOW).await, Ok(dropped));
+        assert_eq!(expire_archives(&mut turn, &config, NOW).await, Ok(dropped));
         for ((romeo, juliet), kept) in accounts.into_iter().zip([401, 11, 1_000]) {
             assert_eq!(
                 (left(&store, romeo).await, left(&store, juliet).await),
@@ -248,11 +257,11 @@ mod tests {
                 .expect("reads");
             assert_eq!(waiting.len(), 1_000);
         }
-        assert_eq!(keep(&mut turn, &config, NOW).await, Ok(0));
+        assert_eq!(expire_archives(&mut turn, &config, NOW).await, Ok(0));
         // Another node does nothing until it gets the lease.
         let later = NOW + DAY;
-        assert_eq!(keep(&mut another, &config, later).await, Ok(0));
-        turn.give_back().await;
-        assert_eq!(keep(&mut another, &config, later).await, Ok(4));
+        assert_eq!(expire_archives(&mut another, &config, later).await, Ok(0));
+        turn.release().await;
+        assert_eq!(expire_archives(&mut another, &config, later).await, Ok(4));
     }
 }

@@ -5,7 +5,7 @@ use xmpp_core::{Element, StanzaError, forms, ns};
 /// The requested page of a list whose items have string keys.
 pub struct Page {
     /// True if the request contains a `<set/>` element.
-    pub is_asked_for: bool,
+    pub is_requested: bool,
     /// The maximum number of items.
     pub max: usize,
     /// The key after which the page starts.
@@ -19,7 +19,7 @@ pub struct Page {
 impl Page {
     /// Parses the `<set/>` child of `query`, if any. `most` is both the default and the maximum
     /// page size.
-    pub fn within(query: &Element, most: usize) -> Result<Page, StanzaError> {
+    pub fn parse(query: &Element, most: usize) -> Result<Page, StanzaError> {
         let set = query.find("set", ns::RSM);
         let text = |name| Some(set?.find(name, ns::RSM)?.content().trim().to_owned());
         let number = |name| {
@@ -28,7 +28,7 @@ impl Page {
                 .transpose()
         };
         Ok(Page {
-            is_asked_for: set.is_some(),
+            is_requested: set.is_some(),
             max: number("max")?.unwrap_or(most).min(most),
             after: text("after").filter(|after| !after.is_empty()),
             before: text("before"),
@@ -37,7 +37,7 @@ impl Page {
     }
 
     /// Extracts the page from a list sorted by key. Returns its items and its `<set/>` element.
-    pub fn cut<T>(&self, mut all: Vec<(String, T)>) -> (Vec<T>, Element) {
+    pub fn select<T>(&self, mut all: Vec<(String, T)>) -> (Vec<T>, Element) {
         let count = all.len();
         let before = self.before.as_ref().filter(|before| !before.is_empty());
         let end = before.map_or(count, |before| all.partition_point(|(key, _)| key < before));

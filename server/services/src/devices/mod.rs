@@ -22,7 +22,7 @@ use xmpp_core::sasl::{AuthError, Mechanism, TokenProof};
 use xmpp_core::stream::{Inline, UserAgent};
 use xmpp_core::{BareJid, Element, date, ns};
 
-use crate::accounts::Directory;
+use crate::accounts::AccountManager;
 use record::Token;
 pub use record::{Device, Grant};
 
@@ -33,7 +33,7 @@ const PAGE: usize = 256;
 /// The service that records devices and issues, verifies and revokes their FAST tokens.
 pub struct Devices {
     router: Weak<Router>,
-    directory: Arc<Directory>,
+    directory: Arc<AccountManager>,
     config: Arc<ArcSwap<Config>>,
     marks: hmac::Key,
     tokens: hmac::Key,
@@ -52,7 +52,7 @@ impl Devices {
     /// which is not stored in the database.
     pub fn new(
         router: &Arc<Router>,
-        directory: Arc<Directory>,
+        directory: Arc<AccountManager>,
         config: Arc<ArcSwap<Config>>,
         stored_key: &[u8],
         outer_key: &[u8],
@@ -89,7 +89,7 @@ impl Devices {
         let router = self.router().map_err(|_| AuthError::Unavailable)?;
         let proves =
             |nonce: &str| proof.verify(&self.token(account, mark, mechanism.name(), nonce));
-        if self.config.load().has_guests(account.domain()) {
+        if self.config.load().allows_anonymous(account.domain()) {
             let answer = proves("").filter(|_| !router.cluster.find(account).is_empty());
             return Ok((
                 Proof::Secret(Grant::default()),
@@ -116,13 +116,13 @@ impl Devices {
         if token.expires <= router.now()
             || !token
                 .grant
-                .holds(&item.salts, self.directory.is_internal(account.domain()))
+                .is_valid(&item.salts, self.directory.is_internal(account.domain()))
         {
             return Err(AuthError::CredentialsExpired);
         }
         // Without this check, a user who was disabled in the backend could log in for another
         // month.
-        match Box::pin(self.directory.is_withdrawn(account)).await {
+        match Box::pin(self.directory.is_deleted_or_disabled(account)).await {
             Ok(true) => Err(AuthError::CredentialsExpired),
             Ok(false) if item.banned => Err(AuthError::AccountDisabled),
             Ok(false) => Ok((Proof::Token(token.nonce, Box::new(device)), answer)),
@@ -184,7 +184,7 @@ impl Devices {
         };
         let (is_new, token) = devices.update(mark, log_in).await?;
         if is_new {
-            self.thin_out(devices, Some(mark), now).await?;
+            self.evict(devices, Some(mark), now).await?;
         }
         Ok(given(token))
     }
@@ -204,7 +204,8 @@ impl Devices {
             .into_iter()
             .flat_map(|secrets| secrets.by_hash);
         let salts: Vec<_> = secrets.map(|secret| secret.salt).collect();
-        let holds = |grant: &Grant| grant.holds(&salts, self.directory.is_internal(jid.domain()));
+        let holds =
+            |grant: &Grant| grant.is_valid(&salts, self.directory.is_internal(jid.domain()));
         let mut all = collection(&router, owner).read_all::<Device>().await?;
         for (_, device) in &mut all {
             device.password.take_if(|grant| !holds(grant));
@@ -256,7 +257,7 @@ impl Devices {
 
     /// Removes the expired devices of the next page of accounts. Returns its last account; `None`
     /// at the end.
-    pub async fn forget_old(
+    pub async fn remove_expired(
         &self,
         now: Millis,
         after: AccountNumber,
@@ -264,15 +265,14 @@ impl Devices {
         let router = self.router()?;
         let page = router.store.owners(COLLECTION, after, PAGE).await?;
         for (owner, _) in &page {
-            self.thin_out(collection(&router, *owner), None, now)
-                .await?;
+            self.evict(collection(&router, *owner), None, now).await?;
         }
         Ok(page.last().map(|(last, _)| *last))
     }
 
     /// Removes expired devices and those over the limit. Devices without a token are evicted first,
     /// so that a script with a new id for each login cannot displace a phone.
-    async fn thin_out(
+    async fn evict(
         &self,
         devices: Collection<'_>,
         newcomer: Option<&str>,

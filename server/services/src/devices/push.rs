@@ -2,7 +2,7 @@
 
 use meerkat_router::Router;
 use meerkat_storage::push::{Extensions, PushRecord};
-use meerkat_storage::{AccountNumber, StoreError, Written};
+use meerkat_storage::{AccountNumber, StoreError, WriteResult};
 use parking_lot::Mutex;
 use xmpp_core::BareJid;
 
@@ -32,7 +32,7 @@ pub async fn change(
     };
     let written = PushRecord::update(&*router.store, owner, &change)
         .await
-        .map(|()| Written::Done);
+        .map(|()| WriteResult::Done);
     begun.end(&written, &[]).await;
     router.refresh_account(jid).await;
     written?;

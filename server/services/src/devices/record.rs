@@ -62,7 +62,7 @@ impl Grant {
         self.salt.is_none() && self.until.is_none()
     }
 
-    pub(super) fn holds(&self, salts: &[Vec<u8>], is_internal: bool) -> bool {
+    pub(super) fn is_valid(&self, salts: &[Vec<u8>], is_internal: bool) -> bool {
         self.salt.as_ref().map_or(!is_internal, |own| {
             is_internal && salts.iter().any(|salt| hex::encode(salt) == *own)
         })

@@ -8,16 +8,16 @@ use meerkat_telemetry::events::EventMetrics;
 use parking_lot::Mutex;
 use tokio::sync::mpsc;
 
-use super::format::{EventFormatter, Passing};
+use super::format::{BestEffortEvent, EventFormatter};
 
 /// The number of events formatted before the task yields.
 const BATCH: usize = 256;
 
 /// The queue of events that may be lost.
 pub struct BestEffortEvents {
-    offers: mpsc::Sender<(Passing, Millis)>,
+    offers: mpsc::Sender<(BestEffortEvent, Millis)>,
     /// The receiver, until the sending task takes it.
-    offered: Mutex<Option<mpsc::Receiver<(Passing, Millis)>>>,
+    offered: Mutex<Option<mpsc::Receiver<(BestEffortEvent, Millis)>>>,
     metrics: Arc<EventMetrics>,
 }
 
@@ -34,7 +34,7 @@ impl BestEffortEvents {
 
     /// Queues an event without blocking. If the queue is full, the event is dropped and counted as
     /// lost.
-    pub fn offer(&self, passing: Passing, time: Millis) {
+    pub fn offer(&self, passing: BestEffortEvent, time: Millis) {
         if self.offers.try_send((passing, time)).is_err() {
             self.metrics.lost.add(1);
         }
@@ -50,8 +50,8 @@ impl BestEffortEvents {
         let mut batch = Vec::with_capacity(BATCH);
         while offered.recv_many(&mut batch, BATCH).await > 0 {
             for (passing, time) in batch.drain(..) {
-                if stream.takes(passing.topic()) {
-                    stream.offer(formatter.passing(&passing, time));
+                if stream.is_enabled(passing.topic()) {
+                    stream.offer(formatter.best_effort(&passing, time));
                 }
             }
             tokio::task::yield_now().await;

@@ -23,7 +23,7 @@ impl Object {
     }
 
     /// Appends a member whose value is a pre-serialized string.
-    pub fn written(&mut self, name: &str, value: &Written) -> &mut Object {
+    pub fn serialized_text(&mut self, name: &str, value: &JsonString) -> &mut Object {
         self.name(name);
         self.out.extend_from_slice(&value.0);
         self
@@ -115,13 +115,13 @@ impl Object {
 pub struct Members(Vec<u8>);
 
 /// A serialized string, including its quotation marks.
-pub struct Written(Vec<u8>);
+pub struct JsonString(Vec<u8>);
 
-impl Written {
-    pub fn new(value: &str) -> Written {
+impl JsonString {
+    pub fn new(value: &str) -> JsonString {
         let mut out = Vec::with_capacity(value.len() * 9 / 8 + 2);
         text(value, &mut out);
-        Written(out)
+        JsonString(out)
     }
 
     pub fn len(&self) -> usize {
@@ -134,7 +134,7 @@ impl Written {
 fn text(value: &str, out: &mut Vec<u8>) {
     out.push(b'"');
     let mut rest = value.as_bytes();
-    while let Some(at) = special(rest) {
+    while let Some(at) = find_escape(rest) {
         let (plain, special) = rest.split_at(at);
         out.extend_from_slice(plain);
         let Some((byte, behind)) = special.split_first() else {
@@ -156,7 +156,7 @@ fn text(value: &str, out: &mut Vec<u8>) {
 
 /// Returns the index of the first byte that needs escaping. Most strings have none, so they are
 /// scanned in blocks that compile to a few instructions each.
-fn special(text: &[u8]) -> Option<usize> {
+fn find_escape(text: &[u8]) -> Option<usize> {
     const BLOCK: usize = 32;
     let is_special = |byte: &u8| (*byte < 0x20) | (*byte == b'"') | (*byte == b'\\');
     let (blocks, _) = text.as_chunks::<BLOCK>();

@@ -21,27 +21,27 @@ use std::time::Duration;
 use meerkat_router::StanzaIds;
 use meerkat_storage::events::{EventStream, StreamStatus};
 use meerkat_storage::jobs::expiry_clock::ExpiryClock;
-use meerkat_storage::outbox::Bounds;
+use meerkat_storage::outbox::OutboxLimits;
 use meerkat_storage::{Lease, OutboxSize, Store};
 use meerkat_telemetry::events::EventMetrics;
 use parking_lot::Mutex;
 use tokio::task::JoinHandle;
 
 pub use best_effort::BestEffortEvents;
-pub use format::{EventFormatter, Passed, Passing, SCHEMA, Shown};
+pub use format::{BestEffortEvent, EventFormatter, MessageSummary, PresenceSummary, SCHEMA};
 
 /// The time to wait at shutdown for queued best-effort events, in units of 10 ms.
-const LAST_OFFERS: u32 = 50;
+const SHUTDOWN_DRAIN_TICKS: u32 = 50;
 
 /// The status of the outbox and the stream, for the operator.
 #[derive(Debug, Clone)]
-pub struct Status {
+pub struct PipelineStatus {
     /// The status of the event stream.
     pub stream: StreamStatus,
     /// The current size of the outbox.
     pub outbox: OutboxSize,
     /// The configured limits of the outbox.
-    pub bounds: Bounds,
+    pub limits: OutboxLimits,
     /// True if this node relays the outbox to the stream.
     pub relays: bool,
 }
@@ -53,7 +53,7 @@ pub struct Events {
     formatter: EventFormatter,
     expiry: Arc<ExpiryClock>,
     metrics: Arc<EventMetrics>,
-    bounds: Bounds,
+    limits: OutboxLimits,
     /// The age after which an event is discarded from the outbox.
     max_age: Duration,
     /// The name of this process as a lease holder.
@@ -67,9 +67,9 @@ pub struct Events {
 }
 
 /// The configuration of the event pipeline.
-pub struct Settings {
+pub struct EventSettings {
     /// The size limit of the outbox and the policy for reaching it.
-    pub bounds: Bounds,
+    pub limits: OutboxLimits,
     /// The age after which an event is discarded from the outbox.
     pub max_age: Duration,
     /// The capacity of the queue of best-effort events.
@@ -84,7 +84,7 @@ impl Events {
         ids: StanzaIds,
         expiry: Arc<ExpiryClock>,
         metrics: Arc<EventMetrics>,
-        settings: Settings,
+        settings: EventSettings,
     ) -> Arc<Events> {
         let formatter = EventFormatter::new(ids, stream.max_event_bytes());
         let offers = Arc::new(BestEffortEvents::new(
@@ -97,7 +97,7 @@ impl Events {
             formatter,
             expiry,
             metrics,
-            bounds: settings.bounds,
+            limits: settings.limits,
             max_age: settings.max_age,
             holder: meerkat_storage::jobs::lease::holder(),
             lease: Mutex::new(None),
@@ -112,7 +112,7 @@ impl Events {
         let running = tokio::spawn(async move {
             tokio::join!(
                 events.relay(),
-                events.keep(),
+                events.enforce_limits(),
                 events.offers.send(&events.formatter, &*events.stream)
             );
         });
@@ -122,7 +122,7 @@ impl Events {
     /// Stops sending. Events in the outbox remain there for the next start.
     pub async fn stop(&self) {
         // Drain the final events of the sessions that were just closed.
-        for _ in 0..LAST_OFFERS {
+        for _ in 0..SHUTDOWN_DRAIN_TICKS {
             if self.offers.is_empty() {
                 break;
             }
@@ -142,13 +142,13 @@ impl Events {
     }
 
     /// Measures the outbox and returns the current status.
-    pub async fn status(&self) -> Result<Status, meerkat_storage::StoreError> {
+    pub async fn status(&self) -> Result<PipelineStatus, meerkat_storage::StoreError> {
         let outbox = self.store.outbox_size().await?;
         let relays = self.lease.lock().is_some();
-        Ok(Status {
+        Ok(PipelineStatus {
             stream: self.stream.status(),
             outbox,
-            bounds: self.bounds,
+            limits: self.limits,
             relays,
         })
     }

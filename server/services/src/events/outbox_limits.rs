@@ -5,47 +5,48 @@
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 
-use meerkat_storage::outbox::{Bounds, WhenFull};
-use meerkat_storage::{Deleted, OutboxSize, Write, Written};
+use meerkat_storage::outbox::{OutboxLimits, WhenFull};
+use meerkat_storage::{OutboxDeletion, OutboxSize, Write, WriteResult};
 use tokio::time::{Instant, sleep};
 
 use super::Events;
 use super::relay::now;
 
-const LOOK_EVERY: Duration = Duration::from_secs(1);
+const MIN_POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// The ratio of the pause to the duration of a measurement, so that measuring a large outbox takes
 /// at most a twentieth of the time.
-const REST: u32 = 20;
-const LOOK_AT_LEAST_EVERY: Duration = Duration::from_secs(30);
+const PAUSE_FACTOR: u32 = 20;
+const MAX_POLL_INTERVAL: Duration = Duration::from_secs(30);
 /// The number of rows discarded per transaction.
-const SLICE: u32 = 256;
+const BATCH_ROWS: u32 = 256;
 
 impl Events {
-    pub(super) async fn keep(&self) {
+    pub(super) async fn enforce_limits(&self) {
         loop {
             let begun = Instant::now();
             self.metrics
                 .lost_by_stream
                 .set(self.stream.status().lost as i64);
             if let Ok(size) = self.store.outbox_size().await {
-                self.tell(&size);
-                if self.too_much(&size) > 0 || self.has_old(&size) {
-                    self.discard(self.too_much(&size)).await;
+                self.report_size(&size);
+                if self.excess_bytes(&size) > 0 || self.has_old(&size) {
+                    self.discard(self.excess_bytes(&size)).await;
                 }
             }
-            sleep((begun.elapsed() * REST).clamp(LOOK_EVERY, LOOK_AT_LEAST_EVERY)).await;
+            sleep((begun.elapsed() * PAUSE_FACTOR).clamp(MIN_POLL_INTERVAL, MAX_POLL_INTERVAL))
+                .await;
         }
     }
 
-    fn tell(&self, size: &OutboxSize) {
+    fn report_size(&self, size: &OutboxSize) {
         let metrics = &self.metrics;
         metrics.outbox_rows.set(size.rows as i64);
         metrics.outbox_bytes.set(size.bytes as i64);
         let age = size.oldest.map_or(0, |oldest| now().saturating_sub(oldest));
         metrics.outbox_age_millis.set(age as i64);
-        let full = size.bytes >= self.bounds.max_bytes;
+        let full = size.bytes >= self.limits.max_bytes;
         if metrics.outbox_full.swap(full, Relaxed) != full && full {
-            let then = match self.bounds.when_full {
+            let then = match self.limits.when_full {
                 WhenFull::Drop => "the oldest events are discarded",
                 WhenFull::Wait => "messages are rejected with a temporary error",
             };
@@ -58,11 +59,11 @@ impl Events {
 
     /// Returns the number of bytes to discard: the excess plus a sixteenth of the limit, so that
     /// discarding does not run for every message.
-    fn too_much(&self, size: &OutboxSize) -> u64 {
-        let Bounds {
+    fn excess_bytes(&self, size: &OutboxSize) -> u64 {
+        let OutboxLimits {
             max_bytes,
             when_full,
-        } = self.bounds;
+        } = self.limits;
         if when_full == WhenFull::Wait || size.bytes <= max_bytes {
             return 0;
         }
@@ -88,7 +89,7 @@ impl Events {
             let discard = Write::DiscardEvents {
                 bytes,
                 before: self.oldest_kept(),
-                limit: SLICE,
+                limit: BATCH_ROWS,
             };
             let deleted = match self
                 .store
@@ -98,13 +99,13 @@ impl Events {
                 })
                 .await
             {
-                Ok(Written::Deleted(deleted)) => deleted,
+                Ok(WriteResult::Deleted(deleted)) => deleted,
                 Ok(_) => return,
                 Err(error) => {
                     return tracing::warn!(%error, "failed to discard events from the outbox");
                 }
             };
-            let Deleted {
+            let OutboxDeletion {
                 rows,
                 events,
                 bytes: gone,
@@ -118,7 +119,7 @@ impl Events {
                 );
             }
             bytes = bytes.saturating_sub(gone);
-            if rows < u64::from(SLICE) {
+            if rows < u64::from(BATCH_ROWS) {
                 return;
             }
         }

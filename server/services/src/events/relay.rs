@@ -22,16 +22,16 @@ const RENEW_EVERY: Duration = Duration::from_secs(3);
 const BATCH_BYTES: u64 = 2 << 20;
 const BATCH_ROWS: u32 = 1_024;
 /// The polling interval for rows written by other nodes.
-const LOOK_EVERY: Duration = Duration::from_millis(250);
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
 /// The delay after a commit, so that its row is batched with later ones.
-const GATHER: Duration = Duration::from_millis(20);
+const BATCH_DELAY: Duration = Duration::from_millis(20);
 /// The delay before a retry.
-const AGAIN_AFTER: Duration = Duration::from_secs(1);
+const RETRY_DELAY: Duration = Duration::from_secs(1);
 /// The time without a response after which the stream is reported as unavailable.
-const AWAY_AFTER: Duration = Duration::from_secs(3);
+const UNAVAILABLE_AFTER: Duration = Duration::from_secs(3);
 
 /// The outcome of one relay iteration.
-enum Turn {
+enum RelayOutcome {
     /// The outbox is empty.
     Idle,
     Busy,
@@ -54,18 +54,18 @@ impl Events {
             match self.store.lease(Job::Outbox, &self.holder, LEASE).await {
                 Ok(Some(lease)) => {
                     *self.lease.lock() = Some(lease.clone());
-                    self.relay_under(&lease).await;
+                    self.relay_with_lease(&lease).await;
                     *self.lease.lock() = None;
                 }
                 Ok(None) => {}
                 Err(error) => tracing::debug!(%error, "failed to acquire the outbox lease"),
             }
-            sleep(AGAIN_AFTER).await;
+            sleep(RETRY_DELAY).await;
         }
     }
 
     /// Relays events until the lease is lost.
-    async fn relay_under(&self, lease: &Lease) {
+    async fn relay_with_lease(&self, lease: &Lease) {
         let mut renew_at = Instant::now() + RENEW_EVERY;
         loop {
             if Instant::now() >= renew_at {
@@ -74,14 +74,14 @@ impl Events {
                 }
                 renew_at = Instant::now() + RENEW_EVERY;
             }
-            match self.turn(lease, &mut renew_at).await {
-                Turn::Idle => {
-                    let _ = timeout(LOOK_EVERY, self.store.outbox_filled()).await;
-                    sleep(GATHER).await;
+            match self.relay_batch(lease, &mut renew_at).await {
+                RelayOutcome::Idle => {
+                    let _ = timeout(POLL_INTERVAL, self.store.outbox_filled()).await;
+                    sleep(BATCH_DELAY).await;
                 }
-                Turn::Busy => {}
-                Turn::Lost => return,
-                Turn::Failed => sleep(AGAIN_AFTER).await,
+                RelayOutcome::Busy => {}
+                RelayOutcome::Lost => return,
+                RelayOutcome::Failed => sleep(RETRY_DELAY).await,
             }
         }
     }
@@ -98,26 +98,26 @@ impl Events {
         }
     }
 
-    async fn turn(&self, lease: &Lease, renew_at: &mut Instant) -> Turn {
+    async fn relay_batch(&self, lease: &Lease, renew_at: &mut Instant) -> RelayOutcome {
         let rows = match self
             .store
             .outbox(OutboxPosition(0), BATCH_BYTES, BATCH_ROWS)
             .await
         {
-            Ok(rows) if rows.is_empty() => return Turn::Idle,
+            Ok(rows) if rows.is_empty() => return RelayOutcome::Idle,
             Ok(rows) => rows,
             Err(error) => {
                 tracing::debug!(%error, "failed to read the outbox");
-                return Turn::Failed;
+                return RelayOutcome::Failed;
             }
         };
-        let places: Vec<OutboxPosition> = rows.iter().map(|row| row.place).collect();
+        let places: Vec<OutboxPosition> = rows.iter().map(|row| row.position).collect();
         let mut batch = self.batch(rows);
         loop {
             match self.deliver(&mut batch, lease, renew_at).await {
                 Sent::All => break,
-                Sent::Some => sleep(AGAIN_AFTER).await,
-                Sent::LeaseLost => return Turn::Lost,
+                Sent::Some => sleep(RETRY_DELAY).await,
+                Sent::LeaseLost => return RelayOutcome::Lost,
             }
         }
         self.delete(lease, places).await
@@ -128,11 +128,15 @@ impl Events {
         for row in rows {
             if self
                 .formatter
-                .events(&row, |topic: Topic| self.stream.takes(topic), &mut events)
+                .events(
+                    &row,
+                    |topic: Topic| self.stream.is_enabled(topic),
+                    &mut events,
+                )
                 .is_none()
             {
                 // No node can decode this row, so skip it instead of blocking later rows.
-                tracing::error!(place = row.place.0, "skipped a corrupt outbox row");
+                tracing::error!(place = row.position.0, "skipped a corrupt outbox row");
                 self.metrics.dropped.add(1);
             }
         }
@@ -141,12 +145,12 @@ impl Events {
         // With a small size limit, long JIDs alone can exceed it.
         let fits = |event: &Event| event.key.len() + event.payload.len() <= most_bytes;
         let (events, too_large): (Vec<Event>, Vec<Event>) = events.into_iter().partition(fits);
-        self.left_out(too_large.len() as u64);
+        self.record_skipped(too_large.len() as u64);
         events.into_iter().for_each(|event| batch.push(event));
         batch
     }
 
-    fn left_out(&self, events: u64) {
+    fn record_skipped(&self, events: u64) {
         if events > 0 {
             tracing::error!(
                 events,
@@ -166,7 +170,7 @@ impl Events {
         self.metrics.produced.add(before);
         let outcome = {
             let mut publishing = self.stream.publish(batch);
-            let mut away_at = begun + AWAY_AFTER;
+            let mut away_at = begun + UNAVAILABLE_AFTER;
             loop {
                 tokio::select! {
                     biased;
@@ -179,15 +183,15 @@ impl Events {
                         *renew_at = Instant::now() + RENEW_EVERY;
                     }
                     () = sleep_until(away_at) => {
-                        away_at += AWAY_AFTER;
+                        away_at += UNAVAILABLE_AFTER;
                         self.mark_stream_down();
                     }
                 }
             }
         };
         let left = batch.pending().count() as u64;
-        let left_out = batch.take_left_out();
-        self.left_out(left_out);
+        let left_out = batch.take_skipped();
+        self.record_skipped(left_out);
         self.metrics.confirmed.add(before - left - left_out);
         self.metrics.failed.add(left);
         match outcome {
@@ -199,7 +203,7 @@ impl Events {
                 Sent::All
             }
             Err(why) => {
-                self.complain(&why);
+                self.report_error(&why);
                 Sent::Some
             }
         }
@@ -207,39 +211,39 @@ impl Events {
 
     fn mark_stream_down(&self) {
         let status = self.stream.status();
-        self.complain(
+        self.report_error(
             &status
-                .trouble
-                .unwrap_or_else(|| format!("{} does not answer", status.place)),
+                .error
+                .unwrap_or_else(|| format!("{} does not answer", status.address)),
         );
     }
 
     /// Marks the stream as down, and logs each distinct error once.
-    fn complain(&self, why: &str) {
+    fn report_error(&self, why: &str) {
         self.metrics.stream_up.set(0);
-        if self.metrics.record_trouble(why) {
+        if self.metrics.record_error(why) {
             tracing::error!("event stream unavailable; events are queued in the outbox: {why}");
         }
     }
 
     fn mark_stream_up(&self) {
         self.metrics.stream_up.set(1);
-        if self.metrics.clear_troubles() {
+        if self.metrics.clear_errors() {
             tracing::info!("event stream available again");
         }
     }
 
-    async fn delete(&self, lease: &Lease, places: Vec<OutboxPosition>) -> Turn {
+    async fn delete(&self, lease: &Lease, places: Vec<OutboxPosition>) -> RelayOutcome {
         let confirm = Write::Under {
             lease: lease.clone(),
             write: Box::new(Write::ConfirmEvents { places }),
         };
         match self.store.write(confirm).await {
-            Ok(_) => Turn::Busy,
-            Err(StoreError::Conflict(_)) => Turn::Lost,
+            Ok(_) => RelayOutcome::Busy,
+            Err(StoreError::Conflict(_)) => RelayOutcome::Lost,
             Err(error) => {
                 tracing::debug!(%error, "failed to delete confirmed events from the outbox");
-                Turn::Failed
+                RelayOutcome::Failed
             }
         }
     }

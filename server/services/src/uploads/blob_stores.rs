@@ -13,22 +13,22 @@ use meerkat_telemetry::metrics::Metrics;
 
 /// The main backend, which receives new uploads, and any others that hold older files.
 pub struct BlobStores {
-    main: Arc<dyn Blobs>,
-    others: Vec<Arc<dyn Blobs>>,
+    main: Arc<dyn BlobStore>,
+    others: Vec<Arc<dyn BlobStore>>,
 }
 
 impl BlobStores {
     /// Wraps the backends so that their operations are counted. New uploads go to `main`.
     pub fn new(
-        main: Arc<dyn Blobs>,
-        others: Vec<Arc<dyn Blobs>>,
+        main: Arc<dyn BlobStore>,
+        others: Vec<Arc<dyn BlobStore>>,
         metrics: &Arc<Metrics>,
     ) -> BlobStores {
         let counted = |blobs| {
             Arc::new(Counted {
                 blobs,
                 metrics: metrics.clone(),
-            }) as Arc<dyn Blobs>
+            }) as Arc<dyn BlobStore>
         };
         BlobStores {
             main: counted(main),
@@ -37,12 +37,12 @@ impl BlobStores {
     }
 
     /// Returns the backend that receives new uploads.
-    pub fn main(&self) -> &dyn Blobs {
+    pub fn main(&self) -> &dyn BlobStore {
         &*self.main
     }
 
     /// Returns all backends, the main one first.
-    pub fn all(&self) -> impl Iterator<Item = &dyn Blobs> {
+    pub fn all(&self) -> impl Iterator<Item = &dyn BlobStore> {
         [&self.main]
             .into_iter()
             .chain(&self.others)
@@ -50,10 +50,10 @@ impl BlobStores {
     }
 
     /// Returns the backend that holds a stored file, and the name of its blob.
-    pub fn of(&self, file: &File) -> Result<(&dyn Blobs, BlobName), StoreError> {
-        let place = file.place();
+    pub fn of(&self, file: &UploadedFile) -> Result<(&dyn BlobStore, BlobName), StoreError> {
+        let place = file.location();
         let place = place.ok_or_else(|| {
-            StoreError::Damaged(format!(
+            StoreError::Corrupt(format!(
                 "the file {} has an invalid blob location",
                 file.name
             ))
@@ -72,13 +72,15 @@ impl BlobStores {
 
 /// A backend wrapper that records metrics.
 struct Counted {
-    blobs: Arc<dyn Blobs>,
+    blobs: Arc<dyn BlobStore>,
     metrics: Arc<Metrics>,
 }
 
 impl Counted {
     fn ended(&self, operation: BlobOperation, result: BlobResult) {
-        self.metrics.blobs.ended(self.kind(), operation, result);
+        self.metrics
+            .blobs
+            .record_operation(self.kind(), operation, result);
     }
 
     fn counted(&self, content: Content, direction: BlobDirection) -> Content {
@@ -91,13 +93,13 @@ impl Counted {
     }
 }
 
-impl Blobs for Counted {
+impl BlobStore for Counted {
     fn kind(&self) -> BlobKind {
         self.blobs.kind()
     }
 
-    fn place(&self) -> String {
-        self.blobs.place()
+    fn location(&self) -> String {
+        self.blobs.location()
     }
 
     fn health<'a>(&'a self) -> StoreFut<'a, ()> {
@@ -108,7 +110,7 @@ impl Blobs for Counted {
         &'a self,
         name: &'a BlobName,
         size: u64,
-        shown: &'a Shown,
+        shown: &'a BlobHeaders,
         content: Content,
     ) -> Fut<'a, Result<(), PutError>> {
         Box::pin(async move {
@@ -150,28 +152,30 @@ impl Blobs for Counted {
         })
     }
 
-    fn tidy<'a>(&'a self, older_than: Duration) -> StoreFut<'a, u64> {
-        self.blobs.tidy(older_than)
+    fn remove_partial<'a>(&'a self, older_than: Duration) -> StoreFut<'a, u64> {
+        self.blobs.remove_partial(older_than)
     }
 
-    fn examine<'a>(&'a self) -> Fut<'a, Vec<Finding>> {
-        self.blobs.examine()
+    fn diagnose<'a>(&'a self) -> Fut<'a, Vec<Finding>> {
+        self.blobs.diagnose()
     }
 
-    fn around(&self) -> Option<&dyn Around> {
-        self.blobs.around().map(|_| self as &dyn Around)
+    fn direct_uploads(&self) -> Option<&dyn DirectUploads> {
+        self.blobs
+            .direct_uploads()
+            .map(|_| self as &dyn DirectUploads)
     }
 }
 
 impl Counted {
-    /// Returns the inner backend's direct transfer interface. It exists, because otherwise `around`
-    /// returns `None`.
-    fn inner(&self) -> Result<&dyn Around, StoreError> {
-        self.blobs.around().ok_or_else(StoreError::closed)
+    /// Returns the inner backend's direct transfer interface. It exists, because otherwise
+    /// `direct_uploads` returns `None`.
+    fn inner(&self) -> Result<&dyn DirectUploads, StoreError> {
+        self.blobs.direct_uploads().ok_or_else(StoreError::closed)
     }
 }
 
-impl Around for Counted {
+impl DirectUploads for Counted {
     fn put_url<'a>(
         &'a self,
         file: &'a BlobName,
@@ -185,28 +189,32 @@ impl Around for Counted {
     fn read_url<'a>(
         &'a self,
         name: &'a BlobName,
-        shown: &'a Shown,
+        shown: &'a BlobHeaders,
         valid: Duration,
     ) -> StoreFut<'a, Option<String>> {
         Box::pin(async move { self.inner()?.read_url(name, shown, valid).await })
     }
 
-    fn arrivals<'a>(&'a self, from: Option<String>, limit: usize) -> StoreFut<'a, ArrivalPage> {
-        Box::pin(async move { self.inner()?.arrivals(from, limit).await })
-    }
-
-    fn arrival<'a>(&'a self, file: &'a BlobName) -> StoreFut<'a, Option<Arrival>> {
-        Box::pin(async move { self.inner()?.arrival(file).await })
-    }
-
-    fn take<'a>(
+    fn pending_uploads<'a>(
         &'a self,
-        arrival: &'a Arrival,
+        from: Option<String>,
+        limit: usize,
+    ) -> StoreFut<'a, PendingUploadPage> {
+        Box::pin(async move { self.inner()?.pending_uploads(from, limit).await })
+    }
+
+    fn pending_upload<'a>(&'a self, file: &'a BlobName) -> StoreFut<'a, Option<PendingUpload>> {
+        Box::pin(async move { self.inner()?.pending_upload(file).await })
+    }
+
+    fn finalize<'a>(
+        &'a self,
+        arrival: &'a PendingUpload,
         blob: &'a BlobName,
-        shown: &'a Shown,
+        shown: &'a BlobHeaders,
     ) -> StoreFut<'a, bool> {
         Box::pin(async move {
-            let taken = self.inner()?.take(arrival, blob, shown).await;
+            let taken = self.inner()?.finalize(arrival, blob, shown).await;
             self.ended(BlobOperation::Take, (&taken).into());
             taken
         })

@@ -9,33 +9,33 @@ use std::time::Duration;
 use meerkat_storage::jobs::lease::JobLease;
 use meerkat_storage::{BlobName, Lease, StoreError, Write};
 
-use super::{UPLOAD_TIME, Uploads};
+use super::{UPLOAD_TIMEOUT, Uploads};
 
 /// The interval between cleanup passes.
-const LOOK_EVERY: Duration = meerkat_storage::jobs::lease::ASK_EVERY;
+const CLEANUP_INTERVAL: Duration = meerkat_storage::jobs::lease::POLL_INTERVAL;
 /// The number of passes between two searches for interrupted uploads.
-const TIDY_EVERY: u32 = 120;
+const PARTIAL_CLEANUP_PASSES: u32 = 120;
 /// The number of due files read from the store per query.
 const PAGE: usize = 100;
 
 impl Uploads {
     /// Runs cleanup passes periodically, and immediately after an account is deleted, until the
     /// task is dropped.
-    pub async fn clean(self: Arc<Self>, mut turn: JobLease) {
+    pub async fn run_cleanup(self: Arc<Self>, mut turn: JobLease) {
         for round in 0u32.. {
-            match self.look(&mut turn).await {
+            match self.cleanup_pass(&mut turn).await {
                 Ok(0) => {}
                 Ok(removed) => tracing::info!(removed, "removed expired uploads"),
                 Err(error) => {
-                    turn.forget();
+                    turn.invalidate();
                     tracing::warn!(%error, "failed to remove expired uploads");
                 }
             }
-            if round.is_multiple_of(TIDY_EVERY) {
-                self.tidy().await;
+            if round.is_multiple_of(PARTIAL_CLEANUP_PASSES) {
+                self.remove_partial().await;
             }
             tokio::select! {
-                () = tokio::time::sleep(LOOK_EVERY) => {}
+                () = tokio::time::sleep(CLEANUP_INTERVAL) => {}
                 () = self.due.notified() => {}
             }
         }
@@ -43,15 +43,15 @@ impl Uploads {
 
     /// Runs one pass. Direct uploads are finalized first, so that their slots are not deleted as
     /// unused.
-    async fn look(&self, turn: &mut JobLease) -> Result<u64, StoreError> {
-        let _renewal = turn.take().await?.map(|_| turn.renew_in_background());
-        self.notice_all(turn).await?;
+    async fn cleanup_pass(&self, turn: &mut JobLease) -> Result<u64, StoreError> {
+        let _renewal = turn.acquire().await?.map(|_| turn.renew_in_background());
+        self.finalize_all(turn).await?;
         self.remove_due(turn).await
     }
 
-    async fn tidy(&self) {
-        for blobs in self.places.all() {
-            if let Err(error) = blobs.tidy(2 * UPLOAD_TIME).await {
+    async fn remove_partial(&self) {
+        for blobs in self.backends.all() {
+            if let Err(error) = blobs.remove_partial(2 * UPLOAD_TIMEOUT).await {
                 tracing::warn!(%error, "failed to clean up interrupted uploads");
             }
         }
@@ -60,10 +60,10 @@ impl Uploads {
     /// Removes the files that are due, while this node holds the lease. Returns their number.
     pub async fn remove_due(&self, turn: &mut JobLease) -> Result<u64, StoreError> {
         let mut removed = 0;
-        while turn.take().await?.is_some() {
+        while turn.acquire().await?.is_some() {
             let names = self.store.files_due(self.expiry.now(), PAGE).await?;
             for name in &names {
-                let Some(lease) = turn.take().await? else {
+                let Some(lease) = turn.acquire().await? else {
                     return Ok(removed);
                 };
                 self.remove(name, Some(lease)).await?;
@@ -94,13 +94,13 @@ impl Uploads {
                 .file(name)
                 .await?
                 .filter(|file| file.stored)
-                .and_then(|file| file.place());
-            let main = self.places.main().kind();
+                .and_then(|file| file.location());
+            let main = self.backends.main().kind();
             let may_be_in = |kind| {
                 kept.as_ref()
                     .is_none_or(|kept| kept.kind == kind || main == kind)
             };
-            for blobs in self.places.all().filter(|blobs| may_be_in(blobs.kind())) {
+            for blobs in self.backends.all().filter(|blobs| may_be_in(blobs.kind())) {
                 blobs.clear(&blob).await?;
             }
         }

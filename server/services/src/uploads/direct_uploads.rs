@@ -5,31 +5,31 @@
 use meerkat_storage::jobs::lease::JobLease;
 use meerkat_storage::*;
 
-use super::{Uploads, file_names, is_media_type, shown};
+use super::{Uploads, blob_headers, file_names, is_media_type};
 
 /// The page size for listing pending uploads in the backend.
 const PAGE: usize = 200;
 /// The maximum number of files finalized concurrently. A node never finalizes the same file twice
 /// at once.
-pub(super) const NOTICED_AT_ONCE: usize = 16;
+pub(super) const FINALIZE_LOCKS: usize = 16;
 
 impl Uploads {
     /// Finalizes all pending direct uploads while this node holds the lease. Discards uploads to
     /// slots that are used or deleted.
-    pub async fn notice_all(&self, turn: &mut JobLease) -> Result<(), StoreError> {
-        let Some(around) = self.places.main().around() else {
+    pub async fn finalize_all(&self, turn: &mut JobLease) -> Result<(), StoreError> {
+        let Some(around) = self.backends.main().direct_uploads() else {
             return Ok(());
         };
         let mut from = None;
-        while turn.take().await?.is_some() {
-            let page = around.arrivals(from, PAGE).await?;
+        while turn.acquire().await?.is_some() {
+            let page = around.pending_uploads(from, PAGE).await?;
             for name in &page.files {
-                if turn.take().await?.is_none() {
+                if turn.acquire().await?.is_none() {
                     break;
                 }
                 match self.store.file(name.as_str()).await? {
                     Some(file) if !file.stored && file.owner.is_some() => {
-                        _ = self.notice(name, file).await?
+                        _ = self.finalize(name, file).await?
                     }
                     _ => around.discard(name).await?,
                 }
@@ -43,16 +43,20 @@ impl Uploads {
     }
 
     /// Finalizes the file's direct upload, if there is one, and returns the current record.
-    pub(super) async fn notice(&self, name: &BlobName, file: File) -> Result<File, StoreError> {
-        let blobs = self.places.main();
-        let Some(around) = blobs.around() else {
+    pub(super) async fn finalize(
+        &self,
+        name: &BlobName,
+        file: UploadedFile,
+    ) -> Result<UploadedFile, StoreError> {
+        let blobs = self.backends.main();
+        let Some(around) = blobs.direct_uploads() else {
             return Ok(file);
         };
-        let _turn = self.noticing[turn(name)].lock().await;
-        let Some(arrival) = around.arrival(name).await? else {
-            return self.again(name, file).await;
+        let _turn = self.finalize_locks[lock_index(name)].lock().await;
+        let Some(arrival) = around.pending_upload(name).await? else {
+            return self.reload(name, file).await;
         };
-        if let Some(why) = differs(&file, &arrival) {
+        if let Some(why) = mismatch(&file, &arrival) {
             tracing::warn!(%name, why, "discarding a direct upload that does not match its slot");
             around.discard(name).await?;
             return Ok(file);
@@ -61,15 +65,15 @@ impl Uploads {
             .media_type
             .clone()
             .filter(|text| is_media_type(text));
-        let shown = shown(
+        let shown = blob_headers(
             &file.title,
             file.media_type.clone().or_else(|| said.clone()),
         );
         let blob = name.attempt(rand::random());
-        if !around.take(&arrival, &blob, &shown).await? {
-            return self.again(name, file).await;
+        if !around.finalize(&arrival, &blob, &shown).await? {
+            return self.reload(name, file).await;
         }
-        let place = BlobPlace {
+        let place = BlobLocation {
             kind: blobs.kind(),
             name: blob,
         };
@@ -88,24 +92,28 @@ impl Uploads {
             Err(error) => return Err(error),
         }
         around.discard(name).await?;
-        self.again(name, file).await
+        self.reload(name, file).await
     }
 
-    async fn again(&self, name: &BlobName, file: File) -> Result<File, StoreError> {
+    async fn reload(
+        &self,
+        name: &BlobName,
+        file: UploadedFile,
+    ) -> Result<UploadedFile, StoreError> {
         Ok(self.store.file(name.as_str()).await?.unwrap_or(file))
     }
 }
 
-fn turn(name: &BlobName) -> usize {
+fn lock_index(name: &BlobName) -> usize {
     name.as_str()
         .bytes()
         .fold(0, |sum, byte| sum + usize::from(byte))
-        % NOTICED_AT_ONCE
+        % FINALIZE_LOCKS
 }
 
 /// Returns the way in which an upload differs from its slot. The backend should reject such
 /// uploads, but might not.
-fn differs(file: &File, arrival: &Arrival) -> Option<&'static str> {
+fn mismatch(file: &UploadedFile, arrival: &PendingUpload) -> Option<&'static str> {
     if arrival.size != file.size {
         return Some("size mismatch");
     }
@@ -113,7 +121,7 @@ fn differs(file: &File, arrival: &Arrival) -> Option<&'static str> {
         arrival
             .media_type
             .as_deref()
-            .is_some_and(|upload| file_names::agree(slot, upload))
+            .is_some_and(|upload| file_names::media_types_match(slot, upload))
     };
     (!file.media_type.as_deref().is_none_or(agrees)).then_some("media type mismatch")
 }

@@ -3,15 +3,15 @@
 use meerkat_base::percent;
 
 /// The maximum length of a file name, as on most file systems.
-const TITLE_BYTES: usize = 255;
+const MAX_FILE_NAME_BYTES: usize = 255;
 const MEDIA_TYPE_BYTES: usize = 255;
 
 /// Returns true if `text` is a valid file name: a single path segment on any platform, without
 /// invisible characters.
-pub fn is_title(text: &str) -> bool {
+pub fn is_file_name(text: &str) -> bool {
     let bad = |char: char| char.is_control() || matches!(char, '/' | '\\') || is_invisible(char);
     !text.is_empty()
-        && text.len() <= TITLE_BYTES
+        && text.len() <= MAX_FILE_NAME_BYTES
         && !matches!(text, "." | "..")
         && !text.chars().any(bad)
 }
@@ -47,7 +47,7 @@ fn essence_of(text: &str) -> &str {
 
 /// Returns true if an upload's media type matches that of its slot. Parameters are compared only if
 /// the slot has any.
-pub fn agree(slot: &str, upload: &str) -> bool {
+pub fn media_types_match(slot: &str, upload: &str) -> bool {
     let plain = |text: &str| text.to_ascii_lowercase().replace([' ', '"'], "");
     match slot.contains(';') {
         true => plain(slot) == plain(upload),
@@ -135,7 +135,7 @@ mod tests {
             "снимок.png",
             &"x".repeat(255),
         ] {
-            assert!(is_title(name), "{name}");
+            assert!(is_file_name(name), "{name}");
         }
         for name in [
             "",
@@ -148,7 +148,7 @@ mod tests {
             "gpj.\u{202e}exe",
             &"x".repeat(256),
         ] {
-            assert!(!is_title(name), "{name:?}");
+            assert!(!is_file_name(name), "{name:?}");
         }
     }
 
@@ -177,13 +177,16 @@ mod tests {
 
     #[test]
     fn upload_type_must_match_the_slot_type() {
-        assert!(agree("image/jpeg", "Image/JPEG"));
-        assert!(agree("text/plain", "text/plain; charset=utf-8"));
-        assert!(agree(
+        assert!(media_types_match("image/jpeg", "Image/JPEG"));
+        assert!(media_types_match("text/plain", "text/plain; charset=utf-8"));
+        assert!(media_types_match(
             "text/plain;charset=UTF-8",
             "text/plain; charset=\"utf-8\""
         ));
-        assert!(!agree("text/plain; charset=utf-8", "text/plain"));
-        assert!(!agree("image/jpeg", "text/html"));
+        assert!(!media_types_match(
+            "text/plain; charset=utf-8",
+            "text/plain"
+        ));
+        assert!(!media_types_match("image/jpeg", "text/html"));
     }
 }

@@ -38,35 +38,35 @@ use parking_lot::Mutex;
 use tokio::sync::Notify;
 
 pub use blob_stores::BlobStores;
-use direct_uploads::NOTICED_AT_ONCE;
+use direct_uploads::FINALIZE_LOCKS;
 pub use file_names::{disposition, is_media_type};
 pub use public_url::PublicUrl;
-pub use request::{SlotError, SlotRequest, Terms};
+pub use request::{SlotError, SlotLimits, SlotRequest};
 
 /// The maximum duration of an upload once it has started.
-pub const UPLOAD_TIME: Duration = Duration::from_secs(3600);
+pub const UPLOAD_TIMEOUT: Duration = Duration::from_secs(3600);
 /// The lifetime of a presigned download URL.
-const READ_TIME: Duration = Duration::from_secs(300);
+const DOWNLOAD_URL_LIFETIME: Duration = Duration::from_secs(300);
 
 /// The upload service.
 pub struct Uploads {
     store: Arc<dyn Store>,
     /// The blob backends that hold the files.
-    pub places: BlobStores,
-    live: Arc<ArcSwap<Config>>,
+    pub backends: BlobStores,
+    config: Arc<ArcSwap<Config>>,
     clock: Clock,
     expiry: Arc<ExpiryClock>,
     /// The key that signs slots, shared by all nodes.
     key: hmac::Key,
     /// The port and scheme at which clients reach this server.
-    place: ArcSwap<PublicUrl>,
+    public_url: ArcSwap<PublicUrl>,
     /// The slots with an upload in progress. The mutex is synchronous because no critical section
     /// blocks or awaits.
-    coming: Mutex<HashSet<BlobName>>,
+    in_progress: Mutex<HashSet<BlobName>>,
     /// Notified when the last upload in progress ends.
     empty: Notify,
     /// Striped locks, so that only one task finalizes a given direct upload.
-    noticing: [tokio::sync::Mutex<()>; NOTICED_AT_ONCE],
+    finalize_locks: [tokio::sync::Mutex<()>; FINALIZE_LOCKS],
     /// Notified when an account is deleted, which may make files due before the next cleanup pass.
     due: Arc<Notify>,
 }
@@ -84,9 +84,9 @@ pub struct Slot {
 
 /// The reason why an upload was rejected. None of its data is served.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Refused {
+pub enum UploadError {
     /// The slot does not exist, or this server did not sign its URL.
-    Forged,
+    InvalidSignature,
     /// The slot has expired or was deleted.
     Expired,
     /// The slot has been used, or an upload to it is in progress.
@@ -105,18 +105,18 @@ pub enum Refused {
     },
     /// The upload was incomplete.
     Incomplete(String),
-    /// The upload took longer than [`UPLOAD_TIME`].
-    Slow,
+    /// The upload took longer than [`UPLOAD_TIMEOUT`].
+    Timeout,
     /// The store or the blob backend failed.
     Store(StoreError),
 }
 
 /// The parameters of an HTTP PUT request.
-pub struct Put<'a> {
+pub struct PutRequest<'a> {
     /// The server-generated file name from the URL's path.
     pub name: &'a str,
     /// The client's file name from the URL's path.
-    pub title: &'a str,
+    pub file_name: &'a str,
     /// The slot's expiry time from the URL's query, in seconds since the Unix epoch.
     pub until: u64,
     /// The hexadecimal signature from the URL's query.
@@ -128,9 +128,9 @@ pub struct Put<'a> {
 }
 
 /// An accepted upload, with exclusive access to its slot on this node.
-pub struct Coming<'a> {
+pub struct ActiveUpload<'a> {
     claim: Claim<'a>,
-    file: File,
+    file: UploadedFile,
     media_type: Option<String>,
 }
 
@@ -143,9 +143,9 @@ struct Claim<'a> {
 impl Uploads {
     /// Returns the base URL of the HTTP listeners, or `None` if there are none.
     pub fn http_url(&self, domain: &str) -> Option<String> {
-        let config = self.live.load();
+        let config = self.config.load();
         (!config.listen.http.is_empty()).then(|| {
-            self.place
+            self.public_url
                 .load()
                 .base(config.general.http_url.as_ref(), domain)
         })
@@ -166,22 +166,22 @@ impl Uploads {
         let clock = expiry.clock;
         Uploads {
             store,
-            places,
-            live,
+            backends: places,
+            config: live,
             clock,
             expiry,
             key,
-            place,
-            coming,
+            public_url: place,
+            in_progress: coming,
             empty,
-            noticing,
+            finalize_locks: noticing,
             due,
         }
     }
 
     /// Sets the public port and scheme once the listeners are bound.
-    pub fn reached_at(&self, place: PublicUrl) {
-        self.place.store(Arc::new(place));
+    pub fn set_public_url(&self, place: PublicUrl) {
+        self.public_url.store(Arc::new(place));
     }
 
     /// Grants a slot to an account of `domain`.
@@ -191,29 +191,29 @@ impl Uploads {
         domain: &str,
         request: SlotRequest,
     ) -> Result<Slot, SlotError> {
-        let terms = Terms::of(&self.live.load().modules.upload);
-        self.grant_on(owner, domain, request, terms).await
+        let terms = SlotLimits::of(&self.config.load().modules.upload);
+        self.grant_with_limits(owner, domain, request, terms).await
     }
 
     /// Grants a slot like [`Uploads::grant`], but under `terms` instead of the limits of
     /// `modules.upload`.
-    pub async fn grant_on(
+    pub async fn grant_with_limits(
         &self,
         owner: AccountNumber,
         domain: &str,
         request: SlotRequest,
-        terms: Terms,
+        terms: SlotLimits,
     ) -> Result<Slot, SlotError> {
         request.check(terms.max_file_bytes)?;
         // Fail early if the backend is down, before the client starts to upload.
-        self.places
+        self.backends
             .main()
             .health()
             .await
             .map_err(SlotError::Store)?;
         let now = self.clock.now();
         let until =
-            (now / 1000).saturating_add(self.live.load().modules.upload.slot_seconds.into());
+            (now / 1000).saturating_add(self.config.load().modules.upload.slot_seconds.into());
         let kept_until = match terms.expire_after_days {
             Limit::None => None,
             Limit::AtMost(days) => Some(now.saturating_add(days.saturating_mul(DAY))),
@@ -221,15 +221,15 @@ impl Uploads {
         let mut chance = [0; BlobName::BYTES];
         rand::RngCore::fill_bytes(&mut rand::rng(), &mut chance);
         let name = BlobName::new(chance);
-        let file = File {
+        let file = UploadedFile {
             name: name.as_str().to_owned(),
             owner: Some(owner),
-            title: request.title,
+            title: request.file_name,
             media_type: request.media_type,
             size: request.size,
             created: now,
             // An upload that starts in the slot's last second still gets the full upload time.
-            awaited_until: until * 1000 + UPLOAD_TIME.as_millis() as Millis,
+            awaited_until: until * 1000 + UPLOAD_TIMEOUT.as_millis() as Millis,
             expires: kept_until.into_iter().chain(request.until).min(),
             stored: false,
             blob: None,
@@ -252,31 +252,36 @@ impl Uploads {
     }
 
     /// Validates a PUT request and locks its slot against other uploads.
-    pub async fn begin(&self, put: &Put<'_>) -> Result<Coming<'_>, Refused> {
-        let signed = hex::decode(put.signature).map_err(|_| Refused::Forged)?;
-        let text = signed_text(put.name, put.title, put.until);
-        hmac::verify(&self.key, text.as_bytes(), &signed).map_err(|_| Refused::Forged)?;
-        let name = BlobName::parse(put.name).ok_or(Refused::Forged)?;
+    pub async fn begin(&self, put: &PutRequest<'_>) -> Result<ActiveUpload<'_>, UploadError> {
+        let signed = hex::decode(put.signature).map_err(|_| UploadError::InvalidSignature)?;
+        let text = signed_text(put.name, put.file_name, put.until);
+        hmac::verify(&self.key, text.as_bytes(), &signed)
+            .map_err(|_| UploadError::InvalidSignature)?;
+        let name = BlobName::parse(put.name).ok_or(UploadError::InvalidSignature)?;
         if put.until <= self.clock.now() / 1000 {
-            return Err(Refused::Expired);
+            return Err(UploadError::Expired);
         }
-        if !self.coming.lock().insert(name.clone()) {
-            return Err(Refused::Used);
+        if !self.in_progress.lock().insert(name.clone()) {
+            return Err(UploadError::Used);
         }
         let claim = Claim {
             uploads: self,
             name,
         };
-        let file = self.store.file(put.name).await.map_err(Refused::Store)?;
+        let file = self
+            .store
+            .file(put.name)
+            .await
+            .map_err(UploadError::Store)?;
         // A missing row means that the file was deleted, with its account or by an operator.
         let file = file
             .filter(|file| file.owner.is_some())
-            .ok_or(Refused::Expired)?;
+            .ok_or(UploadError::Expired)?;
         if file.stored {
-            return Err(Refused::Used);
+            return Err(UploadError::Used);
         }
         if put.length != file.size {
-            return Err(Refused::Length {
+            return Err(UploadError::Length {
                 slot: file.size,
                 upload: put.length,
             });
@@ -285,15 +290,15 @@ impl Uploads {
         if let Some(slot) = &file.media_type
             && !put
                 .media_type
-                .is_some_and(|upload| file_names::agree(slot, upload))
+                .is_some_and(|upload| file_names::media_types_match(slot, upload))
         {
-            return Err(Refused::MediaType { slot: slot.clone() });
+            return Err(UploadError::MediaType { slot: slot.clone() });
         }
         let media_type = put
             .media_type
             .filter(|text| is_media_type(text))
             .map(str::to_owned);
-        Ok(Coming {
+        Ok(ActiveUpload {
             claim,
             file,
             media_type,
@@ -301,39 +306,49 @@ impl Uploads {
     }
 
     /// Returns the file that a URL refers to, if it has been uploaded and has not expired.
-    pub async fn find(&self, name: &str, title: &str) -> Result<Option<File>, StoreError> {
+    pub async fn find(&self, name: &str, title: &str) -> Result<Option<UploadedFile>, StoreError> {
         let Some(blob) = BlobName::parse(name) else {
             return Ok(None);
         };
-        let is_it = |file: &File| file.title == title && !file.is_due(self.expiry.now());
+        let is_it = |file: &UploadedFile| file.title == title && !file.is_due(self.expiry.now());
         let Some(mut file) = self.store.file(name).await?.filter(is_it) else {
             return Ok(None);
         };
         if !file.stored {
-            file = self.notice(&blob, file).await?;
+            file = self.finalize(&blob, file).await?;
         }
         Ok(Some(file).filter(|file| file.stored && is_it(file)))
     }
 
     /// Returns a presigned URL for downloading a file directly from its backend, or `None` if this
     /// server serves it.
-    pub async fn read_url(&self, file: &File) -> Result<Option<String>, StoreError> {
-        let (blobs, name) = self.places.of(file)?;
-        let Some(around) = blobs.around() else {
+    pub async fn read_url(&self, file: &UploadedFile) -> Result<Option<String>, StoreError> {
+        let (blobs, name) = self.backends.of(file)?;
+        let Some(around) = blobs.direct_uploads() else {
             return Ok(None);
         };
         let left = file
             .expires
             .map(|expires| Duration::from_millis(expires.saturating_sub(self.now())));
-        let valid = left.map_or(READ_TIME, |left| left.min(READ_TIME));
+        let valid = left.map_or(DOWNLOAD_URL_LIFETIME, |left| {
+            left.min(DOWNLOAD_URL_LIFETIME)
+        });
         around
-            .read_url(&name, &shown(&file.title, file.media_type.clone()), valid)
+            .read_url(
+                &name,
+                &blob_headers(&file.title, file.media_type.clone()),
+                valid,
+            )
             .await
     }
 
     /// Reads a byte range of a file.
-    pub async fn read(&self, file: &File, range: Range<u64>) -> Result<Content, StoreError> {
-        let (blobs, name) = self.places.of(file)?;
+    pub async fn read(
+        &self,
+        file: &UploadedFile,
+        range: Range<u64>,
+    ) -> Result<Content, StoreError> {
+        let (blobs, name) = self.backends.of(file)?;
         let content = blobs.read(&name, range).await?;
         content.ok_or_else(|| {
             let cause = match blobs.kind() == BlobKind::Disk && self.store.is_shared() {
@@ -342,21 +357,21 @@ impl Uploads {
                 }
                 false => "it was deleted there, or was not restored with the database",
             };
-            StoreError::Unavailable(format!("the upload {name} is missing from {}: {cause}", blobs.place()))
+            StoreError::Unavailable(format!("the upload {name} is missing from {}: {cause}", blobs.location()))
         })
     }
 
     /// Returns the number of uploads in progress.
-    pub fn coming(&self) -> usize {
-        self.coming.lock().len()
+    pub fn in_progress(&self) -> usize {
+        self.in_progress.lock().len()
     }
 
     /// Waits until no upload is in progress.
-    pub async fn until_empty(&self) {
+    pub async fn wait_until_idle(&self) {
         let mut empty = std::pin::pin!(self.empty.notified());
         loop {
             empty.as_mut().enable();
-            if self.coming.lock().is_empty() {
+            if self.in_progress.lock().is_empty() {
                 return;
             }
             empty.as_mut().await;
@@ -365,9 +380,9 @@ impl Uploads {
     }
 
     /// Returns the download URL of a file.
-    pub fn url(&self, domain: &str, file: &File) -> String {
-        let config = self.live.load();
-        let base = self.place.load().base(
+    pub fn url(&self, domain: &str, file: &UploadedFile) -> String {
+        let config = self.config.load();
+        let base = self.public_url.load().base(
             config
                 .modules
                 .upload
@@ -387,13 +402,13 @@ impl Uploads {
     /// TLS. The certificate of `localhost` is self-signed, so a browser refuses to upload to it.
     /// URLs of real domains and configured URLs are not changed.
     pub fn for_local_page(&self, slot: Slot, domain: &str, origin: LocalOrigin) -> Slot {
-        let config = self.live.load();
+        let config = self.config.load();
         let is_configured =
             config.modules.upload.base_url.is_some() || config.general.http_url.is_some();
         if is_configured || !(domain == "localhost" || domain.ends_with(".localhost")) {
             return slot;
         }
-        let base = self.place.load().base(None, domain) + "/upload/";
+        let base = self.public_url.load().base(None, domain) + "/upload/";
         let moved = |url: String| match url.strip_prefix(&base) {
             Some(rest) => format!("{origin}/upload/{rest}"),
             None => url,
@@ -414,11 +429,11 @@ impl Uploads {
         &self,
         domain: &str,
         name: &BlobName,
-        file: &File,
+        file: &UploadedFile,
         until: u64,
     ) -> Result<Slot, StoreError> {
         let get = self.url(domain, file);
-        if let Some(around) = self.places.main().around() {
+        if let Some(around) = self.backends.main().direct_uploads() {
             let valid = Duration::from_millis((until * 1000).saturating_sub(file.created));
             if let Some(put) = around
                 .put_url(name, file.size, file.media_type.as_deref(), valid)
@@ -472,24 +487,24 @@ impl Uploads {
     }
 }
 
-impl Coming<'_> {
+impl ActiveUpload<'_> {
     /// Receives and stores the content. On success, the file is available for download.
-    pub async fn receive(self, content: Content) -> Result<(), Refused> {
+    pub async fn receive(self, content: Content) -> Result<(), UploadError> {
         let Claim { uploads, name } = &self.claim;
-        let blobs = uploads.places.main();
+        let blobs = uploads.backends.main();
         let attempt = name.attempt(rand::random());
         let media_type = self.media_type.clone();
         // The slot's media type takes precedence.
         let said = self.file.media_type.clone().or_else(|| media_type.clone());
-        let shown = shown(&self.file.title, said);
+        let shown = blob_headers(&self.file.title, said);
         let put = blobs.put(&attempt, self.file.size, &shown, content);
-        match tokio::time::timeout(UPLOAD_TIME, put).await {
+        match tokio::time::timeout(UPLOAD_TIMEOUT, put).await {
             Ok(Ok(())) => {}
-            Ok(Err(PutError::Incomplete(why))) => return Err(Refused::Incomplete(why)),
-            Ok(Err(PutError::Store(error))) => return Err(Refused::Store(error)),
-            Err(_) => return Err(Refused::Slow),
+            Ok(Err(PutError::Incomplete(why))) => return Err(UploadError::Incomplete(why)),
+            Ok(Err(PutError::Store(error))) => return Err(UploadError::Store(error)),
+            Err(_) => return Err(UploadError::Timeout),
         }
-        let place = BlobPlace {
+        let place = BlobLocation {
             kind: blobs.kind(),
             name: attempt,
         };
@@ -506,7 +521,7 @@ impl Coming<'_> {
             // The row may refer to the blob, which therefore stays. If it does not, the blob
             // expires with the slot.
             Err(error @ (StoreError::Unavailable(_) | StoreError::InDoubt(_))) => {
-                Err(Refused::Store(error))
+                Err(UploadError::Store(error))
             }
             Err(error) => {
                 // The account was deleted in the meantime, or another node filled the slot.
@@ -515,10 +530,10 @@ impl Coming<'_> {
                 }
                 Err(match error {
                     StoreError::Conflict(_) => match uploads.store.file(name.as_str()).await {
-                        Ok(Some(file)) if file.stored => Refused::Used,
-                        _ => Refused::Expired,
+                        Ok(Some(file)) if file.stored => UploadError::Used,
+                        _ => UploadError::Expired,
                     },
-                    error => Refused::Store(error),
+                    error => UploadError::Store(error),
                 })
             }
         }
@@ -527,7 +542,7 @@ impl Coming<'_> {
 
 impl Drop for Claim<'_> {
     fn drop(&mut self) {
-        let mut coming = self.uploads.coming.lock();
+        let mut coming = self.uploads.in_progress.lock();
         coming.remove(&self.name);
         if coming.is_empty() {
             self.uploads.empty.notify_waiters();
@@ -536,8 +551,8 @@ impl Drop for Claim<'_> {
 }
 
 /// Returns the HTTP headers for a file that is downloaded directly from its backend.
-fn shown(title: &str, media_type: Option<String>) -> Shown {
-    Shown {
+fn blob_headers(title: &str, media_type: Option<String>) -> BlobHeaders {
+    BlobHeaders {
         disposition: disposition(title, media_type.as_deref()),
         media_type,
     }

@@ -5,7 +5,7 @@ use meerkat_config::Limit;
 use meerkat_storage::records::Collection;
 use meerkat_storage::{AccountNumber, StoreError};
 
-use super::{Slot, SlotError, SlotRequest, Terms, Uploads};
+use super::{Slot, SlotError, SlotLimits, SlotRequest, Uploads};
 
 const FILE_MAX_BYTES: u64 = 4 << 20;
 /// The number of files kept per account. Conversations uploads each avatar in up to three formats.
@@ -14,21 +14,23 @@ const KEPT_FILES: usize = 9;
 const COLLECTION: &str = "profile uploads";
 
 impl Uploads {
-    /// Grants a slot for a profile file, like [`Uploads::grant_on`].
+    /// Grants a slot for a profile file, like [`Uploads::grant_with_limits`].
     pub async fn grant_profile(
         &self,
         owner: AccountNumber,
         domain: &str,
         request: SlotRequest,
-        terms: Terms,
+        terms: SlotLimits,
     ) -> Result<Slot, SlotError> {
         let max_file_bytes = terms.max_file_bytes.min(FILE_MAX_BYTES);
-        let terms = Terms {
+        let terms = SlotLimits {
             max_file_bytes,
             expire_after_days: Limit::None,
             ..terms
         };
-        let slot = self.grant_on(owner, domain, request, terms).await?;
+        let slot = self
+            .grant_with_limits(owner, domain, request, terms)
+            .await?;
         // After an error the client never learns the URL, and the unused slot expires.
         self.add_profile_file(owner, slot.name.as_str())
             .await

@@ -4,13 +4,13 @@ use meerkat_base::time::Millis;
 use meerkat_config::{Limit, Upload};
 use meerkat_storage::StoreError;
 
-use super::file_names::{is_media_type, is_title};
+use super::file_names::{is_file_name, is_media_type};
 
 /// A client's request for an upload slot.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SlotRequest {
     /// The file's name.
-    pub title: String,
+    pub file_name: String,
     /// The size in bytes.
     pub size: u64,
     /// The media type, if the client declared one.
@@ -21,7 +21,7 @@ pub struct SlotRequest {
 
 /// The limits under which a slot is granted.
 #[derive(Debug, Clone, Copy)]
-pub struct Terms {
+pub struct SlotLimits {
     /// The maximum size of one file in bytes.
     pub max_file_bytes: u64,
     /// The maximum number of slots per account within 24 hours.
@@ -38,10 +38,10 @@ pub enum SlotError {
     /// The file exceeds the size limit.
     TooLarge {
         /// The maximum size in bytes.
-        most: u64,
+        max_bytes: u64,
     },
     /// The file name is not safe for use in a URL or a file system.
-    BadTitle,
+    BadFileName,
     /// The media type is malformed.
     BadMediaType,
     /// The account has reached its daily quota.
@@ -55,9 +55,9 @@ pub enum SlotError {
     Store(StoreError),
 }
 
-impl Terms {
+impl SlotLimits {
     /// Returns the limits for an account's ordinary files.
-    pub fn of(settings: &Upload) -> Terms {
+    pub fn of(settings: &Upload) -> SlotLimits {
         let Upload {
             max_file_bytes,
             files_per_day,
@@ -65,7 +65,7 @@ impl Terms {
             expire_after_days,
             ..
         } = *settings;
-        Terms {
+        SlotLimits {
             max_file_bytes,
             files_per_day,
             bytes_per_day,
@@ -78,10 +78,10 @@ impl SlotRequest {
     /// Validates the name and media type, and checks that the size is at most `most` bytes.
     pub fn check(&self, most: u64) -> Result<(), SlotError> {
         if self.size > most {
-            return Err(SlotError::TooLarge { most });
+            return Err(SlotError::TooLarge { max_bytes: most });
         }
-        if !is_title(&self.title) {
-            return Err(SlotError::BadTitle);
+        if !is_file_name(&self.file_name) {
+            return Err(SlotError::BadFileName);
         }
         match &self.media_type {
             Some(text) if !is_media_type(text) => Err(SlotError::BadMediaType),

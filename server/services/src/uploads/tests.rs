@@ -5,14 +5,14 @@ use futures_util::stream;
 use meerkat_base::time::{DAY, Millis};
 use meerkat_storage::disk::Disk;
 use meerkat_storage::jobs::lease::JobLease;
-use meerkat_storage::memory::Memory;
+use meerkat_storage::memory::MemoryStore;
 use xmpp_core::BareJid;
 
 use super::*;
 
 struct Fixture {
     uploads: Arc<Uploads>,
-    store: Arc<Memory>,
+    store: Arc<MemoryStore>,
     owner: AccountNumber,
     live: Arc<ArcSwap<Config>>,
     folder: tempfile::TempDir,
@@ -21,7 +21,7 @@ struct Fixture {
 impl Fixture {
     async fn new() -> Fixture {
         let folder = tempfile::tempdir().expect("a temporary directory");
-        let store = Arc::new(Memory::new());
+        let store = Arc::new(MemoryStore::new());
         let jid = BareJid::parse("juliet@example.com").expect("valid JID");
         let write = Write::CreateAccount {
             jid,
@@ -29,7 +29,7 @@ impl Fixture {
             time: 0,
             roster_epoch: 0,
         };
-        let Ok(Written::Account(owner)) = store.write(write).await else {
+        let Ok(WriteResult::Account(owner)) = store.write(write).await else {
             panic!("no account")
         };
         let live = Arc::new(ArcSwap::from_pointee(Config::default()));
@@ -55,7 +55,7 @@ impl Fixture {
     async fn slot(&self, size: u64, until: Option<Millis>) -> (String, u64, String) {
         let media_type = Some("text/plain".to_owned());
         let request = SlotRequest {
-            title: "a.txt".to_owned(),
+            file_name: "a.txt".to_owned(),
             size,
             media_type,
             until,
@@ -80,12 +80,12 @@ impl Fixture {
         &self,
         (name, until, signature): &(String, u64, String),
         content: &'static str,
-    ) -> Result<(), Refused> {
+    ) -> Result<(), UploadError> {
         let length = content.len() as u64;
         let media_type = Some("text/plain");
-        let put = Put {
+        let put = PutRequest {
             name,
-            title: "a.txt",
+            file_name: "a.txt",
             until: *until,
             signature,
             length,
@@ -104,7 +104,7 @@ impl Fixture {
         self.uploads.remove_due(&mut turn).await
     }
 
-    async fn is_there(&self, name: &str) -> bool {
+    async fn is_served(&self, name: &str) -> bool {
         self.uploads
             .find(name, "a.txt")
             .await
@@ -126,15 +126,15 @@ async fn file_is_served_until_it_expires() {
     let fixture = Fixture::new().await;
     let slot = fixture.slot(2, None).await;
     assert!(
-        !fixture.is_there(&slot.0).await,
+        !fixture.is_served(&slot.0).await,
         "nothing has been uploaded yet"
     );
     fixture.put(&slot, "hi").await.expect("upload accepted");
-    assert!(fixture.is_there(&slot.0).await);
+    assert!(fixture.is_served(&slot.0).await);
     assert_eq!(fixture.remove_due().await, Ok(0));
     tokio::time::advance(Duration::from_secs(30 * 24 * 3600)).await;
     assert!(
-        !fixture.is_there(&slot.0).await,
+        !fixture.is_served(&slot.0).await,
         "the file is not served, even before cleanup"
     );
     assert_eq!(fixture.blobs(), 1);
@@ -154,7 +154,7 @@ async fn clock_forty_days_ahead_does_not_expire_current_files() {
     fixture
         .uploads
         .expiry
-        .keep(&*fixture.store)
+        .save(&*fixture.store)
         .await
         .expect("keeps");
     let Clock::Runtime { start, at } = fixture.uploads.clock else {
@@ -186,7 +186,7 @@ async fn clock_forty_days_ahead_does_not_expire_current_files() {
         ..fixture
     };
     assert_eq!(fixture.remove_due().await, Ok(0));
-    assert!(fixture.is_there(&slot.0).await);
+    assert!(fixture.is_served(&slot.0).await);
     tokio::time::advance(Duration::from_secs(30 * 24 * 3600)).await;
     assert_eq!(fixture.remove_due().await, Ok(1));
 }
@@ -201,9 +201,9 @@ async fn ephemeral_file_expires_at_the_requested_time() {
         .await;
     fixture.put(&slot, "hi").await.expect("upload accepted");
     tokio::time::advance(hour - Duration::from_secs(1)).await;
-    assert!(fixture.is_there(&slot.0).await);
+    assert!(fixture.is_served(&slot.0).await);
     tokio::time::advance(Duration::from_secs(1)).await;
-    assert!(!fixture.is_there(&slot.0).await);
+    assert!(!fixture.is_served(&slot.0).await);
 }
 
 #[tokio::test(start_paused = true)]
@@ -212,47 +212,53 @@ async fn slot_is_single_use_signed_and_expires() {
     let slot = fixture.slot(2, None).await;
     let mut forged = slot.clone();
     forged.1 += 1;
-    assert_eq!(fixture.put(&forged, "hi").await, Err(Refused::Forged));
+    assert_eq!(
+        fixture.put(&forged, "hi").await,
+        Err(UploadError::InvalidSignature)
+    );
     let other = fixture.slot(2, None).await;
     assert_eq!(
         fixture
             .put(&(other.0.clone(), slot.1, slot.2.clone()), "hi")
             .await,
-        Err(Refused::Forged)
+        Err(UploadError::InvalidSignature)
     );
     assert_eq!(
         fixture.put(&slot, "hey").await,
-        Err(Refused::Length { slot: 2, upload: 3 })
+        Err(UploadError::Length { slot: 2, upload: 3 })
     );
     fixture.put(&slot, "hi").await.expect("upload accepted");
-    assert_eq!(fixture.put(&slot, "ho").await, Err(Refused::Used));
+    assert_eq!(fixture.put(&slot, "ho").await, Err(UploadError::Used));
     tokio::time::advance(Duration::from_secs(301)).await;
-    assert_eq!(fixture.put(&other, "hi").await, Err(Refused::Expired));
+    assert_eq!(fixture.put(&other, "hi").await, Err(UploadError::Expired));
     // An unused slot is deleted after a grace period for uploads that started in time.
     assert_eq!(fixture.remove_due().await, Ok(0));
-    tokio::time::advance(UPLOAD_TIME).await;
+    tokio::time::advance(UPLOAD_TIMEOUT).await;
     assert_eq!(fixture.remove_due().await, Ok(1));
-    assert!(fixture.is_there(&slot.0).await);
+    assert!(fixture.is_served(&slot.0).await);
 }
 
 #[tokio::test(start_paused = true)]
 async fn two_uploads_into_one_slot_do_not_mix() {
     let fixture = Fixture::new().await;
     let (name, until, signature) = fixture.slot(2, None).await;
-    let put = Put {
+    let put = PutRequest {
         name: &name,
-        title: "a.txt",
+        file_name: "a.txt",
         until,
         signature: &signature,
         length: 2,
         media_type: Some("text/plain"),
     };
     let first = fixture.uploads.begin(&put).await.expect("upload accepted");
-    assert_eq!(fixture.uploads.begin(&put).await.err(), Some(Refused::Used));
+    assert_eq!(
+        fixture.uploads.begin(&put).await.err(),
+        Some(UploadError::Used)
+    );
     let broken = stream::iter([Err(std::io::ErrorKind::ConnectionReset.into())]);
     assert!(matches!(
         first.receive(Box::pin(broken)).await,
-        Err(Refused::Incomplete(_))
+        Err(UploadError::Incomplete(_))
     ));
     assert_eq!(fixture.blobs(), 0);
     // An interrupted upload can be retried.
@@ -260,7 +266,7 @@ async fn two_uploads_into_one_slot_do_not_mix() {
         .put(&(name.clone(), until, signature.clone()), "hi")
         .await
         .expect("upload accepted");
-    assert!(fixture.is_there(&name).await);
+    assert!(fixture.is_served(&name).await);
 }
 
 /// Deleting an account deletes its files, including uploads in progress.
@@ -270,9 +276,9 @@ async fn deleting_an_account_deletes_its_files() {
     let (done, late) = (fixture.slot(2, None).await, fixture.slot(2, None).await);
     fixture.put(&done, "hi").await.expect("upload accepted");
     let (name, until, signature) = &late;
-    let put = Put {
+    let put = PutRequest {
         name,
-        title: "a.txt",
+        file_name: "a.txt",
         until: *until,
         signature,
         length: 2,
@@ -286,13 +292,13 @@ async fn deleting_an_account_deletes_its_files() {
         .await
         .expect("removed");
     assert!(
-        !fixture.is_there(&done.0).await,
+        !fixture.is_served(&done.0).await,
         "the file is not served, even before cleanup"
     );
     let content = stream::iter([Ok(Bytes::from_static(b"hi"))]);
     assert_eq!(
         coming.receive(Box::pin(content)).await,
-        Err(Refused::Expired)
+        Err(UploadError::Expired)
     );
     assert_eq!(fixture.remove_due().await, Ok(2));
     assert_eq!(fixture.blobs(), 0);
@@ -308,12 +314,12 @@ async fn file_is_not_served_after_a_store_failure() {
         .fail_writes(StoreError::Unavailable("away".to_owned()));
     assert!(matches!(
         fixture.put(&slot, "hi").await,
-        Err(Refused::Store(_))
+        Err(UploadError::Store(_))
     ));
     fixture.store.heal();
-    assert!(!fixture.is_there(&slot.0).await);
+    assert!(!fixture.is_served(&slot.0).await);
     fixture.put(&slot, "hi").await.expect("the retry succeeds");
-    assert!(fixture.is_there(&slot.0).await);
+    assert!(fixture.is_served(&slot.0).await);
 }
 
 #[tokio::test(start_paused = true)]
@@ -324,7 +330,7 @@ async fn configuration_changes_apply_immediately() {
     config.modules.upload.max_file_bytes = 10;
     fixture.live.store(Arc::new(config));
     let request = |size| SlotRequest {
-        title: "a b".to_owned(),
+        file_name: "a b".to_owned(),
         size,
         media_type: None,
         until: None,
@@ -333,7 +339,7 @@ async fn configuration_changes_apply_immediately() {
         .uploads
         .grant(fixture.owner, "example.com", request(11))
         .await;
-    assert_eq!(refused, Err(SlotError::TooLarge { most: 10 }));
+    assert_eq!(refused, Err(SlotError::TooLarge { max_bytes: 10 }));
     let slot = fixture
         .uploads
         .grant(fixture.owner, "example.com", request(10))

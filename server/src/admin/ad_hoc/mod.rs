@@ -9,8 +9,8 @@ use std::sync::{Arc, LazyLock, Weak};
 use clap::{Arg, ArgAction, FromArgMatches, Subcommand};
 use meerkat_base::future::Fut;
 use meerkat_router::hooks::Iq;
-use meerkat_router::hooks::ad_hoc::{Commands, Completed, Offered};
-use meerkat_router::{Router, wait};
+use meerkat_router::hooks::ad_hoc::{CommandInfo, CommandResult, Commands};
+use meerkat_router::{Router, retry_later_error};
 use serde_json::Value;
 use xmpp_core::forms::{self, Submitted};
 use xmpp_core::{Element, StanzaError, ns};
@@ -56,7 +56,7 @@ static ALL: LazyLock<Vec<(String, String, &clap::Command)>> = LazyLock::new(|| {
 pub struct OperatorCommands(pub Weak<Admin>);
 
 impl Commands for OperatorCommands {
-    fn offered(&self, iq: &Iq<'_>) -> Vec<Offered> {
+    fn offered(&self, iq: &Iq<'_>) -> Vec<CommandInfo> {
         let is_allowed = self
             .0
             .upgrade()
@@ -65,7 +65,7 @@ impl Commands for OperatorCommands {
             ALL.iter()
                 .map(|(node, name, _)| (node.as_str(), name.as_str())),
         );
-        all.map(|(node, name)| Offered {
+        all.map(|(node, name)| CommandInfo {
             node,
             name,
             is_allowed,
@@ -87,9 +87,9 @@ impl Commands for OperatorCommands {
         form: Submitted<'a>,
         iq: &'a Iq<'a>,
         _: &'a Arc<Router>,
-    ) -> Fut<'a, Completed> {
+    ) -> Fut<'a, CommandResult> {
         Box::pin(async move {
-            let admin = self.0.upgrade().ok_or_else(wait)?;
+            let admin = self.0.upgrade().ok_or_else(retry_later_error)?;
             tracing::info!(admin = %iq.from, node, "admin executed an ad-hoc command");
             let Some(arguments) = arguments(node) else {
                 return service_administration::execute(node, form, iq.to(), &admin).await;
@@ -225,7 +225,7 @@ fn stanza_error(Refusal { code, message }: Refusal) -> StanzaError {
     let error = match code {
         Code::Exists => StanzaError::conflict(),
         Code::NotFound => StanzaError::item_not_found(),
-        Code::Limit | Code::Busy | Code::Unavailable => wait(),
+        Code::Limit | Code::Busy | Code::Unavailable => retry_later_error(),
         _ => StanzaError::bad_request(),
     };
     error.with_text(message)

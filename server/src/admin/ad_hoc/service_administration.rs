@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use meerkat_router::hooks::ad_hoc::Completed;
+use meerkat_router::hooks::ad_hoc::CommandResult;
 use xmpp_core::forms::{self, Submitted};
 use xmpp_core::{Element, Jid, Stanza, StanzaError, Type, ns};
 
@@ -12,7 +12,7 @@ use crate::admin::Admin;
 
 const FORM_TYPE: &str = "http://jabber.org/protocol/admin";
 /// Maximum number of online users that are listed.
-const LISTED: usize = 2_000;
+const MAX_ONLINE_USERS: usize = 2_000;
 
 /// A form field: type, name and label.
 type Field = (&'static str, &'static str, &'static str);
@@ -105,7 +105,7 @@ pub async fn execute(
     form: Submitted<'_>,
     domain: &str,
     admin: &Arc<Admin>,
-) -> Completed {
+) -> CommandResult {
     let router = &admin.node.router;
     let of_domain = vec![format!("--domain={domain}")];
     let online = || -> BTreeSet<Jid> {
@@ -149,8 +149,12 @@ pub async fn execute(
             Vec::new(),
         ),
         "get-online-users-list" => (
-            forms::field("jid-multi", "onlineuserjids", "Online users")
-                .children(online().iter().take(most.min(LISTED)).map(forms::value)),
+            forms::field("jid-multi", "onlineuserjids", "Online users").children(
+                online()
+                    .iter()
+                    .take(most.min(MAX_ONLINE_USERS))
+                    .map(forms::value),
+            ),
             Vec::new(),
         ),
         "announce" => {
@@ -172,7 +176,7 @@ pub async fn execute(
     Ok([notes, vec![forms::form("result", FORM_TYPE).child(field)]].concat())
 }
 
-async fn change_accounts(name: &str, form: Submitted<'_>, admin: &Arc<Admin>) -> Completed {
+async fn change_accounts(name: &str, form: Submitted<'_>, admin: &Arc<Admin>) -> CommandResult {
     let password = form.text(PASSWORD.1).unwrap_or_default();
     if form
         .text("password-verify")

@@ -9,10 +9,10 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::BareJid;
 
 use super::export::export;
-use crate::admin::password::{Password, given};
+use crate::admin::password::{Password, required};
 use crate::admin::socket::connection::Output;
 use crate::admin::socket::protocol::Refusal;
-use crate::admin::{Admin, Answer, Told, done, listed, refusals};
+use crate::admin::{AccountResult, Admin, CommandResult, done, listed, refusals};
 
 /// Number of accounts read from the store per query.
 const PAGE: usize = 200;
@@ -32,9 +32,9 @@ pub enum AccountCommand {
     /// Check whether an account exists. Exit code: 0 if it does, 1 if not
     CheckUser(User),
     /// List the accounts of a domain, sorted by JID
-    ListUsers(OfDomain),
+    ListUsers(DomainArgs),
     /// Count the accounts of a domain
-    CountUsers(OfDomain),
+    CountUsers(DomainArgs),
     /// Block an account from logging in and close its sessions; its data is kept
     BanUser(BanUser),
     /// Lift a ban
@@ -111,7 +111,7 @@ pub struct User {
 
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
-pub struct OfDomain {
+pub struct DomainArgs {
     /// A domain that this server hosts
     #[arg(long)]
     pub domain: String,
@@ -162,20 +162,20 @@ pub struct ExportData {
 }
 
 #[derive(Serialize)]
-struct Correct {
+struct PasswordCheck {
     correct: bool,
     message: String,
 }
 
 #[derive(Serialize)]
-struct Exist {
+struct AccountCheck {
     exist: bool,
     message: String,
 }
 
 /// The result of importing one batch.
 #[derive(Serialize, Deserialize, Default)]
-pub struct Imported {
+pub struct ImportResult {
     pub created: usize,
     pub refused: Vec<RefusedRow>,
     /// Number of new accounts that lack credentials for a SCRAM mechanism of their domain, by hash
@@ -196,7 +196,7 @@ pub struct RefusedRow {
 }
 
 impl AccountCommand {
-    pub(crate) async fn run(self, admin: &Arc<Admin>, output: &mut Output) -> Answer {
+    pub(crate) async fn run(self, admin: &Arc<Admin>, output: &mut Output) -> CommandResult {
         match self {
             AccountCommand::RegisterUser(arguments) => register(admin, arguments).await,
             AccountCommand::RemoveUser(User { user }) => remove(admin, &user).await,
@@ -205,8 +205,8 @@ impl AccountCommand {
             }
             AccountCommand::CheckPassword(arguments) => check_password(admin, arguments).await,
             AccountCommand::CheckUser(User { user }) => check(admin, &user).await,
-            AccountCommand::ListUsers(OfDomain { domain }) => list(admin, &domain, output).await,
-            AccountCommand::CountUsers(OfDomain { domain }) => {
+            AccountCommand::ListUsers(DomainArgs { domain }) => list(admin, &domain, output).await,
+            AccountCommand::CountUsers(DomainArgs { domain }) => {
                 done(admin.node.directory.count(&domain_name(&domain)?).await?)
             }
             AccountCommand::BanUser(BanUser { user, reason }) => ban(admin, &user, &reason).await,
@@ -234,50 +234,50 @@ impl AccountCommand {
     }
 }
 
-async fn register(admin: &Admin, arguments: RegisterUser) -> Answer {
+async fn register(admin: &Admin, arguments: RegisterUser) -> CommandResult {
     let name = arguments
         .username
         .unwrap_or_else(|| format!("{:016x}", rand::random::<u64>()));
-    let jid = admin.node.directory.address(&name, &arguments.domain)?;
+    let jid = admin.node.directory.account_jid(&name, &arguments.domain)?;
     admin
         .node
         .directory
-        .create(&jid, given(&arguments.password)?)
+        .create(&jid, required(&arguments.password)?)
         .await?;
-    told(&jid, format!("The account {jid} was created"))
+    account_result(&jid, format!("The account {jid} was created"))
 }
 
-async fn remove(admin: &Admin, user: &str) -> Answer {
+async fn remove(admin: &Admin, user: &str) -> CommandResult {
     let jid = refusals::account(user)?;
     admin.node.directory.remove(&jid).await?;
-    told(&jid, format!("The account {jid} was removed"))
+    account_result(&jid, format!("The account {jid} was removed"))
 }
 
-async fn change_password(admin: &Admin, arguments: ChangeUserPassword) -> Answer {
+async fn change_password(admin: &Admin, arguments: ChangeUserPassword) -> CommandResult {
     let jid = refusals::account(&arguments.user)?;
     admin
         .node
         .directory
-        .change_password(&jid, given(&arguments.new_password)?)
+        .change_password(&jid, required(&arguments.new_password)?)
         .await?;
-    told(&jid, format!("The password of {jid} was changed"))
+    account_result(&jid, format!("The password of {jid} was changed"))
 }
 
-async fn check_password(admin: &Admin, arguments: CheckPassword) -> Answer {
+async fn check_password(admin: &Admin, arguments: CheckPassword) -> CommandResult {
     let jid = refusals::account(&arguments.user)?;
     let correct = admin
         .node
         .directory
-        .check_password(&jid, given(&arguments.password)?)
+        .check_password(&jid, required(&arguments.password)?)
         .await?;
     let message = match correct {
         true => format!("This is the password of {jid}"),
         false => format!("This is not the password of {jid}"),
     };
-    done(Correct { correct, message })
+    done(PasswordCheck { correct, message })
 }
 
-async fn check(admin: &Admin, user: &str) -> Answer {
+async fn check(admin: &Admin, user: &str) -> CommandResult {
     let jid = refusals::account(user)?;
     let account = admin.node.directory.find(&jid).await?;
     let message = match &account {
@@ -287,13 +287,13 @@ async fn check(admin: &Admin, user: &str) -> Answer {
             Some(reason) => format!("The account {jid} exists and is banned: {reason}"),
         },
     };
-    done(Exist {
+    done(AccountCheck {
         exist: account.is_some(),
         message,
     })
 }
 
-async fn list(admin: &Admin, domain: &str, output: &mut Output) -> Answer {
+async fn list(admin: &Admin, domain: &str, output: &mut Output) -> CommandResult {
     let domain = domain_name(domain)?;
     let mut after: Option<BareJid> = None;
     loop {
@@ -313,30 +313,30 @@ async fn list(admin: &Admin, domain: &str, output: &mut Output) -> Answer {
     }
 }
 
-async fn ban(admin: &Admin, user: &str, reason: &str) -> Answer {
+async fn ban(admin: &Admin, user: &str, reason: &str) -> CommandResult {
     let jid = refusals::account(user)?;
     admin.node.directory.ban(&jid, reason).await?;
-    told(&jid, format!("The account {jid} was banned"))
+    account_result(&jid, format!("The account {jid} was banned"))
 }
 
-async fn unban(admin: &Admin, user: &str) -> Answer {
+async fn unban(admin: &Admin, user: &str) -> CommandResult {
     let jid = refusals::account(user)?;
     admin.node.directory.unban(&jid).await?;
-    told(&jid, format!("The account {jid} is not banned"))
+    account_result(&jid, format!("The account {jid} is not banned"))
 }
 
-async fn import(admin: &Admin, part: ListPart<'_>) -> Answer {
+async fn import(admin: &Admin, part: ListPart<'_>) -> CommandResult {
     let imported = admin.node.directory.import_part(part).await;
     let refused = imported.refused.into_iter();
     let refused = refused.map(|row| RefusedRow {
         line: row.line,
-        message: row.why.to_string(),
+        message: row.reason.to_string(),
     });
     let without_keys = imported.without_keys.into_iter();
     let without_keys = without_keys
         .map(|(hash, accounts)| (hash.name().to_owned(), accounts))
         .collect();
-    done(Imported {
+    done(ImportResult {
         created: imported.created,
         refused: refused.collect(),
         without_keys,
@@ -355,8 +355,8 @@ pub(crate) fn domain_name(text: &str) -> Result<String, Refusal> {
     Ok(jid.domain().to_owned())
 }
 
-fn told(jid: &BareJid, message: String) -> Answer {
-    done(Told {
+fn account_result(jid: &BareJid, message: String) -> CommandResult {
+    done(AccountResult {
         jid: jid.to_string(),
         message,
     })

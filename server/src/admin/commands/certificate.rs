@@ -6,10 +6,10 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 use xmpp_core::date::format_utc;
 
-use super::domain::Named;
+use super::domain::DomainArg;
 use crate::admin::socket::connection::Output;
 use crate::admin::socket::protocol::{Code, Refusal};
-use crate::admin::{Admin, Answer, done, listed};
+use crate::admin::{Admin, CommandResult, done, listed};
 
 #[derive(Serialize, Deserialize, clap::Subcommand)]
 #[serde(rename_all = "camelCase")]
@@ -40,21 +40,21 @@ pub struct Renew {
 #[serde(rename_all = "camelCase", tag = "source")]
 pub enum CertificateReport {
     Acme(OrderStatus),
-    File(Installed),
-    SelfSigned(Installed),
+    File(InstalledCertificate),
+    SelfSigned(InstalledCertificate),
     /// Stored by `domain add`.
-    Database(Installed),
+    Database(InstalledCertificate),
 }
 
 #[derive(Serialize, Deserialize)]
-pub struct Installed {
+pub struct InstalledCertificate {
     pub name: String,
     pub names: Vec<String>,
     pub expires: String,
 }
 
 impl CertificateCommand {
-    pub(crate) async fn run(self, admin: &Admin, output: &mut Output) -> Answer {
+    pub(crate) async fn run(self, admin: &Admin, output: &mut Output) -> CommandResult {
         match self {
             CertificateCommand::List {} => list(admin, output).await,
             CertificateCommand::Renew(Renew {
@@ -67,13 +67,13 @@ impl CertificateCommand {
                     (false, true) => Request::IfNeeded,
                     (false, false) => Request::Renewal,
                 };
-                renew(admin, &Named { domain }.parse()?, request).await
+                renew(admin, &DomainArg { domain }.parse()?, request).await
             }
         }
     }
 }
 
-async fn list(admin: &Admin, output: &mut Output) -> Answer {
+async fn list(admin: &Admin, output: &mut Output) -> CommandResult {
     for status in admin.node.acme.status().await? {
         output.item(CertificateReport::Acme(status)).await?;
     }
@@ -85,7 +85,7 @@ async fn list(admin: &Admin, output: &mut Output) -> Answer {
             Source::Database => CertificateReport::Database,
         };
         let expires = format_utc(status.expires.max(0) as u64 * 1000);
-        let installed = Installed {
+        let installed = InstalledCertificate {
             name: status.file.display().to_string(),
             names: status.names,
             expires,
@@ -95,7 +95,7 @@ async fn list(admin: &Admin, output: &mut Output) -> Answer {
     listed()
 }
 
-async fn renew(admin: &Admin, domain: &str, request: Request) -> Answer {
+async fn renew(admin: &Admin, domain: &str, request: Request) -> CommandResult {
     let status = admin
         .node
         .acme

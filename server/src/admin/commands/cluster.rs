@@ -8,9 +8,9 @@ use meerkat_router::peers::Drain;
 use serde::{Deserialize, Serialize};
 
 use crate::admin::socket::protocol::{Code, Refusal};
-use crate::admin::{Admin, Answer, done};
-use crate::ctl::db::Place;
-use crate::membership::{ActError, NodeReport};
+use crate::admin::{Admin, CommandResult, done};
+use crate::ctl::db::ConfigArgs;
+use crate::membership::{ActionError, NodeReport};
 use crate::node::Drained;
 
 #[derive(Serialize, Deserialize, clap::Subcommand)]
@@ -135,7 +135,7 @@ pub struct Bootstrap {
     pub force: bool,
     #[command(flatten)]
     #[serde(skip)]
-    pub place: Place,
+    pub place: ConfigArgs,
 }
 
 #[derive(Serialize, Deserialize, clap::Args)]
@@ -162,7 +162,7 @@ pub enum MnesiaCommand {
 }
 
 impl MnesiaCommand {
-    pub(crate) async fn run(self, admin: &Arc<Admin>) -> Answer {
+    pub(crate) async fn run(self, admin: &Arc<Admin>) -> CommandResult {
         match self {
             MnesiaCommand::RunningDbNodes {} => done(admin.node.membership.running()),
         }
@@ -174,7 +174,7 @@ impl ClusterCommand {
         self,
         admin: &Arc<Admin>,
         output: &mut crate::admin::socket::connection::Output,
-    ) -> Answer {
+    ) -> CommandResult {
         let membership = &admin.node.membership;
         match self {
             ClusterCommand::List {} => {
@@ -185,9 +185,9 @@ impl ClusterCommand {
             }
             ClusterCommand::Status {} => done(membership.status().await),
             ClusterCommand::Join(Join { node, .. }) => join(admin, &node).await,
-            ClusterCommand::Leave(_) => told(membership.leave().await),
+            ClusterCommand::Leave(_) => log_outcome(membership.leave().await),
             ClusterCommand::Remove(Remove { node, force }) => {
-                told(membership.remove(&node, force).await)
+                log_outcome(membership.remove(&node, force).await)
             }
             ClusterCommand::Sessions(Sessions { node }) => {
                 for session in membership.sessions(node.as_deref()) {
@@ -195,15 +195,15 @@ impl ClusterCommand {
                 }
                 crate::admin::listed()
             }
-            ClusterCommand::TransferLeader(TransferLeader { node }) => told(
+            ClusterCommand::TransferLeader(TransferLeader { node }) => log_outcome(
                 membership
-                    .transfer_leader(node.as_deref(), &admin.node.staying().await)
+                    .transfer_leader(node.as_deref(), &admin.node.available_nodes().await)
                     .await,
             ),
             ClusterCommand::Drain(DrainNode { leave, .. }) => drain(admin, leave).await,
             ClusterCommand::Bootstrap(Bootstrap { force, .. }) => bootstrap(admin, force).await,
-            ClusterCommand::Upgrade {} => told(membership.upgrade().await),
-            ClusterCommand::Snapshot {} => told(membership.snapshot().await),
+            ClusterCommand::Upgrade {} => log_outcome(membership.upgrade().await),
+            ClusterCommand::Snapshot {} => log_outcome(membership.snapshot().await),
             ClusterCommand::Certificate(_) => Err(Refusal::new(
                 Code::BadRequest,
                 "certificates are created by meerkatctl, not by the server",
@@ -223,7 +223,7 @@ async fn list(admin: &Admin) -> Vec<NodeReport> {
             .find(|(id, _)| id.0 == node.id)
             .and_then(|(_, said)| *said);
         let is = if node.own {
-            Some(router.peers.drain.is())
+            Some(router.peers.drain.get())
         } else {
             said.map(|standing| standing.drain)
         };
@@ -236,9 +236,9 @@ async fn list(admin: &Admin) -> Vec<NodeReport> {
     nodes
 }
 
-async fn drain(admin: &Admin, leaves: bool) -> Answer {
+async fn drain(admin: &Admin, leaves: bool) -> CommandResult {
     let (membership, router) = (&admin.node.membership, &admin.node.router);
-    let here = membership.here();
+    let here = membership.local_report();
     if router.is_alone() {
         let why = format!(
             "cannot drain {}: no other node is up to take over its clients",
@@ -251,13 +251,13 @@ async fn drain(admin: &Admin, leaves: bool) -> Answer {
         return Err(Refusal::new(Code::Unavailable, why));
     }
     tracing::info!("draining this node at an operator's request");
-    let drained = admin.node.empty().await;
+    let drained = admin.node.drain_clients().await;
     if leaves {
-        membership.leave().await.map_err(refused)?;
+        membership.leave().await.map_err(to_refusal)?;
     }
     let Drained {
         sessions,
-        fetched,
+        transferred: fetched,
         left,
     } = drained;
     let (node, has_left) = (
@@ -285,7 +285,7 @@ async fn drain(admin: &Admin, leaves: bool) -> Answer {
     })
 }
 
-async fn bootstrap(admin: &Admin, force: bool) -> Answer {
+async fn bootstrap(admin: &Admin, force: bool) -> CommandResult {
     let membership = &admin.node.membership;
     let names = membership.names();
     // Lost nodes do not respond. A running node that is only partitioned from this one may still
@@ -306,13 +306,13 @@ async fn bootstrap(admin: &Admin, force: bool) -> Answer {
     let message = membership
         .force_new_cluster(force, led.as_deref())
         .await
-        .map_err(refused)?;
+        .map_err(to_refusal)?;
     tracing::warn!(message, "operator forced a new cluster");
-    admin.node.begin_anew_when_stopped();
+    admin.node.request_restart();
     done(message)
 }
 
-async fn join(admin: &Admin, node: &str) -> Answer {
+async fn join(admin: &Admin, node: &str) -> CommandResult {
     let name: NodeName = node.parse().map_err(|()| {
         Refusal::new(
             Code::BadAddress,
@@ -329,25 +329,25 @@ async fn join(admin: &Admin, node: &str) -> Answer {
             &name,
         )
         .await;
-    let joins = joins.map_err(refused)?;
+    let joins = joins.map_err(to_refusal)?;
     tracing::info!(node, "operator requested a cluster join");
-    if joins.begins_anew {
-        admin.node.begin_anew_when_stopped();
+    if joins.needs_restart {
+        admin.node.request_restart();
     }
     done(joins.message)
 }
 
-fn told(outcome: Result<String, ActError>) -> Answer {
-    let message = outcome.map_err(refused)?;
+fn log_outcome(outcome: Result<String, ActionError>) -> CommandResult {
+    let message = outcome.map_err(to_refusal)?;
     tracing::info!(message, "operator changed the cluster");
     done(message)
 }
 
-fn refused(error: ActError) -> Refusal {
+fn to_refusal(error: ActionError) -> Refusal {
     let code = match &error {
-        ActError::NotFound(_) => Code::NotFound,
-        ActError::Refused(_) => Code::BadRequest,
-        ActError::Unavailable(_) => Code::Unavailable,
+        ActionError::NotFound(_) => Code::NotFound,
+        ActionError::Refused(_) => Code::BadRequest,
+        ActionError::Unavailable(_) => Code::Unavailable,
     };
     Refusal::new(code, error.to_string())
 }

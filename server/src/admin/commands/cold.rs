@@ -4,13 +4,13 @@ use std::sync::Arc;
 
 use meerkat_base::time::DAY;
 use meerkat_storage::Job;
-use meerkat_storage::cold_archive::{Cold, Moved};
+use meerkat_storage::cold_archive::{MoveReport, TieredStore};
 use serde::{Deserialize, Serialize};
 use xmpp_core::date::format_utc;
 
-use super::mam::time;
+use super::mam::parse_time;
 use crate::admin::socket::protocol::{Code, Refusal};
-use crate::admin::{Admin, Answer, done};
+use crate::admin::{Admin, CommandResult, done};
 
 #[derive(Serialize, Deserialize, clap::Subcommand)]
 #[serde(rename_all = "camelCase")]
@@ -39,9 +39,9 @@ pub struct Move {
 
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
-struct MovedNow {
+struct MoveResult {
     #[serde(flatten)]
-    moved: Moved,
+    moved: MoveReport,
     before: String,
     dry_run: bool,
     message: String,
@@ -50,7 +50,7 @@ struct MovedNow {
 /// The result of `mam cold verify`.
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct LookedAt {
+pub struct ColdVerifyResult {
     pub files: u64,
     pub messages: u64,
     pub entries: u64,
@@ -61,7 +61,7 @@ pub struct LookedAt {
 }
 
 impl ColdCommand {
-    pub(crate) async fn run(self, admin: &Arc<Admin>) -> Answer {
+    pub(crate) async fn run(self, admin: &Arc<Admin>) -> CommandResult {
         match self {
             ColdCommand::Move(arguments) => move_now(admin, arguments).await,
             ColdCommand::Verify {} => verify(admin).await,
@@ -69,7 +69,7 @@ impl ColdCommand {
     }
 }
 
-fn cold(admin: &Admin) -> Result<&Arc<Cold>, Refusal> {
+fn cold(admin: &Admin) -> Result<&Arc<TieredStore>, Refusal> {
     let unset = "there is no cold archive: modules.mam.cold.store is not set, or the main store does not support one";
     admin
         .node
@@ -78,7 +78,7 @@ fn cold(admin: &Admin) -> Result<&Arc<Cold>, Refusal> {
         .ok_or_else(|| Refusal::new(Code::Unavailable, unset))
 }
 
-async fn move_now(admin: &Admin, arguments: Move) -> Answer {
+async fn move_now(admin: &Admin, arguments: Move) -> CommandResult {
     let (cold, config, now) = (cold(admin)?, admin.node.config(), admin.node.router.now());
     let settings = &config.modules.mam.cold;
     if settings.store.is_none() {
@@ -87,7 +87,7 @@ async fn move_now(admin: &Admin, arguments: Move) -> Answer {
         return Err(Refusal::new(Code::Unavailable, unset));
     }
     let before = match (&arguments.before, settings.after_days.at_most()) {
-        (Some(date), _) => time(date)?,
+        (Some(date), _) => parse_time(date)?,
         (None, Some(days)) => now.saturating_sub(days.saturating_mul(DAY)),
         (None, None) => {
             let unset = "modules.mam.cold.after_days is \"none\": specify the time with --before";
@@ -97,7 +97,7 @@ async fn move_now(admin: &Admin, arguments: Move) -> Answer {
     let moved = match arguments.dry_run {
         true => cold.movable(before).await?,
         false => {
-            let mut turn = admin.node.turn(Job::Cold);
+            let mut turn = admin.node.job_lease(Job::Cold);
             let moved = cold.move_before(&mut turn, before, now).await?;
             moved.ok_or_else(|| {
                 let other =
@@ -122,7 +122,7 @@ async fn move_now(admin: &Admin, arguments: Move) -> Answer {
             "operator moved messages to the cold archive"
         );
     }
-    done(MovedNow {
+    done(MoveResult {
         moved,
         before: format_utc(before),
         dry_run: arguments.dry_run,
@@ -130,7 +130,7 @@ async fn move_now(admin: &Admin, arguments: Move) -> Answer {
     })
 }
 
-async fn verify(admin: &Admin) -> Answer {
+async fn verify(admin: &Admin) -> CommandResult {
     let looked = cold(admin)?.verify().await?;
     let faults = looked.findings.len() as u64;
     let message = match faults {
@@ -138,7 +138,7 @@ async fn verify(admin: &Admin) -> Answer {
         1 => "Found 1 error".to_owned(),
         _ => format!("Found {faults} errors"),
     };
-    done(LookedAt {
+    done(ColdVerifyResult {
         files: looked.files,
         messages: looked.messages,
         entries: looked.entries,

@@ -9,7 +9,7 @@ use super::account::User;
 use super::mam::account;
 use crate::admin::socket::connection::Output;
 use crate::admin::socket::protocol::{Code, Refusal};
-use crate::admin::{Admin, Answer, done, listed};
+use crate::admin::{Admin, CommandResult, done, listed};
 
 #[derive(Serialize, Deserialize, clap::Subcommand)]
 #[serde(rename_all = "camelCase")]
@@ -28,7 +28,7 @@ pub enum DeviceCommand {
 }
 
 impl DeviceCommand {
-    pub(crate) async fn run(self, admin: &Admin, output: &mut Output) -> Answer {
+    pub(crate) async fn run(self, admin: &Admin, output: &mut Output) -> CommandResult {
         let (DeviceCommand::List(User { user }) | DeviceCommand::Revoke { user, .. }) = &self;
         let account = account(admin, user).await?;
         let devices = &admin.node.c2s.devices;

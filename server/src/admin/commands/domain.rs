@@ -10,7 +10,7 @@ use xmpp_core::date::format_utc;
 
 use crate::admin::socket::connection::Output;
 use crate::admin::socket::protocol::{Code, Refusal};
-use crate::admin::{Admin, Answer, done, listed};
+use crate::admin::{Admin, CommandResult, done, listed};
 use crate::node::Node;
 
 #[derive(Serialize, Deserialize, clap::Subcommand)]
@@ -20,20 +20,20 @@ pub enum DomainCommand {
     /// Add a domain on all nodes, or replace the certificate of a domain that was added earlier
     Add(Add),
     /// Delete a domain with all its accounts and their data
-    Remove(Named),
+    Remove(DomainArg),
     /// Enable a disabled domain
-    Enable(Named),
+    Enable(DomainArg),
     /// Close a domain's streams and reject new ones; its accounts are kept
-    Disable(Named),
+    Disable(DomainArg),
     /// Show a domain's state, number of accounts and certificate
-    Details(Named),
+    Details(DomainArg),
     /// List the domains, starting with those in the configuration
     List {},
 }
 
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
-pub struct Named {
+pub struct DomainArg {
     /// The domain
     pub domain: String,
 }
@@ -73,12 +73,12 @@ fn read_pem(file: &str) -> Result<String, String> {
         .and_then(|file| file.take(MAX_BYTES as u64).read_to_end(&mut bytes));
     match read.map_err(|error| error.to_string())? {
         MAX_BYTES => Err("the file is too large for a certificate chain or key".to_owned()),
-        _ => meerkat_base::text_encoding::decoded(&bytes)
+        _ => meerkat_base::text_encoding::decode(&bytes)
             .map_err(|_| "the file is not in PEM format".to_owned()),
     }
 }
 
-impl Named {
+impl DomainArg {
     pub(crate) fn parse(&self) -> Result<Domain, Refusal> {
         self.domain.parse().map_err(|()| {
             Refusal::new(Code::BadAddress, format!("{} is not a domain", self.domain))
@@ -87,7 +87,7 @@ impl Named {
 }
 
 impl DomainCommand {
-    pub(crate) async fn run(self, admin: &Admin, output: &mut Output) -> Answer {
+    pub(crate) async fn run(self, admin: &Admin, output: &mut Output) -> CommandResult {
         let node = &*admin.node;
         let mut stored = domains::read(&*node.router.store).await?;
         let configured = node.configured();
@@ -125,7 +125,7 @@ impl DomainCommand {
                 certificate,
                 key,
             }) => {
-                let name = Named { domain }.parse()?;
+                let name = DomainArg { domain }.parse()?;
                 return add(
                     node,
                     &name,
@@ -162,7 +162,7 @@ async fn add(
     name: &Domain,
     known: Option<StoredDomain>,
     pem: Option<(String, String)>,
-) -> Answer {
+) -> CommandResult {
     let (state, outcome) = match known.map(|known| known.state) {
         Some(DomainState::Removing) => return Err(being_removed(name)),
         Some(state) if pem.is_some() => (state, "has a new certificate"),
@@ -196,7 +196,7 @@ fn seal(node: &Node, name: &str, chain: &str, key: &str) -> Result<SealedPair, R
     let identity = node
         .unseal(name, &pair, &config)
         .map_err(|why| Refusal::new(Code::BadRequest, why))?;
-    if !identity.is_for_its_domain() {
+    if !identity.covers_domain() {
         let names = identity.status().names.join(", ");
         return Err(Refusal::new(
             Code::BadRequest,
@@ -212,7 +212,7 @@ async fn store(
     state: DomainState,
     certificate: Option<SealedPair>,
     outcome: &str,
-) -> Answer {
+) -> CommandResult {
     if node.router.cluster.version() < WIRE_VERSION {
         return Err(Refusal::new(
             Code::Unavailable,

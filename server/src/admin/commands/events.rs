@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::date::format_utc;
 
 use crate::admin::socket::protocol::{Code, Refusal};
-use crate::admin::{Admin, Answer, done};
+use crate::admin::{Admin, CommandResult, done};
 
 #[derive(Serialize, Deserialize, clap::Subcommand)]
 #[serde(rename_all = "camelCase")]
@@ -42,7 +42,7 @@ pub struct EventsStatus {
 }
 
 impl EventsCommand {
-    pub(crate) async fn run(self, admin: &Arc<Admin>) -> Answer {
+    pub(crate) async fn run(self, admin: &Arc<Admin>) -> CommandResult {
         let EventsCommand::Status {} = self;
         let Some(events) = &admin.node.events else {
             let why = "no event stream is configured: storage.kafka.brokers is empty";
@@ -52,13 +52,13 @@ impl EventsCommand {
         let status = status.map_err(|error| Refusal::new(Code::Unavailable, error.to_string()))?;
         let counted = &admin.node.metrics.events;
         done(EventsStatus {
-            stream: status.stream.place,
-            trouble: status.stream.trouble,
+            stream: status.stream.address,
+            trouble: status.stream.error,
             relays: status.relays,
             rows: status.outbox.rows,
             bytes: status.outbox.bytes,
-            max_bytes: status.bounds.max_bytes,
-            when_full: match status.bounds.when_full {
+            max_bytes: status.limits.max_bytes,
+            when_full: match status.limits.when_full {
                 WhenFull::Drop => "drop".to_owned(),
                 WhenFull::Wait => "wait".to_owned(),
             },

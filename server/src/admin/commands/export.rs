@@ -3,11 +3,11 @@
 //! assembles them into one document.
 
 use bytes::Bytes;
-use meerkat_modules::pubsub::node::Nodes;
-use meerkat_storage::archive::{End, Filter};
-use meerkat_storage::outbox::Item;
+use meerkat_modules::pubsub::node::NodeCursor;
+use meerkat_storage::archive::{ArchiveFilter, PageEnd};
+use meerkat_storage::outbox::OutboxEvent;
 use meerkat_storage::pubsub::NodeFilter;
-use meerkat_storage::{Account, MessageId, OutboxPosition, OutboxRow, Saved, Subscription};
+use meerkat_storage::{Account, MessageId, OutboxPosition, OutboxRow, StoredMessage, Subscription};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use xmpp_core::date::format_utc;
@@ -15,7 +15,7 @@ use xmpp_core::date::format_utc;
 use super::mam::account;
 use super::pubsub::{describe, list_items};
 use crate::admin::socket::connection::Output;
-use crate::admin::{Admin, Answer, listed};
+use crate::admin::{Admin, CommandResult, listed};
 
 /// Number of messages read from the store per query.
 const PAGE: usize = 50;
@@ -26,13 +26,13 @@ const EVENT_ROWS: u32 = 256;
 /// One item of a part or, without a value, the start of a part.
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Exported {
+pub struct ExportItem {
     pub part: String,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub value: Option<Value>,
 }
 
-pub(crate) async fn export(admin: &Admin, user: &str, output: &mut Output) -> Answer {
+pub(crate) async fn export(admin: &Admin, user: &str, output: &mut Output) -> CommandResult {
     let account = account(admin, user).await?;
     let mut export = Export {
         admin,
@@ -43,7 +43,7 @@ pub(crate) async fn export(admin: &Admin, user: &str, output: &mut Output) -> An
     export.contacts().await?;
     export.items().await?;
     export.archive().await?;
-    export.waiting().await?;
+    export.offline_messages().await?;
     export.events().await?;
     export.files().await?;
     export.pubsub().await?;
@@ -62,7 +62,7 @@ type Done = Result<(), crate::admin::Refusal>;
 impl Export<'_> {
     async fn begin(&mut self, part: &str) -> Done {
         self.output
-            .item(Exported {
+            .item(ExportItem {
                 part: part.to_owned(),
                 value: None,
             })
@@ -71,7 +71,7 @@ impl Export<'_> {
 
     async fn put(&mut self, part: &str, value: Value) -> Done {
         self.output
-            .item(Exported {
+            .item(ExportItem {
                 part: part.to_owned(),
                 value: Some(value),
             })
@@ -106,7 +106,7 @@ impl Export<'_> {
                 "jid": item.contact.as_str(),
                 "name": item.name,
                 "groups": item.groups,
-                "subscription": word(item.subscription),
+                "subscription": subscription_name(item.subscription),
                 "ask": item.ask,
                 "approved": item.approved,
                 "request": item.request.as_ref().map(text),
@@ -138,11 +138,11 @@ impl Export<'_> {
 
     async fn archive(&mut self) -> Done {
         self.begin("archive").await?;
-        let mut filter = Filter::default();
+        let mut filter = ArchiveFilter::default();
         loop {
             let store = &self.admin.node.router.store;
             let page = store
-                .archived(self.account.number, &filter, End::Oldest, PAGE)
+                .archived(self.account.number, &filter, PageEnd::Oldest, PAGE)
                 .await?;
             filter.after = page.last().map(|message| message.id);
             let is_last = page.len() < PAGE;
@@ -171,14 +171,14 @@ impl Export<'_> {
             let Some(last) = rows.last() else {
                 return Ok(());
             };
-            after = last.place;
+            after = last.position;
             for item in rows.iter().filter_map(OutboxRow::items).flatten() {
                 let event = match item {
-                    Item::Message(message) if message.is_of(self.account.number) => {
+                    OutboxEvent::Message(message) if message.is_owned_by(self.account.number) => {
                         json!({ "time": format_utc(message.time), "stanza": text(&message.stanza) })
                     }
-                    Item::Account(event) if event.account == self.account.jid => {
-                        json!({ "time": format_utc(event.time), "change": event.change.word() })
+                    OutboxEvent::Account(event) if event.account == self.account.jid => {
+                        json!({ "time": format_utc(event.time), "change": event.change.as_str() })
                     }
                     _ => continue,
                 };
@@ -187,7 +187,7 @@ impl Export<'_> {
         }
     }
 
-    async fn waiting(&mut self) -> Done {
+    async fn offline_messages(&mut self) -> Done {
         self.begin("waiting").await?;
         let mut after = MessageId(0);
         loop {
@@ -243,15 +243,15 @@ impl Export<'_> {
             NodeFilter::OfAccount(self.account.number),
         );
         self.begin("pubsubNodes").await?;
-        let mut nodes = Nodes::of(store, filter);
+        let mut nodes = NodeCursor::of(store, filter);
         while let Some(node) = nodes.next().await? {
             self.put("pubsubNodes", describe(&node)).await?;
         }
         self.begin("pubsubItems").await?;
-        let mut nodes = Nodes::of(store, filter);
+        let mut nodes = NodeCursor::of(store, filter);
         while let Some(node) = nodes.next().await? {
             list_items(self.admin, &node, self.output, |item| {
-                json!(Exported {
+                json!(ExportItem {
                     part: "pubsubItems".into(),
                     value: Some(item)
                 })
@@ -263,9 +263,9 @@ impl Export<'_> {
 
     fn message(
         &self,
-        Saved {
+        StoredMessage {
             id, time, stanza, ..
-        }: Saved,
+        }: StoredMessage,
     ) -> Value {
         let id = self
             .admin
@@ -278,7 +278,7 @@ impl Export<'_> {
 }
 
 /// Returns the roster attribute value of a subscription (RFC 6121 section 2.1.2.5).
-fn word(subscription: Subscription) -> &'static str {
+fn subscription_name(subscription: Subscription) -> &'static str {
     match subscription {
         Subscription::None => "none",
         Subscription::To => "to",

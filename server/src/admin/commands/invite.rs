@@ -8,7 +8,7 @@ use xmpp_core::date::format_utc;
 use super::account::domain_name;
 use crate::admin::socket::connection::Output;
 use crate::admin::socket::protocol::{Code, Refusal};
-use crate::admin::{Admin, Answer, done, listed, refusals};
+use crate::admin::{Admin, CommandResult, done, listed, refusals};
 
 #[derive(Serialize, Deserialize, clap::Subcommand)]
 #[serde(rename_all = "camelCase")]
@@ -36,7 +36,7 @@ pub enum InviteCommand {
 }
 
 impl InviteCommand {
-    pub(crate) async fn run(self, admin: &Admin, output: &mut Output) -> Answer {
+    pub(crate) async fn run(self, admin: &Admin, output: &mut Output) -> CommandResult {
         let invites = &admin.node.c2s.invites;
         match self {
             InviteCommand::Create {

@@ -3,10 +3,12 @@
 use std::sync::Arc;
 
 use meerkat_base::time::{DAY, Millis};
-use meerkat_services::accounts::DirectoryError;
+use meerkat_services::accounts::AccountError;
 use meerkat_services::archive::retention;
-use meerkat_storage::archive::{End, Filter};
-use meerkat_storage::{Account, AccountNumber, AccountPager, Store, StoreError, Verified};
+use meerkat_storage::archive::{ArchiveFilter, PageEnd};
+use meerkat_storage::{
+    Account, AccountNumber, AccountPager, ArchiveCheckReport, Store, StoreError,
+};
 use serde::{Deserialize, Serialize};
 use xmpp_core::date::{format_utc, parse_utc};
 
@@ -14,7 +16,7 @@ use super::account::domain_name;
 use super::cold::ColdCommand;
 use crate::admin::socket::connection::Output;
 use crate::admin::socket::protocol::{Code, Refusal};
-use crate::admin::{Admin, Answer, done, listed, refusals};
+use crate::admin::{Admin, CommandResult, done, listed, refusals};
 
 #[derive(Serialize, Deserialize, clap::Subcommand)]
 #[serde(rename_all = "camelCase")]
@@ -73,7 +75,7 @@ pub struct Count {
 /// The number of archived messages of an account, or the total of a domain.
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Counted {
+pub struct ArchiveCount {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub jid: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -83,7 +85,7 @@ pub struct Counted {
 
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
-struct Purged {
+struct PurgeResult {
     messages: u64,
     before: String,
     dry_run: bool,
@@ -93,15 +95,15 @@ struct Purged {
 /// The result of `mam verify`.
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Looked {
+pub struct VerifyResult {
     #[serde(flatten)]
-    pub verified: Verified,
+    pub verified: ArchiveCheckReport,
     pub faults: u64,
     pub message: String,
 }
 
 impl MamCommand {
-    pub(crate) async fn run(self, admin: &Arc<Admin>, output: &mut Output) -> Answer {
+    pub(crate) async fn run(self, admin: &Arc<Admin>, output: &mut Output) -> CommandResult {
         match self {
             MamCommand::Verify {} => verify(admin).await,
             MamCommand::Purge(arguments) => purge(admin, arguments).await,
@@ -111,7 +113,7 @@ impl MamCommand {
     }
 }
 
-async fn verify(admin: &Admin) -> Answer {
+async fn verify(admin: &Admin) -> CommandResult {
     let verified = admin.node.router.store.verify_archives().await?;
     let faults = verified.faults();
     let message = match faults {
@@ -119,17 +121,17 @@ async fn verify(admin: &Admin) -> Answer {
         1 => "Found 1 error".to_owned(),
         _ => format!("Found {faults} errors"),
     };
-    done(Looked {
+    done(VerifyResult {
         verified,
         faults,
         message,
     })
 }
 
-async fn purge(admin: &Admin, arguments: Purge) -> Answer {
+async fn purge(admin: &Admin, arguments: Purge) -> CommandResult {
     let store = &*admin.node.router.store;
     let before = match (&arguments.before, arguments.older_than_days) {
-        (Some(date), _) => time(date)?,
+        (Some(date), _) => parse_time(date)?,
         (None, days) => {
             let days = days.ok_or_else(|| {
                 Refusal::new(Code::BadRequest, "a date or a number of days is required")
@@ -151,7 +153,7 @@ async fn purge(admin: &Admin, arguments: Purge) -> Answer {
         }
         (Some(domain), None) => {
             let domain = served(admin, domain)?;
-            let (mut accounts, mut messages) = (AccountPager::of(store, &domain), 0);
+            let (mut accounts, mut messages) = (AccountPager::new(store, &domain), 0);
             while let Some(account) = accounts.next().await? {
                 messages += purge_one(store, account.number, before, arguments.dry_run).await?;
             }
@@ -178,7 +180,7 @@ async fn purge(admin: &Admin, arguments: Purge) -> Answer {
     if !arguments.dry_run {
         tracing::info!(%of, messages, before = format_utc(before), "operator purged archives");
     }
-    done(Purged {
+    done(PurgeResult {
         messages,
         before: format_utc(before),
         dry_run: arguments.dry_run,
@@ -196,30 +198,30 @@ async fn purge_one(
         return retention::purge(store, owner, before).await;
     }
     // Like a real purge, stop at the first message that is kept.
-    let young = Filter {
+    let young = ArchiveFilter {
         start: Some(before),
-        ..Filter::default()
+        ..ArchiveFilter::default()
     };
-    let stays = store.archived(owner, &young, End::Oldest, 1).await?;
-    let filter = Filter {
+    let stays = store.archived(owner, &young, PageEnd::Oldest, 1).await?;
+    let filter = ArchiveFilter {
         before: stays.first().map(|message| message.id),
-        ..Filter::default()
+        ..ArchiveFilter::default()
     };
     store.count_archived(owner, &filter, u64::MAX).await
 }
 
-async fn count(admin: &Admin, arguments: Count, output: &mut Output) -> Answer {
+async fn count(admin: &Admin, arguments: Count, output: &mut Output) -> CommandResult {
     let store = &*admin.node.router.store;
     let of = |owner| async move {
         store
-            .count_archived(owner, &Filter::default(), u64::MAX)
+            .count_archived(owner, &ArchiveFilter::default(), u64::MAX)
             .await
     };
     if let Some(user) = &arguments.user {
         let account = account(admin, user).await?;
         let messages = of(account.number).await?;
         output
-            .item(Counted {
+            .item(ArchiveCount {
                 jid: Some(account.jid.to_string()),
                 domain: None,
                 messages,
@@ -239,12 +241,12 @@ async fn count(admin: &Admin, arguments: Count, output: &mut Output) -> Answer {
             .collect(),
     };
     for domain in domains {
-        let (mut accounts, mut all) = (AccountPager::of(store, &domain), 0);
+        let (mut accounts, mut all) = (AccountPager::new(store, &domain), 0);
         while let Some(account) = accounts.next().await? {
             let messages = of(account.number).await?;
             all += messages;
             output
-                .item(Counted {
+                .item(ArchiveCount {
                     jid: Some(account.jid.to_string()),
                     domain: None,
                     messages,
@@ -252,7 +254,7 @@ async fn count(admin: &Admin, arguments: Count, output: &mut Output) -> Answer {
                 .await?;
         }
         output
-            .item(Counted {
+            .item(ArchiveCount {
                 jid: None,
                 domain: Some(domain.clone()),
                 messages: all,
@@ -269,19 +271,19 @@ pub(crate) async fn account(admin: &Admin, user: &str) -> Result<Account, Refusa
         true => router.store.account(&jid).await?,
         false => admin.node.directory.find(&jid).await?,
     };
-    found.ok_or_else(|| DirectoryError::Missing(jid).into())
+    found.ok_or_else(|| AccountError::Missing(jid).into())
 }
 
 fn served(admin: &Admin, domain: &str) -> Result<String, Refusal> {
     let domain = domain_name(domain)?;
     match admin.node.router.is_served(&domain) || admin.node.router.has_rooms_at(&domain) {
         true => Ok(domain),
-        false => Err(DirectoryError::NotServed(domain).into()),
+        false => Err(AccountError::NotServed(domain).into()),
     }
 }
 
 /// Parses a date or a UTC timestamp.
-pub(crate) fn time(text: &str) -> Result<Millis, Refusal> {
+pub(crate) fn parse_time(text: &str) -> Result<Millis, Refusal> {
     let moment = parse_utc(text).or_else(|| parse_utc(&format!("{text}T00:00:00Z")));
     moment.ok_or_else(|| {
         let why = format!(

@@ -4,7 +4,7 @@
 use meerkat_base::random::random_id;
 use meerkat_config::MUC_LABEL;
 use meerkat_modules::muc::affiliation::{Affiliation, Role};
-use meerkat_modules::muc::record::Records;
+use meerkat_modules::muc::record::RoomCursor;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use xmpp_core::forms::{self, Submitted};
@@ -13,7 +13,7 @@ use xmpp_core::{BareJid, Element, Stanza, Type, ns};
 use super::account::domain_name;
 use crate::admin::socket::connection::Output;
 use crate::admin::socket::protocol::{Code, Refusal};
-use crate::admin::{Admin, Answer, done, listed, refusals};
+use crate::admin::{Admin, CommandResult, done, listed, refusals};
 
 #[derive(Serialize, Deserialize, clap::Subcommand)]
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
@@ -138,7 +138,7 @@ pub struct Reason {
 /// An entry in a list of rooms, occupants or affiliations.
 #[derive(Default, Serialize, Deserialize)]
 #[serde(default, rename_all = "camelCase")]
-pub struct Listed {
+pub struct MucEntry {
     pub jid: String,
     #[serde(flatten)]
     pub fields: serde_json::Map<String, serde_json::Value>,
@@ -151,7 +151,7 @@ struct Target<'a> {
 }
 
 impl MucCommand {
-    pub(crate) async fn run(self, admin: &Admin, output: &mut Output) -> Answer {
+    pub(crate) async fn run(self, admin: &Admin, output: &mut Output) -> CommandResult {
         let item = Element::new("item", ns::MUC_ADMIN);
         match self {
             MucCommand::ListRooms { muc_domain } => list_rooms(admin, muc_domain, output).await,
@@ -178,7 +178,7 @@ impl MucCommand {
             MucCommand::DeleteRoom { room, reason } => {
                 room.find(admin)?
                     .set(
-                        reason.within(Element::new("destroy", ns::MUC_OWNER)),
+                        reason.append_to(Element::new("destroy", ns::MUC_OWNER)),
                         "destroyed",
                     )
                     .await
@@ -208,7 +208,7 @@ impl MucCommand {
             MucCommand::KickUser { room, nick, reason } => {
                 room.find(admin)?
                     .set(
-                        reason.within(item.attr("nick", &nick).attr("role", "none")),
+                        reason.append_to(item.attr("nick", &nick).attr("role", "none")),
                         &format!("{nick} was kicked"),
                     )
                     .await
@@ -219,9 +219,11 @@ impl MucCommand {
                 recipient,
                 reason,
             } => {
-                let x = Element::new("x", ns::MUC_USER).child(
-                    reason.within(Element::new("invite", ns::MUC_USER).attr("to", &recipient)),
-                );
+                let x =
+                    Element::new("x", ns::MUC_USER)
+                        .child(reason.append_to(
+                            Element::new("invite", ns::MUC_USER).attr("to", &recipient),
+                        ));
                 room.find(admin)?
                     .send(
                         Some(sender),
@@ -279,7 +281,7 @@ impl Room {
 }
 
 impl Reason {
-    fn within(self, parent: Element) -> Element {
+    fn append_to(self, parent: Element) -> Element {
         let reason = self
             .reason
             .map(|reason| Element::new("reason", parent.ns()).text(&reason));
@@ -288,7 +290,11 @@ impl Reason {
 }
 
 impl Target<'_> {
-    async fn ask(&self, from: Option<String>, stanza: Stanza) -> Result<Option<Element>, Refusal> {
+    async fn request(
+        &self,
+        from: Option<String>,
+        stanza: Stanza,
+    ) -> Result<Option<Element>, Refusal> {
         let node = &self.admin.node;
         let from = from.map_or(Ok(self.jid.jid()), |from| refusals::address(&from))?;
         node.rooms
@@ -299,12 +305,12 @@ impl Target<'_> {
 
     async fn get(&self, query: Element) -> Result<Element, Refusal> {
         Ok(self
-            .ask(None, Stanza::iq(Type::Get, "operator").with_child(&query))
+            .request(None, Stanza::iq(Type::Get, "operator").with_child(&query))
             .await?
             .unwrap_or(query))
     }
 
-    async fn set(&self, child: Element, outcome: &str) -> Answer {
+    async fn set(&self, child: Element, outcome: &str) -> CommandResult {
         let namespace = if child.ns() == ns::MUC_ADMIN {
             ns::MUC_ADMIN
         } else {
@@ -319,13 +325,13 @@ impl Target<'_> {
         .await
     }
 
-    async fn send(&self, from: Option<String>, stanza: Stanza, outcome: &str) -> Answer {
-        self.ask(from, stanza).await?;
+    async fn send(&self, from: Option<String>, stanza: Stanza, outcome: &str) -> CommandResult {
+        self.request(from, stanza).await?;
         tracing::info!(room = %self.jid, "operator ran a room command: {outcome}");
         done(json!({ "jid": self.jid, "message": format!("{}: {outcome}", self.jid) }))
     }
 
-    async fn create(&self, owner: &str, nick: Option<String>) -> Answer {
+    async fn create(&self, owner: &str, nick: Option<String>) -> CommandResult {
         let node = &self.admin.node;
         let owner = refusals::address(owner)?.bare();
         if !self.jid.domain().starts_with(MUC_LABEL) {
@@ -356,7 +362,7 @@ impl Target<'_> {
         .await
     }
 
-    async fn list(&self, attribute: &str, values: Vec<&str>, output: &mut Output) -> Answer {
+    async fn list(&self, attribute: &str, values: Vec<&str>, output: &mut Output) -> CommandResult {
         for value in values {
             let mut after = Some(String::new());
             while let Some(last) = after {
@@ -408,7 +414,7 @@ impl Target<'_> {
         Ok(form.0.elements().filter_map(named).collect())
     }
 
-    async fn configure(&self, settings: &[String]) -> Answer {
+    async fn configure(&self, settings: &[String]) -> CommandResult {
         let fields = self.config().await?;
         let mut form = Element::new("x", ns::DATA_FORMS).attr("type", "submit");
         for setting in settings {
@@ -451,7 +457,7 @@ impl Target<'_> {
     }
 }
 
-async fn list_rooms(admin: &Admin, only: Option<String>, output: &mut Output) -> Answer {
+async fn list_rooms(admin: &Admin, only: Option<String>, output: &mut Output) -> CommandResult {
     let router = &admin.node.router;
     let config = admin.node.config();
     let names = admin.node.membership.names();
@@ -465,7 +471,7 @@ async fn list_rooms(admin: &Admin, only: Option<String>, output: &mut Output) ->
             .collect(),
     };
     for domain in domains {
-        let mut records = Records::of(&*router.store, &domain);
+        let mut records = RoomCursor::of(&*router.store, &domain);
         while let Some((_, jid, record)) = records.next().await? {
             let node = names
                 .iter()

@@ -2,7 +2,7 @@
 
 use meerkat_config::PUBSUB_LABEL;
 use meerkat_modules::pubsub::Request;
-use meerkat_modules::pubsub::node::{Node, Nodes};
+use meerkat_modules::pubsub::node::{Node, NodeCursor};
 use meerkat_storage::pubsub::{ItemFilter, NodeFilter};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
@@ -12,7 +12,7 @@ use xmpp_core::{BareJid, Element, ns};
 use super::mam::account;
 use crate::admin::socket::connection::Output;
 use crate::admin::socket::protocol::{Code, Refusal};
-use crate::admin::{Admin, Answer, done, listed, refusals};
+use crate::admin::{Admin, CommandResult, done, listed, refusals};
 
 /// Number of items read from the store per query.
 const PAGE: u64 = 50;
@@ -48,12 +48,12 @@ pub struct NodeName {
 }
 
 impl PubsubCommand {
-    pub(crate) async fn run(self, admin: &Admin, output: &mut Output) -> Answer {
+    pub(crate) async fn run(self, admin: &Admin, output: &mut Output) -> CommandResult {
         match self {
             PubsubCommand::Nodes(service) => {
                 let service = service.find(admin).await?;
                 let mut nodes =
-                    Nodes::of(&*admin.node.router.store, NodeFilter::OfService(&service));
+                    NodeCursor::of(&*admin.node.router.store, NodeFilter::OfService(&service));
                 while let Some(node) = nodes.next().await? {
                     if node.exists() {
                         output.item(describe(&node)).await?;
@@ -66,8 +66,8 @@ impl PubsubCommand {
                     .await
                     .and_then(|()| listed())
             }
-            PubsubCommand::Delete(name) => name.ask(admin, "delete").await,
-            PubsubCommand::Purge(name) => name.ask(admin, "purge").await,
+            PubsubCommand::Delete(name) => name.request_as_owner(admin, "delete").await,
+            PubsubCommand::Purge(name) => name.request_as_owner(admin, "purge").await,
         }
     }
 }
@@ -101,7 +101,7 @@ impl NodeName {
     }
 
     /// Performs the request as the node's owner, so that subscribers are notified.
-    async fn ask(&self, admin: &Admin, verb: &str) -> Answer {
+    async fn request_as_owner(&self, admin: &Admin, verb: &str) -> CommandResult {
         let (at, router) = (self.find(admin).await?.at, &admin.node.router);
         let mut request = Request::new(
             &admin.node.pubsub,
@@ -114,7 +114,7 @@ impl NodeName {
         Box::pin(request.answer(&query, true))
             .await
             .map_err(refusals::of_stanza_error)?;
-        request.tell().await;
+        request.send_notifications().await;
         tracing::info!(service = %at.service, node = at.name, "operator {verb}d a PubSub node");
         done(json!({ "message": format!("The node {} of {} was {verb}d", at.name, at.service) }))
     }

@@ -7,7 +7,7 @@ use xmpp_core::date::format_utc;
 
 use crate::admin::socket::connection::Output;
 use crate::admin::socket::protocol::{Code, Refusal};
-use crate::admin::{Admin, Answer, done, listed, refusals};
+use crate::admin::{Admin, CommandResult, done, listed, refusals};
 
 const MAX_LISTED: u32 = 10_000;
 
@@ -32,7 +32,7 @@ pub enum ReportCommand {
 }
 
 impl ReportCommand {
-    pub(crate) async fn run(self, admin: &Admin, output: &mut Output) -> Answer {
+    pub(crate) async fn run(self, admin: &Admin, output: &mut Output) -> CommandResult {
         let store = &*admin.node.router.store;
         match self {
             ReportCommand::List { jid, limit } => {

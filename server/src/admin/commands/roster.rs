@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use clap::ValueEnum;
 use meerkat_config::Limits;
-use meerkat_services::accounts::DirectoryError;
+use meerkat_services::accounts::AccountError;
 use meerkat_storage::{Account, RosterItem, StoreError, Subscription, Write};
 use meerkat_telemetry::limit::Bound;
 use serde::{Deserialize, Serialize};
@@ -13,7 +13,7 @@ use xmpp_core::BareJid;
 
 use crate::admin::socket::connection::Output;
 use crate::admin::socket::protocol::{Code, Refusal};
-use crate::admin::{Admin, Answer, done, listed, refusals};
+use crate::admin::{Admin, CommandResult, done, listed, refusals};
 
 #[derive(Serialize, Deserialize, clap::Subcommand)]
 #[serde(rename_all = "camelCase")]
@@ -53,7 +53,7 @@ pub struct AddContact {
     /// Also set the subscription state in this account's roster; the contact's roster is not
     /// changed
     #[arg(long, ignore_case = true)]
-    pub subscription: Option<Who>,
+    pub subscription: Option<SubscriptionState>,
 }
 
 #[derive(Serialize, Deserialize, clap::Args)]
@@ -70,7 +70,7 @@ pub struct DeleteContact {
 /// The presence subscription state of a contact.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ValueEnum)]
 #[serde(rename_all = "SCREAMING_SNAKE_CASE")]
-pub enum Who {
+pub enum SubscriptionState {
     /// Neither sees the other's presence
     None,
     /// The account sees the contact's presence
@@ -99,12 +99,12 @@ pub struct Contact {
     pub jid: String,
     pub name: String,
     pub groups: Vec<String>,
-    pub subscription: Who,
+    pub subscription: SubscriptionState,
     pub ask: Ask,
 }
 
 impl RosterCommand {
-    pub(crate) async fn run(self, admin: &Arc<Admin>, output: &mut Output) -> Answer {
+    pub(crate) async fn run(self, admin: &Arc<Admin>, output: &mut Output) -> CommandResult {
         match self {
             RosterCommand::ListContacts(Owner { user }) => list(admin, &user, output).await,
             RosterCommand::AddContact(arguments) => add(admin, arguments).await,
@@ -113,7 +113,7 @@ impl RosterCommand {
     }
 }
 
-async fn list(admin: &Admin, user: &str, output: &mut Output) -> Answer {
+async fn list(admin: &Admin, user: &str, output: &mut Output) -> CommandResult {
     let owner = owner(admin, user).await?;
     let mut items = admin.node.router.store.roster(owner.number).await?.items;
     items.sort_by(|one, other| one.contact.cmp(&other.contact));
@@ -123,11 +123,11 @@ async fn list(admin: &Admin, user: &str, output: &mut Output) -> Answer {
     listed()
 }
 
-async fn add(admin: &Admin, arguments: AddContact) -> Answer {
+async fn add(admin: &Admin, arguments: AddContact) -> CommandResult {
     let contact = refusals::contact(&arguments.contact)?;
     let limits = &admin.node.config().limits;
     let groups = groups(arguments.groups)?;
-    let refused = |bound| admin.node.metrics.refused(bound);
+    let refused = |bound| admin.node.metrics.limit_reached(bound);
     check(&arguments.name, &groups, limits).map_err(|(bound, refusal)| {
         bound.into_iter().for_each(refused);
         refusal
@@ -172,7 +172,7 @@ async fn add(admin: &Admin, arguments: AddContact) -> Answer {
     done(done_so)
 }
 
-async fn delete(admin: &Admin, arguments: DeleteContact) -> Answer {
+async fn delete(admin: &Admin, arguments: DeleteContact) -> CommandResult {
     let contact = refusals::contact(&arguments.contact)?;
     let owner = owner(admin, &arguments.user).await?.jid;
     let done_so = format!("{contact} is no longer in the roster of {owner}");
@@ -190,7 +190,7 @@ async fn delete(admin: &Admin, arguments: DeleteContact) -> Answer {
 async fn owner(admin: &Admin, user: &str) -> Result<Account, Refusal> {
     let jid: BareJid = refusals::account(user)?;
     let account = admin.node.directory.find(&jid).await?;
-    account.ok_or_else(|| DirectoryError::Missing(jid).into())
+    account.ok_or_else(|| AccountError::Missing(jid).into())
 }
 
 /// Returns the groups without duplicates. A value in brackets is a JSON array of groups, as in
@@ -261,22 +261,22 @@ fn describe(item: &RosterItem) -> Contact {
     }
 }
 
-impl From<Subscription> for Who {
-    fn from(subscription: Subscription) -> Who {
+impl From<Subscription> for SubscriptionState {
+    fn from(subscription: Subscription) -> SubscriptionState {
         match subscription {
-            Subscription::None => Who::None,
-            Subscription::To => Who::To,
-            Subscription::From => Who::From,
-            Subscription::Both => Who::Both,
+            Subscription::None => SubscriptionState::None,
+            Subscription::To => SubscriptionState::To,
+            Subscription::From => SubscriptionState::From,
+            Subscription::Both => SubscriptionState::Both,
         }
     }
 }
 
-impl From<Who> for Subscription {
-    fn from(who: Who) -> Subscription {
+impl From<SubscriptionState> for Subscription {
+    fn from(who: SubscriptionState) -> Subscription {
         Subscription::new(
-            matches!(who, Who::To | Who::Both),
-            matches!(who, Who::From | Who::Both),
+            matches!(who, SubscriptionState::To | SubscriptionState::Both),
+            matches!(who, SubscriptionState::From | SubscriptionState::Both),
         )
     }
 }

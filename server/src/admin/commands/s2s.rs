@@ -5,10 +5,10 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 use xmpp_core::Jid;
 
-use super::domain::Named;
+use super::domain::DomainArg;
 use crate::admin::socket::connection::Output;
 use crate::admin::socket::protocol::{Code, Refusal};
-use crate::admin::{Admin, Answer, done, listed};
+use crate::admin::{Admin, CommandResult, done, listed};
 use crate::node::NodeCommand;
 
 #[derive(Serialize, Deserialize, clap::Subcommand)]
@@ -19,14 +19,14 @@ pub enum S2sCommand {
     List {},
     /// Show a remote domain's status: TLS, certificate, authentication of each side, queued stanzas
     /// and last error
-    Status(Named),
+    Status(DomainArg),
     /// Close the streams with a domain, and reconnect at once if stanzas are queued. No saved
     /// stanza is lost
-    Close(Named),
+    Close(DomainArg),
 }
 
 impl S2sCommand {
-    pub(crate) async fn run(self, admin: &Admin, output: &mut Output) -> Answer {
+    pub(crate) async fn run(self, admin: &Admin, output: &mut Output) -> CommandResult {
         let reports = match self {
             S2sCommand::List {} => reports(admin, None).await,
             S2sCommand::Status(named) => status(admin, named.parse()?.jid()).await?,
@@ -116,7 +116,7 @@ async fn status(admin: &Admin, domain: Jid) -> Result<Vec<StreamReport>, Refusal
     }
 }
 
-async fn close(admin: &Admin, domain: Jid) -> Answer {
+async fn close(admin: &Admin, domain: Jid) -> CommandResult {
     let mut closed = 0;
     for (node, streams) in admin
         .node

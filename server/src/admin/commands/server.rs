@@ -8,7 +8,7 @@ use meerkat_storage::Finish;
 use serde::{Deserialize, Serialize};
 
 use crate::admin::socket::protocol::{Code, Refusal};
-use crate::admin::{Admin, Answer, done};
+use crate::admin::{Admin, CommandResult, done};
 use crate::doctor;
 use crate::membership::ClusterReport;
 
@@ -96,17 +96,17 @@ pub struct Version {
 /// The result of a reload.
 #[derive(Serialize, Deserialize, Default)]
 #[serde(rename_all = "camelCase")]
-pub struct Reloaded {
-    pub applied: Vec<Changed>,
+pub struct ReloadResult {
+    pub applied: Vec<ChangedSetting>,
     /// Changes that apply only to new connections and sessions.
-    pub new_connections: Vec<Changed>,
-    pub need_restart: Vec<Changed>,
+    pub new_connections: Vec<ChangedSetting>,
+    pub need_restart: Vec<ChangedSetting>,
     /// One error message per change that could not be applied. The previous values stay in use.
     pub refused: Vec<String>,
 }
 
 #[derive(Serialize, Deserialize)]
-pub struct Changed {
+pub struct ChangedSetting {
     /// The key, such as `general.log_level`.
     pub key: String,
     /// The value as TOML; `None` if the key is unset.
@@ -115,13 +115,13 @@ pub struct Changed {
 }
 
 impl ServerCommand {
-    pub(crate) async fn run(self, admin: &Arc<Admin>) -> Answer {
+    pub(crate) async fn run(self, admin: &Arc<Admin>) -> CommandResult {
         match self {
             ServerCommand::Status {} => done(status(admin)),
             ServerCommand::Version {} => done(Version {
                 version: env!("CARGO_PKG_VERSION").to_owned(),
             }),
-            ServerCommand::GetLoglevel {} => done(word(admin.logging.level())),
+            ServerCommand::GetLoglevel {} => done(level_name(admin.logging.level())),
             ServerCommand::SetLoglevel(SetLoglevel { level }) => {
                 admin.logging.set_level(level);
                 tracing::info!(%level, "operator set the log level");
@@ -133,7 +133,9 @@ impl ServerCommand {
             },
             ServerCommand::Doctor {} => {
                 let (config, data) = (admin.config_option.as_deref(), admin.data_option.as_deref());
-                done(doctor::of_server(&admin.node, &admin.listening, config, data).await)
+                done(
+                    doctor::check_running_server(&admin.node, &admin.listening, config, data).await,
+                )
             }
             ServerCommand::FinishUpgrade {} => {
                 let schema = admin.node.router.store.finish_schema(Finish::Now).await;
@@ -155,7 +157,7 @@ impl ServerCommand {
                 loaded.map_err(|problems| {
                     Refusal::new(Code::BadConfiguration, problems.to_string())
                 })?;
-                admin.node.begin_anew_when_stopped();
+                admin.node.request_restart();
                 done("The server is restarting")
             }
             // The connection handler stops the node after it has sent this reply.
@@ -228,7 +230,7 @@ fn status(admin: &Admin) -> Status {
         sessions: node.router.sessions.len(),
         ready: node.health.is_ready(),
         conditions: node.health.report().lines().map(str::to_owned).collect(),
-        cluster: Some(node.membership.here()),
+        cluster: Some(node.membership.local_report()),
     }
 }
 
@@ -240,7 +242,7 @@ fn config_file(admin: &Admin) -> PathBuf {
 }
 
 /// Returns `mongooseimctl`'s name for a level. Scripts compare these names.
-fn word(level: LogLevel) -> &'static str {
+fn level_name(level: LogLevel) -> &'static str {
     match level {
         LogLevel::None => "NONE",
         LogLevel::Error => "ERROR",
@@ -269,10 +271,10 @@ pub fn parse_level(text: &str) -> Result<LogLevel, String> {
 mod as_word {
     use serde::{Deserialize, Deserializer, Serializer};
 
-    use super::{LogLevel, parse_level, word};
+    use super::{LogLevel, level_name, parse_level};
 
     pub fn serialize<S: Serializer>(level: &LogLevel, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.serialize_str(word(*level))
+        serializer.serialize_str(level_name(*level))
     }
 
     pub fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<LogLevel, D::Error> {

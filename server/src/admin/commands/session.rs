@@ -4,16 +4,18 @@ use std::sync::Arc;
 
 use cluster::{NodeId, SessionId};
 use futures_util::future::join_all;
-use meerkat_router::peers::{Described, Ended, RemoteDetails, SLICE, SessionDetails};
+use meerkat_router::peers::{
+    DESCRIBE_BATCH_SIZE, DetailsLookup, KickResult, RemoteDetails, SessionDetails,
+};
 use meerkat_router::session::Session;
-use meerkat_services::accounts::DirectoryError;
+use meerkat_services::accounts::AccountError;
 use serde::{Deserialize, Serialize};
 use xmpp_core::Jid;
 
 use super::account::domain_name;
 use crate::admin::socket::connection::Output;
 use crate::admin::socket::protocol::{Code, Refusal};
-use crate::admin::{Admin, Answer, done, listed, refusals};
+use crate::admin::{Admin, CommandResult, done, listed, refusals};
 
 /// Maximum length of the reason for a kick.
 const MAX_REASON_BYTES: usize = 1024;
@@ -23,9 +25,9 @@ const MAX_REASON_BYTES: usize = 1024;
 #[command(rename_all = "camelCase")]
 pub enum SessionCommand {
     /// List the sessions, sorted by JID
-    ListSessions(OfDomain),
+    ListSessions(DomainFilter),
     /// Count the sessions
-    CountSessions(OfDomain),
+    CountSessions(DomainFilter),
     /// Close all sessions of an account
     KickUser(Kick),
     /// Close one session
@@ -34,7 +36,7 @@ pub enum SessionCommand {
 
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
-pub struct OfDomain {
+pub struct DomainFilter {
     /// Only sessions of accounts in this domain
     #[arg(long)]
     pub domain: Option<String>,
@@ -65,7 +67,7 @@ pub struct KickSession {
 /// An entry of `listSessions`.
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Listed {
+pub struct SessionEntry {
     pub user: String,
     pub node: String,
     /// Whether the session is on the node that ran the command.
@@ -103,10 +105,12 @@ struct Kicked {
 }
 
 impl SessionCommand {
-    pub(crate) async fn run(self, admin: &Arc<Admin>, output: &mut Output) -> Answer {
+    pub(crate) async fn run(self, admin: &Arc<Admin>, output: &mut Output) -> CommandResult {
         match self {
-            SessionCommand::ListSessions(OfDomain { domain }) => list(admin, domain, output).await,
-            SessionCommand::CountSessions(OfDomain { domain }) => {
+            SessionCommand::ListSessions(DomainFilter { domain }) => {
+                list(admin, domain, output).await
+            }
+            SessionCommand::CountSessions(DomainFilter { domain }) => {
                 done(sessions(admin, domain)?.len())
             }
             SessionCommand::KickUser(Kick { user, reason }) => {
@@ -120,31 +124,31 @@ impl SessionCommand {
 }
 
 /// A local session, or a remote one from the session table.
-struct Found {
+struct SessionRef {
     jid: Jid,
     id: SessionId,
     here: Option<Arc<Session>>,
 }
 
-fn sessions(admin: &Admin, domain: Option<String>) -> Result<Vec<Found>, Refusal> {
+fn sessions(admin: &Admin, domain: Option<String>) -> Result<Vec<SessionRef>, Refusal> {
     let router = &admin.node.router;
     let domain = domain.map(|domain| domain_name(&domain)).transpose()?;
     if let Some(domain) = domain.as_deref().filter(|domain| !router.is_served(domain)) {
-        return Err(DirectoryError::NotServed(domain.to_owned()).into());
+        return Err(AccountError::NotServed(domain.to_owned()).into());
     }
     let here = router.sessions.all().into_iter();
-    let here = here.map(|session| Found {
+    let here = here.map(|session| SessionRef {
         jid: session.jid.clone(),
         id: session.id,
         here: Some(session),
     });
     let elsewhere = router.sessions_elsewhere().into_iter();
-    let elsewhere = elsewhere.map(|entry| Found {
+    let elsewhere = elsewhere.map(|entry| SessionRef {
         jid: entry.jid,
         id: entry.session,
         here: None,
     });
-    let mut found: Vec<Found> = here.chain(elsewhere).collect();
+    let mut found: Vec<SessionRef> = here.chain(elsewhere).collect();
     found.retain(|found| {
         domain
             .as_deref()
@@ -156,11 +160,11 @@ fn sessions(admin: &Admin, domain: Option<String>) -> Result<Vec<Found>, Refusal
 
 /// Lists the sessions. Details of remote sessions are fetched from their nodes in batches. If a
 /// node does not respond, only the data from the session table is shown.
-async fn list(admin: &Admin, domain: Option<String>, output: &mut Output) -> Answer {
+async fn list(admin: &Admin, domain: Option<String>, output: &mut Output) -> CommandResult {
     let router = &admin.node.router;
     let names = admin.node.membership.names();
     let mut describing = RemoteDetails::default();
-    for slice in sessions(admin, domain)?.chunks(SLICE) {
+    for slice in sessions(admin, domain)?.chunks(DESCRIBE_BATCH_SIZE) {
         let elsewhere = slice.iter().filter(|found| found.here.is_none());
         let elsewhere: Vec<SessionId> = elsewhere.map(|found| found.id).collect();
         router.describe_elsewhere(&elsewhere, &mut describing).await;
@@ -168,12 +172,12 @@ async fn list(admin: &Admin, domain: Option<String>, output: &mut Output) -> Ans
             let known = match &found.here {
                 Some(session) => Some(router.describe(session)),
                 None => match describing.of(found.id) {
-                    Described::Known(known) => Some(known.clone()),
-                    Described::Gone => continue,
-                    Described::Silent => None,
+                    DetailsLookup::Known(known) => Some(known.clone()),
+                    DetailsLookup::Gone => continue,
+                    DetailsLookup::NoReply => None,
                 },
             };
-            let listed = Listed {
+            let listed = SessionEntry {
                 user: found.jid.to_string(),
                 node: name(&names, found.id.node),
                 own: found.here.is_some(),
@@ -204,13 +208,13 @@ fn name(names: &[(NodeId, String)], node: NodeId) -> String {
     known.map_or_else(|| format!("node {}", node.0), |(_, name)| name.clone())
 }
 
-async fn kick_user(admin: &Admin, user: &str, reason: Option<String>) -> Answer {
+async fn kick_user(admin: &Admin, user: &str, reason: Option<String>) -> CommandResult {
     let jid = refusals::account(user)?;
-    let reason = said(reason)?;
+    let reason = validate_reason(reason)?;
     let entries = admin.node.router.cluster.find(&jid);
     if entries.is_empty() {
         if admin.node.directory.find(&jid).await?.is_none() {
-            return Err(DirectoryError::Missing(jid).into());
+            return Err(AccountError::Missing(jid).into());
         }
         return Err(Refusal::new(
             Code::NotFound,
@@ -223,9 +227,9 @@ async fn kick_user(admin: &Admin, user: &str, reason: Option<String>) -> Answer 
     done(join_all(kicks).await)
 }
 
-async fn kick_session(admin: &Admin, user: &str, reason: Option<String>) -> Answer {
+async fn kick_session(admin: &Admin, user: &str, reason: Option<String>) -> CommandResult {
     let jid = refusals::session(user)?;
-    let reason = said(reason)?;
+    let reason = validate_reason(reason)?;
     let entries = admin.node.router.cluster.find(&jid.bare());
     let Some(entry) = entries.iter().find(|entry| entry.jid == jid) else {
         return Err(Refusal::new(
@@ -237,7 +241,7 @@ async fn kick_session(admin: &Admin, user: &str, reason: Option<String>) -> Answ
 }
 
 /// Checks that a reason is short enough for the final stream error.
-fn said(reason: Option<String>) -> Result<Option<String>, Refusal> {
+fn validate_reason(reason: Option<String>) -> Result<Option<String>, Refusal> {
     match reason {
         Some(text) if text.len() > MAX_REASON_BYTES => Err(Refusal::new(
             Code::Limit,
@@ -253,16 +257,16 @@ async fn kick(admin: &Admin, entry: &cluster::Entry, reason: Option<&str>) -> Ki
     tracing::info!(%jid, node = entry.session.node.0, reason, "closing a session at an operator's request");
     let ended = admin.node.router.kick(entry.session, reason).await;
     let message = match ended {
-        Ended::Ended => format!("The session {jid} was closed"),
-        Ended::Ends => format!("The session {jid} is still closing"),
-        Ended::Unknown => {
+        KickResult::Ended => format!("The session {jid} was closed"),
+        KickResult::StillEnding => format!("The session {jid} is still closing"),
+        KickResult::Unknown => {
             let node = name(&admin.node.membership.names(), entry.session.node);
             format!("{node} did not respond, so the session {jid} may still be open")
         }
     };
     Kicked {
         jid: jid.to_string(),
-        kicked: ended != Ended::Unknown,
+        kicked: ended != KickResult::Unknown,
         message,
     }
 }

@@ -3,13 +3,13 @@
 
 use std::sync::Arc;
 
-use meerkat_services::accounts::DirectoryError;
+use meerkat_services::accounts::AccountError;
 use meerkat_telemetry::limit::Bound;
 use serde::{Deserialize, Serialize};
 use xmpp_core::{Element, Jid, Kind, Stanza, Type, ns};
 
 use crate::admin::socket::protocol::{Code, Refusal};
-use crate::admin::{Admin, Answer, done, refusals};
+use crate::admin::{Admin, CommandResult, done, refusals};
 
 #[derive(Serialize, Deserialize, clap::Subcommand)]
 #[serde(rename_all = "camelCase")]
@@ -45,7 +45,7 @@ pub struct SendStanza {
 }
 
 #[derive(Serialize)]
-struct Sent {
+struct SendResult {
     /// The stanza's `id`.
     id: Option<String>,
     /// The client's response to an IQ request.
@@ -54,7 +54,7 @@ struct Sent {
 }
 
 impl StanzaCommand {
-    pub(crate) async fn run(self, admin: &Arc<Admin>) -> Answer {
+    pub(crate) async fn run(self, admin: &Arc<Admin>) -> CommandResult {
         let stanza = match self {
             StanzaCommand::SendMessage(SendMessage { from, to, body }) => {
                 let (from, to) = (refusals::address(&from)?, refusals::address(&to)?);
@@ -77,17 +77,17 @@ impl StanzaCommand {
         check_recipient(admin, &stanza).await?;
         let id = stanza.id.as_deref().map(str::to_owned);
         if stanza.kind == Kind::Iq && matches!(stanza.type_, Type::Get | Type::Set) {
-            let answer = Some(ask(admin, stanza).await?);
-            return done(Sent { id, answer });
+            let answer = Some(send_iq_request(admin, stanza).await?);
+            return done(SendResult { id, answer });
         }
         admin.node.router.submit_as_operator(stanza).await?;
-        done(Sent { id, answer: None })
+        done(SendResult { id, answer: None })
     }
 }
 
 /// Sends an IQ request to a client and returns the response. The server's own IQ handlers only
 /// serve clients.
-async fn ask(admin: &Admin, iq: Stanza) -> Result<String, Refusal> {
+async fn send_iq_request(admin: &Admin, iq: Stanza) -> Result<String, Refusal> {
     let bad = |why: &str| Err(Refusal::new(Code::BadStanza, why));
     let (Some(from), Some(to)) = (&iq.from, &iq.to) else {
         return bad("an IQ requires `from` and `to`");
@@ -127,7 +127,7 @@ async fn ask(admin: &Admin, iq: Stanza) -> Result<String, Refusal> {
 fn read(xml: &[u8], admin: &Admin) -> Result<Stanza, Refusal> {
     let most = admin.node.config().limits.stanza_bytes;
     if xml.len() as u64 > u64::from(most) {
-        admin.node.metrics.refused(Bound::StanzaBytes);
+        admin.node.metrics.limit_reached(Bound::StanzaBytes);
         return Err(Refusal::new(
             Code::Limit,
             format!("a stanza must be at most {most} bytes"),
@@ -187,12 +187,12 @@ async fn check_recipient(admin: &Admin, stanza: &Stanza) -> Result<(), Refusal> 
 
 async fn check_account(admin: &Admin, jid: &Jid) -> Result<(), Refusal> {
     if !admin.node.router.is_served(jid.domain()) {
-        return Err(DirectoryError::NotServed(jid.domain().to_owned()).into());
+        return Err(AccountError::NotServed(jid.domain().to_owned()).into());
     }
     let bare = jid.bare();
     match jid.local() {
         None => Ok(()),
         Some(_) if admin.node.directory.find(&bare).await?.is_some() => Ok(()),
-        Some(_) => Err(DirectoryError::Missing(bare).into()),
+        Some(_) => Err(AccountError::Missing(bare).into()),
     }
 }

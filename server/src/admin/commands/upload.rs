@@ -4,16 +4,16 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use meerkat_base::finding::Level;
-use meerkat_services::accounts::DirectoryError;
-use meerkat_storage::blobs::try_out;
-use meerkat_storage::{AccountNumber, File, StoreError};
+use meerkat_services::accounts::AccountError;
+use meerkat_storage::blobs::probe;
+use meerkat_storage::{AccountNumber, StoreError, UploadedFile};
 use serde::{Deserialize, Serialize};
 use xmpp_core::BareJid;
 use xmpp_core::date::format_utc;
 
 use crate::admin::socket::connection::Output;
 use crate::admin::socket::protocol::{Code, Refusal};
-use crate::admin::{Admin, Answer, done, listed, refusals};
+use crate::admin::{Admin, CommandResult, done, listed, refusals};
 use crate::node::shared_directories::SharedDirectory;
 
 /// Number of rows read from the store per query.
@@ -26,16 +26,16 @@ pub enum UploadCommand {
     /// Write, read and delete a test file in the upload storage, and report the timings
     Test {},
     /// List the uploaded files of one account or of all accounts
-    List(OfUser),
+    List(UserFilter),
     /// Delete one file, or all files of an account
     Remove(Remove),
     /// Show the storage used by one account or by all accounts
-    Usage(OfUser),
+    Usage(UserFilter),
 }
 
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
-pub struct OfUser {
+pub struct UserFilter {
     /// The account's JID
     #[arg(long, value_name = "JID")]
     pub user: Option<String>,
@@ -56,7 +56,7 @@ pub struct Remove {
 /// An entry of `upload list`.
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Uploaded {
+pub struct UploadEntry {
     pub name: String,
     /// `None` if the account was deleted.
     pub user: Option<String>,
@@ -78,14 +78,14 @@ pub struct Usage {
 }
 
 #[derive(Serialize, Deserialize)]
-pub struct Removed {
+pub struct RemoveResult {
     pub removed: u64,
     pub message: String,
 }
 
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Tested {
+pub struct UploadTestResult {
     /// The storage location that was tested.
     pub place: String,
     /// Duration of the write, in milliseconds. `get` is the duration of the read.
@@ -95,10 +95,10 @@ pub struct Tested {
 }
 
 impl UploadCommand {
-    pub(crate) async fn run(self, admin: &Arc<Admin>, output: &mut Output) -> Answer {
+    pub(crate) async fn run(self, admin: &Arc<Admin>, output: &mut Output) -> CommandResult {
         match self {
             UploadCommand::Test {} => test(admin).await,
-            UploadCommand::List(OfUser { user }) => list(admin, user, output).await,
+            UploadCommand::List(UserFilter { user }) => list(admin, user, output).await,
             UploadCommand::Remove(Remove {
                 name: Some(name), ..
             }) => remove_one(admin, &name).await,
@@ -109,19 +109,19 @@ impl UploadCommand {
                 Code::BadRequest,
                 "a file name or an account is required",
             )),
-            UploadCommand::Usage(OfUser { user }) => usage(admin, user).await,
+            UploadCommand::Usage(UserFilter { user }) => usage(admin, user).await,
         }
     }
 }
 
-async fn test(admin: &Admin) -> Answer {
-    let blobs = admin.node.uploads.places.main();
-    let tried = try_out(blobs).await?;
+async fn test(admin: &Admin) -> CommandResult {
+    let blobs = admin.node.uploads.backends.main();
+    let tried = probe(blobs).await?;
     let millis = |time: std::time::Duration| (time.as_secs_f64() * 1e5).round() / 1e2;
-    let (place, put, get) = (blobs.place(), millis(tried.put), millis(tried.get));
+    let (place, put, get) = (blobs.location(), millis(tried.put), millis(tried.get));
     let mut message =
         format!("Uploads in {place} can be written ({put} ms), read ({get} ms) and removed");
-    let mut findings = blobs.examine().await;
+    let mut findings = blobs.diagnose().await;
     if let Some(found) = admin
         .node
         .examine_shared_directory(SharedDirectory::Uploads)
@@ -144,7 +144,7 @@ async fn test(admin: &Admin) -> Answer {
             found.advice.as_deref().unwrap_or_default(),
         ]);
     }
-    done(Tested {
+    done(UploadTestResult {
         place,
         put,
         get,
@@ -152,7 +152,7 @@ async fn test(admin: &Admin) -> Answer {
     })
 }
 
-async fn list(admin: &Admin, user: Option<String>, output: &mut Output) -> Answer {
+async fn list(admin: &Admin, user: Option<String>, output: &mut Output) -> CommandResult {
     let store = &admin.node.router.store;
     let owner = owner(admin, user).await?;
     // Rows identify their owner by account number, but the output shows JIDs.
@@ -200,12 +200,16 @@ async fn addresses(admin: &Admin) -> Result<HashMap<AccountNumber, BareJid>, Ref
     Ok(addresses)
 }
 
-fn describe(admin: &Admin, file: &File, names: &HashMap<AccountNumber, BareJid>) -> Uploaded {
+fn describe(
+    admin: &Admin,
+    file: &UploadedFile,
+    names: &HashMap<AccountNumber, BareJid>,
+) -> UploadEntry {
     let user = file.owner.and_then(|owner| names.get(&owner));
     let url = user
         .filter(|_| file.stored)
         .map(|user| admin.node.uploads.url(user.domain(), file));
-    Uploaded {
+    UploadEntry {
         name: file.name.clone(),
         user: user.map(BareJid::to_string),
         file: file.title.clone(),
@@ -218,11 +222,11 @@ fn describe(admin: &Admin, file: &File, names: &HashMap<AccountNumber, BareJid>)
     }
 }
 
-async fn remove_one(admin: &Admin, name: &str) -> Answer {
+async fn remove_one(admin: &Admin, name: &str) -> CommandResult {
     // Accept a URL path too: its first segment is the name.
     let name = name.split('/').next().unwrap_or_default();
     match admin.node.uploads.remove_file(name).await? {
-        true => done(Removed {
+        true => done(RemoveResult {
             removed: 1,
             message: format!("The file {name} was removed"),
         }),
@@ -233,7 +237,7 @@ async fn remove_one(admin: &Admin, name: &str) -> Answer {
     }
 }
 
-async fn remove_all(admin: &Admin, user: &str) -> Answer {
+async fn remove_all(admin: &Admin, user: &str) -> CommandResult {
     let Some((number, jid)) = owner(admin, Some(user.to_owned())).await? else {
         return Err(Refusal::new(
             Code::NotFound,
@@ -252,7 +256,7 @@ async fn remove_all(admin: &Admin, user: &str) -> Answer {
             removed += u64::from(admin.node.uploads.remove_file(&file.name).await?);
         }
         if page.len() < PAGE {
-            return done(Removed {
+            return done(RemoveResult {
                 removed,
                 message: format!("{removed} files of {jid} were removed"),
             });
@@ -260,7 +264,7 @@ async fn remove_all(admin: &Admin, user: &str) -> Answer {
     }
 }
 
-async fn usage(admin: &Admin, user: Option<String>) -> Answer {
+async fn usage(admin: &Admin, user: Option<String>) -> CommandResult {
     let owner = owner(admin, user).await?.map(|owner| owner.0);
     let usage = admin.node.router.store.file_usage(owner).await?;
     done(Usage {
@@ -276,6 +280,6 @@ async fn owner(
     let Some(user) = user else { return Ok(None) };
     let jid = refusals::account(&user)?;
     let account = admin.node.directory.find(&jid).await?;
-    let account = account.ok_or_else(|| Refusal::from(DirectoryError::Missing(jid)))?;
+    let account = account.ok_or_else(|| Refusal::from(AccountError::Missing(jid)))?;
     Ok(Some((account.number, account.jid)))
 }

@@ -13,15 +13,15 @@ use tokio::net::unix::{OwnedReadHalf, OwnedWriteHalf};
 use tokio::time::timeout;
 
 use super::protocol::{Code, Line, MAX_LINE_BYTES, Refusal, Request, VERSION, Versioned};
-use crate::admin::{Admin, Answer};
+use crate::admin::{Admin, CommandResult};
 
 /// Timeout for receiving the next complete request.
-const REQUEST_TIME: Duration = Duration::from_secs(60);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(60);
 /// Timeout for a client that reads none of the response. It is long because an operator may be
 /// paging through a list.
-const ANSWER_TIME: Duration = Duration::from_secs(600);
+const WRITE_TIMEOUT: Duration = Duration::from_secs(600);
 /// Lines are buffered up to this size before they are written.
-const GATHERED_BYTES: usize = 16 * 1024;
+const BUFFER_BYTES: usize = 16 * 1024;
 /// A list that is collected in memory is truncated at this size.
 const IN_MEMORY_BYTES: usize = 128 * 1024;
 
@@ -29,7 +29,7 @@ const IN_MEMORY_BYTES: usize = 128 * 1024;
 pub struct Output {
     /// `None` if the whole response is buffered, to be returned in one stanza.
     stream: Option<OwnedWriteHalf>,
-    gathered: Vec<u8>,
+    buffer: Vec<u8>,
     items: u64,
 }
 
@@ -40,7 +40,7 @@ pub async fn serve(admin: Arc<Admin>, stream: UnixStream) -> io::Result<()> {
     let mut output = Output::new(stream);
     let mut line = Vec::new();
     loop {
-        let request = match timeout(REQUEST_TIME, read_line(&mut reading, &mut line)).await {
+        let request = match timeout(REQUEST_TIMEOUT, read_line(&mut reading, &mut line)).await {
             Ok(Ok(true)) => parse(&line),
             Ok(Ok(false)) | Err(_) => return Ok(()),
             Ok(Err(error)) if error.kind() == io::ErrorKind::InvalidData => Err(Refusal::new(
@@ -55,8 +55,8 @@ pub async fn serve(admin: Arc<Admin>, stream: UnixStream) -> io::Result<()> {
                 let answer = command.run(&admin, &mut output).await;
                 let stops = stops && answer.is_ok();
                 output.finish(answer).await?;
-                if stops || admin.node.begins_anew() {
-                    admin.node.ask_to_stop();
+                if stops || admin.node.is_restart_requested() {
+                    admin.node.request_stop();
                     // Keep the connection open until the process exits: `meerkatctl` waits for it
                     // to close.
                     std::future::pending::<()>().await;
@@ -117,13 +117,13 @@ impl Output {
     pub(crate) fn in_memory() -> Output {
         Output {
             stream: None,
-            gathered: Vec::new(),
+            buffer: Vec::new(),
             items: 0,
         }
     }
 
     pub(crate) fn into_items(self) -> Vec<Value> {
-        let lines = serde_json::Deserializer::from_slice(&self.gathered).into_iter();
+        let lines = serde_json::Deserializer::from_slice(&self.buffer).into_iter();
         lines
             .filter_map(|line| {
                 if let Ok(Line::Item(item)) = line {
@@ -141,7 +141,7 @@ impl Output {
         let gone = |_| Refusal::new(Code::Unavailable, "the client stopped reading the response");
         let item = serde_json::to_value(item)
             .map_err(|error| Refusal::new(Code::Unavailable, error.to_string()))?;
-        if self.stream.is_none() && self.gathered.len() >= IN_MEMORY_BYTES {
+        if self.stream.is_none() && self.buffer.len() >= IN_MEMORY_BYTES {
             return Err(Refusal::new(
                 Code::Limit,
                 "the list is truncated; use meerkatctl to see all of it",
@@ -149,14 +149,14 @@ impl Output {
         }
         self.items += 1;
         self.line(&Line::Item(item));
-        if self.gathered.len() >= GATHERED_BYTES {
+        if self.buffer.len() >= BUFFER_BYTES {
             self.flush().await.map_err(gone)
         } else {
             Ok(())
         }
     }
 
-    async fn finish(&mut self, answer: Answer) -> io::Result<()> {
+    async fn finish(&mut self, answer: CommandResult) -> io::Result<()> {
         let items = std::mem::take(&mut self.items);
         self.line(&match answer {
             Ok(Some(result)) => Line::Done(result),
@@ -170,17 +170,17 @@ impl Output {
         // A line consists of JSON values, numbers and strings, so serialization cannot fail.
         let text =
             serde_json::to_vec(line).unwrap_or_else(|_| Value::Null.to_string().into_bytes());
-        self.gathered.extend_from_slice(&text);
-        self.gathered.push(b'\n');
+        self.buffer.extend_from_slice(&text);
+        self.buffer.push(b'\n');
     }
 
     async fn flush(&mut self) -> io::Result<()> {
         let Some(stream) = &mut self.stream else {
             return Ok(());
         };
-        let gathered = std::mem::take(&mut self.gathered);
-        for part in gathered.chunks(GATHERED_BYTES) {
-            match timeout(ANSWER_TIME, stream.write_all(part)).await {
+        let gathered = std::mem::take(&mut self.buffer);
+        for part in gathered.chunks(BUFFER_BYTES) {
+            match timeout(WRITE_TIMEOUT, stream.write_all(part)).await {
                 Ok(written) => written?,
                 Err(_) => return Err(io::ErrorKind::TimedOut.into()),
             }

@@ -17,16 +17,16 @@ const BACKLOG: i32 = 64;
 /// The listening socket. Dropping it deletes the socket file.
 pub struct ControlSocket {
     pub listener: UnixListener,
-    file: Owned,
+    file: OwnedFile,
 }
 
 /// An error in creating the control socket. Its message explains how to fix it.
 #[derive(Debug)]
 pub enum SocketError {
     /// Another server is listening on the path.
-    Taken(PathBuf),
+    InUse(PathBuf),
     /// The path exists and is not a socket.
-    NoSocket(PathBuf),
+    NotASocket(PathBuf),
     /// The path is too long for a Unix socket address.
     TooLong(PathBuf),
     Io(PathBuf, io::Error),
@@ -37,10 +37,10 @@ impl ControlSocket {
     pub fn bind(path: &Path) -> Result<ControlSocket, SocketError> {
         let failed = |error| SocketError::Io(path.to_owned(), error);
         let address = SockAddr::unix(path).map_err(|_| SocketError::TooLong(path.to_owned()))?;
-        clear(path)?;
+        remove_stale_socket(path)?;
         let socket = Socket::new(Domain::UNIX, Type::STREAM, None).map_err(failed)?;
         socket.bind(&address).map_err(failed)?;
-        let file = Owned::new(path).map_err(failed)?;
+        let file = OwnedFile::new(path).map_err(failed)?;
         // Set the mode before listening, so that no other user can ever connect, whatever the
         // umask.
         std::fs::set_permissions(path, PermissionsExt::from_mode(0o600)).map_err(failed)?;
@@ -59,41 +59,41 @@ impl ControlSocket {
 }
 
 /// Removes a stale socket, which no process listens on.
-fn clear(path: &Path) -> Result<(), SocketError> {
+fn remove_stale_socket(path: &Path) -> Result<(), SocketError> {
     let metadata = match path.symlink_metadata() {
         Ok(metadata) => metadata,
         Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(()),
         Err(error) => return Err(SocketError::Io(path.to_owned(), error)),
     };
     if !metadata.file_type().is_socket() {
-        return Err(SocketError::NoSocket(path.to_owned()));
+        return Err(SocketError::NotASocket(path.to_owned()));
     }
     match UnixStream::connect(path) {
         Err(error) if error.kind() == io::ErrorKind::ConnectionRefused => {
             std::fs::remove_file(path).map_err(|error| SocketError::Io(path.to_owned(), error))
         }
-        Ok(_) => Err(SocketError::Taken(path.to_owned())),
+        Ok(_) => Err(SocketError::InUse(path.to_owned())),
         Err(error) => Err(SocketError::Io(path.to_owned(), error)),
     }
 }
 
 /// A file that this process created, identified by its inode. It is deleted on drop, unless another
 /// process has replaced it.
-struct Owned {
+struct OwnedFile {
     path: PathBuf,
     inode: u64,
 }
 
-impl Owned {
-    fn new(path: &Path) -> io::Result<Owned> {
-        Ok(Owned {
+impl OwnedFile {
+    fn new(path: &Path) -> io::Result<OwnedFile> {
+        Ok(OwnedFile {
             path: path.to_owned(),
             inode: path.symlink_metadata()?.ino(),
         })
     }
 }
 
-impl Drop for Owned {
+impl Drop for OwnedFile {
     fn drop(&mut self) {
         if self
             .path
@@ -108,12 +108,12 @@ impl Drop for Owned {
 impl fmt::Display for SocketError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            SocketError::Taken(path) => write!(
+            SocketError::InUse(path) => write!(
                 f,
                 "a server is already listening on {}: stop it, or use --data to give this server another data directory",
                 path.display()
             ),
-            SocketError::NoSocket(path) => write!(
+            SocketError::NotASocket(path) => write!(
                 f,
                 "{} is the path of the control socket, but another file exists there: move that file",
                 path.display()
@@ -149,7 +149,7 @@ mod tests {
         assert_eq!(path.metadata().unwrap().permissions().mode() & 0o777, 0o600);
         assert!(matches!(
             ControlSocket::bind(&path),
-            Err(SocketError::Taken(_))
+            Err(SocketError::InUse(_))
         ));
         assert!(UnixStream::connect(&path).is_ok());
         drop(socket);
@@ -179,7 +179,7 @@ mod tests {
         std::fs::write(&path, "a diary").unwrap();
         assert!(matches!(
             ControlSocket::bind(&path),
-            Err(SocketError::NoSocket(_))
+            Err(SocketError::NotASocket(_))
         ));
         assert_eq!(std::fs::read(&path).unwrap(), b"a diary");
     }

@@ -7,7 +7,7 @@ use std::path::Path;
 use std::time::Instant;
 
 use meerkat_backends::maintenance::backup::{
-    self, ArchiveError, BackupError, Contents, Files, Source,
+    self, ArchiveError, BackupContents, BackupError, FileTotals, Source,
 };
 use meerkat_config::{Config, MainStore};
 
@@ -22,7 +22,7 @@ pub async fn save(
     files: bool,
 ) -> Result<Outcome, String> {
     let begun = Instant::now();
-    refuse_others(config)?;
+    require_sqlite(config)?;
     let (saved, name) = match is_stream(folder) {
         true => (
             stream(config, data_dir, files).await,
@@ -37,10 +37,14 @@ pub async fn save(
         "The backup was written to {name} in {:.1} s",
         begun.elapsed().as_secs_f64()
     );
-    Ok(outcome(&saved.map_err(sentence)?, files, message))
+    Ok(outcome(&saved.map_err(error_message)?, files, message))
 }
 
-async fn stream(config: &Config, data_dir: &Path, files: bool) -> Result<Contents, BackupError> {
+async fn stream(
+    config: &Config,
+    data_dir: &Path,
+    files: bool,
+) -> Result<BackupContents, BackupError> {
     // Not through `Stdout`, which flushes at every newline byte.
     let out = File::from(
         io::stdout()
@@ -62,15 +66,15 @@ pub async fn restore(
     folder: &Path,
     replace: bool,
 ) -> Result<Outcome, String> {
-    refuse_others(config)?;
+    require_sqlite(config)?;
     let mut input = BufReader::with_capacity(BUFFER_BYTES, io::stdin());
     let (source, name) = match is_stream(folder) {
         true => (Source::Archive(&mut input), "the archive".to_owned()),
-        false => (Source::Folder(folder), folder.display().to_string()),
+        false => (Source::Directory(folder), folder.display().to_string()),
     };
     let restored = backup::restore(config, data_dir, source, replace)
         .await
-        .map_err(sentence)?;
+        .map_err(error_message)?;
     Ok(outcome(
         &restored,
         true,
@@ -81,7 +85,7 @@ pub async fn restore(
     ))
 }
 
-fn refuse_others(config: &Config) -> Result<(), String> {
+fn require_sqlite(config: &Config) -> Result<(), String> {
     match config.storage.main {
         MainStore::Sqlite => Ok(()),
         MainStore::Postgres => {
@@ -93,7 +97,7 @@ fn refuse_others(config: &Config) -> Result<(), String> {
     }
 }
 
-fn outcome(contents: &Contents, files: bool, message: String) -> Outcome {
+fn outcome(contents: &BackupContents, files: bool, message: String) -> Outcome {
     let line = |name: &str, value: String| format!("{name:<14}{value}");
     let mut lines = vec![line(
         "database",
@@ -117,11 +121,11 @@ fn outcome(contents: &Contents, files: bool, message: String) -> Outcome {
     Outcome {
         result,
         lines,
-        is_bad: false,
+        is_failure: false,
     }
 }
 
-fn count(files: &Files) -> String {
+fn count(files: &FileTotals) -> String {
     let mut text = format!("{} files, {}", files.files, megabytes(files.bytes));
     if files.in_s3 > 0 {
         text += &format!(
@@ -139,6 +143,6 @@ fn megabytes(bytes: u64) -> String {
     format!("{} MB", bytes.div_ceil(1 << 20))
 }
 
-fn sentence(error: BackupError) -> String {
+fn error_message(error: BackupError) -> String {
     error.to_string()
 }

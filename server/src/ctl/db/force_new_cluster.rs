@@ -5,17 +5,17 @@ use std::sync::Arc;
 use meerkat_backends::maintenance::status::sqlite_has_data;
 use meerkat_telemetry::metrics::Metrics;
 
-use super::Place;
+use super::ConfigArgs;
 use crate::data_lock::DataLock;
 use crate::membership;
 
 /// Re-creates the cluster. Returns a description of the result, or an error message.
-pub fn force_new_cluster(place: &Place, force: bool) -> Result<String, String> {
+pub fn force_new_cluster(place: &ConfigArgs, force: bool) -> Result<String, String> {
     // Install the process-wide default TLS provider.
     let _ = rustls::crypto::aws_lc_rs::default_provider().install_default();
     let (mut config, data_dir) = place.read()?;
     let _exclusive = DataLock::for_offline_command(&data_dir).map_err(|error| error.to_string())?;
-    config.settle(data_dir.clone(), sqlite_has_data);
+    config.resolve_paths(data_dir.clone(), sqlite_has_data);
     let around = membership::read_environment(&meerkat_config::environment(), &data_dir)?;
     let plan = membership::plan(&around, &config.cluster).map_err(|error| error.to_string())?;
     let runtime = tokio::runtime::Builder::new_current_thread()

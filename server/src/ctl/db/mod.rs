@@ -10,7 +10,7 @@ use std::io::IsTerminal;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-use meerkat_backends::maintenance::status::{self, Accepted, Status};
+use meerkat_backends::maintenance::status::{self, AcceptedDatabase, DatabaseStatus};
 use meerkat_config::{Config, MainStore, permissions};
 use meerkat_storage::SchemaStatus;
 use serde::Serialize;
@@ -25,7 +25,7 @@ pub use force_new_cluster::force_new_cluster;
 #[derive(clap::Subcommand)]
 pub enum DatabaseCommand {
     /// Show the database's type, location, schema version and size
-    Status(Place),
+    Status(ConfigArgs),
     /// Apply this version's schema migrations, as the server does at start-up; older servers can
     /// still use the database
     Migrate {
@@ -33,24 +33,24 @@ pub enum DatabaseCommand {
         #[arg(long)]
         finish: bool,
         #[command(flatten)]
-        place: Place,
+        place: ConfigArgs,
     },
     /// Check database consistency. Exit code: 0 if there are no problems, 1 otherwise
-    Check(Place),
+    Check(ConfigArgs),
     /// Accept a PostgreSQL database that intentionally replaced the previous one, for example after
     /// pg_upgrade or a restore
-    Accept(Place),
+    Accept(ConfigArgs),
     /// Copy all data into an empty database of another type; an interrupted copy resumes when run
     /// again
     Copy {
         /// The source store, at storage.sqlite.path
         #[arg(long)]
-        from: From,
+        from: CopySource,
         /// The destination store, at storage.postgres.url
         #[arg(long)]
-        to: To,
+        to: CopyDestination,
         #[command(flatten)]
-        place: Place,
+        place: ConfigArgs,
     },
     /// Back up a running or stopped SQLite server to a new directory: database, uploads and cold
     /// archive
@@ -62,7 +62,7 @@ pub enum DatabaseCommand {
         #[arg(long)]
         without_files: bool,
         #[command(flatten)]
-        place: Place,
+        place: ConfigArgs,
     },
     /// Restore an SQLite backup while the server is stopped
     Restore {
@@ -72,29 +72,29 @@ pub enum DatabaseCommand {
         #[arg(long)]
         replace: bool,
         #[command(flatten)]
-        place: Place,
+        place: ConfigArgs,
     },
     /// Delete this stopped node's cluster state, as required after restoring PostgreSQL; it rejoins
     /// as a new node
     #[command(name = "forgetCluster", alias = "forget-cluster")]
-    ForgetCluster(Place),
+    ForgetCluster(ConfigArgs),
 }
 
 /// The source of `db copy`.
 #[derive(Clone, Copy, clap::ValueEnum)]
-pub enum From {
+pub enum CopySource {
     Sqlite,
 }
 
 /// The destination of `db copy`.
 #[derive(Clone, Copy, clap::ValueEnum)]
-pub enum To {
+pub enum CopyDestination {
     Postgres,
 }
 
 /// The options that locate the configuration and the data directory.
 #[derive(Default, Clone, clap::Args)]
-pub struct Place {
+pub struct ConfigArgs {
     /// The configuration file [default: the same as the server's]
     #[arg(long, value_name = "FILE")]
     config: Option<PathBuf>,
@@ -107,7 +107,7 @@ pub struct Place {
 pub struct Outcome {
     pub result: Value,
     pub lines: Vec<String>,
-    pub is_bad: bool,
+    pub is_failure: bool,
 }
 
 impl DatabaseCommand {
@@ -124,7 +124,7 @@ impl DatabaseCommand {
         }
     }
 
-    pub fn place(&self) -> &Place {
+    pub fn place(&self) -> &ConfigArgs {
         match self {
             DatabaseCommand::Status(place)
             | DatabaseCommand::Migrate { place, .. }
@@ -148,7 +148,7 @@ impl DatabaseCommand {
 
     /// Returns whether this command finishes the upgrade of an SQLite file, which a running server
     /// holds exclusively.
-    pub fn finishes_a_file(&self) -> bool {
+    pub fn finishes_sqlite_upgrade(&self) -> bool {
         let DatabaseCommand::Migrate {
             finish: true,
             place,
@@ -190,30 +190,31 @@ impl DatabaseCommand {
         match self {
             DatabaseCommand::Status(_) => status::status(config, data_dir)
                 .await
-                .map(|status| shown(&status)),
+                .map(|status| status_outcome(&status)),
             DatabaseCommand::Migrate { finish: false, .. } => status::migrate(config, data_dir)
                 .await
-                .map(|status| shown(&status)),
+                .map(|status| status_outcome(&status)),
             DatabaseCommand::Migrate { finish: true, .. } => status::finish(config, data_dir)
                 .await
-                .map(|status| shown(&status)),
+                .map(|status| status_outcome(&status)),
             DatabaseCommand::Check(_) => match status::check(config, data_dir).await {
                 Ok(findings) => status::schema_status(config, data_dir)
                     .await
-                    .map(|schema| found(findings, schema)),
+                    .map(|schema| check_outcome(findings, schema)),
                 Err(error) => Err(error),
             },
             DatabaseCommand::Accept(_) => status::accept(config, data_dir)
                 .await
                 .map(|found| accepted(&found)),
             DatabaseCommand::Copy {
-                from: From::Sqlite,
-                to: To::Postgres,
+                from: CopySource::Sqlite,
+                to: CopyDestination::Postgres,
                 ..
             } => {
                 let mut bar = Bar::default();
                 let copied =
-                    status::copy(config, data_dir, &mut |thousandths| bar.tell(thousandths)).await;
+                    status::copy(config, data_dir, &mut |thousandths| bar.update(thousandths))
+                        .await;
                 bar.clear();
                 copied.map(|mut lines| {
                     let result = serde_json::json!({ "copied": lines });
@@ -225,7 +226,7 @@ impl DatabaseCommand {
                     Outcome {
                         result,
                         lines,
-                        is_bad: false,
+                        is_failure: false,
                     }
                 })
             }
@@ -263,10 +264,10 @@ fn is_stream(folder: &Path) -> bool {
 
 fn forget_cluster(data_dir: &Path) -> Result<Outcome, String> {
     let _exclusive = DataLock::for_offline_command(data_dir).map_err(|error| error.to_string())?;
-    let folder = membership::ClusterFolder::of(data_dir);
-    let name = folder.folder().display();
+    let folder = membership::ClusterDirectory::of(data_dir);
+    let name = folder.path().display();
     let deleted = folder.delete().map_err(|error| {
-        let denied = permissions::Denied::writing(folder.folder())
+        let denied = permissions::Denied::writing(folder.path())
             .or_else(|| permissions::Denied::writing(data_dir));
         permissions::explain(&format!("failed to delete {name}: {error}"), denied)
     })?;
@@ -278,11 +279,11 @@ fn forget_cluster(data_dir: &Path) -> Result<Outcome, String> {
     Ok(Outcome {
         result,
         lines: vec![message],
-        is_bad: false,
+        is_failure: false,
     })
 }
 
-impl Place {
+impl ConfigArgs {
     /// Returns the value of `--config`.
     pub fn config_option(&self) -> Option<&Path> {
         self.config.as_deref()
@@ -332,15 +333,18 @@ impl Place {
 /// Shows the progress of a copy on standard error.
 #[derive(Default)]
 struct Bar {
-    told: Option<Instant>,
+    last_printed: Option<Instant>,
 }
 
 impl Bar {
-    fn tell(&mut self, thousandths: u64) {
+    fn update(&mut self, thousandths: u64) {
         if !std::io::stderr().is_terminal() {
-            if self.told.is_none_or(|told| told.elapsed() >= TELL_EVERY) {
+            if self
+                .last_printed
+                .is_none_or(|told| told.elapsed() >= PROGRESS_INTERVAL)
+            {
                 eprintln!("{} %", thousandths / 10);
-                self.told = Some(Instant::now());
+                self.last_printed = Some(Instant::now());
             }
             return;
         }
@@ -361,9 +365,9 @@ impl Bar {
 }
 
 /// Interval between progress lines when standard error is not a terminal.
-const TELL_EVERY: Duration = Duration::from_secs(5);
+const PROGRESS_INTERVAL: Duration = Duration::from_secs(5);
 
-fn shown(status: &Status) -> Outcome {
+fn status_outcome(status: &DatabaseStatus) -> Outcome {
     let schema = status.schema_status();
     let schema = match schema.version {
         0 => {
@@ -425,12 +429,12 @@ fn shown(status: &Status) -> Outcome {
     Outcome {
         result: json(status),
         lines,
-        is_bad: false,
+        is_failure: false,
     }
 }
 
-fn accepted(database: &Accepted) -> Outcome {
-    let Accepted {
+fn accepted(database: &AcceptedDatabase) -> Outcome {
+    let AcceptedDatabase {
         host,
         system,
         timeline,
@@ -445,11 +449,11 @@ fn accepted(database: &Accepted) -> Outcome {
     Outcome {
         result: json(database),
         lines,
-        is_bad: false,
+        is_failure: false,
     }
 }
 
-fn found(findings: Vec<String>, schema: SchemaStatus) -> Outcome {
+fn check_outcome(findings: Vec<String>, schema: SchemaStatus) -> Outcome {
     let is_bad = !findings.is_empty();
     let mut lines = if is_bad {
         findings.clone()
@@ -471,7 +475,7 @@ fn found(findings: Vec<String>, schema: SchemaStatus) -> Outcome {
     Outcome {
         result,
         lines,
-        is_bad,
+        is_failure: is_bad,
     }
 }
 

@@ -14,7 +14,7 @@ use crate::ctl::failure::{self, Failure};
 use crate::ctl::json::{self, Path};
 
 /// Runs `cluster bootstrap` for a stopped server.
-pub fn begin_anew(
+pub fn bootstrap_offline(
     arguments: &Bootstrap,
     as_json: bool,
     path: &Path,
@@ -109,7 +109,7 @@ pub fn run(
     if matches!(command, DatabaseCommand::ForgetCluster(_)) {
         require_stopped(socket)?;
     }
-    if command.finishes_a_file() && finish_by_server(socket)? {
+    if command.finishes_sqlite_upgrade() && finish_by_server(socket)? {
         command = command.to_status();
     }
     if matches!(command, DatabaseCommand::Backup { .. }) {
@@ -129,7 +129,7 @@ pub fn run(
             .try_for_each(|line| writeln!(out, "{line}")),
     }
     .map_err(Failure::Output)?;
-    Ok(if outcome.is_bad {
+    Ok(if outcome.is_failure {
         failure::REFUSED.into()
     } else {
         ExitCode::SUCCESS

@@ -10,14 +10,14 @@ use meerkat_net::http_client::HttpClient;
 use serde::Deserialize;
 
 /// Timeout for the API request.
-const ANSWER: Duration = Duration::from_secs(4);
+const API_TIMEOUT: Duration = Duration::from_secs(4);
 /// The directory in which Kubernetes mounts a pod's service account credentials.
-const ACCOUNT: &str = "/var/run/secrets/kubernetes.io/serviceaccount";
+const SERVICE_ACCOUNT_DIR: &str = "/var/run/secrets/kubernetes.io/serviceaccount";
 
 /// Returns whether the StatefulSet will re-create this pod after it terminates. Zero replicas
 /// counts as a temporary stop, after which all pods return: if they all left at once, an arbitrary
 /// one would remain as the only member.
-pub fn is_wanted() -> Result<bool, String> {
+pub fn will_be_recreated() -> Result<bool, String> {
     let host =
         std::fs::read_to_string("/proc/sys/kernel/hostname").map_err(|error| error.to_string())?;
     let host = host.trim();
@@ -62,7 +62,7 @@ impl Spec {
 async fn stateful_set(name: &str) -> Result<StatefulSet, String> {
     let variable = |name: &str| std::env::var(name).map_err(|_| format!("{name} is not set"));
     let file = |name: &str| {
-        let path = format!("{ACCOUNT}/{name}");
+        let path = format!("{SERVICE_ACCOUNT_DIR}/{name}");
         std::fs::read_to_string(&path).map_err(|error| format!("{path}: {error}"))
     };
     let (server, port) = (
@@ -77,7 +77,10 @@ async fn stateful_set(name: &str) -> Result<StatefulSet, String> {
     let url = format!("https://{address}/apis/apps/v1/namespaces/{namespace}/statefulsets/{name}");
     let failed = |error: &dyn std::fmt::Display| format!("{url}: {error}");
 
-    let client = HttpClient::new(Some(&Path::new(ACCOUNT).join("ca.crt")), ANSWER);
+    let client = HttpClient::new(
+        Some(&Path::new(SERVICE_ACCOUNT_DIR).join("ca.crt")),
+        API_TIMEOUT,
+    );
     let request = Request::get(&url)
         .header(AUTHORIZATION, format!("Bearer {}", token.trim()))
         .header(ACCEPT, "application/json");

@@ -12,27 +12,27 @@ use std::time::{Duration, Instant};
 use super::failure::Failure;
 use crate::admin::Command;
 use crate::admin::commands::cluster::{ClusterCommand, DrainNode};
-use api::is_wanted;
+use api::will_be_recreated;
 
 /// Time for load balancers to stop sending clients. They learn of the termination only while
 /// `preStop` is running.
-const BALANCERS: Duration = Duration::from_secs(5);
+const LOAD_BALANCER_DELAY: Duration = Duration::from_secs(5);
 
 pub fn before_stop(socket: &Path, json: bool, out: &mut impl Write) -> Result<ExitCode, Failure> {
     let begun = Instant::now();
-    let is_wanted = is_wanted().unwrap_or_else(|why| {
+    let is_wanted = will_be_recreated().unwrap_or_else(|why| {
         eprintln!(
             "failed to determine whether this pod will be re-created ({why}): the node stays in the cluster"
         );
         true
     });
-    sleep(BALANCERS.saturating_sub(begun.elapsed()));
+    sleep(LOAD_BALANCER_DELAY.saturating_sub(begun.elapsed()));
     let drain = DrainNode {
         stop: false,
         leave: !is_wanted,
         kubernetes: false,
     };
-    match super::ask(
+    match super::run_command(
         Command::Cluster(ClusterCommand::Drain(drain)),
         socket,
         json,

@@ -19,16 +19,18 @@ use crate::admin::Command;
 use crate::admin::commands::account::AccountCommand;
 use crate::admin::commands::certificate::CertificateReport;
 use crate::admin::commands::cluster::{ClusterCommand, MnesiaCommand};
-use crate::admin::commands::cold::{ColdCommand, LookedAt};
+use crate::admin::commands::cold::{ColdCommand, ColdVerifyResult};
 use crate::admin::commands::domain::DomainCommand;
 use crate::admin::commands::events::{EventsCommand, EventsStatus};
-use crate::admin::commands::mam::{Counted, Looked, MamCommand};
-use crate::admin::commands::roster::{Ask, Contact, RosterCommand, Who};
+use crate::admin::commands::mam::{ArchiveCount, MamCommand, VerifyResult};
+use crate::admin::commands::roster::{Ask, Contact, RosterCommand, SubscriptionState};
 use crate::admin::commands::s2s::S2sCommand;
-use crate::admin::commands::server::{Changed, Reloaded, ServerCommand, Status, parse_level};
-use crate::admin::commands::session::{Listed, SessionCommand};
-use crate::admin::commands::upload::{UploadCommand, Uploaded, Usage};
-use crate::banner::{how, place, reached, url};
+use crate::admin::commands::server::{
+    ChangedSetting, ReloadResult, ServerCommand, Status, parse_level,
+};
+use crate::admin::commands::session::{SessionCommand, SessionEntry};
+use crate::admin::commands::upload::{UploadCommand, UploadEntry, Usage};
+use crate::banner::{describe_address, describe_tls, local_address, url};
 use crate::membership::{ClusterReport, MemberReport, NodeReport, SessionReport};
 
 /// Prints one item of a list.
@@ -67,9 +69,9 @@ pub fn done(out: &mut impl Write, command: &Command, result: &Value) -> io::Resu
             let level = parse_level(&text(result)).map(|level| level.to_string());
             writeln!(out, "{}", level.unwrap_or_else(|_| text(result)))
         }
-        Command::Mam(MamCommand::Verify {}) => write!(out, "{}", typed(result, looked)),
+        Command::Mam(MamCommand::Verify {}) => write!(out, "{}", typed(result, verify_result)),
         Command::Mam(MamCommand::Cold(ColdCommand::Verify {})) => {
-            write!(out, "{}", typed(result, looked_at))
+            write!(out, "{}", typed(result, cold_verify_result))
         }
         Command::Upload(UploadCommand::Usage(_)) => writeln!(out, "{}", typed(result, usage)),
         Command::Events(EventsCommand::Status {}) => write!(out, "{}", typed(result, events)),
@@ -77,7 +79,9 @@ pub fn done(out: &mut impl Write, command: &Command, result: &Value) -> io::Resu
             writeln!(out, "{}", typed(result, federation::domain))
         }
         Command::Stanza(_) => writeln!(out, "{}", sent(result)),
-        Command::Cluster(ClusterCommand::Status {}) => write!(out, "{}", typed(result, here)),
+        Command::Cluster(ClusterCommand::Status {}) => {
+            write!(out, "{}", typed(result, cluster_status))
+        }
         // The result already ends with a line break.
         Command::Mnesia(MnesiaCommand::RunningDbNodes {}) => write!(out, "{}", text(result)),
         _ => match result {
@@ -93,7 +97,7 @@ pub fn done(out: &mut impl Write, command: &Command, result: &Value) -> io::Resu
 }
 
 /// Returns the reason if the result is negative. Scripts detect a negative result by the exit code.
-pub fn says_no(command: &Command, result: &Value) -> Option<String> {
+pub fn failure_reason(command: &Command, result: &Value) -> Option<String> {
     let no = match command {
         Command::Account(AccountCommand::CheckPassword(_)) => result["correct"] == false,
         Command::Account(AccountCommand::CheckUser(_)) => result["exist"] == false,
@@ -124,7 +128,7 @@ pub fn says_no(command: &Command, result: &Value) -> Option<String> {
 }
 
 /// Returns whether the command prints its result in addition to the reason for a failure.
-pub fn says_both(command: &Command) -> bool {
+pub fn prints_result_on_failure(command: &Command) -> bool {
     matches!(
         command,
         Command::Server(ServerCommand::Reload {})
@@ -159,11 +163,11 @@ fn events(status: EventsStatus) -> String {
 }
 
 fn counted(
-    Counted {
+    ArchiveCount {
         jid,
         domain,
         messages,
-    }: Counted,
+    }: ArchiveCount,
 ) -> String {
     match domain {
         Some(domain) => format!("{domain}  {messages} in all"),
@@ -171,8 +175,8 @@ fn counted(
     }
 }
 
-fn looked_at(looked: LookedAt) -> String {
-    let LookedAt {
+fn cold_verify_result(looked: ColdVerifyResult) -> String {
+    let ColdVerifyResult {
         files,
         messages,
         entries,
@@ -191,12 +195,12 @@ fn looked_at(looked: LookedAt) -> String {
     lines.join("\n")
 }
 
-fn looked(
-    Looked {
+fn verify_result(
+    VerifyResult {
         verified,
         faults,
         message,
-    }: Looked,
+    }: VerifyResult,
 ) -> String {
     let mut lines = vec![format!(
         "{} messages, {} entries in archives, {} waiting",
@@ -240,17 +244,21 @@ fn status(status: Status) -> String {
     line("serves", &status.hosts.join(", "));
     for (whom, listeners) in [("clients", &status.clients), ("servers", &status.servers)] {
         for listener in listeners {
-            let tls = listener.tls.parse().map(how).unwrap_or(&listener.tls);
+            let tls = listener
+                .tls
+                .parse()
+                .map(describe_tls)
+                .unwrap_or(&listener.tls);
             line(
                 whom,
-                &format!("{} ({tls})", address(&listener.address, place)),
+                &format!("{} ({tls})", address(&listener.address, describe_address)),
             );
         }
     }
     status
         .components
         .iter()
-        .for_each(|listener| line("component", &address(listener, place)));
+        .for_each(|listener| line("component", &address(listener, describe_address)));
     for listener in &status.http {
         let tls = listener.tls.parse().unwrap_or(HttpTls::None);
         line(
@@ -261,7 +269,7 @@ fn status(status: Status) -> String {
     for address in &status.metrics {
         line(
             "metrics",
-            &format!("http://{}/metrics", self::address(address, reached)),
+            &format!("http://{}/metrics", self::address(address, local_address)),
         );
     }
     if let Some(cluster) = status
@@ -269,7 +277,7 @@ fn status(status: Status) -> String {
         .as_ref()
         .filter(|cluster| cluster.state != "alone")
     {
-        line("cluster", &in_short(cluster));
+        line("cluster", &cluster_summary(cluster));
     }
     line("data", &status.data_dir);
     line("sessions", &status.sessions.to_string());
@@ -284,7 +292,7 @@ fn status(status: Status) -> String {
     lines.join("\n") + "\n"
 }
 
-fn in_short(here: &ClusterReport) -> String {
+fn cluster_summary(here: &ClusterReport) -> String {
     let led = here
         .leader
         .as_ref()
@@ -297,8 +305,8 @@ fn in_short(here: &ClusterReport) -> String {
     )
 }
 
-fn here(here: ClusterReport) -> String {
-    let mut lines = vec![format!("{}  {}", here.node, in_short(&here))];
+fn cluster_status(here: ClusterReport) -> String {
+    let mut lines = vec![format!("{}  {}", here.node, cluster_summary(&here))];
     let mut line = |name: &str, value: String| lines.push(format!("  {name:<10}{value}"));
     here.reason
         .iter()
@@ -387,7 +395,7 @@ fn node(node: NodeReport) -> String {
     format!("{}  {}", node.node, parts.join(", "))
 }
 
-fn uploaded(file: Uploaded) -> String {
+fn uploaded(file: UploadEntry) -> String {
     let mut parts = vec![
         file.user.unwrap_or_else(|| "of nobody any more".to_owned()),
         format!("{:?}", file.file),
@@ -409,8 +417,8 @@ fn address(text: &str, show: impl FnOnce(&SocketAddr) -> String) -> String {
         .map_or_else(|_| text.to_owned(), |address| show(&address))
 }
 
-fn session(session: Listed) -> String {
-    let Listed {
+fn session(session: SessionEntry) -> String {
+    let SessionEntry {
         user,
         node,
         own,
@@ -452,10 +460,10 @@ fn session(session: Listed) -> String {
 fn contact(contact: Contact) -> String {
     let mut parts = vec![
         match contact.subscription {
-            Who::None => "subscription none",
-            Who::To => "subscription to",
-            Who::From => "subscription from",
-            Who::Both => "subscription both",
+            SubscriptionState::None => "subscription none",
+            SubscriptionState::To => "subscription to",
+            SubscriptionState::From => "subscription from",
+            SubscriptionState::Both => "subscription both",
         }
         .to_owned(),
     ];
@@ -479,7 +487,7 @@ fn contact(contact: Contact) -> String {
     format!("{}  {}", contact.jid, parts.join(", "))
 }
 
-fn reloaded(reloaded: Reloaded) -> String {
+fn reloaded(reloaded: ReloadResult) -> String {
     let groups = [
         ("Applied:", &reloaded.applied),
         ("Applied to new connections:", &reloaded.new_connections),
@@ -498,7 +506,7 @@ fn reloaded(reloaded: Reloaded) -> String {
     lines.join("\n") + "\n"
 }
 
-fn change(Changed { key, old, new }: &Changed) -> String {
+fn change(ChangedSetting { key, old, new }: &ChangedSetting) -> String {
     let shown = |value: &Option<String>| value.clone().unwrap_or_else(|| "(absent)".to_owned());
     format!("  {key}: {} -> {}", shown(old), shown(new))
 }

@@ -2,9 +2,9 @@
 
 use serde_json::Value;
 
-use crate::admin::commands::muc::Listed;
+use crate::admin::commands::muc::MucEntry;
 
-pub fn line(Listed { jid, fields }: Listed) -> String {
+pub fn line(MucEntry { jid, fields }: MucEntry) -> String {
     let word = |(name, value): (String, Value)| match value {
         Value::Bool(true) => Some(name),
         // Titles are untrusted, so keep control characters away from the terminal.

@@ -22,7 +22,7 @@ pub(super) fn invite(
     console: &mut Console,
 ) -> Result<Option<Value>, Failure> {
     let Some(admin) = &plan.admin else {
-        console.say(&format!(
+        console.print_line(&format!(
             "general.admins has no account in {}, so no invitation was created",
             plan.domain
         ))?;
@@ -33,7 +33,7 @@ pub(super) fn invite(
     })))?["exist"]
         == true
     {
-        console.say(&format!("The administrator {admin} already has an account"))?;
+        console.print_line(&format!("The administrator {admin} already has an account"))?;
         return Ok(None);
     }
     let (domain, username) = (
@@ -63,7 +63,7 @@ pub(super) fn invite(
         } else {
             text("page")
         };
-        console.say(&format!(
+        console.print_line(&format!(
             "\nOpen this link or scan the code to create the administrator {admin}.\n\
              It can be used once, until {}. Keep it secret.\n\n  {}\n",
             text("expires"),

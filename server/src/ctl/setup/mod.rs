@@ -42,9 +42,9 @@ pub fn run(
         plan.check_ports(&server.http_ports(), server.pid())?;
         accept_terms(options, &plan, &network, &mut console)?;
         plan.write(options)?;
-        console.say(&format!("Wrote {}", plan.file.display()))?;
+        console.print_line(&format!("Wrote {}", plan.file.display()))?;
     } else {
-        console.say(&format!(
+        console.print_line(&format!(
             "{} is already set up for {}",
             plan.file.display(),
             plan.domain
@@ -54,7 +54,7 @@ pub fn run(
 
     let addresses = Addresses::new(&options.address);
     let records = setup::records(&plan, &addresses);
-    console.say(&instructions(options, &plan, &records, &addresses))?;
+    console.print_line(&instructions(options, &plan, &records, &addresses))?;
     let deadline = Instant::now() + Duration::from_secs(options.timeout);
     await_dns(
         || network.dns_problems(&records, &addresses),
@@ -63,7 +63,7 @@ pub fn run(
     )?;
     let certificate = await_certificate(&server, &plan, deadline, &mut console)?;
     let invitation = invitation::invite(&server, &plan, !as_json, &mut console)?;
-    console.say("\n`meerkatctl doctor` checks the whole installation, and `meerkatctl invite create` invites more users.")?;
+    console.print_line("\n`meerkatctl doctor` checks the whole installation, and `meerkatctl invite create` invites more users.")?;
 
     if as_json {
         let records = records
@@ -88,7 +88,7 @@ struct Console<'a>(&'a mut dyn Write);
 
 impl Console<'_> {
     /// Prints a line. The text is escaped, because it may quote the CA or DNS.
-    fn say(&mut self, text: &str) -> Result<(), Failure> {
+    fn print_line(&mut self, text: &str) -> Result<(), Failure> {
         self.write(&format!("{}\n", escape(text)))
     }
 
@@ -111,19 +111,19 @@ fn accept_terms(
     let terms = match network.terms_of_service() {
         Ok(terms) => terms.unwrap_or_else(|| format!("the policy of {directory}")),
         Err(SetupError::Directory(error)) if options.accept_terms => {
-            return console.say(&format!("Warning: {error}. The server will keep trying."));
+            return console.print_line(&format!("Warning: {error}. The server will keep trying."));
         }
         Err(error) => return Err(error.into()),
     };
     if options.accept_terms {
-        return console.say(&format!(
+        return console.print_line(&format!(
             "You have accepted the CA's terms of service: {terms}"
         ));
     }
     if !io::stdin().is_terminal() {
         return Err(SetupError::NeedsTerms(escape(&terms)).into());
     }
-    console.say(&format!(
+    console.print_line(&format!(
         "The certificate will be ordered from {directory}\nThe CA's terms of service: {terms}"
     ))?;
     console.write("Do you accept them? [y/N] ")?;
@@ -205,7 +205,7 @@ fn await_dns(
     loop {
         let problems = problems();
         if problems.is_empty() {
-            return console.say("All DNS records resolve");
+            return console.print_line("All DNS records resolve");
         }
         let left = deadline.saturating_duration_since(Instant::now());
         if left.is_zero() {
@@ -217,7 +217,7 @@ fn await_dns(
             } else {
                 String::new()
             };
-            console.say(&format!("Waiting for DNS: {}{more}", problems[0]))?;
+            console.print_line(&format!("Waiting for DNS: {}{more}", problems[0]))?;
             reported = problems;
         }
         sleep(DNS_POLL.min(left));
@@ -239,12 +239,12 @@ fn await_certificate(
         let is_valid = status.phase == Phase::Valid;
         if is_valid && !status.is_ordering && (status.omitted.is_empty() || has_requested) {
             let expires = status.expires.as_deref().unwrap_or_default();
-            console.say(&format!(
+            console.print_line(&format!(
                 "The certificate for {} is valid until {expires}, and is renewed automatically",
                 status.names.join(", ")
             ))?;
             for (name, reason) in &status.omitted {
-                console.say(&format!("Warning: the certificate lacks {name}: {reason}"))?;
+                console.print_line(&format!("Warning: the certificate lacks {name}: {reason}"))?;
             }
             return Ok(Some(status));
         }
@@ -256,12 +256,12 @@ fn await_certificate(
             // Order only once: the CA rate-limits failed validations, and the server's own retry
             // schedule respects that limit.
             has_requested = true;
-            console.say("Ordering the certificate")?;
+            console.print_line("Ordering the certificate")?;
             server.order(&plan.domain, left);
             continue;
         }
         if has_requested && !status.is_ordering && reported != Some(status.summary()) {
-            console.say(&format!("Waiting for the CA: {}", status.summary()))?;
+            console.print_line(&format!("Waiting for the CA: {}", status.summary()))?;
             reported = Some(status.summary());
         }
         sleep(CERTIFICATE_POLL.min(left));

@@ -16,7 +16,7 @@ use serde_json::Value;
 
 use super::Console;
 use crate::admin::Command;
-use crate::admin::commands::account::{AccountCommand, OfDomain};
+use crate::admin::commands::account::{AccountCommand, DomainArgs};
 use crate::admin::commands::certificate::{CertificateCommand, CertificateReport, Renew};
 use crate::admin::commands::server::{ServerCommand, Status};
 use crate::admin::socket::protocol::Line;
@@ -124,8 +124,8 @@ impl<'a> Server<'a> {
             Some(status) => {
                 self.report_unserved_accounts(status, plan, console)?;
                 let mut connection = Connection::open(self.socket)?;
-                connection.set_patience(START_TIMEOUT);
-                lifecycle::tell(&mut connection, &Command::Server(ServerCommand::Restart {}))?;
+                connection.set_timeout(START_TIMEOUT);
+                lifecycle::request(&mut connection, &Command::Server(ServerCommand::Restart {}))?;
                 connection.until_closed();
                 "see its log".to_owned()
             }
@@ -144,7 +144,7 @@ impl<'a> Server<'a> {
                 let log = options.place.data_dir(&plan.config).join("meerkat.log");
                 let spawned = spawn(plan, options, &log)
                     .map_err(|error| SetupError::Start(error.to_string()))?;
-                console.say(&format!(
+                console.print_line(&format!(
                     "Started the server as process {}, with its log in {}. No service manager will restart it (docs/install/debian.md)",
                     spawned.id(),
                     log.display()
@@ -157,7 +157,7 @@ impl<'a> Server<'a> {
         if !status.hosts.iter().any(|host| host == plan.domain.as_str()) {
             return Err(SetupError::NotServed(plan.file.clone()).into());
         }
-        console.say(&format!(
+        console.print_line(&format!(
             "The server is running, and serves {}",
             plan.domain
         ))
@@ -181,13 +181,13 @@ impl<'a> Server<'a> {
             new_key: false,
         }));
         if let Ok(mut connection) = Connection::open(self.socket) {
-            connection.set_patience(timeout);
-            let _ = lifecycle::tell(&mut connection, &renew);
+            connection.set_timeout(timeout);
+            let _ = lifecycle::request(&mut connection, &renew);
         }
     }
 
     pub fn ask(&self, command: &Command) -> Result<Value, Failure> {
-        lifecycle::tell(&mut self.connect()?, command)
+        lifecycle::request(&mut self.connect()?, command)
     }
 
     pub fn list(&self, command: &Command) -> Result<Vec<Value>, Failure> {
@@ -204,7 +204,7 @@ impl<'a> Server<'a> {
 
     fn connect(&self) -> Result<Connection, Failure> {
         let connection = Connection::open(self.socket)?;
-        connection.set_patience(ANSWER_TIMEOUT);
+        connection.set_timeout(ANSWER_TIMEOUT);
         Ok(connection)
     }
 
@@ -221,11 +221,11 @@ impl<'a> Server<'a> {
     ) -> Result<(), Failure> {
         let is_dropped = |host: &&String| *host == "localhost" && plan.config.host(host).is_none();
         for domain in status.hosts.iter().filter(is_dropped) {
-            let count = self.ask(&Command::Account(AccountCommand::CountUsers(OfDomain {
+            let count = self.ask(&Command::Account(AccountCommand::CountUsers(DomainArgs {
                 domain: domain.clone(),
             })))?;
             if count != 0 {
-                console.say(&format!(
+                console.print_line(&format!(
                     "The accounts of {domain} ({count}) are kept; add it to general.hosts to use them"
                 ))?;
             }

@@ -2,7 +2,7 @@
 //! ACME.
 
 use meerkat_config::Config;
-use meerkat_net::tls::{Distrust, Trust, ascii};
+use meerkat_net::tls::{TrustError, TrustStore, ascii};
 use rustls::client::verify_server_name;
 use rustls::pki_types::{CertificateDer, ServerName};
 use rustls::server::ParsedCertificate;
@@ -10,13 +10,13 @@ use rustls::server::ParsedCertificate;
 use super::Problem;
 
 /// Returns the problem that a peer would have with this chain when it connects to `name`.
-pub fn judge(
+pub fn validate(
     config: &Config,
-    trust: &Trust,
+    trust: &TrustStore,
     chain: &[CertificateDer<'static>],
     name: &str,
 ) -> Option<Problem> {
-    let examined = trust.examine(Some(chain));
+    let examined = trust.inspect(Some(chain));
     let description = examined
         .as_ref()
         .map(|shown| shown.description.clone())
@@ -40,15 +40,15 @@ pub fn judge(
     }
     let seen = format!("the certificate for {name} {distrust}");
     Some(match distrust {
-        Distrust::SelfSigned => Problem::warning(seen, obtain),
-        Distrust::UnknownAuthority(_) => Problem::warning(
+        TrustError::SelfSigned => Problem::warning(seen, obtain),
+        TrustError::UnknownAuthority(_) => Problem::warning(
             seen,
             "serve the full chain; a private CA must be installed on every peer",
         ),
-        Distrust::Expired(_) | Distrust::NotYetValid(_) => {
+        TrustError::Expired(_) | TrustError::NotYetValid(_) => {
             Problem::failure(seen, "check the system clock, and renew the certificate")
         }
-        Distrust::Missing | Distrust::OtherName(_) | Distrust::Invalid(_) => {
+        TrustError::Missing | TrustError::NameMismatch(_) | TrustError::Invalid(_) => {
             Problem::warning(seen, obtain)
         }
     })

@@ -17,7 +17,7 @@ use std::time::Duration;
 use futures_util::future::join_all;
 use meerkat_base::finding::{Finding, Level};
 use meerkat_config::{Config, Environment};
-use meerkat_net::tls::Trust;
+use meerkat_net::tls::TrustStore;
 
 use super::Subject;
 use crate::node::Listening;
@@ -32,7 +32,7 @@ struct Context<'a> {
     config: &'a Config,
     names: Names,
     /// The system's CAs, which stand in for those of clients.
-    trust: Trust,
+    trust: TrustStore,
     /// `None` without a running server, in which case only DNS and the configuration are checked.
     running: Option<Running<'a>>,
 }
@@ -53,7 +53,7 @@ struct Problem {
 pub async fn examine(subject: &Subject<'_>) -> Vec<Finding> {
     let config = subject.config;
     // The `dns` check reports a missing resolver.
-    let (Ok(names), Ok(trust)) = (Names::new(config), Trust::new(None)) else {
+    let (Ok(names), Ok(trust)) = (Names::new(config), TrustStore::new(None)) else {
         return Vec::new();
     };
     let running = subject

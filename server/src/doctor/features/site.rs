@@ -13,7 +13,7 @@ use meerkat_transport::http::{NO_SCRIPTS, probe};
 use super::names::Endpoint;
 use super::{Context, Problem, certificate, errors};
 use crate::doctor::dns::{is_local_name, is_loopback_name};
-use crate::doctor::listeners::own;
+use crate::doctor::listeners::local_address;
 use crate::doctor::probe_client::{self, Chain, Peer, Response};
 
 pub struct Site<'a> {
@@ -170,9 +170,12 @@ impl<'a> Site<'a> {
             let Ok(response) = result else { continue };
             if response.header(probe::HEADER) == Some(probe::SAME) {
                 visit.reached = Some(*address);
-                visit
-                    .problems
-                    .extend(response.chain.as_ref().and_then(|chain| self.judge(chain)));
+                visit.problems.extend(
+                    response
+                        .chain
+                        .as_ref()
+                        .and_then(|chain| self.validate_chain(chain)),
+                );
             } else {
                 visit.problems.push(self.foreign(*address, response, &chat));
             }
@@ -186,7 +189,7 @@ impl<'a> Site<'a> {
             let chain = Box::pin(self.own_chain()).await;
             visit
                 .problems
-                .extend(chain.and_then(|chain| self.judge(&chain)));
+                .extend(chain.and_then(|chain| self.validate_chain(&chain)));
         }
         visit
     }
@@ -299,16 +302,18 @@ impl<'a> Site<'a> {
         let (address, _) = listeners
             .iter()
             .find(|(address, tls)| address.port() == self.port && *tls == HttpTls::Direct)?;
-        let stream =
-            probe_client::tls(probe_client::connect(own(*address)).await.ok()?, &self.host)
-                .await
-                .ok()?;
+        let stream = probe_client::tls(
+            probe_client::connect(local_address(*address)).await.ok()?,
+            &self.host,
+        )
+        .await
+        .ok()?;
         Some(probe_client::chain(&stream))
     }
 
-    fn judge(&self, chain: &Chain) -> Option<Problem> {
+    fn validate_chain(&self, chain: &Chain) -> Option<Problem> {
         let problem =
-            certificate::judge(self.context.config, &self.context.trust, chain, &self.host)?;
+            certificate::validate(self.context.config, &self.context.trust, chain, &self.host)?;
         Some(Problem {
             seen: format!("{}: {}", self.base, problem.seen),
             ..problem

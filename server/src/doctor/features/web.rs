@@ -2,7 +2,7 @@
 
 use meerkat_base::finding::Finding;
 use meerkat_config::Uri;
-use meerkat_transport::http::{probe, web_client_folder};
+use meerkat_transport::http::{probe, web_client_dir};
 
 use super::site::{Site, Visit};
 use super::{Context, Problem, findings};
@@ -90,7 +90,7 @@ async fn web_client_problems(
     visit: &Visit,
 ) -> Vec<Problem> {
     let modules = &context.config.modules;
-    if web_client_folder(context.config).is_none() {
+    if web_client_dir(context.config).is_none() {
         let seen = match &modules.web_client.path {
             Some(path) => format!(
                 "modules.web_client.path: {} has no converse.min.js",

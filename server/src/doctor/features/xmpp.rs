@@ -6,12 +6,12 @@ use std::net::SocketAddr;
 use futures_util::future::join_all;
 use meerkat_base::finding::{Finding, Level};
 use meerkat_config::{MUC_LABEL, Network, PUBSUB_LABEL, S2sTls, TlsMode};
-use meerkat_net::tls::{Trust, ascii};
+use meerkat_net::tls::{TrustStore, ascii};
 
 use super::names::Endpoint;
 use super::{Context, Problem, certificate, errors, findings};
 use crate::doctor::dns::is_local_name;
-use crate::doctor::listeners::own;
+use crate::doctor::listeners::local_address;
 use crate::doctor::probe_client::{self, Chain, Peer};
 
 pub async fn examine(context: &Context<'_>, domain: &str) -> Vec<Finding> {
@@ -22,7 +22,7 @@ pub async fn examine(context: &Context<'_>, domain: &str) -> Vec<Finding> {
         .s2s
         .ca
         .as_deref()
-        .and_then(|file| Trust::new(Some(file)).ok());
+        .and_then(|file| TrustStore::new(Some(file)).ok());
     let trust = partners.as_ref().unwrap_or(&context.trust);
     let (chat, rooms, pubsub, federation) = tokio::join!(
         Box::pin(chat(context, domain)),
@@ -61,7 +61,7 @@ async fn chat(context: &Context<'_>, domain: &str) -> Vec<Finding> {
     findings(&check, problems, well)
 }
 
-async fn federation(context: &Context<'_>, trust: &Trust, domain: &str) -> Vec<Finding> {
+async fn federation(context: &Context<'_>, trust: &TrustStore, domain: &str) -> Vec<Finding> {
     let check = format!("federation {domain}");
     if let Some(reason) = why_not_federated(context, domain) {
         return vec![Finding::ok(check, reason)];
@@ -79,7 +79,7 @@ async fn federation(context: &Context<'_>, trust: &Trust, domain: &str) -> Vec<F
 /// Checks a service on a subdomain. Local users need neither DNS records nor a certificate for it.
 async fn service(
     context: &Context<'_>,
-    trust: &Trust,
+    trust: &TrustStore,
     domain: &str,
     (kind, label): (&str, &str),
     is_enabled: bool,
@@ -113,7 +113,7 @@ fn record(name: &str, parent: Option<&Endpoint>) -> String {
             port,
             is_direct_tls,
             ..
-        }) if *is_direct_tls || *port != S2sTls::Starttls.usual_port() => {
+        }) if *is_direct_tls || *port != S2sTls::Starttls.default_port() => {
             let tls = if *is_direct_tls {
                 S2sTls::Direct
             } else {
@@ -152,7 +152,7 @@ fn as_warnings(problems: Vec<Problem>) -> Vec<Problem> {
 /// there are none.
 async fn reach(
     context: &Context<'_>,
-    trust: &Trust,
+    trust: &TrustStore,
     peer: Peer,
     name: &str,
     unlisted: Problem,
@@ -191,7 +191,7 @@ async fn reach(
     if !errors.is_empty() {
         problems.push(Problem::unreachable(name, &errors));
     }
-    let judge = |chain: &Chain| certificate::judge(context.config, trust, chain, name);
+    let judge = |chain: &Chain| certificate::validate(context.config, trust, chain, name);
     if attempts.iter().all(|(_, result)| result.is_err()) {
         problems.extend(own_chain.as_ref().and_then(judge));
     }
@@ -227,7 +227,7 @@ async fn own_chain(context: &Context<'_>, peer: Peer, name: &str) -> Option<Chai
 fn own_listener(context: &Context<'_>, peer: Peer) -> Option<(SocketAddr, bool)> {
     let (listening, listen) = (context.running.as_ref()?.listening, &context.config.listen);
     let usable = |address: SocketAddr, proxies: &[Network], is_direct_tls: bool| {
-        let address = own(address);
+        let address = local_address(address);
         proxies
             .iter()
             .all(|proxy| !proxy.contains(address.ip()))

@@ -43,22 +43,22 @@ pub struct HostEnvironment {
 pub struct Plan {
     pub name: NodeName,
     /// `None` for a single node.
-    pub part: Option<Part>,
+    pub cluster: Option<ClusterPlan>,
     /// Warnings that are logged at each start.
     pub warnings: Vec<String>,
 }
 
 /// The settings of a node that takes part in a cluster.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Part {
+pub struct ClusterPlan {
     /// The advertised address, `HOST:PORT`.
     pub address: String,
     pub role: Role,
     /// The other nodes listed in the configuration.
-    pub seeds: Vec<Other>,
+    pub seeds: Vec<PeerNode>,
     /// A DNS name that resolves to the addresses of the other nodes.
     pub dns: Option<String>,
-    pub proof: Proof,
+    pub proof: Credentials,
     /// Whether the cookie is a well-known default, in which case only peers with private addresses
     /// are allowed.
     pub is_cookie_well_known: bool,
@@ -69,23 +69,23 @@ pub enum Role {
     /// The node creates the cluster if none exists yet.
     Primary,
     /// The node never creates a cluster. It joins through this node or any other that it knows.
-    Joins(Other),
+    Joins(PeerNode),
     /// The first node to start creates the cluster.
     Any,
     /// The node creates a cluster and admits nodes that join it, but never joins another.
-    JoinsNobody,
+    NeverJoins,
 }
 
 /// Another node: its address, and its name if known.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Other {
+pub struct PeerNode {
     pub name: Option<NodeName>,
     pub address: String,
 }
 
 /// The credentials with which nodes authenticate each other.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Proof {
+pub enum Credentials {
     Cookie(Secret),
     Certificates {
         ca: PathBuf,
@@ -106,7 +106,7 @@ pub enum PlanError {
     /// The name and host do not form a valid node name.
     Name(String),
     /// The setting `by` requires a cluster, but no cookie or certificates are configured.
-    NoProof { by: &'static str },
+    NoCredentials { by: &'static str },
 }
 
 /// Determines the node's name, peers, credentials and advertised address. Errors and warnings never
@@ -120,16 +120,18 @@ pub fn plan(around: &HostEnvironment, config: &meerkat_config::Cluster) -> Resul
             "NODE_TYPE is name, but the fully qualified name of this host is unknown: using {name}"
         ));
     }
-    let part = match (Others::of(around, config, &own)?, proof(around, config)) {
-        (None, _) | (Some(Others::WhoeverComes), None) => None,
+    let part = match (Discovery::of(around, config, &own)?, proof(around, config)) {
+        (None, _) | (Some(Discovery::InboundOnly), None) => None,
         (Some(others), Some(proof)) => Some(part(&name, others, proof, config)),
-        (Some(Others::With(_)), None) => return Err(PlanError::NoProof { by: "CLUSTER_WITH" }),
-        (Some(Others::Configured), None) => {
-            return Err(PlanError::NoProof {
+        (Some(Discovery::With(_)), None) => {
+            return Err(PlanError::NoCredentials { by: "CLUSTER_WITH" });
+        }
+        (Some(Discovery::Configured), None) => {
+            return Err(PlanError::NoCredentials {
                 by: "cluster.seeds",
             });
         }
-        (Some(Others::Numbered { .. }), None) => {
+        (Some(Discovery::Numbered { .. }), None) => {
             let why = "the host name indicates a cluster node, but CLUSTER_COOKIE is not set";
             warnings.push(format!("{why}: running as a single node"));
             None
@@ -144,15 +146,15 @@ pub fn plan(around: &HostEnvironment, config: &meerkat_config::Cluster) -> Resul
     }
     Ok(Plan {
         name,
-        part,
+        cluster: part,
         warnings,
     })
 }
 
 /// The way in which a node finds its peers.
-enum Others {
+enum Discovery {
     /// The node joins no other node, but others may join it.
-    WhoeverComes,
+    InboundOnly,
     /// `CLUSTER_WITH` names a peer.
     With(NodeName),
     /// The peers have numbered host names, like this node.
@@ -161,28 +163,28 @@ enum Others {
     Configured,
 }
 
-impl Others {
+impl Discovery {
     /// Returns `None` for a single node.
     fn of(
         around: &HostEnvironment,
         config: &meerkat_config::Cluster,
         own: &OwnName,
-    ) -> Result<Option<Others>, PlanError> {
+    ) -> Result<Option<Discovery>, PlanError> {
         let by_host_name = around.flag(BY_HOSTNAME)?;
         if around.flag("JOIN_CLUSTER")? == Some(false) {
-            return Ok(Some(Others::WhoeverComes));
+            return Ok(Some(Discovery::InboundOnly));
         }
         if let Some(with) = around.text("CLUSTER_WITH") {
             let wanted = "a node's name, as meerkat@meerkat-1";
             return with
                 .parse()
-                .map(Others::With)
+                .map(Discovery::With)
                 .map(Some)
-                .map_err(|()| around.wrong("CLUSTER_WITH", wanted));
+                .map_err(|()| around.invalid_value("CLUSTER_WITH", wanted));
         }
         let master = match around.text("MASTER_ORDINAL") {
             Some(text) => {
-                ordinal(text).ok_or_else(|| around.wrong("MASTER_ORDINAL", "a number"))?
+                ordinal(text).ok_or_else(|| around.invalid_value("MASTER_ORDINAL", "a number"))?
             }
             None => 1,
         };
@@ -190,38 +192,43 @@ impl Others {
         if by_host_name.unwrap_or_else(is_container)
             && let Some((prefix, _, tail)) = numbered(&own.host)
         {
-            return Ok(Some(Others::Numbered {
+            return Ok(Some(Discovery::Numbered {
                 primary: own.node(&format!("{prefix}-{master}{tail}"))?,
             }));
         }
         // A cookie in the environment alone does not enable clustering for a node without known
         // peers.
-        let is_configured = !config.seeds.is_empty() || config.dns.is_some() || config.is_several();
-        Ok(is_configured.then_some(Others::Configured))
+        let is_configured = !config.seeds.is_empty() || config.dns.is_some() || config.is_enabled();
+        Ok(is_configured.then_some(Discovery::Configured))
     }
 }
 
 /// Determines this node's advertised address and the addresses of its peers.
-fn part(name: &NodeName, others: Others, proof: Proof, config: &meerkat_config::Cluster) -> Part {
+fn part(
+    name: &NodeName,
+    others: Discovery,
+    proof: Credentials,
+    config: &meerkat_config::Cluster,
+) -> ClusterPlan {
     let port = config.listen.port();
     let address = match &config.advertise {
         Some(place) => place.with_port(port),
         None => meerkat_config::address(name.host(), port),
     };
     let role = match others {
-        Others::With(with) | Others::Numbered { primary: with } if with != *name => {
-            Role::Joins(Other {
+        Discovery::With(with) | Discovery::Numbered { primary: with } if with != *name => {
+            Role::Joins(PeerNode {
                 address: meerkat_config::address(with.host(), port),
                 name: Some(with),
             })
         }
-        Others::With(_) | Others::Numbered { .. } => Role::Primary,
-        Others::WhoeverComes => Role::JoinsNobody,
-        Others::Configured => Role::Any,
+        Discovery::With(_) | Discovery::Numbered { .. } => Role::Primary,
+        Discovery::InboundOnly => Role::NeverJoins,
+        Discovery::Configured => Role::Any,
     };
-    let seed = |seed: &Seed| Other {
+    let seed = |seed: &Seed| PeerNode {
         name: seed.name.clone(),
-        address: seed.place.with_port(port),
+        address: seed.address.with_port(port),
     };
     let seeds = config
         .seeds
@@ -234,8 +241,8 @@ fn part(name: &NodeName, others: Others, proof: Proof, config: &meerkat_config::
         .as_ref()
         .map(|place: &HostPort| place.with_port(port));
     let is_cookie_well_known =
-        matches!(&proof, Proof::Cookie(cookie) if is_well_known(cookie.reveal()));
-    Part {
+        matches!(&proof, Credentials::Cookie(cookie) if is_well_known(cookie.reveal()));
+    ClusterPlan {
         address,
         role,
         seeds,
@@ -246,14 +253,14 @@ fn part(name: &NodeName, others: Others, proof: Proof, config: &meerkat_config::
 }
 
 /// Returns the credentials for authenticating peers. An image falls back to the default cookie.
-fn proof(around: &HostEnvironment, config: &meerkat_config::Cluster) -> Option<Proof> {
+fn proof(around: &HostEnvironment, config: &meerkat_config::Cluster) -> Option<Credentials> {
     if let Some(cookie) = around.text("CLUSTER_COOKIE") {
-        return Some(Proof::Cookie(Secret::new(cookie)));
+        return Some(Credentials::Cookie(Secret::new(cookie)));
     }
     if let (Some(ca), Some(certificate), Some(key)) = (&config.ca, &config.certificate, &config.key)
     {
         let (ca, certificate, key) = (ca.clone(), certificate.clone(), key.clone());
-        return Some(Proof::Certificates {
+        return Some(Credentials::Certificates {
             ca,
             certificate,
             key,
@@ -261,7 +268,11 @@ fn proof(around: &HostEnvironment, config: &meerkat_config::Cluster) -> Option<P
     }
     let is_image = around.text(BY_HOSTNAME) == Some("true");
     let well_known = is_image.then(|| Secret::new(WELL_KNOWN_COOKIE));
-    config.cookie.clone().or(well_known).map(Proof::Cookie)
+    config
+        .cookie
+        .clone()
+        .or(well_known)
+        .map(Credentials::Cookie)
 }
 
 /// This node's name, from the configuration and the environment.
@@ -298,7 +309,7 @@ impl OwnName {
         let found = match around.text("NODE_TYPE") {
             None | Some("sname") => short(),
             Some("name") => around.full_host.as_deref().unwrap_or(&around.host),
-            Some(_) => return Err(around.wrong("NODE_TYPE", "sname or name")),
+            Some(_) => return Err(around.invalid_value("NODE_TYPE", "sname or name")),
         };
         let host = around.text("NODE_HOST").unwrap_or(found).to_owned();
         let name = around.text("NODE_NAME").unwrap_or("meerkat").to_owned();
@@ -346,12 +357,12 @@ impl HostEnvironment {
             None => Ok(None),
             Some("true") => Ok(Some(true)),
             Some("false") => Ok(Some(false)),
-            Some(_) => Err(self.wrong(name, "true or false")),
+            Some(_) => Err(self.invalid_value(name, "true or false")),
         }
     }
 
     /// Returns the error for a variable with an invalid value.
-    fn wrong(&self, name: &'static str, wanted: &'static str) -> PlanError {
+    fn invalid_value(&self, name: &'static str, wanted: &'static str) -> PlanError {
         PlanError::Variable {
             name,
             found: self.text(name).unwrap_or_default().to_owned(),
@@ -376,7 +387,7 @@ impl std::fmt::Display for PlanError {
                     "{name:?} is not a valid node name: check NODE_NAME, NODE_HOST and the host name"
                 )
             }
-            PlanError::NoProof { by } => {
+            PlanError::NoCredentials { by } => {
                 write!(
                     f,
                     "{by} requires a cluster, but the nodes have no credentials to authenticate each other: set "

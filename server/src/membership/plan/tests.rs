@@ -2,7 +2,7 @@
 
 use super::*;
 
-fn around(host: &str, variables: &[(&str, &str)]) -> HostEnvironment {
+fn host_environment(host: &str, variables: &[(&str, &str)]) -> HostEnvironment {
     let variables = variables
         .iter()
         .map(|(name, value)| ((*name).to_owned(), (*value).to_owned()));
@@ -26,13 +26,13 @@ fn config(toml: &str) -> meerkat_config::Cluster {
 }
 
 /// Summarizes a plan: the node's name and role.
-fn told(plan: &Plan) -> String {
+fn summary(plan: &Plan) -> String {
     let name = &plan.name;
-    match plan.part.as_ref().map(|part| &part.role) {
+    match plan.cluster.as_ref().map(|part| &part.role) {
         None => format!("{name} alone"),
         Some(Role::Primary) => format!("{name} primary"),
         Some(Role::Any) => format!("{name} any"),
-        Some(Role::JoinsNobody) => format!("{name} joins nobody"),
+        Some(Role::NeverJoins) => format!("{name} joins nobody"),
         Some(Role::Joins(other)) => {
             format!(
                 "{name} joins {} at {}",
@@ -204,8 +204,8 @@ fn container_environment_determines_name_and_join_target() {
         ("", &[IMAGE], "meerkat@localhost alone"),
     ];
     for (host, variables, expected) in table {
-        let plan = plan(&around(host, variables), &config("")).unwrap();
-        assert_eq!(told(&plan), *expected, "{host} {variables:?}");
+        let plan = plan(&host_environment(host, variables), &config("")).unwrap();
+        assert_eq!(summary(&plan), *expected, "{host} {variables:?}");
     }
 }
 
@@ -228,18 +228,18 @@ fn configuration_determines_name_and_role() {
     ];
     for (host, toml, expected) in table {
         assert_eq!(
-            told(&plan(&around(host, &[]), &config(toml)).unwrap()),
+            summary(&plan(&host_environment(host, &[]), &config(toml)).unwrap()),
             expected,
             "{toml}"
         );
     }
     // The environment overrides the configuration, which supplies the remaining settings.
     let toml = "cookie = \"file\"\nnode = \"chat@b-2\"\nlisten = \"0.0.0.0:99\"\nseeds = [\"chat@c:1\", \"b-2\"]\ndns = \"all\"";
-    let image = around("x-1", &[("MEERKAT_CLUSTER_BY_HOSTNAME", "true")]);
+    let image = host_environment("x-1", &[("MEERKAT_CLUSTER_BY_HOSTNAME", "true")]);
     let found = plan(&image, &config(toml)).unwrap();
-    assert_eq!(told(&found), "chat@b-2 joins chat@b-1 at b-1:99");
-    let part = found.part.unwrap();
-    assert_eq!(part.proof, Proof::Cookie(Secret::new("file")));
+    assert_eq!(summary(&found), "chat@b-2 joins chat@b-1 at b-1:99");
+    let part = found.cluster.unwrap();
+    assert_eq!(part.proof, Credentials::Cookie(Secret::new("file")));
     assert_eq!(
         (part.address.as_str(), part.dns.as_deref()),
         ("b-2:99", Some("all:99"))
@@ -250,24 +250,24 @@ fn configuration_determines_name_and_role() {
         .map(|seed| seed.address.as_str())
         .collect();
     assert_eq!(seeds, ["c:1"], "without itself");
-    let given = around("x-1", &[("NODE_NAME", "n"), ("CLUSTER_COOKIE", "variable")]);
+    let given = host_environment("x-1", &[("NODE_NAME", "n"), ("CLUSTER_COOKIE", "variable")]);
     let found = plan(
         &given,
         &config("cookie = \"file\"\nadvertise = \"10.1.1.1\""),
     )
     .unwrap();
-    assert_eq!(told(&found), "n@x-1 primary");
-    let part = found.part.unwrap();
-    assert_eq!(part.proof, Proof::Cookie(Secret::new("variable")));
+    assert_eq!(summary(&found), "n@x-1 primary");
+    let part = found.cluster.unwrap();
+    assert_eq!(part.proof, Credentials::Cookie(Secret::new("variable")));
     assert_eq!(part.address, "10.1.1.1:4369");
 }
 
 #[test]
 fn image_without_a_cookie_uses_the_default_and_warns() {
     let image = [("MEERKAT_CLUSTER_BY_HOSTNAME", "true")];
-    let found = plan(&around("m-1", &image), &config("")).unwrap();
-    let part = found.part.as_ref().unwrap();
-    assert_eq!(part.proof, Proof::Cookie(Secret::new("meerkat")));
+    let found = plan(&host_environment("m-1", &image), &config("")).unwrap();
+    let part = found.cluster.as_ref().unwrap();
+    assert_eq!(part.proof, Credentials::Cookie(Secret::new("meerkat")));
     assert!(part.is_cookie_well_known);
     assert_eq!(found.warnings.len(), 1);
     assert!(
@@ -277,28 +277,32 @@ fn image_without_a_cookie_uses_the_default_and_warns() {
     );
 
     let given = [image[0], ("CLUSTER_COOKIE", "hunter2")];
-    let found = plan(&around("m-1", &given), &config("")).unwrap();
-    assert!(!found.part.as_ref().unwrap().is_cookie_well_known);
+    let found = plan(&host_environment("m-1", &given), &config("")).unwrap();
+    assert!(!found.cluster.as_ref().unwrap().is_cookie_well_known);
     assert!(found.warnings.is_empty());
     assert!(!format!("{found:?}").contains("hunter2"));
 
     let known = [("CLUSTER_COOKIE", "meerkat")];
     assert!(
-        plan(&around("m-1", &known), &config(""))
+        plan(&host_environment("m-1", &known), &config(""))
             .unwrap()
-            .part
+            .cluster
             .unwrap()
             .is_cookie_well_known
     );
 
-    let bare = plan(&around("m-1", &[("MASTER_ORDINAL", "1")]), &config("")).unwrap();
+    let bare = plan(
+        &host_environment("m-1", &[("MASTER_ORDINAL", "1")]),
+        &config(""),
+    )
+    .unwrap();
     assert_eq!(
-        (bare.part, bare.warnings.len()),
+        (bare.cluster, bare.warnings.len()),
         (None, 1),
         "the port opens only with a cookie"
     );
     let no_full = plan(
-        &around("m-1", &[("NODE_TYPE", "name"), image[0]]),
+        &host_environment("m-1", &[("NODE_TYPE", "name"), image[0]]),
         &config(""),
     )
     .unwrap();
@@ -342,14 +346,17 @@ fn invalid_settings_are_rejected() {
             "CLUSTER_WITH requires a cluster, but the nodes have no credentials",
         ),
     ] {
-        let error = plan(&around("m-1", &variables), &config(""))
+        let error = plan(&host_environment("m-1", &variables), &config(""))
             .unwrap_err()
             .to_string();
         assert!(error.starts_with(said), "{error}");
     }
-    let error = plan(&around("m", &[]), &config("seeds = [\"meerkat@one\"]"))
-        .unwrap_err()
-        .to_string();
+    let error = plan(
+        &host_environment("m", &[]),
+        &config("seeds = [\"meerkat@one\"]"),
+    )
+    .unwrap_err()
+    .to_string();
     assert!(
         error.starts_with("cluster.seeds requires a cluster"),
         "{error}"

@@ -6,9 +6,9 @@ use std::time::Duration;
 use meerkat_base::time::Millis;
 use meerkat_config::Config;
 use meerkat_services::archive::retention;
-use meerkat_storage::archive::Tended;
+use meerkat_storage::archive::MaintenanceReport;
 use meerkat_storage::jobs::lease::{self, JobLease};
-use meerkat_storage::{AccountNumber, Job, StoreError, Write, Written, jobs};
+use meerkat_storage::{AccountNumber, Job, StoreError, Write, WriteResult, jobs};
 use tokio::time::{Instant, timeout};
 
 use super::Node;
@@ -51,25 +51,25 @@ impl Node {
     /// Runs the job once a day, and soon after this node acquires its lease. Retries sooner after
     /// an error.
     pub(super) async fn daily(self: Arc<Self>, job: Job) {
-        tokio::time::sleep(jobs::AFTER_START).await;
-        let mut turn = self.turn(job);
+        tokio::time::sleep(jobs::STARTUP_DELAY).await;
+        let mut turn = self.job_lease(job);
         let mut next = Instant::now();
         while !self.is_stopping() {
             // Keep the lease between runs, so that the other nodes do not also run the job daily.
-            let is_mine = turn.take().await.is_ok_and(|lease| lease.is_some());
+            let is_mine = turn.acquire().await.is_ok_and(|lease| lease.is_some());
             if !is_mine {
                 next = Instant::now();
             } else if next <= Instant::now() {
-                next = Instant::now() + jobs::EVERY;
+                next = Instant::now() + jobs::DAILY_INTERVAL;
                 if let Err(error) = self.run_daily(&mut turn, job).await {
-                    turn.forget();
-                    next = Instant::now() + jobs::AFTER_ERROR;
+                    turn.invalidate();
+                    next = Instant::now() + jobs::RETRY_DELAY;
                     tracing::warn!(%error, job = job.name(), "failed to run a daily job");
                 }
             }
-            let _ = timeout(lease::ASK_EVERY, self.until_asked_to_stop()).await;
+            let _ = timeout(lease::POLL_INTERVAL, self.until_stop_requested()).await;
         }
-        turn.give_back().await;
+        turn.release().await;
     }
 
     async fn run_daily(&self, turn: &mut JobLease, job: Job) -> Result<(), StoreError> {
@@ -78,12 +78,12 @@ impl Node {
         if job != Job::Partitions {
             return self.expire_all(turn, &config, now).await;
         }
-        let tended = retention::tend(turn, &config, now).await?;
-        if tended != Tended::default() {
-            let Tended {
-                made,
+        let tended = retention::maintain_partitions(turn, &config, now).await?;
+        if tended != MaintenanceReport::default() {
+            let MaintenanceReport {
+                created: made,
                 dropped,
-                still_waiting,
+                still_queued: still_waiting,
             } = tended;
             tracing::info!(
                 ?made,
@@ -139,7 +139,7 @@ impl Node {
                     .position(step.name())
                     .and_then(|number| number.parse().ok());
                 let mut after = AccountNumber(resumed.unwrap_or(0));
-                while let Some(last) = self.c2s.devices.forget_old(now, after).await?
+                while let Some(last) = self.c2s.devices.remove_expired(now, after).await?
                     && turn.advance(step.name(), &last.0.to_string()).await?
                 {
                     after = last;
@@ -153,7 +153,7 @@ impl Node {
                     .await?
             }
             Step::Archives => {
-                let dropped = retention::keep(turn, config, now).await?;
+                let dropped = retention::expire_archives(turn, config, now).await?;
                 if dropped > 0 {
                     tracing::info!(dropped, "deleted expired messages from archives");
                 }
@@ -176,7 +176,7 @@ impl Node {
                 limit: BATCH,
             };
             match self.router.store.write(discard).await {
-                Ok(Written::Deleted(deleted)) if deleted.rows > 0 => {
+                Ok(WriteResult::Deleted(deleted)) if deleted.rows > 0 => {
                     tracing::warn!(
                         events = deleted.events,
                         "discarded expired outbox events: no event stream is configured"

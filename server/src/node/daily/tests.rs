@@ -4,8 +4,8 @@ use std::path::Path;
 
 use bytes::Bytes;
 use meerkat_base::time::Clock;
-use meerkat_storage::memory::Memory;
-use meerkat_storage::{Draft, Leases, Owner, Role, Store};
+use meerkat_storage::memory::MemoryStore;
+use meerkat_storage::{Leases, NewMessage, Owner, Role, Store};
 use tempfile::TempDir;
 use xmpp_core::BareJid;
 
@@ -16,8 +16,8 @@ const ACCOUNTS: usize = 300;
 
 /// Creates a store in which every account has one expired message. With one second per write,
 /// retention takes ten minutes.
-async fn slow_store() -> Arc<Memory> {
-    let store = Arc::new(Memory::new());
+async fn slow_store() -> Arc<MemoryStore> {
+    let store = Arc::new(MemoryStore::new());
     for number in 0..ACCOUNTS {
         let jid = BareJid::parse(&format!("user{number:03}@localhost")).expect("an address");
         let create = Write::CreateAccount {
@@ -26,7 +26,7 @@ async fn slow_store() -> Arc<Memory> {
             time: 1,
             roster_epoch: 7,
         };
-        let Ok(Written::Account(account)) = store.write(create).await else {
+        let Ok(WriteResult::Account(account)) = store.write(create).await else {
             panic!("no account")
         };
         let owner = Owner {
@@ -36,7 +36,7 @@ async fn slow_store() -> Arc<Memory> {
             },
             ..Owner::queued(account)
         };
-        let draft = Draft {
+        let draft = NewMessage {
             time: 1,
             owners: [owner].into_iter().collect(),
             stanza: Bytes::from("<message/>"),
@@ -46,10 +46,10 @@ async fn slow_store() -> Arc<Memory> {
     store
 }
 
-async fn node(store: &Arc<Memory>, directory: &TempDir) -> Arc<Node> {
+async fn node(store: &Arc<MemoryStore>, directory: &TempDir) -> Arc<Node> {
     let config = meerkat_config::parse("modules.mam.retention_days = 1", Path::new("test"), &[])
         .expect("valid");
-    let (store, among) = (store.clone(), ClusterParts::nobody());
+    let (store, among) = (store.clone(), ClusterParts::single_node());
     Node::build(
         config,
         directory.path(),
@@ -62,7 +62,7 @@ async fn node(store: &Arc<Memory>, directory: &TempDir) -> Arc<Node> {
     .expect("a node")
 }
 
-async fn until_messages_left(store: &Memory, count: usize) {
+async fn until_messages_left(store: &MemoryStore, count: usize) {
     let left = async {
         while store.count_messages() > count {
             tokio::time::sleep(Duration::from_secs(1)).await;

@@ -7,12 +7,13 @@ use cluster::transport::Weather;
 use tokio::time::Instant;
 
 use super::{
-    Client, SETTLED, Servers, assert_all, bodies, come_back, pause, scene, scene_on, send, sessions,
+    Client, SETTLED, Servers, assert_all, bodies, pause, resume_or_bind, scene, scene_on, send,
+    sessions,
 };
 
 /// Returns the clients that still hold the session after `<resumed/>`, with the messages that each
 /// received. Asserts that the others got a `conflict` error.
-async fn who_has_it(clients: Vec<Client>, when: &str) -> Vec<(Client, Vec<String>)> {
+async fn session_holders(clients: Vec<Client>, when: &str) -> Vec<(Client, Vec<String>)> {
     let mut have = Vec::new();
     for mut client in clients {
         let mut got = bodies(client.all().await);
@@ -32,7 +33,7 @@ async fn who_has_it(clients: Vec<Client>, when: &str) -> Vec<(Client, Vec<String
     have
 }
 
-async fn later(
+async fn resume_after(
     servers: &Servers,
     node: usize,
     lag: u64,
@@ -50,8 +51,8 @@ async fn one_of_two_concurrent_resumptions_wins() {
             let (servers, romeo, id, h) = scene().await;
             let when = format!("{one}, and {other} {lag} ms later");
             let tried = tokio::join!(
-                later(&servers, one, 0, &id, h),
-                later(&servers, other, lag, &id, h)
+                resume_after(&servers, one, 0, &id, h),
+                resume_after(&servers, other, lag, &id, h)
             );
             for refused in [&tried.0, &tried.1]
                 .into_iter()
@@ -63,7 +64,8 @@ async fn one_of_two_concurrent_resumptions_wins() {
                 );
             }
             send(&romeo, 3..5).await;
-            let have = who_has_it([tried.0, tried.1].into_iter().flatten().collect(), &when).await;
+            let have =
+                session_holders([tried.0, tried.1].into_iter().flatten().collect(), &when).await;
             assert_eq!(have.len(), 1, "{when}");
             assert_all(&have[0].1, 5, &when);
             assert_eq!(sessions(&servers, &[0, 1, 2]), 1, "{when}");
@@ -79,9 +81,9 @@ async fn one_of_three_concurrent_resumptions_wins_and_no_message_is_lost() {
         let (servers, romeo, id, h) = scene().await;
         let when = format!("lag {lag}");
         let tried = tokio::join!(
-            later(&servers, 0, lag % 3, &id, h),
-            later(&servers, 1, lag / 3, &id, h),
-            later(&servers, 2, (lag * 7) % 4, &id, h)
+            resume_after(&servers, 0, lag % 3, &id, h),
+            resume_after(&servers, 1, lag / 3, &id, h),
+            resume_after(&servers, 2, (lag * 7) % 4, &id, h)
         );
         let tried = [tried.0, tried.1, tried.2];
         for refused in tried.iter().filter_map(|tried| tried.as_ref().err()) {
@@ -89,7 +91,7 @@ async fn one_of_three_concurrent_resumptions_wins_and_no_message_is_lost() {
         }
         send(&romeo, 3..5).await;
         let clients: Vec<Client> = tried.into_iter().flatten().collect();
-        let have = who_has_it(clients, &when).await;
+        let have = session_holders(clients, &when).await;
         assert_eq!(have.len(), 1, "{when}");
         assert_all(&have[0].1, 5, &when);
         assert_eq!(sessions(&servers, &[0, 1, 2]), 1, "{when}");
@@ -153,7 +155,7 @@ async fn transfer_completes_after_the_client_has_disconnected() {
         let _ = servers.resume_as(juliet, &id, h).await;
         send(&romeo, 3..5).await;
         pause(100).await;
-        let (mut juliet, _) = come_back(&servers, 0, &id, h).await;
+        let (mut juliet, _) = resume_or_bind(&servers, 0, &id, h).await;
         pause(SETTLED).await;
         let when = format!("{early} ms");
         assert_all(&bodies(juliet.all().await), 5, &when);

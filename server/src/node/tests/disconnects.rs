@@ -17,7 +17,7 @@ async fn bind(client: &Client) {
         .await;
 }
 
-fn assert_nobody(servers: &Servers, when: &str) {
+fn assert_no_sessions(servers: &Servers, when: &str) {
     assert_eq!(sessions(servers, &[0, 1, 2]), 0, "{when}: in the table");
     assert!(
         servers
@@ -37,7 +37,7 @@ async fn disconnect_before_the_bind_result_leaves_no_session() {
         bind(&client).await;
         client.socket.close();
         pause(100).await;
-        assert_nobody(&servers, &format!("{node}"));
+        assert_no_sessions(&servers, &format!("{node}"));
     }
 }
 
@@ -70,6 +70,6 @@ async fn interrupted_bind_leaves_no_session() {
                 begun.elapsed()
             );
         }
-        assert_nobody(&servers, &format!("{stops}"));
+        assert_no_sessions(&servers, &format!("{stops}"));
     }
 }

@@ -2,7 +2,7 @@
 
 use cluster::NodeId;
 
-use super::{SETTLED, assert_all, bodies, come_back, pause, scene, send, sessions};
+use super::{SETTLED, assert_all, bodies, pause, resume_or_bind, scene, send, sessions};
 
 /// The link delivers the session after a delay, either before or after the resumption has timed
 /// out.
@@ -15,7 +15,8 @@ async fn delayed_snapshot_is_used_only_before_the_timeout() {
             pause(cut).await;
             servers.network.heal();
         };
-        let ((mut juliet, is_resumed), ()) = tokio::join!(come_back(&servers, 2, &id, h), healed);
+        let ((mut juliet, is_resumed), ()) =
+            tokio::join!(resume_or_bind(&servers, 2, &id, h), healed);
         assert_eq!(is_resumed, in_time);
         pause(SETTLED).await;
         send(&romeo, 3..5).await;
@@ -36,7 +37,8 @@ async fn snapshot_that_times_out_loses_no_messages() {
             pause(7_000).await;
             servers.network.heal();
         };
-        let ((mut juliet, is_resumed), ()) = tokio::join!(come_back(&servers, 2, &id, h), broken);
+        let ((mut juliet, is_resumed), ()) =
+            tokio::join!(resume_or_bind(&servers, 2, &id, h), broken);
         pause(SETTLED).await;
         assert_all(
             &bodies(juliet.all().await),
@@ -67,7 +69,7 @@ async fn full_link_does_not_prevent_a_new_login() {
     for (from, to) in [(2, 3), (3, 2)] {
         let (servers, romeo, id, h) = scene().await;
         servers.network.fill(NodeId(from), NodeId(to), true);
-        let (mut juliet, is_resumed) = come_back(&servers, 2, &id, h).await;
+        let (mut juliet, is_resumed) = resume_or_bind(&servers, 2, &id, h).await;
         assert!(!is_resumed);
         send(&romeo, 3..5).await;
         pause(SETTLED).await;
@@ -85,7 +87,7 @@ async fn session_blocked_by_a_full_link_can_be_resumed_on_another_node() {
         servers.network.fill(NodeId(from), NodeId(to), true);
         assert!(servers.resume(2, "juliet", &id, h).await.is_err());
         send(&romeo, 3..5).await;
-        let (mut juliet, is_resumed) = come_back(&servers, 0, &id, h).await;
+        let (mut juliet, is_resumed) = resume_or_bind(&servers, 0, &id, h).await;
         assert!(is_resumed, "{from} to {to}");
         assert_all(&bodies(juliet.all().await), 5, &format!("{from} to {to}"));
     }

@@ -48,7 +48,7 @@ async fn scene_on(servers: Servers) -> (Servers, Client, String, u32) {
 
 /// Resumes like a real client, and binds a new session if that fails. Also returns whether the
 /// session was resumed.
-async fn come_back(servers: &Servers, node: usize, id: &str, h: u32) -> (Client, bool) {
+async fn resume_or_bind(servers: &Servers, node: usize, id: &str, h: u32) -> (Client, bool) {
     match servers.resume(node, "juliet", id, h).await {
         Ok(juliet) => (juliet, true),
         Err(_) => (servers.log_in(node, "juliet", "balcony").await.0, false),

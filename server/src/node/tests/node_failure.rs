@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use super::{SETTLED, assert_all, bodies, come_back, pause, scene, send, sessions};
+use super::{SETTLED, assert_all, bodies, pause, resume_or_bind, scene, send, sessions};
 
 #[tokio::test(start_paused = true)]
 async fn old_node_failure_during_transfer_loses_no_messages() {
@@ -14,7 +14,8 @@ async fn old_node_failure_during_transfer_loses_no_messages() {
             servers.kill(1).await;
             send(&romeo, 3..5).await;
         };
-        let ((mut juliet, is_resumed), ()) = tokio::join!(come_back(&servers, 2, &id, h), killed);
+        let ((mut juliet, is_resumed), ()) =
+            tokio::join!(resume_or_bind(&servers, 2, &id, h), killed);
         resumed += usize::from(is_resumed);
         pause(SETTLED).await;
         assert_all(
@@ -45,7 +46,7 @@ async fn new_node_failure_during_transfer_loses_no_messages() {
         );
         let (_, ()) = tokio::join!(resumed, killed);
         // Juliet tries the first node. Her session is either available, in transit, or gone.
-        let (mut juliet, is_resumed) = come_back(&servers, 0, &id, h).await;
+        let (mut juliet, is_resumed) = resume_or_bind(&servers, 0, &id, h).await;
         pause(SETTLED).await;
         assert_all(
             &bodies(juliet.all().await),

@@ -28,7 +28,7 @@ async fn ends(client: &mut Client, of: &str) -> Stanzas {
 }
 
 #[derive(Debug, Clone, Copy)]
-enum Going {
+enum Departure {
     Leaves,
     Dies,
     ReturnsAndLeaves,
@@ -37,21 +37,21 @@ enum Going {
 }
 
 /// Transfers Juliet's session and ends it as `going` specifies. Returns the node on which it ended.
-async fn go(servers: &Servers, juliet: Client, id: &str, going: Going) -> usize {
+async fn go(servers: &Servers, juliet: Client, id: &str, going: Departure) -> usize {
     let juliet = servers
         .resume(2, "juliet", id, juliet.h)
         .await
         .expect("resumed");
     let (juliet, node) = match going {
-        Going::Leaves | Going::Dies => (juliet, 2),
-        Going::ReturnsAndLeaves => (
+        Departure::Leaves | Departure::Dies => (juliet, 2),
+        Departure::ReturnsAndLeaves => (
             servers
                 .resume(1, "juliet", id, juliet.h)
                 .await
                 .expect("resumed"),
             1,
         ),
-        Going::GoesOnAndLeaves | Going::GoesOnAndDies => (
+        Departure::GoesOnAndLeaves | Departure::GoesOnAndDies => (
             servers
                 .resume(0, "juliet", id, juliet.h)
                 .await
@@ -61,15 +61,17 @@ async fn go(servers: &Servers, juliet: Client, id: &str, going: Going) -> usize 
     };
     pause(1_500).await;
     match going {
-        Going::Dies | Going::GoesOnAndDies => servers.kill(node).await,
+        Departure::Dies | Departure::GoesOnAndDies => servers.kill(node).await,
         _ => juliet.say("</stream:stream>").await,
     }
     // Wait until the notifications triggered by the Raft log have been sent too.
-    pause(if matches!(going, Going::Dies | Going::GoesOnAndDies) {
-        SETTLED
-    } else {
-        3_000
-    })
+    pause(
+        if matches!(going, Departure::Dies | Departure::GoesOnAndDies) {
+            SETTLED
+        } else {
+            3_000
+        },
+    )
     .await;
     node
 }
@@ -77,11 +79,11 @@ async fn go(servers: &Servers, juliet: Client, id: &str, going: Going) -> usize 
 #[tokio::test(start_paused = true)]
 async fn transferred_session_is_reported_unavailable_once_on_every_node() {
     let goings = [
-        Going::Leaves,
-        Going::Dies,
-        Going::ReturnsAndLeaves,
-        Going::GoesOnAndLeaves,
-        Going::GoesOnAndDies,
+        Departure::Leaves,
+        Departure::Dies,
+        Departure::ReturnsAndLeaves,
+        Departure::GoesOnAndLeaves,
+        Departure::GoesOnAndDies,
     ];
     for (befriended, going) in goings
         .into_iter()
@@ -100,7 +102,7 @@ async fn transferred_session_is_reported_unavailable_once_on_every_node() {
         juliet.all().await;
         let node = go(&servers, juliet, &id, going).await;
         for (at, romeo) in romeos.iter_mut().enumerate() {
-            let is_dead = at == node && matches!(going, Going::Dies | Going::GoesOnAndDies);
+            let is_dead = at == node && matches!(going, Departure::Dies | Departure::GoesOnAndDies);
             if !is_dead {
                 let seen = ends(romeo, "juliet").await;
                 let when = format!("{going:?}, befriended: {befriended}, on node {at}");

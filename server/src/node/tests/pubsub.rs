@@ -25,7 +25,7 @@ struct Viewer {
 }
 
 impl Viewer {
-    async fn come(servers: &Servers, number: usize) -> Viewer {
+    async fn connect(servers: &Servers, number: usize) -> Viewer {
         let server = number % servers.nodes.len();
         let (client, resume_id) = servers.log_in(server, "romeo", &number.to_string()).await;
         client
@@ -120,7 +120,7 @@ async fn storm(seed: u64) {
     let servers = Servers::new(3).await;
     let mut all = Vec::new();
     for number in 0..6 {
-        all.push(Viewer::come(&servers, number).await);
+        all.push(Viewer::connect(&servers, number).await);
     }
     let victim = chance.random_range(0..3);
     let steps = chance.random_range(45..300);
@@ -188,8 +188,8 @@ fn notifications_survive_partitions_node_failures_and_stalls() {
 #[tokio::test(start_paused = true)]
 async fn slow_client_keeps_its_session_and_gets_the_newest_items() {
     let servers = Servers::with(2, |config| config.limits.bytes_per_second = Limit::None).await;
-    let mut busy = Viewer::come(&servers, 0).await;
-    let mut asleep = Viewer::come(&servers, 1).await;
+    let mut busy = Viewer::connect(&servers, 0).await;
+    let mut asleep = Viewer::connect(&servers, 1).await;
     for id in 0..90 {
         busy.publish(NODES[id as usize % 3], id, &"x".repeat(50_000))
             .await;

@@ -2,7 +2,9 @@
 
 use cluster::NodeId;
 
-use super::{SETTLED, Servers, assert_all, bare, bodies, come_back, pause, scene, send, sessions};
+use super::{
+    SETTLED, Servers, assert_all, bare, bodies, pause, resume_or_bind, scene, send, sessions,
+};
 
 /// Asserts that all nodes agree on Juliet's one session.
 fn assert_agreed(servers: &Servers, when: &str) {
@@ -25,7 +27,8 @@ async fn partition_of_the_old_node_loses_no_messages() {
             pause(cut).await;
             servers.network.heal();
         };
-        let ((mut juliet, is_resumed), ()) = tokio::join!(come_back(&servers, 2, &id, h), healed);
+        let ((mut juliet, is_resumed), ()) =
+            tokio::join!(resume_or_bind(&servers, 2, &id, h), healed);
         assert_eq!(is_resumed, cut <= 3_000, "{cut} ms");
         pause(SETTLED).await;
         send(&romeo, 5..6).await;
@@ -91,7 +94,7 @@ async fn transfer_fails_when_the_new_node_cannot_reach_the_leader() {
     servers.network.cut(NodeId(1), NodeId(3));
     assert!(servers.resume(2, "juliet", &id, h).await.is_err());
     send(&romeo, 3..5).await;
-    let (mut juliet, is_resumed) = come_back(&servers, 0, &id, h).await;
+    let (mut juliet, is_resumed) = resume_or_bind(&servers, 0, &id, h).await;
     assert!(!is_resumed, "the snapshot has already been taken");
     pause(SETTLED).await;
     assert_all(&bodies(juliet.all().await), 5, "during the partition");

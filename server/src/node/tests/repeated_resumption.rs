@@ -10,9 +10,9 @@ use xmpp_core::{Kind, Stanza, Type, ns};
 use super::{Servers, pause};
 
 /// SplitMix64.
-struct Chance(u64);
+struct SplitMix64(u64);
 
-impl Chance {
+impl SplitMix64 {
     fn below(&mut self, bound: u64) -> u64 {
         self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
         let mut mixed = self.0;
@@ -45,7 +45,7 @@ fn seeds(usual: u64) -> std::ops::Range<u64> {
 async fn follow(seed: u64) {
     const MESSAGES: u64 = 500;
     let servers = Servers::new(3).await;
-    let mut chance = Chance(seed);
+    let mut chance = SplitMix64(seed);
     let (mut romeo, _) = servers.log_in(0, "romeo", "orchard").await;
     let (mut juliet, id) = servers.log_in(1, "juliet", "balcony").await;
     let mut sent = 0;
@@ -113,7 +113,7 @@ async fn messages_from_three_nodes_arrive_in_order_across_transfers() {
     }
 }
 
-const OF_EACH: u64 = 120;
+const MESSAGES_PER_SENDER: u64 = 120;
 
 async fn follow_three(seed: u64) {
     let servers = Servers::new(3).await;
@@ -121,7 +121,7 @@ async fn follow_three(seed: u64) {
         delay: Duration::from_micros(200)..Duration::from_millis(20),
         lost_per_mille: 0,
     });
-    let mut chance = Chance(seed);
+    let mut chance = SplitMix64(seed);
     let mut senders = Vec::new();
     for node in 0..3 {
         senders.push(servers.log_in(node, "romeo", &format!("r{node}")).await.0);
@@ -151,8 +151,8 @@ async fn follow_three(seed: u64) {
         }
     };
     let sending = async {
-        let mut chance = Chance(!seed);
-        for number in 0..OF_EACH {
+        let mut chance = SplitMix64(!seed);
+        for number in 0..MESSAGES_PER_SENDER {
             for (at, romeo) in senders.iter_mut().enumerate() {
                 let to = if chance.below(2) == 0 {
                     "juliet@localhost"
@@ -174,7 +174,7 @@ async fn follow_three(seed: u64) {
         note_of_each(&stanza, &mut got);
     }
     for at in 0..3 {
-        let expected: Vec<u64> = (0..OF_EACH).collect();
+        let expected: Vec<u64> = (0..MESSAGES_PER_SENDER).collect();
         assert_eq!(
             got.remove(&at.to_string()).unwrap_or_default(),
             expected,

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use cluster::NodeId;
 use meerkat_storage::Users;
-use meerkat_storage::archive::{Archive, End, Filter};
+use meerkat_storage::archive::{Archive, ArchiveFilter, PageEnd};
 use rand::prelude::*;
 use xmpp_core::xml::Frame;
 use xmpp_core::{BareJid, Kind, Stanza, Type, ns};
@@ -22,24 +22,24 @@ struct Occupant {
     resume_id: String,
     node: usize,
     nick: String,
-    screens: BTreeMap<BareJid, Screen>,
+    screens: BTreeMap<BareJid, RoomView>,
     /// The ids of sent messages that have been neither reflected nor rejected.
     unanswered: BTreeSet<String>,
     refused: usize,
 }
 
 #[derive(Default)]
-struct Screen {
+struct RoomView {
     messages: Vec<String>,
     /// The occupants' nicknames, each with its status.
     present: BTreeMap<String, String>,
-    seen_to_go: BTreeSet<String>,
+    departed: BTreeSet<String>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq)]
 enum Fault {
     Kill,
-    Cut,
+    Partition,
     Stall,
 }
 
@@ -78,7 +78,7 @@ impl Occupant {
             .await;
     }
 
-    async fn say(&mut self, number: usize, id: String, body: &str) {
+    async fn send_message(&mut self, number: usize, id: String, body: &str) {
         let to = room(number);
         self.client
             .say(&format!(
@@ -122,7 +122,7 @@ impl Occupant {
             (Kind::Presence, Type::Unavailable) => {
                 assert_ne!(nick, self.nick, "the occupant was removed from {from}");
                 screen.present.remove(&nick);
-                screen.seen_to_go.insert(nick);
+                screen.departed.insert(nick);
             }
             (Kind::Presence, _) => {
                 _ = screen.present.insert(
@@ -163,7 +163,7 @@ async fn archive(servers: &Servers, room: &BareJid) -> Vec<String> {
         .number;
     let saved = servers
         .store
-        .archived(room, &Filter::default(), End::Oldest, 100_000)
+        .archived(room, &ArchiveFilter::default(), PageEnd::Oldest, 100_000)
         .await
         .expect("a store");
     saved
@@ -203,7 +203,7 @@ async fn talk(
                 one.send_presence(room, &format!("<status>{word}</status>"))
                     .await
             }
-            _ => one.say(room, word, "Peace").await,
+            _ => one.send_message(room, word, "Peace").await,
         }
     }
 }
@@ -232,7 +232,7 @@ async fn storm(fault: Fault, seed: u64) {
         .collect();
     match fault {
         Fault::Kill => servers.kill(victim).await,
-        Fault::Cut => (1..=3)
+        Fault::Partition => (1..=3)
             .map(NodeId)
             .filter(|other| *other != id)
             .for_each(|other| servers.network.cut(id, other)),
@@ -289,9 +289,9 @@ async fn storm(fault: Fault, seed: u64) {
                 one.refused
             );
             assert!(
-                !is_spared || screen.seen_to_go.is_subset(&struck),
+                !is_spared || screen.departed.is_subset(&struck),
                 "{what}: {:?} left",
-                screen.seen_to_go
+                screen.departed
             );
         }
     }
@@ -308,7 +308,7 @@ fn rooms_survive_a_node_failure() {
 
 #[test]
 fn rooms_survive_a_network_partition() {
-    storms(Fault::Cut);
+    storms(Fault::Partition);
 }
 
 #[test]
@@ -330,7 +330,7 @@ async fn slow_client_in_200_rooms_keeps_its_session_and_misses_no_message() {
     let mut deaf = Occupant::join(&servers, 1, 200).await;
     for number in 0..1_000 {
         talker
-            .say(number % 200, number.to_string(), &"a".repeat(1_000))
+            .send_message(number % 200, number.to_string(), &"a".repeat(1_000))
             .await;
         talker.read(10).await;
     }

@@ -14,7 +14,7 @@ use meerkat_base::time::Clock;
 use meerkat_config::{Config, TlsMode};
 use meerkat_net::socket::memory::pair;
 use meerkat_router::peers::{PeerReceiver, on_server_runtime};
-use meerkat_storage::memory::Memory;
+use meerkat_storage::memory::MemoryStore;
 use meerkat_storage::{RosterItem, Store, Subscription, Users, Write};
 use meerkat_telemetry::metrics::Metrics;
 use tempfile::TempDir;
@@ -29,7 +29,7 @@ const HEADER: &str = "<stream:stream xmlns='jabber:client' xmlns:stream='http://
 
 pub struct Servers {
     pub nodes: Vec<Arc<Node>>,
-    pub store: Arc<Memory>,
+    pub store: Arc<MemoryStore>,
     pub network: MemoryNetwork,
     members: Vec<Arc<Member>>,
     _arrivals: Vec<Arc<PeerReceiver>>,
@@ -49,10 +49,13 @@ impl Servers {
     pub async fn on(
         count: u32,
         configure: impl Fn(&mut Config),
-        view: impl Fn(&Arc<Memory>) -> Arc<Memory>,
+        view: impl Fn(&Arc<MemoryStore>) -> Arc<MemoryStore>,
     ) -> Servers {
         let network = MemoryNetwork::new(u64::from(count), Weather::calm());
-        let (store, folder) = (Arc::new(Memory::new()), TempDir::new().expect("a folder"));
+        let (store, folder) = (
+            Arc::new(MemoryStore::new()),
+            TempDir::new().expect("a folder"),
+        );
         let (mut nodes, mut members, mut all_arrivals) =
             (Vec::new(), Vec::<Arc<Member>>::new(), Vec::new());
         for id in 1..=count {

@@ -8,9 +8,9 @@ use std::time::Duration;
 
 use futures_util::future::join_all;
 use meerkat_config::Config;
-use meerkat_storage::archive::{Archive, End, Filter};
-use meerkat_storage::memory::{Interruption, Memory};
-use meerkat_storage::{MessageId, OfflineQueue, Saved, Users};
+use meerkat_storage::archive::{Archive, ArchiveFilter, PageEnd};
+use meerkat_storage::memory::{Interruption, MemoryStore};
+use meerkat_storage::{MessageId, OfflineQueue, StoredMessage, Users};
 use rand::prelude::*;
 use tokio::time::Instant;
 use xmpp_core::xml::Frame;
@@ -39,7 +39,7 @@ struct App<'a> {
     resume_id: Option<String>,
     /// Whether the app reuses its resource. Otherwise each session gets a random one.
     keeps_resource: bool,
-    patience: Duration,
+    timeout: Duration,
     /// Number of stanzas that the server has acknowledged. `uncounted` holds the rest, and
     /// `progress` is the time of the last acknowledgement.
     counted: u32,
@@ -76,7 +76,7 @@ impl<'a> App<'a> {
             client,
             resume_id: chance.random_bool(0.5).then_some(id),
             keeps_resource: chance.random_bool(0.5),
-            patience: Duration::from_millis(chance.random_range(3_000..12_000)),
+            timeout: Duration::from_millis(chance.random_range(3_000..12_000)),
             counted: 1,
             uncounted: VecDeque::new(),
             progress: Instant::now(),
@@ -136,7 +136,7 @@ impl<'a> App<'a> {
             pause(chance.random_range(50..600)).await;
             self.read().await;
             if self.client.is_closed
-                || (!self.uncounted.is_empty() && self.progress.elapsed() > self.patience)
+                || (!self.uncounted.is_empty() && self.progress.elapsed() > self.timeout)
             {
                 self.reconnect(&mut chance).await;
             }
@@ -235,7 +235,7 @@ struct Stored {
 }
 
 async fn stored(servers: &Servers, owner: &BareJid) -> Stored {
-    let count = |messages: Vec<Saved>| {
+    let count = |messages: Vec<StoredMessage>| {
         let mut counts = BTreeMap::new();
         for saved in messages {
             let id = Stanza::read(&saved.stanza)
@@ -256,7 +256,7 @@ async fn stored(servers: &Servers, owner: &BareJid) -> Stored {
     Stored {
         archive: count(
             store
-                .archived(owner, &Filter::default(), End::Oldest, all)
+                .archived(owner, &ArchiveFilter::default(), PageEnd::Oldest, all)
                 .await
                 .expect("reads"),
         ),
@@ -269,7 +269,7 @@ async fn stored(servers: &Servers, owner: &BareJid) -> Stored {
     }
 }
 
-async fn interrupt(connection: &Memory, mut chance: StdRng) {
+async fn interrupt(connection: &MemoryStore, mut chance: StdRng) {
     pause(chance.random_range(1_000..4_000)).await;
     connection.interrupt_next_save(match chance.random_range(0..3) {
         0 => Interruption::RequestLost,
@@ -285,7 +285,7 @@ async fn interrupt(connection: &Memory, mut chance: StdRng) {
 async fn storm(seed: u64) -> usize {
     let mut chance = StdRng::seed_from_u64(seed);
     let connections = std::cell::RefCell::new(Vec::new());
-    let connect = |store: &Arc<Memory>| {
+    let connect = |store: &Arc<MemoryStore>| {
         let connection = Arc::new(store.connect());
         connections.borrow_mut().push(connection.clone());
         connection

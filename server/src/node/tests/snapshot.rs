@@ -11,10 +11,10 @@ const CARBONS: &str = "<iq type='set' id='c'><enable xmlns='urn:xmpp:carbons:2'/
 const LISTS: &str = "<iq type='get' id='l'><query xmlns='jabber:iq:roster'/></iq><iq type='get' id='b'><blocklist xmlns='urn:xmpp:blocking'/></iq>";
 
 /// Milliseconds within which a node failure is detected and the resulting presence is sent.
-const MISSED: u64 = 9_000;
+const FAILURE_DETECTED: u64 = 9_000;
 
 /// Reads all pending stanzas, as XML.
-async fn got(client: &mut Client) -> Vec<String> {
+async fn received(client: &mut Client) -> Vec<String> {
     let mut all = Vec::new();
     while let Some(stanza) = client.stanza().await {
         let mut xml = Vec::new();
@@ -52,16 +52,16 @@ async fn transferred_session_gets_unavailable_presence_when_a_contacts_node_fail
         let (_romeo, _) = servers.log_in(romeos, "romeo", "orchard").await;
         let (mut juliet, id) = servers.log_in(0, "juliet", "balcony").await;
         assert!(
-            got(&mut juliet)
+            received(&mut juliet)
                 .await
                 .concat()
                 .contains("romeo@localhost/orchard")
         );
         let mut juliet = moved(&servers, 1, juliet, &id).await;
-        assert_eq!(got(&mut juliet).await.len(), 0);
+        assert_eq!(received(&mut juliet).await.len(), 0);
         servers.kill(romeos).await;
-        pause(MISSED).await;
-        let told = got(&mut juliet).await;
+        pause(FAILURE_DETECTED).await;
+        let told = received(&mut juliet).await;
         assert_eq!(
             (told.len(), ends(&told, "romeo@localhost/orchard")),
             (1, 1),
@@ -84,19 +84,19 @@ async fn contact_gets_one_unavailable_presence_from_a_transferred_session() {
             let (mut romeo, _) = servers.log_in(romeos, "romeo", "orchard").await;
             let (juliet, id) = servers.log_in(0, "juliet", "balcony").await;
             assert!(
-                got(&mut romeo)
+                received(&mut romeo)
                     .await
                     .concat()
                     .contains("juliet@localhost/balcony")
             );
             let juliet = moved(&servers, 1, juliet, &id).await;
-            assert_eq!(got(&mut romeo).await.len(), 0);
+            assert_eq!(received(&mut romeo).await.len(), 0);
             match dies {
                 true => servers.kill(1).await,
                 false => juliet.say("</stream:stream>").await,
             }
-            pause(MISSED).await;
-            let told = got(&mut romeo).await;
+            pause(FAILURE_DETECTED).await;
+            let told = received(&mut romeo).await;
             assert_eq!(
                 (told.len(), ends(&told, "juliet@localhost/balcony")),
                 (1, 1),
@@ -118,11 +118,11 @@ async fn transferred_session_gets_unavailable_presence_from_a_directed_presence_
             let servers = Servers::new(5).await;
             let (romeo, _) = servers.log_in(romeos, "romeo", "orchard").await;
             let (mut juliet, id) = servers.log_in(0, "juliet", "balcony").await;
-            got(&mut juliet).await;
+            received(&mut juliet).await;
             romeo.say("<presence to='juliet@localhost/balcony'/>").await;
             pause(50).await;
             assert!(
-                got(&mut juliet)
+                received(&mut juliet)
                     .await
                     .concat()
                     .contains("romeo@localhost/orchard")
@@ -132,8 +132,8 @@ async fn transferred_session_gets_unavailable_presence_from_a_directed_presence_
                 true => servers.kill(romeos).await,
                 false => romeo.say("</stream:stream>").await,
             }
-            pause(MISSED).await;
-            let told = got(&mut juliet).await;
+            pause(FAILURE_DETECTED).await;
+            let told = received(&mut juliet).await;
             assert_eq!(
                 (told.len(), ends(&told, "romeo@localhost/orchard")),
                 (1, 1),
@@ -152,10 +152,10 @@ async fn directed_presence_to_a_contact_ends_with_one_unavailable_presence() {
     let (mut juliet, _) = servers.log_in(0, "juliet", "balcony").await;
     romeo.say("<presence to='juliet@localhost/balcony'/>").await;
     pause(50).await;
-    got(&mut juliet).await;
+    received(&mut juliet).await;
     romeo.say("</stream:stream>").await;
-    pause(MISSED).await;
-    let told = got(&mut juliet).await;
+    pause(FAILURE_DETECTED).await;
+    let told = received(&mut juliet).await;
     assert_eq!(
         (told.len(), ends(&told, "romeo@localhost/orchard")),
         (1, 1),
@@ -172,7 +172,7 @@ async fn carbons_and_list_pushes_stay_enabled_after_a_transfer() {
     let (mut juliet, id) = servers.log_in(0, "juliet", "balcony").await;
     juliet.say(&format!("{CARBONS}{LISTS}")).await;
     pause(50).await;
-    got(&mut juliet).await;
+    received(&mut juliet).await;
     let mut juliet = moved(&servers, 1, juliet, &id).await;
     romeo
         .message("juliet@localhost/tablet", "to the tablet")
@@ -180,7 +180,7 @@ async fn carbons_and_list_pushes_stay_enabled_after_a_transfer() {
     tablet.say("<iq type='set' id='r'><query xmlns='jabber:iq:roster'><item jid='nurse@localhost'/></query></iq>").await;
     tablet.say("<iq type='set' id='k'><block xmlns='urn:xmpp:blocking'><item jid='paris@localhost'/></block></iq>").await;
     pause(3_000).await;
-    let told = got(&mut juliet).await;
+    let told = received(&mut juliet).await;
     for what in [
         "<received xmlns='urn:xmpp:carbons:2'",
         "<item jid='nurse@localhost'",
@@ -193,7 +193,7 @@ async fn carbons_and_list_pushes_stay_enabled_after_a_transfer() {
         );
     }
     assert!(
-        !got(&mut tablet).await.concat().contains("nurse"),
+        !received(&mut tablet).await.concat().contains("nurse"),
         "the tablet never requested the lists"
     );
 }
@@ -206,7 +206,7 @@ async fn missed_list_changes_are_pushed_after_a_transfer() {
     juliet.say(LISTS).await;
     pause(50).await;
     let mut juliet = juliet;
-    got(&mut juliet).await;
+    received(&mut juliet).await;
     let store = &servers.nodes[0].router.store;
     let owner = store
         .account(&bare("juliet"))
@@ -229,10 +229,10 @@ async fn missed_list_changes_are_pushed_after_a_transfer() {
         })
         .await
         .expect("a store");
-    servers.nodes[1].router.accounts.forget_all();
+    servers.nodes[1].router.accounts.invalidate_all();
     let mut juliet = moved(&servers, 1, juliet, &id).await;
     pause(3_000).await;
-    let told = got(&mut juliet).await;
+    let told = received(&mut juliet).await;
     for what in [
         "<block xmlns='urn:xmpp:blocking'><item jid='nurse@localhost'",
         "<item jid='nurse@localhost' subscription",
@@ -252,7 +252,7 @@ async fn transfer_keeps_directed_presence_and_reactivates_an_inactive_client() {
     let servers = Servers::new(2).await;
     let (mut romeo, _) = servers.log_in(0, "romeo", "orchard").await;
     let (mut juliet, id) = servers.log_in(0, "juliet", "balcony").await;
-    got(&mut juliet).await;
+    received(&mut juliet).await;
     juliet
         .say("<presence to='romeo@localhost/orchard'/><inactive xmlns='urn:xmpp:csi:0'/>")
         .await;
@@ -260,10 +260,14 @@ async fn transfer_keeps_directed_presence_and_reactivates_an_inactive_client() {
         .say("<presence to='juliet@localhost/balcony'><show>away</show></presence>")
         .await;
     pause(50).await;
-    assert_eq!(got(&mut juliet).await.len(), 0, "the client is inactive");
+    assert_eq!(
+        received(&mut juliet).await.len(),
+        0,
+        "the client is inactive"
+    );
     let mut juliet = moved(&servers, 1, juliet, &id).await;
     assert!(
-        got(&mut juliet)
+        received(&mut juliet)
             .await
             .concat()
             .contains("<show>away</show>")
@@ -273,12 +277,15 @@ async fn transfer_keeps_directed_presence_and_reactivates_an_inactive_client() {
         .await;
     pause(50).await;
     assert!(
-        got(&mut juliet).await.concat().contains("<show>dnd</show>"),
+        received(&mut juliet)
+            .await
+            .concat()
+            .contains("<show>dnd</show>"),
         "the client is active again"
     );
-    got(&mut romeo).await;
+    received(&mut romeo).await;
     juliet.say("</stream:stream>").await;
-    pause(MISSED).await;
-    let told = got(&mut romeo).await;
+    pause(FAILURE_DETECTED).await;
+    let told = received(&mut romeo).await;
     assert_eq!(ends(&told, "juliet@localhost/balcony"), 1, "{told:?}");
 }

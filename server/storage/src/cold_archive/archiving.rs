@@ -14,7 +14,7 @@ use meerkat_base::time::Millis;
 use rand::random;
 use serde::Serialize;
 
-use super::Cold;
+use super::TieredStore;
 use super::format::{self, Entry};
 use crate::jobs::lease::JobLease;
 use crate::*;
@@ -22,12 +22,12 @@ use crate::*;
 /// The number of messages read from the store per query.
 const PAGE: usize = 500;
 /// The delay after which an orphaned file is deleted. Writing a file never takes this long.
-pub const WHEN_DUE: Millis = 60 * 60 * 1000;
+pub const ORPHAN_GRACE_PERIOD: Millis = 60 * 60 * 1000;
 
 /// The totals of a move, or of a dry run.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Moved {
+pub struct MoveReport {
     /// The number of files.
     pub files: u64,
     /// The number of messages.
@@ -39,7 +39,7 @@ pub struct Moved {
 }
 
 /// The contents of one file: all archived messages of an id range.
-struct Slice {
+struct FileBatch {
     first: MessageId,
     last: MessageId,
     messages: u64,
@@ -48,7 +48,7 @@ struct Slice {
     is_last: bool,
 }
 
-impl Cold {
+impl TieredStore {
     /// Moves all messages older than `before`. Returns `None` if this node does not hold the lease,
     /// or loses it.
     pub async fn move_before(
@@ -56,22 +56,22 @@ impl Cold {
         turn: &mut JobLease,
         before: Millis,
         now: Millis,
-    ) -> Result<Option<Moved>, StoreError> {
+    ) -> Result<Option<MoveReport>, StoreError> {
         let _one = self.working.lock().await;
-        let mut moved = Moved::default();
-        if turn.take().await?.is_none() {
+        let mut moved = MoveReport::default();
+        if turn.acquire().await?.is_none() {
             return Ok(None);
         }
         let _renewal = turn.renew_in_background();
-        let border = self.files()?.cold_border(before).await?;
+        let border = self.files()?.cold_cutoff_id(before).await?;
         loop {
             let slice = self
-                .slice(self.files()?.cold_reach().await?, border, before)
+                .next_batch(self.files()?.cold_high_water_mark().await?, border, before)
                 .await?;
             let (last, is_last) = (slice.last, slice.is_last);
             if !slice.entries.is_empty() {
-                let moving = self.move_slice(turn, slice, now);
-                let Some(file) = watched(&self.watch, Operation::ColdMove, moving).await? else {
+                let moving = self.move_batch(turn, slice, now);
+                let Some(file) = observe(&self.observer, Operation::ColdMove, moving).await? else {
                     return Ok(None);
                 };
                 moved.files += 1;
@@ -79,7 +79,7 @@ impl Cold {
                 moved.entries += file.entries;
                 moved.bytes += file.bytes;
             }
-            let Some(lease) = turn.take().await? else {
+            let Some(lease) = turn.acquire().await? else {
                 return Ok(None);
             };
             self.files()?.clear_cold(&lease, last).await?;
@@ -90,12 +90,12 @@ impl Cold {
     }
 
     /// Returns what [`Cold::move_before`] would move, without moving anything.
-    pub async fn movable(&self, before: Millis) -> Result<Moved, StoreError> {
-        let mut movable = Moved::default();
-        let border = self.files()?.cold_border(before).await?;
-        let mut after = self.files()?.cold_reach().await?;
+    pub async fn movable(&self, before: Millis) -> Result<MoveReport, StoreError> {
+        let mut movable = MoveReport::default();
+        let border = self.files()?.cold_cutoff_id(before).await?;
+        let mut after = self.files()?.cold_high_water_mark().await?;
         loop {
-            let slice = self.slice(after, border, before).await?;
+            let slice = self.next_batch(after, border, before).await?;
             after = slice.last;
             movable.files += u64::from(!slice.entries.is_empty());
             movable.messages += slice.messages;
@@ -106,14 +106,14 @@ impl Cold {
         }
     }
 
-    async fn slice(
+    async fn next_batch(
         &self,
         reach: MessageId,
         border: MessageId,
         before: Millis,
-    ) -> Result<Slice, StoreError> {
+    ) -> Result<FileBatch, StoreError> {
         let first = MessageId(reach.0.saturating_add(1));
-        let mut slice = Slice {
+        let mut slice = FileBatch {
             first,
             last: reach,
             messages: 0,
@@ -121,15 +121,15 @@ impl Cold {
             is_last: false,
         };
         let mut bytes = 0;
-        while slice.messages < self.bounds.messages && bytes < self.bounds.bytes {
+        while slice.messages < self.limits.messages && bytes < self.limits.bytes {
             let limit =
-                PAGE.min(usize::try_from(self.bounds.messages - slice.messages).unwrap_or(PAGE));
+                PAGE.min(usize::try_from(self.limits.messages - slice.messages).unwrap_or(PAGE));
             let page = self
                 .files()?
                 .cold_candidates(slice.last, border, limit)
                 .await?;
             let is_last = page.len() < limit;
-            for Candidate {
+            for ColdCandidate {
                 id,
                 time,
                 owners,
@@ -162,23 +162,23 @@ impl Cold {
         Ok(slice)
     }
 
-    async fn move_slice(
+    async fn move_batch(
         &self,
         turn: &mut JobLease,
-        slice: Slice,
+        slice: FileBatch,
         now: Millis,
     ) -> Result<Option<ColdFile>, StoreError> {
-        let Slice {
+        let FileBatch {
             first,
             last,
             entries,
             ..
         } = slice;
-        let written = packed(entries).await?;
+        let written = encode(entries).await?;
         let Some(place) = self.put_new(turn, &written, now).await? else {
             return Ok(None);
         };
-        let file = catalogued(
+        let file = catalogue_entry(
             &written,
             ColdFile {
                 first,
@@ -190,7 +190,7 @@ impl Cold {
             file: file.clone(),
             parts: written.parts,
         };
-        Ok(self.under(turn, change).await?.then_some(file))
+        Ok(self.apply_with_lease(turn, change).await?.then_some(file))
     }
 
     /// Writes a file to a new location and verifies it by reading it back. The file is not added to
@@ -198,22 +198,22 @@ impl Cold {
     pub(super) async fn put_new(
         &self,
         turn: &mut JobLease,
-        written: &format::Written,
+        written: &format::EncodedFile,
         now: Millis,
     ) -> Result<Option<String>, StoreError> {
-        let Some(blobs) = self.places.first() else {
+        let Some(blobs) = self.backends.first() else {
             return Err(StoreError::no_catalogue());
         };
-        let place = BlobPlace {
+        let place = BlobLocation {
             kind: blobs.kind(),
             name: BlobName::new(random()).attempt(random()),
         };
         let place = place.to_string();
         let note = ColdChange::Note {
             place: place.clone(),
-            due: now.saturating_add(WHEN_DUE),
+            due: now.saturating_add(ORPHAN_GRACE_PERIOD),
         };
-        if !self.under(turn, note).await? {
+        if !self.apply_with_lease(turn, note).await? {
             return Ok(None);
         }
         self.put(&place, written.bytes.clone()).await?;
@@ -221,19 +221,19 @@ impl Cold {
         let is_same = read.is_some_and(|read| read == written.bytes);
         match is_same {
             true => Ok(Some(place)),
-            false => Err(StoreError::Damaged(format!(
+            false => Err(StoreError::Corrupt(format!(
                 "{place}: the data read back differs from the data written"
             ))),
         }
     }
 
     /// Applies a change under the lease. Returns false if another node holds the lease.
-    pub(super) async fn under(
+    pub(super) async fn apply_with_lease(
         &self,
         turn: &mut JobLease,
         change: ColdChange,
     ) -> Result<bool, StoreError> {
-        let Some(lease) = turn.take().await? else {
+        let Some(lease) = turn.acquire().await? else {
             return Ok(false);
         };
         self.store
@@ -248,7 +248,7 @@ impl Cold {
 
 /// Encodes entries as a file. Compression takes about a second of CPU time, so it runs on a
 /// blocking thread.
-pub(super) async fn packed(entries: Vec<Entry>) -> Result<format::Written, StoreError> {
+pub(super) async fn encode(entries: Vec<Entry>) -> Result<format::EncodedFile, StoreError> {
     let packed = tokio::task::spawn_blocking(move || format::write(entries)).await;
     let packed = packed.map_err(|_| StoreError::closed())?;
     packed.map_err(|error| {
@@ -275,15 +275,15 @@ fn new_file(place: String) -> ColdFile {
 }
 
 /// Completes a catalogue entry with the statistics of the encoded file.
-pub(super) fn catalogued(written: &format::Written, file: ColdFile) -> ColdFile {
+pub(super) fn catalogue_entry(written: &format::EncodedFile, file: ColdFile) -> ColdFile {
     ColdFile {
         oldest: written.oldest,
         newest: written.newest,
         messages: written.messages,
         entries: written.entries,
         bytes: written.bytes.len() as u64,
-        index_at: written.index_at,
-        sum: written.sum.clone(),
+        index_at: written.index_offset,
+        sum: written.checksum.clone(),
         ..file
     }
 }

@@ -9,7 +9,7 @@ use super::format::{Entry, Index};
 
 /// A file's index, or one of its blocks.
 #[derive(Debug, Clone)]
-pub enum Part {
+pub enum CachedPart {
     Index(Arc<Index>),
     Block(Arc<Vec<Entry>>),
 }
@@ -18,28 +18,28 @@ pub enum Part {
 type Key = (Arc<str>, Option<usize>);
 
 /// The block cache. It uses a synchronous mutex because no critical section blocks or awaits.
-pub struct Blocks {
+pub struct BlockCache {
     parts: Mutex<Parts>,
-    most_bytes: usize,
+    max_bytes: usize,
 }
 
 struct Parts {
-    by_key: LruCache<Key, (Part, usize)>,
+    by_key: LruCache<Key, (CachedPart, usize)>,
     bytes: usize,
 }
 
-impl Blocks {
-    pub fn new(most_bytes: usize) -> Blocks {
-        Blocks {
+impl BlockCache {
+    pub fn new(most_bytes: usize) -> BlockCache {
+        BlockCache {
             parts: Mutex::new(Parts {
                 by_key: LruCache::unbounded(),
                 bytes: 0,
             }),
-            most_bytes,
+            max_bytes: most_bytes,
         }
     }
 
-    pub fn find(&self, place: &str, number: Option<usize>) -> Option<Part> {
+    pub fn find(&self, place: &str, number: Option<usize>) -> Option<CachedPart> {
         self.parts
             .lock()
             .by_key
@@ -48,13 +48,13 @@ impl Blocks {
     }
 
     /// Inserts a part whose approximate size in memory is `bytes`.
-    pub fn put(&self, place: &str, number: Option<usize>, part: Part, bytes: usize) {
+    pub fn put(&self, place: &str, number: Option<usize>, part: CachedPart, bytes: usize) {
         let mut parts = self.parts.lock();
         if let Some((_, old)) = parts.by_key.put((place.into(), number), (part, bytes)) {
             parts.bytes -= old;
         }
         parts.bytes += bytes;
-        while parts.bytes > self.most_bytes {
+        while parts.bytes > self.max_bytes {
             let Some((_, (_, bytes))) = parts.by_key.pop_lru() else {
                 break;
             };
@@ -63,7 +63,7 @@ impl Blocks {
     }
 
     /// Evicts all parts of a deleted file.
-    pub fn forget(&self, place: &str) {
+    pub fn evict(&self, place: &str) {
         let mut parts = self.parts.lock();
         let keys: Vec<Key> = parts
             .by_key

@@ -27,10 +27,10 @@ const MAGIC: &[u8] = b"MKCOLD01";
 /// The uncompressed size at which a block is closed. A page of 50 messages spans one or two blocks.
 const BLOCK_BYTES: usize = 64 << 10;
 /// The maximum uncompressed block size: an almost full block plus the largest message.
-const BLOCK_MOST: usize = BLOCK_BYTES + MESSAGE_BYTES + 64;
+const MAX_BLOCK_BYTES: usize = BLOCK_BYTES + MESSAGE_BYTES + 64;
 /// The maximum uncompressed index size, which also limits the number of blocks. It far exceeds that
 /// of any file that is written.
-const INDEX_MOST: usize = 64 << 20;
+const MAX_INDEX_BYTES: usize = 64 << 20;
 const LEVEL: i32 = 6;
 const TAIL: usize = 8;
 
@@ -60,13 +60,13 @@ impl Entry {
 
 /// An encoded file and its metadata for the catalogue.
 #[derive(Debug, Clone)]
-pub struct Written {
+pub struct EncodedFile {
     /// The contents of the file.
     pub bytes: Bytes,
     /// The byte offset of the index.
-    pub index_at: u64,
+    pub index_offset: u64,
     /// SHA-256 of the file, in hexadecimal.
-    pub sum: String,
+    pub checksum: String,
     /// The entries of each owner.
     pub parts: Vec<ColdPart>,
     /// The earliest message timestamp.
@@ -94,10 +94,10 @@ pub struct Index {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Block {
     /// The byte offset in the file.
-    pub at: u64,
+    pub offset: u64,
     /// The compressed size in bytes.
     pub length: u64,
-    unpacked: usize,
+    uncompressed_len: usize,
     /// The key of the first entry.
     pub first: (AccountNumber, MessageId),
     /// The number of entries.
@@ -111,7 +111,7 @@ pub struct Block {
 
 /// The reason why a file is corrupt or does not match its catalogue entry.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Garbled(pub &'static str);
+pub struct CorruptFile(pub &'static str);
 
 impl Index {
     /// Returns the blocks that may contain entries of `owner` with ids in `first..=last`, with
@@ -134,42 +134,43 @@ impl Index {
     }
 
     /// Decodes the index from the bytes between `index_at` and the end of the file.
-    pub fn read(bytes: &[u8], index_at: u64) -> Result<Index, Garbled> {
+    pub fn read(bytes: &[u8], index_at: u64) -> Result<Index, CorruptFile> {
         let packed = bytes
             .len()
             .checked_sub(TAIL)
             .and_then(|end| bytes.split_at_checked(end));
-        let (packed, tail) = packed.ok_or(Garbled("truncated index"))?;
+        let (packed, tail) = packed.ok_or(CorruptFile("truncated index"))?;
         if tail != index_at.to_be_bytes() {
-            return Err(Garbled("index offset mismatch"));
+            return Err(CorruptFile("index offset mismatch"));
         }
-        let index =
-            zstd::bulk::decompress(packed, INDEX_MOST).map_err(|_| Garbled("corrupt index"))?;
+        let index = zstd::bulk::decompress(packed, MAX_INDEX_BYTES)
+            .map_err(|_| CorruptFile("corrupt index"))?;
         read_index(&index)
             .filter(|index| index.end() == index_at)
-            .ok_or(Garbled("invalid index"))
+            .ok_or(CorruptFile("invalid index"))
     }
 
     fn end(&self) -> u64 {
         self.blocks
             .last()
-            .map_or(MAGIC.len() as u64, |block| block.at + block.length)
+            .map_or(MAGIC.len() as u64, |block| block.offset + block.length)
     }
 }
 
 impl Block {
     /// Returns true if the block may contain a message with `peer`. False positives are possible.
     pub fn has_peer(&self, peer: RemoteJidHash) -> bool {
-        self.peers.binary_search(&short(peer)).is_ok()
+        self.peers.binary_search(&peer_tag(peer)).is_ok()
     }
 
     /// Decompresses and decodes the entries of this block.
-    pub fn read(&self, bytes: &[u8]) -> Result<Vec<Entry>, Garbled> {
-        let garbled = Garbled("corrupt block");
-        if self.unpacked > BLOCK_MOST {
+    pub fn read(&self, bytes: &[u8]) -> Result<Vec<Entry>, CorruptFile> {
+        let garbled = CorruptFile("corrupt block");
+        if self.uncompressed_len > MAX_BLOCK_BYTES {
             return Err(garbled);
         }
-        let unpacked = zstd::bulk::decompress(bytes, self.unpacked).map_err(|_| garbled.clone())?;
+        let unpacked =
+            zstd::bulk::decompress(bytes, self.uncompressed_len).map_err(|_| garbled.clone())?;
         let unpacked = Bytes::from(unpacked);
         let entries = read_entries(&unpacked).ok_or(garbled.clone())?;
         match entries.len() as u64 == self.entries
@@ -183,13 +184,13 @@ impl Block {
 
 /// Encodes one or more entries as a file. This takes about a second, so do not call it on a runtime
 /// worker thread.
-pub fn write(mut entries: Vec<Entry>) -> Result<Written, std::io::Error> {
+pub fn write(mut entries: Vec<Entry>) -> Result<EncodedFile, std::io::Error> {
     entries.sort_unstable_by_key(Entry::key);
     let mut packer = zstd::bulk::Compressor::new(LEVEL)?;
     packer.include_checksum(true)?;
     let mut bytes = MAGIC.to_vec();
     let mut blocks = Vec::new();
-    let mut open = Open::default();
+    let mut open = BlockBuilder::default();
     for entry in &entries {
         open.push(entry);
         if open.bytes.len() >= BLOCK_BYTES {
@@ -211,9 +212,9 @@ pub fn write(mut entries: Vec<Entry>) -> Result<Written, std::io::Error> {
     bytes.extend_from_slice(&packer.compress(&write_index(&index))?);
     bytes.extend_from_slice(&index_at.to_be_bytes());
     let times = || entries.iter().map(|entry| entry.time);
-    Ok(Written {
-        index_at,
-        sum: sum(&bytes),
+    Ok(EncodedFile {
+        index_offset: index_at,
+        checksum: checksum(&bytes),
         parts: parts(&entries),
         oldest: times().min().unwrap_or_default(),
         newest: times().max().unwrap_or_default(),
@@ -224,18 +225,27 @@ pub fn write(mut entries: Vec<Entry>) -> Result<Written, std::io::Error> {
 }
 
 /// Decodes a whole file, after verifying it against the `expected` checksum from the catalogue.
-pub fn read(bytes: &[u8], expected: &str, index_at: u64) -> Result<(Index, Vec<Entry>), Garbled> {
-    if sum(bytes) != expected {
-        return Err(Garbled("checksum mismatch"));
+pub fn read(
+    bytes: &[u8],
+    expected: &str,
+    index_at: u64,
+) -> Result<(Index, Vec<Entry>), CorruptFile> {
+    if checksum(bytes) != expected {
+        return Err(CorruptFile("checksum mismatch"));
     }
     if !bytes.starts_with(MAGIC) {
-        return Err(Garbled("not a cold file, or written by a newer Meerkat"));
+        return Err(CorruptFile(
+            "not a cold file, or written by a newer Meerkat",
+        ));
     }
     let at = usize::try_from(index_at).unwrap_or(usize::MAX);
     let index = Index::read(bytes.get(at..).unwrap_or_default(), index_at)?;
     let mut entries = Vec::new();
     for block in &index.blocks {
-        let (from, to) = (block.at as usize, (block.at + block.length) as usize);
+        let (from, to) = (
+            block.offset as usize,
+            (block.offset + block.length) as usize,
+        );
         entries.extend(block.read(bytes.get(from..to).unwrap_or_default())?);
     }
     let messages = entries
@@ -246,7 +256,7 @@ pub fn read(bytes: &[u8], expected: &str, index_at: u64) -> Result<(Index, Vec<E
     let is_ordered = entries.is_sorted_by(|one, next| one.key() < next.key());
     match is_ordered && index.entries == entries.len() as u64 && index.messages == messages {
         true => Ok((index, entries)),
-        false => Err(Garbled("the index does not match the entries")),
+        false => Err(CorruptFile("the index does not match the entries")),
     }
 }
 
@@ -266,13 +276,13 @@ pub fn parts(entries: &[Entry]) -> Vec<ColdPart> {
 }
 
 /// Returns the checksum of a file: its SHA-256 digest in hexadecimal.
-pub fn sum(bytes: &[u8]) -> String {
+pub fn checksum(bytes: &[u8]) -> String {
     hex::encode(Sha256::digest(bytes))
 }
 
 /// A block under construction.
 #[derive(Default)]
-struct Open {
+struct BlockBuilder {
     bytes: Vec<u8>,
     first: Option<(AccountNumber, MessageId)>,
     entries: u64,
@@ -280,7 +290,7 @@ struct Open {
     peers: BTreeSet<u16>,
 }
 
-impl Open {
+impl BlockBuilder {
     fn push(&mut self, entry: &Entry) {
         for number in [entry.owner.0, entry.id.0, entry.time, u64::from(entry.sent)] {
             write_number(number, &mut self.bytes);
@@ -292,7 +302,7 @@ impl Open {
         self.entries += 1;
         let (oldest, newest) = self.times.unwrap_or((entry.time, entry.time));
         self.times = Some((oldest.min(entry.time), newest.max(entry.time)));
-        self.peers.insert(short(entry.peer));
+        self.peers.insert(peer_tag(entry.peer));
     }
 
     fn close(
@@ -307,9 +317,9 @@ impl Open {
         };
         let packed = packer.compress(&open.bytes)?;
         blocks.push(Block {
-            at: file.len() as u64,
+            offset: file.len() as u64,
             length: packed.len() as u64,
-            unpacked: open.bytes.len(),
+            uncompressed_len: open.bytes.len(),
             first,
             entries: open.entries,
             oldest,
@@ -322,7 +332,7 @@ impl Open {
 }
 
 /// Truncates a peer hash to 16 bits, which is enough to skip most blocks that lack the peer.
-fn short(peer: RemoteJidHash) -> u16 {
+fn peer_tag(peer: RemoteJidHash) -> u16 {
     peer.0 as u16
 }
 
@@ -336,7 +346,7 @@ fn write_index(index: &Index) -> Vec<u8> {
         let times = [block.oldest, block.newest - block.oldest];
         for number in [
             block.length,
-            block.unpacked as u64,
+            block.uncompressed_len as u64,
             owner.0,
             id.0,
             block.entries,
@@ -382,9 +392,9 @@ fn read_index(mut bytes: &[u8]) -> Option<Index> {
             *bytes = rest;
         }
         blocks.push(Block {
-            at,
+            offset: at,
             length,
-            unpacked,
+            uncompressed_len: unpacked,
             first,
             entries,
             oldest,
@@ -452,7 +462,7 @@ mod tests {
             let entries = entries(count);
             let written = write(entries.clone()).expect("writes");
             let (index, read) =
-                read(&written.bytes, &written.sum, written.index_at).expect("reads");
+                read(&written.bytes, &written.checksum, written.index_offset).expect("reads");
             assert_eq!(read, entries);
             assert_eq!(
                 (index.entries, written.entries),
@@ -471,16 +481,16 @@ mod tests {
     fn blocks_are_found_by_owner_id_and_peer() {
         let entries = entries(3_000);
         let written = write(entries.clone()).expect("writes");
-        let at = written.index_at as usize;
-        let index = Index::read(&written.bytes[at..], written.index_at).expect("reads");
+        let at = written.index_offset as usize;
+        let index = Index::read(&written.bytes[at..], written.index_offset).expect("reads");
         assert!(index.blocks.len() > 5, "{} blocks", index.blocks.len());
         for entry in &entries {
             let found: Vec<Entry> = index
                 .blocks_of(entry.owner, entry.id, entry.id)
                 .filter(|(_, block)| block.has_peer(entry.peer))
                 .flat_map(|(_, block)| {
-                    let bytes =
-                        &written.bytes[block.at as usize..(block.at + block.length) as usize];
+                    let bytes = &written.bytes
+                        [block.offset as usize..(block.offset + block.length) as usize];
                     block.read(bytes).expect("reads")
                 })
                 .filter(|found| found.key() == entry.key())
@@ -508,20 +518,20 @@ mod tests {
     #[test]
     fn flipped_byte_is_detected() {
         let written = write(entries(300)).expect("writes");
-        let at = written.index_at as usize;
-        let index = Index::read(&written.bytes[at..], written.index_at).expect("reads");
+        let at = written.index_offset as usize;
+        let index = Index::read(&written.bytes[at..], written.index_offset).expect("reads");
         for place in (0..written.bytes.len()).step_by(7) {
             let mut bytes = written.bytes.to_vec();
             bytes[place] ^= 1;
-            assert!(read(&bytes, &written.sum, written.index_at).is_err());
+            assert!(read(&bytes, &written.checksum, written.index_offset).is_err());
             if place >= at {
                 assert!(
-                    Index::read(&bytes[at..], written.index_at).is_err(),
+                    Index::read(&bytes[at..], written.index_offset).is_err(),
                     "byte {place}"
                 );
             }
             for block in &index.blocks {
-                let range = block.at as usize..(block.at + block.length) as usize;
+                let range = block.offset as usize..(block.offset + block.length) as usize;
                 assert_eq!(
                     block.read(&bytes[range.clone()]).is_err(),
                     range.contains(&place),
@@ -529,7 +539,14 @@ mod tests {
                 );
             }
         }
-        assert!(read(&written.bytes[..at], &written.sum, written.index_at).is_err());
+        assert!(
+            read(
+                &written.bytes[..at],
+                &written.checksum,
+                written.index_offset
+            )
+            .is_err()
+        );
         assert!(Index::read(&[], 0).is_err());
     }
 }

@@ -8,65 +8,65 @@ use meerkat_base::time::Millis;
 use tokio::sync::watch;
 use tokio::time::Instant;
 
-use super::Cold;
+use super::TieredStore;
 use crate::StoreError;
 use crate::jobs::lease::{self, JobLease};
-use crate::jobs::{AFTER_ERROR, AFTER_START, EVERY};
+use crate::jobs::{DAILY_INTERVAL, RETRY_DELAY, STARTUP_DELAY};
 
 /// The delay after an account removal, so that several removals are handled together.
-const TOGETHER: Duration = Duration::from_secs(1);
+const REMOVAL_DEBOUNCE: Duration = Duration::from_secs(1);
 
-impl Cold {
+impl TieredStore {
     /// Runs the job whenever this node holds the lease, until `stopping` becomes true.
     ///
     /// `now` returns the current time. `before` returns the cutoff time for moving messages, or
     /// `None` if moving is disabled.
-    pub async fn work(
-        self: Arc<Cold>,
+    pub async fn run(
+        self: Arc<TieredStore>,
         mut turn: JobLease,
         now: impl Fn() -> Millis + Send + 'static,
         before: impl Fn(Millis) -> Option<Millis> + Send + 'static,
         mut stopping: watch::Receiver<bool>,
     ) {
-        let mut next_move = Instant::now() + AFTER_START;
+        let mut next_move = Instant::now() + STARTUP_DELAY;
         let mut pause = Duration::from_secs(1);
         loop {
             tokio::select! {
-                () = until_told(&mut stopping) => break,
+                () = wait_for_shutdown(&mut stopping) => break,
                 // Further accounts may be removed shortly after this one.
-                () = self.removed.notified() => tokio::time::sleep(TOGETHER).await,
+                () = self.removed.notified() => tokio::time::sleep(REMOVAL_DEBOUNCE).await,
                 () = tokio::time::sleep(pause) => {}
             }
-            pause = lease::ASK_EVERY;
-            if turn.take().await.is_ok_and(|lease| lease.is_some()) {
-                let done = self.tend(&mut turn, now(), &before, &mut next_move);
+            pause = lease::POLL_INTERVAL;
+            if turn.acquire().await.is_ok_and(|lease| lease.is_some()) {
+                let done = self.run_maintenance(&mut turn, now(), &before, &mut next_move);
                 // The future is dropped at shutdown. The job can be interrupted safely after any
                 // step.
                 let done = tokio::select! {
                     done = done => done,
-                    () = until_told(&mut stopping) => break,
+                    () = wait_for_shutdown(&mut stopping) => break,
                 };
                 if let Err(error) = done {
-                    turn.forget();
+                    turn.invalidate();
                     tracing::warn!(%error, "failed to run the cold archive job; will retry");
-                    pause = AFTER_ERROR.min(lease::ASK_EVERY * 4);
+                    pause = RETRY_DELAY.min(lease::POLL_INTERVAL * 4);
                 }
             }
             if let Ok(usage) = self.usage().await {
-                self.watch.cold(usage);
+                self.observer.cold(usage);
             }
         }
-        turn.give_back().await;
+        turn.release().await;
     }
 
-    async fn tend(
+    async fn run_maintenance(
         &self,
         turn: &mut JobLease,
         now: Millis,
         before: &impl Fn(Millis) -> Option<Millis>,
         next_move: &mut Instant,
     ) -> Result<(), StoreError> {
-        let tidied = self.tidy(turn, now).await?;
+        let tidied = self.compact(turn, now).await?;
         if tidied != Default::default() {
             let (rewritten, removed) = (tidied.rewritten, tidied.removed);
             tracing::info!(
@@ -78,9 +78,9 @@ impl Cold {
         let Some(before) = before(now).filter(|_| *next_move <= Instant::now()) else {
             return Ok(());
         };
-        *next_move = Instant::now() + AFTER_ERROR;
+        *next_move = Instant::now() + RETRY_DELAY;
         if let Some(moved) = self.move_before(turn, before, now).await? {
-            *next_move = Instant::now() + EVERY;
+            *next_move = Instant::now() + DAILY_INTERVAL;
             if moved.files > 0 {
                 let (files, messages, bytes) = (moved.files, moved.messages, moved.bytes);
                 tracing::info!(
@@ -95,6 +95,6 @@ impl Cold {
     }
 }
 
-async fn until_told(stopping: &mut watch::Receiver<bool>) {
+async fn wait_for_shutdown(stopping: &mut watch::Receiver<bool>) {
     let _ = stopping.wait_for(|stopping| *stopping).await;
 }

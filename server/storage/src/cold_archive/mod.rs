@@ -1,9 +1,9 @@
 //! The cold archive: old MAM messages in compressed files, on disk or in S3, where queries still
 //! find them.
 //!
-//! [`Cold`] wraps another store. Archive queries return the merged contents of the inner store and
-//! the files. All other calls are delegated to the inner store, which also keeps the catalogue
-//! (`storage/src/cold.rs`).
+//! [`TieredStore`] wraps another store. Archive queries return the merged contents of the inner
+//! store and the files. All other calls are delegated to the inner store, which also keeps the
+//! catalogue (`storage/src/cold.rs`).
 //!
 //! ```text
 //!            reach                                ids ->
@@ -34,67 +34,67 @@ use bytes::{Bytes, BytesMut};
 use futures_util::{StreamExt, stream};
 
 use crate::*;
-pub use archiving::{Moved, WHEN_DUE};
-use cache::Blocks;
-pub use rewriting::Tidied;
-pub use verify::Looked;
+pub use archiving::{MoveReport, ORPHAN_GRACE_PERIOD};
+use cache::BlockCache;
+pub use rewriting::CompactionReport;
+pub use verify::VerifyReport;
 
 /// The capacity of the cache of decompressed blocks and indexes.
-const REMEMBERED_BYTES: usize = 16 << 20;
+const BLOCK_CACHE_BYTES: usize = 16 << 20;
 
 /// A store that extends the archives of another store with cold files.
-pub struct Cold {
+pub struct TieredStore {
     /// The inner store, which has a catalogue.
     store: Arc<dyn Store>,
     /// The blob backends. New files are written to the first.
-    places: Vec<Arc<dyn Blobs>>,
-    blocks: Blocks,
+    backends: Vec<Arc<dyn BlobStore>>,
+    blocks: BlockCache,
     /// Serializes moving and rewriting, because a lease excludes other nodes but not other tasks.
     working: tokio::sync::Mutex<()>,
     /// Notifies the job that an account was removed, so that its entries are removed from the files
     /// promptly.
     removed: tokio::sync::Notify,
-    watch: Arc<dyn StoreObserver>,
-    bounds: Bounds,
+    observer: Arc<dyn StoreObserver>,
+    limits: ColdFileLimits,
 }
 
 /// The size limits of one file. A file is held in memory, uncompressed, while it is built.
 #[derive(Debug, Clone, Copy)]
-pub struct Bounds {
+pub struct ColdFileLimits {
     /// The maximum number of messages.
     pub messages: u64,
     /// The total stanza size in bytes at which no further batch of messages is added.
     pub bytes: usize,
 }
 
-impl Default for Bounds {
-    fn default() -> Bounds {
-        Bounds {
+impl Default for ColdFileLimits {
+    fn default() -> ColdFileLimits {
+        ColdFileLimits {
             messages: 65_536,
             bytes: 32 << 20,
         }
     }
 }
 
-impl Cold {
+impl TieredStore {
     /// Wraps `store`. Returns `None` if the store has no catalogue or `places` is empty.
     pub fn new(
         store: Arc<dyn Store>,
-        places: Vec<Arc<dyn Blobs>>,
+        places: Vec<Arc<dyn BlobStore>>,
         watch: Arc<dyn StoreObserver>,
-        bounds: Bounds,
-    ) -> Option<Arc<Cold>> {
+        bounds: ColdFileLimits,
+    ) -> Option<Arc<TieredStore>> {
         store.catalogue()?;
-        let blocks = Blocks::new(REMEMBERED_BYTES);
+        let blocks = BlockCache::new(BLOCK_CACHE_BYTES);
         (!places.is_empty()).then(|| {
-            Arc::new(Cold {
+            Arc::new(TieredStore {
                 store,
-                places,
+                backends: places,
                 blocks,
                 working: Default::default(),
                 removed: Default::default(),
-                watch,
-                bounds,
+                observer: watch,
+                limits: bounds,
             })
         })
     }
@@ -105,10 +105,10 @@ impl Cold {
     }
 
     /// Returns the location of new files, for display to the operator.
-    pub fn place(&self) -> String {
-        self.places
+    pub fn location(&self) -> String {
+        self.backends
             .first()
-            .map(|blobs| blobs.place())
+            .map(|blobs| blobs.location())
             .unwrap_or_default()
     }
 
@@ -117,10 +117,13 @@ impl Cold {
         self.store.catalogue().ok_or_else(StoreError::no_catalogue)
     }
 
-    fn blobs(&self, place: &str) -> Result<(&dyn Blobs, BlobName), StoreError> {
-        let place = BlobPlace::parse(place)
-            .ok_or_else(|| StoreError::Damaged(format!("invalid cold file location {place:?}")))?;
-        let blobs = self.places.iter().find(|blobs| blobs.kind() == place.kind);
+    fn blobs(&self, place: &str) -> Result<(&dyn BlobStore, BlobName), StoreError> {
+        let place = BlobLocation::parse(place)
+            .ok_or_else(|| StoreError::Corrupt(format!("invalid cold file location {place:?}")))?;
+        let blobs = self
+            .backends
+            .iter()
+            .find(|blobs| blobs.kind() == place.kind);
         let blobs = blobs.ok_or_else(|| {
             let (kind, name) = (place.kind, &place.name);
             StoreError::Unavailable(format!(
@@ -143,25 +146,25 @@ impl Cold {
                 let part = part.map_err(|error| {
                     StoreError::Unavailable(format!(
                         "the cold file {name} in {}: {error}",
-                        blobs.place()
+                        blobs.location()
                     ))
                 })?;
                 bytes.extend_from_slice(&part);
             }
             match bytes.len() == length {
                 true => Ok(Some(bytes.freeze())),
-                false => Err(StoreError::Damaged(format!(
+                false => Err(StoreError::Corrupt(format!(
                     "the cold file {name} is truncated"
                 ))),
             }
         };
-        watched(&self.watch, Operation::ColdRead, fetch).await
+        observe(&self.observer, Operation::ColdRead, fetch).await
     }
 
     async fn put(&self, place: &str, bytes: Bytes) -> Result<(), StoreError> {
         let put = async {
             let (blobs, name) = self.blobs(place)?;
-            let shown = Shown {
+            let shown = BlobHeaders {
                 media_type: None,
                 disposition: "attachment".to_owned(),
             };
@@ -178,7 +181,7 @@ impl Cold {
                 PutError::Incomplete(why) => StoreError::Unavailable(why),
             })
         };
-        watched(&self.watch, Operation::ColdWrite, put).await
+        observe(&self.observer, Operation::ColdWrite, put).await
     }
 
     async fn remove(&self, place: &str) -> Result<(), StoreError> {
@@ -186,13 +189,13 @@ impl Cold {
             let (blobs, name) = self.blobs(place)?;
             blobs.remove(&name).await
         };
-        let removed = watched(&self.watch, Operation::ColdRemove, remove).await;
-        self.blocks.forget(place);
+        let removed = observe(&self.observer, Operation::ColdRemove, remove).await;
+        self.blocks.evict(place);
         removed
     }
 
-    fn damaged(&self, file: &ColdFile, why: &format::Garbled) -> StoreError {
-        StoreError::Damaged(format!(
+    fn damaged(&self, file: &ColdFile, why: &format::CorruptFile) -> StoreError {
+        StoreError::Corrupt(format!(
             "the cold file {} ({}): {}",
             file.number, file.place, why.0
         ))

@@ -5,23 +5,23 @@ use std::sync::Arc;
 use meerkat_base::time::Millis;
 use xmpp_core::{Stanza, ns};
 
-use super::Cold;
-use super::cache::Part;
+use super::TieredStore;
+use super::cache::CachedPart;
 use super::format::{Entry, Index};
-use crate::archive::{End, Filter, words};
+use crate::archive::{ArchiveFilter, PageEnd, search_terms};
 use crate::*;
 
 /// The number of parts read from the catalogue per query.
 const PARTS: usize = 32;
 /// The maximum number of bytes that one query may decompress. Beyond it, the client gets an error
 /// that asks for a shorter time range.
-const LOOKED_AT_BYTES: usize = 64 << 20;
+const MAX_SCAN_BYTES: usize = 64 << 20;
 /// The maximum number of attempts for a query whose file is rewritten concurrently.
 const ATTEMPTS: usize = 4;
 
 /// The likely reason why a file is missing, to append to the error.
 pub(super) fn missing_hint(place: &str) -> &'static str {
-    match BlobPlace::parse(place).map(|place| place.kind) {
+    match BlobLocation::parse(place).map(|place| place.kind) {
         Some(BlobKind::Disk) => {
             "; in a cluster, all nodes must share the directory modules.mam.cold.path"
         }
@@ -30,32 +30,32 @@ pub(super) fn missing_hint(place: &str) -> &'static str {
 }
 
 /// The reason why a query failed.
-enum Stopped {
+enum QueryError {
     /// The file is missing. It may have been rewritten to a new location.
-    Gone(String),
+    FileMissing(String),
     Failed(StoreError),
 }
 
-impl From<StoreError> for Stopped {
-    fn from(error: StoreError) -> Stopped {
-        Stopped::Failed(error)
+impl From<StoreError> for QueryError {
+    fn from(error: StoreError) -> QueryError {
+        QueryError::Failed(error)
     }
 }
 
-impl Cold {
+impl TieredStore {
     /// Returns up to `limit` matching entries of the owner, taken from `end` and ordered by id.
     pub(super) async fn page(
         &self,
         owner: AccountNumber,
-        filter: &Filter,
-        end: End,
+        filter: &ArchiveFilter,
+        end: PageEnd,
         limit: usize,
-    ) -> Result<Vec<Saved>, StoreError> {
+    ) -> Result<Vec<StoredMessage>, StoreError> {
         let mut attempt = 1;
         loop {
             let mut page = Vec::new();
             let mut take = |entry: &Entry| {
-                page.push(Saved {
+                page.push(StoredMessage {
                     id: entry.id,
                     time: entry.time,
                     archived: true,
@@ -68,12 +68,12 @@ impl Cold {
                 _ => self.visit(owner, filter, end, &mut take).await,
             };
             match asked {
-                Ok(()) if end == End::Oldest => return Ok(page),
+                Ok(()) if end == PageEnd::Oldest => return Ok(page),
                 Ok(()) => {
                     page.reverse();
                     return Ok(page);
                 }
-                Err(Stopped::Gone(_)) if attempt < ATTEMPTS => attempt += 1,
+                Err(QueryError::FileMissing(_)) if attempt < ATTEMPTS => attempt += 1,
                 Err(stopped) => return Err(stopped.error()),
             }
         }
@@ -83,10 +83,10 @@ impl Cold {
     pub(super) async fn count(
         &self,
         owner: AccountNumber,
-        filter: &Filter,
+        filter: &ArchiveFilter,
         at_most: u64,
     ) -> Result<u64, StoreError> {
-        if *filter == Filter::default() {
+        if *filter == ArchiveFilter::default() {
             return self.count_all(owner, at_most).await;
         }
         let mut attempt = 1;
@@ -96,9 +96,9 @@ impl Cold {
                 count += 1;
                 count < at_most
             };
-            match self.visit(owner, filter, End::Oldest, &mut take).await {
+            match self.visit(owner, filter, PageEnd::Oldest, &mut take).await {
                 Ok(()) => return Ok(count.min(at_most)),
-                Err(Stopped::Gone(_)) if attempt < ATTEMPTS => attempt += 1,
+                Err(QueryError::FileMissing(_)) if attempt < ATTEMPTS => attempt += 1,
                 Err(stopped) => return Err(stopped.error()),
             }
         }
@@ -111,7 +111,7 @@ impl Cold {
             let ever = MessageId(u64::MAX);
             let parts = self
                 .files()?
-                .cold_parts(owner, after, ever, End::Oldest, PARTS)
+                .cold_parts(owner, after, ever, PageEnd::Oldest, PARTS)
                 .await?;
             let Some((_, last)) = parts.last() else { break };
             after = last.last;
@@ -124,10 +124,10 @@ impl Cold {
     async fn visit(
         &self,
         owner: AccountNumber,
-        filter: &Filter,
-        end: End,
+        filter: &ArchiveFilter,
+        end: PageEnd,
         take: &mut (dyn FnMut(&Entry) -> bool + Send),
-    ) -> Result<(), Stopped> {
+    ) -> Result<(), QueryError> {
         let ids = || filter.ids.iter().flatten();
         if filter.ids.as_ref().is_some_and(Vec::is_empty) {
             return Ok(());
@@ -149,7 +149,7 @@ impl Cold {
             for (file, part) in &parts {
                 let first = MessageId(part.first.0.max(after.saturating_add(1)));
                 let last = MessageId(part.last.0.min(before.saturating_sub(1)));
-                let of = Of {
+                let of = FileQuery {
                     owner,
                     first,
                     last,
@@ -161,8 +161,8 @@ impl Cold {
                 }
             }
             match end {
-                End::Oldest => after = furthest.last.0,
-                End::Newest => before = furthest.first.0,
+                PageEnd::Oldest => after = furthest.last.0,
+                PageEnd::Newest => before = furthest.first.0,
             }
         }
     }
@@ -171,10 +171,10 @@ impl Cold {
     async fn visit_part(
         &self,
         file: &ColdFile,
-        of: &Of<'_>,
+        of: &FileQuery<'_>,
         looked_at: &mut usize,
         take: &mut (dyn FnMut(&Entry) -> bool + Send),
-    ) -> Result<bool, Stopped> {
+    ) -> Result<bool, QueryError> {
         if !of.may_be_in(file.oldest, file.newest) {
             return Ok(true);
         }
@@ -186,7 +186,7 @@ impl Cold {
                     && of.filter.with.is_none_or(|peer| block.has_peer(peer))
             });
         let mut numbers: Vec<usize> = blocks.map(|(number, _)| number).collect();
-        if of.end == End::Newest {
+        if of.end == PageEnd::Newest {
             numbers.reverse();
         }
         for number in numbers {
@@ -196,11 +196,11 @@ impl Cold {
                 .map(|entry| entry.stanza.len() + ENTRY_BYTES)
                 .sum::<usize>();
             let is_enough = match of.end {
-                End::Oldest => entries
+                PageEnd::Oldest => entries
                     .iter()
                     .filter(|entry| of.matches(entry))
                     .any(|entry| !take(entry)),
-                End::Newest => entries
+                PageEnd::Newest => entries
                     .iter()
                     .rev()
                     .filter(|entry| of.matches(entry))
@@ -209,7 +209,7 @@ impl Cold {
             if is_enough {
                 return Ok(false);
             }
-            if *looked_at > LOOKED_AT_BYTES {
+            if *looked_at > MAX_SCAN_BYTES {
                 let why = "the query scans too many old messages: request a shorter time range";
                 return Err(StoreError::Full(why.to_owned()).into());
             }
@@ -217,17 +217,17 @@ impl Cold {
         Ok(true)
     }
 
-    async fn index(&self, file: &ColdFile) -> Result<Arc<Index>, Stopped> {
-        if let Some(Part::Index(index)) = self.blocks.find(&file.place, None) {
+    async fn index(&self, file: &ColdFile) -> Result<Arc<Index>, QueryError> {
+        if let Some(CachedPart::Index(index)) = self.blocks.find(&file.place, None) {
             return Ok(index);
         }
         let bytes = self.fetch(&file.place, file.index_at, file.bytes).await?;
-        let bytes = bytes.ok_or_else(|| Stopped::Gone(file.place.clone()))?;
+        let bytes = bytes.ok_or_else(|| QueryError::FileMissing(file.place.clone()))?;
         let index = Index::read(&bytes, file.index_at).map_err(|why| self.damaged(file, &why))?;
         let index = Arc::new(index);
         let size = index.blocks.len() * BLOCK_BYTES;
         self.blocks
-            .put(&file.place, None, Part::Index(index.clone()), size);
+            .put(&file.place, None, CachedPart::Index(index.clone()), size);
         Ok(index)
     }
 
@@ -236,17 +236,17 @@ impl Cold {
         file: &ColdFile,
         index: &Index,
         number: usize,
-    ) -> Result<Arc<Vec<Entry>>, Stopped> {
-        if let Some(Part::Block(entries)) = self.blocks.find(&file.place, Some(number)) {
+    ) -> Result<Arc<Vec<Entry>>, QueryError> {
+        if let Some(CachedPart::Block(entries)) = self.blocks.find(&file.place, Some(number)) {
             return Ok(entries);
         }
         let Some(block) = index.blocks.get(number) else {
             return Ok(Arc::default());
         };
         let bytes = self
-            .fetch(&file.place, block.at, block.at + block.length)
+            .fetch(&file.place, block.offset, block.offset + block.length)
             .await?;
-        let bytes = bytes.ok_or_else(|| Stopped::Gone(file.place.clone()))?;
+        let bytes = bytes.ok_or_else(|| QueryError::FileMissing(file.place.clone()))?;
         let entries = Arc::new(block.read(&bytes).map_err(|why| self.damaged(file, &why))?);
         let size = entries
             .iter()
@@ -255,7 +255,7 @@ impl Cold {
         self.blocks.put(
             &file.place,
             Some(number),
-            Part::Block(entries.clone()),
+            CachedPart::Block(entries.clone()),
             size,
         );
         Ok(entries)
@@ -268,22 +268,22 @@ const ENTRY_BYTES: usize = 80;
 const BLOCK_BYTES: usize = 256;
 
 /// A query restricted to one file.
-struct Of<'a> {
+struct FileQuery<'a> {
     owner: AccountNumber,
     first: MessageId,
     last: MessageId,
-    filter: &'a Filter,
-    end: End,
+    filter: &'a ArchiveFilter,
+    end: PageEnd,
 }
 
-impl Of<'_> {
+impl FileQuery<'_> {
     fn may_be_in(&self, oldest: Millis, newest: Millis) -> bool {
         self.filter.start.is_none_or(|start| newest >= start)
             && self.filter.end.is_none_or(|end| oldest <= end)
     }
 
     fn matches(&self, entry: &Entry) -> bool {
-        let Filter {
+        let ArchiveFilter {
             with,
             start,
             end,
@@ -299,12 +299,14 @@ impl Of<'_> {
             && end.is_none_or(|end| entry.time <= end)
             && ids.as_ref().is_none_or(|ids| ids.contains(&entry.id))
             && (entry.sent || !sent)
-            && text.as_ref().is_none_or(|text| says(&entry.stanza, text))
+            && text
+                .as_ref()
+                .is_none_or(|text| body_matches(&entry.stanza, text))
     }
 }
 
-/// Returns true if the stanza's bodies contain all [`words`] of `text`.
-fn says(stanza: &[u8], text: &str) -> bool {
+/// Returns true if the stanza's bodies contain all [`search_terms`] of `text`.
+fn body_matches(stanza: &[u8], text: &str) -> bool {
     let Ok(stanza) = Stanza::read(stanza) else {
         return false;
     };
@@ -313,18 +315,18 @@ fn says(stanza: &[u8], text: &str) -> bool {
         .children()
         .filter(|child| child.name == "body" && child.ns == ns::CLIENT);
     let bodies: Vec<String> = bodies.map(|child| child.element().content()).collect();
-    let said: Vec<String> = bodies.iter().flat_map(|body| words(body)).collect();
-    words(text).next().is_some() && words(text).all(|word| said.contains(&word))
+    let said: Vec<String> = bodies.iter().flat_map(|body| search_terms(body)).collect();
+    search_terms(text).next().is_some() && search_terms(text).all(|word| said.contains(&word))
 }
 
-impl Stopped {
+impl QueryError {
     fn error(self) -> StoreError {
         match self {
-            Stopped::Gone(place) => StoreError::Unavailable(format!(
+            QueryError::FileMissing(place) => StoreError::Unavailable(format!(
                 "the cold file {place} is missing{}",
                 missing_hint(&place)
             )),
-            Stopped::Failed(error) => error,
+            QueryError::Failed(error) => error,
         }
     }
 }

@@ -5,8 +5,8 @@ use std::collections::HashMap;
 
 use meerkat_base::time::Millis;
 
-use super::Cold;
-use super::archiving::{catalogued, packed};
+use super::TieredStore;
+use super::archiving::{catalogue_entry, encode};
 use super::format::{self, Entry};
 use super::reading::missing_hint;
 use crate::jobs::lease::JobLease;
@@ -19,20 +19,24 @@ const PARTS: usize = 1_000;
 
 /// The result of a compaction.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-pub struct Tidied {
+pub struct CompactionReport {
     /// The number of files rewritten.
     pub rewritten: u64,
     /// The number of files removed because they were empty, obsolete or orphaned.
     pub removed: u64,
 }
 
-impl Cold {
+impl TieredStore {
     /// Rewrites all stale files and deletes obsolete ones, while this node holds the lease. An
     /// unreadable file does not prevent the others from being processed.
-    pub async fn tidy(&self, turn: &mut JobLease, now: Millis) -> Result<Tidied, StoreError> {
+    pub async fn compact(
+        &self,
+        turn: &mut JobLease,
+        now: Millis,
+    ) -> Result<CompactionReport, StoreError> {
         let _one = self.working.lock().await;
-        let _renewal = turn.take().await?.map(|_| turn.renew_in_background());
-        let mut tidied = Tidied::default();
+        let _renewal = turn.acquire().await?.map(|_| turn.renew_in_background());
+        let mut tidied = CompactionReport::default();
         let (mut after, mut failed) = (0, None);
         loop {
             let files = self.files()?.cold_files(after, true, FILES).await?;
@@ -40,7 +44,7 @@ impl Cold {
             after = last.number;
             for file in files {
                 let rewriting = self.rewrite(turn, file, now, &mut tidied);
-                match watched(&self.watch, Operation::ColdRewrite, rewriting).await {
+                match observe(&self.observer, Operation::ColdRewrite, rewriting).await {
                     // More entries were deleted in the meantime. The next run handles them.
                     Ok(()) | Err(StoreError::Conflict(_)) => {}
                     Err(error) => failed = Some(error),
@@ -56,12 +60,12 @@ impl Cold {
         turn: &mut JobLease,
         file: ColdFile,
         now: Millis,
-        tidied: &mut Tidied,
+        tidied: &mut CompactionReport,
     ) -> Result<(), StoreError> {
         let parts = self.parts_of(file.number).await?;
         if parts.is_empty() {
             if self
-                .under(
+                .apply_with_lease(
                     turn,
                     ColdChange::Remove {
                         number: file.number,
@@ -85,15 +89,18 @@ impl Cold {
                 .apply(entry.owner, entry.id, &mut entry.stanza)
                 .await?;
         }
-        let written = packed(entries).await?;
+        let written = encode(entries).await?;
         let Some(place) = self.put_new(turn, &written, now).await? else {
             return Ok(());
         };
         let old = file.place.clone();
-        let file = catalogued(&written, ColdFile { place, ..file });
-        if self.under(turn, ColdChange::Swap { file }).await? {
+        let file = catalogue_entry(&written, ColdFile { place, ..file });
+        if self
+            .apply_with_lease(turn, ColdChange::Swap { file })
+            .await?
+        {
             tidied.rewritten += 1;
-            self.blocks.forget(&old);
+            self.blocks.evict(&old);
         }
         Ok(())
     }
@@ -103,21 +110,22 @@ impl Cold {
         &self,
         turn: &mut JobLease,
         now: Millis,
-        tidied: &mut Tidied,
+        tidied: &mut CompactionReport,
     ) -> Result<(), StoreError> {
         loop {
-            let places = self.files()?.cold_notes(now, NOTES).await?;
+            let places = self.files()?.cold_deletions_due(now, NOTES).await?;
             if places.is_empty() {
                 return Ok(());
             }
             for place in places {
                 // A node that has lost the lease must not delete a file that another node has just
                 // written.
-                if turn.take().await?.is_none() {
+                if turn.acquire().await?.is_none() {
                     return Ok(());
                 }
                 self.remove(&place).await?;
-                self.under(turn, ColdChange::Forget { place }).await?;
+                self.apply_with_lease(turn, ColdChange::Forget { place })
+                    .await?;
                 tidied.removed += 1;
             }
         }

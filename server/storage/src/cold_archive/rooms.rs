@@ -2,11 +2,11 @@
 
 use xmpp_core::BareJid;
 
-use super::Cold;
-use crate::archive::End;
+use super::TieredStore;
+use crate::archive::PageEnd;
 use crate::*;
 
-impl RoomStore for Cold {
+impl RoomStore for TieredStore {
     fn claim_rooms<'a>(&'a self, rooms: &'a [BareJid]) -> StoreFut<'a, Vec<ClaimedRoom>> {
         Box::pin(async move {
             let mut claimed = self.store.claim_rooms(rooms).await?;
@@ -21,7 +21,7 @@ impl RoomStore for Cold {
                         room.fence.room,
                         MessageId(0),
                         MessageId(u64::MAX),
-                        End::Newest,
+                        PageEnd::Newest,
                         1,
                     )
                     .await?;
@@ -34,7 +34,7 @@ impl RoomStore for Cold {
     fn save_for_room<'a>(
         &'a self,
         fence: Fence,
-        drafts: Vec<Draft>,
+        drafts: Vec<NewMessage>,
     ) -> StoreFut<'a, Vec<MessageId>> {
         self.store.save_for_room(fence, drafts)
     }

@@ -8,26 +8,26 @@ use meerkat_base::time::Millis;
 use tokio::time::Instant;
 use xmpp_core::{BareJid, Jid};
 
-use super::Cold;
-use crate::archive::{End, Filter, Keep, Tended};
+use super::TieredStore;
+use crate::archive::{ArchiveFilter, MaintenanceReport, PageEnd, RetentionPolicy};
 use crate::*;
 
 /// The maximum number of attempts to count messages while they are being moved.
 const ATTEMPTS: usize = 4;
 
-impl Archive for Cold {
+impl Archive for TieredStore {
     fn archived<'a>(
         &'a self,
         owner: AccountNumber,
-        filter: &'a Filter,
-        end: End,
+        filter: &'a ArchiveFilter,
+        end: PageEnd,
         limit: usize,
-    ) -> StoreFut<'a, Vec<Saved>> {
+    ) -> StoreFut<'a, Vec<StoredMessage>> {
         Box::pin(async move {
             // Read the inner store first: any message already deleted from it is in a file.
             let own = self.store.archived(owner, filter, end, limit).await?;
             let mut of_files = filter.clone();
-            let (mut missing, newest) = (limit, end == End::Newest);
+            let (mut missing, newest) = (limit, end == PageEnd::Newest);
             if newest {
                 // The inner store has the newest messages, because it deletes the oldest first.
                 missing = limit - own.len().min(limit);
@@ -44,8 +44,8 @@ impl Archive for Cold {
                     .await?;
             }
             match end {
-                End::Newest => page.extend(own),
-                End::Oldest => {
+                PageEnd::Newest => page.extend(own),
+                PageEnd::Oldest => {
                     let last = page.last().map(|message| message.id);
                     page.extend(own.into_iter().filter(|message| Some(message.id) > last));
                     page.truncate(limit);
@@ -58,19 +58,19 @@ impl Archive for Cold {
     fn count_archived<'a>(
         &'a self,
         owner: AccountNumber,
-        filter: &'a Filter,
+        filter: &'a ArchiveFilter,
         at_most: u64,
     ) -> StoreFut<'a, u64> {
         Box::pin(async move {
             if filter.ids.is_some() {
                 let page = self
-                    .archived(owner, filter, End::Oldest, Filter::IDS + 1)
+                    .archived(owner, filter, PageEnd::Oldest, ArchiveFilter::MAX_IDS + 1)
                     .await?;
                 return Ok((page.len() as u64).min(at_most));
             }
             for _ in 0..ATTEMPTS {
-                let reach = self.files()?.cold_reach().await?;
-                let own = Filter {
+                let reach = self.files()?.cold_high_water_mark().await?;
+                let own = ArchiveFilter {
                     after: filter.after.max(Some(reach)),
                     ..filter.clone()
                 };
@@ -80,7 +80,7 @@ impl Archive for Cold {
                     false => 0,
                 };
                 // Retry after a concurrent move, whose messages were counted twice or not at all.
-                if self.files()?.cold_reach().await? == reach {
+                if self.files()?.cold_high_water_mark().await? == reach {
                     return Ok(own + files);
                 }
             }
@@ -90,26 +90,34 @@ impl Archive for Cold {
         })
     }
 
-    fn verify_archives<'a>(&'a self) -> StoreFut<'a, Verified> {
+    fn verify_archives<'a>(&'a self) -> StoreFut<'a, ArchiveCheckReport> {
         self.store.verify_archives()
     }
 
-    fn drops_months(&self) -> bool {
-        self.store.drops_months()
+    fn drops_partitions(&self) -> bool {
+        self.store.drops_partitions()
     }
 
-    fn tend_archives<'a>(&'a self, lease: &'a Lease, keep: &'a Keep) -> StoreFut<'a, Tended> {
+    fn maintain_archives<'a>(
+        &'a self,
+        lease: &'a Lease,
+        keep: &'a RetentionPolicy,
+    ) -> StoreFut<'a, MaintenanceReport> {
         Box::pin(async move {
-            let mut tended = self.store.tend_archives(lease, keep).await?;
+            let mut tended = self.store.maintain_archives(lease, keep).await?;
             tended.dropped.extend(self.expire(lease, keep).await?);
             Ok(tended)
         })
     }
 }
 
-impl Cold {
+impl TieredStore {
     /// Removes whole files whose messages have expired in every domain.
-    async fn expire(&self, lease: &Lease, keep: &Keep) -> Result<Vec<String>, StoreError> {
+    async fn expire(
+        &self,
+        lease: &Lease,
+        keep: &RetentionPolicy,
+    ) -> Result<Vec<String>, StoreError> {
         let mut gone = Vec::new();
         let Some(before) = keep.before else {
             return Ok(gone);
@@ -135,7 +143,7 @@ impl Cold {
                     write: remove,
                 })
                 .await?;
-            self.blocks.forget(&file.place);
+            self.blocks.evict(&file.place);
             gone.push(format!("cold file {}", file.number));
         }
     }
@@ -153,14 +161,14 @@ impl Cold {
             let (after, ever) = (MessageId(0), MessageId(u64::MAX));
             let parts = self
                 .files()?
-                .cold_parts(owner, after, ever, End::Oldest, 1)
+                .cold_parts(owner, after, ever, PageEnd::Oldest, 1)
                 .await?;
             let Some((file, part)) = parts.into_iter().next() else {
                 return Ok(dropped);
             };
             let left = match file.newest < before {
                 true => None,
-                false => self.left_of(owner, &part, before).await?,
+                false => self.remaining_entries(owner, &part, before).await?,
             };
             let (first, entries) = left.unwrap_or((part.last, 0));
             if left.is_some() && first == part.first {
@@ -187,7 +195,7 @@ impl Cold {
 
     /// Returns the first entry of a part that is not older than `before`, and the number of entries
     /// from there on.
-    async fn left_of(
+    async fn remaining_entries(
         &self,
         owner: AccountNumber,
         part: &ColdPart,
@@ -195,31 +203,31 @@ impl Cold {
     ) -> Result<Option<(MessageId, u64)>, StoreError> {
         let below = Some(MessageId(part.last.0.saturating_add(1)));
         let after = |id: MessageId| Some(MessageId(id.0.saturating_sub(1)));
-        let young = Filter {
+        let young = ArchiveFilter {
             start: Some(before),
             after: after(part.first),
             before: below,
-            ..Filter::default()
+            ..ArchiveFilter::default()
         };
-        let young = self.page(owner, &young, End::Oldest, 1).await?;
+        let young = self.page(owner, &young, PageEnd::Oldest, 1).await?;
         let Some(first) = young.first().map(|message| message.id) else {
             return Ok(None);
         };
-        let rest = Filter {
+        let rest = ArchiveFilter {
             after: after(first),
             before: below,
-            ..Filter::default()
+            ..ArchiveFilter::default()
         };
         Ok(Some((first, self.count(owner, &rest, u64::MAX).await?)))
     }
 }
 
-impl Store for Cold {
+impl Store for TieredStore {
     fn pubsub(&self) -> &dyn PubsubStore {
         self.store.pubsub()
     }
 
-    fn write<'a>(&'a self, write: Write) -> StoreFut<'a, Written> {
+    fn write<'a>(&'a self, write: Write) -> StoreFut<'a, WriteResult> {
         Box::pin(async move {
             let (lease, inner) = match &write {
                 Write::Under { lease, write } => (Some(lease), &**write),
@@ -237,19 +245,19 @@ impl Store for Cold {
             let of_files = self.purge(lease, owner, before).await?;
             // The inner store may still have copies of entries that are in files.
             match self.store.write(write).await? {
-                Written::Dropped(own) => Ok(Written::Dropped(of_files + own)),
+                WriteResult::Dropped(own) => Ok(WriteResult::Dropped(of_files + own)),
                 written => Ok(written),
             }
         })
     }
 
-    fn save<'a>(&'a self, drafts: Vec<Draft>) -> StoreFut<'a, Vec<MessageId>> {
+    fn save<'a>(&'a self, drafts: Vec<NewMessage>) -> StoreFut<'a, Vec<MessageId>> {
         self.store.save(drafts)
     }
 
     fn save_before<'a>(
         &'a self,
-        drafts: Vec<Draft>,
+        drafts: Vec<NewMessage>,
         deadline: Instant,
     ) -> StoreFut<'a, Option<Vec<MessageId>>> {
         self.store.save_before(drafts, deadline)
@@ -292,7 +300,7 @@ impl Store for Cold {
 macro_rules! of_the_store {
     ($Trait:ident { $( fn $name:ident<$a:lifetime>(&$b:lifetime self $(, $argument:ident: $type:ty)*)
         -> $answer:ty; )* }) => {
-        impl $Trait for Cold {
+        impl $Trait for TieredStore {
             $( fn $name<$a>(&$b self $(, $argument: $type)*) -> $answer {
                 self.store.$name($($argument),*)
             } )*
@@ -300,18 +308,18 @@ macro_rules! of_the_store {
     };
 }
 
-impl OfflineQueue for Cold {
+impl OfflineQueue for TieredStore {
     fn waiting<'a>(
         &'a self,
         owner: AccountNumber,
         after: MessageId,
         limit: usize,
-    ) -> StoreFut<'a, Vec<Saved>> {
+    ) -> StoreFut<'a, Vec<StoredMessage>> {
         self.store.waiting(owner, after, limit)
     }
 
-    fn count_waiting<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, u64> {
-        self.store.count_waiting(owner)
+    fn count_queued<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, u64> {
+        self.store.count_queued(owner)
     }
 
     fn acknowledged(&self, owner: AccountNumber, id: MessageId) {
@@ -349,8 +357,8 @@ of_the_store!(Items {
 });
 
 of_the_store!(Files {
-    fn file<'a>(&'a self, name: &'a str) -> StoreFut<'a, Option<File>>;
-    fn files<'a>(&'a self, owner: Option<AccountNumber>, after: &'a str, limit: usize) -> StoreFut<'a, Vec<File>>;
+    fn file<'a>(&'a self, name: &'a str) -> StoreFut<'a, Option<UploadedFile>>;
+    fn files<'a>(&'a self, owner: Option<AccountNumber>, after: &'a str, limit: usize) -> StoreFut<'a, Vec<UploadedFile>>;
     fn files_granted<'a>(&'a self, owner: AccountNumber, since: Millis, limit: usize) -> StoreFut<'a, Vec<(Millis, u64)>>;
     fn files_due<'a>(&'a self, now: Millis, limit: usize) -> StoreFut<'a, Vec<String>>;
     fn file_usage<'a>(&'a self, owner: Option<AccountNumber>) -> StoreFut<'a, Usage>;
@@ -363,10 +371,10 @@ of_the_store!(Leases {
 
 of_the_store!(Nodes {
     fn cluster<'a>(&'a self) -> StoreFut<'a, Option<ClusterRow>>;
-    fn begin_cluster<'a>(&'a self, identity: &'a str, by: u32) -> StoreFut<'a, ClusterRow>;
+    fn create_cluster<'a>(&'a self, identity: &'a str, by: u32) -> StoreFut<'a, ClusterRow>;
     fn force_new_cluster<'a>(&'a self, was: &'a str, identity: &'a str, by: u32) -> StoreFut<'a, bool>;
-    fn draw_node<'a>(&'a self, name: &'a str, address: &'a str) -> StoreFut<'a, u32>;
-    fn note_node<'a>(&'a self, id: u32, address: &'a str, state: NodeState) -> StoreFut<'a, bool>;
+    fn register_node<'a>(&'a self, name: &'a str, address: &'a str) -> StoreFut<'a, u32>;
+    fn update_node<'a>(&'a self, id: u32, address: &'a str, state: NodeState) -> StoreFut<'a, bool>;
     fn nodes<'a>(&'a self) -> StoreFut<'a, Vec<NodeRow>>;
     fn is_shared<'a>(&'a self) -> bool;
 });

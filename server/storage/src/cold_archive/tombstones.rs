@@ -5,7 +5,7 @@ use std::collections::HashMap;
 
 use bytes::Bytes;
 
-use super::Cold;
+use super::TieredStore;
 use crate::rooms::RETRACTED;
 use crate::*;
 
@@ -19,7 +19,7 @@ pub(super) struct Tombstones<'a> {
     has_any: HashMap<AccountNumber, bool>,
 }
 
-impl Cold {
+impl TieredStore {
     /// Stores the tombstone if `write` is a retraction. This includes messages that are still in
     /// the database, because they may be in the process of being moved.
     pub(super) async fn keep_tombstone(&self, write: &Write) -> Result<(), StoreError> {

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::Cold;
+use super::TieredStore;
 use super::format::parts;
 use crate::*;
 
@@ -13,7 +13,7 @@ const FINDINGS: usize = 1_000;
 
 /// The result of verifying the cold archive.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub struct Looked {
+pub struct VerifyReport {
     /// The number of files checked.
     pub files: u64,
     /// The number of messages in the readable files.
@@ -26,11 +26,11 @@ pub struct Looked {
     pub findings: Vec<String>,
 }
 
-impl Cold {
+impl TieredStore {
     /// Reads and checks all files in order. Problems with a file are returned as findings. An error
     /// means that the catalogue is unreadable.
-    pub async fn verify(&self) -> Result<Looked, StoreError> {
-        let mut looked = Looked::default();
+    pub async fn verify(&self) -> Result<VerifyReport, StoreError> {
+        let mut looked = VerifyReport::default();
         let (mut after, mut reach) = (0, MessageId(0));
         while looked.findings.len() < FINDINGS {
             let files = self.files()?.cold_files(after, false, FILES).await?;
@@ -58,7 +58,7 @@ impl Cold {
     async fn verify_file(
         &self,
         file: &ColdFile,
-        looked: &mut Looked,
+        looked: &mut VerifyReport,
     ) -> Result<Vec<String>, StoreError> {
         looked.files += 1;
         looked.bytes += file.bytes;

@@ -7,7 +7,7 @@ use std::fs::{self, File};
 use std::io;
 use std::path::{Path, PathBuf};
 
-use super::{entries, make};
+use super::{create_private_dir, entries};
 
 const MARKERS: &str = ".nodes";
 
@@ -16,7 +16,7 @@ pub fn create(directory: &Path, node: u32, nonce: u64) -> io::Result<()> {
     if exists(directory, node, nonce)? {
         return Ok(());
     }
-    make(&directory.join(MARKERS))?;
+    create_private_dir(&directory.join(MARKERS))?;
     File::create(path(directory, node, nonce))?.sync_all()
 }
 

@@ -31,30 +31,33 @@ const READ_BYTES: usize = 64 << 10;
 
 /// A blob backend that stores each blob as a file.
 pub struct Disk {
-    folder: PathBuf,
-    watch: Arc<dyn StoreObserver>,
+    directory: PathBuf,
+    observer: Arc<dyn StoreObserver>,
 }
 
 impl Disk {
     /// Creates a backend for `folder`. The directory is created when the first blob is written.
     pub fn new(folder: impl Into<PathBuf>) -> Disk {
         Disk {
-            folder: folder.into(),
-            watch: Arc::new(Unwatched),
+            directory: folder.into(),
+            observer: Arc::new(NoopObserver),
         }
     }
 
     /// Sets the observer that records the operations.
-    pub fn watched(self, watch: Arc<dyn StoreObserver>) -> Disk {
-        Disk { watch, ..self }
+    pub fn with_observer(self, watch: Arc<dyn StoreObserver>) -> Disk {
+        Disk {
+            observer: watch,
+            ..self
+        }
     }
 
     fn path(&self, name: &BlobName) -> PathBuf {
-        self.folder.join(path_of(name))
+        self.directory.join(path_of(name))
     }
 
     fn error(&self, error: io::Error) -> StoreError {
-        let folder = self.folder.display();
+        let folder = self.directory.display();
         match error.kind() {
             io::ErrorKind::StorageFull
             | io::ErrorKind::QuotaExceeded
@@ -68,14 +71,14 @@ impl Disk {
     async fn receive(&self, name: &BlobName, size: u64, content: Content) -> Result<(), PutError> {
         let failed = |error| PutError::Store(self.error(error));
         let place = self.path(name);
-        let shelf = place.parent().unwrap_or(&self.folder).to_owned();
-        let incoming = self.folder.join(INCOMING);
-        make(&incoming)
-            .and_then(|()| make(&shelf))
+        let shelf = place.parent().unwrap_or(&self.directory).to_owned();
+        let incoming = self.directory.join(INCOMING);
+        create_private_dir(&incoming)
+            .and_then(|()| create_private_dir(&shelf))
             .map_err(failed)?;
 
         let unfinished =
-            Unfinished(incoming.join(format!("{name}.{:016x}", rand::random::<u64>())));
+            PartialFile(incoming.join(format!("{name}.{:016x}", rand::random::<u64>())));
         let mut options = File::options();
         let file = options
             .write(true)
@@ -119,7 +122,7 @@ impl Disk {
         &self,
         walk: impl FnOnce(&Path) -> io::Result<T> + Send + 'static,
     ) -> Result<T, StoreError> {
-        let folder = self.folder.clone();
+        let folder = self.directory.clone();
         let walked = tokio::task::spawn_blocking(move || walk(&folder)).await;
         walked
             .map_err(|_| StoreError::closed())?
@@ -133,14 +136,14 @@ pub fn path_of(name: &BlobName) -> PathBuf {
     Path::new(shelf).join(name.as_str())
 }
 
-impl Blobs for Disk {
+impl BlobStore for Disk {
     fn kind(&self) -> BlobKind {
         BlobKind::Disk
     }
 
-    fn place(&self) -> String {
-        std::path::absolute(&self.folder)
-            .unwrap_or_else(|_| self.folder.clone())
+    fn location(&self) -> String {
+        std::path::absolute(&self.directory)
+            .unwrap_or_else(|_| self.directory.clone())
             .display()
             .to_string()
     }
@@ -154,7 +157,7 @@ impl Blobs for Disk {
         &'a self,
         name: &'a BlobName,
         size: u64,
-        _: &'a Shown,
+        _: &'a BlobHeaders,
         content: Content,
     ) -> Fut<'a, Result<(), PutError>> {
         Box::pin(async move {
@@ -162,15 +165,15 @@ impl Blobs for Disk {
             let put = self.receive(name, size, content).await;
             // An incomplete upload is the client's fault, not a backend failure.
             if !matches!(put, Err(PutError::Incomplete(_))) {
-                self.watch
-                    .operated(Operation::DiskPut, begun.elapsed(), put.is_ok());
+                self.observer
+                    .operation_finished(Operation::DiskPut, begun.elapsed(), put.is_ok());
             }
             put
         })
     }
 
     fn read<'a>(&'a self, name: &'a BlobName, range: Range<u64>) -> StoreFut<'a, Option<Content>> {
-        Box::pin(watched(&self.watch, Operation::DiskGet, async move {
+        Box::pin(observe(&self.observer, Operation::DiskGet, async move {
             let mut file = match File::open(self.path(name)).await {
                 Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),
                 file => file.map_err(|error| self.error(error))?,
@@ -191,7 +194,7 @@ impl Blobs for Disk {
     }
 
     fn remove<'a>(&'a self, name: &'a BlobName) -> StoreFut<'a, ()> {
-        Box::pin(watched(&self.watch, Operation::DiskDelete, async move {
+        Box::pin(observe(&self.observer, Operation::DiskDelete, async move {
             match tokio::fs::remove_file(self.path(name)).await {
                 Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
                 removed => removed.map_err(|error| self.error(error)),
@@ -217,10 +220,10 @@ impl Blobs for Disk {
             }
             Ok(())
         });
-        Box::pin(watched(&self.watch, Operation::DiskDelete, walked))
+        Box::pin(observe(&self.observer, Operation::DiskDelete, walked))
     }
 
-    fn tidy<'a>(&'a self, older_than: Duration) -> StoreFut<'a, u64> {
+    fn remove_partial<'a>(&'a self, older_than: Duration) -> StoreFut<'a, u64> {
         let walked = self.walk(move |folder| {
             let mut removed = 0;
             for entry in entries(&folder.join(INCOMING))? {
@@ -232,7 +235,7 @@ impl Blobs for Disk {
             }
             Ok(removed)
         });
-        Box::pin(watched(&self.watch, Operation::DiskList, walked))
+        Box::pin(observe(&self.observer, Operation::DiskList, walked))
     }
 }
 
@@ -253,9 +256,9 @@ async fn read_part(file: &mut File, left: u64) -> io::Result<Option<Bytes>> {
 }
 
 /// A partial file, which is deleted on drop unless it has been renamed.
-struct Unfinished(PathBuf);
+struct PartialFile(PathBuf);
 
-impl Drop for Unfinished {
+impl Drop for PartialFile {
     fn drop(&mut self) {
         // The file does not exist after a rename. If the removal fails, `tidy` deletes the file
         // later.
@@ -263,7 +266,7 @@ impl Drop for Unfinished {
     }
 }
 
-fn make(folder: &Path) -> io::Result<()> {
+fn create_private_dir(folder: &Path) -> io::Result<()> {
     std::fs::DirBuilder::new()
         .recursive(true)
         .mode(0o700)

@@ -17,7 +17,7 @@ fn parts(parts: &[&'static str], end: Option<io::ErrorKind>) -> Content {
 }
 
 async fn put(disk: &Disk, name: &BlobName, size: u64, content: Content) -> Result<(), PutError> {
-    let shown = Shown {
+    let shown = BlobHeaders {
         media_type: None,
         disposition: "attachment".to_owned(),
     };
@@ -95,11 +95,11 @@ async fn incomplete_upload_leaves_no_file() {
 async fn partial_files_are_removed_once_old_enough() {
     let folder = tempfile::tempdir().unwrap();
     let disk = Disk::new(folder.path());
-    assert_eq!(disk.tidy(Duration::ZERO).await, Ok(0));
+    assert_eq!(disk.remove_partial(Duration::ZERO).await, Ok(0));
     put(&disk, &name(1), 2, parts(&["hi"], None)).await.unwrap();
     std::fs::write(folder.path().join(INCOMING).join("left"), "half").unwrap();
-    assert_eq!(disk.tidy(Duration::from_secs(60)).await, Ok(0));
-    assert_eq!(disk.tidy(Duration::ZERO).await, Ok(1));
+    assert_eq!(disk.remove_partial(Duration::from_secs(60)).await, Ok(0));
+    assert_eq!(disk.remove_partial(Duration::ZERO).await, Ok(1));
     assert_eq!(files(folder.path()).len(), 1);
 }
 

@@ -16,9 +16,9 @@ use crate::{Store, StoreError, Write};
 
 /// The largest forward step that is accepted immediately, such as a restart or a clock correction.
 /// An error of one hour has no significant effect on expiry.
-const LEAP: Millis = 60 * 60 * 1000;
-const HOLDS_FOR: Duration = Duration::from_secs(24 * 60 * 60);
-const KEEP_EVERY: Duration = Duration::from_secs(10 * 60);
+const JUMP_THRESHOLD: Millis = 60 * 60 * 1000;
+const JUMP_ACCEPTED_AFTER: Duration = Duration::from_secs(24 * 60 * 60);
+const SAVE_INTERVAL: Duration = Duration::from_secs(10 * 60);
 /// The shared item in which the time is saved.
 const COLLECTION: &str = "clock";
 const KEY: &str = "expiry";
@@ -27,16 +27,16 @@ const KEY: &str = "expiry";
 pub struct ExpiryClock {
     /// The underlying clock, without jump protection.
     pub clock: Clock,
-    believed: Mutex<Believed>,
-    kept: Mutex<Option<Instant>>,
+    trusted: Mutex<TrustedTime>,
+    saved_at: Mutex<Option<Instant>>,
 }
 
 #[derive(Debug, Clone, Copy)]
-struct Believed {
+struct TrustedTime {
     time: Millis,
     at: Instant,
     /// The size of the system clock's pending forward jump, and when it was first observed.
-    leap: Option<(Millis, Instant)>,
+    jump: Option<(Millis, Instant)>,
 }
 
 impl ExpiryClock {
@@ -56,29 +56,31 @@ impl ExpiryClock {
     }
 
     fn since(clock: Clock, time: Millis) -> ExpiryClock {
-        let believed = Believed {
+        let believed = TrustedTime {
             time,
             at: Instant::now(),
-            leap: None,
+            jump: None,
         };
         ExpiryClock {
             clock,
-            believed: Mutex::new(believed),
-            kept: Mutex::default(),
+            trusted: Mutex::new(believed),
+            saved_at: Mutex::default(),
         }
     }
 
     /// Returns the time to use for expiry decisions.
     pub fn now(&self) -> Millis {
-        self.believed.lock().look(self.clock.now(), Instant::now())
+        self.trusted
+            .lock()
+            .observe(self.clock.now(), Instant::now())
     }
 
     /// Saves the time in the store, at most once every ten minutes.
-    pub async fn keep(&self, store: &dyn Store) -> Result<(), StoreError> {
+    pub async fn save(&self, store: &dyn Store) -> Result<(), StoreError> {
         if self
-            .kept
+            .saved_at
             .lock()
-            .is_some_and(|kept| kept.elapsed() < KEEP_EVERY)
+            .is_some_and(|kept| kept.elapsed() < SAVE_INTERVAL)
         {
             return Ok(());
         }
@@ -92,39 +94,39 @@ impl ExpiryClock {
                 limit: 1,
             })
             .await?;
-        *self.kept.lock() = Some(Instant::now());
+        *self.saved_at.lock() = Some(Instant::now());
         Ok(())
     }
 }
 
-impl Believed {
-    fn look(&mut self, clock: Millis, now: Instant) -> Millis {
+impl TrustedTime {
+    fn observe(&mut self, clock: Millis, now: Instant) -> Millis {
         let expected = self.time + now.duration_since(self.at).as_millis() as Millis;
         self.at = now;
         let ahead = clock.saturating_sub(expected);
-        self.time = match self.leap {
-            _ if ahead <= LEAP => {
-                self.leap = None;
+        self.time = match self.jump {
+            _ if ahead <= JUMP_THRESHOLD => {
+                self.jump = None;
                 clock
             }
-            Some((before, since)) if ahead.abs_diff(before) <= LEAP => {
-                if now.duration_since(since) >= HOLDS_FOR {
+            Some((before, since)) if ahead.abs_diff(before) <= JUMP_THRESHOLD => {
+                if now.duration_since(since) >= JUMP_ACCEPTED_AFTER {
                     tracing::warn!(
                         "the clock jump has persisted for a day: expiry follows the system clock again"
                     );
-                    self.leap = None;
+                    self.jump = None;
                     clock
                 } else {
                     expected
                 }
             }
             _ => {
-                let hours = ahead / LEAP;
+                let hours = ahead / JUMP_THRESHOLD;
                 tracing::warn!(
                     hours,
                     "the system clock jumped forward: expiry ignores the jump until it has persisted for a day"
                 );
-                self.leap = Some((ahead, now));
+                self.jump = Some((ahead, now));
                 expected
             }
         };
@@ -135,19 +137,19 @@ impl Believed {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::memory::Memory;
+    use crate::memory::MemoryStore;
 
     const HOUR: Duration = Duration::from_secs(3600);
-    const DAY: Millis = 24 * LEAP;
+    const DAY: Millis = 24 * JUMP_THRESHOLD;
     const START: Millis = 1_795_261_800_000;
 
-    fn believed() -> (Believed, Instant) {
+    fn trusted() -> (TrustedTime, Instant) {
         let at = Instant::now();
         (
-            Believed {
+            TrustedTime {
                 time: START,
                 at,
-                leap: None,
+                jump: None,
             },
             at,
         )
@@ -155,45 +157,48 @@ mod tests {
 
     #[test]
     fn forward_jump_is_accepted_only_after_a_day() {
-        let (mut believed, start) = believed();
+        let (mut believed, start) = trusted();
         for hour in 1..24 {
-            let expected = START + u64::from(hour) * LEAP;
+            let expected = START + u64::from(hour) * JUMP_THRESHOLD;
             assert_eq!(
-                believed.look(expected + 40 * DAY, start + HOUR * hour),
+                believed.observe(expected + 40 * DAY, start + HOUR * hour),
                 expected
             );
         }
-        let (expected, now) = (START + 25 * LEAP, start + HOUR * 25);
-        assert_eq!(believed.look(expected + 40 * DAY, now), expected + 40 * DAY);
+        let (expected, now) = (START + 25 * JUMP_THRESHOLD, start + HOUR * 25);
         assert_eq!(
-            believed.look(expected + 40 * DAY + 1, now),
+            believed.observe(expected + 40 * DAY, now),
+            expected + 40 * DAY
+        );
+        assert_eq!(
+            believed.observe(expected + 40 * DAY + 1, now),
             expected + 40 * DAY + 1
         );
     }
 
     #[test]
     fn corrected_clock_is_trusted_immediately_and_resets_the_jump() {
-        let (mut believed, start) = believed();
-        assert_eq!(believed.look(START + 40 * DAY, start), START);
-        assert_eq!(believed.look(START + 5, start + HOUR / 60), START + 5);
+        let (mut believed, start) = trusted();
+        assert_eq!(believed.observe(START + 40 * DAY, start), START);
+        assert_eq!(believed.observe(START + 5, start + HOUR / 60), START + 5);
         // Two days later, the time since the first jump does not count towards the second.
         let (now, right) = (start + HOUR * 48, START + 2 * DAY);
-        assert_eq!(believed.look(right, now), right);
-        assert_eq!(believed.look(right + 40 * DAY, now), right);
+        assert_eq!(believed.observe(right, now), right);
+        assert_eq!(believed.observe(right + 40 * DAY, now), right);
     }
 
     #[test]
     fn real_elapsed_time_is_not_a_jump() {
-        let (mut believed, start) = believed();
+        let (mut believed, start) = trusted();
         assert_eq!(
-            believed.look(START + 31 * DAY, start + HOUR * 24 * 31),
+            believed.observe(START + 31 * DAY, start + HOUR * 24 * 31),
             START + 31 * DAY
         );
     }
 
     #[tokio::test(start_paused = true)]
     async fn saved_time_overrides_a_wrong_clock_at_startup() {
-        let store = Memory::new();
+        let store = MemoryStore::new();
         let right = Clock::Runtime {
             start: Instant::now(),
             at: START,
@@ -201,7 +206,7 @@ mod tests {
         ExpiryClock::open(right, &store)
             .await
             .expect("reads")
-            .keep(&store)
+            .save(&store)
             .await
             .expect("keeps");
         let wrong = Clock::Runtime {

@@ -11,14 +11,14 @@ use tokio::time::{Instant, sleep};
 use crate::{Job, Lease, Store, StoreError, Write};
 
 /// The lease duration: how long a crashed node blocks the job.
-const HELD_FOR: Duration = Duration::from_secs(90);
+const LEASE_DURATION: Duration = Duration::from_secs(90);
 /// The age at which a lease is renewed on its next use.
 const RENEWED_AFTER: Duration = Duration::from_secs(20);
 /// The interval at which a node tries to acquire a lease. The holder must use the lease at least
 /// this often.
-pub const ASK_EVERY: Duration = Duration::from_secs(30);
+pub const POLL_INTERVAL: Duration = Duration::from_secs(30);
 /// A job's cursor is stored at most this often, so that a short job stores none.
-const CURSOR_EVERY: Duration = Duration::from_secs(10);
+const CURSOR_SAVE_INTERVAL: Duration = Duration::from_secs(10);
 /// The shared items with the cursors, by job: `STEP POSITION`, or empty.
 const CURSORS: &str = "job cursor";
 
@@ -54,7 +54,7 @@ impl JobLease {
 
     /// Acquires or renews the lease, and returns `None` if another node holds it. Call this before
     /// each step of the job.
-    pub async fn take(&mut self) -> Result<Option<Lease>, StoreError> {
+    pub async fn acquire(&mut self) -> Result<Option<Lease>, StoreError> {
         if let Some((lease, renewed)) = &self.held
             && renewed.elapsed() < RENEWED_AFTER
         {
@@ -62,7 +62,10 @@ impl JobLease {
         }
         let asked = Instant::now();
         let had = self.held.take().map(|(lease, _)| lease.epoch);
-        let lease = self.store.lease(self.job, &self.holder, HELD_FOR).await?;
+        let lease = self
+            .store
+            .lease(self.job, &self.holder, LEASE_DURATION)
+            .await?;
         if let Some(lease) = &lease
             && had != Some(lease.epoch)
         {
@@ -83,7 +86,7 @@ impl JobLease {
         task.spawn(async move {
             loop {
                 sleep(RENEWED_AFTER).await;
-                if let Err(error) = store.lease(job, &holder, HELD_FOR).await {
+                if let Err(error) = store.lease(job, &holder, LEASE_DURATION).await {
                     tracing::debug!(%error, job = job.name(), "failed to renew a lease");
                 }
             }
@@ -116,9 +119,9 @@ impl JobLease {
 
     /// Records that a step is done up to a position. Returns false if another node has the lease.
     pub async fn advance(&mut self, step: &str, position: &str) -> Result<bool, StoreError> {
-        match self.cursor.1.elapsed() >= CURSOR_EVERY {
+        match self.cursor.1.elapsed() >= CURSOR_SAVE_INTERVAL {
             true => self.store_cursor(format!("{step} {position}")).await,
-            false => Ok(self.take().await?.is_some()),
+            false => Ok(self.acquire().await?.is_some()),
         }
     }
 
@@ -131,7 +134,7 @@ impl JobLease {
     }
 
     async fn store_cursor(&mut self, cursor: String) -> Result<bool, StoreError> {
-        let Some(lease) = self.take().await? else {
+        let Some(lease) = self.acquire().await? else {
             return Ok(false);
         };
         let (collection, key) = (CURSORS.to_owned(), self.job.name().to_owned());
@@ -152,12 +155,12 @@ impl JobLease {
     }
 
     /// Discards the cached lease after a failed step, so that the next `take` queries the store.
-    pub fn forget(&mut self) {
+    pub fn invalidate(&mut self) {
         self.held = None;
     }
 
     /// Releases the lease, so that another node need not wait for it to expire.
-    pub async fn give_back(&mut self) {
+    pub async fn release(&mut self) {
         if let Some((lease, _)) = self.held.take()
             && let Err(error) = self.store.release(&lease).await
         {

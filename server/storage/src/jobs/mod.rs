@@ -9,8 +9,8 @@ use meerkat_base::time::DAY;
 
 /// The delay before the first run of a daily job, which keeps it out of the busy period after
 /// startup.
-pub const AFTER_START: Duration = Duration::from_secs(60);
+pub const STARTUP_DELAY: Duration = Duration::from_secs(60);
 /// The interval between runs of a daily job.
-pub const EVERY: Duration = Duration::from_millis(DAY);
+pub const DAILY_INTERVAL: Duration = Duration::from_millis(DAY);
 /// The delay before a failed run is retried.
-pub const AFTER_ERROR: Duration = Duration::from_secs(15 * 60);
+pub const RETRY_DELAY: Duration = Duration::from_secs(15 * 60);

@@ -2,12 +2,12 @@
 
 use meerkat_base::time::Millis;
 
-use super::Memory;
+use super::MemoryStore;
 use super::state::State;
 use crate::*;
 
-impl Files for Memory {
-    fn file<'a>(&'a self, name: &'a str) -> StoreFut<'a, Option<File>> {
+impl Files for MemoryStore {
+    fn file<'a>(&'a self, name: &'a str) -> StoreFut<'a, Option<UploadedFile>> {
         self.read(|state| Ok(state.files.get(name).cloned()))
     }
 
@@ -16,7 +16,7 @@ impl Files for Memory {
         owner: Option<AccountNumber>,
         after: &'a str,
         limit: usize,
-    ) -> StoreFut<'a, Vec<File>> {
+    ) -> StoreFut<'a, Vec<UploadedFile>> {
         self.read(|state| {
             let behind = state
                 .files
@@ -64,7 +64,11 @@ impl Files for Memory {
 }
 
 impl State {
-    pub fn grant_file(&mut self, file: File, quota: FileQuota) -> Result<Written, StoreError> {
+    pub fn grant_file(
+        &mut self,
+        file: UploadedFile,
+        quota: FileQuota,
+    ) -> Result<WriteResult, StoreError> {
         let owner = file.owner.ok_or_else(|| StoreError::no_slot(&file.name))?;
         self.owner(owner)?;
         let granted = self.files_of(owner, quota.since);
@@ -75,7 +79,7 @@ impl State {
             return Err(StoreError::quota_reached());
         }
         self.files.insert(file.name.clone(), file);
-        Ok(Written::Done)
+        Ok(WriteResult::Done)
     }
 
     pub fn store_file(
@@ -83,7 +87,7 @@ impl State {
         name: &str,
         blob: String,
         media_type: Option<String>,
-    ) -> Result<Written, StoreError> {
+    ) -> Result<WriteResult, StoreError> {
         let file = self
             .files
             .get_mut(name)
@@ -92,7 +96,7 @@ impl State {
         file.stored = true;
         file.blob = Some(blob);
         file.media_type = file.media_type.take().or(media_type);
-        Ok(Written::Done)
+        Ok(WriteResult::Done)
     }
 
     pub fn disown_files(&mut self, owner: AccountNumber) {
@@ -105,7 +109,7 @@ impl State {
         }
     }
 
-    fn files_of(&self, owner: AccountNumber, since: Millis) -> impl Iterator<Item = &File> {
+    fn files_of(&self, owner: AccountNumber, since: Millis) -> impl Iterator<Item = &UploadedFile> {
         self.files
             .values()
             .filter(move |file| file.owner == Some(owner) && file.created >= since)

@@ -23,27 +23,27 @@ use meerkat_base::time::Millis;
 use parking_lot::Mutex;
 use xmpp_core::{BareJid, Jid};
 
-use crate::archive::{End, Filter};
+use crate::archive::{ArchiveFilter, PageEnd};
 use crate::has_own_nodes;
-use crate::leases::OwnLeases;
-use crate::nodes::OwnNodes;
-use crate::outbox::{AccountEvent, Gate};
+use crate::leases::LocalLeases;
+use crate::nodes::LocalNodes;
+use crate::outbox::{AccountEvent, OutboxGate};
 use crate::*;
 pub use outage::Interruption;
 use state::State;
 
 /// An in-memory [`Store`] with fault injection.
 #[derive(Default)]
-pub struct Memory {
+pub struct MemoryStore {
     /// A synchronous mutex, because no critical section blocks or awaits.
     state: Arc<Mutex<State>>,
-    /// Acknowledgements that are never written to the shared state. See [`Memory::shared`].
+    /// Acknowledgements that are never written to the shared state. See [`MemoryStore::shared`].
     own_acks: Option<Mutex<BTreeSet<(AccountNumber, MessageId)>>>,
     faults: Mutex<Faults>,
     /// Admits events to the outbox. `None` if there is no event stream.
-    gate: Option<Arc<Gate>>,
-    leases: OwnLeases,
-    nodes: OwnNodes,
+    gate: Option<Arc<OutboxGate>>,
+    leases: LocalLeases,
+    nodes: LocalNodes,
     /// The number of roster rows read so far.
     roster_rows: AtomicUsize,
 }
@@ -55,51 +55,52 @@ struct Faults {
     delay: Option<Duration>,
     read_delay: Option<Duration>,
     outage: Option<outage::Outage>,
-    /// Dropped by [`Memory::heal`], which ends the outage.
+    /// Dropped by [`MemoryStore::heal`], which ends the outage.
     healed: Option<Arc<tokio::sync::watch::Sender<()>>>,
     closed: bool,
 }
 
-impl Memory {
+impl MemoryStore {
     /// Creates an empty store without an outbox.
-    pub fn new() -> Memory {
-        Memory::default()
+    pub fn new() -> MemoryStore {
+        MemoryStore::default()
     }
 
     /// Creates an empty store that writes events to its outbox if `gate` is set.
-    pub fn with_outbox(gate: Option<Arc<Gate>>) -> Memory {
-        Memory {
+    pub fn with_outbox(gate: Option<Arc<OutboxGate>>) -> MemoryStore {
+        MemoryStore {
             gate,
-            ..Memory::default()
+            ..MemoryStore::default()
         }
     }
 
     /// Returns a handle on the same data for a second node that never persists its
     /// acknowledgements.
-    pub fn shared(&self) -> Memory {
-        Memory {
+    pub fn shared(&self) -> MemoryStore {
+        MemoryStore {
             state: self.state.clone(),
             own_acks: Some(Mutex::default()),
-            ..Memory::default()
+            ..MemoryStore::default()
         }
     }
 
-    /// Makes every write and save fail with `error`, without any effect, until [`Memory::heal`].
+    /// Makes every write and save fail with `error`, without any effect, until
+    /// [`MemoryStore::heal`].
     pub fn fail_writes(&self, error: StoreError) {
         self.faults.lock().writes = Some(error);
     }
 
-    /// Makes every read fail with `error` until [`Memory::heal`].
+    /// Makes every read fail with `error` until [`MemoryStore::heal`].
     pub fn fail_reads(&self, error: StoreError) {
         self.faults.lock().reads = Some(error);
     }
 
-    /// Delays every write and save by `time` before it is applied, until [`Memory::heal`].
+    /// Delays every write and save by `time` before it is applied, until [`MemoryStore::heal`].
     pub fn delay(&self, time: Duration) {
         self.faults.lock().delay = Some(time);
     }
 
-    /// Delays every read by `time` until [`Memory::heal`].
+    /// Delays every read by `time` until [`MemoryStore::heal`].
     pub fn delay_reads(&self, time: Duration) {
         self.faults.lock().read_delay = Some(time);
     }
@@ -119,14 +120,18 @@ impl Memory {
         self.roster_rows.load(Ordering::Relaxed)
     }
 
-    fn save_in(&self, state: &mut State, drafts: Vec<Draft>) -> Result<Vec<MessageId>, StoreError> {
-        drafts.iter().try_for_each(Draft::check)?;
+    fn save_in(
+        &self,
+        state: &mut State,
+        drafts: Vec<NewMessage>,
+    ) -> Result<Vec<MessageId>, StoreError> {
+        drafts.iter().try_for_each(NewMessage::check)?;
         let Some(gate) = &self.gate else {
             return Ok(drafts.into_iter().map(|draft| state.save(draft)).collect());
         };
         gate.admit()?;
         let (ids, (rows, bytes)) = state.save_with_events(drafts, now());
-        gate.put(rows, bytes);
+        gate.record_added(rows, bytes);
         Ok(ids)
     }
 
@@ -165,7 +170,7 @@ impl Memory {
     }
 }
 
-impl Users for Memory {
+impl Users for MemoryStore {
     fn account<'a>(&'a self, jid: &'a BareJid) -> StoreFut<'a, Option<Account>> {
         self.read(|state| Ok(state.accounts.get(jid).map(|record| record.account.clone())))
     }
@@ -223,7 +228,7 @@ impl Users for Memory {
     }
 }
 
-impl Rosters for Memory {
+impl Rosters for MemoryStore {
     fn roster<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, Roster> {
         self.read(|state| {
             let roster = state
@@ -276,13 +281,13 @@ impl Rosters for Memory {
     }
 }
 
-impl OfflineQueue for Memory {
+impl OfflineQueue for MemoryStore {
     fn waiting<'a>(
         &'a self,
         owner: AccountNumber,
         after: MessageId,
         limit: usize,
-    ) -> StoreFut<'a, Vec<Saved>> {
+    ) -> StoreFut<'a, Vec<StoredMessage>> {
         let taken = self.unwritten_acks(owner);
         self.read(|state| {
             let mut waiting = state.waiting(owner, after, limit.saturating_add(taken.len()));
@@ -292,7 +297,7 @@ impl OfflineQueue for Memory {
         })
     }
 
-    fn count_waiting<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, u64> {
+    fn count_queued<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, u64> {
         self.read(|state| {
             Ok(state
                 .owned(owner)
@@ -303,7 +308,7 @@ impl OfflineQueue for Memory {
     fn acknowledged(&self, owner: AccountNumber, id: MessageId) {
         match &self.own_acks {
             Some(acks) => _ = acks.lock().insert((owner, id)),
-            None => self.state.lock().taken(owner, id),
+            None => self.state.lock().acknowledge(owner, id),
         }
     }
 
@@ -318,22 +323,22 @@ impl OfflineQueue for Memory {
     }
 }
 
-impl Archive for Memory {
+impl Archive for MemoryStore {
     fn archived<'a>(
         &'a self,
         owner: AccountNumber,
-        filter: &'a Filter,
-        end: End,
+        filter: &'a ArchiveFilter,
+        end: PageEnd,
         limit: usize,
-    ) -> StoreFut<'a, Vec<Saved>> {
+    ) -> StoreFut<'a, Vec<StoredMessage>> {
         self.read(|state| {
             let matching = state
                 .archived(owner, filter)
                 .map(|(id, kept)| kept.saved(id, owner));
             Ok(match end {
-                End::Oldest => matching.take(limit).collect(),
-                End::Newest => {
-                    let mut page: Vec<Saved> = matching.rev().take(limit).collect();
+                PageEnd::Oldest => matching.take(limit).collect(),
+                PageEnd::Newest => {
+                    let mut page: Vec<StoredMessage> = matching.rev().take(limit).collect();
                     page.reverse();
                     page
                 }
@@ -344,18 +349,18 @@ impl Archive for Memory {
     fn count_archived<'a>(
         &'a self,
         owner: AccountNumber,
-        filter: &'a Filter,
+        filter: &'a ArchiveFilter,
         at_most: u64,
     ) -> StoreFut<'a, u64> {
         self.read(|state| Ok((state.archived(owner, filter).count() as u64).min(at_most)))
     }
 
-    fn verify_archives<'a>(&'a self) -> StoreFut<'a, Verified> {
+    fn verify_archives<'a>(&'a self) -> StoreFut<'a, ArchiveCheckReport> {
         self.read(|state| Ok(state.verify()))
     }
 }
 
-impl Items for Memory {
+impl Items for MemoryStore {
     fn item<'a>(
         &'a self,
         owner: AccountNumber,
@@ -455,9 +460,9 @@ impl Items for Memory {
     }
 }
 
-has_own_nodes!(Memory);
+has_own_nodes!(MemoryStore);
 
-impl Leases for Memory {
+impl Leases for MemoryStore {
     fn lease<'a>(
         &'a self,
         job: Job,
@@ -475,12 +480,12 @@ impl Leases for Memory {
     }
 }
 
-impl Store for Memory {
+impl Store for MemoryStore {
     fn pubsub(&self) -> &dyn PubsubStore {
         self
     }
 
-    fn write<'a>(&'a self, write: Write) -> StoreFut<'a, Written> {
+    fn write<'a>(&'a self, write: Write) -> StoreFut<'a, WriteResult> {
         Box::pin(self.change(move |state| {
             let event = self
                 .gate
@@ -489,16 +494,16 @@ impl Store for Memory {
             let written = state.apply(&self.leases, write)?;
             if let Some(gate) = &self.gate {
                 let (rows, bytes) = event.map_or((0, 0), |event| state.put_event(&event));
-                gate.put(rows, bytes);
-                if let Written::Deleted(deleted) = &written {
-                    gate.gone(deleted.rows, deleted.bytes);
+                gate.record_added(rows, bytes);
+                if let WriteResult::Deleted(deleted) = &written {
+                    gate.record_deleted(deleted.rows, deleted.bytes);
                 }
             }
             Ok(written)
         }))
     }
 
-    fn save<'a>(&'a self, drafts: Vec<Draft>) -> StoreFut<'a, Vec<MessageId>> {
+    fn save<'a>(&'a self, drafts: Vec<NewMessage>) -> StoreFut<'a, Vec<MessageId>> {
         Box::pin(self.commit(|state| self.save_in(state, drafts)))
     }
 

@@ -8,12 +8,12 @@ use tokio::sync::watch;
 use tokio::time::{sleep, timeout};
 
 use super::state::State;
-use super::{Faults, Memory};
+use super::{Faults, MemoryStore};
 use crate::in_doubt::Outcome;
-use crate::{Doubt, MessageId, StoreError};
+use crate::{InDoubtCommit, MessageId, StoreError};
 
 /// The time spent trying to determine a commit's outcome before it is reported as in doubt.
-const DOUBT: Duration = Duration::from_secs(5);
+const IN_DOUBT_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The fate of the commit that is in progress when the connection breaks.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -27,16 +27,17 @@ pub enum Interruption {
 /// The interruption, and a channel that closes when the store is healed.
 pub(super) type Outage = (Interruption, watch::Receiver<()>);
 
-impl Memory {
+impl MemoryStore {
     /// Returns a handle on the same data for another node, with independent fault injection.
-    pub fn connect(&self) -> Memory {
-        Memory {
+    pub fn connect(&self) -> MemoryStore {
+        MemoryStore {
             state: self.state.clone(),
-            ..Memory::default()
+            ..MemoryStore::default()
         }
     }
 
-    /// Interrupts the next save. From then on all reads and writes fail, until [`Memory::heal`].
+    /// Interrupts the next save. From then on all reads and writes fail, until
+    /// [`MemoryStore::heal`].
     pub fn interrupt_next_save(&self, interruption: Interruption) {
         let (healed, until_healed) = watch::channel(());
         let mut faults = self.faults.lock();
@@ -62,10 +63,10 @@ impl Memory {
             sleep(delay).await;
             ids = save(&mut self.state.lock()).ok();
         }
-        if timeout(DOUBT, healed.changed()).await.is_ok() {
+        if timeout(IN_DOUBT_TIMEOUT, healed.changed()).await.is_ok() {
             return ids.ok_or(error);
         }
-        let (doubt, resolver) = Doubt::new(error.reason().to_owned(), None);
+        let (doubt, resolver) = InDoubtCommit::new(error.reason().to_owned(), None);
         tokio::spawn(async move {
             let _ = healed.changed().await;
             resolver.resolve(ids.map_or(Outcome::Aborted, Outcome::Committed));

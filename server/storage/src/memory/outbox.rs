@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use meerkat_base::future::Fut;
 use meerkat_base::time::Millis;
 
-use super::Memory;
+use super::MemoryStore;
 use super::state::State;
 use crate::outbox::{AccountEvent, PackedRow, Packer};
 use crate::*;
@@ -42,8 +42,8 @@ impl Rows {
         (rows, bytes)
     }
 
-    pub fn confirm(&mut self, places: &[OutboxPosition]) -> Deleted {
-        let mut deleted = Deleted::default();
+    pub fn confirm(&mut self, places: &[OutboxPosition]) -> OutboxDeletion {
+        let mut deleted = OutboxDeletion::default();
         for row in places.iter().filter_map(|place| self.rows.remove(place)) {
             deleted.rows += 1;
             deleted.events += u64::from(row.packed.events);
@@ -52,7 +52,7 @@ impl Rows {
         deleted
     }
 
-    pub fn discard(&mut self, bytes: u64, before: Millis, limit: u32) -> Deleted {
+    pub fn discard(&mut self, bytes: u64, before: Millis, limit: u32) -> OutboxDeletion {
         let mut gone = 0;
         let mut old = Vec::new();
         for (place, row) in self.rows.iter().take(limit as usize) {
@@ -69,7 +69,7 @@ impl State {
     /// Saves messages and writes their events to the outbox.
     pub fn save_with_events(
         &mut self,
-        drafts: Vec<Draft>,
+        drafts: Vec<NewMessage>,
         now: Millis,
     ) -> (Vec<MessageId>, (u64, u64)) {
         let mut packer = Packer::default();
@@ -90,7 +90,7 @@ impl State {
     }
 }
 
-impl Outbox for Memory {
+impl Outbox for MemoryStore {
     fn outbox<'a>(
         &'a self,
         after: OutboxPosition,
@@ -106,7 +106,7 @@ impl Outbox for Memory {
                 fits
             });
             let row = |(place, row): (&OutboxPosition, &Row)| OutboxRow {
-                place: *place,
+                position: *place,
                 first: row.first,
                 content: row.packed.content.clone().into(),
             };

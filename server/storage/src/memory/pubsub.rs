@@ -5,10 +5,10 @@ use std::collections::BTreeMap;
 use meerkat_base::time::Millis;
 use xmpp_core::{BareJid, Jid};
 
-use super::Memory;
+use super::MemoryStore;
 use super::state::State;
 use crate::pubsub::*;
-use crate::{AccountNumber, Rosters, StoreError, StoreFut, Users, Written};
+use crate::{AccountNumber, Rosters, StoreError, StoreFut, Users, WriteResult};
 
 #[derive(Default)]
 pub struct PubsubNodes {
@@ -25,7 +25,7 @@ struct Node {
     entities: BTreeMap<(Relation, Jid), Entity>,
 }
 
-impl PubsubStore for Memory {
+impl PubsubStore for MemoryStore {
     fn find_nodes<'a>(
         &'a self,
         filter: NodeFilter<'a>,
@@ -163,7 +163,7 @@ impl PubsubStore for Memory {
 }
 
 impl State {
-    pub(super) fn write_pubsub(&mut self, write: PubsubWrite) -> Result<Written, StoreError> {
+    pub(super) fn write_pubsub(&mut self, write: PubsubWrite) -> Result<WriteResult, StoreError> {
         let key = |at: &NodeRef| (at.service.clone(), at.name.clone());
         let before = write
             .changes
@@ -210,7 +210,7 @@ impl State {
                 _ => self.pubsub.by_name.insert(key(&node.at), node),
             };
         }
-        Ok(Written::Nodes(changed))
+        Ok(WriteResult::Nodes(changed))
     }
 }
 

@@ -2,11 +2,11 @@
 
 use xmpp_core::BareJid;
 
-use super::Memory;
+use super::MemoryStore;
 use super::state::{Record, State};
 use crate::*;
 
-impl RoomStore for Memory {
+impl RoomStore for MemoryStore {
     fn claim_rooms<'a>(&'a self, rooms: &'a [BareJid]) -> StoreFut<'a, Vec<ClaimedRoom>> {
         Box::pin(async move {
             let mut claimed = Vec::new();
@@ -32,7 +32,7 @@ impl RoomStore for Memory {
     fn save_for_room<'a>(
         &'a self,
         fence: Fence,
-        drafts: Vec<Draft>,
+        drafts: Vec<NewMessage>,
     ) -> StoreFut<'a, Vec<MessageId>> {
         Box::pin(self.commit(move |state| {
             state.fenced(fence)?;
@@ -81,7 +81,7 @@ impl RoomStore for Memory {
 }
 
 impl State {
-    pub(super) fn write_room(&mut self, write: RoomWrite) -> Result<Written, StoreError> {
+    pub(super) fn write_room(&mut self, write: RoomWrite) -> Result<WriteResult, StoreError> {
         match write {
             RoomWrite::Create { jid, time, items } => {
                 let created = self.create_account(jid.clone(), Vec::new(), time, 0)?;
@@ -104,14 +104,14 @@ impl State {
                 self.remove_account(&jid)?;
             }
         }
-        Ok(Written::Done)
+        Ok(WriteResult::Done)
     }
 
     fn fenced(&mut self, fence: Fence) -> Result<&mut Record, StoreError> {
         self.owner(fence.room)
             .ok()
             .filter(|record| record.epoch == fence.epoch)
-            .ok_or_else(StoreError::fence_passed)
+            .ok_or_else(StoreError::stale_fence)
     }
 }
 

@@ -7,10 +7,12 @@ use xmpp_core::BareJid;
 
 use super::state::State;
 use crate::roster::REMEMBERED_REMOVALS;
-use crate::subscription::{Effect, Home, Pair, Party, Side};
-use crate::{Roster, RosterChange, RosterItem, RosterLimits, RosterVersion, StoreError, Written};
+use crate::subscription::{Effect, Pair, Party, RosterLocation, Side};
+use crate::{
+    Roster, RosterChange, RosterItem, RosterLimits, RosterVersion, StoreError, WriteResult,
+};
 
-pub struct OwnRoster {
+pub struct MemoryRoster {
     version: RosterVersion,
     /// Each item with the version counter of its last push.
     items: BTreeMap<BareJid, (RosterItem, u64)>,
@@ -20,10 +22,10 @@ pub struct OwnRoster {
     forgotten: u64,
 }
 
-impl OwnRoster {
-    pub fn new(epoch: u64) -> OwnRoster {
+impl MemoryRoster {
+    pub fn new(epoch: u64) -> MemoryRoster {
         let version = RosterVersion { epoch, counter: 0 };
-        OwnRoster {
+        MemoryRoster {
             version,
             items: BTreeMap::new(),
             removed: BTreeMap::new(),
@@ -79,7 +81,7 @@ impl OwnRoster {
         name: String,
         groups: Vec<String>,
         limit: u32,
-    ) -> Result<Written, StoreError> {
+    ) -> Result<WriteResult, StoreError> {
         let item = self.items.get(&contact).map(|item| item.0.clone());
         let item = item.unwrap_or_else(|| RosterItem::unlisted(contact));
         self.list(
@@ -93,15 +95,15 @@ impl OwnRoster {
     }
 
     /// Sets an item on behalf of an operator.
-    pub fn put(&mut self, item: RosterItem, limit: u32) -> Result<Written, StoreError> {
+    pub fn put(&mut self, item: RosterItem, limit: u32) -> Result<WriteResult, StoreError> {
         let request = self
             .items
             .get(&item.contact)
             .and_then(|item| item.0.request.clone());
-        self.list(item.put_by_hand(request), limit)
+        self.list(item.normalized(request), limit)
     }
 
-    fn list(&mut self, mut item: RosterItem, limit: u32) -> Result<Written, StoreError> {
+    fn list(&mut self, mut item: RosterItem, limit: u32) -> Result<WriteResult, StoreError> {
         let listed = self
             .items
             .get(&item.contact)
@@ -114,7 +116,7 @@ impl OwnRoster {
         self.removed.retain(|_, contact| *contact != item.contact);
         self.items
             .insert(item.contact.clone(), (item.clone(), self.version.counter));
-        Ok(Written::Item(item, self.version))
+        Ok(WriteResult::Item(item, self.version))
     }
 
     fn count(&self, listed: bool) -> u32 {
@@ -178,9 +180,9 @@ impl State {
     pub fn pair(&self, from: (BareJid, bool), to: (BareJid, bool), limits: RosterLimits) -> Pair {
         let party = |jid: BareJid, local: bool, contact: &BareJid| {
             let home = match self.accounts.get(&jid) {
-                _ if !local => Home::Remote,
-                None => Home::Missing,
-                Some(record) => Home::Here(record.roster.side(contact, limits)),
+                _ if !local => RosterLocation::Remote,
+                None => RosterLocation::Missing,
+                Some(record) => RosterLocation::Local(record.roster.side(contact, limits)),
             };
             Party { jid, home }
         };
@@ -195,7 +197,7 @@ impl State {
     pub fn write_back(&mut self, pair: Pair) {
         let contacts = [pair.to.jid.clone(), pair.from.jid.clone()];
         for (party, contact) in [pair.from, pair.to].into_iter().zip(contacts) {
-            if let (Home::Here(side), Some(record)) =
+            if let (RosterLocation::Local(side), Some(record)) =
                 (party.home, self.accounts.get_mut(&party.jid))
             {
                 record.roster.write_back(&contact, side);
@@ -208,7 +210,7 @@ impl State {
         owner: BareJid,
         contact: BareJid,
         contact_is_local: bool,
-    ) -> Result<Written, StoreError> {
+    ) -> Result<WriteResult, StoreError> {
         let mut pair = self.pair(
             (owner, true),
             (contact, contact_is_local),

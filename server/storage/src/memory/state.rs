@@ -10,9 +10,9 @@ use xmpp_core::{BareJid, Jid};
 
 use super::outbox::Rows;
 use super::pubsub::PubsubNodes;
-use super::roster::OwnRoster;
-use crate::archive::{Filter, words};
-use crate::leases::OwnLeases;
+use super::roster::MemoryRoster;
+use crate::archive::{ArchiveFilter, search_terms};
+use crate::leases::LocalLeases;
 use crate::refusal::check_key;
 use crate::*;
 
@@ -21,12 +21,12 @@ pub struct State {
     pub accounts: BTreeMap<BareJid, Record>,
     numbers: HashMap<AccountNumber, BareJid>,
     last_number: u64,
-    pub messages: BTreeMap<MessageId, Kept>,
+    pub messages: BTreeMap<MessageId, MessageRow>,
     last_message: u64,
     pub shared_secrets: HashMap<String, Vec<u8>>,
     /// Each collection's keys and values, the oldest first.
     pub shared_items: HashMap<String, Vec<(String, Bytes)>>,
-    pub files: BTreeMap<String, File>,
+    pub files: BTreeMap<String, UploadedFile>,
     pub outbox: Rows,
     pub pubsub: PubsubNodes,
     /// The start of a simulated upgrade that is prepared but not finished.
@@ -38,7 +38,7 @@ pub struct Record {
     pub account: Account,
     pub secrets: Vec<ScramSecret>,
     pub last_logout: Option<(Millis, String)>,
-    pub roster: OwnRoster,
+    pub roster: MemoryRoster,
     pub blocked: BTreeSet<Jid>,
     pub items: BTreeMap<String, BTreeMap<String, Bytes>>,
     pub waiting: BTreeSet<MessageId>,
@@ -47,15 +47,15 @@ pub struct Record {
 }
 
 /// A message row. It exists as long as an owner has it queued or archived.
-pub struct Kept {
+pub struct MessageRow {
     time: Millis,
     owners: Vec<Owner>,
     pub stanza: Bytes,
 }
 
-impl Kept {
+impl MessageRow {
     /// Returns true if the message's bodies contain all words of `text`.
-    fn says(&self, text: &str) -> bool {
+    fn body_matches(&self, text: &str) -> bool {
         let Ok(stanza) = xmpp_core::Stanza::read(&self.stanza) else {
             return false;
         };
@@ -64,17 +64,17 @@ impl Kept {
             .children()
             .filter(|child| child.name == "body");
         let said: Vec<String> = bodies
-            .flat_map(|body| words(&body.element().content()).collect::<Vec<_>>())
+            .flat_map(|body| search_terms(&body.element().content()).collect::<Vec<_>>())
             .collect();
-        words(text).next().is_some() && words(text).all(|word| said.contains(&word))
+        search_terms(text).next().is_some() && search_terms(text).all(|word| said.contains(&word))
     }
 
-    pub fn saved(&self, id: MessageId, owner: AccountNumber) -> Saved {
+    pub fn saved(&self, id: MessageId, owner: AccountNumber) -> StoredMessage {
         let archived = self
             .owners
             .iter()
             .any(|of| of.account == owner && of.role.archived);
-        Saved {
+        StoredMessage {
             id,
             time: self.time,
             archived,
@@ -88,7 +88,7 @@ impl State {
         self.accounts.get(self.numbers.get(&owner)?)
     }
 
-    pub fn apply(&mut self, leases: &OwnLeases, write: Write) -> Result<Written, StoreError> {
+    pub fn apply(&mut self, leases: &LocalLeases, write: Write) -> Result<WriteResult, StoreError> {
         match write {
             Write::CreateAccount {
                 jid,
@@ -98,7 +98,7 @@ impl State {
             } => self.create_account(jid, secrets, time, roster_epoch),
             Write::SetSecrets { jid, secrets } => {
                 self.existing(&jid)?.secrets = secrets;
-                Ok(Written::Done)
+                Ok(WriteResult::Done)
             }
             Write::SwapSecrets {
                 jid,
@@ -111,14 +111,14 @@ impl State {
                     .iter()
                     .all(|secret| secret.stored_key != expected)
                 {
-                    return Err(StoreError::another_password(&jid));
+                    return Err(StoreError::password_changed(&jid));
                 }
                 record.secrets = secrets;
-                Ok(Written::Done)
+                Ok(WriteResult::Done)
             }
             Write::SetBan { jid, reason } => {
                 self.existing(&jid)?.account.banned = reason;
-                Ok(Written::Done)
+                Ok(WriteResult::Done)
             }
             Write::RemoveAccount { jid } => self.remove_account(&jid),
             Write::SetLastLogout {
@@ -127,7 +127,7 @@ impl State {
                 status,
             } => {
                 self.owner(owner)?.last_logout = Some((time, status));
-                Ok(Written::Done)
+                Ok(WriteResult::Done)
             }
             Write::SetRosterItem {
                 owner,
@@ -160,7 +160,9 @@ impl State {
                 Ok(written)
             }
             Write::Block { owner, jids, limit } => block(self.owner(owner)?, jids, limit),
-            Write::Unblock { owner, jids } => Ok(Written::Jids(unblock(self.owner(owner)?, &jids))),
+            Write::Unblock { owner, jids } => {
+                Ok(WriteResult::Jids(unblock(self.owner(owner)?, &jids)))
+            }
             Write::SetItem {
                 owner,
                 collection,
@@ -183,7 +185,7 @@ impl State {
                     .and_then(|items| items.get(&key))
                     != expected.as_ref()
                 {
-                    return Err(StoreError::another_value(&collection, &key));
+                    return Err(StoreError::value_changed(&collection, &key));
                 }
                 match value {
                     Some(value) => {
@@ -208,7 +210,7 @@ impl State {
                 items
                     .get_mut(&collection)
                     .and_then(|items| items.remove(&key));
-                Ok(Written::Done)
+                Ok(WriteResult::Done)
             }
             Write::SetSharedItem {
                 collection,
@@ -221,7 +223,7 @@ impl State {
                 items.retain(|item| item.0 != key);
                 items.push((key, value));
                 items.drain(..items.len().saturating_sub(limit as usize));
-                Ok(Written::Done)
+                Ok(WriteResult::Done)
             }
             Write::SwapSharedItem {
                 collection,
@@ -234,9 +236,9 @@ impl State {
                 match (items.iter_mut().find(|item| item.0 == key), expected) {
                     (None, None) => items.push((key, value)),
                     (Some(item), Some(expected)) if item.1 == expected => item.1 = value,
-                    _ => return Err(StoreError::another_value(&collection, &key)),
+                    _ => return Err(StoreError::value_changed(&collection, &key)),
                 }
-                Ok(Written::Done)
+                Ok(WriteResult::Done)
             }
             Write::PurgeArchive {
                 owner,
@@ -251,19 +253,23 @@ impl State {
             } => self.store_file(&name, blob, media_type),
             Write::RemoveFile { name } => {
                 self.files.remove(&name);
-                Ok(Written::Done)
+                Ok(WriteResult::Done)
             }
-            Write::ConfirmEvents { places } => Ok(Written::Deleted(self.outbox.confirm(&places))),
+            Write::ConfirmEvents { places } => {
+                Ok(WriteResult::Deleted(self.outbox.confirm(&places)))
+            }
             Write::DiscardEvents {
                 bytes,
                 before,
                 limit,
-            } => Ok(Written::Deleted(self.outbox.discard(bytes, before, limit))),
+            } => Ok(WriteResult::Deleted(
+                self.outbox.discard(bytes, before, limit),
+            )),
             Write::Retract { id, tombstone, .. } => {
                 self.messages
                     .entry(id)
                     .and_modify(|kept| kept.stanza = tombstone);
-                Ok(Written::Done)
+                Ok(WriteResult::Done)
             }
             Write::Room(write) => self.write_room(write),
             Write::Pubsub(write) => self.write_pubsub(write),
@@ -275,7 +281,7 @@ impl State {
         }
     }
 
-    pub fn save(&mut self, draft: Draft) -> MessageId {
+    pub fn save(&mut self, draft: NewMessage) -> MessageId {
         self.last_message += 1;
         let id = MessageId(self.last_message);
         let mut owners = Vec::with_capacity(draft.owners.len());
@@ -294,7 +300,7 @@ impl State {
         if !owners.is_empty() {
             self.messages.insert(
                 id,
-                Kept {
+                MessageRow {
                     time: draft.time,
                     owners,
                     stanza: draft.stanza,
@@ -304,7 +310,12 @@ impl State {
         id
     }
 
-    pub fn waiting(&self, owner: AccountNumber, after: MessageId, limit: usize) -> Vec<Saved> {
+    pub fn waiting(
+        &self,
+        owner: AccountNumber,
+        after: MessageId,
+        limit: usize,
+    ) -> Vec<StoredMessage> {
         let Some(record) = self.owned(owner) else {
             return Vec::new();
         };
@@ -321,8 +332,8 @@ impl State {
     pub fn archived(
         &self,
         owner: AccountNumber,
-        filter: &Filter,
-    ) -> impl DoubleEndedIterator<Item = (MessageId, &Kept)> {
+        filter: &ArchiveFilter,
+    ) -> impl DoubleEndedIterator<Item = (MessageId, &MessageRow)> {
         let behind = filter.after.map_or(0, |after| after.0.saturating_add(1));
         let rows = self
             .messages
@@ -333,7 +344,10 @@ impl State {
                 && filter.ids.as_ref().is_none_or(|ids| ids.contains(id))
                 && filter.start.is_none_or(|start| kept.time >= start)
                 && filter.end.is_none_or(|end| kept.time <= end)
-                && filter.text.as_ref().is_none_or(|text| kept.says(text))
+                && filter
+                    .text
+                    .as_ref()
+                    .is_none_or(|text| kept.body_matches(text))
                 && kept.owners.iter().any(|of| {
                     of.account == owner
                         && of.role.archived
@@ -343,8 +357,8 @@ impl State {
         })
     }
 
-    fn purge(&mut self, owner: AccountNumber, before: Millis, limit: u32) -> Written {
-        let all = Filter::default();
+    fn purge(&mut self, owner: AccountNumber, before: Millis, limit: u32) -> WriteResult {
+        let all = ArchiveFilter::default();
         let oldest = self
             .archived(owner, &all)
             .take_while(|(_, kept)| kept.time < before);
@@ -353,7 +367,7 @@ impl State {
             let waits = self
                 .owned(owner)
                 .is_some_and(|record| record.waiting.contains(id));
-            self.let_go(*id, |of| of.account == owner && !waits);
+            self.remove_entries(*id, |of| of.account == owner && !waits);
             let owners = self
                 .messages
                 .get_mut(id)
@@ -363,16 +377,16 @@ impl State {
                 own.role.archived = false;
             }
         }
-        Written::Dropped(oldest.len() as u64)
+        WriteResult::Dropped(oldest.len() as u64)
     }
 
     /// Checks consistency. This store keeps archive entries inside their message, so only the
     /// queues can be inconsistent.
-    pub fn verify(&self) -> Verified {
+    pub fn verify(&self) -> ArchiveCheckReport {
         let owners = || self.messages.values().flat_map(|kept| &kept.owners);
         let waiting = || self.accounts.values().flat_map(|record| &record.waiting);
-        let readable = |kept: &&Kept| xmpp_core::Stanza::read(&kept.stanza).is_ok();
-        Verified {
+        let readable = |kept: &&MessageRow| xmpp_core::Stanza::read(&kept.stanza).is_ok();
+        ArchiveCheckReport {
             messages: self.messages.len() as u64,
             archived: owners().filter(|owner| owner.role.archived).count() as u64,
             waiting: waiting().count() as u64,
@@ -386,21 +400,21 @@ impl State {
                 .count() as u64,
             unreadable: (self.messages.len() - self.messages.values().filter(readable).count())
                 as u64,
-            ..Verified::default()
+            ..ArchiveCheckReport::default()
         }
     }
 
-    pub fn taken(&mut self, owner: AccountNumber, id: MessageId) {
+    pub fn acknowledge(&mut self, owner: AccountNumber, id: MessageId) {
         if self
             .owner(owner)
             .is_ok_and(|record| record.waiting.remove(&id))
         {
-            self.let_go(id, |of| of.account == owner && !of.role.archived);
+            self.remove_entries(id, |of| of.account == owner && !of.role.archived);
         }
     }
 
     /// Removes the selected entries of a message, and deletes the message if none remain.
-    fn let_go(&mut self, id: MessageId, drop: impl Fn(&Owner) -> bool) {
+    fn remove_entries(&mut self, id: MessageId, drop: impl Fn(&Owner) -> bool) {
         if let Some(kept) = self.messages.get_mut(&id) {
             kept.owners.retain(|owner| !drop(owner));
             if kept.owners.is_empty() {
@@ -427,7 +441,7 @@ impl State {
         secrets: Vec<ScramSecret>,
         created: Millis,
         roster_epoch: u64,
-    ) -> Result<Written, StoreError> {
+    ) -> Result<WriteResult, StoreError> {
         if self.accounts.contains_key(&jid) {
             return Err(StoreError::account_exists(&jid));
         }
@@ -442,7 +456,7 @@ impl State {
             },
             secrets,
             last_logout: None,
-            roster: OwnRoster::new(roster_epoch),
+            roster: MemoryRoster::new(roster_epoch),
             blocked: BTreeSet::new(),
             items: BTreeMap::new(),
             waiting: BTreeSet::new(),
@@ -450,10 +464,10 @@ impl State {
         };
         self.numbers.insert(number, jid.clone());
         self.accounts.insert(jid, record);
-        Ok(Written::Account(number))
+        Ok(WriteResult::Account(number))
     }
 
-    pub(super) fn remove_account(&mut self, jid: &BareJid) -> Result<Written, StoreError> {
+    pub(super) fn remove_account(&mut self, jid: &BareJid) -> Result<WriteResult, StoreError> {
         let number = self.existing(jid)?.account.number;
         let effects = self.leave_rosters(jid);
         self.accounts.remove(jid);
@@ -462,13 +476,13 @@ impl State {
         self.pubsub.remove_all_of(number);
         let mine: Vec<MessageId> = self.messages.keys().copied().collect();
         for id in mine {
-            self.let_go(id, |owner| owner.account == number);
+            self.remove_entries(id, |owner| owner.account == number);
         }
-        Ok(Written::Effects(effects, Vec::new()))
+        Ok(WriteResult::Effects(effects, Vec::new()))
     }
 }
 
-fn block(record: &mut Record, jids: Vec<Jid>, limit: u32) -> Result<Written, StoreError> {
+fn block(record: &mut Record, jids: Vec<Jid>, limit: u32) -> Result<WriteResult, StoreError> {
     let mut blocked = record.blocked.clone();
     let added: Vec<Jid> = jids
         .into_iter()
@@ -479,7 +493,7 @@ fn block(record: &mut Record, jids: Vec<Jid>, limit: u32) -> Result<Written, Sto
     }
     added.iter().try_for_each(|jid| check_key(jid.as_str()))?;
     record.blocked = blocked;
-    Ok(Written::Jids(added))
+    Ok(WriteResult::Jids(added))
 }
 
 fn unblock(record: &mut Record, jids: &[Jid]) -> Vec<Jid> {
@@ -497,7 +511,7 @@ fn set_item(
     key: String,
     value: Bytes,
     limit_bytes: u64,
-) -> Result<Written, StoreError> {
+) -> Result<WriteResult, StoreError> {
     let items = record.items.entry(collection).or_default();
     let others = items
         .iter()
@@ -511,5 +525,5 @@ fn set_item(
         check_key(&key)?;
     }
     items.insert(key, value);
-    Ok(Written::Done)
+    Ok(WriteResult::Done)
 }

@@ -2,21 +2,21 @@
 
 use tokio::time::Instant;
 
-use super::Memory;
+use super::MemoryStore;
 use crate::*;
 
 /// The schema versions after and before the only simulated migration.
 const NEWEST: u32 = 2;
 const EARLIER: u32 = 1;
 
-impl Memory {
+impl MemoryStore {
     /// Simulates a database of an earlier release whose migration is prepared but not finished.
     pub fn begin_upgrade(&self) {
         self.state.lock().prepared = Some(Instant::now());
     }
 }
 
-impl Upgrade for Memory {
+impl Upgrade for MemoryStore {
     fn schema<'a>(&'a self) -> StoreFut<'a, SchemaStatus> {
         self.read(|state| {
             let version = if state.prepared.is_some() {

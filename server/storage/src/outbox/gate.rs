@@ -22,7 +22,7 @@ pub enum WhenFull {
 
 /// The size limit of the outbox and the policy for reaching it.
 #[derive(Debug, Clone, Copy)]
-pub struct Bounds {
+pub struct OutboxLimits {
     /// The maximum size in bytes (`outbox.max_bytes`).
     pub max_bytes: u64,
     /// The policy for a full outbox (`outbox.when_full`).
@@ -31,8 +31,8 @@ pub struct Bounds {
 
 /// Admission control for the outbox. A store without a gate writes no events.
 #[derive(Debug)]
-pub struct Gate {
-    bounds: Bounds,
+pub struct OutboxGate {
+    limits: OutboxLimits,
     /// This node's estimate of the size. Its own writes and deletions count immediately, and those
     /// of other nodes at the next measurement.
     rows: AtomicU64,
@@ -40,11 +40,11 @@ pub struct Gate {
     filled: Notify,
 }
 
-impl Gate {
+impl OutboxGate {
     /// Creates a gate that assumes an empty outbox.
-    pub fn new(bounds: Bounds) -> Gate {
-        Gate {
-            bounds,
+    pub fn new(bounds: OutboxLimits) -> OutboxGate {
+        OutboxGate {
+            limits: bounds,
             rows: AtomicU64::new(0),
             bytes: AtomicU64::new(0),
             filled: Notify::new(),
@@ -54,9 +54,9 @@ impl Gate {
     /// Fails with `Full` if the outbox has no room for more messages. With [`WhenFull::Drop`], the
     /// threshold is so far above the limit that it is reached only if no node is discarding events.
     pub fn admit(&self) -> Result<(), StoreError> {
-        let most = match self.bounds.when_full {
-            WhenFull::Wait => self.bounds.max_bytes,
-            WhenFull::Drop => self.bounds.max_bytes + (self.bounds.max_bytes / 8).max(SLACK_BYTES),
+        let most = match self.limits.when_full {
+            WhenFull::Wait => self.limits.max_bytes,
+            WhenFull::Drop => self.limits.max_bytes + (self.limits.max_bytes / 8).max(SLACK_BYTES),
         };
         if self.bytes.load(Relaxed) < most {
             return Ok(());
@@ -67,7 +67,7 @@ impl Gate {
     }
 
     /// Records the rows and bytes that a commit has added, and wakes the relay.
-    pub fn put(&self, rows: u64, bytes: u64) {
+    pub fn record_added(&self, rows: u64, bytes: u64) {
         if rows > 0 {
             self.rows.fetch_add(rows, Relaxed);
             self.bytes.fetch_add(bytes, Relaxed);
@@ -76,7 +76,7 @@ impl Gate {
     }
 
     /// Records deleted rows and bytes.
-    pub fn gone(&self, rows: u64, bytes: u64) {
+    pub fn record_deleted(&self, rows: u64, bytes: u64) {
         let less = |of: &AtomicU64, by: u64| {
             // The closure always returns `Some`, so this cannot fail.
             let _ = of.fetch_update(Relaxed, Relaxed, |count| Some(count.saturating_sub(by)));
@@ -86,7 +86,7 @@ impl Gate {
     }
 
     /// Returns the estimated numbers of rows and bytes.
-    pub fn counted(&self) -> (u64, u64) {
+    pub fn estimated_size(&self) -> (u64, u64) {
         (self.rows.load(Relaxed), self.bytes.load(Relaxed))
     }
 
@@ -108,17 +108,17 @@ mod tests {
 
     #[test]
     fn messages_are_rejected_at_the_limit() {
-        let gate = Gate::new(Bounds {
+        let gate = OutboxGate::new(OutboxLimits {
             max_bytes: 800,
             when_full: WhenFull::Wait,
         });
-        gate.put(1, 799);
+        gate.record_added(1, 799);
         assert_eq!(gate.admit(), Ok(()));
-        gate.put(1, 1);
+        gate.record_added(1, 1);
         assert!(matches!(gate.admit(), Err(StoreError::Full(_))));
-        gate.gone(1, 1);
+        gate.record_deleted(1, 1);
         assert_eq!(gate.admit(), Ok(()));
-        gate.gone(9, 9_999);
+        gate.record_deleted(9, 9_999);
         gate.set(&OutboxSize {
             rows: 3,
             bytes: 900,
@@ -130,13 +130,13 @@ mod tests {
     #[test]
     fn drop_policy_leaves_headroom_above_the_limit() {
         for (max_bytes, most) in [(800, 800 + SLACK_BYTES), (1 << 40, (1 << 40) / 8 * 9)] {
-            let gate = Gate::new(Bounds {
+            let gate = OutboxGate::new(OutboxLimits {
                 max_bytes,
                 when_full: WhenFull::Drop,
             });
-            gate.put(1, most - 1);
+            gate.record_added(1, most - 1);
             assert_eq!(gate.admit(), Ok(()));
-            gate.put(1, 1);
+            gate.record_added(1, 1);
             assert!(gate.admit().is_err());
         }
     }

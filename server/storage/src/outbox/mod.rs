@@ -20,7 +20,7 @@ use smallvec::SmallVec;
 use xmpp_core::BareJid;
 
 use crate::{AccountNumber, MessageId, Owner, StoreFut, Write};
-pub use gate::{Bounds, Gate, WhenFull};
+pub use gate::{OutboxGate, OutboxLimits, WhenFull};
 pub use packed::{PackedRow, Packer};
 
 /// The position of a row in the outbox. Positions are never reused.
@@ -31,7 +31,7 @@ pub struct OutboxPosition(pub u64);
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct OutboxRow {
     /// The position of the row.
-    pub place: OutboxPosition,
+    pub position: OutboxPosition,
     /// The id of the commit's first message.
     pub first: MessageId,
     /// The events, as encoded by a [`Packer`].
@@ -40,7 +40,7 @@ pub struct OutboxRow {
 
 /// One decoded event of an outbox row.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Item {
+pub enum OutboxEvent {
     /// A message was saved.
     Message(SavedMessage),
     /// An account was changed.
@@ -62,7 +62,7 @@ pub struct SavedMessage {
 
 impl SavedMessage {
     /// Returns true if `account` is one of the owners.
-    pub fn is_of(&self, account: AccountNumber) -> bool {
+    pub fn is_owned_by(&self, account: AccountNumber) -> bool {
         self.owners.iter().any(|owner| owner.account == account)
     }
 }
@@ -97,7 +97,7 @@ pub enum AccountChange {
 
 impl AccountChange {
     /// Returns the value of the `action` field in the published event.
-    pub fn word(self) -> &'static str {
+    pub fn as_str(self) -> &'static str {
         match self {
             AccountChange::Created => "created",
             AccountChange::PasswordChanged => "password-changed",
@@ -146,7 +146,7 @@ pub struct OutboxSize {
 
 /// The totals of a deletion from the outbox.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-pub struct Deleted {
+pub struct OutboxDeletion {
     /// The number of rows deleted.
     pub rows: u64,
     /// The number of events in those rows.

@@ -12,9 +12,9 @@
 use smallvec::SmallVec;
 use xmpp_core::BareJid;
 
-use super::{AccountChange, AccountEvent, Item, OutboxRow, SavedMessage};
+use super::{AccountChange, AccountEvent, OutboxEvent, OutboxRow, SavedMessage};
 use crate::leb128::{read_number, write_number};
-use crate::{AccountNumber, Draft, MessageId, Owner, RemoteJidHash, Role};
+use crate::{AccountNumber, MessageId, NewMessage, Owner, RemoteJidHash, Role};
 
 const VERSION: u8 = 1;
 const MESSAGE: u8 = 1;
@@ -50,11 +50,11 @@ pub struct PackedRow {
 impl Packer {
     /// Adds a message whose id is `offset` greater than the commit's first id. A message without
     /// owners produces no event.
-    pub fn message(&mut self, offset: u64, draft: &Draft) {
+    pub fn message(&mut self, offset: u64, draft: &NewMessage) {
         if draft.owners.is_empty() {
             return;
         }
-        let row = self.room(draft.stanza.len() + 40);
+        let row = self.row_with_capacity(draft.stanza.len() + 40);
         row.push(MESSAGE);
         write_number(offset, row);
         write_number(draft.time, row);
@@ -70,7 +70,7 @@ impl Packer {
 
     /// Adds an account event.
     pub fn account(&mut self, event: &AccountEvent) {
-        let row = self.room(event.account.as_str().len() + 40);
+        let row = self.row_with_capacity(event.account.as_str().len() + 40);
         row.extend_from_slice(&[ACCOUNT, event.change as u8]);
         write_number(event.time, row);
         write_bytes(event.account.as_str().as_bytes(), row);
@@ -91,7 +91,7 @@ impl Packer {
         self.done
     }
 
-    fn room(&mut self, bytes: usize) -> &mut Vec<u8> {
+    fn row_with_capacity(&mut self, bytes: usize) -> &mut Vec<u8> {
         if self.row.events > 0 && self.row.content.len() + bytes > ROW_BYTES {
             self.done.push(std::mem::take(&mut self.row));
         }
@@ -110,7 +110,7 @@ fn write_bytes(bytes: &[u8], out: &mut Vec<u8>) {
 
 impl OutboxRow {
     /// Decodes the events. Returns `None` if the content is corrupt or has an unknown version.
-    pub fn items(&self) -> Option<Vec<Item>> {
+    pub fn items(&self) -> Option<Vec<OutboxEvent>> {
         let mut rest: &[u8] = &self.content;
         let mut items = Vec::new();
         let (VERSION, bytes) = take_byte(rest)? else {
@@ -121,8 +121,8 @@ impl OutboxRow {
             let (kind, bytes) = take_byte(rest)?;
             rest = bytes;
             items.push(match kind {
-                MESSAGE => Item::Message(self.message(&mut rest)?),
-                ACCOUNT => Item::Account(account(&mut rest)?),
+                MESSAGE => OutboxEvent::Message(self.message(&mut rest)?),
+                ACCOUNT => OutboxEvent::Account(account(&mut rest)?),
                 _ => return None,
             });
         }
@@ -205,19 +205,19 @@ mod tests {
 
     fn row(content: Vec<u8>) -> OutboxRow {
         OutboxRow {
-            place: OutboxPosition(1),
+            position: OutboxPosition(1),
             first: MessageId(100),
             content: Bytes::from(content),
         }
     }
 
-    fn draft(owners: &[(u64, Role)], stanza: &str) -> Draft {
+    fn draft(owners: &[(u64, Role)], stanza: &str) -> NewMessage {
         let owners = owners.iter().map(|(number, role)| Owner {
             account: AccountNumber(*number),
             role: *role,
             peer: RemoteJidHash(0),
         });
-        Draft {
+        NewMessage {
             time: 1_700_000_000_123,
             owners: owners.collect(),
             stanza: Bytes::from(stanza.to_owned()),
@@ -263,7 +263,7 @@ mod tests {
         };
         let row = row(content.clone());
         let items = row.items().expect("whole");
-        let Item::Message(first) = &items[0] else {
+        let OutboxEvent::Message(first) = &items[0] else {
             panic!("a message")
         };
         assert_eq!((first.id, first.time), (MessageId(100), drafts[0].time));
@@ -271,11 +271,11 @@ mod tests {
             (&first.owners, &first.stanza),
             (&drafts[0].owners, &drafts[0].stanza)
         );
-        let Item::Message(third) = &items[1] else {
+        let OutboxEvent::Message(third) = &items[1] else {
             panic!("a message")
         };
         assert_eq!((third.id, third.stanza.len()), (MessageId(102), 0));
-        let accounts: Vec<Item> = events.into_iter().map(Item::Account).collect();
+        let accounts: Vec<OutboxEvent> = events.into_iter().map(OutboxEvent::Account).collect();
         assert_eq!(items[2..], accounts);
         for cut in 0..content.len() {
             // Truncation between two items yields complete items. It never panics or invents an
@@ -300,8 +300,8 @@ mod tests {
             .flat_map(|packed| row(packed.content).items().expect("whole"));
         let ids: Vec<u64> = ids
             .map(|item| match item {
-                Item::Message(message) => message.id.0,
-                Item::Account(_) => 0,
+                OutboxEvent::Message(message) => message.id.0,
+                OutboxEvent::Account(_) => 0,
             })
             .collect();
         assert_eq!(ids, (100..110).collect::<Vec<_>>());

@@ -12,12 +12,12 @@ use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use xmpp_core::BareJid;
 
-use crate::{RosterItem, RosterLimits, RosterVersion, StoreError, Subscription, Written};
+use crate::{RosterItem, RosterLimits, RosterVersion, StoreError, Subscription, WriteResult};
 use table::{State, inbound, outbound};
 
 /// The type of a subscription presence stanza (RFC 6121 section 3).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Verb {
+pub enum SubscriptionType {
     /// Requests a subscription to the recipient's presence.
     Subscribe,
     /// Approves or pre-approves the recipient's request.
@@ -63,7 +63,7 @@ pub enum Effect {
         /// The recipient.
         to: BareJid,
         /// The type of the stanza.
-        verb: Verb,
+        verb: SubscriptionType,
         /// The original stanza, or `None` if the server generates it.
         stanza: Option<Bytes>,
     },
@@ -82,7 +82,7 @@ pub enum Effect {
         to: BareJid,
     },
     /// A request was dropped because its recipient has reached the limit of pending requests.
-    NoRoom {
+    RequestLimitReached {
         /// The recipient of the request.
         owner: BareJid,
     },
@@ -91,7 +91,7 @@ pub enum Effect {
 /// The state of a contact in a local roster after a change. It lets a cache update its copy of the
 /// roster without reloading it.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Standing {
+pub struct RosterDelta {
     /// The account that owns the roster.
     pub owner: BareJid,
     /// The contact whose state is described.
@@ -125,7 +125,7 @@ pub struct Side {
     pub pushed: bool,
     /// The version and the pending-in flag at load time.
     since: RosterVersion,
-    was_asked: bool,
+    had_request: bool,
 }
 
 /// One party of a subscription, with its stored state.
@@ -134,19 +134,19 @@ pub struct Party {
     /// The party's JID.
     pub jid: BareJid,
     /// The location of the party's roster.
-    pub home: Home,
+    pub home: RosterLocation,
 }
 
 /// The location of a party's roster.
 #[derive(Debug, Clone)]
-pub enum Home {
+pub enum RosterLocation {
     /// On another server, which handles its own side.
     Remote,
     /// On a local domain, but the account does not exist. Stanzas for it are ignored
     /// (section 8.5.1).
     Missing,
     /// In this store.
-    Here(Side),
+    Local(Side),
 }
 
 /// The two parties of one subscription.
@@ -164,7 +164,11 @@ impl Pair {
     /// Applies a subscription stanza sent by `from`. Fails with `Full` if that would exceed the
     /// item limit of its roster. A request that exceeds the request limit of `to` is silently
     /// dropped.
-    pub fn send(&mut self, verb: Verb, stanza: &Bytes) -> Result<Vec<Effect>, StoreError> {
+    pub fn send(
+        &mut self,
+        verb: SubscriptionType,
+        stanza: &Bytes,
+    ) -> Result<Vec<Effect>, StoreError> {
         let mut effects = Vec::new();
         // An account is implicitly subscribed to itself (section 4.3.2), and an explicit state
         // could only contradict that.
@@ -173,12 +177,12 @@ impl Pair {
         }
         let (from, to) = (self.from.jid.clone(), self.to.jid.clone());
         match &mut self.from.home {
-            Home::Missing => return Ok(effects),
-            Home::Remote => {
-                self.arrive(verb, stanza, &mut effects);
+            RosterLocation::Missing => return Ok(effects),
+            RosterLocation::Remote => {
+                self.deliver_and_reply(verb, stanza, &mut effects);
                 return Ok(effects);
             }
-            Home::Here(side) => {
+            RosterLocation::Local(side) => {
                 let before = State::of(side.item.as_ref());
                 let after = outbound(before, verb);
                 if side.set_own(&to, after.state, self.limits)? {
@@ -189,7 +193,7 @@ impl Pair {
                 }
                 // Section 3.2.2: send this while `to` is still subscribed. A mere requester must
                 // not learn of any resource.
-                if verb == Verb::Unsubscribed && before.from {
+                if verb == SubscriptionType::Unsubscribed && before.from {
                     effects.push(Effect::SendUnavailable {
                         from: from.clone(),
                         to: to.clone(),
@@ -197,8 +201,8 @@ impl Pair {
                 }
             }
         }
-        self.arrive(verb, stanza, &mut effects);
-        if verb == Verb::Subscribed {
+        self.deliver_and_reply(verb, stanza, &mut effects);
+        if verb == SubscriptionType::Subscribed {
             effects.push(Effect::SendPresence { from, to });
         }
         Ok(effects)
@@ -208,7 +212,7 @@ impl Pair {
     /// such item.
     pub fn remove(&mut self) -> Result<Vec<Effect>, StoreError> {
         let mut effects = Vec::new();
-        let Home::Here(side) = &mut self.from.home else {
+        let RosterLocation::Local(side) = &mut self.from.home else {
             return Err(StoreError::no_account(&self.from.jid));
         };
         if !side.item.as_ref().is_some_and(|item| item.listed) {
@@ -224,7 +228,7 @@ impl Pair {
             contact: self.to.jid.clone(),
             version: side.version,
         });
-        self.part(before, &mut effects);
+        self.cancel_both(before, &mut effects);
         Ok(effects)
     }
 
@@ -232,49 +236,54 @@ impl Pair {
     /// side of `from` is not written back, because its rows are deleted with the account.
     pub fn remove_account(&mut self) -> Vec<Effect> {
         let mut effects = Vec::new();
-        if let Home::Here(side) = &self.from.home {
+        if let RosterLocation::Local(side) = &self.from.home {
             let before = State::of(side.item.as_ref());
-            self.from.home = Home::Missing;
-            self.part(before, &mut effects);
+            self.from.home = RosterLocation::Missing;
+            self.cancel_both(before, &mut effects);
         }
         effects
     }
 
     /// Builds the result of the write, with the new state of each local side.
-    pub fn written(&self, effects: Vec<Effect>) -> Written {
+    pub fn written(&self, effects: Vec<Effect>) -> WriteResult {
         let standing = |own: &Party, other: &Party| match &own.home {
-            Home::Here(side) => Some(side.standing(&own.jid, &other.jid)),
-            Home::Remote | Home::Missing => None,
+            RosterLocation::Local(side) => Some(side.delta(&own.jid, &other.jid)),
+            RosterLocation::Remote | RosterLocation::Missing => None,
         };
         let standings = [
             standing(&self.from, &self.to),
             standing(&self.to, &self.from),
         ];
-        Written::Effects(effects, standings.into_iter().flatten().collect())
+        WriteResult::Effects(effects, standings.into_iter().flatten().collect())
     }
 
     /// Cancels the subscriptions in both directions, including pending requests. A leftover request
     /// could later be granted to a user who does not want it.
-    fn part(&mut self, before: State, effects: &mut Vec<Effect>) {
+    fn cancel_both(&mut self, before: State, effects: &mut Vec<Effect>) {
         if self.from.jid == self.to.jid {
             return;
         }
         if before.to || before.pending_out {
-            self.arrive(Verb::Unsubscribe, &Bytes::new(), effects);
+            self.deliver_and_reply(SubscriptionType::Unsubscribe, &Bytes::new(), effects);
         }
         if before.from {
             let (from, to) = (self.from.jid.clone(), self.to.jid.clone());
             effects.push(Effect::SendUnavailable { from, to });
         }
         if before.from || before.pending_in {
-            self.arrive(Verb::Unsubscribed, &Bytes::new(), effects);
+            self.deliver_and_reply(SubscriptionType::Unsubscribed, &Bytes::new(), effects);
         }
     }
 
     /// Applies the stanza to `to`, and then any automatic reply that the tables require to `from`.
-    fn arrive(&mut self, verb: Verb, stanza: &Bytes, effects: &mut Vec<Effect>) {
+    fn deliver_and_reply(
+        &mut self,
+        verb: SubscriptionType,
+        stanza: &Bytes,
+        effects: &mut Vec<Effect>,
+    ) {
         let subscribed_before = match &self.to.home {
-            Home::Here(side) => State::of(side.item.as_ref()).from,
+            RosterLocation::Local(side) => State::of(side.item.as_ref()).from,
             _ => false,
         };
         let reply = receive(
@@ -288,7 +297,7 @@ impl Pair {
         let Some(reply) = reply else { return };
         let (from, to) = (self.from.jid.clone(), self.to.jid.clone());
         // Section 3.3.3: the former subscriber receives unavailable presence from all resources.
-        if reply == Verb::Unsubscribed && subscribed_before {
+        if reply == SubscriptionType::Unsubscribed && subscribed_before {
             effects.push(Effect::SendUnavailable {
                 from: to.clone(),
                 to: from.clone(),
@@ -302,7 +311,7 @@ impl Pair {
             self.limits,
             effects,
         );
-        if reply == Verb::Subscribed {
+        if reply == SubscriptionType::Subscribed {
             effects.push(Effect::SendPresence { from: to, to: from });
         }
     }
@@ -312,12 +321,12 @@ impl Pair {
 fn receive(
     party: &mut Party,
     sender: &BareJid,
-    verb: Verb,
+    verb: SubscriptionType,
     stanza: &Bytes,
     limits: RosterLimits,
     effects: &mut Vec<Effect>,
-) -> Option<Verb> {
-    let request = (verb == Verb::Subscribe).then(|| stanza.clone());
+) -> Option<SubscriptionType> {
+    let request = (verb == SubscriptionType::Subscribe).then(|| stanza.clone());
     let deliver = |to: &BareJid| {
         let (from, to, stanza) = (
             sender.clone(),
@@ -332,16 +341,16 @@ fn receive(
         }
     };
     let side = match &mut party.home {
-        Home::Missing => return None,
-        Home::Remote => {
+        RosterLocation::Missing => return None,
+        RosterLocation::Remote => {
             effects.push(deliver(&party.jid));
             return None;
         }
-        Home::Here(side) => side,
+        RosterLocation::Local(side) => side,
     };
     let after = inbound(State::of(side.item.as_ref()), verb);
     if after.state.pending_in && side.item.is_none() && side.requests >= limits.requests {
-        effects.push(Effect::NoRoom {
+        effects.push(Effect::RequestLimitReached {
             owner: party.jid.clone(),
         });
         return None;
@@ -377,14 +386,14 @@ impl Side {
             changed: false,
             pushed: false,
             since: version,
-            was_asked,
+            had_request: was_asked,
         }
     }
 
-    fn standing(&self, owner: &BareJid, contact: &BareJid) -> Standing {
+    fn delta(&self, owner: &BareJid, contact: &BareJid) -> RosterDelta {
         let item = self.item.as_ref();
         let is_asked = item.is_some_and(|item| item.request.is_some());
-        Standing {
+        RosterDelta {
             owner: owner.clone(),
             contact: contact.clone(),
             item: item
@@ -392,7 +401,7 @@ impl Side {
                 .map(|item| (item.subscription, item.ask)),
             since: self.since,
             version: self.version,
-            requests: i32::from(is_asked) - i32::from(self.was_asked),
+            requests: i32::from(is_asked) - i32::from(self.had_request),
         }
     }
 
@@ -404,7 +413,7 @@ impl Side {
         limits: RosterLimits,
     ) -> Result<bool, StoreError> {
         let listed = self.item.as_ref().is_some_and(|item| item.listed);
-        if state.is_shown() && !listed && self.listed >= limits.items {
+        if state.is_listed() && !listed && self.listed >= limits.items {
             return Err(StoreError::roster_full(limits.items));
         }
         Ok(self.set(contact, state, &Bytes::new()))
@@ -419,12 +428,12 @@ impl Side {
             .take()
             .unwrap_or_else(|| RosterItem::unlisted(contact.clone()));
         state.write_to(&mut item, stanza);
-        item.listed |= state.is_shown();
+        item.listed |= state.is_listed();
         if item.listed || item.request.is_some() {
             self.item = Some(item);
         }
         self.changed |= self.item != before;
-        let shown = !RosterItem::look_the_same(before.as_ref(), self.item.as_ref());
+        let shown = !RosterItem::same_for_client(before.as_ref(), self.item.as_ref());
         if shown {
             self.version.counter += 1;
             self.pushed = true;
@@ -442,16 +451,16 @@ impl Side {
     }
 }
 
-impl Standing {
+impl RosterDelta {
     /// Returns the state after an item was set directly, which increments the version by one and
     /// leaves any pending request unchanged.
-    pub fn of_item(owner: BareJid, item: &RosterItem, version: RosterVersion) -> Standing {
+    pub fn of_item(owner: BareJid, item: &RosterItem, version: RosterVersion) -> RosterDelta {
         let since = RosterVersion {
             counter: version.counter.saturating_sub(1),
             ..version
         };
         let (contact, now) = (item.contact.clone(), Some((item.subscription, item.ask)));
-        Standing {
+        RosterDelta {
             owner,
             contact,
             item: now,

@@ -5,7 +5,7 @@
 
 use bytes::Bytes;
 
-use super::Verb;
+use super::SubscriptionType;
 use crate::{RosterItem, Subscription};
 
 /// A user's subscription state with a contact: one of the nine states of section A.1, plus the
@@ -34,21 +34,21 @@ pub struct Inbound {
     pub state: State,
     pub deliver: bool,
     /// The reply that the server sends on the user's behalf.
-    pub reply: Option<Verb>,
+    pub reply: Option<SubscriptionType>,
 }
 
 /// Processes an outbound stanza (section A.2, tables 2 to 5).
-pub fn outbound(state: State, verb: Verb) -> Outbound {
+pub fn outbound(state: State, verb: SubscriptionType) -> Outbound {
     match verb {
         // Tables 2 and 3: always routed, because the contact's server may have lost its state.
-        Verb::Subscribe => Outbound {
+        SubscriptionType::Subscribe => Outbound {
             state: State {
                 pending_out: !state.to,
                 ..state
             },
             route: true,
         },
-        Verb::Unsubscribe => Outbound {
+        SubscriptionType::Unsubscribe => Outbound {
             state: State {
                 to: false,
                 pending_out: false,
@@ -57,7 +57,7 @@ pub fn outbound(state: State, verb: Verb) -> Outbound {
             route: true,
         },
         // Table 4: an approval is routed once. Without a pending request, it is a pre-approval.
-        Verb::Subscribed if state.pending_in => Outbound {
+        SubscriptionType::Subscribed if state.pending_in => Outbound {
             state: State {
                 pending_in: false,
                 from: true,
@@ -65,7 +65,7 @@ pub fn outbound(state: State, verb: Verb) -> Outbound {
             },
             route: true,
         },
-        Verb::Subscribed => {
+        SubscriptionType::Subscribed => {
             let approved = state.approved || !state.from;
             Outbound {
                 state: State { approved, ..state },
@@ -74,7 +74,7 @@ pub fn outbound(state: State, verb: Verb) -> Outbound {
         }
         // Table 5: routed if it cancels a subscription or request. It also cancels a pre-approval
         // (section 3.4.2).
-        Verb::Unsubscribed => Outbound {
+        SubscriptionType::Unsubscribed => Outbound {
             state: State {
                 from: false,
                 pending_in: false,
@@ -87,7 +87,7 @@ pub fn outbound(state: State, verb: Verb) -> Outbound {
 }
 
 /// Processes an inbound stanza (section A.3, tables 6 to 9).
-pub fn inbound(state: State, verb: Verb) -> Inbound {
+pub fn inbound(state: State, verb: SubscriptionType) -> Inbound {
     let ignored = Inbound {
         state,
         deliver: false,
@@ -95,7 +95,7 @@ pub fn inbound(state: State, verb: Verb) -> Inbound {
     };
     match verb {
         // Table 6: already granted, or pre-approved (section 3.4.2).
-        Verb::Subscribe if state.from || state.approved => {
+        SubscriptionType::Subscribe if state.from || state.approved => {
             let state = State {
                 from: true,
                 pending_in: false,
@@ -103,12 +103,12 @@ pub fn inbound(state: State, verb: Verb) -> Inbound {
             };
             Inbound {
                 state,
-                reply: Some(Verb::Subscribed),
+                reply: Some(SubscriptionType::Subscribed),
                 ..ignored
             }
         }
         // A repeated request is not delivered again, but it replaces the stored stanza.
-        Verb::Subscribe => Inbound {
+        SubscriptionType::Subscribe => Inbound {
             state: State {
                 pending_in: true,
                 ..state
@@ -117,17 +117,17 @@ pub fn inbound(state: State, verb: Verb) -> Inbound {
             reply: None,
         },
         // Table 7.
-        Verb::Unsubscribe if state.from || state.pending_in => Inbound {
+        SubscriptionType::Unsubscribe if state.from || state.pending_in => Inbound {
             state: State {
                 from: false,
                 pending_in: false,
                 ..state
             },
             deliver: true,
-            reply: Some(Verb::Unsubscribed),
+            reply: Some(SubscriptionType::Unsubscribed),
         },
         // Table 8: an approval is delivered only if a request is pending.
-        Verb::Subscribed if state.pending_out => Inbound {
+        SubscriptionType::Subscribed if state.pending_out => Inbound {
             state: State {
                 to: true,
                 pending_out: false,
@@ -137,7 +137,7 @@ pub fn inbound(state: State, verb: Verb) -> Inbound {
             reply: None,
         },
         // Table 9.
-        Verb::Unsubscribed if state.to || state.pending_out => Inbound {
+        SubscriptionType::Unsubscribed if state.to || state.pending_out => Inbound {
             state: State {
                 to: false,
                 pending_out: false,
@@ -146,7 +146,9 @@ pub fn inbound(state: State, verb: Verb) -> Inbound {
             deliver: true,
             reply: None,
         },
-        Verb::Unsubscribe | Verb::Subscribed | Verb::Unsubscribed => ignored,
+        SubscriptionType::Unsubscribe
+        | SubscriptionType::Subscribed
+        | SubscriptionType::Unsubscribed => ignored,
     }
 }
 
@@ -168,7 +170,7 @@ impl State {
 
     /// Returns true if the state is more than a pending inbound request, so that the contact is a
     /// roster item.
-    pub fn is_shown(self) -> bool {
+    pub fn is_listed(self) -> bool {
         self.to || self.from || self.pending_out || self.approved
     }
 
@@ -237,9 +239,9 @@ mod tests {
 
     /// The rows of each table of section A.2: existing state, route?, new state.
     type OutboundRow = (State, bool, State);
-    const OUTBOUND: [(Verb, [OutboundRow; 9]); 4] = [
+    const OUTBOUND: [(SubscriptionType, [OutboundRow; 9]); 4] = [
         (
-            Verb::Subscribe,
+            SubscriptionType::Subscribe,
             [
                 (NONE, true, NONE_OUT),
                 (NONE_OUT, true, NONE_OUT),
@@ -253,7 +255,7 @@ mod tests {
             ],
         ),
         (
-            Verb::Unsubscribe,
+            SubscriptionType::Unsubscribe,
             [
                 (NONE, true, NONE),
                 (NONE_OUT, true, NONE),
@@ -267,7 +269,7 @@ mod tests {
             ],
         ),
         (
-            Verb::Subscribed,
+            SubscriptionType::Subscribed,
             [
                 (NONE, false, approved(NONE)),
                 (NONE_OUT, false, approved(NONE_OUT)),
@@ -281,7 +283,7 @@ mod tests {
             ],
         ),
         (
-            Verb::Unsubscribed,
+            SubscriptionType::Unsubscribed,
             [
                 (NONE, false, NONE),
                 (NONE_OUT, false, NONE_OUT),
@@ -297,12 +299,12 @@ mod tests {
     ];
 
     /// A row of a table in section A.3: existing state, deliver?, new state, automatic reply.
-    type InboundRow = (State, bool, State, Option<Verb>);
-    const SUBSCRIBED: Option<Verb> = Some(Verb::Subscribed);
-    const UNSUBSCRIBED: Option<Verb> = Some(Verb::Unsubscribed);
-    const INBOUND: [(Verb, [InboundRow; 9]); 4] = [
+    type InboundRow = (State, bool, State, Option<SubscriptionType>);
+    const SUBSCRIBED: Option<SubscriptionType> = Some(SubscriptionType::Subscribed);
+    const UNSUBSCRIBED: Option<SubscriptionType> = Some(SubscriptionType::Unsubscribed);
+    const INBOUND: [(SubscriptionType, [InboundRow; 9]); 4] = [
         (
-            Verb::Subscribe,
+            SubscriptionType::Subscribe,
             [
                 (NONE, true, NONE_IN, None),
                 (NONE_OUT, true, NONE_OUT_IN, None),
@@ -316,7 +318,7 @@ mod tests {
             ],
         ),
         (
-            Verb::Unsubscribe,
+            SubscriptionType::Unsubscribe,
             [
                 (NONE, false, NONE, None),
                 (NONE_OUT, false, NONE_OUT, None),
@@ -330,7 +332,7 @@ mod tests {
             ],
         ),
         (
-            Verb::Subscribed,
+            SubscriptionType::Subscribed,
             [
                 (NONE, false, NONE, None),
                 (NONE_OUT, true, TO, None),
@@ -344,7 +346,7 @@ mod tests {
             ],
         ),
         (
-            Verb::Unsubscribed,
+            SubscriptionType::Unsubscribed,
             [
                 (NONE, false, NONE, None),
                 (NONE_OUT, true, NONE, None),
@@ -398,12 +400,18 @@ mod tests {
                 deliver: false,
                 reply: SUBSCRIBED,
             };
-            assert_eq!(inbound(approved(before), Verb::Subscribe), expected);
+            assert_eq!(
+                inbound(approved(before), SubscriptionType::Subscribe),
+                expected
+            );
             let taken_back = Outbound {
                 state: before,
                 route: false,
             };
-            assert_eq!(outbound(approved(before), Verb::Unsubscribed), taken_back);
+            assert_eq!(
+                outbound(approved(before), SubscriptionType::Unsubscribed),
+                taken_back
+            );
         }
     }
 

@@ -13,15 +13,15 @@ fn jid(text: &str) -> BareJid {
     BareJid::parse(text).expect("valid JID")
 }
 
-fn party(name: &str, home: Home) -> Party {
+fn party(name: &str, home: RosterLocation) -> Party {
     Party {
         jid: jid(&format!("{name}@example.com")),
         home,
     }
 }
 
-fn here() -> Home {
-    Home::Here(Side::new(RosterVersion::default(), None, 0, 0))
+fn here() -> RosterLocation {
+    RosterLocation::Local(Side::new(RosterVersion::default(), None, 0, 0))
 }
 
 /// Returns two local accounts with empty rosters.
@@ -34,7 +34,7 @@ fn romeo_and_juliet() -> Pair {
 }
 
 /// Swaps the parties, so that the other one sends next.
-fn turn(pair: Pair) -> Pair {
+fn swap_parties(pair: Pair) -> Pair {
     Pair {
         from: pair.to,
         to: pair.from,
@@ -42,18 +42,18 @@ fn turn(pair: Pair) -> Pair {
     }
 }
 
-fn send(pair: &mut Pair, verb: Verb) -> Vec<String> {
-    let stanza = if verb == Verb::Subscribe {
+fn send(pair: &mut Pair, verb: SubscriptionType) -> Vec<String> {
+    let stanza = if verb == SubscriptionType::Subscribe {
         Bytes::from_static(b"<presence/>")
     } else {
         Bytes::new()
     };
     let effects = pair.send(verb, &stanza).expect("within the roster limits");
-    written(&effects)
+    describe(&effects)
 }
 
 /// Formats each effect as a short line, with accounts shown by their localparts.
-fn written(effects: &[Effect]) -> Vec<String> {
+fn describe(effects: &[Effect]) -> Vec<String> {
     let name = |jid: &BareJid| jid.local().unwrap_or_default().to_owned();
     let line = |effect: &Effect| match effect {
         Effect::Push {
@@ -97,7 +97,7 @@ fn written(effects: &[Effect]) -> Vec<String> {
             format!("{} to {}: {verb:?}{payload}", name(from), name(to)).to_lowercase()
         }
         Effect::SendPresence { from, to } => format!("{} to {}: presence", name(from), name(to)),
-        Effect::NoRoom { owner } => format!("no room for {}", name(owner)),
+        Effect::RequestLimitReached { owner } => format!("no room for {}", name(owner)),
         Effect::SendUnavailable { from, to } => {
             format!("{} to {}: unavailable", name(from), name(to))
         }
@@ -107,7 +107,7 @@ fn written(effects: &[Effect]) -> Vec<String> {
 
 fn item(party: &Party) -> Option<&RosterItem> {
     match &party.home {
-        Home::Here(side) => side.item.as_ref(),
+        RosterLocation::Local(side) => side.item.as_ref(),
         _ => None,
     }
 }
@@ -115,9 +115,9 @@ fn item(party: &Party) -> Option<&RosterItem> {
 fn mutual() -> Pair {
     let mut pair = romeo_and_juliet();
     for _ in 0..2 {
-        send(&mut pair, Verb::Subscribe);
-        pair = turn(pair);
-        send(&mut pair, Verb::Subscribed);
+        send(&mut pair, SubscriptionType::Subscribe);
+        pair = swap_parties(pair);
+        send(&mut pair, SubscriptionType::Subscribed);
     }
     pair
 }
@@ -126,7 +126,7 @@ fn mutual() -> Pair {
 fn request_is_delivered_and_approved() {
     let mut pair = romeo_and_juliet();
     assert_eq!(
-        send(&mut pair, Verb::Subscribe),
+        send(&mut pair, SubscriptionType::Subscribe),
         [
             "push romeo: juliet none ask #1",
             "romeo to juliet: subscribe as it came"
@@ -139,9 +139,9 @@ fn request_is_delivered_and_approved() {
         (false, Some(&b"<presence/>"[..]))
     );
 
-    let mut pair = turn(pair);
+    let mut pair = swap_parties(pair);
     assert_eq!(
-        send(&mut pair, Verb::Subscribed),
+        send(&mut pair, SubscriptionType::Subscribed),
         [
             "push juliet: romeo from #1",
             "juliet to romeo: subscribed",
@@ -151,15 +151,18 @@ fn request_is_delivered_and_approved() {
     );
     assert_eq!(item(&pair.from).and_then(|item| item.request.clone()), None);
     // Repeated: neither routed nor pushed.
-    assert_eq!(send(&mut pair, Verb::Subscribed), [""; 0]);
+    assert_eq!(send(&mut pair, SubscriptionType::Subscribed), [""; 0]);
 }
 
 #[test]
 fn repeated_request_replaces_the_stored_one() {
     let mut pair = romeo_and_juliet();
-    send(&mut pair, Verb::Subscribe);
-    let again = pair.send(Verb::Subscribe, &Bytes::from_static(b"<presence id='2'/>"));
-    assert_eq!(again.map(|effects| written(&effects)), Ok(vec![]));
+    send(&mut pair, SubscriptionType::Subscribe);
+    let again = pair.send(
+        SubscriptionType::Subscribe,
+        &Bytes::from_static(b"<presence id='2'/>"),
+    );
+    assert_eq!(again.map(|effects| describe(&effects)), Ok(vec![]));
     let kept = item(&pair.to).and_then(|item| item.request.clone());
     assert_eq!(kept.as_deref(), Some(&b"<presence id='2'/>"[..]));
 }
@@ -167,10 +170,10 @@ fn repeated_request_replaces_the_stored_one() {
 #[test]
 fn automatic_reply_keeps_the_opposite_pending_request() {
     let mut pair = romeo_and_juliet();
-    send(&mut pair, Verb::Subscribe);
-    let mut pair = turn(pair);
+    send(&mut pair, SubscriptionType::Subscribe);
+    let mut pair = swap_parties(pair);
     pair.send(
-        Verb::Subscribe,
+        SubscriptionType::Subscribe,
         &Bytes::from_static(b"<presence id='hers'/>"),
     )
     .expect("within the roster limits");
@@ -178,12 +181,12 @@ fn automatic_reply_keeps_the_opposite_pending_request() {
     // unchanged.
     let effects = pair
         .send(
-            Verb::Unsubscribe,
+            SubscriptionType::Unsubscribe,
             &Bytes::from_static(b"<presence id='other'/>"),
         )
         .expect("within the roster limits");
     assert_eq!(
-        written(&effects),
+        describe(&effects),
         [
             "push juliet: romeo none #2",
             "juliet to romeo: unsubscribe as it came"
@@ -197,29 +200,29 @@ fn automatic_reply_keeps_the_opposite_pending_request() {
 fn request_from_a_subscriber_is_approved_automatically() {
     let mut pair = mutual();
     assert_eq!(
-        send(&mut pair, Verb::Subscribe),
+        send(&mut pair, SubscriptionType::Subscribe),
         ["juliet to romeo: presence"]
     );
 
     // A remote subscriber that has lost its state receives the approval again.
-    pair.from.home = Home::Remote;
+    pair.from.home = RosterLocation::Remote;
     assert_eq!(
-        send(&mut pair, Verb::Subscribe),
+        send(&mut pair, SubscriptionType::Subscribe),
         ["juliet to romeo: subscribed", "juliet to romeo: presence"]
     );
 }
 
 #[test]
 fn pre_approved_request_is_granted_immediately() {
-    let mut pair = turn(romeo_and_juliet());
+    let mut pair = swap_parties(romeo_and_juliet());
     assert_eq!(
-        send(&mut pair, Verb::Subscribed),
+        send(&mut pair, SubscriptionType::Subscribed),
         ["push juliet: romeo none approved #1"]
     );
-    assert_eq!(send(&mut pair, Verb::Subscribed), [""; 0]);
-    let mut pair = turn(pair);
+    assert_eq!(send(&mut pair, SubscriptionType::Subscribed), [""; 0]);
+    let mut pair = swap_parties(pair);
     assert_eq!(
-        send(&mut pair, Verb::Subscribe),
+        send(&mut pair, SubscriptionType::Subscribe),
         [
             "push romeo: juliet none ask #1",
             "push juliet: romeo from approved #2",
@@ -233,21 +236,21 @@ fn pre_approved_request_is_granted_immediately() {
 #[test]
 fn cancelled_pre_approval_does_not_notify_the_contact() {
     let mut pair = romeo_and_juliet();
-    send(&mut pair, Verb::Subscribed);
+    send(&mut pair, SubscriptionType::Subscribed);
     assert_eq!(
-        send(&mut pair, Verb::Unsubscribed),
+        send(&mut pair, SubscriptionType::Unsubscribed),
         ["push romeo: juliet none #2"]
     );
-    assert_eq!(send(&mut pair, Verb::Unsubscribed), [""; 0]);
+    assert_eq!(send(&mut pair, SubscriptionType::Unsubscribed), [""; 0]);
 }
 
 #[test]
 fn a_denied_request_leaves_no_trace_and_shows_no_resource() {
     let mut pair = romeo_and_juliet();
-    send(&mut pair, Verb::Subscribe);
-    let mut pair = turn(pair);
+    send(&mut pair, SubscriptionType::Subscribe);
+    let mut pair = swap_parties(pair);
     assert_eq!(
-        send(&mut pair, Verb::Unsubscribed),
+        send(&mut pair, SubscriptionType::Unsubscribed),
         [
             "juliet to romeo: unsubscribed",
             "push romeo: juliet none #2"
@@ -260,7 +263,7 @@ fn a_denied_request_leaves_no_trace_and_shows_no_resource() {
 fn a_cancelled_subscription_ends_with_unavailable_first() {
     let mut pair = mutual();
     assert_eq!(
-        send(&mut pair, Verb::Unsubscribed),
+        send(&mut pair, SubscriptionType::Unsubscribed),
         [
             "push romeo: juliet to #4",
             "romeo to juliet: unavailable",
@@ -274,7 +277,7 @@ fn a_cancelled_subscription_ends_with_unavailable_first() {
 fn unsubscribe_is_answered_only_if_it_changes_the_state() {
     let mut pair = mutual();
     assert_eq!(
-        send(&mut pair, Verb::Unsubscribe),
+        send(&mut pair, SubscriptionType::Unsubscribe),
         [
             "push romeo: juliet from #4",
             "romeo to juliet: unsubscribe",
@@ -282,21 +285,21 @@ fn unsubscribe_is_answered_only_if_it_changes_the_state() {
             "juliet to romeo: unavailable"
         ]
     );
-    assert_eq!(send(&mut pair, Verb::Unsubscribe), [""; 0]);
+    assert_eq!(send(&mut pair, SubscriptionType::Unsubscribe), [""; 0]);
 }
 
 #[test]
 fn unsubscribe_is_routed_to_and_answered_for_remote_contacts() {
     let mut pair = mutual();
-    pair.to.home = Home::Remote;
+    pair.to.home = RosterLocation::Remote;
     assert_eq!(
-        send(&mut pair, Verb::Unsubscribe),
+        send(&mut pair, SubscriptionType::Unsubscribe),
         ["push romeo: juliet from #4", "romeo to juliet: unsubscribe"]
     );
     let mut pair = mutual();
-    pair.from.home = Home::Remote;
+    pair.from.home = RosterLocation::Remote;
     assert_eq!(
-        send(&mut pair, Verb::Unsubscribe),
+        send(&mut pair, SubscriptionType::Unsubscribe),
         [
             "romeo to juliet: unsubscribe",
             "push juliet: romeo to #4",
@@ -311,7 +314,7 @@ fn a_removed_item_ends_both_subscriptions() {
     let mut pair = mutual();
     assert_eq!(
         pair.remove()
-            .map(|effects| written(&effects))
+            .map(|effects| describe(&effects))
             .expect("listed"),
         [
             "push romeo: juliet removed #4",
@@ -333,10 +336,10 @@ fn a_removed_item_ends_both_subscriptions() {
 #[test]
 fn removing_an_item_withdraws_its_pending_request() {
     let mut pair = romeo_and_juliet();
-    send(&mut pair, Verb::Subscribe);
+    send(&mut pair, SubscriptionType::Subscribe);
     assert_eq!(
         pair.remove()
-            .map(|effects| written(&effects))
+            .map(|effects| describe(&effects))
             .expect("listed"),
         [
             "push romeo: juliet removed #2",
@@ -346,14 +349,17 @@ fn removing_an_item_withdraws_its_pending_request() {
     assert_eq!(item(&pair.to), None);
     // A pending inbound request is not an item, so it cannot be removed.
     let mut pair = romeo_and_juliet();
-    send(&mut pair, Verb::Subscribe);
-    assert!(matches!(turn(pair).remove(), Err(StoreError::Conflict(_))));
+    send(&mut pair, SubscriptionType::Subscribe);
+    assert!(matches!(
+        swap_parties(pair).remove(),
+        Err(StoreError::Conflict(_))
+    ));
 }
 
 #[test]
 fn deleting_an_account_cancels_its_subscriptions() {
     let mut pair = mutual();
-    let effects = written(&pair.remove_account());
+    let effects = describe(&pair.remove_account());
     assert_eq!(
         effects,
         [
@@ -370,31 +376,31 @@ fn deleting_an_account_cancels_its_subscriptions() {
 #[test]
 fn missing_accounts_and_self_subscriptions_deliver_nothing() {
     let mut pair = romeo_and_juliet();
-    pair.to.home = Home::Missing;
+    pair.to.home = RosterLocation::Missing;
     assert_eq!(
-        send(&mut pair, Verb::Subscribe),
+        send(&mut pair, SubscriptionType::Subscribe),
         ["push romeo: juliet none ask #1"]
     );
     let mut pair = romeo_and_juliet();
-    pair.from.home = Home::Missing;
-    assert_eq!(send(&mut pair, Verb::Subscribe), [""; 0]);
+    pair.from.home = RosterLocation::Missing;
+    assert_eq!(send(&mut pair, SubscriptionType::Subscribe), [""; 0]);
     let mut pair = Pair {
         from: party("romeo", here()),
         to: party("romeo", here()),
         limits: LIMITS,
     };
-    assert_eq!(send(&mut pair, Verb::Subscribe), [""; 0]);
+    assert_eq!(send(&mut pair, SubscriptionType::Subscribe), [""; 0]);
 }
 
 #[test]
 fn roster_limits_are_enforced() {
-    let full = || Home::Here(Side::new(RosterVersion::default(), None, 10, 10));
+    let full = || RosterLocation::Local(Side::new(RosterVersion::default(), None, 10, 10));
     let mut pair = Pair {
         from: party("romeo", full()),
         to: party("juliet", here()),
         limits: LIMITS,
     };
-    let refused = pair.send(Verb::Subscribe, &Bytes::new());
+    let refused = pair.send(SubscriptionType::Subscribe, &Bytes::new());
     assert!(matches!(refused, Err(StoreError::Full(_))));
     // The sender does not learn that the recipient has reached its limit.
     let mut pair = Pair {
@@ -403,7 +409,7 @@ fn roster_limits_are_enforced() {
         limits: LIMITS,
     };
     assert_eq!(
-        send(&mut pair, Verb::Subscribe),
+        send(&mut pair, SubscriptionType::Subscribe),
         ["push romeo: juliet none ask #1", "no room for juliet"]
     );
     assert_eq!(item(&pair.to), None);

@@ -22,11 +22,11 @@ pub use filter::TargetFilter;
 #[derive(Debug)]
 pub struct Logging {
     handle: reload::Handle<TargetFilter, Registry>,
-    chosen: Mutex<Chosen>,
+    levels: Mutex<LogLevels>,
 }
 
 #[derive(Debug, Clone)]
-struct Chosen {
+struct LogLevels {
     level: LogLevel,
     filters: Vec<LogFilter>,
 }
@@ -44,7 +44,7 @@ pub fn init(general: &General) -> Logging {
 impl Logging {
     /// Returns the current log level.
     pub fn level(&self) -> LogLevel {
-        self.chosen.lock().level
+        self.levels.lock().level
     }
 
     /// Changes the log level, and keeps the filters.
@@ -60,15 +60,15 @@ impl Logging {
         });
     }
 
-    fn change(&self, change: impl FnOnce(&mut Chosen)) {
-        let mut chosen = self.chosen.lock();
+    fn change(&self, change: impl FnOnce(&mut LogLevels)) {
+        let mut chosen = self.levels.lock();
         change(&mut chosen);
         // Fails only if the subscriber has been dropped.
         let _ = self.handle.reload(chosen.targets());
     }
 }
 
-impl Chosen {
+impl LogLevels {
     fn targets(&self) -> TargetFilter {
         TargetFilter::new(self.level, &self.filters)
     }
@@ -82,7 +82,7 @@ fn build<W>(
 where
     W: for<'a> MakeWriter<'a> + Send + Sync + 'static,
 {
-    let chosen = Chosen {
+    let chosen = LogLevels {
         level: general.log_level,
         filters: general.log_filters.clone(),
     };
@@ -97,7 +97,7 @@ where
         subscriber,
         Logging {
             handle,
-            chosen: Mutex::new(chosen),
+            levels: Mutex::new(chosen),
         },
     )
 }
@@ -137,14 +137,14 @@ mod tests {
         with_default(subscriber, || act(&logging, &lines));
     }
 
-    fn speak() {
+    fn log_samples() {
         tracing::info!(target: "server::c2s", "server info");
         tracing::debug!(target: "server::c2s", "server debug");
         tracing::warn!(target: "hyper::proto", "library warning");
         tracing::info!(target: "hyper::proto", "library info");
     }
 
-    fn heard(text: &str) -> Vec<&str> {
+    fn logged_samples(text: &str) -> Vec<&str> {
         let all = [
             "server info",
             "server debug",
@@ -157,17 +157,20 @@ mod tests {
     #[test]
     fn the_level_changes_at_run_time() {
         logged(&General::default(), |logging, lines| {
-            speak();
-            assert_eq!(heard(&lines.take()), ["server info", "library warning"]);
+            log_samples();
+            assert_eq!(
+                logged_samples(&lines.take()),
+                ["server info", "library warning"]
+            );
             logging.set_level(LogLevel::Debug);
             assert_eq!(logging.level(), LogLevel::Debug);
-            speak();
+            log_samples();
             assert_eq!(
-                heard(&lines.take()),
+                logged_samples(&lines.take()),
                 ["server info", "server debug", "library warning"]
             );
             logging.set_level(LogLevel::None);
-            speak();
+            log_samples();
             assert_eq!(lines.take(), "");
         });
     }
@@ -183,11 +186,17 @@ mod tests {
             ..General::default()
         };
         logged(&general, |logging, lines| {
-            speak();
-            assert_eq!(heard(&lines.take()), ["library warning", "library info"]);
+            log_samples();
+            assert_eq!(
+                logged_samples(&lines.take()),
+                ["library warning", "library info"]
+            );
             logging.apply(&General::default());
-            speak();
-            assert_eq!(heard(&lines.take()), ["server info", "library warning"]);
+            log_samples();
+            assert_eq!(
+                logged_samples(&lines.take()),
+                ["server info", "library warning"]
+            );
         });
     }
 

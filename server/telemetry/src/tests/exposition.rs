@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::sync::Arc;
 
-use meerkat_storage::{Operation, Plugin, Pooled, StoreObserver};
+use meerkat_storage::{Operation, Plugin, PoolState, StoreObserver};
 
 use crate::metrics::Metrics;
 
@@ -69,14 +69,14 @@ fn page() -> BTreeMap<String, Family> {
         Operation::PostgresSave,
         Operation::RedisLook,
     ] {
-        metrics.operated(
+        metrics.operation_finished(
             operation,
             std::time::Duration::from_micros(300),
             operation != Operation::RedisLook,
         );
     }
     metrics.batched(Plugin::Postgres, 30);
-    metrics.pooled(Plugin::Postgres, Pooled::InUse, 3);
+    metrics.pooled(Plugin::Postgres, PoolState::InUse, 3);
     families(&metrics.exposition())
 }
 

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use meerkat_base::testing::{in_checkout, workspace};
-use meerkat_storage::{Operation, Plugin, Pooled, StoreObserver};
+use meerkat_storage::{Operation, Plugin, PoolState, StoreObserver};
 
 use super::exposition::{Family, families};
 use crate::metrics::Metrics;
@@ -112,10 +112,10 @@ fn everything() -> Arc<Metrics> {
     metrics.set_certificates([("/tls.crt".to_owned(), 1_792_224_000..1_800_000_000)]);
     Operation::ALL
         .iter()
-        .for_each(|operation| metrics.operated(*operation, Duration::ZERO, true));
+        .for_each(|operation| metrics.operation_finished(*operation, Duration::ZERO, true));
     Plugin::ALL
         .iter()
-        .for_each(|plugin| metrics.pooled(*plugin, Pooled::InUse, 0));
+        .for_each(|plugin| metrics.pooled(*plugin, PoolState::InUse, 0));
     metrics
 }
 

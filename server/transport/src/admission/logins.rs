@@ -13,8 +13,8 @@ use meerkat_config::Limit;
 use meerkat_telemetry::limit::Bound;
 use tokio::time::Instant;
 
-use super::window::Windows;
-use super::{Limited, Source};
+use super::window::SlidingWindows;
+use super::{Source, WindowLimit};
 
 pub struct Logins {
     by_address: ByAddress,
@@ -31,32 +31,32 @@ type Pair = (Source, Account);
 
 struct ByAddress {
     most: Limit,
-    failures: Windows<Pair>,
+    failures: SlidingWindows<Pair>,
     /// The part of those failures that counts against other accounts.
-    shares: Windows<Pair>,
+    shares: SlidingWindows<Pair>,
     /// The sum of all accounts' shares, per address.
-    shared: Windows<Source>,
+    shared: SlidingWindows<Source>,
 }
 
 struct ByAccount {
     most: Limit,
-    failures: Windows<Account>,
-    from: Windows<Pair>,
+    failures: SlidingWindows<Account>,
+    from: SlidingWindows<Pair>,
 }
 
 impl Logins {
-    pub fn new(by_address: Limited, by_account: Limited) -> Logins {
+    pub fn new(by_address: WindowLimit, by_account: WindowLimit) -> Logins {
         Logins {
             by_address: ByAddress {
                 most: by_address.most,
-                failures: Windows::new(by_address.within),
-                shares: Windows::new(by_address.within),
-                shared: Windows::new(by_address.within),
+                failures: SlidingWindows::new(by_address.within),
+                shares: SlidingWindows::new(by_address.within),
+                shared: SlidingWindows::new(by_address.within),
             },
             by_account: ByAccount {
                 most: by_account.most,
-                failures: Windows::new(by_account.within),
-                from: Windows::new(by_account.within),
+                failures: SlidingWindows::new(by_account.within),
+                from: SlidingWindows::new(by_account.within),
             },
             hash: RandomState::new(),
         }
@@ -87,7 +87,7 @@ impl Logins {
 
     /// Returns the number of tracked entries.
     #[cfg(test)]
-    pub fn remembered(&self) -> usize {
+    pub fn tracked_entries(&self) -> usize {
         let (by_address, by_account) = (&self.by_address, &self.by_account);
         let by_address =
             by_address.failures.len() + by_address.shares.len() + by_address.shared.len();
@@ -124,9 +124,9 @@ impl ByAddress {
     }
 
     fn succeeded(&mut self, pair: Pair, now: Instant) {
-        self.failures.forget(&pair, now);
-        for _ in 0..self.shares.forget(&pair, now) {
-            self.shared.take_back(&pair.0, now);
+        self.failures.remove(&pair, now);
+        for _ in 0..self.shares.remove(&pair, now) {
+            self.shared.remove_latest(&pair.0, now);
         }
     }
 }
@@ -148,8 +148,8 @@ impl ByAccount {
     }
 
     fn succeeded(&mut self, pair: Pair, now: Instant) {
-        for _ in 0..self.from.forget(&pair, now) {
-            self.failures.take_back(&pair.1, now);
+        for _ in 0..self.from.remove(&pair, now) {
+            self.failures.remove_latest(&pair.1, now);
         }
     }
 }

@@ -28,49 +28,49 @@ use tokio::time::Instant;
 use xmpp_core::BareJid;
 
 use logins::Logins;
-use shared::Shared;
+use shared::SharedLoginCounters;
 
 /// Enforces the connection limits and the login rate limits of this node.
 pub struct Admission {
-    open: Arc<Open>,
+    open: Arc<OpenConnections>,
     settings: ArcSwap<Settings>,
     /// Held for a few lookups, once or twice per login.
     logins: Mutex<Logins>,
     /// Cluster-wide counters of failed logins, if a shared cache is configured.
-    shared: Option<Shared>,
+    shared: Option<SharedLoginCounters>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq)]
 struct Settings {
     connections: u64,
     connections_per_address: Limit,
-    failed_per_address: Limited,
-    failed_per_account: Limited,
+    failed_per_address: WindowLimit,
+    failed_per_account: WindowLimit,
 }
 
 /// A limit within a time window.
 #[derive(Debug, Clone, Copy, PartialEq)]
-struct Limited {
+struct WindowLimit {
     most: Limit,
     within: Duration,
 }
 
 /// Counters of open connections.
 #[derive(Default)]
-struct Open {
+struct OpenConnections {
     all: AtomicU64,
     by_source: Mutex<HashMap<Source, u64, RandomState>>,
 }
 
 /// Counts the connections of one listener, up to `most`.
-pub struct Port {
+pub struct ListenerLimit {
     open: Arc<AtomicU64>,
     most: Limit,
 }
 
 /// An admitted connection. Dropping it releases its slot.
 pub struct Permit {
-    open: Arc<Open>,
+    open: Arc<OpenConnections>,
     source: Option<Source>,
     port: Option<Arc<AtomicU64>>,
 }
@@ -100,7 +100,7 @@ impl Admission {
 
     /// Also counts failed logins in a shared cache. All nodes must use the same `secret`.
     pub fn shared(mut self, cache: Arc<dyn Cache>, secret: &[u8]) -> Admission {
-        self.shared = Some(Shared::new(cache, secret));
+        self.shared = Some(SharedLoginCounters::new(cache, secret));
         self
     }
 
@@ -118,12 +118,12 @@ impl Admission {
 
     /// Admits a connection from `address`, or returns the limit that rejects it.
     pub fn admit(&self, address: IpAddr) -> Result<Permit, Bound> {
-        let permit = self.enter()?;
+        let permit = self.admit_without_address()?;
         self.count_address(permit, address)
     }
 
     /// Admits a connection whose address is not known yet, because a proxy has still to report it.
-    pub fn enter(&self) -> Result<Permit, Bound> {
+    pub fn admit_without_address(&self) -> Result<Permit, Bound> {
         take(
             &self.open.all,
             Limit::AtMost(self.settings.load().connections),
@@ -160,13 +160,13 @@ impl Admission {
     /// Checks whether a login attempt is allowed. One account's failures never block another
     /// account.
     pub async fn may_log_in(&self, address: IpAddr, account: &BareJid) -> Result<(), Bound> {
-        self.check_here(address, account)?;
+        self.check_locally(address, account)?;
         self.share(address, account.as_str(), Attempt::Check).await
     }
 
     /// Records a successful login, which clears the account's earlier failures from that address.
     pub async fn logged_in(&self, address: IpAddr, account: &BareJid) {
-        self.succeeded_here(address, account);
+        self.record_local_success(address, account);
         let _ = self
             .share(address, account.as_str(), Attempt::Succeeded)
             .await;
@@ -174,7 +174,7 @@ impl Admission {
 
     /// Records a failed login. `account` is `None` if the client sent no valid account name.
     pub async fn failed_login(&self, address: IpAddr, account: Option<&BareJid>) {
-        self.failed_here(address, account);
+        self.record_local_failure(address, account);
         let _ = self
             .share(
                 address,
@@ -197,19 +197,19 @@ impl Admission {
 
 /// The counters of this node.
 impl Admission {
-    fn check_here(&self, address: IpAddr, account: &BareJid) -> Result<(), Bound> {
+    fn check_locally(&self, address: IpAddr, account: &BareJid) -> Result<(), Bound> {
         self.logins
             .lock()
             .check(Source::of(address), account.as_str(), Instant::now())
     }
 
-    fn succeeded_here(&self, address: IpAddr, account: &BareJid) {
+    fn record_local_success(&self, address: IpAddr, account: &BareJid) {
         self.logins
             .lock()
             .succeeded(Source::of(address), account.as_str(), Instant::now());
     }
 
-    fn failed_here(&self, address: IpAddr, account: Option<&BareJid>) {
+    fn record_local_failure(&self, address: IpAddr, account: Option<&BareJid>) {
         let account = account.map_or("", BareJid::as_str);
         self.logins
             .lock()
@@ -219,7 +219,7 @@ impl Admission {
 
 impl Settings {
     fn new(config: &Config) -> Settings {
-        let limited = |most, seconds: u32| Limited {
+        let limited = |most, seconds: u32| WindowLimit {
             most,
             within: Duration::from_secs(seconds.into()),
         };
@@ -239,10 +239,10 @@ impl Settings {
     }
 }
 
-impl Port {
+impl ListenerLimit {
     /// Creates the counter for a listener that allows `most` connections.
-    pub fn new(most: Limit) -> Port {
-        Port {
+    pub fn new(most: Limit) -> ListenerLimit {
+        ListenerLimit {
             open: Arc::default(),
             most,
         }
@@ -256,7 +256,7 @@ impl Port {
 
 impl Permit {
     /// Applies the listener's limit to the connection.
-    pub fn at(mut self, port: &Port) -> Result<Permit, Bound> {
+    pub fn with_listener(mut self, port: &ListenerLimit) -> Result<Permit, Bound> {
         take(&port.open, port.most).ok_or(Bound::MaxConnections)?;
         self.port = Some(port.open.clone());
         Ok(self)

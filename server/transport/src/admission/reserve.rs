@@ -54,7 +54,7 @@ impl Reserve {
         if descriptor < self.budget.ceiling(limit) {
             return true;
         }
-        self.metrics.refused(Bound::OpenFiles);
+        self.metrics.limit_reached(Bound::OpenFiles);
         if self.log_lines.lock().take(0u8, 1) {
             tracing::warn!(
                 limit,

@@ -8,20 +8,20 @@ use std::sync::Arc;
 use aws_lc_rs::hmac;
 use meerkat_config::Limit;
 use meerkat_storage::Cache;
-use meerkat_storage::cache::{Attempt, FailureCounts, Failures};
+use meerkat_storage::cache::{Attempt, FailureCounter, FailureCounts};
 use meerkat_telemetry::limit::Bound;
 use tokio::join;
 
-use super::{Limited, Settings, Source};
+use super::{Settings, Source, WindowLimit};
 
-pub struct Shared {
+pub struct SharedLoginCounters {
     cache: Arc<dyn Cache>,
     key: hmac::Key,
 }
 
-impl Shared {
-    pub fn new(cache: Arc<dyn Cache>, secret: &[u8]) -> Shared {
-        Shared {
+impl SharedLoginCounters {
+    pub fn new(cache: Arc<dyn Cache>, secret: &[u8]) -> SharedLoginCounters {
+        SharedLoginCounters {
             cache,
             key: hmac::Key::new(hmac::HMAC_SHA256, secret),
         }
@@ -62,13 +62,13 @@ impl Shared {
         if let (Limit::AtMost(most), Some(counts)) = (by_address.most, of_address) {
             let others = counts.group.saturating_sub(counts.share);
             // The threshold is at least two, so that one account's share never reaches it.
-            if counts.one >= most || others >= most.max(2) {
+            if counts.member >= most || others >= most.max(2) {
                 return Err(Bound::FailedLoginsPerAddress);
             }
         }
         if let (Limit::AtMost(most), Some(counts)) = (by_account.most, of_account)
             && counts.group >= most
-            && counts.one > 0
+            && counts.member > 0
         {
             return Err(Bound::FailedLoginsPerAccount);
         }
@@ -79,17 +79,17 @@ impl Shared {
     /// fails.
     async fn count(
         &self,
-        limited: Limited,
+        limited: WindowLimit,
         group: String,
         one: String,
         share: u64,
         attempt: Attempt,
     ) -> Option<FailureCounts> {
         limited.most.at_most()?;
-        let failures = Failures {
+        let failures = FailureCounter {
             group,
-            one,
-            within: limited.within,
+            member: one,
+            window: limited.within,
             share,
         };
         self.cache.failures(&failures, attempt).await.ok()

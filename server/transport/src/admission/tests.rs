@@ -91,20 +91,23 @@ fn per_address_limit_set_by_reload_counts_open_connections() {
 #[test]
 fn each_listener_has_its_own_limit() {
     let admission = admission(|_| {});
-    let (narrow, wide) = (Port::new(Limit::AtMost(1)), Port::new(Limit::None));
+    let (narrow, wide) = (
+        ListenerLimit::new(Limit::AtMost(1)),
+        ListenerLimit::new(Limit::None),
+    );
     let first = admission
         .admit(ip("192.0.2.1"))
-        .and_then(|permit| permit.at(&narrow))
+        .and_then(|permit| permit.with_listener(&narrow))
         .ok()
         .unwrap();
     let second = admission
         .admit(ip("192.0.2.1"))
-        .and_then(|permit| permit.at(&narrow));
+        .and_then(|permit| permit.with_listener(&narrow));
     assert_eq!(second.err(), Some(Bound::MaxConnections));
     assert!(
         admission
             .admit(ip("192.0.2.1"))
-            .and_then(|permit| permit.at(&wide))
+            .and_then(|permit| permit.with_listener(&wide))
             .is_ok()
     );
     assert_eq!(
@@ -126,11 +129,14 @@ fn a_connection_can_be_counted_before_its_address_is_known() {
         config.limits.connections_per_address = Limit::AtMost(1);
     });
     let permit = admission
-        .enter()
+        .admit_without_address()
         .and_then(|permit| admission.count_address(permit, ip("192.0.2.1")));
     let _first = permit.ok().unwrap();
-    let second = admission.enter().ok().unwrap();
-    assert_eq!(admission.enter().err(), Some(Bound::Connections));
+    let second = admission.admit_without_address().ok().unwrap();
+    assert_eq!(
+        admission.admit_without_address().err(),
+        Some(Bound::Connections)
+    );
     let refused = admission.count_address(second, ip("192.0.2.1"));
     assert_eq!(refused.err(), Some(Bound::ConnectionsPerAddress));
     assert_eq!(admission.connections(), 1);
@@ -165,22 +171,22 @@ async fn failures_block_account_at_that_address_for_the_window() {
     });
     let (here, elsewhere, romeo) = (ip("192.0.2.1"), ip("192.0.2.2"), account("romeo"));
     for _ in 0..3 {
-        assert_eq!(admission.check_here(here, &romeo), Ok(()));
-        admission.failed_here(here, Some(&romeo));
+        assert_eq!(admission.check_locally(here, &romeo), Ok(()));
+        admission.record_local_failure(here, Some(&romeo));
         seconds(5).await;
     }
     assert_eq!(
-        admission.check_here(here, &romeo),
+        admission.check_locally(here, &romeo),
         Err(Bound::FailedLoginsPerAddress)
     );
-    assert_eq!(admission.check_here(elsewhere, &romeo), Ok(()));
+    assert_eq!(admission.check_locally(elsewhere, &romeo), Ok(()));
     seconds(50).await;
     assert_eq!(
-        admission.check_here(here, &romeo),
+        admission.check_locally(here, &romeo),
         Err(Bound::FailedLoginsPerAddress)
     );
     seconds(16).await;
-    assert_eq!(admission.check_here(here, &romeo), Ok(()));
+    assert_eq!(admission.check_locally(here, &romeo), Ok(()));
 }
 
 /// Many users behind a NAT share one address.
@@ -193,19 +199,19 @@ async fn failures_of_one_account_never_refuse_anothers_login_from_the_same_addre
         });
         let here = ip("192.0.2.1");
         for _ in 0..1_000 {
-            admission.failed_here(here, Some(&account("romeo")));
-            assert_eq!(admission.check_here(here, &account("juliet")), Ok(()));
+            admission.record_local_failure(here, Some(&account("romeo")));
+            assert_eq!(admission.check_locally(here, &account("juliet")), Ok(()));
         }
-        assert!(admission.check_here(here, &account("romeo")).is_err());
+        assert!(admission.check_locally(here, &account("romeo")).is_err());
         // Juliet is not blocked by one failure of her own plus Romeo's thousand either.
         if most > 1 {
             admission.reload(&config(|config| {
                 config.auth.failed_logins_per_address = Limit::AtMost(most);
                 config.auth.failed_logins_per_account = Limit::AtMost(100);
             }));
-            admission.failed_here(here, Some(&account("juliet")));
-            (0..1_000).for_each(|_| admission.failed_here(here, Some(&account("romeo"))));
-            assert_eq!(admission.check_here(here, &account("juliet")), Ok(()));
+            admission.record_local_failure(here, Some(&account("juliet")));
+            (0..1_000).for_each(|_| admission.record_local_failure(here, Some(&account("romeo"))));
+            assert_eq!(admission.check_locally(here, &account("juliet")), Ok(()));
         }
     }
 }
@@ -220,9 +226,9 @@ async fn password_spraying_stays_rate_limited() {
     let here = ip("2001:db8::1");
     let guess = |name: u32| {
         let victim = account(&format!("victim{name}"));
-        let allowed = admission.check_here(here, &victim).is_ok();
+        let allowed = admission.check_locally(here, &victim).is_ok();
         if allowed {
-            admission.failed_here(here, Some(&victim));
+            admission.record_local_failure(here, Some(&victim));
         }
         u32::from(allowed)
     };
@@ -240,7 +246,7 @@ async fn password_spraying_stays_rate_limited() {
     let concentrated: u32 = (0..100_000).map(|round| guess(round / 1_000)).sum();
     assert!((100..=1_100).contains(&concentrated), "{concentrated}");
     assert_eq!(
-        admission.check_here(ip("2001:db8:0:1::1"), &account("juliet")),
+        admission.check_locally(ip("2001:db8:0:1::1"), &account("juliet")),
         Ok(())
     );
 }
@@ -255,23 +261,23 @@ async fn account_limit_blocks_only_addresses_that_failed() {
     let romeo = account("romeo");
     let attacker = |host: u8| IpAddr::from([198, 51, 100, host]);
     for host in 0..5 {
-        assert_eq!(admission.check_here(attacker(host), &romeo), Ok(()));
-        admission.failed_here(attacker(host), Some(&romeo));
+        assert_eq!(admission.check_locally(attacker(host), &romeo), Ok(()));
+        admission.record_local_failure(attacker(host), Some(&romeo));
     }
     for host in 0..5 {
-        let attempt = admission.check_here(attacker(host), &romeo);
+        let attempt = admission.check_locally(attacker(host), &romeo);
         assert_eq!(attempt, Err(Bound::FailedLoginsPerAccount));
         assert_eq!(
-            admission.check_here(attacker(host), &account("juliet")),
+            admission.check_locally(attacker(host), &account("juliet")),
             Ok(())
         );
     }
     // The owner logs in from another address.
-    assert_eq!(admission.check_here(ip("192.0.2.1"), &romeo), Ok(()));
-    admission.succeeded_here(ip("192.0.2.1"), &romeo);
-    assert!(admission.check_here(attacker(0), &romeo).is_err());
+    assert_eq!(admission.check_locally(ip("192.0.2.1"), &romeo), Ok(()));
+    admission.record_local_success(ip("192.0.2.1"), &romeo);
+    assert!(admission.check_locally(attacker(0), &romeo).is_err());
     seconds(81).await;
-    assert_eq!(admission.check_here(attacker(0), &romeo), Ok(()));
+    assert_eq!(admission.check_locally(attacker(0), &romeo), Ok(()));
 }
 
 #[tokio::test(start_paused = true)]
@@ -284,11 +290,11 @@ async fn successful_login_clears_earlier_failures() {
     for _ in 0..20 {
         for name in ["romeo", "juliet", "nurse", "mercutio"] {
             for _ in 0..2 {
-                assert_eq!(admission.check_here(here, &account(name)), Ok(()));
-                admission.failed_here(here, Some(&account(name)));
+                assert_eq!(admission.check_locally(here, &account(name)), Ok(()));
+                admission.record_local_failure(here, Some(&account(name)));
             }
-            assert!(admission.check_here(here, &account(name)).is_ok());
-            admission.succeeded_here(here, &account(name));
+            assert!(admission.check_locally(here, &account(name)).is_ok());
+            admission.record_local_success(here, &account(name));
         }
     }
 }
@@ -300,10 +306,10 @@ fn login_limits_can_be_disabled() {
         config.auth.failed_logins_per_account = Limit::None;
     });
     for name in 0..1_000 {
-        admission.failed_here(ip("192.0.2.1"), Some(&account("romeo")));
-        admission.failed_here(ip("192.0.2.1"), Some(&account(&name.to_string())));
+        admission.record_local_failure(ip("192.0.2.1"), Some(&account("romeo")));
+        admission.record_local_failure(ip("192.0.2.1"), Some(&account(&name.to_string())));
         assert_eq!(
-            admission.check_here(ip("192.0.2.1"), &account("romeo")),
+            admission.check_locally(ip("192.0.2.1"), &account("romeo")),
             Ok(())
         );
     }
@@ -314,7 +320,10 @@ fn a_flood_of_names_and_addresses_is_kept_in_bounded_memory() {
     let admission = admission(|_| {});
     for host in 0..35_000u32 {
         let address = IpAddr::from(host.to_be_bytes());
-        admission.failed_here(address, Some(&account(&format!("nobody{host}"))));
+        admission.record_local_failure(address, Some(&account(&format!("nobody{host}"))));
     }
-    assert_eq!(admission.logins.lock().remembered(), 5 * window::KEYS_MAX);
+    assert_eq!(
+        admission.logins.lock().tracked_entries(),
+        5 * window::KEYS_MAX
+    );
 }

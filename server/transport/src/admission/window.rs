@@ -15,7 +15,7 @@ const STEPS: u64 = 8;
 
 /// A sliding-window counter per key. An event expires when the window has passed, or up to one step
 /// earlier.
-pub struct Windows<K> {
+pub struct SlidingWindows<K> {
     origin: Instant,
     step: Duration,
     counts: LruCache<K, Window, RandomState>,
@@ -29,9 +29,9 @@ struct Window {
     latest: u64,
 }
 
-impl<K: Hash + Eq> Windows<K> {
-    pub fn new(within: Duration) -> Windows<K> {
-        Windows {
+impl<K: Hash + Eq> SlidingWindows<K> {
+    pub fn new(within: Duration) -> SlidingWindows<K> {
+        SlidingWindows {
             origin: Instant::now(),
             step: within / STEPS as u32,
             counts: LruCache::unbounded_with_hasher(RandomState::new()),
@@ -56,15 +56,15 @@ impl<K: Hash + Eq> Windows<K> {
     }
 
     /// Removes the most recent event of a key.
-    pub fn take_back(&mut self, key: &K, now: Instant) {
+    pub fn remove_latest(&mut self, key: &K, now: Instant) {
         let step = self.step_of(now);
         if let Some(window) = self.counts.get_mut(key) {
-            window.take_back(step);
+            window.remove_latest(step);
         }
     }
 
     /// Removes a key, and returns its count.
-    pub fn forget(&mut self, key: &K, now: Instant) -> u64 {
+    pub fn remove(&mut self, key: &K, now: Instant) -> u64 {
         let step = self.step_of(now);
         self.counts
             .pop(key)
@@ -96,7 +96,7 @@ impl Window {
         *count = count.saturating_add(1);
     }
 
-    fn take_back(&mut self, step: u64) {
+    fn remove_latest(&mut self, step: u64) {
         self.slide(step);
         for back in 0..STEPS.min(self.latest + 1) {
             let count = &mut self.counts[((self.latest - back) % STEPS) as usize];
@@ -124,7 +124,7 @@ mod tests {
 
     #[test]
     fn events_expire_after_the_window() {
-        let mut windows = Windows::new(8 * MINUTE);
+        let mut windows = SlidingWindows::new(8 * MINUTE);
         let start = windows.origin;
         windows.add("romeo", start);
         windows.add("romeo", start + 5 * MINUTE);
@@ -143,7 +143,7 @@ mod tests {
         use rand::rngs::StdRng;
         use rand::{Rng, SeedableRng};
         let mut random = StdRng::seed_from_u64(1);
-        let mut windows = Windows::new(8 * MINUTE);
+        let mut windows = SlidingWindows::new(8 * MINUTE);
         let (mut now, mut times) = (windows.origin, Vec::new());
         for _ in 0..10_000 {
             now += Duration::from_secs(random.random_range(0..300));
@@ -151,7 +151,7 @@ mod tests {
             times.retain(|time| step(now) - step(*time) < STEPS);
             assert_eq!(windows.count(&(), now), times.len() as u64);
             if random.random_bool(0.2) {
-                windows.take_back(&(), now);
+                windows.remove_latest(&(), now);
                 times.pop();
             } else {
                 windows.add((), now);
@@ -162,7 +162,7 @@ mod tests {
 
     #[test]
     fn least_recently_used_key_is_evicted() {
-        let mut windows = Windows::new(MINUTE);
+        let mut windows = SlidingWindows::new(MINUTE);
         let now = windows.origin;
         for key in 0..KEYS_MAX {
             windows.add(key, now);
@@ -178,7 +178,7 @@ mod tests {
 
     #[test]
     fn time_before_origin_is_tolerated() {
-        let mut windows = Windows::new(Duration::ZERO);
+        let mut windows = SlidingWindows::new(Duration::ZERO);
         let now = windows.origin;
         windows.add("romeo", now.checked_sub(MINUTE).unwrap_or(now));
         assert_eq!(windows.count(&"romeo", now), 1);

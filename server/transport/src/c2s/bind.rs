@@ -9,13 +9,13 @@ use meerkat_base::random::random_id;
 use meerkat_config::{Config, Conflict};
 use meerkat_router::account_cache::AccountInfo;
 use meerkat_router::session::{ClientConnection, End, MailboxBounds, Session};
-use meerkat_router::{Router, wait};
+use meerkat_router::{Router, retry_later_error};
 use meerkat_telemetry::limit::Bound as Limit;
 use tokio::runtime::Handle;
 use xmpp_core::{Condition, ErrorType, Jid, StanzaError};
 
 /// How long a bind waits for the session it replaces (delivery: session-end).
-pub const PREDECESSOR: Duration = Duration::from_millis(300);
+pub const REPLACE_TIMEOUT: Duration = Duration::from_millis(300);
 
 /// Binds a resource. It runs in a separate task, so that the session table update completes even if
 /// the connection is closed.
@@ -25,35 +25,35 @@ pub async fn bind(
     wanted: Jid,
     by_server: bool,
     peer: ClientConnection,
-) -> Result<Bound, StanzaError> {
+) -> Result<BoundSession, StanzaError> {
     let binding = tokio::spawn(async move {
         match router.accounts.find(&wanted.bare()).get().await {
             Ok(Some(account)) => open(&router, &config, &account, wanted, by_server, peer).await,
             // The account was deleted after authentication.
             Ok(None) => Err(StanzaError::new(Condition::NotAllowed)),
-            Err(_) => Err(wait()),
+            Err(_) => Err(retry_later_error()),
         }
     });
-    binding.await.unwrap_or_else(|_| Err(wait()))
+    binding.await.unwrap_or_else(|_| Err(retry_later_error()))
 }
 
 /// A session that is in the session table but has no task yet. Dropping this value ends the
 /// session, unless a task has taken it over.
-pub struct Bound {
+pub struct BoundSession {
     pub session: Arc<Session>,
     router: Arc<Router>,
     has_task: bool,
 }
 
-impl Bound {
+impl BoundSession {
     /// Hands the session over to its task, which becomes responsible for ending it.
-    pub fn for_its_task(mut self) -> Arc<Session> {
+    pub fn into_session(mut self) -> Arc<Session> {
         self.has_task = true;
         self.session.clone()
     }
 }
 
-impl Drop for Bound {
+impl Drop for BoundSession {
     fn drop(&mut self) {
         if self.has_task {
             return;
@@ -61,7 +61,7 @@ impl Drop for Bound {
         // Without a runtime the process is exiting, and there is nothing to notify.
         if let Ok(runtime) = Handle::try_current() {
             let (router, session) = (self.router.clone(), self.session.clone());
-            runtime.spawn(async move { end_alone(&router, &session, End::Lost).await });
+            runtime.spawn(async move { end_without_task(&router, &session, End::Lost).await });
         }
     }
 }
@@ -73,10 +73,10 @@ async fn open(
     wanted: Jid,
     by_server: bool,
     peer: ClientConnection,
-) -> Result<Bound, StanzaError> {
+) -> Result<BoundSession, StanzaError> {
     let entries = router.cluster.find(&account.jid);
-    let jid = address(wanted, by_server, config.c2s.conflict, &entries)?;
-    make_room(
+    let jid = resolve_conflict(wanted, by_server, config.c2s.conflict, &entries)?;
+    enforce_session_limit(
         router,
         config.limits.sessions_per_account as usize,
         &jid,
@@ -100,16 +100,18 @@ async fn open(
         }
     };
     if let Some(old) = opened.replaced {
-        router.end_session(old, End::Replaced, PREDECESSOR).await;
+        router
+            .end_session(old, End::Replaced, REPLACE_TIMEOUT)
+            .await;
     }
     for (_, hook) in &router.modules().session {
         hook.on_bound(&session, router).get().await;
     }
-    if let Err(error) = still_welcome(router, account).await {
-        end_alone(router, &session, End::Removed).await;
+    if let Err(error) = recheck_account(router, account).await {
+        end_without_task(router, &session, End::Removed).await;
         return Err(error);
     }
-    Ok(Bound {
+    Ok(BoundSession {
         session,
         router: router.clone(),
         has_task: false,
@@ -117,7 +119,7 @@ async fn open(
 }
 
 /// Ends a session that has no task, with the cleanup that its task would do.
-async fn end_alone(router: &Arc<Router>, session: &Arc<Session>, end: End) {
+async fn end_without_task(router: &Arc<Router>, session: &Arc<Session>, end: End) {
     session.end(end);
     let left = std::iter::from_fn(|| session.take()).collect();
     router.close_session(session, end, left).await;
@@ -127,7 +129,7 @@ async fn end_alone(router: &Arc<Router>, session: &Arc<Session>, end: End) {
 /// Checks that the account was not deleted or banned after authentication. That operation closed
 /// only the sessions that were in the session table at the time; any later one will find this
 /// session.
-async fn still_welcome(router: &Router, account: &AccountInfo) -> Result<(), StanzaError> {
+async fn recheck_account(router: &Router, account: &AccountInfo) -> Result<(), StanzaError> {
     match router.accounts.find(&account.jid).get().await {
         Ok(Some(now))
             if now.number == account.number
@@ -137,13 +139,13 @@ async fn still_welcome(router: &Router, account: &AccountInfo) -> Result<(), Sta
             Ok(())
         }
         Ok(_) => Err(StanzaError::new(Condition::NotAllowed)),
-        Err(_) => Err(wait()),
+        Err(_) => Err(retry_later_error()),
     }
 }
 
 /// Chooses the session's JID, applying the conflict policy if the resource is in use (RFC 6120
 /// section 7.7.2.2).
-fn address(
+fn resolve_conflict(
     wanted: Jid,
     by_server: bool,
     policy: Conflict,
@@ -162,7 +164,7 @@ fn address(
 
 /// Enforces the session limit by ending the oldest hibernating session. Connected sessions are
 /// never ended (delivery: oldest-hibernating-first).
-async fn make_room(
+async fn enforce_session_limit(
     router: &Arc<Router>,
     limit: usize,
     jid: &Jid,
@@ -171,14 +173,14 @@ async fn make_room(
     if entries.iter().filter(|e| e.jid != *jid).count() < limit {
         return Ok(());
     }
-    router.metrics.refused(Limit::SessionsPerAccount);
+    router.metrics.limit_reached(Limit::SessionsPerAccount);
     let account = jid.bare();
     // Try this node's sessions first: finding the oldest in the cluster needs a query to all nodes.
     let has_room = router
-        .end_oldest_hibernating(&account, Some(jid), PREDECESSOR)
+        .end_oldest_hibernating(&account, Some(jid), REPLACE_TIMEOUT)
         .await
         || router
-            .end_oldest_hibernating_elsewhere(&account, PREDECESSOR)
+            .end_oldest_hibernating_elsewhere(&account, REPLACE_TIMEOUT)
             .await;
     match has_room {
         true => Ok(()),
@@ -190,6 +192,8 @@ async fn make_room(
 
 fn refused(error: ClusterError) -> StanzaError {
     match error {
-        ClusterError::NoQuorum | ClusterError::Stopped | ClusterError::Unknown => wait(),
+        ClusterError::NoQuorum | ClusterError::Stopped | ClusterError::Unknown => {
+            retry_later_error()
+        }
     }
 }

@@ -7,17 +7,17 @@ use std::time::Duration;
 
 use meerkat_net::socket::websocket::WebSocket;
 use meerkat_net::socket::{Socket, buffers};
-use meerkat_router::session::{Delivery, End, Full};
+use meerkat_router::session::{Delivery, End, MailboxLimit};
 use meerkat_telemetry::labels::SessionState;
 use meerkat_telemetry::limit::Bound;
 use tokio::time::Instant;
 use xmpp_core::{Element, ErrorType, Jid, Kind, Stanza, StreamCondition, StreamError, Type, ns};
 
-use super::resume::tell_end;
-use super::task::{Asked, Task};
+use super::resume::try_end_stream;
+use super::task::{PendingPing, Task};
 
 /// Timeout for the final write to a closing stream.
-const LAST_WORDS: Duration = Duration::from_secs(2);
+const CLOSE_TIMEOUT: Duration = Duration::from_secs(2);
 
 impl Task {
     /// Returns the time of the task's next timer, such as the end of hibernation or the next ping
@@ -44,11 +44,14 @@ impl Task {
         {
             return end;
         }
-        if let Some(asked) = &self.asked {
+        if let Some(asked) = &self.pending_ping {
             return asked.at + self.settings.ping_timeout;
         }
-        let idle =
-            Duration::from_millis(self.router.now().saturating_sub(self.session.last_heard()));
+        let idle = Duration::from_millis(
+            self.router
+                .now()
+                .saturating_sub(self.session.last_activity()),
+        );
         Instant::now()
             + self
                 .settings
@@ -74,32 +77,37 @@ impl Task {
             }
             return;
         }
-        let idle =
-            Duration::from_millis(self.router.now().saturating_sub(self.session.last_heard()));
-        match &self.asked {
-            Some(asked) if self.session.last_heard() != asked.last_heard => self.asked = None,
+        let idle = Duration::from_millis(
+            self.router
+                .now()
+                .saturating_sub(self.session.last_activity()),
+        );
+        match &self.pending_ping {
+            Some(asked) if self.session.last_activity() != asked.last_input => {
+                self.pending_ping = None
+            }
             // XEP-0199 section 4.1: an unanswered ping means a lost connection. The session may
             // survive it.
             Some(asked) if asked.at.elapsed() >= self.settings.ping_timeout => {
-                self.router.metrics.refused(Bound::PingTimeoutSeconds);
+                self.router.metrics.limit_reached(Bound::PingTimeoutSeconds);
                 // RFC 6120 section 4.9.3.4, in case the client is still reading.
                 if let Some(connection) = &self.connection {
                     let timeout = StreamError::new(StreamCondition::ConnectionTimeout);
                     self.router.metrics.stream_error(&timeout);
-                    tell_end(&connection.socket, StreamCondition::ConnectionTimeout);
+                    try_end_stream(&connection.socket, StreamCondition::ConnectionTimeout);
                 }
                 self.lose_connection();
             }
             Some(_) => {}
-            None if idle >= self.settings.ping_after => self.ask_idle_client(),
+            None if idle >= self.settings.ping_after => self.ping_idle_client(),
             None => {}
         }
     }
 
-    fn ask_idle_client(&mut self) {
-        self.asked = Some(Asked {
+    fn ping_idle_client(&mut self) {
+        self.pending_ping = Some(PendingPing {
             at: Instant::now(),
-            last_heard: self.session.last_heard(),
+            last_input: self.session.last_activity(),
         });
         if self.unacknowledged.is_some() {
             xmpp_core::sm::write_r(&mut self.due);
@@ -123,19 +131,23 @@ impl Task {
         }
         self.set_hibernating(false);
         match end {
-            End::Slow(Full::Stanzas) => self.router.metrics.refused(Bound::MailboxStanzas),
-            End::Slow(Full::Bytes) => self.router.metrics.refused(Bound::MailboxBytes),
+            End::Slow(MailboxLimit::Stanzas) => {
+                self.router.metrics.limit_reached(Bound::MailboxStanzas)
+            }
+            End::Slow(MailboxLimit::Bytes) => {
+                self.router.metrics.limit_reached(Bound::MailboxBytes)
+            }
             _ => {}
         }
-        self.last_words(end).await;
+        self.close_stream(end).await;
         self.session.control.stop_reader();
-        let left = self.left();
+        let left = self.take_undelivered();
         // `h` counts rejected stanzas too: a client that missed an error must not assume that its
         // stanza was delivered.
         if matches!(end, End::Lost | End::InDoubt)
             && !left.iter().any(|left| is_temporary_error(&left.stanza))
         {
-            self.c2s.timed_out.note(&self.session);
+            self.c2s.timed_out.record(&self.session);
         }
         self.router.close_session(&self.session, end, left).await;
         self.router
@@ -147,7 +159,7 @@ impl Task {
     }
 
     /// Writes the pending output, the stream error if any, and the closing tag.
-    async fn last_words(&mut self, end: End) {
+    async fn close_stream(&mut self, end: End) {
         let Some(connection) = self.connection.take() else {
             return;
         };
@@ -179,7 +191,7 @@ impl Task {
         }
         self.router.metrics.bytes_out(out.0.len());
         let socket = connection.socket;
-        let done = tokio::time::timeout(LAST_WORDS, socket.write_all(&out.0)).await;
+        let done = tokio::time::timeout(CLOSE_TIMEOUT, socket.write_all(&out.0)).await;
         match matches!(done, Ok(Ok(()))) {
             true => written
                 .iter()
@@ -193,7 +205,7 @@ impl Task {
 
     /// Writes the stream error for `end`, without blocking.
     pub(super) fn write_stream_error(&self, socket: &Socket, end: End) {
-        // See `last_words` for a commit in doubt.
+        // See `close_stream` for a commit in doubt.
         let error = stream_error(end, self.session.end_reason()).filter(|_| end != End::InDoubt);
         if let Some(error) = error {
             self.router.metrics.stream_error(&error);
@@ -202,7 +214,7 @@ impl Task {
     }
 
     /// Takes all stanzas that were queued for the session and not acknowledged, in order.
-    fn left(&mut self) -> Vec<Arc<Delivery>> {
+    fn take_undelivered(&mut self) -> Vec<Arc<Delivery>> {
         let mut left = Vec::new();
         if let Some(unacknowledged) = self.unacknowledged.take() {
             left.extend(unacknowledged.queue.into_items());

@@ -11,7 +11,7 @@ use tokio::time::Instant;
 use xmpp_core::sm::{self, HandledTooHigh};
 use xmpp_core::{Kind, StreamCondition, StreamError, ns};
 
-use super::resume::{close_with_conflict, extended_seconds, tell_end};
+use super::resume::{close_with_conflict, extended_seconds, try_end_stream};
 use super::task::{Connection, Task};
 
 /// A long hibernation is extended in steps, so that it ends soon after the device's push
@@ -68,7 +68,7 @@ impl Task {
         connection.socket.close();
         self.session.control.stop_reader_of(connection.generation);
         self.due.clear();
-        self.asked = None;
+        self.pending_ping = None;
         match self.unacknowledged.as_ref().and_then(|u| u.resume) {
             Some(resume) => {
                 self.set_hibernating(true);
@@ -125,7 +125,7 @@ impl Task {
             self.router
                 .metrics
                 .stream_error(&StreamError::new(StreamCondition::SystemShutdown));
-            tell_end(&connection.socket, StreamCondition::SystemShutdown);
+            try_end_stream(&connection.socket, StreamCondition::SystemShutdown);
             self.lose_connection();
         }
     }
@@ -151,7 +151,7 @@ impl Task {
         // If the old connection was still open, the hibernation counts as starting now.
         let now = self.router.now();
         self.hibernated = Some((self.hibernated.map_or(now, |(from, _)| from), now));
-        self.asked = None;
+        self.pending_ping = None;
         // XEP-0352 section 5: a resumed client is active.
         self.session.control.set_inactive(false);
         self.flushing = true;

@@ -30,8 +30,8 @@ use meerkat_config::{Config, TlsMode};
 use meerkat_net::socket::{Socket, memory};
 use meerkat_net::tls::{AcceptError, Tls};
 use meerkat_router::Router;
-use meerkat_services::accounts::Directory;
-use meerkat_services::accounts::hashing::Passwords;
+use meerkat_services::accounts::AccountManager;
+use meerkat_services::accounts::hashing::HashingPool;
 use meerkat_services::devices::Devices;
 use meerkat_services::invites::Invites;
 use meerkat_telemetry::limit::Bound;
@@ -39,7 +39,7 @@ use tokio::sync::watch;
 use tokio::time::Instant;
 
 use crate::admission::Admission;
-use crate::listener::Arrival;
+use crate::listener::AcceptedConnection;
 use negotiation::Negotiator;
 use settings::Settings;
 pub use web::{WebClient, WebPeer};
@@ -53,10 +53,10 @@ pub struct C2s {
     /// Enforces connection limits and login rate limits.
     pub admission: Arc<Admission>,
     /// Hashes passwords outside the async runtime's threads.
-    pub passwords: Arc<Passwords>,
+    pub passwords: Arc<HashingPool>,
     /// Verifies external logins, and derives missing SCRAM credentials while the password is
     /// available.
-    directory: Arc<Directory>,
+    directory: Arc<AccountManager>,
     /// The registered devices of accounts, and their login tokens.
     pub devices: Arc<Devices>,
     /// Open invitations, which determine whether registration is offered.
@@ -64,7 +64,7 @@ pub struct C2s {
     bosh: bosh::BoshSessions,
     /// The settings for streams and sessions, derived from the configuration.
     settings: ArcSwap<Settings>,
-    timed_out: resume::TimedOut,
+    timed_out: resume::TimedOutSessions,
     /// The key for the fake SCRAM salts of nonexistent accounts. All nodes share it.
     fake_key: [u8; 32],
     /// Becomes true when the server shuts down.
@@ -77,13 +77,16 @@ impl C2s {
         router: Arc<Router>,
         tls: Arc<Tls>,
         admission: Arc<Admission>,
-        (directory, devices, invites): (Arc<Directory>, Arc<Devices>, Arc<Invites>),
+        (directory, devices, invites): (Arc<AccountManager>, Arc<Devices>, Arc<Invites>),
         config: Arc<Config>,
         fake_key: [u8; 32],
         stopping: watch::Receiver<bool>,
     ) -> Arc<C2s> {
         let settings = ArcSwap::from_pointee(Settings::new(config, &router, fake_key));
-        let (timed_out, passwords) = (resume::TimedOut::default(), directory.passwords.clone());
+        let (timed_out, passwords) = (
+            resume::TimedOutSessions::default(),
+            directory.passwords.clone(),
+        );
         Arc::new(C2s {
             router,
             tls,
@@ -108,7 +111,7 @@ impl C2s {
     }
 
     /// Serves an accepted connection until it is bound or closed.
-    pub async fn serve(self: Arc<Self>, arrival: Arrival, mode: TlsMode) {
+    pub async fn serve(self: Arc<Self>, arrival: AcceptedConnection, mode: TlsMode) {
         self.router.metrics.connections_accepted.add(1);
         let settings = self.settings.load_full();
         let until = settings.unauthenticated_until();
@@ -142,7 +145,7 @@ impl C2s {
     }
 
     fn refuse(&self, peer: SocketAddr, bound: Bound) {
-        self.router.metrics.refused(bound);
+        self.router.metrics.limit_reached(bound);
         tracing::debug!(%peer, ?bound, "a connection was refused");
     }
 

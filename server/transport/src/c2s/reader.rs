@@ -4,7 +4,7 @@
 use std::io::ErrorKind;
 use std::sync::Arc;
 
-use meerkat_base::rate_limit::token_bucket::Bucket;
+use meerkat_base::rate_limit::token_bucket::TokenBucket;
 use meerkat_net::socket::{Socket, buffers};
 use meerkat_router::session::{Delivery, End, Session};
 use meerkat_router::{Handled, Router};
@@ -42,7 +42,7 @@ pub struct Reader {
     pub lang: Option<Arc<str>>,
     /// `h` at the last read.
     pub handled: u32,
-    pub bucket: Bucket,
+    pub bucket: TokenBucket,
     /// The connection's admission slot, which is released with the reader.
     pub _permit: Option<Permit>,
 }
@@ -54,7 +54,7 @@ enum Stop {
     /// The session has been marked as ended.
     Ended,
     /// The reader was stopped, because another connection takes over or the session has ended.
-    Told,
+    Requested,
 }
 
 impl Reader {
@@ -66,7 +66,7 @@ impl Reader {
         // Finish all pending stanzas before `h` is read for a resumption (delivery: resume-whole).
         self.session.inbound.until_empty().await;
         if let Stop::Lost = stopped {
-            self.say_lost();
+            self.signal_disconnected();
         }
         self.session.control.end_reader(self.generation);
         // The task that stopped the reader sends the final stream error and closes the socket. If a
@@ -75,26 +75,26 @@ impl Reader {
         if !matches!(stopped, Stop::Lost) {
             // Boxed, because it is needed only at the end.
             Box::pin(self.socket.linger()).await;
-            self.say_lost();
+            self.signal_disconnected();
         }
     }
 
     async fn read(&mut self) -> Stop {
         loop {
             // Boxed: processing a stanza needs ten times the memory of an idle connection.
-            if let Some(stop) = Box::pin(self.handle_what_came()).await {
+            if let Some(stop) = Box::pin(self.process_input()).await {
                 return stop;
             }
             // The reader can be stopped only here, so a stanza is never abandoned midway.
             tokio::select! {
                 ready = self.socket.readable() => if ready.is_err() { return Stop::Lost },
-                _ = self.stop.notified() => return Stop::Told,
+                _ = self.stop.notified() => return Stop::Requested,
             }
         }
     }
 
     /// Reads and processes input until the socket would block.
-    async fn handle_what_came(&mut self) -> Option<Stop> {
+    async fn process_input(&mut self) -> Option<Stop> {
         if self.session.inbound.is_empty() {
             self.router.checkpoint(&self.session);
         }
@@ -115,10 +115,10 @@ impl Reader {
                     Err(_) => return Some(Stop::Lost),
                 }
             };
-            self.session.heard(self.router.now());
+            self.session.record_activity(self.router.now());
             self.router.metrics.bytes_in(read);
             if let Some(until) = self.bucket.take(read) {
-                self.router.metrics.slowed_down();
+                self.router.metrics.throttled();
                 tokio::time::sleep_until(until).await;
             }
             // After a stall, keep the checkpoint until the socket is drained: the client may have
@@ -243,9 +243,11 @@ impl Reader {
     fn count_pending(&self) {
         let (stanzas, bytes) = self.session.inbound.pending();
         if stanzas >= self.settings.pending_stanzas {
-            self.router.metrics.refused(Bound::PendingCommitStanzas);
+            self.router
+                .metrics
+                .limit_reached(Bound::PendingCommitStanzas);
         } else if bytes >= self.settings.pending_bytes {
-            self.router.metrics.refused(Bound::PendingCommitBytes);
+            self.router.metrics.limit_reached(Bound::PendingCommitBytes);
         }
     }
 
@@ -285,7 +287,9 @@ impl Reader {
                     .signal(&self.session, |said| said.acknowledged = Some(h));
             }
             (ns::SM, "enable") => self.enable(&element).await?,
-            (ns::SM, "resume") => self.say_bytes(sm::failed(Condition::UnexpectedRequest, None)),
+            (ns::SM, "resume") => {
+                self.signal_output(sm::failed(Condition::UnexpectedRequest, None))
+            }
             (ns::CSI, "active") if self.settings.csi => self
                 .session
                 .control
@@ -319,14 +323,14 @@ impl Reader {
         Ok(())
     }
 
-    fn say_lost(&self) {
+    fn signal_disconnected(&self) {
         // A newer connection of the session may already have been reported as lost.
         self.session.control.signal(&self.session, |said| {
             said.lost = said.lost.max(Some(self.generation))
         });
     }
 
-    fn say_bytes(&self, bytes: Vec<u8>) {
+    fn signal_output(&self, bytes: Vec<u8>) {
         self.session
             .control
             .signal(&self.session, |said| said.bytes = Some(bytes));
@@ -336,7 +340,7 @@ impl Reader {
     fn fail(&self, error: &StreamError) -> Stop {
         tracing::debug!(jid = %self.session.jid, ?error, "closing client stream with an error");
         self.router.metrics.stream_error(error);
-        self.say_bytes(error.to_xml());
+        self.signal_output(error.to_xml());
         self.session.end(End::Failed);
         Stop::Ended
     }

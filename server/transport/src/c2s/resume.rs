@@ -20,9 +20,9 @@ use super::settings::Settings;
 use super::{C2s, transfer_in};
 
 /// Timeout for a hand-over. After it, resumption fails and the client binds a new session.
-pub const HAND_OVER: Duration = Duration::from_secs(5);
+pub const HAND_OVER_TIMEOUT: Duration = Duration::from_secs(5);
 /// Number of timed-out sessions whose `h` is remembered.
-const TIMED_OUT: usize = 10_000;
+const TIMED_OUT_CAPACITY: usize = 10_000;
 
 /// Returns a new number that distinguishes a connection from earlier ones of its session.
 pub fn next_generation() -> u64 {
@@ -31,18 +31,18 @@ pub fn next_generation() -> u64 {
 }
 
 /// The `h` of sessions that were not resumed in time.
-pub struct TimedOut(Mutex<LruCache<u64, (SmId, u32)>>);
+pub struct TimedOutSessions(Mutex<LruCache<u64, (SmId, u32)>>);
 
-impl Default for TimedOut {
-    fn default() -> TimedOut {
-        TimedOut(Mutex::new(LruCache::new(
-            NonZeroUsize::new(TIMED_OUT).unwrap_or(NonZeroUsize::MIN),
+impl Default for TimedOutSessions {
+    fn default() -> TimedOutSessions {
+        TimedOutSessions(Mutex::new(LruCache::new(
+            NonZeroUsize::new(TIMED_OUT_CAPACITY).unwrap_or(NonZeroUsize::MIN),
         )))
     }
 }
 
-impl TimedOut {
-    pub fn note(&self, session: &Session) {
+impl TimedOutSessions {
+    pub fn record(&self, session: &Session) {
         if let Some(id) = session.sm_id.get() {
             self.0
                 .lock()
@@ -130,7 +130,7 @@ pub async fn find(
         session.control.without_reader().await;
         session.inbound.until_empty().await;
     };
-    match tokio::time::timeout(HAND_OVER, quiet).await {
+    match tokio::time::timeout(HAND_OVER_TIMEOUT, quiet).await {
         Ok(()) if session.ended().is_none() && session.transfers_to().is_none() => Ok(session),
         _ => Err(None),
     }
@@ -170,13 +170,13 @@ pub fn refuse(socket: &Socket) {
 
 /// Closes a connection that another one has replaced.
 pub fn close_with_conflict(socket: &Socket) {
-    tell_end(socket, StreamCondition::Conflict);
+    try_end_stream(socket, StreamCondition::Conflict);
     socket.close();
 }
 
 /// Writes a stream error and the closing tag without blocking. The session may outlive the
 /// connection.
-pub fn tell_end(socket: &Socket, condition: StreamCondition) {
+pub fn try_end_stream(socket: &Socket, condition: StreamCondition) {
     let mut last_words = StreamError::new(condition).to_xml();
     last_words.extend_from_slice(b"</stream:stream>");
     let _ = socket.try_write(&last_words);

@@ -18,7 +18,7 @@ pub struct SendQueue {
     queue: VecDeque<Option<Arc<Delivery>>>,
     bytes: usize,
     /// Number of slots popped from the front: the offset of the positions in `presences`.
-    gone: usize,
+    popped: usize,
     /// The position of each sender's newest presence.
     presences: Option<Box<HashMap<Jid, usize>>>,
 }
@@ -38,7 +38,7 @@ impl SendQueue {
 
     /// Appends a stanza, and returns the presence that it supersedes, if any.
     pub fn push(&mut self, delivery: Arc<Delivery>) -> Option<Arc<Delivery>> {
-        let place = self.gone + self.queue.len();
+        let place = self.popped + self.queue.len();
         let replaced = match mergeable(&delivery.stanza) {
             Some(from) => self
                 .presences
@@ -49,7 +49,7 @@ impl SendQueue {
         self.bytes += delivery.bytes as usize;
         self.queue.push_back(Some(delivery));
         let old =
-            replaced.and_then(|place| self.queue.get_mut(place.checked_sub(self.gone)?)?.take());
+            replaced.and_then(|place| self.queue.get_mut(place.checked_sub(self.popped)?)?.take());
         self.bytes -= old.as_ref().map_or(0, |d| d.bytes as usize);
         old
     }
@@ -71,7 +71,7 @@ impl SendQueue {
 
     pub fn pop(&mut self) -> Option<Arc<Delivery>> {
         while let Some(place) = self.queue.pop_front() {
-            self.gone += 1;
+            self.popped += 1;
             if let Some(delivery) = place {
                 self.bytes -= delivery.bytes as usize;
                 return Some(delivery);
@@ -112,14 +112,14 @@ pub fn is_unimportant(stanza: &Stanza) -> bool {
                 .is_ok_and(|payload| payload.contains(ns::DISPLAYED))
         }
         Kind::Message => stanza.payload.children().all(|child| {
-            says_little(child.name, child.ns)
-                || (child.ns == ns::CARBONS && copies_little(&child.element()))
+            is_unimportant_child(child.name, child.ns)
+                || (child.ns == ns::CARBONS && is_unimportant_carbon(&child.element()))
         }),
         Kind::Iq => false,
     }
 }
 
-fn says_little(name: &str, ns: &str) -> bool {
+fn is_unimportant_child(name: &str, ns: &str) -> bool {
     matches!(
         ns,
         ns::CHAT_STATES | ns::HINTS | ns::STANZA_ID | ns::OCCUPANT_ID
@@ -127,13 +127,13 @@ fn says_little(name: &str, ns: &str) -> bool {
 }
 
 /// Returns whether a `<sent/>` or `<received/>` carbon (XEP-0280) contains an unimportant message.
-fn copies_little(copy: &Element) -> bool {
+fn is_unimportant_carbon(copy: &Element) -> bool {
     let message = copy
         .find("forwarded", ns::FORWARD)
         .and_then(|f| f.find("message", ns::CLIENT));
     message.is_some_and(|message| {
         message
             .elements()
-            .all(|child| says_little(child.name(), child.ns()))
+            .all(|child| is_unimportant_child(child.name(), child.ns()))
     })
 }

@@ -32,11 +32,11 @@ const WRITE_BYTES: usize = 64 * 1024;
 const KEPT_DUE_BYTES: usize = 64;
 
 /// An outstanding ping or `<r/>` to an idle client.
-pub(super) struct Asked {
+pub(super) struct PendingPing {
     pub at: Instant,
     /// The time of the client's last input before the ping. Any different time counts as a reply:
     /// the clock has millisecond resolution, so a reply need not be later than the ping.
-    pub last_heard: Millis,
+    pub last_input: Millis,
 }
 
 /// The task's settings, taken from the configuration at bind time.
@@ -70,7 +70,7 @@ pub struct Task {
     /// The start and end of the last hibernation.
     pub(super) hibernated: Option<(Millis, Millis)>,
     /// The outstanding ping or `<r/>` to an idle client.
-    pub(super) asked: Option<Asked>,
+    pub(super) pending_ping: Option<PendingPing>,
     /// Set while the session is being transferred to another node.
     pub(super) transfer_out: Option<Box<TransferOut>>,
 }
@@ -86,7 +86,7 @@ pub(super) struct Unacknowledged {
 }
 
 /// The outcome of an attempt to write pending output.
-enum Written {
+enum WriteOutcome {
     /// There was no output, or no connection.
     Nothing,
     Done,
@@ -112,12 +112,12 @@ impl Task {
     ) -> Task {
         Task {
             connection: Some(connection),
-            ..Task::asleep(c2s, session, settings)
+            ..Task::without_connection(c2s, session, settings)
         }
     }
 
     /// Creates the task of a session that has no connection yet.
-    pub(super) fn asleep(
+    pub(super) fn without_connection(
         c2s: Arc<C2s>,
         session: Arc<Session>,
         settings: Arc<TaskSettings>,
@@ -135,7 +135,7 @@ impl Task {
             unacknowledged: None,
             hibernates_until: None,
             hibernated: None,
-            asked: None,
+            pending_ping: None,
             transfer_out: None,
         }
     }
@@ -164,13 +164,13 @@ impl Task {
                 return Box::pin(self.forward()).await;
             }
             match self.write_due() {
-                Written::Nothing => {}
-                Written::Done => {
+                WriteOutcome::Nothing => {}
+                WriteOutcome::Done => {
                     // Yield periodically, so that a busy mailbox does not starve other tasks.
                     tokio::task::coop::consume_budget().await;
                     continue;
                 }
-                Written::Stalled(batch) => {
+                WriteOutcome::Stalled(batch) => {
                     Box::pin(self.write_rest(batch)).await;
                     continue;
                 }
@@ -264,12 +264,12 @@ impl Task {
     }
 
     /// Writes as much pending output as possible without blocking.
-    fn write_due(&mut self) -> Written {
+    fn write_due(&mut self) -> WriteOutcome {
         let Some(connection) = &self.connection else {
             if self.transfer_out.is_none() {
-                self.enqueue_mail();
+                self.drain_mailbox();
             }
-            return Written::Nothing;
+            return WriteOutcome::Nothing;
         };
         let socket = connection.socket.clone();
         let mut batch = Batch {
@@ -287,16 +287,16 @@ impl Task {
             self.encode(delivery, out, &mut batch.messages);
         }
         if out.is_empty() {
-            return Written::Nothing;
+            return WriteOutcome::Nothing;
         }
         let idle = out.len() < WRITE_BYTES;
         self.request_acknowledgement(idle, out);
         self.router.metrics.bytes_out(out.len());
         match batch.send(&socket) {
-            Err(e) if e.kind() == ErrorKind::WouldBlock => return Written::Stalled(batch),
+            Err(e) if e.kind() == ErrorKind::WouldBlock => return WriteOutcome::Stalled(batch),
             sent => self.sent(batch, sent.is_ok()),
         }
-        Written::Done
+        WriteOutcome::Done
     }
 
     /// Finishes a write that would have blocked.
@@ -334,7 +334,7 @@ impl Task {
         batch
             .messages
             .into_iter()
-            .for_each(|delivery| self.put_back(delivery));
+            .for_each(|delivery| self.requeue(delivery));
         self.lose_connection();
     }
 
@@ -374,7 +374,7 @@ impl Task {
                     } else {
                         Bound::UnacknowledgedBytes
                     };
-                    self.router.metrics.refused(bound);
+                    self.router.metrics.limit_reached(bound);
                 }
             }
             None if delivery.stanza.kind == Kind::Message => written.push(delivery),
@@ -406,7 +406,7 @@ impl Task {
 
     /// Moves stanzas from the mailbox to the send queue while there is no connection, merging
     /// presence.
-    fn enqueue_mail(&mut self) {
+    fn drain_mailbox(&mut self) {
         while self.send_queue.len() < self.settings.unacknowledged_stanzas {
             let Some(delivery) = self.session.take() else {
                 return;
@@ -425,7 +425,9 @@ impl Task {
             // Further stanzas stay in the mailbox, and the session ends when that is full.
             let is_full = self.send_queue.len() == self.settings.unacknowledged_stanzas;
             if is_full {
-                self.router.metrics.refused(Bound::UnacknowledgedStanzas);
+                self.router
+                    .metrics
+                    .limit_reached(Bound::UnacknowledgedStanzas);
             }
             if is_full || (had_room && self.send_queue.bytes() >= half) {
                 self.announce_end_of_hibernation();
@@ -440,7 +442,7 @@ impl Task {
     }
 
     /// Returns a stanza to the send queue after a failed write.
-    fn put_back(&mut self, delivery: Arc<Delivery>) {
+    fn requeue(&mut self, delivery: Arc<Delivery>) {
         self.send_queue.push(delivery);
     }
 
@@ -472,7 +474,7 @@ impl Task {
                 }
                 // BOSH has its own limit, `inactivity_seconds`, which closes the socket.
                 _ = tokio::time::sleep_until(stalled), if !matches!(socket, Socket::Bosh(_)) => {
-                    self.router.metrics.refused(Bound::WriteTimeoutSeconds);
+                    self.router.metrics.limit_reached(Bound::WriteTimeoutSeconds);
                     return false;
                 }
             }

@@ -15,7 +15,7 @@ use xmpp_core::BareJid;
 use xmpp_core::sm::{Outgoing, Resume, SmId};
 
 use super::C2s;
-use super::resume::HAND_OVER;
+use super::resume::HAND_OVER_TIMEOUT;
 use super::settings::Settings;
 use super::task::{Task, Unacknowledged};
 
@@ -39,7 +39,7 @@ pub async fn take_over(
     let taken_over = async move {
         TransferIn::fetch(c2s, settings, &account, id, resume, peer)
             .await?
-            .settle()
+            .claim()
             .await
     };
     tokio::spawn(Box::pin(taken_over)).await.ok().flatten()
@@ -68,7 +68,7 @@ impl TransferIn {
         let router = &c2s.router;
         let to = router.cluster.next_session();
         let fetched = router
-            .fetch_session(account, &resume.previd, resume.h, to, HAND_OVER)
+            .fetch_session(account, &resume.previd, resume.h, to, HAND_OVER_TIMEOUT)
             .await?;
         let ReceivedSession {
             snapshot,
@@ -114,7 +114,7 @@ impl TransferIn {
     }
 
     /// Claims the session in the session table.
-    async fn settle(self) -> Option<Arc<Session>> {
+    async fn claim(self) -> Option<Arc<Session>> {
         let (router, session) = (self.c2s.router.clone(), self.session.clone());
         match router
             .cluster
@@ -128,22 +128,22 @@ impl TransferIn {
                 tokio::spawn(async move {
                     if router.close_and_check_arrived(&session).await {
                         session.end(End::Lost);
-                        self.go_on();
+                        self.start_session();
                     } else {
-                        self.give_up();
+                        self.abandon();
                     }
                 });
                 return None;
             }
             Err(_) => {
-                self.give_up();
+                self.abandon();
                 return None;
             }
         }
         router.refresh_session(&session).await;
         let (account, number) = (session.jid.bare(), session.account);
-        self.go_on();
-        if !is_welcome(&router, &account, number).await {
+        self.start_session();
+        if !is_account_valid(&router, &account, number).await {
             session.end(End::Removed);
             return None;
         }
@@ -151,7 +151,7 @@ impl TransferIn {
     }
 
     /// Discards the snapshot. The session is still on its previous node, or has ended.
-    fn give_up(self) {
+    fn abandon(self) {
         tracing::debug!(jid = %self.session.jid, "session transfer abandoned");
         self.c2s.router.sessions.remove(self.session.id);
         self.session.end(End::Lost);
@@ -159,7 +159,7 @@ impl TransferIn {
     }
 
     /// Starts the transferred session on this node, in hibernation.
-    fn go_on(self) {
+    fn start_session(self) {
         let TransferIn {
             c2s,
             settings,
@@ -170,7 +170,7 @@ impl TransferIn {
         } = self;
         let router = c2s.router.clone();
         router.record_directed_from(&session, &snapshot.directed_from);
-        let mut task = Task::asleep(c2s, session.clone(), settings.task.clone());
+        let mut task = Task::without_connection(c2s, session.clone(), settings.task.clone());
         let bounds = (
             settings.task.unacknowledged_stanzas,
             settings.task.unacknowledged_bytes,
@@ -195,7 +195,7 @@ impl TransferIn {
         router.finish_transfer_in_time(&session);
         for (name, hook) in &router.modules().session {
             let known = snapshot
-                .known
+                .module_state
                 .iter()
                 .find(|(module, _)| module == name)
                 .map(|(_, known)| known.as_str());
@@ -207,7 +207,7 @@ impl TransferIn {
 }
 
 /// Returns false if the account was deleted or banned during the transfer.
-async fn is_welcome(router: &Router, account: &BareJid, number: AccountNumber) -> bool {
+async fn is_account_valid(router: &Router, account: &BareJid, number: AccountNumber) -> bool {
     match router.accounts.find(account).get().await {
         Ok(now) => now.is_some_and(|now| now.number == number && !now.banned),
         // The state is unknown. A deletion or ban closes all sessions in the session table,

@@ -12,11 +12,11 @@ use meerkat_telemetry::labels::SessionState;
 use tokio::time::Instant;
 use xmpp_core::{StreamCondition, StreamError};
 
-use super::resume::{HAND_OVER, close_with_conflict};
+use super::resume::{HAND_OVER_TIMEOUT, close_with_conflict};
 use super::task::Task;
 
 /// How much longer stanzas are forwarded for nodes that have not learned of the transfer.
-const LATE: Duration = Duration::from_secs(5);
+const FORWARDING_GRACE: Duration = Duration::from_secs(5);
 
 pub(super) struct TransferOut {
     pub to: SessionId,
@@ -62,7 +62,7 @@ impl Task {
         }
         self.set_hibernating(true);
         self.due.clear();
-        self.asked = None;
+        self.pending_ping = None;
         let contents = self.session.begin_transfer_out(to);
         contents
             .mailbox
@@ -70,7 +70,7 @@ impl Task {
             .for_each(|delivery| self.enqueue(delivery));
         self.transfer_out = Some(Box::new(TransferOut {
             to,
-            until: Instant::now() + HAND_OVER,
+            until: Instant::now() + HAND_OVER_TIMEOUT,
             has_moved: false,
         }));
         let Some(unacknowledged) = &self.unacknowledged else {
@@ -105,13 +105,13 @@ impl Task {
             unacknowledged_ids: contents.unacknowledged_ids,
             acknowledged_ids: self.router.store.unwritten_acks(self.session.account),
             flushing: contents.flushing,
-            known: self.known_to_modules(),
+            module_state: self.module_states(),
         };
         // If the requesting node has left, the session ends here when the transfer times out.
         let _ = packed.send((snapshot, deliveries));
     }
 
-    fn known_to_modules(&self) -> Vec<(String, String)> {
+    fn module_states(&self) -> Vec<(String, String)> {
         let modules = self.router.modules().session.iter();
         modules
             .filter_map(|(name, hook)| {
@@ -158,32 +158,32 @@ impl Task {
             let known = router.wait_until_all_know_move(&session);
             tokio::pin!(known);
             loop {
-                self.forward_what_came(leaving.to).await;
+                self.forward_mailbox(leaving.to).await;
                 tokio::select! {
                     () = &mut known => break,
                     () = session.wake.notified() => {}
                 }
             }
         }
-        self.forward_what_came(leaving.to).await;
+        self.forward_mailbox(leaving.to).await;
         router.end_forwarding(leaving.to);
         for (_, hook) in &router.modules().session {
             hook.on_ended(&session, &router).get().await;
         }
-        let late = Instant::now() + LATE;
+        let late = Instant::now() + FORWARDING_GRACE;
         while tokio::time::timeout_at(late, session.wake.notified())
             .await
             .is_ok()
         {
-            self.forward_what_came(leaving.to).await;
+            self.forward_mailbox(leaving.to).await;
         }
         router.sessions.remove(session.id);
         session.end(End::Lost);
-        self.forward_what_came(leaving.to).await;
+        self.forward_mailbox(leaving.to).await;
         session.control.finished();
     }
 
-    async fn forward_what_came(&self, to: SessionId) {
+    async fn forward_mailbox(&self, to: SessionId) {
         let account = self.session.jid.bare();
         while let Some(delivery) = self.session.take() {
             self.session.unqueued(&delivery);

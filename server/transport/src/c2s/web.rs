@@ -43,7 +43,7 @@ impl C2s {
     /// Serves a connection that has completed the WebSocket handshake.
     pub fn serve_websocket(self: &Arc<Self>, below: Socket, client: WebClient, permit: Permit) {
         let seconds = self.settings.load().config.modules.websocket.ping_seconds;
-        self.serve_page(
+        self.serve_web_stream(
             WebSocket::over(below, Duration::from_secs(seconds.into())),
             client,
             Some(permit),
@@ -51,7 +51,7 @@ impl C2s {
     }
 
     /// Serves a WebSocket or BOSH stream. STARTTLS is not offered (RFC 7395 section 3.9).
-    pub(super) fn serve_page(
+    pub(super) fn serve_web_stream(
         self: &Arc<Self>,
         socket: Socket,
         client: WebClient,

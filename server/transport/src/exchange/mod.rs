@@ -12,10 +12,10 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use meerkat_base::rate_limit::token_bucket::Bucket;
+use meerkat_base::rate_limit::token_bucket::TokenBucket;
 use meerkat_net::socket::Socket;
 use meerkat_net::socket::buffers::READ_BYTES;
-use meerkat_net::xml_stream::{SENDING_TIMEOUT, StreamEnd, XmlStream, watch_connection};
+use meerkat_net::xml_stream::{SENDING_TIMEOUT, StreamEnd, XmlStream, set_tcp_timeout};
 use meerkat_router::Router;
 use meerkat_router::federation::{RecentMessages, RemoteInbound};
 use meerkat_telemetry::federation::StreamKind;
@@ -27,16 +27,16 @@ use xmpp_core::{
     ns, sm,
 };
 
-use sender::{Attachment, Confirm, Sender, WRITE_BYTES, is_presence};
+use sender::{Attachment, ConfirmationMode, Sender, WRITE_BYTES, is_presence};
 
 const TICK: Duration = Duration::from_secs(1);
 /// Timeout for receiving one stanza. Only ticks in which the stream is being read count.
 const STANZA_TICKS: u32 = 60;
 /// The duration of each closing phase: sending, waiting for confirmations, and waiting for the
 /// peer's closing tag.
-const CLOSING: Duration = Duration::from_millis(1_500);
+const CLOSE_PHASE_TIMEOUT: Duration = Duration::from_millis(1_500);
 /// How long a closing stream waits for the router to finish its received stanzas.
-const SETTLING: Duration = Duration::from_secs(10);
+const SETTLE_TIMEOUT: Duration = Duration::from_secs(10);
 /// Maximum number of pending `<r/>` requests that each get their own `<a/>`. Further ones share an
 /// answer.
 const ACKS_DUE: usize = 1_024;
@@ -47,7 +47,7 @@ const UNSENT_BYTES: usize = 1 << 20;
 #[derive(Default)]
 pub struct Control {
     wake: Arc<Notify>,
-    is_called: AtomicBool,
+    is_interrupted: AtomicBool,
     close: Mutex<Option<StreamEnd>>,
 }
 
@@ -57,7 +57,7 @@ pub struct Exchange {
     pub control: Arc<Control>,
     pub inbound: Arc<RemoteInbound>,
     /// Shared by the streams of one domain.
-    pub bucket: Option<Arc<Mutex<Bucket>>>,
+    pub bucket: Option<Arc<Mutex<TokenBucket>>>,
     /// The last tick that followed a sent or received stanza.
     pub last_stanza: Instant,
     router: Arc<Router>,
@@ -78,13 +78,13 @@ struct Closing {
     end: StreamEnd,
     since: Instant,
     /// `</stream:stream>` has been written.
-    is_said: bool,
+    is_end_written: bool,
 }
 
 impl Control {
     /// Makes [`Exchange::next`] return to its owner.
-    pub fn call(&self) {
-        self.is_called.store(true, Ordering::Release);
+    pub fn interrupt(&self) {
+        self.is_interrupted.store(true, Ordering::Release);
         self.wake.notify_one();
     }
 
@@ -95,7 +95,7 @@ impl Control {
 
     pub fn end(&self, end: StreamEnd) {
         self.close.lock().get_or_insert(end);
-        self.call();
+        self.interrupt();
     }
 
     pub fn is_closing(&self) -> bool {
@@ -134,7 +134,7 @@ impl Exchange {
 
     pub fn attach(&mut self, attachment: Attachment) {
         if let Socket::Plain(stream) | Socket::Tls(stream, _) = &self.xml.socket {
-            watch_connection(stream, SENDING_TIMEOUT);
+            set_tcp_timeout(stream, SENDING_TIMEOUT);
         }
         attachment.route.attach(self.control.wake.clone());
         self.sender.attach(attachment);
@@ -197,8 +197,8 @@ impl Exchange {
         self.sender.is_idle() && !self.had_stanza
     }
 
-    /// Returns the next frame for the owner to handle. Returns `None` after [`Control::call`], on a
-    /// tick, or when `until` has passed.
+    /// Returns the next frame for the owner to handle. Returns `None` after [`Control::interrupt`],
+    /// on a tick, or when `until` has passed.
     pub async fn next(&mut self, until: Instant) -> Result<Option<Frame>, StreamEnd> {
         loop {
             // Evaluate once per iteration: the scanner must be fed only when it has no frame left,
@@ -212,14 +212,14 @@ impl Exchange {
                 }
             }
             let now = Instant::now();
-            if self.control.is_called.swap(false, Ordering::Acquire) {
+            if self.control.is_interrupted.swap(false, Ordering::Acquire) {
                 return self.begin_closing().map(|()| None);
             }
             if self.next_tick.take_if(|tick| *tick <= now).is_some() {
                 return self.tick().map(|()| None);
             }
             if self.closing.is_some() {
-                Box::pin(self.go_on_closing()).await?;
+                Box::pin(self.continue_closing()).await?;
             }
             let has_more = self.write()?;
             self.paused_until.take_if(|until| *until <= now);
@@ -286,13 +286,13 @@ impl Exchange {
             (ns::STREAM, "error", _) => {
                 return Err(StreamEnd::Received(StreamError::from_element(element)));
             }
-            (ns::SM, "enabled", Confirm::Enabling { .. }) => self.set_managed(0),
-            (ns::SM, "failed", Confirm::Enabling { .. }) => self.sender.set_managed(false),
-            (ns::SM, "r", Confirm::Managed { .. }) => {
+            (ns::SM, "enabled", ConfirmationMode::Enabling { .. }) => self.set_managed(0),
+            (ns::SM, "failed", ConfirmationMode::Enabling { .. }) => self.sender.set_managed(false),
+            (ns::SM, "r", ConfirmationMode::Managed { .. }) => {
                 self.acks_due.truncate(ACKS_DUE);
                 self.acks_due.push_back(self.inbound.received());
             }
-            (ns::SM, "a", Confirm::Managed { .. }) => {
+            (ns::SM, "a", ConfirmationMode::Managed { .. }) => {
                 let h = sm::parse_a(element).ok_or(StreamError::new(StreamCondition::BadFormat))?;
                 self.sender.handle_ack(h, &self.router)?;
             }
@@ -320,7 +320,7 @@ impl Exchange {
         if self
             .closing
             .as_ref()
-            .is_none_or(|closing| closing.since.elapsed() < CLOSING)
+            .is_none_or(|closing| closing.since.elapsed() < CLOSE_PHASE_TIMEOUT)
         {
             let stanzas = self.sender.write_stanzas(&self.router, &mut self.xml.out);
             self.router.metrics.remote.sent.of(self.kind).add(stanzas);
@@ -347,7 +347,7 @@ impl Exchange {
             .filter(|_| bytes > 0)
             .and_then(|bucket| bucket.lock().take(bytes));
         if self.paused_until.is_some() {
-            self.router.metrics.slowed_down();
+            self.router.metrics.throttled();
         }
         Ok(bytes)
     }
@@ -392,7 +392,7 @@ impl Exchange {
                     Box::new(Closing {
                         end,
                         since: Instant::now(),
-                        is_said: false,
+                        is_end_written: false,
                     })
                 });
                 Ok(())
@@ -403,27 +403,33 @@ impl Exchange {
     }
 
     fn has_closed(&self) -> bool {
-        self.closing.as_ref().is_some_and(|closing| closing.is_said)
+        self.closing
+            .as_ref()
+            .is_some_and(|closing| closing.is_end_written)
     }
 
     /// Advances a graceful close. Stanzas that the peer sent before it read the closing tag are
     /// still processed (RFC 6120 section 4.4).
-    async fn go_on_closing(&mut self) -> Result<(), StreamEnd> {
+    async fn continue_closing(&mut self) -> Result<(), StreamEnd> {
         let Some(closing) = &self.closing else {
             return Ok(());
         };
         let (end, passed) = (closing.end.clone(), closing.since.elapsed());
-        if closing.is_said {
-            return if passed < CLOSING { Ok(()) } else { Err(end) };
+        if closing.is_end_written {
+            return if passed < CLOSE_PHASE_TIMEOUT {
+                Ok(())
+            } else {
+                Err(end)
+            };
         }
         self.sender.poll_ping(&self.router);
-        let has_sent = passed >= CLOSING || !self.sender.has_queued();
-        if (has_sent && self.sender.is_confirmed()) || passed >= 2 * CLOSING {
+        let has_sent = passed >= CLOSE_PHASE_TIMEOUT || !self.sender.has_queued();
+        if (has_sent && self.sender.is_confirmed()) || passed >= 2 * CLOSE_PHASE_TIMEOUT {
             self.write_end(&end).await;
             self.closing = Some(Box::new(Closing {
                 end,
                 since: Instant::now(),
-                is_said: true,
+                is_end_written: true,
             }));
         }
         Ok(())
@@ -435,7 +441,7 @@ impl Exchange {
                 self.control.wake.notified().await;
             }
         };
-        let _ = timeout(SETTLING, settled).await;
+        let _ = timeout(SETTLE_TIMEOUT, settled).await;
     }
 
     async fn write_end(&mut self, end: &StreamEnd) {
@@ -451,7 +457,7 @@ impl Exchange {
     /// first.
     pub async fn finish(&mut self, end: StreamEnd) -> StreamEnd {
         self.control.end(end.clone());
-        let end = match self.closing.take().filter(|closing| closing.is_said) {
+        let end = match self.closing.take().filter(|closing| closing.is_end_written) {
             Some(closing) => {
                 self.settle().await;
                 closing.end

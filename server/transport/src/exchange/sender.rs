@@ -9,7 +9,7 @@ use futures_util::FutureExt;
 use meerkat_base::time::Millis;
 use meerkat_net::xml_stream::StreamEnd;
 use meerkat_router::backlog::add_delay;
-use meerkat_router::federation::{Route, Size};
+use meerkat_router::federation::{QueueSize, Route};
 use meerkat_router::session::Delivery;
 use meerkat_router::{ExpectedAnswer, Router};
 use tokio::sync::oneshot;
@@ -22,20 +22,20 @@ use xmpp_core::{Element, Kind, Stanza, StanzaError, StreamCondition, Type, ns};
 pub const WRITE_BYTES: usize = 64 * 1024;
 /// Limit on unconfirmed stanzas, and therefore on duplicates after a broken stream. `KERNEL_WINDOW`
 /// is the larger limit for peers whose stanzas are confirmed only by time.
-const WINDOW: Size = Size {
+const WINDOW: QueueSize = QueueSize {
     stanzas: 1_024,
     bytes: 4 << 20,
 };
-const KERNEL_WINDOW: Size = Size {
+const KERNEL_WINDOW: QueueSize = QueueSize {
     stanzas: 16_384,
     bytes: 8 << 20,
 };
 /// Timeout for the answer to an `<r/>` or a ping.
-const PATIENCE: Duration = Duration::from_secs(30);
+const ANSWER_TIMEOUT: Duration = Duration::from_secs(30);
 /// The stream is closed if a peer that used to confirm leaves a stanza unconfirmed for this long.
-const STALLED: Duration = Duration::from_secs(300);
+const STALL_TIMEOUT: Duration = Duration::from_secs(300);
 /// A saved message that was queued for longer gets a `<delay/>`.
-const DELAYED: Millis = 5_000;
+const DELAY_THRESHOLD: Millis = 5_000;
 
 /// A route that is attached to a stream.
 pub struct Attachment {
@@ -58,7 +58,7 @@ pub struct Detached {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Confirm {
+pub enum ConfirmationMode {
     /// Any reply to a ping confirms all earlier stanzas.
     Ping,
     /// The peer does not answer pings. Data counts as delivered if the TCP connection is still
@@ -76,12 +76,12 @@ pub struct Sender {
     turn: usize,
     /// Each stanza with the index of its route and the time at which it was written.
     unconfirmed: VecDeque<(usize, Arc<Delivery>, Instant)>,
-    size: Size,
+    size: QueueSize,
     /// Number of stanzas written, and the number of the last one that justifies a ping.
     written: u64,
-    worth_asking: u64,
+    last_needing_confirmation: u64,
     request: Option<Request>,
-    pub confirm: Confirm,
+    pub confirm: ConfirmationMode,
     /// The largest stanza that the peer accepts (XEP-0478).
     pub max_bytes: usize,
     /// The peer recognizes its internationalized domain only as A-labels.
@@ -105,11 +105,11 @@ impl Default for Sender {
             attached: Vec::new(),
             turn: 0,
             unconfirmed: VecDeque::new(),
-            size: Size::default(),
+            size: QueueSize::default(),
             written: 0,
-            worth_asking: 0,
+            last_needing_confirmation: 0,
             request: None,
-            confirm: Confirm::Ping,
+            confirm: ConfirmationMode::Ping,
             max_bytes: usize::MAX,
             uses_a_labels: false,
             had_presence: false,
@@ -147,7 +147,9 @@ impl Sender {
 
     fn has_room(&self) -> bool {
         let most = match self.confirm {
-            Confirm::Ping | Confirm::Kernel if !self.has_answered => KERNEL_WINDOW,
+            ConfirmationMode::Ping | ConfirmationMode::Kernel if !self.has_answered => {
+                KERNEL_WINDOW
+            }
             _ => WINDOW,
         };
         self.size.stanzas < most.stanzas && self.size.bytes < most.bytes
@@ -168,7 +170,7 @@ impl Sender {
         } = &self.attached[self.turn];
         let start = out.len();
         match &delivery.stanza.from {
-            Some(from) if delivery.saved.is_some() && delivery.time + DELAYED < time => {
+            Some(from) if delivery.saved.is_some() && delivery.time + DELAY_THRESHOLD < time => {
                 let mut delayed = delivery.stanza.clone();
                 add_delay(&mut delayed, from.domain(), delivery.time);
                 self.write_stanza(&delayed, out);
@@ -196,7 +198,7 @@ impl Sender {
         let is_crowded =
             self.size.stanzas > WINDOW.stanzas / 2 || self.size.bytes > WINDOW.bytes / 2;
         if !delivery.copy || is_crowded || *one_by_one > 0 {
-            self.worth_asking = self.written;
+            self.last_needing_confirmation = self.written;
         }
         self.had_presence |= is_presence(&delivery.stanza);
         self.unconfirmed.push_back((self.turn, delivery, now));
@@ -215,7 +217,7 @@ impl Sender {
         }
         let mut ping = None;
         match (self.confirm, self.attached.first()) {
-            (Confirm::Managed { .. }, _) => sm::write_r(out),
+            (ConfirmationMode::Managed { .. }, _) => sm::write_r(out),
             (_, Some(Attachment { pair, .. })) => {
                 let Some(expected) = router.expect_answer(&pair.theirs) else {
                     return;
@@ -239,8 +241,8 @@ impl Sender {
     /// Returns whether no stanza is left for which a confirmation must be requested.
     pub(crate) fn is_confirmed(&self) -> bool {
         match self.confirm {
-            Confirm::Managed { .. } => self.unconfirmed.is_empty(),
-            _ => self.worth_asking <= self.confirmed(),
+            ConfirmationMode::Managed { .. } => self.unconfirmed.is_empty(),
+            _ => self.last_needing_confirmation <= self.confirmed(),
         }
     }
 
@@ -257,7 +259,7 @@ impl Sender {
 
     /// Records that `<enable/>` was written. No other request is sent until it is answered.
     pub(crate) fn begin_enabling(&mut self) {
-        self.confirm = Confirm::Enabling {
+        self.confirm = ConfirmationMode::Enabling {
             after: self.written,
         };
         self.request = Some(Request {
@@ -271,16 +273,16 @@ impl Sender {
     pub(crate) fn set_managed(&mut self, is_managed: bool) {
         self.request = None;
         self.confirm = match self.confirm {
-            _ if !is_managed => Confirm::Ping,
-            Confirm::Enabling { after } => Confirm::Managed { after },
-            _ => Confirm::Managed {
+            _ if !is_managed => ConfirmationMode::Ping,
+            ConfirmationMode::Enabling { after } => ConfirmationMode::Managed { after },
+            _ => ConfirmationMode::Managed {
                 after: self.written,
             },
         };
     }
 
     pub(crate) fn handle_ack(&mut self, h: u32, router: &Router) -> Result<(), StreamEnd> {
-        let Confirm::Managed { after } = self.confirm else {
+        let ConfirmationMode::Managed { after } = self.confirm else {
             return Ok(());
         };
         let sent = (self.written - after) as u32;
@@ -309,7 +311,7 @@ impl Sender {
             return std::future::pending().await;
         };
         let (_, up_to) = (ping.await, *up_to);
-        (self.request, self.confirm, self.has_answered) = (None, Confirm::Ping, true);
+        (self.request, self.confirm, self.has_answered) = (None, ConfirmationMode::Ping, true);
         self.confirm_up_to(up_to, router);
     }
 
@@ -326,7 +328,7 @@ impl Sender {
         if self
             .unconfirmed
             .front()
-            .is_some_and(|(.., written)| written.elapsed() > STALLED)
+            .is_some_and(|(.., written)| written.elapsed() > STALL_TIMEOUT)
         {
             return timeout("sent stanzas were not confirmed in time");
         }
@@ -337,20 +339,22 @@ impl Sender {
         self.request.take_if(|request| request.is_answered);
         let is_overdue = self
             .request
-            .take_if(|request| request.at.elapsed() > PATIENCE)
+            .take_if(|request| request.at.elapsed() > ANSWER_TIMEOUT)
             .is_some();
         match self.confirm {
-            Confirm::Managed { .. } | Confirm::Enabling { .. } if is_overdue => {
+            ConfirmationMode::Managed { .. } | ConfirmationMode::Enabling { .. } if is_overdue => {
                 return timeout("no acknowledgement");
             }
-            Confirm::Ping if is_overdue && !self.has_answered => self.confirm = Confirm::Kernel,
+            ConfirmationMode::Ping if is_overdue && !self.has_answered => {
+                self.confirm = ConfirmationMode::Kernel
+            }
             _ => {}
         }
-        if !is_blocked && (self.confirm == Confirm::Kernel || self.is_confirmed()) {
+        if !is_blocked && (self.confirm == ConfirmationMode::Kernel || self.is_confirmed()) {
             let old = self
                 .unconfirmed
                 .iter()
-                .take_while(|(.., written)| written.elapsed() > PATIENCE)
+                .take_while(|(.., written)| written.elapsed() > ANSWER_TIMEOUT)
                 .count();
             self.confirm_up_to(self.confirmed() + old as u64, router);
         }
@@ -408,12 +412,14 @@ impl Sender {
     }
 }
 
-impl Confirm {
+impl ConfirmationMode {
     pub fn as_str(self) -> &'static str {
         match self {
-            Confirm::Ping => "pings",
-            Confirm::Kernel => "TCP",
-            Confirm::Enabling { .. } | Confirm::Managed { .. } => "stream management",
+            ConfirmationMode::Ping => "pings",
+            ConfirmationMode::Kernel => "TCP",
+            ConfirmationMode::Enabling { .. } | ConfirmationMode::Managed { .. } => {
+                "stream management"
+            }
         }
     }
 }

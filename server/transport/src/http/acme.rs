@@ -10,7 +10,7 @@ use axum::routing::get;
 use axum::{Extension, Router};
 
 use super::caller::Caller;
-use super::response::{empty, sentence, set, store_error};
+use super::response::{empty, plain_text, set, store_error};
 use super::{Site, domain_of};
 
 const MAX_TOKEN_BYTES: usize = 256;
@@ -39,7 +39,7 @@ async fn challenge(State(site): State<Arc<Site>>, Path(token): Path<String>) -> 
         Ok(Some(answer)) => {
             ([(header::CONTENT_TYPE, "application/octet-stream")], answer).into_response()
         }
-        Ok(None) => sentence(StatusCode::NOT_FOUND, "Challenge not found"),
+        Ok(None) => plain_text(StatusCode::NOT_FOUND, "Challenge not found"),
         Err(error) => store_error(&error),
     }
 }

@@ -11,12 +11,12 @@ use axum::response::Response;
 
 use super::Site;
 use super::caller::Caller;
-use super::response::{empty, sentence, set, with};
+use super::response::{empty, plain_text, set, with};
 use crate::c2s::bosh::{TRY_AGAIN, terminate};
 
 pub const PATH: &str = "/http-bind";
 /// Timeout for receiving a request body.
-const BODY_TIME: Duration = Duration::from_secs(60);
+const BODY_TIMEOUT: Duration = Duration::from_secs(60);
 
 pub async fn answer(
     State(site): State<Arc<Site>>,
@@ -28,7 +28,7 @@ pub async fn answer(
     let client = match caller.xmpp_client(&headers, &site.config.load()) {
         Ok(client) => client,
         Err(why) => {
-            let mut refusal = sentence(StatusCode::FORBIDDEN, why);
+            let mut refusal = plain_text(StatusCode::FORBIDDEN, why);
             refusal
                 .headers_mut()
                 .remove(header::ACCESS_CONTROL_ALLOW_ORIGIN);
@@ -53,35 +53,37 @@ pub async fn answer(
         return answer;
     }
     if method != Method::POST {
-        return sentence(
+        return plain_text(
             StatusCode::OK,
             "This is an XMPP over BOSH endpoint. Clients send POST requests to it",
         );
     }
-    let xml = match tokio::time::timeout(BODY_TIME, to_bytes(body, site.c2s.bosh_request_bytes()))
-        .await
-    {
-        Ok(Ok(bytes)) => {
-            // Count held requests as client connections, so that they do not use up the slots for
-            // uploads. A proxy's connection serves many clients, so it is not counted per address.
-            let admission = &site.c2s.admission;
-            if let Ok(permit) = if caller.is_proxy() {
-                admission.enter()
-            } else {
-                admission.admit(client.peer.address.ip())
-            } {
-                *caller.permit.lock() = Some(permit);
+    let xml =
+        match tokio::time::timeout(BODY_TIMEOUT, to_bytes(body, site.c2s.bosh_request_bytes()))
+            .await
+        {
+            Ok(Ok(bytes)) => {
+                // Count held requests as client connections, so that they do not use up the slots
+                // for uploads. A proxy's connection serves many clients, so it is not counted per
+                // address.
+                let admission = &site.c2s.admission;
+                if let Ok(permit) = if caller.is_proxy() {
+                    admission.admit_without_address()
+                } else {
+                    admission.admit(client.peer.address.ip())
+                } {
+                    *caller.permit.lock() = Some(permit);
+                }
+                site.c2s
+                    .answer_bosh(
+                        &bytes,
+                        client,
+                        Duration::from_secs(u64::from(caller.listener.idle_seconds) - 5),
+                    )
+                    .await
             }
-            site.c2s
-                .answer_bosh(
-                    &bytes,
-                    client,
-                    Duration::from_secs(u64::from(caller.listener.idle_seconds) - 5),
-                )
-                .await
-        }
-        _ => terminate("policy-violation"),
-    };
+            _ => terminate("policy-violation"),
+        };
     // strophe.js treats a recoverable error with status 200 as a success. It repeats a request only
     // after a 5xx status.
     let status = if xml == TRY_AGAIN {

@@ -18,43 +18,43 @@ use tokio::time::{Instant, Sleep, sleep_until};
 
 /// Timeout for the request line and headers, from their first byte. For the first request it runs
 /// from the start of the connection.
-const HEAD: Duration = Duration::from_secs(30);
+const HEAD_TIMEOUT: Duration = Duration::from_secs(30);
 
-pub struct Bounded<S> {
+pub struct TimeoutStream<S> {
     stream: S,
-    silence: Duration,
+    idle_timeout: Duration,
     /// The time of the last read or write.
-    moved: Instant,
+    last_activity: Instant,
     /// The deadline for a request head that has started to arrive.
     head: Option<Instant>,
     end: Pin<Box<Sleep>>,
-    is_asked: Arc<AtomicBool>,
+    is_handling: Arc<AtomicBool>,
 }
 
 /// A service wrapper that signals to the connection when a request is being handled.
-pub struct Answering<A> {
+pub struct TrackedService<A> {
     inner: A,
-    is_asked: Arc<AtomicBool>,
+    is_handling: Arc<AtomicBool>,
 }
 
-impl<S> Bounded<S> {
+impl<S> TimeoutStream<S> {
     /// Wraps a stream and its service. `silence` is the idle timeout.
-    pub fn new<A>(stream: S, silence: Duration, inner: A) -> (Bounded<S>, Answering<A>) {
+    pub fn new<A>(stream: S, silence: Duration, inner: A) -> (TimeoutStream<S>, TrackedService<A>) {
         let (is_asked, moved) = (Arc::<AtomicBool>::default(), Instant::now());
-        let head = moved + HEAD;
-        let answering = Answering {
+        let head = moved + HEAD_TIMEOUT;
+        let answering = TrackedService {
             inner,
-            is_asked: is_asked.clone(),
+            is_handling: is_asked.clone(),
         };
         let end = Box::pin(sleep_until(head));
         (
-            Bounded {
+            TimeoutStream {
                 stream,
-                silence,
-                moved,
+                idle_timeout: silence,
+                last_activity: moved,
                 head: Some(head),
                 end,
-                is_asked,
+                is_handling: is_asked,
             },
             answering,
         )
@@ -64,8 +64,8 @@ impl<S> Bounded<S> {
         self.stream
     }
 
-    fn wait_on(&mut self) {
-        let silence = self.moved + self.silence;
+    fn reset_timer(&mut self) {
+        let silence = self.last_activity + self.idle_timeout;
         self.end
             .as_mut()
             .reset(self.head.map_or(silence, |head| head.min(silence)));
@@ -78,21 +78,21 @@ impl<S> Bounded<S> {
         outcome: Poll<io::Result<T>>,
     ) -> Poll<io::Result<T>> {
         if outcome.is_ready() {
-            self.moved = Instant::now();
-            self.wait_on();
+            self.last_activity = Instant::now();
+            self.reset_timer();
             return outcome;
         }
         ready!(self.end.as_mut().poll(cx));
         // The head is complete and the request is being handled, so only the idle timeout applies.
-        if self.is_asked.load(Relaxed) && self.head.take().is_some() {
-            self.wait_on();
+        if self.is_handling.load(Relaxed) && self.head.take().is_some() {
+            self.reset_timer();
             ready!(self.end.as_mut().poll(cx));
         }
         Poll::Ready(Err(io::ErrorKind::TimedOut.into()))
     }
 }
 
-impl<S: AsyncRead + Unpin> AsyncRead for Bounded<S> {
+impl<S: AsyncRead + Unpin> AsyncRead for TimeoutStream<S> {
     fn poll_read(
         mut self: Pin<&mut Self>,
         cx: &mut Context<'_>,
@@ -100,16 +100,20 @@ impl<S: AsyncRead + Unpin> AsyncRead for Bounded<S> {
     ) -> Poll<io::Result<()>> {
         let outcome = Pin::new(&mut self.stream).poll_read(cx, buf);
         if outcome.is_ready() {
-            match self.is_asked.load(Relaxed) {
+            match self.is_handling.load(Relaxed) {
                 true => self.head = None,
-                false => _ = self.head.get_or_insert_with(|| Instant::now() + HEAD),
+                false => {
+                    _ = self
+                        .head
+                        .get_or_insert_with(|| Instant::now() + HEAD_TIMEOUT)
+                }
             }
         }
         self.or_idle(cx, outcome)
     }
 }
 
-impl<S: AsyncWrite + Unpin> AsyncWrite for Bounded<S> {
+impl<S: AsyncWrite + Unpin> AsyncWrite for TimeoutStream<S> {
     fn poll_write(
         mut self: Pin<&mut Self>,
         cx: &mut Context<'_>,
@@ -136,7 +140,7 @@ impl<S: AsyncWrite + Unpin> AsyncWrite for Bounded<S> {
     }
 }
 
-impl<R, A> Service<R> for Answering<A>
+impl<R, A> Service<R> for TrackedService<A>
 where
     A: Service<R, Future: Send + 'static>,
 {
@@ -145,8 +149,8 @@ where
     type Future = Pin<Box<dyn Future<Output = Result<A::Response, A::Error>> + Send>>;
 
     fn call(&self, request: R) -> Self::Future {
-        self.is_asked.store(true, Relaxed);
-        let (answer, is_asked) = (self.inner.call(request), self.is_asked.clone());
+        self.is_handling.store(true, Relaxed);
+        let (answer, is_asked) = (self.inner.call(request), self.is_handling.clone());
         Box::pin(async move {
             let answer = answer.await;
             is_asked.store(false, Relaxed);

@@ -5,10 +5,10 @@ use axum::body::Body;
 use axum::http::{HeaderMap, Response, StatusCode, header};
 use meerkat_base::time::Millis;
 use meerkat_services::uploads::{Uploads, disposition};
-use meerkat_storage::{File, StoreError};
+use meerkat_storage::{StoreError, UploadedFile};
 
-use super::range::{Wanted, wanted};
-use super::response::{empty, sentence, set, store_error, text, with};
+use super::range::{RequestedRange, parse_range};
+use super::response::{empty, plain_text, set, store_error, text, with};
 
 /// The longest cache lifetime: one year, as in RFC 2616 section 14.21.
 const CACHE_SECONDS: Millis = 365 * 24 * 60 * 60;
@@ -25,20 +25,20 @@ pub async fn download(
             Ok(answer) => answer,
             Err(error) => store_error(&error),
         },
-        Ok(None) => sentence(StatusCode::NOT_FOUND, "File not found"),
+        Ok(None) => plain_text(StatusCode::NOT_FOUND, "File not found"),
         Err(error) => store_error(&error),
     }
 }
 
 async fn answer(
     uploads: &Uploads,
-    file: &File,
+    file: &UploadedFile,
     is_head: bool,
     headers: &HeaderMap,
 ) -> Result<Response<Body>, StoreError> {
     let etag = format!("\"{}\"", file.name);
-    if text(headers, header::IF_NONE_MATCH).is_some_and(|known| knows(known, &etag)) {
-        return Ok(described(
+    if text(headers, header::IF_NONE_MATCH).is_some_and(|known| matches_etag(known, &etag)) {
+        return Ok(with_file_headers(
             empty(StatusCode::NOT_MODIFIED),
             file,
             &etag,
@@ -47,25 +47,26 @@ async fn answer(
     }
     // HEAD requests are answered here instead of being redirected.
     if !is_head && let Some(url) = uploads.read_url(file).await? {
-        let mut answer = sentence(StatusCode::FOUND, "The file is served from another URL");
+        let mut answer = plain_text(StatusCode::FOUND, "The file is served from another URL");
         set(&mut answer, header::LOCATION, url);
         return Ok(answer);
     }
     let same = text(headers, header::IF_RANGE).is_none_or(|known| known.trim() == etag);
     let range = text(headers, header::RANGE).filter(|_| same);
-    let (status, range) = match range.map_or(Wanted::All, |range| wanted(range, file.size)) {
-        Wanted::All => (StatusCode::OK, 0..file.size),
-        Wanted::Part(range) => (StatusCode::PARTIAL_CONTENT, range),
-        Wanted::Nothing => {
-            let mut answer = empty(StatusCode::RANGE_NOT_SATISFIABLE);
-            set(
-                &mut answer,
-                header::CONTENT_RANGE,
-                format!("bytes */{}", file.size),
-            );
-            return Ok(answer);
-        }
-    };
+    let (status, range) =
+        match range.map_or(RequestedRange::All, |range| parse_range(range, file.size)) {
+            RequestedRange::All => (StatusCode::OK, 0..file.size),
+            RequestedRange::Part(range) => (StatusCode::PARTIAL_CONTENT, range),
+            RequestedRange::Unsatisfiable => {
+                let mut answer = empty(StatusCode::RANGE_NOT_SATISFIABLE);
+                set(
+                    &mut answer,
+                    header::CONTENT_RANGE,
+                    format!("bytes */{}", file.size),
+                );
+                return Ok(answer);
+            }
+        };
     let length = range.end - range.start;
     let shown = format!(
         "bytes {}-{}/{}",
@@ -77,7 +78,7 @@ async fn answer(
         true => Body::empty(),
         false => Body::from_stream(uploads.read(file, range).await?),
     };
-    let mut answer = described(with(status, body), file, &etag, uploads.now());
+    let mut answer = with_file_headers(with(status, body), file, &etag, uploads.now());
     set(&mut answer, header::CONTENT_LENGTH, length.to_string());
     if status == StatusCode::PARTIAL_CONTENT {
         set(&mut answer, header::CONTENT_RANGE, shown);
@@ -86,7 +87,12 @@ async fn answer(
 }
 
 /// Adds the headers that do not depend on the requested range.
-fn described(mut answer: Response<Body>, file: &File, etag: &str, now: Millis) -> Response<Body> {
+fn with_file_headers(
+    mut answer: Response<Body>,
+    file: &UploadedFile,
+    etag: &str,
+    now: Millis,
+) -> Response<Body> {
     let media_type = file
         .media_type
         .as_deref()
@@ -114,7 +120,7 @@ fn described(mut answer: Response<Body>, file: &File, etag: &str, now: Millis) -
 
 /// Returns whether `If-None-Match`, a list of tags or `*`, matches `etag` (RFC 9110
 /// section 13.1.2).
-fn knows(known: &str, etag: &str) -> bool {
+fn matches_etag(known: &str, etag: &str) -> bool {
     let mut tags = known.split(',').map(|tag| tag.trim());
     tags.any(|tag| tag == "*" || tag.strip_prefix("W/").unwrap_or(tag) == etag)
 }
@@ -126,8 +132,8 @@ mod tests {
     #[test]
     fn if_none_match_accepts_lists_weak_tags_and_wildcard() {
         for known in ["*", "\"a\"", "W/\"a\"", "\"b\", \"a\""] {
-            assert!(knows(known, "\"a\""), "{known}");
+            assert!(matches_etag(known, "\"a\""), "{known}");
         }
-        assert!(!knows("\"b\"", "\"a\"") && !knows("", "\"a\""));
+        assert!(!matches_etag("\"b\"", "\"a\"") && !matches_etag("", "\"a\""));
     }
 }

@@ -43,17 +43,17 @@ use tokio_rustls::server::TlsStream;
 
 use crate::admission::Admission;
 use crate::c2s::{C2s, WebPeer};
-use crate::listener::Arrival;
+use crate::listener::AcceptedConnection;
 use caller::Caller;
-use connection::Bounded;
-pub use pages::web_client_folder;
+use connection::TimeoutStream;
+pub use pages::web_client_dir;
 pub use response::NO_SCRIPTS;
 
 /// Limits for a request head: its size in bytes, and its number of headers.
 const HEADER_BYTES: usize = 16 << 10;
 const HEADERS: usize = 64;
 /// Timeout for the TLS handshake.
-const HANDSHAKE_TIME: Duration = Duration::from_secs(15);
+const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// The state that all HTTP connections share.
 pub struct Http {
@@ -138,19 +138,19 @@ impl Http {
     }
 
     /// Closes every connection, even during a response or an upload. A partial upload is discarded.
-    pub fn cut_off(&self) {
+    pub fn abort_connections(&self) {
         self.cut.send_replace(true);
     }
 
     /// Serves an accepted connection until it ends.
     pub async fn serve(
         self: Arc<Self>,
-        arrival: Arrival,
+        arrival: AcceptedConnection,
         settings: Arc<HttpListener>,
         stopping: watch::Receiver<bool>,
     ) {
         let Some((stream, peer, permit)) = arrival
-            .admit_behind(&settings.trusted_proxies, &self.admission, &self.metrics)
+            .admit_with_proxies(&settings.trusted_proxies, &self.admission, &self.metrics)
             .await
         else {
             return;
@@ -165,16 +165,16 @@ impl Http {
         };
         let served = match settings.tls {
             HttpTls::None => {
-                self.converse(stream, caller(None), Socket::Plain, stopping)
+                self.serve_requests(stream, caller(None), Socket::Plain, stopping)
                     .await
             }
-            HttpTls::Direct => match self.c2s.tls.accept_https(stream, HANDSHAKE_TIME).await {
+            HttpTls::Direct => match self.c2s.tls.accept_https(stream, HANDSHAKE_TIMEOUT).await {
                 Ok((stream, info)) => {
                     let socket = |stream: TlsStream<_>| {
                         let (stream, connection) = stream.into_inner();
                         Socket::tls(stream, connection)
                     };
-                    self.converse(stream, caller(Some(info)), socket, stopping)
+                    self.serve_requests(stream, caller(Some(info)), socket, stopping)
                         .await
                 }
                 Err(error) => return tracing::debug!(%peer, %error, "the TLS handshake failed"),
@@ -186,7 +186,7 @@ impl Http {
     }
 
     /// Serves requests until either side closes the connection or it is upgraded to a WebSocket.
-    async fn converse<S: AsyncRead + AsyncWrite + Unpin>(
+    async fn serve_requests<S: AsyncRead + AsyncWrite + Unpin>(
         &self,
         stream: S,
         caller: Arc<Caller>,
@@ -203,14 +203,14 @@ impl Http {
             request.extensions_mut().insert(asker.clone());
             routes.call(request)
         });
-        let (stream, service) = Bounded::new(
+        let (stream, service) = TimeoutStream::new(
             stream,
             Duration::from_secs(caller.listener.idle_seconds.into()),
             service,
         );
         let mut connection = hyper::server::conn::http1::Builder::new()
             .timer(TokioTimer::new())
-            // `Bounded` enforces this timeout.
+            // `TimeoutStream` enforces this timeout.
             .header_read_timeout(None)
             .max_buf_size(HEADER_BYTES)
             .max_headers(HEADERS)
@@ -261,7 +261,7 @@ fn domain_of(host: Option<Authority>, config: &Config) -> &str {
         .general
         .hosts
         .iter()
-        .filter(|domain| domain.as_str() == name || domain.is_above(&name));
+        .filter(|domain| domain.as_str() == name || domain.is_ancestor_of(&name));
     above
         .max_by_key(|domain| domain.len())
         .or(config.general.hosts.first())

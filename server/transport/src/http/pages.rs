@@ -15,7 +15,7 @@ use serde_json::json;
 use xmpp_core::date::format_utc;
 
 use super::caller::Caller;
-use super::response::{sentence, set, text};
+use super::response::{plain_text, set, text};
 use super::{Site, bosh, websocket};
 
 /// The Content Security Policy: only this server's scripts run, and no other page may frame these.
@@ -62,7 +62,7 @@ pub fn router(config: &Config) -> Router<Arc<Site>> {
 
 /// Returns the directory of the web client. It is looked up on each call, because it may be
 /// installed while the server runs.
-pub fn web_client_folder(config: &Config) -> Option<PathBuf> {
+pub fn web_client_dir(config: &Config) -> Option<PathBuf> {
     let settings = Some(&config.modules.web_client).filter(|settings| settings.enabled)?;
     let installed = || {
         Some(
@@ -84,9 +84,9 @@ pub fn web_client_folder(config: &Config) -> Option<PathBuf> {
 }
 
 async fn index(State(site): State<Arc<Site>>) -> Response {
-    match web_client_folder(&site.config.load()) {
+    match web_client_dir(&site.config.load()) {
         Some(_) => page(HTML, include_str!("pages/index.html")),
-        None => sentence(
+        None => plain_text(
             StatusCode::NOT_FOUND,
             "The web client is not installed. In a checkout, run docker/fetch-web-client to download it",
         ),
@@ -105,7 +105,7 @@ async fn settings(
         "domain": domain,
         "websocket": on.websocket.enabled.then_some(websocket::PATH),
         "bosh": on.bosh.enabled.then_some(bosh::PATH),
-        "guests": config.has_guests(domain),
+        "guests": config.allows_anonymous(domain),
         "registration": on.register.enabled && on.register.open,
         "push": on.push.enabled,
         "uploads": on.upload.base_url.as_ref().map(ToString::to_string).or_else(|| site.uploads.http_url(domain)),
@@ -121,7 +121,7 @@ async fn file(
     let is_inside = name
         .split('/')
         .all(|part| !part.is_empty() && !part.starts_with('.'));
-    let folder = web_client_folder(&site.config.load()).filter(|_| is_inside);
+    let folder = web_client_dir(&site.config.load()).filter(|_| is_inside);
     let takes_gzip = text(&headers, header::ACCEPT_ENCODING)
         .is_some_and(|all| all.split(',').any(|one| one.trim() == "gzip"));
     for ending in [".gz", ""].into_iter().skip(usize::from(!takes_gzip)) {
@@ -137,7 +137,7 @@ async fn file(
         }
         return answer;
     }
-    sentence(StatusCode::NOT_FOUND, "File not found")
+    plain_text(StatusCode::NOT_FOUND, "File not found")
 }
 
 /// Returns the details of an invitation. The token is in the page's URL fragment and is sent in a
@@ -146,13 +146,13 @@ async fn invitation(State(site): State<Arc<Site>>, token: String) -> Response {
     let invite = match site.c2s.invites.find(&token).await {
         Ok(Some(invite)) => invite,
         Ok(None) => {
-            return sentence(
+            return plain_text(
                 StatusCode::NOT_FOUND,
                 "This invitation is invalid, expired or used up.",
             );
         }
         Err(_) => {
-            return sentence(
+            return plain_text(
                 StatusCode::SERVICE_UNAVAILABLE,
                 "The invitation could not be loaded; try again.",
             );
@@ -166,7 +166,7 @@ async fn invitation(State(site): State<Arc<Site>>, token: String) -> Response {
         "username": invite.username,
         "expires": format_utc(invite.expires),
         "websocket": (invite.registers && config.modules.websocket.enabled).then_some(websocket::PATH),
-        "webClient": web_client_folder(&config).is_some(),
+        "webClient": web_client_dir(&config).is_some(),
     });
     page(JSON, details.to_string())
 }

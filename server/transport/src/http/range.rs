@@ -4,19 +4,19 @@
 use std::ops::Range;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Wanted {
+pub enum RequestedRange {
     All,
     Part(Range<u64>),
     /// The range is not satisfiable.
-    Nothing,
+    Unsatisfiable,
 }
 
-pub fn wanted(header: &str, size: u64) -> Wanted {
+pub fn parse_range(header: &str, size: u64) -> RequestedRange {
     let Some(set) = header.trim().strip_prefix("bytes=") else {
-        return Wanted::All;
+        return RequestedRange::All;
     };
     let Some((first, last)) = set.split_once('-').filter(|_| !set.contains(',')) else {
-        return Wanted::All;
+        return RequestedRange::All;
     };
     let number = |text: &str| match text.trim() {
         "" => Some(None),
@@ -26,18 +26,18 @@ pub fn wanted(header: &str, size: u64) -> Wanted {
         _ => None,
     };
     let (Some(first), Some(last)) = (number(first), number(last)) else {
-        return Wanted::All;
+        return RequestedRange::All;
     };
     match (first, last) {
-        (None, None) => Wanted::All,
-        (Some(first), Some(last)) if last < first => Wanted::All,
-        (Some(first), _) if first >= size => Wanted::Nothing,
+        (None, None) => RequestedRange::All,
+        (Some(first), Some(last)) if last < first => RequestedRange::All,
+        (Some(first), _) if first >= size => RequestedRange::Unsatisfiable,
         (Some(first), last) => {
-            Wanted::Part(first..last.map_or(size, |last| last.saturating_add(1).min(size)))
+            RequestedRange::Part(first..last.map_or(size, |last| last.saturating_add(1).min(size)))
         }
-        (None, Some(0)) => Wanted::Nothing,
-        (None, Some(_)) if size == 0 => Wanted::Nothing,
-        (None, Some(length)) => Wanted::Part(size.saturating_sub(length)..size),
+        (None, Some(0)) => RequestedRange::Unsatisfiable,
+        (None, Some(_)) if size == 0 => RequestedRange::Unsatisfiable,
+        (None, Some(length)) => RequestedRange::Part(size.saturating_sub(length)..size),
     }
 }
 
@@ -47,7 +47,7 @@ mod tests {
 
     #[test]
     fn ranges_are_parsed_as_in_rfc_9110() {
-        let part = |range| Wanted::Part(range);
+        let part = |range| RequestedRange::Part(range);
         for (header, expected) in [
             ("bytes=0-499", part(0..500)),
             ("bytes=500-", part(500..1000)),
@@ -55,20 +55,23 @@ mod tests {
             ("bytes=-5000", part(0..1000)),
             ("bytes=999-", part(999..1000)),
             ("bytes=0-99999999999999999999999", part(0..1000)),
-            ("bytes=1000-", Wanted::Nothing),
-            ("bytes=99999999999999999999999-", Wanted::Nothing),
-            ("bytes=-0", Wanted::Nothing),
-            ("bytes=5-4", Wanted::All),
-            ("bytes=-", Wanted::All),
-            ("bytes=0-0,5-5", Wanted::All),
-            ("bytes=a-b", Wanted::All),
-            ("bytes=+1-2", Wanted::All),
-            ("lines=0-1", Wanted::All),
-            ("", Wanted::All),
+            ("bytes=1000-", RequestedRange::Unsatisfiable),
+            (
+                "bytes=99999999999999999999999-",
+                RequestedRange::Unsatisfiable,
+            ),
+            ("bytes=-0", RequestedRange::Unsatisfiable),
+            ("bytes=5-4", RequestedRange::All),
+            ("bytes=-", RequestedRange::All),
+            ("bytes=0-0,5-5", RequestedRange::All),
+            ("bytes=a-b", RequestedRange::All),
+            ("bytes=+1-2", RequestedRange::All),
+            ("lines=0-1", RequestedRange::All),
+            ("", RequestedRange::All),
         ] {
-            assert_eq!(wanted(header, 1000), expected, "{header}");
+            assert_eq!(parse_range(header, 1000), expected, "{header}");
         }
-        assert_eq!(wanted("bytes=-1", 0), Wanted::Nothing);
-        assert_eq!(wanted("bytes=0-", 0), Wanted::Nothing);
+        assert_eq!(parse_range("bytes=-1", 0), RequestedRange::Unsatisfiable);
+        assert_eq!(parse_range("bytes=0-", 0), RequestedRange::Unsatisfiable);
     }
 }

@@ -15,7 +15,7 @@ pub fn empty(status: StatusCode) -> Response<Body> {
 }
 
 /// Builds a plain-text response with a human-readable message.
-pub fn sentence(status: StatusCode, text: impl Into<String>) -> Response<Body> {
+pub fn plain_text(status: StatusCode, text: impl Into<String>) -> Response<Body> {
     let mut answer = with(status, Body::from(text.into() + "\n"));
     set(
         &mut answer,
@@ -30,12 +30,12 @@ pub fn sentence(status: StatusCode, text: impl Into<String>) -> Response<Body> {
 pub fn store_error(error: &StoreError) -> Response<Body> {
     tracing::warn!(%error, "an upload or download failed");
     match error {
-        StoreError::Full(_) => sentence(
+        StoreError::Full(_) => plain_text(
             StatusCode::INSUFFICIENT_STORAGE,
             "The server is out of storage space",
         ),
         _ => {
-            let mut answer = sentence(
+            let mut answer = plain_text(
                 StatusCode::SERVICE_UNAVAILABLE,
                 "The service is temporarily unavailable; try again",
             );

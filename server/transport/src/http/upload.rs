@@ -10,17 +10,17 @@ use axum::extract::{Path, RawQuery, State};
 use axum::http::{HeaderMap, Method, Request, Response, StatusCode, header};
 use axum::routing::any;
 use futures_util::StreamExt;
-use meerkat_services::uploads::{Put, Refused, Uploads};
+use meerkat_services::uploads::{PutRequest, UploadError, Uploads};
 use meerkat_storage::Content;
 use tokio::time::timeout;
 
 use super::download::download;
-use super::response::{METHODS, empty, sentence, set, store_error, text};
+use super::response::{METHODS, empty, plain_text, set, store_error, text};
 
 /// Limits for draining a rejected upload, so that a client that sends before it reads still gets
 /// the error.
-const IGNORED_BYTES: u64 = 16 << 20;
-const IGNORED_TIME: Duration = Duration::from_secs(10);
+const DRAIN_BYTES: u64 = 16 << 20;
+const DRAIN_TIMEOUT: Duration = Duration::from_secs(10);
 
 pub fn router(uploads: Arc<Uploads>) -> Router {
     Router::new().route("/upload/{name}/{title}", any(answer).with_state(uploads))
@@ -41,9 +41,9 @@ async fn answer(
             let (head, body) = request.into_parts();
             let query = query.unwrap_or_default();
             match put(&uploads, &name, &title, &query, &head.headers, body).await {
-                Ok(()) => sentence(StatusCode::CREATED, "Upload complete"),
+                Ok(()) => plain_text(StatusCode::CREATED, "Upload complete"),
                 Err((answer, body)) => {
-                    ignore(&head.headers, body).await;
+                    drain_body(&head.headers, body).await;
                     answer
                 }
             }
@@ -59,7 +59,7 @@ async fn answer(
             answer
         }
         _ => {
-            let mut answer = sentence(
+            let mut answer = plain_text(
                 StatusCode::METHOD_NOT_ALLOWED,
                 "Use PUT to upload a file, and GET or HEAD to download it",
             );
@@ -83,17 +83,17 @@ async fn put(
     let length = text(headers, header::CONTENT_LENGTH).and_then(|length| length.parse().ok());
     let Some(length) = length else {
         // XEP-0363 section 6: the length must match the slot, so it must be declared.
-        let answer = sentence(
+        let answer = plain_text(
             StatusCode::LENGTH_REQUIRED,
             "An upload requires a Content-Length header",
         );
         return Err((answer, Some(body)));
     };
-    let (until, signature) = signed(query);
+    let (until, signature) = parse_signature(query);
     let media_type = text(headers, header::CONTENT_TYPE);
-    let put = Put {
+    let put = PutRequest {
         name,
-        title,
+        file_name: title,
         until,
         signature,
         length,
@@ -114,7 +114,7 @@ async fn put(
 }
 
 /// Returns the slot's expiry time and signature from the query. Missing values fail verification.
-fn signed(query: &str) -> (u64, &str) {
+fn parse_signature(query: &str) -> (u64, &str) {
     let value = |name: &str| {
         let mut pairs = query.split('&').filter_map(|pair| pair.split_once('='));
         pairs.find(|pair| pair.0 == name).map(|pair| pair.1)
@@ -126,47 +126,51 @@ fn signed(query: &str) -> (u64, &str) {
     )
 }
 
-fn refusal(refused: &Refused) -> Response<Body> {
+fn refusal(refused: &UploadError) -> Response<Body> {
     match refused {
-        Refused::Forged => sentence(StatusCode::FORBIDDEN, "Invalid upload slot URL"),
-        Refused::Expired => sentence(StatusCode::GONE, "The slot has expired; request a new one"),
-        Refused::Used => sentence(
+        UploadError::InvalidSignature => {
+            plain_text(StatusCode::FORBIDDEN, "Invalid upload slot URL")
+        }
+        UploadError::Expired => {
+            plain_text(StatusCode::GONE, "The slot has expired; request a new one")
+        }
+        UploadError::Used => plain_text(
             StatusCode::CONFLICT,
             "The slot was already used; request a new one",
         ),
-        Refused::Length { slot, upload } => {
+        UploadError::Length { slot, upload } => {
             let status = if upload > slot {
                 StatusCode::PAYLOAD_TOO_LARGE
             } else {
                 StatusCode::BAD_REQUEST
             };
-            sentence(
+            plain_text(
                 status,
                 format!("The slot is for {slot} bytes, not for {upload}"),
             )
         }
-        Refused::MediaType { slot } => sentence(
+        UploadError::MediaType { slot } => plain_text(
             StatusCode::UNSUPPORTED_MEDIA_TYPE,
             format!("The slot is for a Content-Type of {slot}"),
         ),
-        Refused::Incomplete(why) => sentence(
+        UploadError::Incomplete(why) => plain_text(
             StatusCode::BAD_REQUEST,
             format!("The upload is incomplete: {why}"),
         ),
-        Refused::Slow => sentence(StatusCode::REQUEST_TIMEOUT, "The upload timed out"),
-        Refused::Store(error) => store_error(error),
+        UploadError::Timeout => plain_text(StatusCode::REQUEST_TIMEOUT, "The upload timed out"),
+        UploadError::Store(error) => store_error(error),
     }
 }
 
 /// Drains the body of a rejected upload, because closing a connection with unread data can lose the
 /// response. A client that waits for `100 Continue` sends no body.
-async fn ignore(headers: &HeaderMap, body: Option<Body>) {
+async fn drain_body(headers: &HeaderMap, body: Option<Body>) {
     let Some(body) = body.filter(|_| !headers.contains_key(header::EXPECT)) else {
         return;
     };
     let mut parts = body.into_data_stream();
     let read = async {
-        let mut left = IGNORED_BYTES;
+        let mut left = DRAIN_BYTES;
         while let Some(Ok(part)) = parts.next().await
             && left > 0
         {
@@ -174,5 +178,5 @@ async fn ignore(headers: &HeaderMap, body: Option<Body>) {
         }
     };
     // Send the response even if data remains.
-    let _ = timeout(IGNORED_TIME, read).await;
+    let _ = timeout(DRAIN_TIMEOUT, read).await;
 }

@@ -12,7 +12,7 @@ use sha1::{Digest, Sha1};
 
 use super::Site;
 use super::caller::Caller;
-use super::response::{sentence, text};
+use super::response::{plain_text, text};
 
 pub const PATH: &str = "/ws-xmpp";
 const GUID: &str = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
@@ -41,24 +41,24 @@ pub async fn upgrade(
                 (header::UPGRADE, "websocket"),
                 (header::SEC_WEBSOCKET_VERSION, "13"),
             ],
-            sentence(StatusCode::UPGRADE_REQUIRED, why),
+            plain_text(StatusCode::UPGRADE_REQUIRED, why),
         )
             .into_response();
     }
     let key = text(&headers, header::SEC_WEBSOCKET_KEY)
         .filter(|key| STANDARD.decode(key).is_ok_and(|key| key.len() == 16));
     let Some(key) = key.filter(|_| has(header::SEC_WEBSOCKET_PROTOCOL, "xmpp")) else {
-        return sentence(
+        return plain_text(
             StatusCode::BAD_REQUEST,
             "The handshake requires a 16-byte key and the subprotocol xmpp",
         );
     };
     let client = match caller.xmpp_client(&headers, &site.config.load()) {
         Ok(client) => client,
-        Err(why) => return sentence(StatusCode::FORBIDDEN, why),
+        Err(why) => return plain_text(StatusCode::FORBIDDEN, why),
     };
     let Some(permit) = site.c2s.admit(&client.peer) else {
-        return sentence(StatusCode::SERVICE_UNAVAILABLE, "Too many connections");
+        return plain_text(StatusCode::SERVICE_UNAVAILABLE, "Too many connections");
     };
     (*caller.permit.lock(), *caller.upgraded.lock()) = (Some(permit), Some(client));
     let accept = STANDARD.encode(Sha1::digest(format!("{key}{GUID}")));

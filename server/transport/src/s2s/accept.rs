@@ -9,7 +9,7 @@ use meerkat_config::{Policy, S2sTls};
 use meerkat_net::socket::Socket;
 use meerkat_net::tls::PeerCertificate;
 use meerkat_net::xml_stream::{
-    NEGOTIATION, RECEIVING_TIMEOUT, StreamEnd, XmlStream, watch_connection,
+    NEGOTIATION_TIMEOUT, RECEIVING_TIMEOUT, StreamEnd, XmlStream, set_tcp_timeout,
 };
 use meerkat_router::federation::WIRE_VERSION;
 use tokio::time::{Instant, timeout_at};
@@ -19,10 +19,10 @@ use xmpp_core::{StreamCondition, StreamError, ns};
 use super::S2s;
 use super::connect::Security;
 use super::stream::Stream;
-use crate::listener::Arrival;
+use crate::listener::AcceptedConnection;
 
 /// The peer of a connection that is being negotiated.
-struct Caller<'a> {
+struct IncomingPeer<'a> {
     s2s: &'a S2s,
     address: SocketAddr,
     certificate: Option<PeerCertificate>,
@@ -31,10 +31,10 @@ struct Caller<'a> {
 
 impl S2s {
     /// Negotiates an accepted connection, and then starts the task of its stream.
-    pub async fn serve(self: Arc<Self>, arrival: Arrival, tls: S2sTls) {
+    pub async fn serve(self: Arc<Self>, arrival: AcceptedConnection, tls: S2sTls) {
         let config = self.config();
         let until = Instant::now()
-            + NEGOTIATION.min(std::time::Duration::from_secs(
+            + NEGOTIATION_TIMEOUT.min(std::time::Duration::from_secs(
                 config.limits.unauthenticated_seconds.into(),
             ));
         let Some((stream, address, permit)) =
@@ -42,10 +42,10 @@ impl S2s {
         else {
             return;
         };
-        watch_connection(&stream, RECEIVING_TIMEOUT);
+        set_tcp_timeout(&stream, RECEIVING_TIMEOUT);
         let mut xml = XmlStream::new(Socket::Plain(stream), ns::SERVER);
         let mut incoming = Incoming::new(tls == S2sTls::Direct, config.s2s.stanza_bytes as usize);
-        let mut caller = Caller {
+        let mut caller = IncomingPeer {
             s2s: &self,
             address,
             certificate: None,
@@ -97,7 +97,7 @@ impl S2s {
     }
 }
 
-impl Caller<'_> {
+impl IncomingPeer<'_> {
     async fn negotiate(
         &mut self,
         xml: &mut XmlStream,
@@ -105,7 +105,7 @@ impl Caller<'_> {
         tls: S2sTls,
     ) -> Result<Step, StreamEnd> {
         if tls == S2sTls::Direct {
-            Box::pin(self.shake_hands(xml, None)).await?;
+            Box::pin(self.tls_handshake(xml, None)).await?;
         }
         loop {
             let frame = xml.negotiate().await?;
@@ -113,7 +113,7 @@ impl Caller<'_> {
                 Step::Read => {}
                 Step::Restart => xml.scanner.reset(),
                 Step::StartTls { ours } => {
-                    Box::pin(self.shake_hands(xml, Some(ours.as_str()))).await?
+                    Box::pin(self.tls_handshake(xml, Some(ours.as_str()))).await?
                 }
                 Step::Ended(error) => return Err(StreamEnd::Received(error)),
                 step @ (Step::Authenticated(_) | Step::Dialback(_)) => return Ok(step),
@@ -121,7 +121,7 @@ impl Caller<'_> {
         }
     }
 
-    async fn shake_hands(
+    async fn tls_handshake(
         &mut self,
         xml: &mut XmlStream,
         to: Option<&str>,
@@ -134,7 +134,7 @@ impl Caller<'_> {
         let (stream, connection) = shaken.inspect_err(
             |error| tracing::debug!(address = %self.address, %error, "the TLS handshake failed"),
         )?;
-        self.certificate = self.s2s.trust.examine(connection.peer_certificates()).ok();
+        self.certificate = self.s2s.trust.inspect(connection.peer_certificates()).ok();
         self.security = Some(Security::of(
             self.address,
             &connection,
@@ -145,7 +145,7 @@ impl Caller<'_> {
     }
 }
 
-impl Host for Caller<'_> {
+impl Host for IncomingPeer<'_> {
     fn admit(&self, ours: &str, theirs: Option<&str>) -> Result<(), StreamError> {
         self.s2s.admit(ours, theirs)
     }

@@ -6,9 +6,9 @@ use std::time::Duration;
 
 use meerkat_config::{Policy, S2sTls};
 use meerkat_net::socket::Socket;
-use meerkat_net::tls::{Distrust, PeerCertificate, ascii};
+use meerkat_net::tls::{PeerCertificate, TrustError, ascii};
 use meerkat_net::xml_stream::{
-    NEGOTIATION, SENDING_TIMEOUT, StreamEnd, XmlStream, watch_connection,
+    NEGOTIATION_TIMEOUT, SENDING_TIMEOUT, StreamEnd, XmlStream, set_tcp_timeout,
 };
 use meerkat_telemetry::limit::Bound;
 use tokio::net::TcpStream;
@@ -19,13 +19,13 @@ use xmpp_core::s2s::{Pair, Proof};
 use xmpp_core::{Condition, ns};
 
 use super::S2s;
-use super::failure::Failure;
+use super::failure::ConnectError;
 use super::resolve::Target;
 
 /// Timeouts for the TCP connection and for stream negotiation, while there is another target to
 /// try.
-const BEFORE_NEXT: (Duration, Duration) = (Duration::from_secs(3), Duration::from_secs(10));
-const LAST_TARGET: (Duration, Duration) = (Duration::from_secs(10), NEGOTIATION);
+const TARGET_TIMEOUTS: (Duration, Duration) = (Duration::from_secs(3), Duration::from_secs(10));
+const LAST_TARGET_TIMEOUTS: (Duration, Duration) = (Duration::from_secs(10), NEGOTIATION_TIMEOUT);
 /// How long only dialback is used with a server that rejected this server's certificate but
 /// accepted dialback.
 const DIALBACK_ONLY: Duration = Duration::from_secs(3_600);
@@ -35,7 +35,7 @@ const VERIFICATION: Duration = Duration::from_secs(25);
 
 /// How the peer was verified as the server of its domain.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Ground {
+pub enum PeerVerification {
     Certificate,
     /// The certificate of the parent domain. Many servers host rooms at `conference.` without a
     /// certificate for that name.
@@ -60,14 +60,14 @@ pub struct Connected {
     pub xml: XmlStream,
     pub established: Established,
     pub security: Security,
-    pub ground: Ground,
+    pub verification: PeerVerification,
     /// The remote server was addressed by the A-labels of its domain.
     pub uses_a_labels: bool,
 }
 
 impl S2s {
     /// Opens a stream on which `pair.ours` is authenticated.
-    pub(super) async fn connect(&self, pair: &Pair) -> Result<Connected, Failure> {
+    pub(super) async fn connect(&self, pair: &Pair) -> Result<Connected, ConnectError> {
         let _turn = self.connecting.acquire().await;
         let by = |preferred| {
             self.try_targets(
@@ -104,34 +104,38 @@ impl S2s {
         pair: &Pair,
         id: String,
         key: String,
-    ) -> Result<Ground, Verdict> {
+    ) -> Result<PeerVerification, Verdict> {
         let ask = async {
             let _turn = self.verifying.acquire().await;
             self.try_targets(pair, Purpose::Verify { id, key }).await
         };
         if self.verifying.available_permits() == 0 {
-            self.router.metrics.refused(Bound::Connecting);
+            self.router.metrics.limit_reached(Bound::Connecting);
         }
         let (verdict, why) = match timeout(VERIFICATION, ask)
             .await
-            .unwrap_or(Err(Failure::Timeout))
+            .unwrap_or(Err(ConnectError::Timeout))
         {
-            Ok(Connected { xml, ground, .. }) => {
-                hang_up(xml, None);
+            Ok(Connected {
+                xml,
+                verification: ground,
+                ..
+            }) => {
+                close_stream(xml, None);
                 return Ok(ground);
             }
-            Err(Failure::Dialback(Verdict::Invalid)) => (
+            Err(ConnectError::Dialback(Verdict::Invalid)) => (
                 Verdict::Invalid,
                 "its server did not issue that dialback key".to_owned(),
             ),
             Err(failure) => {
                 let condition = match &failure {
-                    Failure::Certificate(_) => Condition::NotAuthorized,
+                    ConnectError::Certificate(_) => Condition::NotAuthorized,
                     failure if failure.is_not_found() => Condition::RemoteServerNotFound,
                     _ => Condition::RemoteServerTimeout,
                 };
                 (
-                    Verdict::Error(condition, failure.sentence(&pair.theirs)),
+                    Verdict::Error(condition, failure.message(&pair.theirs)),
                     failure.to_string(),
                 )
             }
@@ -140,27 +144,30 @@ impl S2s {
         Err(verdict)
     }
 
-    async fn try_targets(&self, pair: &Pair, purpose: Purpose) -> Result<Connected, Failure> {
+    async fn try_targets(&self, pair: &Pair, purpose: Purpose) -> Result<Connected, ConnectError> {
         let targets = Box::pin(self.targets(pair.theirs.as_str())).await?;
-        let mut furthest = Failure::NoSuchDomain;
+        let mut furthest = ConnectError::NoSuchDomain;
         for (at, target) in targets.iter().enumerate() {
             let limits = if at + 1 < targets.len() {
-                BEFORE_NEXT
+                TARGET_TIMEOUTS
             } else {
-                LAST_TARGET
+                LAST_TARGET_TIMEOUTS
             };
             let mut tried = Box::pin(self.try_target(pair, &purpose, target, limits, false)).await;
             // RFC 7622 section 3.2.1 requires U-labels, but Prosody serves a name only as its
             // operator spelled it.
             if !pair.theirs.as_str().is_ascii()
-                && tried.as_ref().is_err_and(Failure::is_host_unknown)
+                && tried.as_ref().is_err_and(ConnectError::is_host_unknown)
             {
                 tried = Box::pin(self.try_target(pair, &purpose, target, limits, true)).await;
             }
             match tried {
                 // The server has rejected the authentication, and would do so at its other
                 // addresses too.
-                Err(failure @ (Failure::External(_) | Failure::Dialback(Verdict::Invalid))) => {
+                Err(
+                    failure
+                    @ (ConnectError::External(_) | ConnectError::Dialback(Verdict::Invalid)),
+                ) => {
                     return Err(failure);
                 }
                 Err(failure) if failure.progress() >= furthest.progress() => furthest = failure,
@@ -178,9 +185,9 @@ impl S2s {
         target: &Target,
         limits: (Duration, Duration),
         uses_a_labels: bool,
-    ) -> Result<Connected, Failure> {
+    ) -> Result<Connected, ConnectError> {
         let (stream, address) = self.connect_tcp(target, limits.0).await?;
-        watch_connection(&stream, SENDING_TIMEOUT);
+        set_tcp_timeout(&stream, SENDING_TIMEOUT);
         let mut xml = XmlStream::new(Socket::Plain(stream), ns::SERVER);
         let negotiation = async {
             let is_direct = target.tls == S2sTls::Direct;
@@ -200,7 +207,7 @@ impl S2s {
                     Step::StartTls => {
                         let stream = xml.take_plain().await?;
                         let (socket, security, ground) =
-                            Box::pin(self.shake_hands(stream, address, pair, purpose, target))
+                            Box::pin(self.tls_handshake(stream, address, pair, purpose, target))
                                 .await?;
                         (xml, secured) =
                             (XmlStream::new(socket, ns::SERVER), Some((security, ground)));
@@ -212,26 +219,26 @@ impl S2s {
                         Step::Read
                     }
                     Step::Done(established) => {
-                        return Ok((established, secured.ok_or(Failure::NoTls)?));
+                        return Ok((established, secured.ok_or(ConnectError::NoTls)?));
                     }
                 };
             }
         };
         match timeout(limits.1, negotiation)
             .await
-            .unwrap_or(Err(Failure::Timeout))
+            .unwrap_or(Err(ConnectError::Timeout))
         {
             Ok((established, (security, ground))) => Ok(Connected {
                 xml,
                 established,
                 security,
-                ground,
+                verification: ground,
                 uses_a_labels,
             }),
             Err(failure) => {
-                hang_up(
+                close_stream(
                     xml,
-                    if let Failure::Stream(end) = &failure {
+                    if let ConnectError::Stream(end) = &failure {
                         Some(end)
                     } else {
                         None
@@ -242,14 +249,14 @@ impl S2s {
         }
     }
 
-    async fn shake_hands(
+    async fn tls_handshake(
         &self,
         stream: TcpStream,
         address: SocketAddr,
         pair: &Pair,
         purpose: &Purpose,
         target: &Target,
-    ) -> Result<(Socket, Security, Ground), Failure> {
+    ) -> Result<(Socket, Security, PeerVerification), ConnectError> {
         let is_unwelcome = match purpose {
             Purpose::Send { preferred, .. } => *preferred == Proof::Dialback,
             Purpose::Verify { .. } => self.domains.history(&pair.theirs, |history| {
@@ -262,12 +269,13 @@ impl S2s {
             .tls
             .connect_server(stream, ours, theirs, target.tls == S2sTls::Direct)
             .await;
-        let (stream, connection) = shaken.map_err(|error| Failure::Handshake(error.to_string()))?;
-        let certificate = self.trust.examine(connection.peer_certificates());
+        let (stream, connection) =
+            shaken.map_err(|error| ConnectError::Handshake(error.to_string()))?;
+        let certificate = self.trust.inspect(connection.peer_certificates());
         let security = Security::of(address, &connection, certificate.as_ref().ok());
         let ground = match self.check(certificate, theirs, target).await {
-            Err(_) if self.config().s2s.policy(theirs) == Policy::Dialback => Ground::Dns,
-            checked => checked.map_err(Failure::Certificate)?,
+            Err(_) if self.config().s2s.policy(theirs) == Policy::Dialback => PeerVerification::Dns,
+            checked => checked.map_err(ConnectError::Certificate)?,
         };
         Ok((Socket::tls(stream, connection), security, ground))
     }
@@ -276,19 +284,19 @@ impl S2s {
     /// DNS spoofer could choose.
     async fn check(
         &self,
-        certificate: Result<PeerCertificate, Distrust>,
+        certificate: Result<PeerCertificate, TrustError>,
         theirs: &str,
         target: &Target,
-    ) -> Result<Ground, Distrust> {
+    ) -> Result<PeerVerification, TrustError> {
         let certificate = certificate?;
         let Err(distrust) = certificate.check(theirs) else {
-            return Ok(Ground::Certificate);
+            return Ok(PeerVerification::Certificate);
         };
         if theirs
             .split_once('.')
             .is_some_and(|(_, parent)| certificate.check(parent).is_ok())
         {
-            return Ok(Ground::ParentCertificate);
+            return Ok(PeerVerification::ParentCertificate);
         }
         if self.config().s2s.dane
             && let Ok(dns) = self.dns()
@@ -302,7 +310,7 @@ impl S2s {
                 )
                 .await
         {
-            return Ok(Ground::Dane);
+            return Ok(PeerVerification::Dane);
         }
         Err(distrust)
     }
@@ -310,15 +318,15 @@ impl S2s {
 
 /// Returns whether the peer may have rejected this server's certificate. With TLS 1.3 the alert
 /// arrives after the handshake, or the connection is simply closed.
-fn may_be_our_certificate(failure: &Failure) -> bool {
+fn may_be_our_certificate(failure: &ConnectError) -> bool {
     match failure {
-        Failure::External(_) | Failure::Handshake(_) => true,
-        Failure::Stream(end) => matches!(**end, StreamEnd::Broken(_)),
+        ConnectError::External(_) | ConnectError::Handshake(_) => true,
+        ConnectError::Stream(end) => matches!(**end, StreamEnd::Broken(_)),
         _ => false,
     }
 }
 
-fn hang_up(mut xml: XmlStream, end: Option<&StreamEnd>) {
+fn close_stream(mut xml: XmlStream, end: Option<&StreamEnd>) {
     xml.write_end(end.and_then(StreamEnd::sent));
     tokio::spawn(async move { xml.disconnect().await });
 }
@@ -343,13 +351,13 @@ impl Security {
     }
 }
 
-impl Ground {
+impl PeerVerification {
     pub fn as_str(self) -> &'static str {
         match self {
-            Ground::Certificate => "its certificate",
-            Ground::ParentCertificate => "the certificate of the domain above it",
-            Ground::Dane => "DANE",
-            Ground::Dns => "DNS alone",
+            PeerVerification::Certificate => "its certificate",
+            PeerVerification::ParentCertificate => "the certificate of the domain above it",
+            PeerVerification::Dane => "DANE",
+            PeerVerification::Dns => "DNS alone",
         }
     }
 }

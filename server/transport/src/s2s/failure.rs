@@ -5,7 +5,7 @@ use std::fmt;
 use std::io::ErrorKind;
 use std::net::SocketAddr;
 
-use meerkat_net::tls::Distrust;
+use meerkat_net::tls::TrustError;
 use meerkat_net::xml_stream::StreamEnd;
 use meerkat_router::federation::outbound::refused_by_policy;
 use xmpp_core::s2s::dialback::Verdict;
@@ -13,10 +13,10 @@ use xmpp_core::s2s::outgoing;
 use xmpp_core::{Jid, StanzaError, StreamCondition};
 
 #[derive(Debug, Clone, PartialEq)]
-pub enum Failure {
+pub enum ConnectError {
     Policy,
     /// The cluster has no quorum, so this node cannot claim the route.
-    NoMajority,
+    NoQuorum,
     Dns(String),
     NoSuchDomain,
     NotOffered,
@@ -27,31 +27,33 @@ pub enum Failure {
     Timeout,
     NoTls,
     Handshake(String),
-    Certificate(Distrust),
+    Certificate(TrustError),
     External(String),
     Dialback(Verdict),
     Stream(Box<StreamEnd>),
 }
 
-impl Failure {
+impl ConnectError {
     /// Returns whether the domain definitely has no usable XMPP server.
     pub fn is_not_found(&self) -> bool {
         match self {
-            Failure::NoSuchDomain | Failure::NotOffered | Failure::PrivateAddress => true,
-            Failure::Stream(end) => matches!(&**end, StreamEnd::Received(Some(error))
+            ConnectError::NoSuchDomain
+            | ConnectError::NotOffered
+            | ConnectError::PrivateAddress => true,
+            ConnectError::Stream(end) => matches!(&**end, StreamEnd::Received(Some(error))
                 if matches!(error.condition, StreamCondition::HostUnknown | StreamCondition::HostGone)),
             _ => false,
         }
     }
 
     pub fn is_host_unknown(&self) -> bool {
-        matches!(self, Failure::Stream(end)
+        matches!(self, ConnectError::Stream(end)
             if matches!(&**end, StreamEnd::Received(Some(error)) if error.condition == StreamCondition::HostUnknown))
     }
 
     /// Returns whether the failure needs an operator's intervention, rather than a retry.
-    pub fn is_lasting(&self) -> bool {
-        use Failure::*;
+    pub fn is_permanent(&self) -> bool {
+        use ConnectError::*;
         self.is_not_found()
             || matches!(
                 self,
@@ -62,67 +64,73 @@ impl Failure {
     /// Ranks how far the attempt got. If several targets fail, the highest rank is reported.
     pub fn progress(&self) -> u8 {
         match self {
-            Failure::PrivateAddress | Failure::NoSuchDomain => 0,
-            Failure::Dns(_) | Failure::NoAddress(_) => 1,
-            Failure::Connect(..) | Failure::Timeout => 2,
-            Failure::Certificate(_) | Failure::External(_) | Failure::Dialback(_) => 4,
+            ConnectError::PrivateAddress | ConnectError::NoSuchDomain => 0,
+            ConnectError::Dns(_) | ConnectError::NoAddress(_) => 1,
+            ConnectError::Connect(..) | ConnectError::Timeout => 2,
+            ConnectError::Certificate(_)
+            | ConnectError::External(_)
+            | ConnectError::Dialback(_) => 4,
             _ => 3,
         }
     }
 
     pub fn to_error(&self, theirs: &Jid) -> StanzaError {
         let error = match self {
-            Failure::Policy => return refused_by_policy(theirs.as_str()),
+            ConnectError::Policy => return refused_by_policy(theirs.as_str()),
             failure if failure.is_not_found() => StanzaError::remote_server_not_found(),
             _ => StanzaError::remote_server_timeout(),
         };
-        error.with_text(self.sentence(theirs))
+        error.with_text(self.message(theirs))
     }
 
-    pub fn sentence(&self, theirs: &Jid) -> String {
+    pub fn message(&self, theirs: &Jid) -> String {
         format!("{theirs} cannot be reached: {self}")
     }
 }
 
-impl From<StreamEnd> for Failure {
-    fn from(end: StreamEnd) -> Failure {
-        Failure::Stream(Box::new(end))
+impl From<StreamEnd> for ConnectError {
+    fn from(end: StreamEnd) -> ConnectError {
+        ConnectError::Stream(Box::new(end))
     }
 }
 
-impl From<outgoing::Failure> for Failure {
-    fn from(failure: outgoing::Failure) -> Failure {
+impl From<outgoing::Failure> for ConnectError {
+    fn from(failure: outgoing::Failure) -> ConnectError {
         match failure {
             outgoing::Failure::Ended(error) => StreamEnd::Received(error).into(),
             outgoing::Failure::Protocol(error) => StreamEnd::Fault(error).into(),
-            outgoing::Failure::NoTls => Failure::NoTls,
-            outgoing::Failure::External(why) => Failure::External(why),
-            outgoing::Failure::Dialback(verdict) => Failure::Dialback(verdict),
+            outgoing::Failure::NoTls => ConnectError::NoTls,
+            outgoing::Failure::External(why) => ConnectError::External(why),
+            outgoing::Failure::Dialback(verdict) => ConnectError::Dialback(verdict),
         }
     }
 }
 
-impl fmt::Display for Failure {
+impl fmt::Display for ConnectError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Failure::Policy => f.write_str("it is refused by this server's policy"),
-            Failure::NoMajority => f.write_str("this server's cluster has no quorum"),
-            Failure::Dns(why) => write!(f, "the DNS lookup failed ({why})"),
-            Failure::NoSuchDomain => f.write_str("there is no such domain in DNS"),
-            Failure::NotOffered => {
+            ConnectError::Policy => f.write_str("it is refused by this server's policy"),
+            ConnectError::NoQuorum => f.write_str("this server's cluster has no quorum"),
+            ConnectError::Dns(why) => write!(f, "the DNS lookup failed ({why})"),
+            ConnectError::NoSuchDomain => f.write_str("there is no such domain in DNS"),
+            ConnectError::NotOffered => {
                 f.write_str("its DNS records declare that it has no XMPP server")
             }
-            Failure::NoAddress(host) => write!(f, "its server {host} has no address in DNS"),
-            Failure::PrivateAddress => {
+            ConnectError::NoAddress(host) => write!(f, "its server {host} has no address in DNS"),
+            ConnectError::PrivateAddress => {
                 f.write_str("its DNS records lead to a private address or a system port")
             }
-            Failure::Connect(address, kind) => write!(f, "failed to connect to {address} ({kind})"),
-            Failure::Timeout => f.write_str("the connection timed out"),
-            Failure::NoTls => f.write_str("it does not support TLS"),
-            Failure::Handshake(why) => write!(f, "the TLS handshake failed ({why})"),
-            Failure::Certificate(distrust) => write!(f, "its certificate {distrust}"),
-            Failure::External(why) => write!(f, "it refuses this server's certificate ({why})"),
-            Failure::Dialback(Verdict::Error(condition, text)) => {
+            ConnectError::Connect(address, kind) => {
+                write!(f, "failed to connect to {address} ({kind})")
+            }
+            ConnectError::Timeout => f.write_str("the connection timed out"),
+            ConnectError::NoTls => f.write_str("it does not support TLS"),
+            ConnectError::Handshake(why) => write!(f, "the TLS handshake failed ({why})"),
+            ConnectError::Certificate(distrust) => write!(f, "its certificate {distrust}"),
+            ConnectError::External(why) => {
+                write!(f, "it refuses this server's certificate ({why})")
+            }
+            ConnectError::Dialback(Verdict::Error(condition, text)) => {
                 let why = if text.is_empty() {
                     condition.as_str()
                 } else {
@@ -130,10 +138,10 @@ impl fmt::Display for Failure {
                 };
                 write!(f, "it could not verify this server by dialback ({why})")
             }
-            Failure::Dialback(_) => {
+            ConnectError::Dialback(_) => {
                 f.write_str("it rejected this server's dialback key as invalid")
             }
-            Failure::Stream(end) => end.fmt(f),
+            ConnectError::Stream(end) => end.fmt(f),
         }
     }
 }

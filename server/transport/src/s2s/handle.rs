@@ -8,7 +8,7 @@ use tokio::time::Instant;
 use xmpp_core::s2s::dialback::Verdict;
 use xmpp_core::s2s::{Pair, Proof};
 
-use super::connect::{Ground, Security};
+use super::connect::{PeerVerification, Security};
 use crate::exchange::Control;
 use crate::exchange::sender::Attachment;
 
@@ -39,14 +39,14 @@ pub struct StreamState {
 pub struct Authenticated {
     pub pair: Pair,
     pub proof: Proof,
-    pub ground: Ground,
+    pub verification: PeerVerification,
 }
 
 pub enum Command {
     /// Sends this route's stanzas. A domain pair that is new to the stream is first authenticated
     /// by dialback.
     Attach(Attachment),
-    Verified(Pair, Result<Ground, Verdict>),
+    Verified(Pair, Result<PeerVerification, Verdict>),
 }
 
 impl StreamHandle {
@@ -55,7 +55,7 @@ impl StreamHandle {
         let mut state = self.state.lock();
         if !self.control.is_closing() {
             state.commands.push(command);
-            self.control.call();
+            self.control.interrupt();
         }
     }
 

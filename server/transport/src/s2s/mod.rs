@@ -23,7 +23,7 @@ use std::time::Duration;
 use ahash::HashMap;
 use meerkat_config::Config;
 use meerkat_net::dns::{Dns, DnsError, dane_resolver};
-use meerkat_net::tls::{Tls, Trust};
+use meerkat_net::tls::{Tls, TrustStore};
 use meerkat_router::Router;
 use meerkat_router::federation::{Destination, Signal};
 use parking_lot::Mutex;
@@ -39,13 +39,13 @@ use status::RouteState;
 pub use status::StreamReport;
 
 /// Minimum time for which a domain's recent messages are remembered for deduplication.
-const REMEMBERED: Duration = Duration::from_secs(600);
+const DEDUP_WINDOW: Duration = Duration::from_secs(600);
 
 /// The federation state of this node: its streams, its routes and the history of remote domains.
 pub struct S2s {
     router: Arc<Router>,
     tls: Arc<Tls>,
-    trust: Trust,
+    trust: TrustStore,
     secret: Secret,
     /// Created on first use, so that a machine without name servers can still serve its clients.
     dns: Mutex<Option<Arc<Dns>>>,
@@ -60,7 +60,7 @@ pub struct S2s {
 
 impl S2s {
     /// Creates the federation state. The dialback `secret` must be the same on all nodes.
-    pub fn new(router: Arc<Router>, tls: Arc<Tls>, trust: Trust, secret: &[u8]) -> Arc<S2s> {
+    pub fn new(router: Arc<Router>, tls: Arc<Tls>, trust: TrustStore, secret: &[u8]) -> Arc<S2s> {
         let config = router.routes.config.load_full();
         let turns = || Semaphore::new(config.s2s.connecting as usize);
         Arc::new(S2s {
@@ -82,7 +82,7 @@ impl S2s {
         self.warn_of_unusable_dane();
         let mut opened = self.router.routes.federate();
         async move {
-            let mut ticks = tokio::time::interval(REMEMBERED);
+            let mut ticks = tokio::time::interval(DEDUP_WINDOW);
             loop {
                 tokio::select! {
                     Some(route) = opened.recv() => if let Destination::Server(pair) = route.destination.clone() {
@@ -103,7 +103,7 @@ impl S2s {
         self.domains
             .streams()
             .iter()
-            .for_each(|(_, stream)| stream.control.call());
+            .for_each(|(_, stream)| stream.control.interrupt());
         self.router
             .routes
             .all()

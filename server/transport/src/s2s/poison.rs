@@ -20,11 +20,11 @@ const BOUNCED: u32 = 5;
 #[derive(Default)]
 pub struct PoisonSearch {
     pub one_by_one: usize,
-    fruitless: u32,
+    failed_streams: u32,
 }
 
 impl PoisonSearch {
-    pub async fn follow(
+    pub async fn handle_stream_end(
         &mut self,
         detached: &mut Detached,
         route: &Route,
@@ -36,13 +36,13 @@ impl PoisonSearch {
             PolicyViolation | NotWellFormed | InvalidXml | RestrictedXml | BadFormat | ImproperAddressing | InvalidFrom
         ));
         let is_fruitless = !detached.has_answered && !detached.unconfirmed.is_empty();
-        self.fruitless = if is_fruitless && !matches!(detached.end, StreamEnd::Fault(_)) {
-            self.fruitless + 1
+        self.failed_streams = if is_fruitless && !matches!(detached.end, StreamEnd::Fault(_)) {
+            self.failed_streams + 1
         } else {
             0
         };
         if let [alone] = &detached.unconfirmed[..]
-            && (is_blamed || self.fruitless >= BOUNCED)
+            && (is_blamed || self.failed_streams >= BOUNCED)
         {
             let text = format!("{theirs} rejects this stanza: {}", detached.end);
             router
@@ -53,9 +53,9 @@ impl PoisonSearch {
                 )
                 .await;
             detached.unconfirmed.clear();
-            self.fruitless = 0;
+            self.failed_streams = 0;
         }
-        self.one_by_one = if is_blamed || self.fruitless >= SUSPECTED {
+        self.one_by_one = if is_blamed || self.failed_streams >= SUSPECTED {
             detached.unconfirmed.len()
         } else {
             0

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use ahash::HashMap;
 use lru::LruCache;
-use meerkat_base::rate_limit::token_bucket::Bucket;
+use meerkat_base::rate_limit::token_bucket::TokenBucket;
 use meerkat_base::time::Millis;
 use meerkat_router::federation::RecentMessages;
 use parking_lot::Mutex;
@@ -31,13 +31,13 @@ struct RemoteDomain {
     streams: Vec<Arc<StreamHandle>>,
     /// The last broken stream that can be resumed, and the time at which it broke.
     broken: Option<(Arc<StreamHandle>, Instant)>,
-    shared: Shared,
+    shared: DomainState,
 }
 
 /// The state that all streams of a domain share.
 #[derive(Clone)]
-pub struct Shared {
-    pub bucket: Arc<Mutex<Bucket>>,
+pub struct DomainState {
+    pub bucket: Arc<Mutex<TokenBucket>>,
     pub recent: Arc<RecentMessages>,
 }
 
@@ -68,14 +68,14 @@ impl RemoteDomains {
         theirs: &Jid,
         stream: &Arc<StreamHandle>,
         settings: &meerkat_config::S2s,
-    ) -> Option<Shared> {
+    ) -> Option<DomainState> {
         let mut live = self.live.lock();
         if stream.is_incoming && live.len() >= DOMAINS && !live.contains_key(theirs) {
             return None;
         }
         let domain = live.entry(theirs.clone()).or_insert_with(|| {
-            let shared = Shared {
-                bucket: Arc::new(Mutex::new(Bucket::new(None))),
+            let shared = DomainState {
+                bucket: Arc::new(Mutex::new(TokenBucket::new(None))),
                 recent: Arc::default(),
             };
             RemoteDomain {

@@ -14,10 +14,10 @@ use tokio::task::JoinSet;
 use tokio::time::timeout;
 
 use super::S2s;
-use super::failure::Failure;
+use super::failure::ConnectError;
 
 /// Maximum number of targets tried per domain, and of addresses per target.
-const TRIED: usize = 8;
+const MAX_TRIED: usize = 8;
 /// Delay before the next address is tried in parallel.
 const NEXT_ADDRESS: Duration = Duration::from_millis(250);
 
@@ -39,13 +39,15 @@ enum Source {
 
 impl S2s {
     /// Returns the hosts of a domain's server, in the order in which to try them.
-    pub(super) async fn targets(&self, theirs: &str) -> Result<Vec<Target>, Failure> {
+    pub(super) async fn targets(&self, theirs: &str) -> Result<Vec<Target>, ConnectError> {
         if let Some(remote) = self.config().s2s.addresses(theirs) {
             let (tls, source) = (remote.tls, Source::Configured);
-            let addresses = remote
-                .addresses
-                .iter()
-                .map(|at| (at.host().to_owned(), at.port().unwrap_or(tls.usual_port())));
+            let addresses = remote.addresses.iter().map(|at| {
+                (
+                    at.host().to_owned(),
+                    at.port().unwrap_or(tls.default_port()),
+                )
+            });
             return Ok(addresses
                 .map(|(host, port)| Target {
                     host,
@@ -75,7 +77,9 @@ impl S2s {
             // that record to be absent.
             let is_denied = !starttls?.is_empty();
             match direct {
-                Ok(records) if is_denied || !records.is_empty() => return Err(Failure::NotOffered),
+                Ok(records) if is_denied || !records.is_empty() => {
+                    return Err(ConnectError::NotOffered);
+                }
                 Ok(_) => {}
                 // The domain may have direct TLS only, so the error must stay a temporary one.
                 Err(error) => {
@@ -87,7 +91,7 @@ impl S2s {
         }
         Ok(vec![Target {
             host,
-            port: tls.usual_port(),
+            port: tls.default_port(),
             tls,
             source: Source::Fallback,
         }])
@@ -97,10 +101,10 @@ impl S2s {
         &self,
         target: &Target,
         within: Duration,
-    ) -> Result<(TcpStream, SocketAddr), Failure> {
-        let mut addresses = self.addresses(target).await?.into_iter().take(TRIED);
+    ) -> Result<(TcpStream, SocketAddr), ConnectError> {
+        let mut addresses = self.addresses(target).await?.into_iter().take(MAX_TRIED);
         let mut attempts = JoinSet::new();
-        let mut failure = Failure::PrivateAddress;
+        let mut failure = ConnectError::PrivateAddress;
         loop {
             if let Some(address) = addresses.next() {
                 attempts.spawn(async move {
@@ -109,8 +113,12 @@ impl S2s {
             }
             failure = match timeout(NEXT_ADDRESS, attempts.join_next()).await {
                 Ok(Some(Ok((address, Ok(Ok(stream)))))) => return Ok((stream, address)),
-                Ok(Some(Ok((address, Ok(Err(error)))))) => Failure::Connect(address, error.kind()),
-                Ok(Some(Ok((address, Err(_))))) => Failure::Connect(address, ErrorKind::TimedOut),
+                Ok(Some(Ok((address, Ok(Err(error)))))) => {
+                    ConnectError::Connect(address, error.kind())
+                }
+                Ok(Some(Ok((address, Err(_))))) => {
+                    ConnectError::Connect(address, ErrorKind::TimedOut)
+                }
                 Ok(None) => return Err(failure),
                 Ok(Some(Err(_))) | Err(_) => failure,
             };
@@ -119,7 +127,7 @@ impl S2s {
 
     /// Resolves a target to the addresses that may be used. Untrusted DNS records must not direct
     /// this server into its own network.
-    async fn addresses(&self, target: &Target) -> Result<Vec<SocketAddr>, Failure> {
+    async fn addresses(&self, target: &Target) -> Result<Vec<SocketAddr>, ConnectError> {
         let config = self.config();
         let is_configured = target.source == Source::Configured;
         let found = match target.host.parse() {
@@ -128,15 +136,15 @@ impl S2s {
             Err(_) if is_configured && config.general.name_servers.is_empty() => {
                 let found = tokio::net::lookup_host((target.host.as_str(), target.port)).await;
                 found
-                    .map_err(|error| Failure::Dns(error.to_string()))?
+                    .map_err(|error| ConnectError::Dns(error.to_string()))?
                     .map(|address| address.ip())
                     .collect()
             }
             Err(_) => self.dns()?.addresses(&target.host).await?,
         };
         match target.source {
-            Source::Fallback if found.is_empty() => return Err(Failure::NoSuchDomain),
-            _ if found.is_empty() => return Err(Failure::NoAddress(target.host.clone())),
+            Source::Fallback if found.is_empty() => return Err(ConnectError::NoSuchDomain),
+            _ if found.is_empty() => return Err(ConnectError::NoAddress(target.host.clone())),
             _ => {}
         }
         let is_usual_port = target.port >= 1024 || target.port == 443;
@@ -151,9 +159,9 @@ impl S2s {
     }
 }
 
-impl From<DnsError> for Failure {
-    fn from(error: DnsError) -> Failure {
-        Failure::Dns(error.to_string())
+impl From<DnsError> for ConnectError {
+    fn from(error: DnsError) -> ConnectError {
+        ConnectError::Dns(error.to_string())
     }
 }
 
@@ -178,7 +186,7 @@ fn in_order(records: Vec<(Srv, S2sTls)>, chance: &mut impl Rng) -> Vec<Target> {
         tls,
         source: Source::Srv,
     };
-    timed.into_iter().take(TRIED).map(target).collect()
+    timed.into_iter().take(MAX_TRIED).map(target).collect()
 }
 
 #[cfg(test)]

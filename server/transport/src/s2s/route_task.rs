@@ -26,7 +26,7 @@ use xmpp_core::s2s::Pair;
 use xmpp_core::{StreamCondition, StreamError};
 
 use super::S2s;
-use super::failure::Failure;
+use super::failure::ConnectError;
 use super::handle::{Command, StreamHandle};
 use super::poison::PoisonSearch;
 use super::status::RouteState;
@@ -50,10 +50,10 @@ pub struct RouteTask {
     pair: Pair,
     /// Consecutive attempts that produced no usable stream.
     attempts: u32,
-    failure: Failure,
+    failure: ConnectError,
     may_share: bool,
     /// The time at which the last stream ended, unless it was closed cleanly.
-    broke: Option<Instant>,
+    broke_at: Option<Instant>,
     poison: PoisonSearch,
     stored_reached: Millis,
 }
@@ -61,7 +61,7 @@ pub struct RouteTask {
 /// A period without a stream.
 struct Outage {
     since: Instant,
-    is_away: bool,
+    is_unreachable: bool,
     is_lost: bool,
     /// The time at which the oldest saved stanza must be bounced, or `None` if there is none.
     next_expiry: Option<Millis>,
@@ -78,9 +78,9 @@ impl RouteTask {
             route,
             pair,
             attempts: 0,
-            failure: Failure::NoMajority,
+            failure: ConnectError::NoQuorum,
             may_share: true,
-            broke: None,
+            broke_at: None,
             poison,
             stored_reached: 0,
         };
@@ -113,8 +113,11 @@ impl RouteTask {
                 sleep(SECOND / 4).await;
             }
         };
-        let is_held = self.meanwhile(&mut Outage::begin(false), claim).await == Some(true);
-        self.failure = Failure::Timeout;
+        let is_held = self
+            .await_with_expiry(&mut Outage::begin(false), claim)
+            .await
+            == Some(true);
+        self.failure = ConnectError::Timeout;
         if !is_held {
             self.route.signal(Signal::End);
         }
@@ -137,16 +140,19 @@ impl RouteTask {
                 self.s2s.clone(),
                 self.pair.clone(),
                 self.may_share,
-                self.broke,
+                self.broke_at,
             );
-            match self.meanwhile(&mut outage, Box::pin(attempt)).await? {
+            match self
+                .await_with_expiry(&mut outage, Box::pin(attempt))
+                .await?
+            {
                 Ok(stream) => return Some(stream),
                 Err(failure) => self.fail(failure),
             }
             self.attempts += 1;
             outage.next_expiry = Some(0);
-            if outage.is_away || self.failure.is_lasting() {
-                self.go_away(&mut outage).await;
+            if outage.is_unreachable || self.failure.is_permanent() {
+                self.mark_unreachable(&mut outage).await;
             }
             self.expire(&mut outage).await;
         }
@@ -166,26 +172,30 @@ impl RouteTask {
                 sleep_until(until.min(Instant::now() + SECOND / 4)).await;
             }
         };
-        self.meanwhile(outage, pause).await?;
+        self.await_with_expiry(outage, pause).await?;
         outage.next_try = None;
         // A presence resync alone keeps the route only if the domain was reachable recently.
         let resyncs = self.route.has_signal(Signal::Resync)
             && outage.since.elapsed() < LOST.max(SECOND * 3_600 * settings.wait_hours) + SECOND
-            && self.failure != Failure::Policy
+            && self.failure != ConnectError::Policy
             && self.was_reached().await;
-        (resyncs || self.has_waiting().await).then_some(())
+        (resyncs || self.has_pending().await).then_some(())
     }
 
     /// Awaits `work`, and meanwhile bounces stanzas that have expired. Returns `None` if the route
     /// must end.
-    async fn meanwhile<T>(&self, outage: &mut Outage, work: impl Future<Output = T>) -> Option<T> {
+    async fn await_with_expiry<T>(
+        &self,
+        outage: &mut Outage,
+        work: impl Future<Output = T>,
+    ) -> Option<T> {
         let mut work = std::pin::pin!(work);
         let mut ticks = tokio::time::interval_at(Instant::now() + SECOND, SECOND);
         let mut grace = None;
         loop {
             let state = RouteState::Down {
                 since: outage.since,
-                is_away: outage.is_away,
+                is_unreachable: outage.is_unreachable,
                 attempts: self.attempts,
                 next_try: outage.next_try,
             };
@@ -205,25 +215,25 @@ impl RouteTask {
                 }
                 _ = ticks.tick() => {}
             }
-            if !outage.is_away
+            if !outage.is_unreachable
                 && outage.since.elapsed() >= SECOND * self.s2s.config().s2s.connect_seconds
             {
-                self.go_away(outage).await;
+                self.mark_unreachable(outage).await;
             }
-            if outage.is_away {
+            if outage.is_unreachable {
                 self.expire(outage).await;
             }
         }
     }
 
-    fn fail(&mut self, failure: Failure) {
+    fn fail(&mut self, failure: ConnectError) {
         self.router.metrics.remote.connect_failures.add(1);
         self.failure = failure;
         self.s2s.record_failure(&self.pair, &self.failure);
     }
 
-    async fn go_away(&self, outage: &mut Outage) {
-        outage.is_away = true;
+    async fn mark_unreachable(&self, outage: &mut Outage) {
+        outage.is_unreachable = true;
         self.s2s.record_failure(&self.pair, &self.failure);
         self.router
             .refuse_unsaved(&self.route, &self.failure.to_error(&self.pair.theirs))
@@ -235,7 +245,9 @@ impl RouteTask {
         if !outage.is_claimed {
             return;
         }
-        if !outage.is_lost && (outage.since.elapsed() >= LOST || self.failure == Failure::Policy) {
+        if !outage.is_lost
+            && (outage.since.elapsed() >= LOST || self.failure == ConnectError::Policy)
+        {
             outage.is_lost = true;
             self.router.announce_route(&self.route, RouteEvent::Lost);
         }
@@ -245,7 +257,7 @@ impl RouteTask {
         }
         let briefly = u64::from(settings.connect_seconds) * 1000;
         let wait = match &self.failure {
-            Failure::Policy => 0,
+            ConnectError::Policy => 0,
             _ if self.was_reached().await => {
                 briefly.max(u64::from(settings.wait_hours) * 3_600_000)
             }
@@ -310,7 +322,7 @@ impl RouteTask {
         }
     }
 
-    async fn has_waiting(&self) -> bool {
+    async fn has_pending(&self) -> bool {
         self.route.take_signal(Signal::Recheck);
         self.route.queue(|queue| queue.stanzas() > 0)
             || match self.router.account_of(&self.route).await {
@@ -351,7 +363,7 @@ impl RouteTask {
         let mut is_flowing = false;
         let mut next_resync = Instant::now() + SHORT_PAUSE;
         loop {
-            Box::pin(self.tend(stream, &mut is_flowing)).await;
+            Box::pin(self.maintain_route(stream, &mut is_flowing)).await;
             tokio::select! {
                 biased;
                 detached = &mut ended => return detached.ok().map(Box::new),
@@ -366,7 +378,7 @@ impl RouteTask {
         }
     }
 
-    async fn tend(&mut self, stream: &StreamHandle, is_flowing: &mut bool) {
+    async fn maintain_route(&mut self, stream: &StreamHandle, is_flowing: &mut bool) {
         if self.route.has_signal(Signal::End) && !stream.control.is_closing() {
             // In a cluster another node takes over, so the peer must not assume that users went
             // offline.
@@ -377,7 +389,7 @@ impl RouteTask {
             );
         }
         self.router.fill_route(&self.route).await;
-        if *is_flowing == self.route.queue(|queue| queue.is_crowded()) {
+        if *is_flowing == self.route.queue(|queue| queue.is_backlogged()) {
             *is_flowing = !*is_flowing;
             self.router.set_flowing(&self.route, *is_flowing);
         }
@@ -400,7 +412,7 @@ impl RouteTask {
         let was_of_use = detached.has_answered || opened.elapsed() > 2 * SHORT_PAUSE;
         self.attempts = if was_of_use { 0 } else { self.attempts + 1 };
         self.poison
-            .follow(&mut detached, &self.route, &self.pair.theirs, &self.router)
+            .handle_stream_end(&mut detached, &self.route, &self.pair.theirs, &self.router)
             .await;
         let Detached {
             end,
@@ -416,7 +428,7 @@ impl RouteTask {
             // between two servers.
             self.attempts = self.attempts.max(u32::from(opened.elapsed() < SHORT_PAUSE));
         }
-        self.broke = (!end.is_orderly()).then(Instant::now);
+        self.broke_at = (!end.is_orderly()).then(Instant::now);
         self.failure = end.into();
         self.router
             .detach_route(
@@ -430,14 +442,14 @@ impl RouteTask {
         }
         self.store_reached(self.router.now()).await;
         self.expire(&mut Outage::begin(true)).await;
-        self.route.has_signal(Signal::Resync) || self.has_waiting().await
+        self.route.has_signal(Signal::Resync) || self.has_pending().await
     }
 
     async fn end(&self) {
         self.route.take_signal(Signal::Recheck);
         if !self.route.has_signal(Signal::End) {
             self.route.take_signal(Signal::Resync);
-        } else if !self.router.is_alone() && self.has_waiting().await {
+        } else if !self.router.is_alone() && self.has_pending().await {
             self.route.signal(Signal::Recheck);
         }
         self.s2s.set_state(&self.pair, None);
@@ -449,7 +461,7 @@ impl Outage {
     fn begin(is_claimed: bool) -> Outage {
         Outage {
             since: Instant::now(),
-            is_away: false,
+            is_unreachable: false,
             is_lost: false,
             next_expiry: Some(0),
             is_claimed,
@@ -465,9 +477,9 @@ async fn attempt(
     pair: Pair,
     may_share: bool,
     broke: Option<Instant>,
-) -> Result<Arc<StreamHandle>, Failure> {
+) -> Result<Arc<StreamHandle>, ConnectError> {
     if s2s.config().s2s.policy(pair.theirs.as_str()) == Policy::Refuse {
-        return Err(Failure::Policy);
+        return Err(ConnectError::Policy);
     }
     let mut streams = s2s.domains.streams_of(&pair.theirs);
     streams.retain(|stream| !stream.control.is_closing());

@@ -9,14 +9,14 @@ use xmpp_core::Jid;
 use xmpp_core::s2s::Pair;
 
 use super::S2s;
-use super::failure::Failure;
+use super::failure::ConnectError;
 use super::handle::StreamHandle;
 
 #[derive(Clone)]
 pub enum RouteState {
     Down {
         since: Instant,
-        is_away: bool,
+        is_unreachable: bool,
         attempts: u32,
         next_try: Option<Instant>,
     },
@@ -74,7 +74,10 @@ impl S2s {
         let is_away = |state: &Option<RouteState>| {
             i64::from(matches!(
                 state,
-                Some(RouteState::Down { is_away: true, .. })
+                Some(RouteState::Down {
+                    is_unreachable: true,
+                    ..
+                })
             ))
         };
         let (now, mut states) = (is_away(&state), self.states.lock());
@@ -85,13 +88,13 @@ impl S2s {
         self.router
             .metrics
             .remote
-            .routes_away
+            .routes_unreachable
             .add(now - is_away(&before));
     }
 
     /// Records a failed attempt. A reason is logged only once, however often it repeats.
-    pub(super) fn record_failure(&self, pair: &Pair, failure: &Failure) {
-        let sentence = failure.sentence(&pair.theirs);
+    pub(super) fn record_failure(&self, pair: &Pair, failure: &ConnectError) {
+        let sentence = failure.message(&pair.theirs);
         if self
             .domains
             .history(&pair.theirs, |history| {
@@ -170,7 +173,7 @@ impl S2s {
             RouteState::Open(stream) => StreamReport::of_stream(pair, "out", &stream),
             RouteState::Down {
                 since,
-                is_away,
+                is_unreachable: is_away,
                 attempts,
                 next_try,
             } => StreamReport {
@@ -192,7 +195,7 @@ impl S2s {
 
     async fn count_waiting(&self, route: &Route) -> Option<u64> {
         match self.router.account_of(route).await.ok()? {
-            Some(account) => self.router.store.count_waiting(account).await.ok(),
+            Some(account) => self.router.store.count_queued(account).await.ok(),
             None => Some(0),
         }
     }
@@ -252,7 +255,9 @@ impl StreamReport {
                 }
                 .to_string(),
             ),
-            verified_by: known.as_ref().map(|known| known.ground.as_str().into()),
+            verified_by: known
+                .as_ref()
+                .map(|known| known.verification.as_str().into()),
             confirmed_by: (direction == "out").then(|| stream.state.lock().confirm.into()),
             bidirectional: stream.is_bidi,
             ..StreamReport::new(

@@ -6,7 +6,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use meerkat_backends::postgres::{Options, Postgres};
-use meerkat_storage::archive::{End, Filter};
+use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::{Archive, Store, Users};
 use meerkat_tests::client::PASSWORD;
 use xmpp_core::{BareJid, Stanza, ns};
@@ -117,10 +117,10 @@ async fn archive_of(store: &Postgres, name: &str) -> HashMap<u64, usize> {
         .expect("failed to look up the account")
         .expect("the account does not exist")
         .number;
-    let (mut numbers, mut filter) = (HashMap::new(), Filter::default());
+    let (mut numbers, mut filter) = (HashMap::new(), ArchiveFilter::default());
     loop {
         let page = store
-            .archived(owner, &filter, End::Oldest, 1000)
+            .archived(owner, &filter, PageEnd::Oldest, 1000)
             .await
             .expect("failed to read the archive");
         let Some(last) = page.last() else {

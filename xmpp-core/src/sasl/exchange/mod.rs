@@ -74,11 +74,11 @@ pub struct Exchange {
 #[derive(Debug)]
 enum State {
     ExpectFirst,
-    AskedScram(scram::Asked),
+    ExpectScramSecret(scram::ExpectSecret),
     ExpectProof(scram::ExpectProof),
-    AskedPlain(Password),
+    ExpectPlainSecret(Password),
     Checking,
-    Over,
+    Finished,
 }
 
 impl Exchange {
@@ -104,10 +104,10 @@ impl Exchange {
             MAX_MESSAGE_BYTES
         };
         if message.len() > limit {
-            self.state = State::Over;
+            self.state = State::Finished;
             return Step::Failed(AuthError::Malformed);
         }
-        match std::mem::replace(&mut self.state, State::Over) {
+        match std::mem::replace(&mut self.state, State::Finished) {
             State::ExpectFirst => self.first(message, offer).unwrap_or_else(Step::Failed),
             State::ExpectProof(expect_proof) => match expect_proof.finish(message) {
                 Ok(server_final) => Step::Done(server_final.into_bytes()),
@@ -135,8 +135,8 @@ impl Exchange {
     /// Takes the password, for a backend that verifies passwords but provides no secrets. Returns
     /// `None` if the client has not sent one.
     pub fn take_password(&mut self) -> Option<Password> {
-        match std::mem::replace(&mut self.state, State::Over) {
-            State::AskedPlain(password) => {
+        match std::mem::replace(&mut self.state, State::Finished) {
+            State::ExpectPlainSecret(password) => {
                 self.state = State::Checking;
                 Some(password)
             }
@@ -149,7 +149,7 @@ impl Exchange {
 
     /// Supplies the result of the password check.
     pub fn checked(&mut self, right: bool) -> Step {
-        match std::mem::replace(&mut self.state, State::Over) {
+        match std::mem::replace(&mut self.state, State::Finished) {
             State::Checking if right => Step::Done(Vec::new()),
             State::Checking => Step::Failed(AuthError::WrongPassword),
             _ => Step::Failed(AuthError::Malformed),
@@ -160,14 +160,14 @@ impl Exchange {
         let (username, authzid);
         match self.mechanism {
             Mechanism::Scram { hash, plus } => {
-                let asked = scram::Asked::parse(hash, plus, offer, message)?;
+                let asked = scram::ExpectSecret::parse(hash, plus, offer, message)?;
                 (username, authzid) = (asked.username.clone(), asked.authzid.clone());
-                self.state = State::AskedScram(asked);
+                self.state = State::ExpectScramSecret(asked);
             }
             Mechanism::Plain => {
                 let message = PlainMessage::parse(message)?;
                 (username, authzid) = (message.username, message.authzid);
-                self.state = State::AskedPlain(message.password);
+                self.state = State::ExpectPlainSecret(message.password);
             }
             // These mechanisms have a single message, which the stream handles itself.
             Mechanism::Token(_) | Mechanism::OAuthBearer | Mechanism::Anonymous => {
@@ -178,13 +178,13 @@ impl Exchange {
     }
 
     fn answer_with(&mut self, secret: ScramSecret, nonce: &str, protection: Option<&str>) -> Step {
-        match std::mem::replace(&mut self.state, State::Over) {
-            State::AskedScram(asked) => {
+        match std::mem::replace(&mut self.state, State::Finished) {
+            State::ExpectScramSecret(asked) => {
                 let (expect_proof, server_first) = asked.challenge(secret, nonce, protection);
                 self.state = State::ExpectProof(expect_proof);
                 Step::Challenge(server_first.into_bytes())
             }
-            State::AskedPlain(password) => {
+            State::ExpectPlainSecret(password) => {
                 self.state = State::Checking;
                 Step::Check(PasswordCheck { secret, password })
             }

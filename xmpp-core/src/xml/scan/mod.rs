@@ -200,7 +200,7 @@ impl Scanner {
                 }
             }
             let mark = self.lex()?;
-            if let Some(frame) = self.pass(mark)? {
+            if let Some(frame) = self.handle_mark(mark)? {
                 return Ok(Some(frame));
             }
         }
@@ -333,7 +333,7 @@ impl Scanner {
         }
     }
 
-    fn pass(&mut self, mark: Mark) -> Result<Option<Frame>, StreamError> {
+    fn handle_mark(&mut self, mark: Mark) -> Result<Option<Frame>, StreamError> {
         match mark {
             Mark::Nothing => Ok(None),
             Mark::TooManyAttributes => Err(StreamError::exceeded(Exceeded::Attributes)),

@@ -13,7 +13,7 @@ use jsonwebtoken::DecodingKey;
 use jsonwebtoken::jwk::{AlgorithmParameters, Jwk};
 use meerkat_config::JwtDirectory;
 use meerkat_net::http_client::HttpClient;
-use meerkat_storage::authenticator::{Authenticator, Identified};
+use meerkat_storage::authenticator::{Authenticator, VerifiedIdentity};
 use meerkat_storage::{StoreError, StoreFut};
 use serde_json::Value;
 use tokio::sync::Mutex;
@@ -21,9 +21,10 @@ use tokio::time::Instant;
 
 use token::{Rejection, Token, identifier};
 
-/// The refresh interval of the key set. `AGAIN` applies instead when no cached key matches a token.
-const FRESH: Duration = Duration::from_secs(600);
-const AGAIN: Duration = Duration::from_secs(5);
+/// The refresh interval of the key set. `RETRY_INTERVAL` applies instead when no cached key matches
+/// a token.
+const REFRESH_INTERVAL: Duration = Duration::from_secs(600);
+const RETRY_INTERVAL: Duration = Duration::from_secs(5);
 
 pub struct Jwt {
     settings: JwtDirectory,
@@ -35,7 +36,7 @@ pub struct Jwt {
 #[derive(Default)]
 struct Keys {
     known: Vec<Jwk>,
-    asked: Option<Instant>,
+    fetched_at: Option<Instant>,
     failure: Option<String>,
 }
 
@@ -68,17 +69,17 @@ impl Jwt {
         };
         let mut keys = self.keys.lock().await;
         let pause = if keys.known.iter().any(|key| fits(&key)) {
-            FRESH
+            REFRESH_INTERVAL
         } else {
-            AGAIN
+            RETRY_INTERVAL
         };
-        if keys.asked.is_none_or(|asked| asked.elapsed() > pause) {
+        if keys.fetched_at.is_none_or(|asked| asked.elapsed() > pause) {
             keys.failure = self
                 .fetch(url.as_str())
                 .await
                 .map(|known| keys.known = known)
                 .err();
-            keys.asked = Some(Instant::now());
+            keys.fetched_at = Some(Instant::now());
         }
         let found: Vec<_> = keys
             .known
@@ -155,7 +156,7 @@ impl Authenticator for Jwt {
         user: Option<&'a str>,
         domain: &'a str,
         secret: &'a str,
-    ) -> StoreFut<'a, Option<Identified>> {
+    ) -> StoreFut<'a, Option<VerifiedIdentity>> {
         Box::pin(async move {
             let identified = match Token::parse(secret) {
                 Ok(token) => token

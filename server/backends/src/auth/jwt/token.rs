@@ -9,7 +9,7 @@ use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use jsonwebtoken::{Algorithm, DecodingKey};
 use meerkat_config::{EmailVerification, JwtDirectory};
-use meerkat_storage::authenticator::Identified;
+use meerkat_storage::authenticator::VerifiedIdentity;
 use serde_json::Value;
 use xmpp_core::BareJid;
 
@@ -99,7 +99,7 @@ impl Claims {
         settings: &JwtDirectory,
         domain: &str,
         now: SystemTime,
-    ) -> Result<Identified, Rejection> {
+    ) -> Result<VerifiedIdentity, Rejection> {
         let (claims, now) = (
             &self.0,
             now.duration_since(UNIX_EPOCH)
@@ -150,9 +150,9 @@ impl Claims {
         if settings.claim == "email" {
             self.check_email(settings.email_verification)?;
         }
-        Ok(Identified {
+        Ok(VerifiedIdentity {
             account,
-            until: Some((expires * 1000.0) as u64),
+            expires: Some((expires * 1000.0) as u64),
         })
     }
 

@@ -12,8 +12,8 @@ use ldap3::{
 };
 use meerkat_config::{LdapDirectory, Uri};
 use meerkat_net::http_client::happy_eyeballs::{connect, race};
-use meerkat_net::http_client::{Reach, tls_config};
-use meerkat_storage::authenticator::{Authenticator, Identified};
+use meerkat_net::http_client::{AddressPolicy, tls_config};
+use meerkat_storage::authenticator::{Authenticator, VerifiedIdentity};
 use meerkat_storage::{StoreError, StoreFut};
 use rustls::ClientConfig;
 use tokio::task::JoinSet;
@@ -181,7 +181,7 @@ async fn open(
     let port = authority
         .port_u16()
         .unwrap_or(if scheme == "ldaps" { 636 } else { 389 });
-    let stream = connect(Reach::Any.addresses(authority.host()).await?, port).await?;
+    let stream = connect(AddressPolicy::Any.addresses(authority.host()).await?, port).await?;
     let settings = LdapConnSettings::new()
         .set_config(tls)
         .set_starttls(starttls)
@@ -195,7 +195,7 @@ impl Authenticator for Ldap {
         user: Option<&'a str>,
         domain: &'a str,
         secret: &'a str,
-    ) -> StoreFut<'a, Option<Identified>> {
+    ) -> StoreFut<'a, Option<VerifiedIdentity>> {
         Box::pin(async move {
             // A bind without a password succeeds (RFC 4513 section 5.1.2).
             let Some(user) = user.filter(|_| !secret.is_empty()) else {
@@ -208,7 +208,10 @@ impl Authenticator for Ldap {
             if outcome == Outcome::Disabled {
                 tracing::info!(user, domain, "login rejected: the LDAP entry is disabled");
             }
-            Ok(Identified::by_password(user, domain).filter(|_| outcome == Outcome::Accepted))
+            Ok(
+                VerifiedIdentity::by_password(user, domain)
+                    .filter(|_| outcome == Outcome::Accepted),
+            )
         })
     }
 
@@ -220,7 +223,7 @@ impl Authenticator for Ldap {
         })
     }
 
-    fn is_withdrawn<'a>(&'a self, user: &'a str, domain: &'a str) -> StoreFut<'a, bool> {
+    fn is_deleted_or_disabled<'a>(&'a self, user: &'a str, domain: &'a str) -> StoreFut<'a, bool> {
         Box::pin(async move {
             Ok(self.check(user, domain, None).await.map_err(unavailable)? != Outcome::Accepted)
         })

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 
 use meerkat_config::permissions::{Denied, explain};
 
-use super::Files;
+use super::FileTotals;
 use crate::sqlite::backup::SYNC_BYTES;
 use crate::sqlite::suffixed;
 
@@ -39,14 +39,14 @@ pub enum Transfer {
 }
 
 /// A working directory that is deleted on drop. If a command is killed, the next one cleans up.
-pub struct Scratch {
-    folder: Unfinished,
+pub struct ScratchDir {
+    folder: UnfinishedDir,
     _lock: File,
 }
 
-impl Scratch {
-    pub fn create(path: &Path) -> Result<Scratch, CopyError> {
-        create_folder(path)?;
+impl ScratchDir {
+    pub fn create(path: &Path) -> Result<ScratchDir, CopyError> {
+        create_dir(path)?;
         let lock = File::open(path).map_err(at(path))?;
         match lock.try_lock() {
             Err(TryLockError::WouldBlock) => return Err(CopyError::InUse(path.to_owned())),
@@ -61,8 +61,8 @@ impl Scratch {
             };
             removed.map_err(at(&left))?;
         }
-        Ok(Scratch {
-            folder: Unfinished(path.to_owned()),
+        Ok(ScratchDir {
+            folder: UnfinishedDir(path.to_owned()),
             _lock: lock,
         })
     }
@@ -74,17 +74,17 @@ impl Scratch {
 
 /// A directory that has a temporary name until it is complete. It is deleted on drop unless
 /// `finish` was called.
-pub struct Unfinished(PathBuf);
+pub struct UnfinishedDir(PathBuf);
 
-impl Unfinished {
-    pub fn create(finished: &Path) -> Result<Unfinished, CopyError> {
+impl UnfinishedDir {
+    pub fn create(finished: &Path) -> Result<UnfinishedDir, CopyError> {
         if finished.symlink_metadata().is_ok() {
             return Err(CopyError::Exists(finished.to_owned()));
         }
-        finished.parent().map_or(Ok(()), create_folder)?;
+        finished.parent().map_or(Ok(()), create_dir)?;
         let path = suffixed(finished, ".unfinished");
         match DirBuilder::new().mode(0o700).create(&path) {
-            Ok(()) => Ok(Unfinished(path)),
+            Ok(()) => Ok(UnfinishedDir(path)),
             Err(error) if error.kind() == io::ErrorKind::AlreadyExists => {
                 Err(CopyError::Unfinished(path))
             }
@@ -97,12 +97,12 @@ impl Unfinished {
     }
 
     pub fn finish(self, finished: &Path) -> Result<(), CopyError> {
-        sync_folders(&self.0)?;
+        sync_dirs(&self.0)?;
         rename(&self.0, finished)
     }
 }
 
-impl Drop for Unfinished {
+impl Drop for UnfinishedDir {
     fn drop(&mut self) {
         // After `finish` the path does not exist. If removal fails, the next command reports the
         // leftover directory.
@@ -123,7 +123,7 @@ pub fn copy_file(from: &Path, to: &Path, transfer: Transfer) -> Result<Option<u6
     }
     // A killed command may have left a partial copy.
     remove(to)?;
-    to.parent().map_or(Ok(()), create_folder)?;
+    to.parent().map_or(Ok(()), create_dir)?;
     if transfer == Transfer::Link && fs::hard_link(from, to).is_ok() {
         return Ok(Some(bytes));
     }
@@ -140,7 +140,7 @@ pub fn open(path: &Path) -> Result<Option<File>, CopyError> {
 
 /// Creates a file and its parents, and returns its size.
 pub fn write_file(source: &mut impl Read, to: &Path) -> Result<u64, CopyError> {
-    to.parent().map_or(Ok(()), create_folder)?;
+    to.parent().map_or(Ok(()), create_dir)?;
     let mut target = OpenOptions::new()
         .write(true)
         .create_new(true)
@@ -160,7 +160,7 @@ pub fn write_file(source: &mut impl Read, to: &Path) -> Result<u64, CopyError> {
     }
 }
 
-fn create_folder(folder: &Path) -> Result<(), CopyError> {
+fn create_dir(folder: &Path) -> Result<(), CopyError> {
     DirBuilder::new()
         .recursive(true)
         .mode(0o700)
@@ -169,8 +169,8 @@ fn create_folder(folder: &Path) -> Result<(), CopyError> {
 }
 
 /// Recursively copies all files of a directory, if it exists.
-pub fn copy_folder(from: &Path, to: &Path, transfer: Transfer) -> Result<Files, CopyError> {
-    let mut copied = Files::default();
+pub fn copy_dir(from: &Path, to: &Path, transfer: Transfer) -> Result<FileTotals, CopyError> {
+    let mut copied = FileTotals::default();
     for file in files_below(from)? {
         let below = file.strip_prefix(from).unwrap_or(&file);
         copied.count(copy_file(&file, &to.join(below), transfer)?);
@@ -219,12 +219,12 @@ pub fn is_empty(folder: &Path) -> Result<bool, CopyError> {
 }
 
 /// Recursively syncs directories, which makes the names of their files durable.
-pub fn sync_folders(folder: &Path) -> Result<(), CopyError> {
+pub fn sync_dirs(folder: &Path) -> Result<(), CopyError> {
     if !folder.is_dir() {
         return Ok(());
     }
     for inner in entries(folder)?.iter().filter(|entry| entry.is_dir()) {
-        sync_folders(inner)?;
+        sync_dirs(inner)?;
     }
     File::open(folder)
         .and_then(|folder| folder.sync_all())
@@ -245,7 +245,7 @@ pub fn files_below(folder: &Path) -> Result<Vec<PathBuf>, CopyError> {
 
 /// When running as root, recursively changes the ownership of restored files to the owner of the
 /// data directory, which is the user that the server runs as.
-pub fn give_to_owner_of(data_dir: &Path, path: &Path) -> Result<(), CopyError> {
+pub fn chown_like(data_dir: &Path, path: &Path) -> Result<(), CopyError> {
     // Only root may change a file's owner. In Kubernetes the directory belongs to root, and the
     // server has group write access.
     if !rustix::process::geteuid().is_root() {
@@ -262,9 +262,7 @@ pub fn give_to_owner_of(data_dir: &Path, path: &Path) -> Result<(), CopyError> {
     } else {
         Vec::new()
     };
-    inner
-        .iter()
-        .try_for_each(|path| give_to_owner_of(data_dir, path))
+    inner.iter().try_for_each(|path| chown_like(data_dir, path))
 }
 
 /// Lists a directory. A missing directory counts as empty.

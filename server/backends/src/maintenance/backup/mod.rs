@@ -18,14 +18,14 @@ use std::io::Write;
 use std::path::{Path, PathBuf};
 
 use meerkat_config::Config;
-use meerkat_storage::{BlobKind, BlobPlace, StoreError, disk};
+use meerkat_storage::{BlobKind, BlobLocation, StoreError, disk};
 use serde::Serialize;
 
 use crate::sqlite::{self, backup as database};
-use crate::{cold_folder, sqlite_options, uploads_folder};
+use crate::{cold_dir, sqlite_options, uploads_dir};
 pub use archive::ArchiveError;
 pub use copying::CopyError;
-use copying::{Scratch, Transfer, Unfinished, copy_file, copy_folder};
+use copying::{ScratchDir, Transfer, UnfinishedDir, copy_dir, copy_file};
 pub use restore::{Source, restore};
 
 const DATABASE: &str = "meerkat.db";
@@ -43,7 +43,7 @@ pub enum BackupError {
     /// The database could not be read, copied or validated.
     Store(StoreError),
     /// A cold archive file is missing from this directory. It holds the only copy of its messages.
-    ColdFileGone(PathBuf),
+    ColdFileMissing(PathBuf),
     /// The given directory or archive contains no database.
     NoBackup(PathBuf),
     /// The destination of the restore already contains data.
@@ -52,23 +52,23 @@ pub enum BackupError {
 
 /// A summary of a backup's contents.
 #[derive(Debug, Serialize)]
-pub struct Contents {
+pub struct BackupContents {
     /// The number of accounts in the database.
     pub accounts: u64,
     /// The size of the database file.
     pub bytes: u64,
     /// Uploaded files (XEP-0363).
-    pub uploads: Files,
+    pub uploads: FileTotals,
     /// Files of the cold archive.
-    pub cold: Files,
+    pub cold: FileTotals,
     /// Files of the TLS directory.
-    pub tls: Files,
+    pub tls: FileTotals,
 }
 
 /// Totals for one kind of file in a backup.
 #[derive(Debug, Default, Clone, Copy, Serialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Files {
+pub struct FileTotals {
     /// The number of files copied.
     pub files: u64,
     /// The total size of the copied files.
@@ -86,16 +86,13 @@ pub async fn save(
     data_dir: &Path,
     folder: &Path,
     files: bool,
-) -> Result<Contents, BackupError> {
+) -> Result<BackupContents, BackupError> {
     // Without a trailing slash, which would put the suffix of the unfinished directory inside it.
     let folder: PathBuf = folder.components().collect();
-    let backup = Unfinished::create(&folder)?;
+    let backup = UnfinishedDir::create(&folder)?;
     let (mut contents, uploads) =
         snapshot(config, data_dir, backup.path(), files, Transfer::Copy).await?;
-    let (from, to) = (
-        uploads_folder(config, data_dir),
-        backup.path().join(UPLOADS),
-    );
+    let (from, to) = (uploads_dir(config, data_dir), backup.path().join(UPLOADS));
     contents.uploads = copy_blobs(&uploads, &from, &to, Transfer::Copy)?;
     backup.finish(&folder)?;
     Ok(contents)
@@ -108,11 +105,11 @@ pub async fn stream(
     data_dir: &Path,
     out: &mut dyn Write,
     files: bool,
-) -> Result<Contents, BackupError> {
+) -> Result<BackupContents, BackupError> {
     let sqlite = sqlite_options(config, data_dir);
     // Fails before any directory is created if there is no database.
     sqlite::tools::schema_status(&sqlite).await?;
-    let staging = Scratch::create(&sqlite::suffixed(&sqlite.path, ".backup.unfinished"))?;
+    let staging = ScratchDir::create(&sqlite::suffixed(&sqlite.path, ".backup.unfinished"))?;
     let (mut contents, uploads) =
         snapshot(config, data_dir, staging.path(), files, Transfer::Link).await?;
     let mut archive = archive::Writer::new(out);
@@ -120,7 +117,7 @@ pub async fn stream(
         archive.append(&file, file.strip_prefix(staging.path()).unwrap_or(&file))?;
     }
     drop(staging);
-    let from = uploads_folder(config, data_dir);
+    let from = uploads_dir(config, data_dir);
     contents.uploads = each_blob(&uploads, |path| {
         archive.append(&from.join(path), &Path::new(UPLOADS).join(path))
     })?;
@@ -136,9 +133,9 @@ async fn snapshot(
     folder: &Path,
     files: bool,
     transfer: Transfer,
-) -> Result<(Contents, Vec<BlobPlace>), BackupError> {
+) -> Result<(BackupContents, Vec<BlobLocation>), BackupError> {
     let sqlite = sqlite_options(config, data_dir);
-    let (cold_from, cold_to) = (cold_folder(config, data_dir), folder.join(COLD));
+    let (cold_from, cold_to) = (cold_dir(config, data_dir), folder.join(COLD));
     if files {
         // Copy cold files first: a file that is rewritten during the database copy is deleted, but
         // the copy may still refer to it.
@@ -151,12 +148,12 @@ async fn snapshot(
     }
     let copy = sqlite::Options::new(folder.join(DATABASE));
     database::copy(&sqlite, &copy.path).await?;
-    let mut contents = Contents {
+    let mut contents = BackupContents {
         accounts: database::accounts(&copy).await?,
         bytes: copying::finish_file(&copy.path)?,
-        uploads: Files::default(),
-        cold: Files::default(),
-        tls: Files::default(),
+        uploads: FileTotals::default(),
+        cold: FileTotals::default(),
+        tls: FileTotals::default(),
     };
     if !files {
         return Ok((contents, Vec::new()));
@@ -164,20 +161,20 @@ async fn snapshot(
     let places = database::places(&copy).await?;
     contents.cold = copy_blobs(&places.cold, &cold_from, &cold_to, transfer)?;
     if contents.cold.gone > 0 {
-        return Err(BackupError::ColdFileGone(cold_from));
+        return Err(BackupError::ColdFileMissing(cold_from));
     }
-    remove_others(&places.cold, &cold_to)?;
-    contents.tls = copy_folder(&data_dir.join(TLS), &folder.join(TLS), Transfer::Copy)?;
+    remove_unreferenced(&places.cold, &cold_to)?;
+    contents.tls = copy_dir(&data_dir.join(TLS), &folder.join(TLS), Transfer::Copy)?;
     Ok((contents, places.uploads))
 }
 
 /// Copies the blobs that are not yet in the destination.
 fn copy_blobs(
-    places: &[BlobPlace],
+    places: &[BlobLocation],
     from: &Path,
     to: &Path,
     transfer: Transfer,
-) -> Result<Files, CopyError> {
+) -> Result<FileTotals, CopyError> {
     each_blob(places, |path| {
         copy_file(&from.join(path), &to.join(path), transfer)
     })
@@ -186,10 +183,10 @@ fn copy_blobs(
 /// Calls `save` with the relative path of each blob on disk. `save` returns the size, or `None` for
 /// a missing file.
 fn each_blob<E>(
-    places: &[BlobPlace],
+    places: &[BlobLocation],
     mut save: impl FnMut(&Path) -> Result<Option<u64>, E>,
-) -> Result<Files, E> {
-    let mut saved = Files::default();
+) -> Result<FileTotals, E> {
+    let mut saved = FileTotals::default();
     for place in places {
         match place.kind == BlobKind::Disk {
             true => saved.count(save(&disk::path_of(&place.name))?),
@@ -200,7 +197,7 @@ fn each_blob<E>(
 }
 
 /// Removes files that were copied in advance, but that the database copy does not refer to.
-fn remove_others(places: &[BlobPlace], folder: &Path) -> Result<(), BackupError> {
+fn remove_unreferenced(places: &[BlobLocation], folder: &Path) -> Result<(), BackupError> {
     let named: HashSet<PathBuf> = places
         .iter()
         .map(|place| folder.join(disk::path_of(&place.name)))
@@ -213,7 +210,7 @@ fn remove_others(places: &[BlobPlace], folder: &Path) -> Result<(), BackupError>
     Ok(())
 }
 
-impl Files {
+impl FileTotals {
     /// Counts a file of the given size, or a missing file for `None`.
     fn count(&mut self, bytes: Option<u64>) {
         match bytes {
@@ -251,7 +248,7 @@ impl std::fmt::Display for BackupError {
             BackupError::Archive(error) => write!(f, "{error}"),
             // The reason names the affected file; a backup involves several.
             BackupError::Store(error) => f.write_str(error.reason()),
-            BackupError::ColdFileGone(folder) => write!(
+            BackupError::ColdFileMissing(folder) => write!(
                 f,
                 "a file of the cold archive is missing from {}: run `meerkatctl mam cold verify` to identify it, or try again if \
                  archives are being purged",

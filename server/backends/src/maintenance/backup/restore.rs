@@ -6,12 +6,12 @@ use std::path::{Path, PathBuf};
 
 use meerkat_config::Config;
 
-use super::copying::{
-    self, Scratch, Transfer, copy_folder, give_to_owner_of, is_empty, sync_folders,
+use super::copying::{self, ScratchDir, Transfer, chown_like, copy_dir, is_empty, sync_dirs};
+use super::{
+    BackupContents, BackupError, COLD, CopyError, DATABASE, FileTotals, TLS, UPLOADS, archive,
 };
-use super::{BackupError, COLD, Contents, CopyError, DATABASE, Files, TLS, UPLOADS, archive};
 use crate::sqlite::{self, backup as database, suffixed};
-use crate::{cold_folder, sqlite_options, uploads_folder};
+use crate::{cold_dir, sqlite_options, uploads_dir};
 
 /// The suffixes of a database and its logs. The log of one database must never be left beside
 /// another.
@@ -26,7 +26,7 @@ const SEAL_KEY: &str = "seal.key";
 /// The backup to restore from.
 pub enum Source<'a> {
     /// A directory written by `save`.
-    Folder(&'a Path),
+    Directory(&'a Path),
     /// A tar archive written by `stream`.
     Archive(&'a mut dyn Read),
 }
@@ -47,18 +47,18 @@ pub async fn restore(
     data_dir: &Path,
     source: Source<'_>,
     replace: bool,
-) -> Result<Contents, BackupError> {
+) -> Result<BackupContents, BackupError> {
     let target = Target {
         data_dir,
         database: sqlite_options(config, data_dir).path,
         folders: [
-            (UPLOADS, uploads_folder(config, data_dir)),
-            (COLD, cold_folder(config, data_dir)),
+            (UPLOADS, uploads_dir(config, data_dir)),
+            (COLD, cold_dir(config, data_dir)),
             (TLS, data_dir.join(TLS)),
         ],
         replace,
     };
-    if let Source::Folder(folder) = &source
+    if let Source::Directory(folder) = &source
         && !folder
             .join(DATABASE)
             .try_exists()
@@ -69,7 +69,7 @@ pub async fn restore(
     let lock_file = suffixed(&target.database, ".lock");
     let had_lock_file = lock_file.exists();
     let _lock = sqlite::lock_for_tool(&target.database)?;
-    give_to_owner_of(data_dir, &lock_file)?;
+    chown_like(data_dir, &lock_file)?;
     let restored = target.restore(source).await;
     if restored.is_err() && !had_lock_file {
         copying::remove(&lock_file)?;
@@ -79,16 +79,16 @@ pub async fn restore(
 
 impl Target<'_> {
     /// Restores the database last, because a server uses none of the other files without it.
-    async fn restore(&self, source: Source<'_>) -> Result<Contents, BackupError> {
+    async fn restore(&self, source: Source<'_>) -> Result<BackupContents, BackupError> {
         let mut database_files = DATABASE_FILES
             .iter()
             .map(|suffix| suffixed(&self.database, suffix));
         if let Some(file) = database_files.find(|file| !self.replace && file.exists()) {
             return Err(BackupError::HasData(file));
         }
-        let staging = Scratch::create(&suffixed(&self.database, ".restored.unfinished"))?;
+        let staging = ScratchDir::create(&suffixed(&self.database, ".restored.unfinished"))?;
         let (folder, transfer) = match source {
-            Source::Folder(folder) => (folder.to_owned(), Transfer::Copy),
+            Source::Directory(folder) => (folder.to_owned(), Transfer::Copy),
             Source::Archive(input) => {
                 let folder = staging.path().join("archive");
                 archive::extract(input, &folder)?;
@@ -98,25 +98,25 @@ impl Target<'_> {
                 (folder, Transfer::Link)
             }
         };
-        let folders = self.folders_to_fill(&folder)?;
+        let folders = self.dirs_to_restore(&folder)?;
         let from = sqlite::Options::new(folder.join(DATABASE));
-        database::examine(&from).await?;
+        database::validate(&from).await?;
         let copy = sqlite::Options::new(staging.path().join(DATABASE));
         database::copy(&from, &copy.path).await?;
-        database::revive(&copy.path).await?;
+        database::prepare_restored(&copy.path).await?;
         let accounts = database::accounts(&copy).await?;
         let bytes = copying::finish_file(&copy.path)?;
         let [uploads, cold, tls] = self.copy_files(&folders, transfer).inspect_err(|_| {
             let new = folders.iter().flatten().filter(|folder| folder.was_empty);
             new.for_each(|folder| copying::clear(&folder.to));
         })?;
-        give_to_owner_of(self.data_dir, &copy.path)?;
+        chown_like(self.data_dir, &copy.path)?;
         if self.replace {
             self.set_database_aside()?;
             self.replace_seal_key(&folder.join(TLS).join(SEAL_KEY))?;
         }
         copying::rename(&copy.path, &self.database)?;
-        Ok(Contents {
+        Ok(BackupContents {
             accounts,
             bytes,
             uploads,
@@ -125,7 +125,7 @@ impl Target<'_> {
         })
     }
 
-    fn folders_to_fill(&self, backup: &Path) -> Result<[Option<Folder>; 3], BackupError> {
+    fn dirs_to_restore(&self, backup: &Path) -> Result<[Option<RestoredDir>; 3], BackupError> {
         let mut folders = [None, None, None];
         for (folder, (name, to)) in folders.iter_mut().zip(&self.folders) {
             let from = backup.join(name);
@@ -139,7 +139,7 @@ impl Target<'_> {
             // Uploads and cold files never change, so they can be merged. A key and its certificate
             // cannot.
             if was_empty || *name != TLS {
-                *folder = Some(Folder {
+                *folder = Some(RestoredDir {
                     from,
                     to: to.clone(),
                     was_empty,
@@ -151,17 +151,17 @@ impl Target<'_> {
 
     fn copy_files(
         &self,
-        folders: &[Option<Folder>; 3],
+        folders: &[Option<RestoredDir>; 3],
         transfer: Transfer,
-    ) -> Result<[Files; 3], CopyError> {
-        let mut copied = [Files::default(); 3];
+    ) -> Result<[FileTotals; 3], CopyError> {
+        let mut copied = [FileTotals::default(); 3];
         for (files, folder) in copied.iter_mut().zip(folders) {
-            let Some(Folder { from, to, .. }) = folder else {
+            let Some(RestoredDir { from, to, .. }) = folder else {
                 continue;
             };
-            *files = copy_folder(from, to, transfer)?;
-            sync_folders(to)?;
-            give_to_owner_of(self.data_dir, to)?;
+            *files = copy_dir(from, to, transfer)?;
+            sync_dirs(to)?;
+            chown_like(self.data_dir, to)?;
         }
         Ok(copied)
     }
@@ -175,8 +175,8 @@ impl Target<'_> {
             copying::rename(&to, &suffixed(&to, REPLACED))?;
         }
         copying::copy_file(from, &to, Transfer::Copy)?;
-        sync_folders(&self.data_dir.join(TLS))?;
-        give_to_owner_of(self.data_dir, &to)
+        sync_dirs(&self.data_dir.join(TLS))?;
+        chown_like(self.data_dir, &to)
     }
 
     /// Renames the existing database and token key. Keeps only one previous copy, because a
@@ -200,7 +200,7 @@ impl Target<'_> {
 }
 
 /// A directory of the backup, and its destination.
-struct Folder {
+struct RestoredDir {
     from: PathBuf,
     to: PathBuf,
     was_empty: bool,

@@ -1,27 +1,27 @@
 //! Account writes: creation, credentials, bans, and removal with all of an account's data.
 
 use meerkat_base::time::Millis;
-use meerkat_storage::{AccountNumber, RosterLimits, StoreError, Written};
+use meerkat_storage::{AccountNumber, RosterLimits, StoreError, WriteResult};
 use sqlx::postgres::PgConnection;
 use xmpp_core::BareJid;
 use xmpp_core::sasl::ScramSecret;
 
 use super::roster::Parties;
-use crate::postgres::failure::{Failure, Named};
+use crate::postgres::failure::{ErrorContext, WriteFailure};
 use crate::postgres::rows::contact;
 
 /// Locks the account until the transaction ends. Fails if it does not exist.
 pub async fn lock_jid(
     connection: &mut PgConnection,
     jid: &BareJid,
-) -> Result<AccountNumber, Failure> {
+) -> Result<AccountNumber, WriteFailure> {
     let number: Option<i64> =
         sqlx::query_scalar("SELECT number FROM account WHERE jid = $1 FOR NO KEY UPDATE")
             .bind(jid.as_str())
             .fetch_optional(connection)
             .await?;
     let number = number.map(|number| AccountNumber(number as u64));
-    number.ok_or(Failure::Refused(StoreError::no_account(jid)))
+    number.ok_or(WriteFailure::Refused(StoreError::no_account(jid)))
 }
 
 pub async fn create(
@@ -30,7 +30,7 @@ pub async fn create(
     secrets: Vec<ScramSecret>,
     time: Millis,
     roster_epoch: u64,
-) -> Result<Written, Failure> {
+) -> Result<WriteResult, WriteFailure> {
     // If two requests race, the second waits for the first and then finds that the account exists.
     let number: Option<i64> = sqlx::query_scalar(
         "INSERT INTO account (jid, domain, created, roster_epoch)
@@ -49,14 +49,14 @@ pub async fn create(
     };
     let owner = AccountNumber(number as u64);
     set_secrets(connection, owner, secrets).await?;
-    Ok(Written::Account(owner))
+    Ok(WriteResult::Account(owner))
 }
 
 pub async fn set_secrets(
     connection: &mut PgConnection,
     owner: AccountNumber,
     secrets: Vec<ScramSecret>,
-) -> Result<Written, Failure> {
+) -> Result<WriteResult, WriteFailure> {
     let forget = sqlx::query("DELETE FROM secret WHERE owner = $1").bind(owner.0 as i64);
     forget.execute(&mut *connection).await?;
     for secret in secrets {
@@ -82,7 +82,7 @@ pub async fn set_secrets(
         .execute(&mut *connection)
         .await?;
     }
-    Ok(Written::Done)
+    Ok(WriteResult::Done)
 }
 
 pub async fn swap_secrets(
@@ -90,7 +90,7 @@ pub async fn swap_secrets(
     jid: &BareJid,
     expected: Vec<u8>,
     secrets: Vec<ScramSecret>,
-) -> Result<Written, Failure> {
+) -> Result<WriteResult, WriteFailure> {
     let owner = lock_jid(connection, jid).await?;
     let has_expected = sqlx::query_scalar(
         "SELECT EXISTS (SELECT FROM secret WHERE owner = $1 AND stored_key = $2)",
@@ -102,7 +102,7 @@ pub async fn swap_secrets(
         .await?;
     match has_expected {
         true => set_secrets(connection, owner, secrets).await,
-        false => Err(StoreError::another_password(jid).into()),
+        false => Err(StoreError::password_changed(jid).into()),
     }
 }
 
@@ -110,13 +110,13 @@ pub async fn set_ban(
     connection: &mut PgConnection,
     jid: &BareJid,
     reason: Option<String>,
-) -> Result<Written, Failure> {
+) -> Result<WriteResult, WriteFailure> {
     let ban = sqlx::query("UPDATE account SET banned = $1 WHERE jid = $2")
         .bind(reason)
         .bind(jid.as_str());
     match ban.execute(connection).await?.rows_affected() {
         0 => Err(StoreError::no_account(jid).into()),
-        _ => Ok(Written::Done),
+        _ => Ok(WriteResult::Done),
     }
 }
 
@@ -125,7 +125,7 @@ pub async fn set_last_logout(
     owner: AccountNumber,
     time: Millis,
     status: String,
-) -> Result<Written, Failure> {
+) -> Result<WriteResult, WriteFailure> {
     let set = sqlx::query(
         "UPDATE account SET last_logout = 'epoch'::timestamptz + $1 * interval '1 millisecond', last_status = $2
          WHERE number = $3",
@@ -139,7 +139,7 @@ pub async fn set_last_logout(
         .rows_affected()
     {
         0 => Err(StoreError::no_owner(owner).into()),
-        _ => Ok(Written::Done),
+        _ => Ok(WriteResult::Done),
     }
 }
 
@@ -147,9 +147,9 @@ pub async fn set_last_logout(
 /// afterwards in batches, and are inaccessible until then.
 pub async fn remove(
     connection: &mut PgConnection,
-    named: &Named,
+    named: &ErrorContext,
     jid: BareJid,
-) -> Result<Written, Failure> {
+) -> Result<WriteResult, WriteFailure> {
     // Lock the account and its contacts in order. A concurrent subscription waits, because the
     // account itself is locked.
     sqlx::query(
@@ -184,5 +184,5 @@ pub async fn remove(
     let remember =
         sqlx::query("INSERT INTO account_removed (number) VALUES ($1)").bind(owner.0 as i64);
     remember.execute(connection).await?;
-    Ok(Written::Effects(effects, Vec::new()))
+    Ok(WriteResult::Effects(effects, Vec::new()))
 }

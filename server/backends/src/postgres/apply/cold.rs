@@ -2,14 +2,17 @@
 
 use meerkat_base::time::Millis;
 use meerkat_storage::{
-    AccountNumber, ColdChange, ColdFile, ColdPart, MessageId, StoreError, Written,
+    AccountNumber, ColdChange, ColdFile, ColdPart, MessageId, StoreError, WriteResult,
 };
 use sqlx::postgres::PgConnection;
 
 use super::lock;
-use crate::postgres::failure::Failure;
+use crate::postgres::failure::WriteFailure;
 
-pub async fn apply(connection: &mut PgConnection, change: ColdChange) -> Result<Written, Failure> {
+pub async fn apply(
+    connection: &mut PgConnection,
+    change: ColdChange,
+) -> Result<WriteResult, WriteFailure> {
     match change {
         ColdChange::Note { place, due } => note(connection, &place, due).await?,
         ColdChange::Forget { place } => forget_note(connection, &place).await?,
@@ -31,7 +34,7 @@ pub async fn apply(connection: &mut PgConnection, change: ColdChange) -> Result<
             left,
         } => trim(connection, number, owner, left).await?,
     }
-    Ok(Written::Done)
+    Ok(WriteResult::Done)
 }
 
 /// Removes a deleted account from the catalogue, and marks its files as stale so that they are
@@ -71,7 +74,7 @@ async fn add(
     connection: &mut PgConnection,
     file: ColdFile,
     parts: &[ColdPart],
-) -> Result<(), Failure> {
+) -> Result<(), WriteFailure> {
     let column = |of: fn(&ColdPart) -> u64| {
         parts
             .iter()
@@ -132,7 +135,7 @@ async fn add(
     Ok(())
 }
 
-async fn swap(connection: &mut PgConnection, file: ColdFile) -> Result<(), Failure> {
+async fn swap(connection: &mut PgConnection, file: ColdFile) -> Result<(), WriteFailure> {
     let found: Option<(String, i64)> =
         sqlx::query_as("SELECT place, stale FROM cold_file WHERE number = $1 FOR UPDATE")
             .bind(file.number as i64)
@@ -166,7 +169,7 @@ async fn trim(
     number: u64,
     owner: AccountNumber,
     left: Option<(MessageId, u64)>,
-) -> Result<(), Failure> {
+) -> Result<(), WriteFailure> {
     lock(connection, owner).await?;
     let changed = match left {
         None => {

@@ -1,16 +1,16 @@
 //! Writes to the metadata of uploaded files.
 
-use meerkat_storage::{File, FileQuota, StoreError, Written};
+use meerkat_storage::{FileQuota, StoreError, UploadedFile, WriteResult};
 use sqlx::postgres::PgConnection;
 
 use super::lock;
-use crate::postgres::failure::Failure;
+use crate::postgres::failure::WriteFailure;
 
 pub async fn grant(
     connection: &mut PgConnection,
-    file: File,
+    file: UploadedFile,
     quota: FileQuota,
-) -> Result<Written, Failure> {
+) -> Result<WriteResult, WriteFailure> {
     let owner = file.owner.ok_or_else(|| StoreError::no_slot(&file.name))?;
     lock(connection, owner).await?;
     let (files, bytes): (i64, i64) = sqlx::query_as(
@@ -42,7 +42,7 @@ pub async fn grant(
     .bind(file.blob)
     .execute(connection)
     .await?;
-    Ok(Written::Done)
+    Ok(WriteResult::Done)
 }
 
 pub async fn store(
@@ -50,7 +50,7 @@ pub async fn store(
     name: &str,
     blob: &str,
     media_type: Option<String>,
-) -> Result<Written, Failure> {
+) -> Result<WriteResult, WriteFailure> {
     let store = sqlx::query(
         "UPDATE file SET stored = true, blob = $1, media_type = coalesce(media_type, $2)
          WHERE name = $3 AND NOT stored AND owner IS NOT NULL",
@@ -64,14 +64,17 @@ pub async fn store(
         .rows_affected()
     {
         0 => Err(StoreError::no_slot(name).into()),
-        _ => Ok(Written::Done),
+        _ => Ok(WriteResult::Done),
     }
 }
 
-pub async fn remove(connection: &mut PgConnection, name: &str) -> Result<Written, Failure> {
+pub async fn remove(
+    connection: &mut PgConnection,
+    name: &str,
+) -> Result<WriteResult, WriteFailure> {
     sqlx::query("DELETE FROM file WHERE name = $1")
         .bind(name)
         .execute(connection)
         .await?;
-    Ok(Written::Done)
+    Ok(WriteResult::Done)
 }

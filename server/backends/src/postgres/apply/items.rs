@@ -4,21 +4,21 @@ use std::collections::BTreeSet;
 
 use meerkat_base::time::Millis;
 use meerkat_storage::refusal::check_key;
-use meerkat_storage::{AccountNumber, StoreError, Written};
+use meerkat_storage::{AccountNumber, StoreError, WriteResult};
 use sqlx::postgres::PgConnection;
 use xmpp_core::Jid;
 
 use super::lock;
-use crate::postgres::failure::{Failure, Named};
+use crate::postgres::failure::{ErrorContext, WriteFailure};
 use crate::postgres::rows::full_jid;
 
 pub async fn block(
     connection: &mut PgConnection,
-    named: &Named,
+    named: &ErrorContext,
     owner: AccountNumber,
     jids: Vec<Jid>,
     limit: u32,
-) -> Result<Written, Failure> {
+) -> Result<WriteResult, WriteFailure> {
     lock(connection, owner).await?;
     let mut blocked = blocked(connection, named, owner).await?;
     let added: Vec<Jid> = jids
@@ -35,15 +35,15 @@ pub async fn block(
         .bind(texts)
         .execute(connection)
         .await?;
-    Ok(Written::Jids(added))
+    Ok(WriteResult::Jids(added))
 }
 
 pub async fn unblock(
     connection: &mut PgConnection,
-    named: &Named,
+    named: &ErrorContext,
     owner: AccountNumber,
     jids: Vec<Jid>,
-) -> Result<Written, Failure> {
+) -> Result<WriteResult, WriteFailure> {
     lock(connection, owner).await?;
     let mut blocked = blocked(connection, named, owner).await?;
     let removed: Vec<Jid> = match jids.is_empty() {
@@ -57,14 +57,14 @@ pub async fn unblock(
         .bind(texts)
         .execute(connection)
         .await?;
-    Ok(Written::Jids(removed))
+    Ok(WriteResult::Jids(removed))
 }
 
 async fn blocked(
     connection: &mut PgConnection,
-    named: &Named,
+    named: &ErrorContext,
     owner: AccountNumber,
-) -> Result<BTreeSet<Jid>, Failure> {
+) -> Result<BTreeSet<Jid>, WriteFailure> {
     let jids: Vec<String> = sqlx::query_scalar("SELECT jid FROM blocked WHERE owner = $1")
         .bind(owner.0 as i64)
         .fetch_all(connection)
@@ -81,7 +81,7 @@ pub async fn set(
     (collection, key): (&str, &str),
     value: &[u8],
     limit_bytes: u64,
-) -> Result<Written, Failure> {
+) -> Result<WriteResult, WriteFailure> {
     lock(connection, owner).await?;
     let (others, is_new): (i64, bool) = sqlx::query_as(
         "SELECT coalesce(sum(octet_length(key) + octet_length(value)) FILTER (WHERE key <> $3), 0)::bigint,
@@ -109,14 +109,14 @@ pub async fn set(
         .bind(value)
         .execute(connection)
         .await?;
-    Ok(Written::Done)
+    Ok(WriteResult::Done)
 }
 
 pub async fn remove(
     connection: &mut PgConnection,
     owner: AccountNumber,
     (collection, key): (&str, &str),
-) -> Result<Written, Failure> {
+) -> Result<WriteResult, WriteFailure> {
     lock(connection, owner).await?;
     let remove = sqlx::query("DELETE FROM item WHERE owner = $1 AND collection = $2 AND key = $3");
     remove
@@ -125,7 +125,7 @@ pub async fn remove(
         .bind(key)
         .execute(connection)
         .await?;
-    Ok(Written::Done)
+    Ok(WriteResult::Done)
 }
 
 /// Fails unless the item has the expected value.
@@ -134,7 +134,7 @@ pub async fn expect(
     owner: AccountNumber,
     (collection, key): (&str, &str),
     expected: Option<&[u8]>,
-) -> Result<(), Failure> {
+) -> Result<(), WriteFailure> {
     lock(connection, owner).await?;
     let read = sqlx::query_scalar(
         "SELECT value FROM item WHERE owner = $1 AND collection = $2 AND key = $3",
@@ -148,7 +148,7 @@ pub async fn expect(
     if value.as_deref() == expected {
         Ok(())
     } else {
-        Err(StoreError::another_value(collection, key).into())
+        Err(StoreError::value_changed(collection, key).into())
     }
 }
 
@@ -158,7 +158,7 @@ pub async fn set_shared(
     key: &str,
     value: &[u8],
     limit: u32,
-) -> Result<Written, Failure> {
+) -> Result<WriteResult, WriteFailure> {
     check_key(key)?;
     // Shared items have no account row to lock.
     let hold = sqlx::query("SELECT pg_advisory_xact_lock(19820, hashtext($1))").bind(collection);
@@ -181,7 +181,7 @@ pub async fn set_shared(
     .bind(i64::from(limit))
     .execute(connection)
     .await?;
-    Ok(Written::Done)
+    Ok(WriteResult::Done)
 }
 
 pub async fn swap_shared(
@@ -190,7 +190,7 @@ pub async fn swap_shared(
     key: &str,
     expected: Option<&[u8]>,
     value: &[u8],
-) -> Result<Written, Failure> {
+) -> Result<WriteResult, WriteFailure> {
     check_key(key)?;
     let swapped = match expected {
         None => sqlx::query(
@@ -208,8 +208,10 @@ pub async fn swap_shared(
         swapped
     };
     match swapped.execute(connection).await?.rows_affected() {
-        0 => Err(Failure::Refused(StoreError::another_value(collection, key))),
-        _ => Ok(Written::Done),
+        0 => Err(WriteFailure::Refused(StoreError::value_changed(
+            collection, key,
+        ))),
+        _ => Ok(WriteResult::Done),
     }
 }
 
@@ -231,7 +233,7 @@ pub async fn purge(
     owner: AccountNumber,
     before: Millis,
     limit: u32,
-) -> Result<Written, Failure> {
+) -> Result<WriteResult, WriteFailure> {
     // Clamp to the latest supported time (9999-12-31).
     let before = i64::try_from(before)
         .unwrap_or(i64::MAX)
@@ -258,5 +260,5 @@ pub async fn purge(
             .execute(&mut *connection)
             .await?;
     }
-    Ok(Written::Dropped(ids.len() as u64))
+    Ok(WriteResult::Dropped(ids.len() as u64))
 }

@@ -1,16 +1,16 @@
 //! Updates of saved messages.
 
-use meerkat_storage::{MessageId, Written};
+use meerkat_storage::{MessageId, WriteResult};
 use sqlx::postgres::PgConnection;
 
-use crate::postgres::failure::Failure;
+use crate::postgres::failure::WriteFailure;
 
 /// Replaces the stanza of a message, and drops its words from the search index.
 pub async fn replace(
     connection: &mut PgConnection,
     id: MessageId,
     stanza: &[u8],
-) -> Result<Written, Failure> {
+) -> Result<WriteResult, WriteFailure> {
     let replace = sqlx::query("UPDATE message SET stanza = $2 WHERE id = $1")
         .bind(id.0 as i64)
         .bind(stanza);
@@ -19,5 +19,5 @@ pub async fn replace(
         .bind(id.0 as i64)
         .execute(connection)
         .await?;
-    Ok(Written::Done)
+    Ok(WriteResult::Done)
 }

@@ -16,7 +16,9 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicI32, Ordering};
 use std::time::Duration;
 
-use meerkat_storage::{AccountNumber, Crowded, Doubt, Operation, StoreError, Write, Written};
+use meerkat_storage::{
+    AccountNumber, InDoubtCommit, Operation, QueueFull, StoreError, Write, WriteResult,
+};
 use parking_lot::Mutex;
 use sqlx::postgres::PgConnection;
 use sqlx::{Connection, Postgres, Transaction};
@@ -24,9 +26,9 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, timeout_at};
 
-use super::connect::Opening;
-use super::failure::{Failure, Meaning, Named, meaning};
-use super::pool::{Pool, Taken};
+use super::connect::OpenError;
+use super::failure::{ErrorClass, ErrorContext, WriteFailure, classify};
+use super::pool::{Pool, PooledConnection};
 use super::primary::history::Commit;
 use super::{Options, in_doubt_commit, leases, outbox};
 use crate::sql::pubsub;
@@ -36,10 +38,10 @@ use crate::sql::pubsub;
 const ATTEMPTS: u32 = 5;
 /// The time limit of one write, as a multiple of the statement timeout. Some writes need many
 /// statements.
-const STATEMENTS: u32 = 6;
+const STATEMENT_TIMEOUTS_PER_WRITE: u32 = 6;
 /// Writes are rejected while this many are in doubt. Each occupies PostgreSQL backends outside the
 /// pool, because a backend that waits for a synchronous standby outlives its connection.
-const IN_DOUBT: usize = 4;
+const MAX_IN_DOUBT: usize = 4;
 
 pub struct Changes(Arc<Inner>);
 
@@ -65,7 +67,7 @@ impl Changes {
         });
         let next_slot = AtomicI32::new(options.connections.max(1) as i32 + 1);
         let waiting = Arc::new(Semaphore::new(
-            options.waiting_writes.clamp(1, Semaphore::MAX_PERMITS),
+            options.max_queued_writes.clamp(1, Semaphore::MAX_PERMITS),
         ));
         let (slots, lookups) = (Mutex::new(slots.collect()), Mutex::default());
         Changes(Arc::new(Inner {
@@ -79,8 +81,8 @@ impl Changes {
     }
 
     /// Runs a write. It runs to completion even if the caller is cancelled.
-    pub async fn write(&self, write: Write) -> Result<Written, StoreError> {
-        let place = self.0.place()?;
+    pub async fn write(&self, write: Write) -> Result<WriteResult, StoreError> {
+        let place = self.0.reserve_queue_slot()?;
         let inner = self.0.clone();
         let written = tokio::spawn(async move {
             let _place = place;
@@ -93,29 +95,29 @@ impl Changes {
     pub fn waiting(&self) -> usize {
         self.0
             .options
-            .waiting_writes
+            .max_queued_writes
             .saturating_sub(self.0.waiting.available_permits())
     }
 }
 
 impl Inner {
-    fn place(&self) -> Result<OwnedSemaphorePermit, StoreError> {
+    fn reserve_queue_slot(&self) -> Result<OwnedSemaphorePermit, StoreError> {
         self.waiting
             .clone()
             .try_acquire_owned()
-            .map_err(|_| self.options.named.crowded(Crowded::Writes))
+            .map_err(|_| self.options.context.queue_full(QueueFull::Writes))
     }
 
-    async fn write(&self, write: Write) -> Result<Written, StoreError> {
+    async fn write(&self, write: Write) -> Result<WriteResult, StoreError> {
         let (begun, told) = (Instant::now(), outbox::event(&write));
         let outcome = self.try_write(write).await;
-        let (watch, took) = (&self.options.named.watch, begun.elapsed());
+        let (watch, took) = (&self.options.context.watch, begun.elapsed());
         // A write that conflicts with the data is not a database failure.
         let well = matches!(
             outcome,
             Ok(_) | Err(StoreError::Conflict(_) | StoreError::Full(_))
         );
-        watch.operated(Operation::PostgresWrite, took, well);
+        watch.operation_finished(Operation::PostgresWrite, took, well);
         if outcome.is_ok() {
             watch.committed(1, took);
         }
@@ -123,19 +125,19 @@ impl Inner {
         outcome
     }
 
-    async fn try_write(&self, write: Write) -> Result<Written, StoreError> {
-        let (named, primary) = (&self.options.named, &self.pool.primary);
+    async fn try_write(&self, write: Write) -> Result<WriteResult, StoreError> {
+        let (named, primary) = (&self.options.context, &self.pool.primary);
         primary
             .check_writable()
             .await
             .map_err(|error| named.counted(error))?;
         let mut taken = self
             .pool
-            .take()
+            .acquire()
             .await
             .map_err(|error| named.counted(error))?;
-        if self.writes_in_doubt() >= IN_DOUBT {
-            self.pool.give_back(taken);
+        if self.writes_in_doubt() >= MAX_IN_DOUBT {
+            self.pool.release(taken);
             let place = &named.place;
             let why = format!(
                 "{place} has not completed earlier commits: check its synchronous standbys"
@@ -154,14 +156,14 @@ impl Inner {
                 Ok(outcome) => break (outcome, true),
                 Err(failed) => failed,
             };
-            if attempt == ATTEMPTS || !failed.again {
-                break (Err(named.counted(failed.error)), !failed.lost);
+            if attempt == ATTEMPTS || !failed.retryable {
+                break (Err(named.counted(failed.error)), !failed.connection_lost);
             }
-            if failed.lost {
-                self.pool.forget_idle();
+            if failed.connection_lost {
+                self.pool.close_idle();
                 let reconnected = async {
                     primary.check_writable().await?;
-                    primary.connect().await.map_err(Opening::error)
+                    primary.connect().await.map_err(OpenError::error)
                 };
                 match reconnected.await {
                     Ok(connection) => (taken.connection, taken.backend) = connection,
@@ -181,7 +183,7 @@ impl Inner {
         }
         self.slots.lock().push(commit);
         if is_connection_good {
-            self.pool.give_back(taken);
+            self.pool.release(taken);
         }
         outcome
     }
@@ -196,23 +198,23 @@ impl Inner {
     /// error means that the attempt failed.
     async fn attempt(
         &self,
-        taken: &mut Taken,
+        taken: &mut PooledConnection,
         commit: Commit,
         write: Write,
-    ) -> Result<Result<Written, StoreError>, Failed> {
-        let failed = |error: &sqlx::Error| Failed {
-            lost: !meaning(error).keeps_connection(),
-            again: meaning(error) != Meaning::No,
-            error: self.options.named.error(error),
+    ) -> Result<Result<WriteResult, StoreError>, FailedAttempt> {
+        let failed = |error: &sqlx::Error| FailedAttempt {
+            connection_lost: !classify(error).keeps_connection(),
+            retryable: classify(error) != ErrorClass::Permanent,
+            error: self.options.context.error(error),
         };
         let (primary, backend, limit) = (
             &self.pool.primary,
             taken.backend,
-            self.options.statement_limit,
+            self.options.statement_timeout,
         );
         let preparing = self.prepare(&mut taken.connection, commit, write);
         let (written, transaction) = match primary
-            .supervise(backend, limit * STATEMENTS, preparing)
+            .supervise(backend, limit * STATEMENT_TIMEOUTS_PER_WRITE, preparing)
             .await
         {
             Ok(Ok(prepared)) => prepared,
@@ -226,10 +228,10 @@ impl Inner {
             .await;
         let error = match committed.and_then(|()| primary.record_commit(backend, commit)) {
             Ok(()) => return Ok(Ok(written)),
-            Err(error) if meaning(&error) == Meaning::Lost => error,
+            Err(error) if classify(&error) == ErrorClass::ConnectionLost => error,
             Err(error) => return Err(failed(&error)),
         };
-        self.pool.forget_idle();
+        self.pool.close_idle();
         // The reply was lost (delivery: unanswered-commit).
         match timeout_at(
             in_doubt_commit::deadline(sent),
@@ -239,24 +241,24 @@ impl Inner {
         {
             Ok(settled) => {
                 (taken.connection, taken.backend) = (settled.connection, settled.backend);
-                settled.first_id.map(|_| Ok(written)).ok_or(Failed {
-                    lost: false,
+                settled.first_id.map(|_| Ok(written)).ok_or(FailedAttempt {
+                    connection_lost: false,
                     ..failed(&error)
                 })
             }
             Err(_) => {
-                self.options.named.watch.in_doubt();
+                self.options.context.watch.in_doubt();
                 tracing::error!(%error, "the outcome of a commit is unknown");
                 let (doubt, resolver) =
-                    Doubt::new(failed(&error).error.reason().to_owned(), Some(written));
+                    InDoubtCommit::new(failed(&error).error.reason().to_owned(), Some(written));
                 self.lookups.lock().spawn(in_doubt_commit::resolve(
                     primary.clone(),
                     commit,
                     resolver,
                 ));
-                Err(Failed {
-                    lost: true,
-                    again: false,
+                Err(FailedAttempt {
+                    connection_lost: true,
+                    retryable: false,
                     error: StoreError::InDoubt(doubt),
                 })
             }
@@ -268,7 +270,7 @@ impl Inner {
         connection: &'c mut PgConnection,
         commit: Commit,
         write: Write,
-    ) -> Result<Result<(Written, Transaction<'c, Postgres>), StoreError>, sqlx::Error> {
+    ) -> Result<Result<(WriteResult, Transaction<'c, Postgres>), StoreError>, sqlx::Error> {
         let mut transaction = connection.begin().await?;
         let failure = match self.fill(&mut transaction, commit, write).await {
             Ok(written) => return Ok(Ok((written, transaction))),
@@ -278,8 +280,8 @@ impl Inner {
         // wait for its locks. If the connection is dead, the server rolls back.
         let ended = transaction.rollback().await;
         match failure {
-            Failure::Refused(error) => ended.map(|()| Err(error)),
-            Failure::Broken(error) => Err(error),
+            WriteFailure::Refused(error) => ended.map(|()| Err(error)),
+            WriteFailure::Broken(error) => Err(error),
         }
     }
 
@@ -288,7 +290,7 @@ impl Inner {
         connection: &mut PgConnection,
         commit: Commit,
         mut write: Write,
-    ) -> Result<Written, Failure> {
+    ) -> Result<WriteResult, WriteFailure> {
         sqlx::query("SELECT meerkat_note($1, $2, $3, $4, NULL)")
             .bind(commit.boot)
             .bind(commit.slot)
@@ -309,7 +311,7 @@ impl Inner {
             .outbox
             .as_ref()
             .and_then(|_| outbox::event(&write));
-        let written = apply(connection, &self.options.named, write).await?;
+        let written = apply(connection, &self.options.context, write).await?;
         if let Some(event) = event {
             outbox::put(connection, &event).await?;
         }
@@ -318,20 +320,20 @@ impl Inner {
 }
 
 /// A failed attempt.
-struct Failed {
+struct FailedAttempt {
     /// The connection is unusable.
-    lost: bool,
+    connection_lost: bool,
     /// Another attempt may succeed.
-    again: bool,
+    retryable: bool,
     error: StoreError,
 }
 
 /// Applies a write. The caller has already checked and unwrapped any lease.
 async fn apply(
     connection: &mut PgConnection,
-    named: &Named,
+    named: &ErrorContext,
     write: Write,
-) -> Result<Written, Failure> {
+) -> Result<WriteResult, WriteFailure> {
     match write {
         Write::CreateAccount {
             jid,
@@ -459,7 +461,7 @@ async fn apply(
 }
 
 /// Locks the account until the transaction ends. Fails if it does not exist.
-async fn lock(connection: &mut PgConnection, owner: AccountNumber) -> Result<(), Failure> {
+async fn lock(connection: &mut PgConnection, owner: AccountNumber) -> Result<(), WriteFailure> {
     let found: Option<i64> =
         sqlx::query_scalar("SELECT number FROM account WHERE number = $1 FOR NO KEY UPDATE")
             .bind(owner.0 as i64)
@@ -467,5 +469,5 @@ async fn lock(connection: &mut PgConnection, owner: AccountNumber) -> Result<(),
             .await?;
     found
         .map(|_| ())
-        .ok_or(Failure::Refused(StoreError::no_owner(owner)))
+        .ok_or(WriteFailure::Refused(StoreError::no_owner(owner)))
 }

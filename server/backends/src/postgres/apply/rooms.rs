@@ -1,10 +1,10 @@
 //! MUC room writes, each fenced by the room's epoch.
 
-use meerkat_storage::{AccountNumber, Fence, ItemChange, RoomWrite, StoreError, Written};
+use meerkat_storage::{AccountNumber, Fence, ItemChange, RoomWrite, StoreError, WriteResult};
 use sqlx::postgres::PgConnection;
 
 use super::{accounts, messages};
-use crate::postgres::failure::{Failure, Named};
+use crate::postgres::failure::{ErrorContext, WriteFailure};
 
 const CHANGE_ITEMS: &str = "WITH change AS (SELECT * FROM unnest($2::text[], $3::text[], $4::bytea[]) AS c (collection, key, value)),
     removed AS (DELETE FROM item USING change
@@ -14,13 +14,13 @@ const CHANGE_ITEMS: &str = "WITH change AS (SELECT * FROM unnest($2::text[], $3:
 
 pub async fn apply(
     connection: &mut PgConnection,
-    named: &Named,
+    named: &ErrorContext,
     write: RoomWrite,
-) -> Result<Written, Failure> {
+) -> Result<WriteResult, WriteFailure> {
     match write {
         RoomWrite::Create { jid, time, items } => {
             let created = accounts::create(connection, jid, Vec::new(), time, 0).await?;
-            if let Written::Account(room) = created {
+            if let WriteResult::Account(room) = created {
                 change_items(connection, room, &items).await?;
             }
             return Ok(created);
@@ -42,11 +42,11 @@ pub async fn apply(
             accounts::remove(connection, named, jid).await?;
         }
     }
-    Ok(Written::Done)
+    Ok(WriteResult::Done)
 }
 
 /// Checks the fence and locks the room, so that a new claim waits until the transaction ends.
-async fn lock(connection: &mut PgConnection, fence: Fence) -> Result<(), Failure> {
+async fn lock(connection: &mut PgConnection, fence: Fence) -> Result<(), WriteFailure> {
     let lock =
         sqlx::query("SELECT FROM account WHERE number = $1 AND epoch = $2 FOR NO KEY UPDATE");
     let row = lock
@@ -54,7 +54,7 @@ async fn lock(connection: &mut PgConnection, fence: Fence) -> Result<(), Failure
         .bind(fence.epoch as i64)
         .fetch_optional(connection)
         .await?;
-    row.map(drop).ok_or(StoreError::fence_passed().into())
+    row.map(drop).ok_or(StoreError::stale_fence().into())
 }
 
 async fn change_items(

@@ -5,16 +5,16 @@
 //! has for the other, and one statement per account writes them back.
 
 use meerkat_storage::roster::REMEMBERED_REMOVALS;
-use meerkat_storage::subscription::{Home, Pair, Party, Side};
+use meerkat_storage::subscription::{Pair, Party, RosterLocation, Side};
 use meerkat_storage::{
-    AccountNumber, RosterItem, RosterLimits, RosterVersion, StoreError, Written,
+    AccountNumber, RosterItem, RosterLimits, RosterVersion, StoreError, WriteResult,
 };
 use smallvec::SmallVec;
 use sqlx::postgres::PgConnection;
 use xmpp_core::BareJid;
 
 use super::lock;
-use crate::postgres::failure::{Failure, Named};
+use crate::postgres::failure::{ErrorContext, WriteFailure};
 use crate::postgres::rows::SideRow;
 
 /// Selects two accounts, each with its roster row for the other.
@@ -55,7 +55,7 @@ const PUT_PUSHED: &str = put_item!(
 );
 
 /// An account with its roster item for one contact.
-struct Own {
+struct AccountSide {
     number: AccountNumber,
     jid: String,
     version: RosterVersion,
@@ -65,12 +65,12 @@ struct Own {
 /// Applies a client's roster set.
 pub async fn set(
     connection: &mut PgConnection,
-    named: &Named,
+    named: &ErrorContext,
     owner: AccountNumber,
     contact: BareJid,
     (name, groups): (String, Vec<String>),
     limit: u32,
-) -> Result<Written, Failure> {
+) -> Result<WriteResult, WriteFailure> {
     let own = side(connection, named, owner, &contact).await?;
     let item = own
         .item
@@ -92,22 +92,22 @@ pub async fn set(
 /// Writes a roster item on behalf of the operator.
 pub async fn put(
     connection: &mut PgConnection,
-    named: &Named,
+    named: &ErrorContext,
     owner: AccountNumber,
     item: RosterItem,
     limit: u32,
-) -> Result<Written, Failure> {
+) -> Result<WriteResult, WriteFailure> {
     let own = side(connection, named, owner, &item.contact).await?;
     let request = own.item.as_ref().and_then(|item| item.request.clone());
-    list(connection, own, item.put_by_hand(request), limit).await
+    list(connection, own, item.normalized(request), limit).await
 }
 
 async fn list(
     connection: &mut PgConnection,
-    own: Own,
+    own: AccountSide,
     item: RosterItem,
     limit: u32,
-) -> Result<Written, Failure> {
+) -> Result<WriteResult, WriteFailure> {
     let is_new = !own.item.is_some_and(|item| item.listed);
     if is_new && limit < u32::MAX && counts(connection, own.number).await?.0 >= limit {
         return Err(StoreError::roster_full(limit).into());
@@ -121,15 +121,15 @@ async fn list(
         ..own.version
     };
     write_item(connection, own.number, &item, Some(version)).await?;
-    Ok(Written::Item(item, version))
+    Ok(WriteResult::Item(item, version))
 }
 
 pub async fn remove(
     connection: &mut PgConnection,
-    named: &Named,
+    named: &ErrorContext,
     owner: BareJid,
     contact: (BareJid, bool),
-) -> Result<Written, Failure> {
+) -> Result<WriteResult, WriteFailure> {
     let mut parties = Parties::new(connection, named);
     let mut pair = parties
         .pair((owner, true), contact, RosterLimits::NONE)
@@ -143,13 +143,13 @@ pub async fn remove(
 /// Loads and saves the local sides of a subscription.
 pub struct Parties<'a> {
     connection: &'a mut PgConnection,
-    named: &'a Named,
+    named: &'a ErrorContext,
     /// The parties that have a local account.
     owners: SmallVec<[(BareJid, AccountNumber); 2]>,
 }
 
 impl<'a> Parties<'a> {
-    pub fn new(connection: &'a mut PgConnection, named: &'a Named) -> Parties<'a> {
+    pub fn new(connection: &'a mut PgConnection, named: &'a ErrorContext) -> Parties<'a> {
         Parties {
             connection,
             named,
@@ -163,7 +163,7 @@ impl<'a> Parties<'a> {
         from: (BareJid, bool),
         to: (BareJid, bool),
         limits: RosterLimits,
-    ) -> Result<Pair, Failure> {
+    ) -> Result<Pair, WriteFailure> {
         let local = [&from, &to].into_iter().filter(|party| party.1);
         let local: Vec<&str> = local.map(|party| party.0.as_str()).collect();
         let hold =
@@ -178,7 +178,7 @@ impl<'a> Parties<'a> {
             .bind(from.0.as_str())
             .bind(to.0.as_str());
         let rows: Vec<SideRow> = rows.fetch_all(&mut *self.connection).await?;
-        let sides: Vec<Own> = rows
+        let sides: Vec<AccountSide> = rows
             .into_iter()
             .map(|row| own(row, self.named))
             .collect::<Result<_, _>>()?;
@@ -219,15 +219,15 @@ impl<'a> Parties<'a> {
 
     async fn home(
         &mut self,
-        sides: &[Own],
+        sides: &[AccountSide],
         (jid, local): &(BareJid, bool),
         limits: RosterLimits,
-    ) -> Result<Home, Failure> {
+    ) -> Result<RosterLocation, WriteFailure> {
         if !local {
-            return Ok(Home::Remote);
+            return Ok(RosterLocation::Remote);
         }
         let Some(own) = sides.iter().find(|own| own.jid == jid.as_str()) else {
-            return Ok(Home::Missing);
+            return Ok(RosterLocation::Missing);
         };
         self.owners.push((jid.clone(), own.number));
         let is_listed = own.item.as_ref().is_some_and(|item| item.listed);
@@ -235,7 +235,7 @@ impl<'a> Parties<'a> {
             true => counts(self.connection, own.number).await?,
             false => (0, 0),
         };
-        Ok(Home::Here(Side::new(
+        Ok(RosterLocation::Local(Side::new(
             own.version,
             own.item.clone(),
             listed,
@@ -243,11 +243,11 @@ impl<'a> Parties<'a> {
         )))
     }
 
-    pub async fn write_back(&mut self, pair: Pair) -> Result<(), Failure> {
+    pub async fn write_back(&mut self, pair: Pair) -> Result<(), WriteFailure> {
         let contacts = [pair.to.jid.clone(), pair.from.jid.clone()];
         for (party, contact) in [pair.from, pair.to].into_iter().zip(contacts) {
             let owner = self.owners.iter().find(|(jid, _)| *jid == party.jid);
-            if let (Home::Here(side), Some((_, owner))) = (party.home, owner)
+            if let (RosterLocation::Local(side), Some((_, owner))) = (party.home, owner)
                 && side.changed
             {
                 write_side(self.connection, *owner, &contact, side).await?;
@@ -350,10 +350,10 @@ async fn remember_removal(
 /// Locks the account and loads its item for `contact`. Fails if the account does not exist.
 async fn side(
     connection: &mut PgConnection,
-    named: &Named,
+    named: &ErrorContext,
     owner: AccountNumber,
     contact: &BareJid,
-) -> Result<Own, Failure> {
+) -> Result<AccountSide, WriteFailure> {
     lock(connection, owner).await?;
     let row = sqlx::query_as(SIDE)
         .bind(owner.0 as i64)
@@ -362,13 +362,13 @@ async fn side(
     Ok(own(row.await?, named)?)
 }
 
-fn own(row: SideRow, named: &Named) -> Result<Own, StoreError> {
+fn own(row: SideRow, named: &ErrorContext) -> Result<AccountSide, StoreError> {
     let SideRow {
         number,
         jid,
         roster,
     } = row;
-    Ok(Own {
+    Ok(AccountSide {
         number: AccountNumber(number as u64),
         jid,
         version: roster.version(),

@@ -8,7 +8,7 @@ use sqlx::Connection;
 use sqlx::postgres::PgConnection;
 
 use super::State;
-use crate::postgres::connect::{self, Opening, Server, Session};
+use crate::postgres::connect::{self, OpenError, Server, Session};
 use crate::postgres::writer::now;
 use crate::postgres::{Options, schema};
 
@@ -123,15 +123,15 @@ pub async fn inspect(
 pub async fn find_acceptable(
     options: &Options,
     state: &State,
-) -> Result<Result<Session, StoreError>, Opening> {
+) -> Result<Result<Session, StoreError>, OpenError> {
     let mut refused = None;
     for mut session in connect::find_primaries(options).await? {
-        let verified = connect::within(
-            options.statement_limit,
+        let verified = connect::with_timeout(
+            options.statement_timeout,
             verify(&mut session, options, state),
         )
         .await;
-        match verified.map_err(|error| Opening::of(error, &options.named))? {
+        match verified.map_err(|error| OpenError::of(error, &options.context))? {
             Ok(()) => return Ok(Ok(session)),
             Err(mismatch) => {
                 _ = refused.get_or_insert_with(|| refusal(options, session.host, mismatch))
@@ -139,7 +139,7 @@ pub async fn find_acceptable(
         }
     }
     Ok(Err(
-        refused.unwrap_or_else(|| connect::read_only(&options.named))
+        refused.unwrap_or_else(|| connect::read_only(&options.context))
     ))
 }
 
@@ -152,7 +152,7 @@ async fn verify(
     let Some(server) = session.server.filter(|_| *known != Lineage::default()) else {
         return Ok(Ok(()));
     };
-    if schema::look(&mut session.connection).await?.prepared < LINEAGE {
+    if schema::read_status(&mut session.connection).await?.prepared < LINEAGE {
         return Ok(lineage_of(server).continues(known));
     }
     let found = inspect(&mut session.connection, server, state.commits).await?;
@@ -228,7 +228,7 @@ pub fn refusal(options: &Options, host: usize, mismatch: Mismatch) -> StoreError
     StoreError::Unavailable(format!(
         "{} is refused at {}: {mismatch}. If it replaces the previous database on purpose, run \
          `meerkatctl db accept`",
-        options.named.place,
+        options.context.place,
         options.address(host)
     ))
 }

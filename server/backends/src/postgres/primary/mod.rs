@@ -26,7 +26,7 @@ use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, timeout};
 
 use super::Options;
-use super::connect::{self, Opening, Server, Session};
+use super::connect::{self, OpenError, Server, Session};
 use history::{Commit, LastCommits};
 use stalls::{STALL, Stalls};
 pub use state_file::State;
@@ -104,7 +104,7 @@ impl Primary {
         options: Arc<Options>,
         state: State,
         mut session: Session,
-    ) -> Result<(Arc<Primary>, Monitors), Opening> {
+    ) -> Result<(Arc<Primary>, Monitors), OpenError> {
         let status = Status {
             target: TargetState::Switching,
             is_silent: false,
@@ -139,27 +139,30 @@ impl Primary {
     }
 
     /// Opens a new connection to the target.
-    pub async fn connect(&self) -> Result<(PgConnection, Backend), Opening> {
+    pub async fn connect(&self) -> Result<(PgConnection, Backend), OpenError> {
         let mut attempts = ATTEMPTS;
         loop {
-            let (target, began) = (self.target().await.map_err(Opening::Late)?, Instant::now());
+            let (target, began) = (
+                self.target().await.map_err(OpenError::Unavailable)?,
+                Instant::now(),
+            );
             let failure = tokio::select! {
                 opened = connect::open(&self.options, target.host) => match opened {
                     // The host name may meanwhile resolve to another server.
                     Ok(session) if session.server == Some(target.server) => {
                         return Ok((session.connection, Backend { pid: session.pid, epoch: target.epoch }));
                     }
-                    Ok(_) => Opening::Late(self.changed_primary()),
+                    Ok(_) => OpenError::Unavailable(self.changed_primary()),
                     Err(failure) => failure,
                 },
-                () = self.until_epoch_ends(target.epoch) => Opening::Late(self.changed_primary()),
+                () = self.until_epoch_ends(target.epoch) => OpenError::Unavailable(self.changed_primary()),
             };
             self.poll_now.notify_waiters();
             attempts -= 1;
             // Retry if the connection was terminated immediately, or if a failover has completed.
             let may_succeed =
                 began.elapsed() < Duration::from_secs(1) || self.epoch() != target.epoch;
-            if attempts == 0 || !may_succeed || !matches!(failure, Opening::Late(_)) {
+            if attempts == 0 || !may_succeed || !matches!(failure, OpenError::Unavailable(_)) {
                 return Err(failure);
             }
         }
@@ -236,7 +239,7 @@ impl Primary {
             return Err(self.contested());
         }
         match self.target().await?.is_read_only {
-            true => Err(connect::read_only(&self.options.named)),
+            true => Err(connect::read_only(&self.options.context)),
             false => Ok(()),
         }
     }
@@ -272,7 +275,7 @@ impl Primary {
         let status = status
             .wait_for(|status| status.is_silent || status.is_commit_overdue)
             .await;
-        let place = &self.options.named.place;
+        let place = &self.options.context.place;
         StoreError::Unavailable(match status.is_ok_and(|status| status.is_silent) {
             true => format!("{place} does not respond"),
             false => {
@@ -287,7 +290,7 @@ impl Primary {
         if let TargetState::Up(target) = self.status.borrow().target {
             return Ok(target);
         }
-        let (mut status, limit) = (self.status.subscribe(), self.options.connect_limit);
+        let (mut status, limit) = (self.status.subscribe(), self.options.connect_timeout);
         let _ = timeout(
             limit,
             status.wait_for(|status| status.target != TargetState::Switching),
@@ -296,7 +299,7 @@ impl Primary {
         match &self.status.borrow().target {
             TargetState::Up(target) => Ok(*target),
             TargetState::Down(error) => Err(error.clone()),
-            TargetState::Switching => Err(connect::no_answer(&self.options.named, limit)),
+            TargetState::Switching => Err(connect::no_answer(&self.options.context, limit)),
         }
     }
 
@@ -339,14 +342,14 @@ impl Primary {
         StoreError::Unavailable(format!(
             "{} may be a copy: other nodes are still connected to its original. If this lasts, correct the URL and \
              delete database.json in this node's data directory",
-            self.options.named.place
+            self.options.context.place
         ))
     }
 
     fn changed_primary(&self) -> StoreError {
         StoreError::Unavailable(format!(
             "{} is failing over or restarting",
-            self.options.named.place
+            self.options.context.place
         ))
     }
 }

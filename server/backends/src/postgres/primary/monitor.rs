@@ -9,8 +9,8 @@ use tokio::time::{sleep, timeout};
 
 use super::selection::{Observation, Rejection};
 use super::{ATTEMPTS, Primary};
-use crate::postgres::connect::{self, Opening, Session};
-use crate::postgres::failure::{Meaning, meaning};
+use crate::postgres::connect::{self, OpenError, Session};
+use crate::postgres::failure::{ErrorClass, classify};
 
 /// The poll interval while there is a target.
 const POLL_EVERY: Duration = Duration::from_secs(1);
@@ -26,7 +26,7 @@ enum Polled {
     Answered(Box<Session>, Result<Observation, sqlx::Error>),
     /// The connection did not respond, but a new one succeeded.
     Overtaken(Box<Session>),
-    Unreachable(Opening),
+    Unreachable(OpenError),
 }
 
 pub async fn run(primary: Arc<Primary>, host: usize, session: Option<Session>) {
@@ -64,8 +64,8 @@ async fn check(
                 return (selected.is_ok() && is_reusable).then_some(session);
             }
             Polled::Answered(_, Err(error)) => {
-                let is_final = meaning(&error) != Meaning::Lost;
-                failure = Some(primary.options.named.error(&error));
+                let is_final = classify(&error) != ErrorClass::ConnectionLost;
+                failure = Some(primary.options.context.error(&error));
                 if is_final {
                     break;
                 }
@@ -74,12 +74,12 @@ async fn check(
                 primary.drop_connections_to(host);
                 session = Some(new);
             }
-            Polled::Unreachable(Opening::Late(error)) => {
+            Polled::Unreachable(OpenError::Unavailable(error)) => {
                 failure = Some(error);
                 break;
             }
             // The host is up, and existing connections may still work.
-            Polled::Unreachable(Opening::Busy(_) | Opening::Never(_))
+            Polled::Unreachable(OpenError::Busy(_) | OpenError::Permanent(_))
                 if primary.is_target(host) =>
             {
                 return None;
@@ -110,13 +110,13 @@ async fn poll(primary: &Primary, host: usize, session: Option<Box<Session>>) -> 
         sleep(SILENCE).await;
         match connect_eagerly(primary, host).await {
             Ok(new) => Polled::Overtaken(new),
-            Err(failure @ Opening::Late(_)) => Polled::Unreachable(failure),
-            Err(Opening::Busy(_) | Opening::Never(_)) => std::future::pending().await,
+            Err(failure @ OpenError::Unavailable(_)) => Polled::Unreachable(failure),
+            Err(OpenError::Busy(_) | OpenError::Permanent(_)) => std::future::pending().await,
         }
     };
     let observed = tokio::select! {
         biased;
-        observed = connect::within(primary.options.statement_limit, primary.observe(&mut session)) => observed,
+        observed = connect::with_timeout(primary.options.statement_timeout, primary.observe(&mut session)) => observed,
         replaced = replacement => return replaced,
     };
     Polled::Answered(session, observed)
@@ -124,7 +124,7 @@ async fn poll(primary: &Primary, host: usize, session: Option<Box<Session>>) -> 
 
 /// Starts connection attempts at intervals and returns the first result. An attempt to an
 /// unresponsive host hangs, while its name or address may point to a new primary at any moment.
-async fn connect_eagerly(primary: &Primary, host: usize) -> Result<Box<Session>, Opening> {
+async fn connect_eagerly(primary: &Primary, host: usize) -> Result<Box<Session>, OpenError> {
     let mut attempts = FuturesUnordered::new();
     let mut retries = if primary.is_target(host) {
         ATTEMPTS - 1
@@ -135,7 +135,9 @@ async fn connect_eagerly(primary: &Primary, host: usize) -> Result<Box<Session>,
         attempts.push(connect::open(&primary.options, host));
         match timeout(SILENCE, attempts.next()).await {
             // A backend may be terminated during its handshake.
-            Ok(Some(Err(Opening::Late(_)))) if attempts.is_empty() && retries > 0 => retries -= 1,
+            Ok(Some(Err(OpenError::Unavailable(_)))) if attempts.is_empty() && retries > 0 => {
+                retries -= 1
+            }
             Ok(Some(opened)) => return opened.map(Box::new),
             Ok(None) | Err(_) => {}
         }

@@ -5,8 +5,8 @@ use tokio::time::Instant;
 
 use super::history::{self, Inspection, LastCommits};
 use super::{Primary, Target, TargetState};
-use crate::postgres::connect::{self, Opening, Server, Session};
-use crate::postgres::failure::{Meaning, meaning};
+use crate::postgres::connect::{self, OpenError, Server, Session};
+use crate::postgres::failure::{ErrorClass, classify};
 
 /// The result of one poll.
 pub enum Observation {
@@ -28,7 +28,7 @@ impl Primary {
         // A standby keeps its connections through a promotion; a primary cannot become a standby
         // without a restart.
         if session.server.is_none() {
-            session.server = Server::behind(&mut session.connection).await?;
+            session.server = Server::identify(&mut session.connection).await?;
         }
         let Some(server) = session.server else {
             return Ok(Observation::Standby);
@@ -38,7 +38,7 @@ impl Primary {
             .is_some_and(|target| (target.host, target.server) == (session.host, server))
         {
             match self.stalls.resolve(&mut session.connection).await {
-                Err(error) if meaning(&error) == Meaning::No => {
+                Err(error) if classify(&error) == ErrorClass::Permanent => {
                     tracing::warn!(%error, "failed to check for stalled database backends");
                 }
                 resolved => resolved?,
@@ -50,15 +50,18 @@ impl Primary {
     }
 
     /// Makes the store's first connection its target.
-    pub(super) async fn select_first(&self, session: &mut Session) -> Result<(), Opening> {
-        let failed = |error| Opening::of(error, &self.options.named);
-        let observed = connect::within(self.options.statement_limit, self.observe(session)).await;
+    pub(super) async fn select_first(&self, session: &mut Session) -> Result<(), OpenError> {
+        let failed = |error| OpenError::of(error, &self.options.context);
+        let observed =
+            connect::with_timeout(self.options.statement_timeout, self.observe(session)).await;
         self.select(session, observed.map_err(failed)?)
             .await
             .map_err(failed)?;
         let rejection = self.selecting.lock().await[session.host].clone();
         rejection.map_or(Ok(()), |rejection| {
-            Err(Opening::Late(self.error_of(session.host, &rejection)))
+            Err(OpenError::Unavailable(
+                self.error_of(session.host, &rejection),
+            ))
         })
     }
 
@@ -99,14 +102,19 @@ impl Primary {
             return Ok(());
         }
         self.end_epoch(TargetState::Switching);
-        match connect::within(self.options.connect_limit, self.switch_to(session, server)).await {
+        match connect::with_timeout(
+            self.options.connect_timeout,
+            self.switch_to(session, server),
+        )
+        .await
+        {
             Ok(Ok(())) => Ok(()),
             Ok(Err(mismatch)) => {
                 self.record_rejection(&mut rejections, host, Rejection::Refused(mismatch));
                 Ok(())
             }
             Err(error) => {
-                let rejection = Rejection::Unreachable(self.options.named.error(&error));
+                let rejection = Rejection::Unreachable(self.options.context.error(&error));
                 self.record_rejection(&mut rejections, host, rejection);
                 Err(error)
             }
@@ -138,7 +146,7 @@ impl Primary {
                     .await?;
             if found.has_lost_commits {
                 *self.commits.lock() = LastCommits::default();
-                self.options.named.watch.rolled_back();
+                self.options.context.watch.rolled_back();
                 tracing::error!(
                     host = address,
                     timeline = server.timeline,
@@ -260,7 +268,7 @@ impl Primary {
     fn error_of(&self, host: usize, rejection: &Rejection) -> StoreError {
         match rejection {
             Rejection::Unreachable(error) => error.clone(),
-            Rejection::Standby => connect::read_only(&self.options.named),
+            Rejection::Standby => connect::read_only(&self.options.context),
             Rejection::Refused(mismatch) => history::refusal(&self.options, host, *mismatch),
         }
     }

@@ -95,7 +95,7 @@ fn unexpected(expected: &str, found: Option<SqlValue>) -> StoreError {
         Some(SqlValue::Text(_)) => "text",
         Some(SqlValue::Blob(_)) => "a blob",
     };
-    StoreError::Damaged(format!(
+    StoreError::Corrupt(format!(
         "invalid row in a PubSub table: expected {expected}, found {found}"
     ))
 }

@@ -195,7 +195,7 @@ fn bare_jid(text: &str) -> Result<BareJid, StoreError> {
 }
 
 fn invalid_jid(error: impl std::fmt::Display) -> StoreError {
-    StoreError::Damaged(format!("invalid JID in a PubSub table: {error}"))
+    StoreError::Corrupt(format!("invalid JID in a PubSub table: {error}"))
 }
 
 pub(super) fn counters(row: &mut SqlRow) -> Result<NodeCounters, StoreError> {

@@ -1,7 +1,7 @@
 //! PubSub writes. A write is fully planned before any row changes, because SQLite's writes share a
 //! commit without savepoints. A publish that replaces an item takes two round trips.
 
-use meerkat_storage::Written;
+use meerkat_storage::WriteResult;
 use meerkat_storage::pubsub::*;
 
 use super::SqlValue::{Blob, Number};
@@ -31,7 +31,7 @@ struct Plan {
 pub async fn apply<T: SqlTransaction>(
     sql: &mut T,
     write: PubsubWrite,
-) -> Result<Written, T::Failure> {
+) -> Result<WriteResult, T::Failure> {
     let mut plans = Vec::new();
     for change in &write.changes {
         plans.push(plan(sql, change).await?);
@@ -46,7 +46,7 @@ pub async fn apply<T: SqlTransaction>(
     }
     write.quota.check(before, after)?;
     for (change, plan) in write.changes.iter().zip(&mut plans) {
-        carry_out(sql, change, &mut plan.changed).await?;
+        execute(sql, change, &mut plan.changed).await?;
     }
     if let Some(account) = write
         .changes
@@ -57,7 +57,7 @@ pub async fn apply<T: SqlTransaction>(
         sql.rows(USAGE, &[account.0, after.nodes, after.bytes].map(Number))
             .await?;
     }
-    Ok(Written::Nodes(
+    Ok(WriteResult::Nodes(
         plans.into_iter().map(|plan| plan.changed).collect(),
     ))
 }
@@ -167,7 +167,7 @@ async fn plan<T: SqlTransaction>(sql: &mut T, change: &NodeChange) -> Result<Pla
     })
 }
 
-async fn carry_out<T: SqlTransaction>(
+async fn execute<T: SqlTransaction>(
     sql: &mut T,
     change: &NodeChange,
     changed: &mut ChangedNode,

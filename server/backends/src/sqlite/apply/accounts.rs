@@ -2,23 +2,23 @@
 
 use meerkat_base::time::Millis;
 use meerkat_storage::subscription::Effect;
-use meerkat_storage::{AccountNumber, RosterLimits, StoreError, Written};
+use meerkat_storage::{AccountNumber, RosterLimits, StoreError, WriteResult};
 use sqlx::SqliteConnection;
 use xmpp_core::BareJid;
 use xmpp_core::date::format_utc;
 use xmpp_core::sasl::ScramSecret;
 
-use super::sides::Sides;
-use crate::sqlite::failure::{Failure, Named};
+use super::sides::RosterWorkingSet;
+use crate::sqlite::failure::{ErrorContext, WriteFailure};
 use crate::sqlite::read::contact;
 
 pub async fn number(
     connection: &mut SqliteConnection,
     jid: &BareJid,
-) -> Result<AccountNumber, Failure> {
+) -> Result<AccountNumber, WriteFailure> {
     find(connection, jid)
         .await?
-        .ok_or(Failure::Refused(StoreError::no_account(jid)))
+        .ok_or(WriteFailure::Refused(StoreError::no_account(jid)))
 }
 
 async fn find(
@@ -38,7 +38,7 @@ pub async fn create(
     secrets: Vec<ScramSecret>,
     time: Millis,
     roster_epoch: u64,
-) -> Result<Written, Failure> {
+) -> Result<WriteResult, WriteFailure> {
     if find(connection, &jid).await?.is_some() {
         return Err(StoreError::account_exists(&jid).into());
     }
@@ -53,14 +53,14 @@ pub async fn create(
     .await?;
     let owner = AccountNumber(number as u64);
     set_secrets(connection, owner, secrets).await?;
-    Ok(Written::Account(owner))
+    Ok(WriteResult::Account(owner))
 }
 
 pub async fn set_secrets(
     connection: &mut SqliteConnection,
     owner: AccountNumber,
     secrets: Vec<ScramSecret>,
-) -> Result<Written, Failure> {
+) -> Result<WriteResult, WriteFailure> {
     let forget = sqlx::query("DELETE FROM secret WHERE owner = ?").bind(owner.0 as i64);
     forget.execute(&mut *connection).await?;
     for secret in secrets {
@@ -84,7 +84,7 @@ pub async fn set_secrets(
         .execute(&mut *connection)
         .await?;
     }
-    Ok(Written::Done)
+    Ok(WriteResult::Done)
 }
 
 pub async fn swap_secrets(
@@ -92,7 +92,7 @@ pub async fn swap_secrets(
     jid: &BareJid,
     expected: Vec<u8>,
     secrets: Vec<ScramSecret>,
-) -> Result<Written, Failure> {
+) -> Result<WriteResult, WriteFailure> {
     let owner = number(connection, jid).await?;
     let has_expected = sqlx::query_scalar(
         "SELECT EXISTS (SELECT 1 FROM secret WHERE owner = ? AND stored_key = ?)",
@@ -104,7 +104,7 @@ pub async fn swap_secrets(
         .await?;
     match has_expected {
         true => set_secrets(connection, owner, secrets).await,
-        false => Err(StoreError::another_password(jid).into()),
+        false => Err(StoreError::password_changed(jid).into()),
     }
 }
 
@@ -112,13 +112,13 @@ pub async fn set_ban(
     connection: &mut SqliteConnection,
     jid: &BareJid,
     reason: Option<String>,
-) -> Result<Written, Failure> {
+) -> Result<WriteResult, WriteFailure> {
     let ban = sqlx::query("UPDATE account SET banned = ? WHERE jid = ?")
         .bind(reason)
         .bind(jid.as_str());
     match ban.execute(connection).await?.rows_affected() {
         0 => Err(StoreError::no_account(jid).into()),
-        _ => Ok(Written::Done),
+        _ => Ok(WriteResult::Done),
     }
 }
 
@@ -126,9 +126,9 @@ pub async fn set_ban(
 /// afterwards in batches, and are inaccessible until then.
 pub async fn remove(
     connection: &mut SqliteConnection,
-    named: &Named,
+    named: &ErrorContext,
     jid: BareJid,
-) -> Result<(AccountNumber, Vec<Effect>), Failure> {
+) -> Result<(AccountNumber, Vec<Effect>), WriteFailure> {
     let owner = number(connection, &jid).await?;
     let contacts: Vec<String> =
         sqlx::query_scalar("SELECT contact FROM roster WHERE owner = ? ORDER BY contact")
@@ -140,7 +140,7 @@ pub async fn remove(
         .map(|text| contact(text, named))
         .collect::<Result<_, _>>()?;
     let pairs: Vec<[&BareJid; 2]> = contacts.iter().map(|contact| [&jid, contact]).collect();
-    let mut sides = Sides::of(connection, named, &pairs).await?;
+    let mut sides = RosterWorkingSet::of(connection, named, &pairs).await?;
     let mut effects = Vec::new();
     for contact in &contacts {
         let contact = (contact.clone(), sides.has(contact));

@@ -2,18 +2,18 @@
 
 use meerkat_base::time::Millis;
 use meerkat_storage::{
-    AccountNumber, ColdChange, ColdFile, ColdPart, MessageId, StoreError, Written,
+    AccountNumber, ColdChange, ColdFile, ColdPart, MessageId, StoreError, WriteResult,
 };
 use serde_json::json;
 use sqlx::SqliteConnection;
 
 use super::exists;
-use crate::sqlite::failure::Failure;
+use crate::sqlite::failure::WriteFailure;
 
 pub async fn apply(
     connection: &mut SqliteConnection,
     change: ColdChange,
-) -> Result<Written, Failure> {
+) -> Result<WriteResult, WriteFailure> {
     match change {
         ColdChange::Note { place, due } => note(connection, &place, due).await?,
         ColdChange::Forget { place } => forget_note(connection, &place).await?,
@@ -35,7 +35,7 @@ pub async fn apply(
             left,
         } => trim(connection, number, owner, left).await?,
     }
-    Ok(Written::Done)
+    Ok(WriteResult::Done)
 }
 
 /// Removes a deleted account from the catalogue, and marks its files as stale so that they are
@@ -84,7 +84,7 @@ async fn add(
     connection: &mut SqliteConnection,
     file: ColdFile,
     parts: &[ColdPart],
-) -> Result<(), Failure> {
+) -> Result<(), WriteFailure> {
     let rows = parts
         .iter()
         .map(|part| json!([part.owner.0, part.first.0, part.last.0, part.entries]));
@@ -131,7 +131,7 @@ async fn add(
     Ok(())
 }
 
-async fn swap(connection: &mut SqliteConnection, file: ColdFile) -> Result<(), Failure> {
+async fn swap(connection: &mut SqliteConnection, file: ColdFile) -> Result<(), WriteFailure> {
     let found: Option<(String, i64)> =
         sqlx::query_as("SELECT place, stale FROM cold_file WHERE number = ?1")
             .bind(file.number as i64)
@@ -165,7 +165,7 @@ async fn trim(
     number: u64,
     owner: AccountNumber,
     left: Option<(MessageId, u64)>,
-) -> Result<(), Failure> {
+) -> Result<(), WriteFailure> {
     exists(connection, owner).await?;
     let changed = match left {
         None => {

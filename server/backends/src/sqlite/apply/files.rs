@@ -1,17 +1,17 @@
 //! Writes to the metadata of uploaded files.
 
-use meerkat_storage::{File, FileQuota, StoreError, Written};
+use meerkat_storage::{FileQuota, StoreError, UploadedFile, WriteResult};
 use sqlx::SqliteConnection;
 use xmpp_core::date::format_utc;
 
 use super::exists;
-use crate::sqlite::failure::Failure;
+use crate::sqlite::failure::WriteFailure;
 
 pub async fn grant(
     connection: &mut SqliteConnection,
-    file: File,
+    file: UploadedFile,
     quota: FileQuota,
-) -> Result<Written, Failure> {
+) -> Result<WriteResult, WriteFailure> {
     let owner = file.owner.ok_or_else(|| StoreError::no_slot(&file.name))?;
     exists(connection, owner).await?;
     let (files, bytes): (i64, i64) = sqlx::query_as(
@@ -40,7 +40,7 @@ pub async fn grant(
     .bind(file.blob)
     .execute(connection)
     .await?;
-    Ok(Written::Done)
+    Ok(WriteResult::Done)
 }
 
 pub async fn store(
@@ -48,7 +48,7 @@ pub async fn store(
     name: &str,
     blob: &str,
     media_type: Option<String>,
-) -> Result<Written, Failure> {
+) -> Result<WriteResult, WriteFailure> {
     let store = sqlx::query(
         "UPDATE file SET stored = 1, blob = ?, media_type = ifnull(media_type, ?)
          WHERE name = ? AND stored = 0 AND owner IS NOT NULL",
@@ -62,14 +62,17 @@ pub async fn store(
         .rows_affected()
     {
         0 => Err(StoreError::no_slot(name).into()),
-        _ => Ok(Written::Done),
+        _ => Ok(WriteResult::Done),
     }
 }
 
-pub async fn remove(connection: &mut SqliteConnection, name: &str) -> Result<Written, Failure> {
+pub async fn remove(
+    connection: &mut SqliteConnection,
+    name: &str,
+) -> Result<WriteResult, WriteFailure> {
     sqlx::query("DELETE FROM file WHERE name = ?")
         .bind(name)
         .execute(connection)
         .await?;
-    Ok(Written::Done)
+    Ok(WriteResult::Done)
 }

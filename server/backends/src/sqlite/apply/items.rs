@@ -1,21 +1,21 @@
 //! Writes to block lists and key-value collections.
 
 use meerkat_storage::refusal::check_key;
-use meerkat_storage::{AccountNumber, StoreError, Written};
+use meerkat_storage::{AccountNumber, StoreError, WriteResult};
 use sqlx::SqliteConnection;
 use xmpp_core::Jid;
 
 use super::exists;
-use crate::sqlite::failure::{Failure, Named};
+use crate::sqlite::failure::{ErrorContext, WriteFailure};
 use crate::sqlite::read::full_jid;
 
 pub async fn block(
     connection: &mut SqliteConnection,
-    named: &Named,
+    named: &ErrorContext,
     owner: AccountNumber,
     jids: Vec<Jid>,
     limit: u32,
-) -> Result<Written, Failure> {
+) -> Result<WriteResult, WriteFailure> {
     exists(connection, owner).await?;
     let mut blocked = blocked(connection, named, owner).await?;
     let added: Vec<Jid> = jids
@@ -33,21 +33,21 @@ pub async fn block(
             .execute(&mut *connection)
             .await?;
     }
-    Ok(Written::Jids(added))
+    Ok(WriteResult::Jids(added))
 }
 
 pub async fn unblock(
     connection: &mut SqliteConnection,
-    named: &Named,
+    named: &ErrorContext,
     owner: AccountNumber,
     jids: Vec<Jid>,
-) -> Result<Written, Failure> {
+) -> Result<WriteResult, WriteFailure> {
     exists(connection, owner).await?;
     let mut blocked = blocked(connection, named, owner).await?;
     if jids.is_empty() {
         let remove = sqlx::query("DELETE FROM blocked WHERE owner = ?").bind(owner.0 as i64);
         remove.execute(connection).await?;
-        return Ok(Written::Jids(blocked.into_iter().collect()));
+        return Ok(WriteResult::Jids(blocked.into_iter().collect()));
     }
     let removed: Vec<Jid> = jids.iter().filter_map(|jid| blocked.take(jid)).collect();
     for jid in &removed {
@@ -58,14 +58,14 @@ pub async fn unblock(
             .execute(&mut *connection)
             .await?;
     }
-    Ok(Written::Jids(removed))
+    Ok(WriteResult::Jids(removed))
 }
 
 async fn blocked(
     connection: &mut SqliteConnection,
-    named: &Named,
+    named: &ErrorContext,
     owner: AccountNumber,
-) -> Result<std::collections::BTreeSet<Jid>, Failure> {
+) -> Result<std::collections::BTreeSet<Jid>, WriteFailure> {
     let jids: Vec<String> = sqlx::query_scalar("SELECT jid FROM blocked WHERE owner = ?")
         .bind(owner.0 as i64)
         .fetch_all(connection)
@@ -82,7 +82,7 @@ pub async fn set(
     (collection, key): (&str, &str),
     value: &[u8],
     limit_bytes: u64,
-) -> Result<Written, Failure> {
+) -> Result<WriteResult, WriteFailure> {
     exists(connection, owner).await?;
     let (others, is_new): (i64, bool) = sqlx::query_as(
         "SELECT ifnull(sum(octet_length(key) + octet_length(value)) FILTER (WHERE key <> ?3), 0),
@@ -109,14 +109,14 @@ pub async fn set(
         .bind(value)
         .execute(connection)
         .await?;
-    Ok(Written::Done)
+    Ok(WriteResult::Done)
 }
 
 pub async fn remove(
     connection: &mut SqliteConnection,
     owner: AccountNumber,
     (collection, key): (&str, &str),
-) -> Result<Written, Failure> {
+) -> Result<WriteResult, WriteFailure> {
     exists(connection, owner).await?;
     let remove = sqlx::query("DELETE FROM item WHERE owner = $1 AND collection = $2 AND key = $3");
     remove
@@ -125,7 +125,7 @@ pub async fn remove(
         .bind(key)
         .execute(connection)
         .await?;
-    Ok(Written::Done)
+    Ok(WriteResult::Done)
 }
 
 /// Fails unless the item has the expected value.
@@ -134,7 +134,7 @@ pub async fn expect(
     owner: AccountNumber,
     (collection, key): (&str, &str),
     expected: Option<&[u8]>,
-) -> Result<(), Failure> {
+) -> Result<(), WriteFailure> {
     let read = sqlx::query_scalar(
         "SELECT value FROM item WHERE owner = $1 AND collection = $2 AND key = $3",
     );
@@ -147,7 +147,7 @@ pub async fn expect(
     if value.as_deref() == expected {
         Ok(())
     } else {
-        Err(StoreError::another_value(collection, key).into())
+        Err(StoreError::value_changed(collection, key).into())
     }
 }
 
@@ -157,7 +157,7 @@ pub async fn set_shared(
     key: &str,
     value: &[u8],
     limit: u32,
-) -> Result<Written, Failure> {
+) -> Result<WriteResult, WriteFailure> {
     check_key(key)?;
     // A replaced value counts as the newest for eviction.
     let set =
@@ -175,7 +175,7 @@ pub async fn set_shared(
     .bind(i64::from(limit))
     .execute(connection)
     .await?;
-    Ok(Written::Done)
+    Ok(WriteResult::Done)
 }
 
 pub async fn swap_shared(
@@ -184,7 +184,7 @@ pub async fn swap_shared(
     key: &str,
     expected: Option<&[u8]>,
     value: &[u8],
-) -> Result<Written, Failure> {
+) -> Result<WriteResult, WriteFailure> {
     check_key(key)?;
     let swapped = match expected {
         None => sqlx::query(
@@ -202,7 +202,9 @@ pub async fn swap_shared(
         swapped
     };
     match swapped.execute(connection).await?.rows_affected() {
-        0 => Err(Failure::Refused(StoreError::another_value(collection, key))),
-        _ => Ok(Written::Done),
+        0 => Err(WriteFailure::Refused(StoreError::value_changed(
+            collection, key,
+        ))),
+        _ => Ok(WriteResult::Done),
     }
 }

@@ -14,18 +14,18 @@ pub mod sides;
 
 use meerkat_base::time::Millis;
 use meerkat_storage::outbox::AccountEvent;
-use meerkat_storage::{AccountNumber, Finish, MessageId, StoreError, Write, Written};
+use meerkat_storage::{AccountNumber, Finish, MessageId, StoreError, Write, WriteResult};
 use sqlx::SqliteConnection;
 use xmpp_core::BareJid;
 
 use super::delete::{clear_cold, purge};
-use super::failure::{Failure, Named};
+use super::failure::{ErrorContext, WriteFailure};
 use super::logouts::{self, Logout};
 use super::outbox::{self, Events};
 use super::schema;
 use super::writer::time;
 use crate::sql::pubsub;
-use sides::Sides;
+use sides::RosterWorkingSet;
 
 /// A write requested by the server, or an internal operation of the store.
 pub enum Change {
@@ -38,7 +38,7 @@ pub enum Change {
     /// Checks that the database is writable.
     Probe,
     /// Updates the full-text index for a search. Runs before the commit.
-    FindText,
+    UpdateTextIndex,
     /// Indexes the tail's messages that are older than this time. Runs before the commit.
     IndexOld(Millis),
     /// Deletes the archive entries of up to `limit` messages that are in cold files.
@@ -53,12 +53,15 @@ pub enum Change {
 
 impl Change {
     /// Returns whether the change only needs work before the commit, and has no effect within it.
-    pub fn only_asks(&self) -> bool {
-        matches!(self, Change::Probe | Change::FindText | Change::IndexOld(_))
+    pub fn is_pre_commit_only(&self) -> bool {
+        matches!(
+            self,
+            Change::Probe | Change::UpdateTextIndex | Change::IndexOld(_)
+        )
     }
 
     /// Returns the time up to which the tail must be indexed before this change.
-    pub fn looks_before(&self) -> Option<Millis> {
+    pub fn needs_index_before(&self) -> Option<Millis> {
         match self {
             Change::IndexOld(before) => Some(*before),
             _ => self.purges_before(),
@@ -103,13 +106,13 @@ impl Change {
 /// Applies all changes of a commit in order, and adds the accounts that they remove to `removed`.
 pub async fn apply(
     connection: &mut SqliteConnection,
-    named: &Named,
+    named: &ErrorContext,
     changes: Vec<Change>,
     removed: &mut Vec<AccountNumber>,
     events: &mut Events,
-) -> Result<Vec<Result<Written, StoreError>>, sqlx::Error> {
+) -> Result<Vec<Result<WriteResult, StoreError>>, sqlx::Error> {
     let mut outcomes = Vec::with_capacity(changes.len());
-    let mut sides = Sides::default();
+    let mut sides = RosterWorkingSet::default();
     let mut changes = changes.into_iter();
     while let Some(change) = changes.next() {
         match change.subscribes() {
@@ -117,7 +120,7 @@ pub async fn apply(
             Some(first) if sides.is_empty() => {
                 let others = changes.as_slice().iter().map_while(Change::subscribes);
                 let pairs: Vec<[&BareJid; 2]> = std::iter::once(first).chain(others).collect();
-                sides = Sides::of(connection, named, &pairs).await?;
+                sides = RosterWorkingSet::of(connection, named, &pairs).await?;
             }
             Some(_) => {}
             None => std::mem::take(&mut sides).write_back(connection).await?,
@@ -129,8 +132,8 @@ pub async fn apply(
                     events.account(event);
                     Ok(written)
                 }
-                Err(Failure::Refused(error)) => Err(error),
-                Err(Failure::Broken(error)) => return Err(error),
+                Err(WriteFailure::Refused(error)) => Err(error),
+                Err(WriteFailure::Broken(error)) => return Err(error),
             },
         );
     }
@@ -142,20 +145,20 @@ pub async fn apply(
 /// back later.
 async fn apply_one(
     connection: &mut SqliteConnection,
-    named: &Named,
+    named: &ErrorContext,
     change: Change,
-    sides: &mut Sides,
+    sides: &mut RosterWorkingSet,
     removed: &mut Vec<AccountNumber>,
-) -> Result<Written, Failure> {
+) -> Result<WriteResult, WriteFailure> {
     match change {
         Change::Write(write) => apply_write(connection, named, *write, sides, removed).await,
         Change::ShareSecret { name, proposed } => {
             let share =
                 sqlx::query("INSERT OR IGNORE INTO shared_secret (name, value) VALUES (?, ?)");
             share.bind(name).bind(proposed).execute(connection).await?;
-            Ok(Written::Done)
+            Ok(WriteResult::Done)
         }
-        Change::FindText | Change::IndexOld(_) => Ok(Written::Done),
+        Change::UpdateTextIndex | Change::IndexOld(_) => Ok(WriteResult::Done),
         Change::ClearCold {
             after,
             up_to,
@@ -163,12 +166,12 @@ async fn apply_one(
         } => Ok(clear_cold(connection, after, up_to, limit).await?),
         Change::Probe => {
             schema::probe(connection).await?;
-            Ok(Written::Done)
+            Ok(WriteResult::Done)
         }
         // It rolls itself back on failure, so the other writes of the commit are unaffected.
         Change::FinishSchema(when) => match schema::finish(connection, when).await {
-            Ok(()) => Ok(Written::Done),
-            Err(error) => Err(Failure::Refused(named.error(&error))),
+            Ok(()) => Ok(WriteResult::Done),
+            Err(error) => Err(WriteFailure::Refused(named.error(&error))),
         },
     }
 }
@@ -176,11 +179,11 @@ async fn apply_one(
 /// Applies a write. The caller has already checked and unwrapped any lease.
 async fn apply_write(
     connection: &mut SqliteConnection,
-    named: &Named,
+    named: &ErrorContext,
     write: Write,
-    sides: &mut Sides,
+    sides: &mut RosterWorkingSet,
     removed: &mut Vec<AccountNumber>,
-) -> Result<Written, Failure> {
+) -> Result<WriteResult, WriteFailure> {
     match write {
         Write::CreateAccount {
             jid,
@@ -201,7 +204,7 @@ async fn apply_write(
         Write::RemoveAccount { jid } => {
             let (owner, effects) = accounts::remove(connection, named, jid).await?;
             removed.push(owner);
-            Ok(Written::Effects(effects, Vec::new()))
+            Ok(WriteResult::Effects(effects, Vec::new()))
         }
         Write::SetLastLogout {
             owner,
@@ -218,7 +221,7 @@ async fn apply_write(
             )
             .await?;
             if gone.is_empty() {
-                Ok(Written::Done)
+                Ok(WriteResult::Done)
             } else {
                 Err(StoreError::no_owner(owner).into())
             }
@@ -302,7 +305,7 @@ async fn apply_write(
             owner,
             before,
             limit,
-        } => Ok(Written::Dropped(
+        } => Ok(WriteResult::Dropped(
             purge(connection, owner, before, limit).await?,
         )),
         Write::GrantFile { file, quota } => files::grant(connection, file, quota).await,
@@ -327,12 +330,15 @@ async fn apply_write(
 }
 
 /// Fails if the account does not exist.
-async fn exists(connection: &mut SqliteConnection, owner: AccountNumber) -> Result<(), Failure> {
+async fn exists(
+    connection: &mut SqliteConnection,
+    owner: AccountNumber,
+) -> Result<(), WriteFailure> {
     let found: Option<i64> = sqlx::query_scalar("SELECT number FROM account WHERE number = ?")
         .bind(owner.0 as i64)
         .fetch_optional(connection)
         .await?;
     found
         .map(|_| ())
-        .ok_or(Failure::Refused(StoreError::no_owner(owner)))
+        .ok_or(WriteFailure::Refused(StoreError::no_owner(owner)))
 }

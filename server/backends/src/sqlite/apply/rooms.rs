@@ -1,21 +1,21 @@
 //! MUC room writes.
 
-use meerkat_storage::{AccountNumber, ItemChange, RoomWrite, Written};
+use meerkat_storage::{AccountNumber, ItemChange, RoomWrite, WriteResult};
 use sqlx::SqliteConnection;
 
 use super::{accounts, exists, messages};
-use crate::sqlite::failure::{Failure, Named};
+use crate::sqlite::failure::{ErrorContext, WriteFailure};
 
 pub async fn apply(
     connection: &mut SqliteConnection,
-    named: &Named,
+    named: &ErrorContext,
     write: RoomWrite,
     removed: &mut Vec<AccountNumber>,
-) -> Result<Written, Failure> {
+) -> Result<WriteResult, WriteFailure> {
     match write {
         RoomWrite::Create { jid, time, items } => {
             let created = accounts::create(connection, jid, Vec::new(), time, 0).await?;
-            if let Written::Account(room) = created {
+            if let WriteResult::Account(room) = created {
                 change_items(connection, room, items).await?;
             }
             return Ok(created);
@@ -32,7 +32,7 @@ pub async fn apply(
             removed.push(accounts::remove(connection, named, jid).await?.0);
         }
     }
-    Ok(Written::Done)
+    Ok(WriteResult::Done)
 }
 
 async fn change_items(

@@ -1,22 +1,22 @@
 //! Roster writes: changes to one account's items, and removals, which affect two rosters.
 
-use meerkat_storage::{AccountNumber, RosterItem, RosterLimits, StoreError, Written};
+use meerkat_storage::{AccountNumber, RosterItem, RosterLimits, StoreError, WriteResult};
 use sqlx::SqliteConnection;
 use xmpp_core::BareJid;
 
-use super::sides::{Sides, counts};
-use crate::sqlite::failure::{Failure, Named};
+use super::sides::{RosterWorkingSet, counts};
+use crate::sqlite::failure::{ErrorContext, WriteFailure};
 use crate::sqlite::read::contact as address;
 
 /// Applies a client's roster set.
 pub async fn set(
     connection: &mut SqliteConnection,
-    named: &Named,
+    named: &ErrorContext,
     owner: AccountNumber,
     contact: BareJid,
     (name, groups): (String, Vec<String>),
     limit: u32,
-) -> Result<Written, Failure> {
+) -> Result<WriteResult, WriteFailure> {
     list(connection, named, owner, contact.clone(), limit, |before| {
         let item = before.unwrap_or_else(|| RosterItem::unlisted(contact));
         RosterItem {
@@ -31,18 +31,18 @@ pub async fn set(
 /// Writes a roster item on behalf of the operator.
 pub async fn put(
     connection: &mut SqliteConnection,
-    named: &Named,
+    named: &ErrorContext,
     owner: AccountNumber,
     item: RosterItem,
     limit: u32,
-) -> Result<Written, Failure> {
+) -> Result<WriteResult, WriteFailure> {
     list(
         connection,
         named,
         owner,
         item.contact.clone(),
         limit,
-        |before| item.put_by_hand(before.and_then(|item| item.request)),
+        |before| item.normalized(before.and_then(|item| item.request)),
     )
     .await
 }
@@ -50,18 +50,18 @@ pub async fn put(
 /// Adds or updates a listed roster item. `item` builds the new item from the existing one.
 async fn list(
     connection: &mut SqliteConnection,
-    named: &Named,
+    named: &ErrorContext,
     owner: AccountNumber,
     contact: BareJid,
     limit: u32,
     item: impl FnOnce(Option<RosterItem>) -> RosterItem,
-) -> Result<Written, Failure> {
+) -> Result<WriteResult, WriteFailure> {
     let jid: Option<String> = sqlx::query_scalar("SELECT jid FROM account WHERE number = ?")
         .bind(owner.0 as i64)
         .fetch_optional(&mut *connection)
         .await?;
     let jid = address(&jid.ok_or_else(|| StoreError::no_owner(owner))?, named)?;
-    let mut sides = Sides::of(connection, named, &[[&jid, &contact]]).await?;
+    let mut sides = RosterWorkingSet::of(connection, named, &[[&jid, &contact]]).await?;
     let before = sides.item(&jid, &contact)?;
     let is_listed = before.as_ref().is_some_and(|item| item.listed);
     if !is_listed && limit < u32::MAX && counts(connection, owner).await?.0 >= limit {
@@ -73,16 +73,16 @@ async fn list(
     };
     let version = sides.put(&jid, item.clone())?;
     sides.write_back(connection).await?;
-    Ok(Written::Item(item, version))
+    Ok(WriteResult::Item(item, version))
 }
 
 pub async fn remove(
     connection: &mut SqliteConnection,
-    named: &Named,
+    named: &ErrorContext,
     owner: BareJid,
     contact: (BareJid, bool),
-) -> Result<Written, Failure> {
-    let mut sides = Sides::of(connection, named, &[[&owner, &contact.0]]).await?;
+) -> Result<WriteResult, WriteFailure> {
+    let mut sides = RosterWorkingSet::of(connection, named, &[[&owner, &contact.0]]).await?;
     let mut pair = sides
         .pair(connection, (owner, true), contact, RosterLimits::NONE)
         .await?;

@@ -8,12 +8,12 @@ use std::fmt::Write;
 
 use ahash::HashMap;
 use meerkat_storage::roster::REMEMBERED_REMOVALS;
-use meerkat_storage::subscription::{Home, Pair, Party, Side};
+use meerkat_storage::subscription::{Pair, Party, RosterLocation, Side};
 use meerkat_storage::{AccountNumber, RosterItem, RosterLimits, RosterVersion, StoreError};
 use sqlx::{AssertSqlSafe, Sqlite, SqliteConnection};
 use xmpp_core::BareJid;
 
-use crate::sqlite::failure::{Failure, Named};
+use crate::sqlite::failure::{ErrorContext, WriteFailure};
 use crate::sqlite::read::item_of;
 
 /// The maximum number of rows that one statement reads or writes.
@@ -51,7 +51,7 @@ type SideRow = (
 );
 
 #[derive(Default)]
-pub struct Sides {
+pub struct RosterWorkingSet {
     owners: HashMap<BareJid, Owner>,
     /// By owner and contact.
     rows: HashMap<(BareJid, BareJid), Row>,
@@ -75,21 +75,21 @@ struct Row {
     is_pushed: bool,
 }
 
-impl Sides {
+impl RosterWorkingSet {
     /// Loads, for each pair, the row that each account has for the other.
     pub async fn of(
         connection: &mut SqliteConnection,
-        named: &Named,
+        named: &ErrorContext,
         pairs: &[[&BareJid; 2]],
-    ) -> Result<Sides, sqlx::Error> {
+    ) -> Result<RosterWorkingSet, sqlx::Error> {
         let asked = pairs
             .iter()
             .flat_map(|[one, other]| [(*one, *other), (*other, *one)]);
         let mut asked: Vec<(&BareJid, &BareJid)> = asked.collect();
         asked.sort_unstable();
         asked.dedup();
-        let mut sides = Sides::default();
-        for part in parts(&asked) {
+        let mut sides = RosterWorkingSet::default();
+        for part in chunks(&asked) {
             let mut query = sqlx::query_as::<Sqlite, SideRow>(AssertSqlSafe(sides_of(part.len())));
             for (jid, contact) in part {
                 query = query.bind(jid.as_str()).bind(contact.as_str());
@@ -103,7 +103,7 @@ impl Sides {
         Ok(sides)
     }
 
-    fn add(&mut self, jid: BareJid, contact: BareJid, row: SideRow, named: &Named) {
+    fn add(&mut self, jid: BareJid, contact: BareJid, row: SideRow, named: &ErrorContext) {
         let (
             _,
             number,
@@ -186,7 +186,7 @@ impl Sides {
         from: (BareJid, bool),
         to: (BareJid, bool),
         limits: RosterLimits,
-    ) -> Result<Pair, Failure> {
+    ) -> Result<Pair, WriteFailure> {
         // `from` may gain an item, and `to` a request.
         let (items, requests) = (
             RosterLimits {
@@ -220,12 +220,12 @@ impl Sides {
         (jid, local): &(BareJid, bool),
         contact: &BareJid,
         limits: RosterLimits,
-    ) -> Result<Home, Failure> {
+    ) -> Result<RosterLocation, WriteFailure> {
         if !local {
-            return Ok(Home::Remote);
+            return Ok(RosterLocation::Remote);
         }
         let Some(owner) = self.owners.get(jid) else {
-            return Ok(Home::Missing);
+            return Ok(RosterLocation::Missing);
         };
         let (number, version) = (owner.number, owner.version);
         let item = self.item(jid, contact)?;
@@ -235,14 +235,16 @@ impl Sides {
             self.write_back(connection).await?;
             (listed, requests) = counts(connection, number).await?;
         }
-        Ok(Home::Here(Side::new(version, item, listed, requests)))
+        Ok(RosterLocation::Local(Side::new(
+            version, item, listed, requests,
+        )))
     }
 
     /// Stores the changed pair in the working set.
     pub fn put_back(&mut self, pair: Pair) {
         let contacts = [pair.to.jid.clone(), pair.from.jid.clone()];
         for (party, contact) in [pair.from, pair.to].into_iter().zip(contacts) {
-            let Home::Here(side) = party.home else {
+            let RosterLocation::Local(side) = party.home else {
                 continue;
             };
             let (Some(owner), true) = (self.owners.get_mut(&party.jid), side.changed) else {
@@ -286,7 +288,7 @@ impl Sides {
             is_changed.then_some((owner.number.0 as i64, owner.version.counter as i64))
         };
         let counters: Vec<(i64, i64)> = self.owners.values_mut().filter_map(counter).collect();
-        for part in parts(&counters) {
+        for part in chunks(&counters) {
             let values = vec!["(?, ?)"; part.len()].join(", ");
             let set = format!(
                 "UPDATE account SET roster_counter = column2 FROM (VALUES {values}) WHERE number = column1"
@@ -340,7 +342,7 @@ impl Sides {
                 Some((owner, row.item.as_ref().ok()?.as_ref()?, row.changed))
             })
             .collect();
-        for part in parts(&put) {
+        for part in chunks(&put) {
             write_items(connection, part).await?;
         }
         Ok(())
@@ -435,7 +437,7 @@ pub fn sides_of(rows: usize) -> String {
 
 /// Splits into chunks whose lengths are powers of two, so that few distinct statements need
 /// preparing.
-fn parts<T>(mut rest: &[T]) -> impl Iterator<Item = &[T]> {
+fn chunks<T>(mut rest: &[T]) -> impl Iterator<Item = &[T]> {
     std::iter::from_fn(move || {
         let len = 1 << rest.len().min(ROWS).checked_ilog2()?;
         let (part, others) = rest.split_at(len);

@@ -65,7 +65,7 @@ impl Items for Sqlite {
                     .bind(key),
             )
             .await
-            .map(LoginItem::of_rows)
+            .map(LoginItem::from_rows)
         })
     }
 
@@ -89,7 +89,7 @@ impl Items for Sqlite {
                 .await?;
             rows.into_iter()
                 .map(|(number, jid)| {
-                    Ok((AccountNumber(number as u64), contact(&jid, &self.named)?))
+                    Ok((AccountNumber(number as u64), contact(&jid, &self.context)?))
                 })
                 .collect()
         })

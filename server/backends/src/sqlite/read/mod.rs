@@ -15,7 +15,7 @@ use xmpp_core::{BareJid, Jid};
 
 use super::Sqlite;
 use super::apply::Change;
-use super::failure::Named;
+use super::failure::ErrorContext;
 use super::packed::unpack_owners;
 use super::readers::Readers;
 use super::write_state::{Counted, WaitingCount};
@@ -24,14 +24,14 @@ use super::write_state::{Counted, WaitingCount};
 /// changing.
 const COUNT_ATTEMPTS: usize = 100;
 /// The pause between those attempts, in which the writer can finish its changes.
-const COUNT_AGAIN: Duration = Duration::from_millis(5);
+const COUNT_RETRY_DELAY: Duration = Duration::from_millis(5);
 
 impl Users for Sqlite {
     fn account<'a>(&'a self, jid: &'a BareJid) -> StoreFut<'a, Option<Account>> {
         Box::pin(async move {
             let sql = "SELECT number, jid, created, banned FROM account WHERE jid = ?";
             let row: Option<AccountRow> = self.one(sqlx::query_as(sql).bind(jid.as_str())).await?;
-            row.map(|row| account(row, &self.named)).transpose()
+            row.map(|row| account(row, &self.context)).transpose()
         })
     }
 
@@ -50,7 +50,7 @@ impl Users for Sqlite {
             let rows: Vec<SecretRow> = self.all(sqlx::query_as(sql).bind(jid.as_str())).await?;
             let (known, banned) = rows.first().map_or((false, false), |row| (row.0, row.1));
             let secrets = rows.into_iter().filter(|row| row.2.is_some());
-            let by_hash: Result<_, _> = secrets.map(|row| secret(row, &self.named)).collect();
+            let by_hash: Result<_, _> = secrets.map(|row| secret(row, &self.context)).collect();
             if known {
                 Ok(Some(Secrets {
                     by_hash: by_hash?,
@@ -78,7 +78,7 @@ impl Users for Sqlite {
                 .bind(i64::try_from(limit).unwrap_or(i64::MAX));
             let rows: Vec<AccountRow> = self.all(query).await?;
             rows.into_iter()
-                .map(|row| account(row, &self.named))
+                .map(|row| account(row, &self.context))
                 .collect()
         })
     }
@@ -96,7 +96,7 @@ impl Users for Sqlite {
             let sql = "SELECT last_logout, last_status FROM account WHERE number = ? AND last_logout NOT NULL";
             let row: Option<(String, String)> =
                 self.one(sqlx::query_as(sql).bind(owner.0 as i64)).await?;
-            row.map(|(time, status)| Ok((millis(&time, &self.named)?, status)))
+            row.map(|(time, status)| Ok((millis(&time, &self.context)?, status)))
                 .transpose()
         })
     }
@@ -113,7 +113,7 @@ impl Users for Sqlite {
             .await?;
             let value = self.shared(name).await?;
             value.ok_or_else(|| {
-                self.named
+                self.context
                     .damaged(format!("the shared secret {name} was lost"))
             })
         })
@@ -127,11 +127,11 @@ impl Rosters for Sqlite {
                 .readers
                 .get()
                 .await
-                .map_err(|error| self.named.error(&error))?;
+                .map_err(|error| self.context.error(&error))?;
             let mut reading = reader
                 .begin()
                 .await
-                .map_err(|error| self.named.error(&error))?;
+                .map_err(|error| self.context.error(&error))?;
             let Some((version, _)) = self.version(&mut reading, owner).await? else {
                 return Ok(Roster::default());
             };
@@ -139,10 +139,10 @@ impl Rosters for Sqlite {
                 .bind(owner.0 as i64)
                 .fetch_all(&mut *reading)
                 .await;
-            let items: Vec<ItemRow> = items.map_err(|error| self.named.error(&error))?;
+            let items: Vec<ItemRow> = items.map_err(|error| self.context.error(&error))?;
             let items = items
                 .into_iter()
-                .map(|row| item(row, &self.named))
+                .map(|row| item(row, &self.context))
                 .collect::<Result<_, _>>()?;
             Ok(Roster { version, items })
         })
@@ -158,11 +158,11 @@ impl Rosters for Sqlite {
                 .readers
                 .get()
                 .await
-                .map_err(|error| self.named.error(&error))?;
+                .map_err(|error| self.context.error(&error))?;
             let mut reading = reader
                 .begin()
                 .await
-                .map_err(|error| self.named.error(&error))?;
+                .map_err(|error| self.context.error(&error))?;
             let Some((now, forgotten)) = self.version(&mut reading, owner).await? else {
                 return Ok(None);
             };
@@ -185,7 +185,7 @@ impl Rosters for Sqlite {
                 self.all(sqlx::query_as(sql).bind(owner.0 as i64)).await?;
             let requests = rows
                 .into_iter()
-                .map(|(jid, stanza)| Ok((contact(&jid, &self.named)?, stanza.into())));
+                .map(|(jid, stanza)| Ok((contact(&jid, &self.context)?, stanza.into())));
             requests.collect()
         })
     }
@@ -195,7 +195,7 @@ impl Rosters for Sqlite {
             let sql = "SELECT jid FROM blocked WHERE owner = ? ORDER BY jid";
             let rows: Vec<(String,)> = self.all(sqlx::query_as(sql).bind(owner.0 as i64)).await?;
             rows.iter()
-                .map(|row| full_jid(&row.0, &self.named))
+                .map(|row| full_jid(&row.0, &self.context))
                 .collect()
         })
     }
@@ -207,13 +207,13 @@ impl OfflineQueue for Sqlite {
         owner: AccountNumber,
         after: MessageId,
         limit: usize,
-    ) -> StoreFut<'a, Vec<Saved>> {
+    ) -> StoreFut<'a, Vec<StoredMessage>> {
         Box::pin(async move {
             let sources = self.write_state.lock().waiting(owner, after, limit);
             // Read extra rows, because acknowledged entries that are not deleted yet are filtered
             // out. The query checks the account, because a removed account's entries remain for a
             // while.
-            let entries_limit = limit.saturating_add(sources.taken.len());
+            let entries_limit = limit.saturating_add(sources.acknowledged.len());
             let sql =
                 "SELECT waiting.id, time, stanza, owners,
                            EXISTS (SELECT 1 FROM archive WHERE archive.owner = waiting.owner AND archive.id = waiting.id)
@@ -229,15 +229,15 @@ impl OfflineQueue for Sqlite {
                 .bind(i64::try_from(entries_limit).unwrap_or(i64::MAX));
             let entries: Vec<WaitingRow> = self.all(query).await?;
             let saved_entry = |(id, time, stanza, owners, archived): WaitingRow| {
-                let message = saved((id, time, stanza, owners), owner, &self.named)?;
+                let message = saved((id, time, stanza, owners), owner, &self.context)?;
                 // The owner list reflects the time of saving. The archive entry may have been
                 // purged since.
-                Ok(Saved {
+                Ok(StoredMessage {
                     archived,
                     ..message
                 })
             };
-            let mut rows: Vec<Saved> = entries
+            let mut rows: Vec<StoredMessage> = entries
                 .into_iter()
                 .map(saved_entry)
                 .collect::<Result<_, _>>()?;
@@ -249,13 +249,14 @@ impl OfflineQueue for Sqlite {
                     .all(sqlx::query_as(sql).bind(format!("[{}]", ids.join(","))))
                     .await?;
                 for row in tail {
-                    rows.push(saved(row, owner, &self.named)?);
+                    rows.push(saved(row, owner, &self.context)?);
                 }
             }
             let last = rows.last().map(|message| message.id);
             {
                 let write_state = self.write_state.lock();
-                let waits = |id| !sources.taken.contains(&id) && write_state.waits(owner, id);
+                let waits =
+                    |id| !sources.acknowledged.contains(&id) && write_state.is_pending(owner, id);
                 rows.retain(|message| waits(message.id));
             }
             if let (true, Some(last)) = (rows.is_empty(), last) {
@@ -268,7 +269,7 @@ impl OfflineQueue for Sqlite {
         })
     }
 
-    fn count_waiting<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, u64> {
+    fn count_queued<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, u64> {
         Box::pin(async move {
             let mut count = 0;
             for _ in 0..COUNT_ATTEMPTS {
@@ -283,12 +284,12 @@ impl OfflineQueue for Sqlite {
                     .bind(up_to.0 as i64);
                 let entries: Option<(i64,)> = self.one(query).await?;
                 let entries = entries.map_or(0, |row| row.0 as u64);
-                let learnt = self.write_state.lock().learn_count(owner, entries, state);
+                let learnt = self.write_state.lock().cache_count(owner, entries, state);
                 match learnt {
                     Counted::Exactly(count) => return Ok(count),
-                    Counted::About(about) => count = about,
+                    Counted::Approximately(about) => count = about,
                 }
-                tokio::time::sleep(COUNT_AGAIN).await;
+                tokio::time::sleep(COUNT_RETRY_DELAY).await;
             }
             Ok(count)
         })
@@ -315,17 +316,17 @@ impl Sqlite {
                 .await
                 .inspect_err(|_| reader.discard())
         };
-        self.named
-            .reading(read)
+        self.context
+            .observe_read(read)
             .await
-            .map_err(|error| self.named.error(&error))
+            .map_err(|error| self.context.error(&error))
     }
 
     pub(super) async fn all<T: Send + Unpin + for<'r> FromRow<'r, SqliteRow>>(
         &self,
         query: Query<'_, T>,
     ) -> Result<Vec<T>, StoreError> {
-        all(&self.readers, &self.named, query).await
+        all(&self.readers, &self.context, query).await
     }
 
     async fn shared(&self, name: &str) -> Result<Option<Vec<u8>>, StoreError> {
@@ -347,7 +348,7 @@ impl Sqlite {
             .bind(owner.0 as i64)
             .fetch_optional(reading)
             .await;
-        let row: Option<(i64, i64, i64)> = row.map_err(|error| self.named.error(&error))?;
+        let row: Option<(i64, i64, i64)> = row.map_err(|error| self.context.error(&error))?;
         Ok(row.map(|(epoch, counter, forgotten)| {
             (
                 RosterVersion {
@@ -371,13 +372,13 @@ impl Sqlite {
                 .bind(since.counter as i64)
         };
         let items = bind(CHANGED_ITEMS).fetch_all(&mut *reading).await;
-        let items: Vec<ItemRow> = items.map_err(|error| self.named.error(&error))?;
+        let items: Vec<ItemRow> = items.map_err(|error| self.context.error(&error))?;
         let sql = "SELECT changed, contact FROM roster_removed WHERE owner = ? AND changed > ?";
         let removed = sqlx::query_as(sql)
             .bind(owner.0 as i64)
             .bind(since.counter as i64);
         let removed = removed.fetch_all(reading).await;
-        let removed: Vec<(i64, String)> = removed.map_err(|error| self.named.error(&error))?;
+        let removed: Vec<(i64, String)> = removed.map_err(|error| self.context.error(&error))?;
 
         let at = |counter: i64| RosterVersion {
             counter: counter as u64,
@@ -388,13 +389,13 @@ impl Sqlite {
             let changed = row.8;
             changes.insert(
                 changed,
-                RosterChange::Put(item(row, &self.named)?, at(changed)),
+                RosterChange::Put(item(row, &self.context)?, at(changed)),
             );
         }
         for (changed, jid) in removed {
             changes.insert(
                 changed,
-                RosterChange::Removed(contact(&jid, &self.named)?, at(changed)),
+                RosterChange::Removed(contact(&jid, &self.context)?, at(changed)),
             );
         }
         Ok(changes.into_values().collect())
@@ -437,7 +438,7 @@ pub type SavedRow = (i64, String, Vec<u8>, Vec<u8>);
 /// A `SavedRow`, and whether the message is in the archive.
 type WaitingRow = (i64, String, Vec<u8>, Vec<u8>, bool);
 
-pub fn item(row: ItemRow, named: &Named) -> Result<RosterItem, StoreError> {
+pub fn item(row: ItemRow, named: &ErrorContext) -> Result<RosterItem, StoreError> {
     let (jid, name, groups, subscription, ask, approved, request, listed, _) = row;
     item_of(
         contact(&jid, named)?,
@@ -449,7 +450,7 @@ pub fn item(row: ItemRow, named: &Named) -> Result<RosterItem, StoreError> {
 pub fn item_of(
     contact: BareJid,
     cells: ItemCells,
-    named: &Named,
+    named: &ErrorContext,
 ) -> Result<RosterItem, StoreError> {
     let (name, groups, subscription, ask, approved, request, listed) = cells;
     let subscription = match subscription.as_str() {
@@ -474,18 +475,18 @@ pub fn item_of(
     })
 }
 
-pub fn contact(text: &str, named: &Named) -> Result<BareJid, StoreError> {
+pub fn contact(text: &str, named: &ErrorContext) -> Result<BareJid, StoreError> {
     BareJid::parse_stored(text)
         .map_err(|error| named.damaged(format!("invalid JID {text:?}: {error}")))
 }
 
-pub fn full_jid(text: &str, named: &Named) -> Result<Jid, StoreError> {
+pub fn full_jid(text: &str, named: &ErrorContext) -> Result<Jid, StoreError> {
     Jid::parse_stored(text).map_err(|error| named.damaged(format!("invalid JID {text:?}: {error}")))
 }
 
 fn account(
     (number, jid, created, banned): AccountRow,
-    named: &Named,
+    named: &ErrorContext,
 ) -> Result<Account, StoreError> {
     let (jid, created) = (contact(&jid, named)?, millis(&created, named)?);
     Ok(Account {
@@ -496,7 +497,7 @@ fn account(
     })
 }
 
-fn secret(row: SecretRow, named: &Named) -> Result<ScramSecret, StoreError> {
+fn secret(row: SecretRow, named: &ErrorContext) -> Result<ScramSecret, StoreError> {
     let garbled = || named.damaged("stored SCRAM credentials are corrupt");
     let (_, _, Some(hash), Some(salt), Some(iterations), Some(stored_key), Some(server_key), ..) =
         row
@@ -519,14 +520,18 @@ fn secret(row: SecretRow, named: &Named) -> Result<ScramSecret, StoreError> {
     })
 }
 
-pub fn saved(row: SavedRow, owner: AccountNumber, named: &Named) -> Result<Saved, StoreError> {
+pub fn saved(
+    row: SavedRow,
+    owner: AccountNumber,
+    named: &ErrorContext,
+) -> Result<StoredMessage, StoreError> {
     let (id, time, stanza, owners) = row;
     let owners = unpack_owners(&owners);
     let owners = owners.ok_or_else(|| named.damaged(format!("message {id} has no owners")))?;
     let archived = owners
         .iter()
         .any(|of| of.account == owner && of.role.archived);
-    Ok(Saved {
+    Ok(StoredMessage {
         id: MessageId(id as u64),
         time: millis(&time, named)?,
         archived,
@@ -534,14 +539,14 @@ pub fn saved(row: SavedRow, owner: AccountNumber, named: &Named) -> Result<Saved
     })
 }
 
-pub fn millis(text: &str, named: &Named) -> Result<Millis, StoreError> {
+pub fn millis(text: &str, named: &ErrorContext) -> Result<Millis, StoreError> {
     parse_utc(text).ok_or_else(|| named.damaged(format!("invalid time {text:?}")))
 }
 
 /// Returns all rows of a query.
 pub(super) async fn all<T: Send + Unpin + for<'r> FromRow<'r, SqliteRow>>(
     readers: &Readers,
-    named: &Named,
+    named: &ErrorContext,
     query: Query<'_, T>,
 ) -> Result<Vec<T>, StoreError> {
     let read = async {
@@ -552,7 +557,7 @@ pub(super) async fn all<T: Send + Unpin + for<'r> FromRow<'r, SqliteRow>>(
             .inspect_err(|_| reader.discard())
     };
     named
-        .reading(read)
+        .observe_read(read)
         .await
         .map_err(|error| named.error(&error))
 }

@@ -8,7 +8,7 @@ const BULK: usize = 2048;
 
 #[tokio::test]
 async fn acknowledged_messages_are_deleted_from_the_file() {
-    let place = TestFolder::new();
+    let place = TestDir::new();
     let store = place.open().await;
     let romeo = account(&store, "romeo@example.com").await;
     for round in 0..6 {
@@ -38,7 +38,7 @@ async fn acknowledged_messages_are_deleted_from_the_file() {
 
 #[tokio::test]
 async fn messages_acknowledged_after_indexing_are_deleted() {
-    let place = TestFolder::new();
+    let place = TestDir::new();
     let store = place.open().await;
     let romeo = account(&store, "romeo@example.com").await;
     let ids = save(&store, romeo, 0..3000).await;
@@ -49,7 +49,7 @@ async fn messages_acknowledged_after_indexing_are_deleted() {
     }
     assert_eq!(bodies(&store, romeo).await.len(), 3000 - BULK);
     work_until(&store, |write_state| !write_state.has_acks_or_notes()).await;
-    assert_eq!(store.count_waiting(romeo).await, Ok(3000 - BULK as u64));
+    assert_eq!(store.count_queued(romeo).await, Ok(3000 - BULK as u64));
     store.close().await;
     assert_eq!(place.sql("SELECT count(*) FROM waiting").await, 0);
     assert_eq!(
@@ -60,7 +60,7 @@ async fn messages_acknowledged_after_indexing_are_deleted() {
 
 #[tokio::test]
 async fn interrupted_bulk_is_redone_without_acknowledged_messages() {
-    let place = TestFolder::new();
+    let place = TestDir::new();
     let store = place.open().await;
     let romeo = account(&store, "romeo@example.com").await;
     let ids = save(&store, romeo, 0..10).await;
@@ -82,7 +82,7 @@ async fn interrupted_bulk_is_redone_without_acknowledged_messages() {
     let store = place.open().await;
     let left = [0, 2, 3, 4, 5, 6, 7, 8];
     assert_eq!(bodies(&store, romeo).await, left);
-    assert_eq!(store.count_waiting(romeo).await, Ok(8));
+    assert_eq!(store.count_queued(romeo).await, Ok(8));
     let more = save(&store, romeo, 0..BULK).await;
     assert_eq!(more[0], MessageId(12));
     for id in more {
@@ -102,7 +102,7 @@ async fn interrupted_bulk_is_redone_without_acknowledged_messages() {
 
 #[tokio::test]
 async fn pending_deletions_resume_after_a_crash() {
-    let place = TestFolder::new();
+    let place = TestDir::new();
     let store = place.open().await;
     let romeo = account(&store, "romeo@example.com").await;
     save(&store, romeo, 0..10).await;
@@ -130,13 +130,13 @@ async fn pending_deletions_resume_after_a_crash() {
 
 #[tokio::test]
 async fn account_removal_resumes_after_a_crash() {
-    let place = TestFolder::new();
+    let place = TestDir::new();
     let store = place.open().await;
     let romeo = account(&store, "romeo@example.com").await;
     let juliet = account(&store, "juliet@example.com").await;
     save(&store, romeo, 0..BULK / 2).await;
     let both = [romeo, juliet].map(Owner::queued);
-    let shared = |body: u8| Draft {
+    let shared = |body: u8| NewMessage {
         time: 1,
         owners: both.into(),
         stanza: Bytes::from(vec![b'0' + body]),
@@ -183,7 +183,7 @@ async fn account_removal_resumes_after_a_crash() {
 
 #[tokio::test]
 async fn ids_are_not_reused_after_all_rows_are_deleted() {
-    let place = TestFolder::new();
+    let place = TestDir::new();
     let store = place.open().await;
     let romeo = account(&store, "romeo@example.com").await;
     store.close().await;

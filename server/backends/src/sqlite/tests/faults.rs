@@ -10,9 +10,9 @@ use crate::sqlite::open::suffixed;
 
 #[tokio::test]
 async fn writes_fail_while_another_process_locks_the_file() {
-    let place = TestFolder::new();
+    let place = TestDir::new();
     let options = Options {
-        lock_wait: Duration::from_millis(50),
+        busy_timeout: Duration::from_millis(50),
         ..Options::new(place.path())
     };
     let store = Sqlite::open(options.clone()).await.expect("opens");
@@ -44,7 +44,7 @@ async fn writes_fail_while_another_process_locks_the_file() {
 
 #[tokio::test]
 async fn full_file_rejects_saves_until_space_is_freed() {
-    let place = TestFolder::new();
+    let place = TestDir::new();
     let store = Sqlite::open(Options {
         max_bytes: Some(1 << 20),
         ..Options::new(place.path())
@@ -87,7 +87,7 @@ async fn full_file_rejects_saves_until_space_is_freed() {
 /// Simulates a disk that the system has remounted read-only.
 #[tokio::test]
 async fn store_recovers_after_the_file_was_read_only() {
-    let place = TestFolder::new();
+    let place = TestDir::new();
     let store = place.open().await;
     let romeo = account(&store, "romeo@example.com").await;
     save(&store, romeo, 0..3).await;
@@ -119,7 +119,7 @@ async fn store_recovers_after_the_file_was_read_only() {
 struct Immutable([std::path::PathBuf; 2]);
 
 impl Immutable {
-    fn make(place: &TestFolder) -> Option<Immutable> {
+    fn make(place: &TestDir) -> Option<Immutable> {
         let files = Immutable(["", "-wal"].map(|suffix| suffixed(&place.path(), suffix)));
         files.change("+i").then_some(files)
     }
@@ -142,7 +142,7 @@ impl Drop for Immutable {
 
 #[tokio::test]
 async fn corruption_is_detected_on_open() {
-    let place = TestFolder::new();
+    let place = TestDir::new();
     let store = place.open().await;
     let romeo = account(&store, "romeo@example.com").await;
     store
@@ -151,7 +151,7 @@ async fn corruption_is_detected_on_open() {
         .expect("saves");
     store.close().await;
     damage(&place);
-    let StoreError::Damaged(sentence) = place.refusal().await else {
+    let StoreError::Corrupt(sentence) = place.open_error().await else {
         panic!("unexpected error kind")
     };
     assert!(
@@ -162,7 +162,7 @@ async fn corruption_is_detected_on_open() {
 
 #[tokio::test]
 async fn corruption_is_detected_on_read() {
-    let place = TestFolder::new();
+    let place = TestDir::new();
     let store = place.open().await;
     let romeo = account(&store, "romeo@example.com").await;
     store
@@ -173,7 +173,7 @@ async fn corruption_is_detected_on_read() {
     let store = place.open().await;
     damage(&place);
     let read = store.waiting(romeo, MessageId(0), 10_000).await;
-    let Err(StoreError::Damaged(sentence)) = read else {
+    let Err(StoreError::Corrupt(sentence)) = read else {
         panic!("{:?}", read.map(|read| read.len()))
     };
     assert!(sentence.contains("meerkat.db"), "{sentence}");
@@ -182,7 +182,7 @@ async fn corruption_is_detected_on_read() {
 }
 
 /// Overwrites most of the messages' pages.
-fn damage(place: &TestFolder) {
+fn damage(place: &TestDir) {
     use std::os::unix::fs::FileExt;
     let file = std::fs::OpenOptions::new()
         .write(true)
@@ -196,7 +196,7 @@ fn damage(place: &TestFolder) {
 /// A rejected write does not roll back the other writes of its commit.
 #[tokio::test]
 async fn rejected_write_does_not_affect_its_batch() {
-    let place = TestFolder::new();
+    let place = TestDir::new();
     let store = Arc::new(place.open().await);
     let romeo = account(&store, "romeo@example.com").await;
     let mut tasks = tokio::task::JoinSet::new();
@@ -231,11 +231,11 @@ async fn rejected_write_does_not_affect_its_batch() {
 
 #[tokio::test]
 async fn write_queue_is_bounded() {
-    let place = TestFolder::new();
-    let seen = Arc::new(Seen::default());
+    let place = TestDir::new();
+    let seen = Arc::new(RecordingObserver::default());
     let bounds = Options {
-        waiting_writes: 4,
-        waiting_bytes: 10_000,
+        max_queued_writes: 4,
+        max_queued_bytes: 10_000,
         ..Options::new(place.path())
     };
     let options = Options {
@@ -266,7 +266,7 @@ async fn write_queue_is_bounded() {
         .expect("saves");
     assert_eq!(
         seen.crowded.lock().as_slice(),
-        [Crowded::Bytes, Crowded::Writes, Crowded::Writes]
+        [QueueFull::Bytes, QueueFull::Writes, QueueFull::Writes]
     );
     assert!(
         seen.failed
@@ -282,13 +282,13 @@ async fn write_queue_is_bounded() {
 
 /// Records what the store reports to its observer.
 #[derive(Debug, Default)]
-struct Seen {
+struct RecordingObserver {
     committed: Mutex<Vec<usize>>,
     failed: Mutex<Vec<StoreError>>,
-    crowded: Mutex<Vec<Crowded>>,
+    crowded: Mutex<Vec<QueueFull>>,
 }
 
-impl StoreObserver for Seen {
+impl StoreObserver for RecordingObserver {
     fn committed(&self, writes: usize, _: Duration) {
         self.committed.lock().push(writes);
     }
@@ -297,7 +297,7 @@ impl StoreObserver for Seen {
         self.failed.lock().push(error.clone());
     }
 
-    fn crowded(&self, queue: Crowded) {
+    fn queue_full(&self, queue: QueueFull) {
         self.crowded.lock().push(queue);
     }
 }

@@ -7,7 +7,7 @@ use crate::sqlite::open::suffixed;
 
 #[tokio::test]
 async fn files_are_readable_only_by_their_owner() {
-    let place = TestFolder::new();
+    let place = TestDir::new();
     // A file that was copied with loose permissions is made private again.
     std::fs::write(place.path(), b"").expect("writes");
     std::fs::set_permissions(place.path(), std::fs::Permissions::from_mode(0o644)).expect("sets");
@@ -27,7 +27,7 @@ async fn files_are_readable_only_by_their_owner() {
 
 #[tokio::test]
 async fn missing_directory_is_created() {
-    let place = TestFolder::new();
+    let place = TestDir::new();
     let path = place.folder.path().join("a/b/meerkat.db");
     Sqlite::open(Options::new(&path))
         .await
@@ -46,9 +46,9 @@ async fn missing_directory_is_created() {
 
 #[tokio::test]
 async fn only_one_server_can_open_the_file() {
-    let place = TestFolder::new();
+    let place = TestDir::new();
     let store = place.open().await;
-    let StoreError::Unavailable(sentence) = place.refusal().await else {
+    let StoreError::Unavailable(sentence) = place.open_error().await else {
         panic!("unexpected error kind")
     };
     assert!(
@@ -65,10 +65,10 @@ async fn only_one_server_can_open_the_file() {
 
 #[tokio::test]
 async fn newer_schema_is_rejected_and_unchanged() {
-    let place = TestFolder::new();
+    let place = TestDir::new();
     place.open().await.close().await;
     place.sql("PRAGMA user_version = 999").await;
-    let StoreError::Unavailable(sentence) = place.refusal().await else {
+    let StoreError::Unavailable(sentence) = place.open_error().await else {
         panic!("unexpected error kind")
     };
     assert!(
@@ -80,7 +80,7 @@ async fn newer_schema_is_rejected_and_unchanged() {
 
 #[tokio::test]
 async fn interrupted_upgrade_leaves_the_previous_schema() {
-    let place = TestFolder::new();
+    let place = TestDir::new();
     std::fs::write(place.path(), b"").expect("writes");
     let released = format!(
         "BEGIN; {} PRAGMA application_id = 0x4d6b4442; PRAGMA user_version = 9; COMMIT; VACUUM",
@@ -109,10 +109,10 @@ async fn interrupted_upgrade_leaves_the_previous_schema() {
 
 #[tokio::test]
 async fn foreign_database_is_rejected_and_unchanged() {
-    let place = TestFolder::new();
+    let place = TestDir::new();
     std::fs::write(place.path(), b"").expect("writes");
     place.sql("CREATE TABLE cookies (id)").await;
-    let StoreError::Unavailable(sentence) = place.refusal().await else {
+    let StoreError::Unavailable(sentence) = place.open_error().await else {
         panic!("unexpected error kind")
     };
     assert!(sentence.contains("another program"), "{sentence}");
@@ -121,13 +121,13 @@ async fn foreign_database_is_rejected_and_unchanged() {
 
 #[tokio::test]
 async fn non_database_file_is_reported_as_damaged() {
-    let place = TestFolder::new();
+    let place = TestDir::new();
     std::fs::write(
         place.path(),
         "Two households, both alike in dignity. ".repeat(200),
     )
     .expect("writes");
-    let StoreError::Damaged(sentence) = place.refusal().await else {
+    let StoreError::Corrupt(sentence) = place.open_error().await else {
         panic!("unexpected error kind")
     };
     assert!(
@@ -138,7 +138,7 @@ async fn non_database_file_is_reported_as_damaged() {
 
 #[tokio::test]
 async fn times_are_stored_as_utc_text() {
-    let place = TestFolder::new();
+    let place = TestDir::new();
     let store = place.open().await;
     let romeo = account(&store, "romeo@example.com").await;
     save(&store, romeo, 0..1).await;

@@ -4,7 +4,7 @@ use super::*;
 
 #[tokio::test]
 async fn concurrent_logouts_are_batched_and_each_recorded() {
-    let place = TestFolder::new();
+    let place = TestDir::new();
     let seen = Arc::new(Commits::default());
     let options = Options {
         watch: seen.clone(),
@@ -35,14 +35,19 @@ async fn concurrent_logouts_are_batched_and_each_recorded() {
     let (first, twice, others) = tokio::join!(first, twice, others);
     assert_eq!(
         (first, twice),
-        (Ok(Written::Done), (Ok(Written::Done), Ok(Written::Done)))
+        (
+            Ok(WriteResult::Done),
+            (Ok(WriteResult::Done), Ok(WriteResult::Done))
+        )
     );
     let (gone, there) = others
         .split_last()
         .expect("the result for the missing account");
     assert!(matches!(gone, Err(StoreError::Conflict(_))), "{gone:?}");
     assert!(
-        there.iter().all(|outcome| *outcome == Ok(Written::Done)),
+        there
+            .iter()
+            .all(|outcome| *outcome == Ok(WriteResult::Done)),
         "{there:?}"
     );
     assert!(seen.0.lock().len() - before <= 2, "{:?}", seen.0.lock());
@@ -64,5 +69,5 @@ impl StoreObserver for Commits {
 
     fn failed(&self, _: &StoreError) {}
 
-    fn crowded(&self, _: Crowded) {}
+    fn queue_full(&self, _: QueueFull) {}
 }

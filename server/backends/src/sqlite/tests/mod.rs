@@ -18,13 +18,13 @@ use xmpp_core::BareJid;
 
 use super::*;
 
-struct TestFolder {
+struct TestDir {
     folder: TempDir,
 }
 
-impl TestFolder {
-    fn new() -> TestFolder {
-        TestFolder {
+impl TestDir {
+    fn new() -> TestDir {
+        TestDir {
             folder: TempDir::new().expect("a directory"),
         }
     }
@@ -46,7 +46,7 @@ impl TestFolder {
     }
 
     /// Returns the error from opening the store, as an operator sees it.
-    async fn refusal(&self) -> StoreError {
+    async fn open_error(&self) -> StoreError {
         self.try_open()
             .await
             .err()
@@ -67,7 +67,7 @@ impl TestFolder {
     }
 }
 
-impl TestFolder {
+impl TestDir {
     /// Runs a query, and returns its first column.
     async fn texts(&self, sql: &str) -> Vec<String> {
         let mut connection = Options::new(self.path()).connect().await.expect("connects");
@@ -90,16 +90,16 @@ async fn account(store: &Sqlite, jid: &str) -> AccountNumber {
         })
         .await
     {
-        Ok(Written::Account(number)) => number,
+        Ok(WriteResult::Account(number)) => number,
         other => panic!("{other:?}"),
     }
 }
 
-fn drafts(owner: AccountNumber, bodies: std::ops::Range<usize>, padding: usize) -> Vec<Draft> {
+fn drafts(owner: AccountNumber, bodies: std::ops::Range<usize>, padding: usize) -> Vec<NewMessage> {
     let owners = [Owner::queued(owner)];
     let stanza = |body: usize| Bytes::from(format!("{body}{:padding$}", ""));
     bodies
-        .map(|body| Draft {
+        .map(|body| NewMessage {
             time: 1,
             owners: owners.into_iter().collect(),
             stanza: stanza(body),
@@ -120,7 +120,7 @@ async fn bodies(store: &Sqlite, owner: AccountNumber) -> Vec<usize> {
         .waiting(owner, MessageId(0), usize::MAX)
         .await
         .expect("reads");
-    let text = |message: &Saved| {
+    let text = |message: &StoredMessage| {
         String::from_utf8_lossy(&message.stanza)
             .trim()
             .parse()

@@ -1,6 +1,6 @@
 //! Tests that removing an account deletes its data from every table and from the file's bytes.
 
-use meerkat_storage::archive::{End, Filter};
+use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::pubsub::*;
 use xmpp_core::sasl::{ScramHash, ScramSecret};
 use xmpp_core::{BareJid, Jid};
@@ -8,7 +8,7 @@ use xmpp_core::{BareJid, Jid};
 use super::*;
 
 /// Every table with per-account data, and the column that identifies the account. **Add each new
-/// table here or to `NOBODYS`**, and populate it in `furnish`.
+/// table here or to `UNOWNED`**, and populate it in `populate`.
 const OWNED: [(&str, &str); 15] = [
     ("pubsub_node", "account"),
     ("pubsub_usage", "account"),
@@ -30,7 +30,7 @@ const OWNED: [(&str, &str); 15] = [
 ];
 /// The tables without per-account data. A message belongs to the accounts that have entries for it,
 /// and the outbox drains by itself.
-const NOBODYS: [&str; 9] = [
+const UNOWNED: [&str; 9] = [
     "progress",
     "account_removed",
     "shared_item",
@@ -49,12 +49,12 @@ fn bare(jid: &str) -> BareJid {
     BareJid::parse(jid).expect("a JID")
 }
 
-async fn done(store: &Sqlite, write: Write) -> Written {
+async fn done(store: &Sqlite, write: Write) -> WriteResult {
     store.write(write).await.expect("the store writes")
 }
 
 /// Creates an account with a row in every table.
-async fn furnish(store: &Sqlite, jid: &str, contact: &str) -> AccountNumber {
+async fn populate(store: &Sqlite, jid: &str, contact: &str) -> AccountNumber {
     let secret = ScramSecret::derive(ScramHash::Sha256, "pencil", b"0123456789abcdef", 1)
         .expect("a password");
     let write = Write::CreateAccount {
@@ -63,7 +63,7 @@ async fn furnish(store: &Sqlite, jid: &str, contact: &str) -> AccountNumber {
         time: 1,
         roster_epoch: 7,
     };
-    let Written::Account(owner) = done(store, write).await else {
+    let WriteResult::Account(owner) = done(store, write).await else {
         panic!("no account")
     };
     let status = format!("{jid} was here");
@@ -142,7 +142,7 @@ async fn furnish(store: &Sqlite, jid: &str, contact: &str) -> AccountNumber {
         }),
     )
     .await;
-    let file = File {
+    let file = UploadedFile {
         name: format!("blob of {}", owner.0),
         owner: Some(owner),
         title: "sonnet.txt".to_owned(),
@@ -169,9 +169,9 @@ async fn furnish(store: &Sqlite, jid: &str, contact: &str) -> AccountNumber {
     owner
 }
 
-fn message(from: &str, to: &str, body: &str, owners: &[Owner]) -> Draft {
+fn message(from: &str, to: &str, body: &str, owners: &[Owner]) -> NewMessage {
     let stanza = format!("<message from='{from}/x' to='{to}'><body>{body}</body></message>");
-    Draft {
+    NewMessage {
         time: 3,
         owners: owners.iter().copied().collect(),
         stanza: stanza.into(),
@@ -198,7 +198,7 @@ fn owner(account: AccountNumber, role: Role) -> Owner {
 }
 
 /// Saves one message of each kind, both in the indexed range and in the tail.
-async fn talk(store: &Sqlite, romeo: AccountNumber, juliet: AccountNumber) {
+async fn save_messages(store: &Sqlite, romeo: AccountNumber, juliet: AccountNumber) {
     for part in ["early", "late"] {
         let own = [owner(romeo, RECEIVED)];
         let both = [owner(romeo, SENT), owner(juliet, RECEIVED)];
@@ -242,15 +242,15 @@ async fn talk(store: &Sqlite, romeo: AccountNumber, juliet: AccountNumber) {
                 })
                 .await
                 .expect("writes");
-            file_away(store, romeo).await;
+            add_cold_file(store, romeo).await;
         }
     }
 }
 
 /// Records the oldest message of the owner's archive as being in a cold file.
-async fn file_away(store: &Sqlite, owner: AccountNumber) {
+async fn add_cold_file(store: &Sqlite, owner: AccountNumber) {
     let oldest = store
-        .archived(owner, &Filter::default(), End::Oldest, 1)
+        .archived(owner, &ArchiveFilter::default(), PageEnd::Oldest, 1)
         .await
         .expect("reads");
     let id = oldest[0].id;
@@ -279,18 +279,18 @@ async fn file_away(store: &Sqlite, owner: AccountNumber) {
 
 #[tokio::test]
 async fn account_removal_covers_every_table() {
-    let place = TestFolder::new();
+    let place = TestDir::new();
     let store = place.open().await;
-    let romeo = furnish(&store, ROMEO, JULIET).await;
-    let juliet = furnish(&store, JULIET, ROMEO).await;
-    talk(&store, romeo, juliet).await;
+    let romeo = populate(&store, ROMEO, JULIET).await;
+    let juliet = populate(&store, JULIET, ROMEO).await;
+    save_messages(&store, romeo, juliet).await;
     let tables = place
         .texts("SELECT name FROM sqlite_schema WHERE type = 'table' AND name NOT LIKE 'sqlite_%'")
         .await;
     for table in &tables {
         let is_owned = OWNED.iter().any(|(owned, _)| owned == table);
         assert!(
-            is_owned || NOBODYS.contains(&table.as_str()),
+            is_owned || UNOWNED.contains(&table.as_str()),
             "the table {table} is not classified as per-account or shared"
         );
         if !is_owned {
@@ -305,7 +305,7 @@ async fn account_removal_covers_every_table() {
             }
         }
     }
-    assert_eq!(tables.len(), OWNED.len() + NOBODYS.len(), "{tables:?}");
+    assert_eq!(tables.len(), OWNED.len() + UNOWNED.len(), "{tables:?}");
     let rows = |table: &str, column: &str| {
         format!("SELECT count(*) FROM {table} WHERE {column} = {}", romeo.0)
     };
@@ -330,7 +330,7 @@ async fn account_removal_covers_every_table() {
     assert_eq!(place.sql(left).await, 0);
     // Juliet has lost nothing, and his JID remains only in her data.
     let hers = store
-        .archived(juliet, &Filter::default(), End::Oldest, 99)
+        .archived(juliet, &ArchiveFilter::default(), PageEnd::Oldest, 99)
         .await
         .expect("reads");
     assert_eq!(hers.len(), 2);
@@ -365,7 +365,7 @@ async fn account_removal_covers_every_table() {
             gone.to_owned()
         };
         assert_eq!(
-            memchr(&bytes, gone.as_bytes()),
+            count_occurrences(&bytes, gone.as_bytes()),
             0,
             "{gone:?} is still in the file"
         );
@@ -375,10 +375,10 @@ async fn account_removal_covers_every_table() {
 /// If no other account refers to a removed account, its JID appears nowhere in the file's bytes.
 #[tokio::test]
 async fn removed_account_without_contacts_leaves_no_bytes() {
-    let place = TestFolder::new();
+    let place = TestDir::new();
     let store = place.open().await;
-    let juliet = furnish(&store, JULIET, "nurse@elsewhere.example").await;
-    let romeo = furnish(&store, ROMEO, "nurse@elsewhere.example").await;
+    let juliet = populate(&store, JULIET, "nurse@elsewhere.example").await;
+    let romeo = populate(&store, ROMEO, "nurse@elsewhere.example").await;
     for n in 0..3_000 {
         let (own, hers) = ([owner(romeo, SENT)], [owner(juliet, RECEIVED)]);
         let drafts = vec![
@@ -394,7 +394,7 @@ async fn removed_account_without_contacts_leaves_no_bytes() {
     assert!(
         files
             .iter()
-            .any(|file| memchr(&bytes(file), ROMEO.as_bytes()) > 0),
+            .any(|file| count_occurrences(&bytes(file), ROMEO.as_bytes()) > 0),
         "the JID must be in the file before the removal"
     );
     done(&store, Write::RemoveAccount { jid: bare(ROMEO) }).await;
@@ -402,7 +402,7 @@ async fn removed_account_without_contacts_leaves_no_bytes() {
     store.close().await;
     for suffix in files {
         assert_eq!(
-            memchr(&bytes(suffix), ROMEO.as_bytes()),
+            count_occurrences(&bytes(suffix), ROMEO.as_bytes()),
             0,
             "meerkat.db{suffix}"
         );
@@ -417,7 +417,7 @@ async fn finish(store: &Sqlite) {
 }
 
 /// Counts the occurrences of `what`.
-fn memchr(bytes: &[u8], what: &[u8]) -> usize {
+fn count_occurrences(bytes: &[u8], what: &[u8]) -> usize {
     bytes
         .windows(what.len())
         .filter(|window| *window == what)

@@ -154,7 +154,7 @@ fn statements() -> Vec<(&'static str, Vec<&'static str>)> {
 
 #[tokio::test]
 async fn every_statement_uses_an_index() {
-    let place = TestFolder::new();
+    let place = TestDir::new();
     place.open().await.close().await;
     let mut connection = Options::new(place.path())
         .connect()
@@ -163,7 +163,7 @@ async fn every_statement_uses_an_index() {
     text::set_up(
         &mut connection,
         true,
-        &Named::new(&place.path(), Arc::new(Unwatched)),
+        &ErrorContext::new(&place.path(), Arc::new(NoopObserver)),
     )
     .await
     .expect("creates the full-text index");

@@ -6,7 +6,7 @@ use meerkat_storage::pubsub::{NodeChange, NodeRef, PubsubUsage, PubsubWrite, Sto
 use super::*;
 
 /// Creates an account and a PubSub node, and returns their numbers.
-async fn take_numbers(folder: &TestFolder, name: &str) -> (u64, u64) {
+async fn take_numbers(folder: &TestDir, name: &str) -> (u64, u64) {
     let (store, jid) = (
         folder.open().await,
         BareJid::new(Some(name), "example.com").expect("a JID"),
@@ -17,7 +17,7 @@ async fn take_numbers(folder: &TestFolder, name: &str) -> (u64, u64) {
         time: 1,
         roster_epoch: 7,
     };
-    let Ok(Written::Account(account)) = store.write(create).await else {
+    let Ok(WriteResult::Account(account)) = store.write(create).await else {
         panic!("no account")
     };
     let config = Some(StoredConfig {
@@ -35,7 +35,7 @@ async fn take_numbers(folder: &TestFolder, name: &str) -> (u64, u64) {
             bytes: 1_000,
         },
     });
-    let Ok(Written::Nodes(nodes)) = store.write(create).await else {
+    let Ok(WriteResult::Nodes(nodes)) = store.write(create).await else {
         panic!("no PubSub node")
     };
     store.close().await;
@@ -44,12 +44,14 @@ async fn take_numbers(folder: &TestFolder, name: &str) -> (u64, u64) {
 
 #[tokio::test]
 async fn numbers_continue_above_the_lost_ones() {
-    let (original, restored) = (TestFolder::new(), TestFolder::new());
+    let (original, restored) = (TestDir::new(), TestDir::new());
     original.open().await.close().await;
     backup::copy(&Options::new(original.path()), &restored.path())
         .await
         .expect("copies");
-    backup::revive(&restored.path()).await.expect("restores");
+    backup::prepare_restored(&restored.path())
+        .await
+        .expect("restores");
     let lost = take_numbers(&original, "lost").await;
     let new = take_numbers(&restored, "new").await;
     assert!(new.0 > lost.0 && new.1 > lost.1, "{new:?} after {lost:?}");

@@ -3,7 +3,7 @@
 
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use meerkat_storage::subscription::Verb;
+use meerkat_storage::subscription::SubscriptionType;
 
 use super::*;
 use crate::sqlite::apply::apply;
@@ -20,7 +20,7 @@ const FILL: &str = "INSERT INTO account (jid, domain, created, roster_epoch)
 /// Counts the steps of a subscription request and its approval, between two accounts with
 /// `contacts` contacts each.
 async fn steps(contacts: u32, limits: RosterLimits) -> u64 {
-    let place = TestFolder::new();
+    let place = TestDir::new();
     place.open().await.close().await;
     place
         .sql(&FILL.replace("CONTACTS", &contacts.to_string()))
@@ -28,7 +28,7 @@ async fn steps(contacts: u32, limits: RosterLimits) -> u64 {
     let options = Options::new(place.path());
     let mut connection = options.connect().await.expect("connects");
     let mut events = Events::of(&options);
-    let named = Named::new(&place.path(), Arc::new(Unwatched));
+    let named = ErrorContext::new(&place.path(), Arc::new(NoopObserver));
     let steps = Arc::new(AtomicU64::new(0));
     let counted = steps.clone();
     let count = move || {
@@ -42,8 +42,8 @@ async fn steps(contacts: u32, limits: RosterLimits) -> u64 {
         .set_progress_handler(1, count);
     let (romeo, juliet) = ("romeo@example.com", "juliet@example.com");
     for (from, verb, to) in [
-        (romeo, Verb::Subscribe, juliet),
-        (juliet, Verb::Subscribed, romeo),
+        (romeo, SubscriptionType::Subscribe, juliet),
+        (juliet, SubscriptionType::Subscribed, romeo),
     ] {
         let [from, to] = [from, to].map(|jid| BareJid::parse(jid).expect("a JID"));
         let (from_is_local, to_is_local, stanza) = (true, true, Bytes::from_static(b"<presence/>"));
@@ -66,7 +66,7 @@ async fn steps(contacts: u32, limits: RosterLimits) -> u64 {
         )
         .await;
         assert!(
-            matches!(&done.expect("applied")[..], [Ok(Written::Effects(effects, _))] if effects.len() > 1)
+            matches!(&done.expect("applied")[..], [Ok(WriteResult::Effects(effects, _))] if effects.len() > 1)
         );
     }
     steps.load(Ordering::Relaxed)

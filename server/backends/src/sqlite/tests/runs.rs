@@ -1,7 +1,7 @@
 //! Tests that a query by peer through runs returns the same as a scan of all entries.
 
 use meerkat_base::time::Millis;
-use meerkat_storage::archive::{End, Filter};
+use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 
 use super::*;
 
@@ -20,7 +20,7 @@ fn entry(n: u64) -> (u64, RemoteJidHash) {
     ((n * 7 / 3) % OWNERS, RemoteJidHash(peer + (1 << 63)))
 }
 
-fn draft(n: u64, accounts: &[AccountNumber]) -> Draft {
+fn draft(n: u64, accounts: &[AccountNumber]) -> NewMessage {
     let (owner, peer) = entry(n);
     let role = Role {
         waits: false,
@@ -32,14 +32,14 @@ fn draft(n: u64, accounts: &[AccountNumber]) -> Draft {
         role,
         peer,
     };
-    Draft {
+    NewMessage {
         time: NOON + n,
         owners: [owner].into_iter().collect(),
         stanza: n.to_string().into(),
     }
 }
 
-impl TestFolder {
+impl TestDir {
     async fn open_with_bulks_of(&self, bulk_rows: usize) -> Sqlite {
         Sqlite::open(Options {
             bulk_rows,
@@ -54,15 +54,15 @@ impl TestFolder {
 async fn found(
     store: &Sqlite,
     owner: AccountNumber,
-    filter: &Filter,
-    end: End,
+    filter: &ArchiveFilter,
+    end: PageEnd,
     limit: usize,
 ) -> Vec<u64> {
     let page = store
         .archived(owner, filter, end, limit)
         .await
         .expect("reads");
-    let text = |saved: &Saved| {
+    let text = |saved: &StoredMessage| {
         String::from_utf8_lossy(&saved.stanza)
             .parse()
             .expect("a number")
@@ -87,11 +87,11 @@ async fn compare(store: &Sqlite, accounts: &[AccountNumber], there: std::ops::Ra
                     (Some(after), Some(before)),
                 ];
                 for (after, before) in bounds {
-                    let filter = Filter {
+                    let filter = ArchiveFilter {
                         with: Some(peer),
                         after,
                         before,
-                        ..Filter::default()
+                        ..ArchiveFilter::default()
                     };
                     let within = |n: &&u64| {
                         after.is_none_or(|after| **n + 1 > after.0)
@@ -99,18 +99,18 @@ async fn compare(store: &Sqlite, accounts: &[AccountNumber], there: std::ops::Ra
                     };
                     let expected: Vec<u64> = all.iter().filter(within).copied().collect();
                     assert_eq!(
-                        found(store, account, &filter, End::Oldest, 9_999).await,
+                        found(store, account, &filter, PageEnd::Oldest, 9_999).await,
                         expected,
                         "{filter:?}"
                     );
                     let few = expected.len().min(10);
                     assert_eq!(
-                        found(store, account, &filter, End::Oldest, 10).await,
+                        found(store, account, &filter, PageEnd::Oldest, 10).await,
                         expected[..few]
                     );
                     let last = &expected[expected.len() - few..];
                     assert_eq!(
-                        found(store, account, &filter, End::Newest, 10).await,
+                        found(store, account, &filter, PageEnd::Newest, 10).await,
                         last,
                         "{filter:?}"
                     );
@@ -124,7 +124,7 @@ async fn compare(store: &Sqlite, accounts: &[AccountNumber], there: std::ops::Ra
 
 #[tokio::test]
 async fn query_by_peer_is_complete_for_any_bulk_size_and_after_a_crash() {
-    let place = TestFolder::new();
+    let place = TestDir::new();
     let store = place.open_with_bulks_of(64).await;
     let mut accounts = Vec::new();
     for name in ["romeo", "juliet", "tybalt"] {

@@ -1,14 +1,14 @@
 //! Tests that full-text search returns the same as a store without an index.
 
 use meerkat_base::time::Millis;
-use meerkat_storage::archive::{End, Filter};
-use meerkat_storage::memory::Memory;
+use meerkat_storage::archive::{ArchiveFilter, PageEnd};
+use meerkat_storage::memory::MemoryStore;
 
 use super::*;
 
 const NOON: Millis = 1_795_261_800_000;
 
-impl TestFolder {
+impl TestDir {
     async fn open_searchable(&self, full_text: bool) -> Sqlite {
         Sqlite::open(Options {
             full_text,
@@ -20,7 +20,7 @@ impl TestFolder {
     }
 }
 
-fn draft(n: u64, romeo: AccountNumber, juliet: AccountNumber) -> Draft {
+fn draft(n: u64, romeo: AccountNumber, juliet: AccountNumber) -> NewMessage {
     let body = [
         "Wherefore art thou",
         "Thou art \"bold\" &amp; FAIR",
@@ -65,15 +65,15 @@ fn draft(n: u64, romeo: AccountNumber, juliet: AccountNumber) -> Draft {
         0 => [owner(romeo, true)].into_iter().collect(),
         _ => [owner(from, true), owner(to, false)].into_iter().collect(),
     };
-    Draft {
+    NewMessage {
         time: NOON + n * 1_000,
         owners,
         stanza: stanza.into(),
     }
 }
 
-fn questions() -> Vec<Filter> {
-    let all = Filter::default();
+fn filters() -> Vec<ArchiveFilter> {
+    let all = ArchiveFilter::default();
     let texts = [
         "thou",
         "ART",
@@ -96,34 +96,34 @@ fn questions() -> Vec<Filter> {
     ];
     let mut questions = Vec::new();
     for text in texts {
-        questions.push(Filter {
+        questions.push(ArchiveFilter {
             text: Some(text.to_owned()),
             ..all.clone()
         });
     }
     for text in ["thou", "good", "art thou"] {
         let text = Some(text.to_owned());
-        questions.push(Filter {
+        questions.push(ArchiveFilter {
             text: text.clone(),
             with: Some(RemoteJidHash(2)),
             sent: true,
             ..all.clone()
         });
         let (start, end) = (Some(NOON + 500_000), Some(NOON + 2_600_000));
-        questions.push(Filter {
+        questions.push(ArchiveFilter {
             text: text.clone(),
             start,
             end,
             ..all.clone()
         });
         let (after, before) = (Some(MessageId(40)), Some(MessageId(2_900)));
-        questions.push(Filter {
+        questions.push(ArchiveFilter {
             text: text.clone(),
             after,
             before,
             ..all.clone()
         });
-        questions.push(Filter {
+        questions.push(ArchiveFilter {
             text,
             ids: Some((50..90).map(MessageId).collect()),
             ..all.clone()
@@ -132,22 +132,22 @@ fn questions() -> Vec<Filter> {
     questions
 }
 
-async fn compare(store: &Sqlite, plain: &Memory, owner: AccountNumber) {
-    let ids = |messages: Vec<Saved>| {
+async fn compare(store: &Sqlite, plain: &MemoryStore, owner: AccountNumber) {
+    let ids = |messages: Vec<StoredMessage>| {
         messages
             .into_iter()
             .map(|message| message.id)
             .collect::<Vec<_>>()
     };
-    for filter in questions() {
+    for filter in filters() {
         let all = plain
-            .archived(owner, &filter, End::Oldest, 9_999)
+            .archived(owner, &filter, PageEnd::Oldest, 9_999)
             .await
             .expect("reads");
         let all = ids(all);
         for limit in [20, 9_999] {
             let found = store
-                .archived(owner, &filter, End::Oldest, limit)
+                .archived(owner, &filter, PageEnd::Oldest, limit)
                 .await
                 .expect("reads");
             assert_eq!(
@@ -156,7 +156,7 @@ async fn compare(store: &Sqlite, plain: &Memory, owner: AccountNumber) {
                 "the oldest {limit} of {filter:?}"
             );
             let found = store
-                .archived(owner, &filter, End::Newest, limit)
+                .archived(owner, &filter, PageEnd::Newest, limit)
                 .await
                 .expect("reads");
             assert_eq!(
@@ -172,8 +172,8 @@ async fn compare(store: &Sqlite, plain: &Memory, owner: AccountNumber) {
 
 #[tokio::test]
 async fn full_text_search_matches_the_memory_store() {
-    let place = TestFolder::new();
-    let (store, plain) = (place.open_searchable(true).await, Memory::new());
+    let place = TestDir::new();
+    let (store, plain) = (place.open_searchable(true).await, MemoryStore::new());
     let mut owners = Vec::new();
     for jid in ["romeo@example.com", "juliet@example.com"] {
         let owner = account(&store, jid).await;
@@ -186,12 +186,12 @@ async fn full_text_search_matches_the_memory_store() {
                 roster_epoch: 7,
             })
             .await;
-        assert_eq!(same, Ok(Written::Account(owner)));
+        assert_eq!(same, Ok(WriteResult::Account(owner)));
         owners.push(owner);
     }
     let (romeo, juliet) = (owners[0], owners[1]);
     for first in (0..3_000).step_by(100) {
-        let drafts: Vec<Draft> = (first..first + 100)
+        let drafts: Vec<NewMessage> = (first..first + 100)
             .map(|n| draft(n, romeo, juliet))
             .collect();
         let ids = store.save(drafts.clone()).await.expect("saves");

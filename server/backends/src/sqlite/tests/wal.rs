@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::sqlite::open::suffixed;
-use crate::sqlite::wal::LONG;
+use crate::sqlite::wal::CHECKPOINT_PAGES;
 
 /// The size of a message in bytes, and in pages.
 const BYTES: usize = 60_000;
@@ -10,7 +10,7 @@ const PAGES: usize = 15;
 
 #[tokio::test]
 async fn long_wal_is_checkpointed_in_the_background_and_restarts() {
-    let place = TestFolder::new();
+    let place = TestDir::new();
     let store = place.open().await;
     let romeo = account(&store, "romeo@example.com").await;
     // The salt changes each time the log restarts
@@ -19,7 +19,7 @@ async fn long_wal_is_checkpointed_in_the_background_and_restarts() {
     let (first, mut saved) = (salt(), 0);
     while salt() == first {
         assert!(
-            saved * PAGES < 10 * LONG as usize,
+            saved * PAGES < 10 * CHECKPOINT_PAGES as usize,
             "the log has grown by {saved} messages"
         );
         store
@@ -29,7 +29,7 @@ async fn long_wal_is_checkpointed_in_the_background_and_restarts() {
         saved += 10;
     }
     assert!(
-        saved * PAGES >= LONG as usize,
+        saved * PAGES >= CHECKPOINT_PAGES as usize,
         "the log was checkpointed after only {saved} messages"
     );
     assert_eq!(bodies(&store, romeo).await.len(), saved);

@@ -12,7 +12,7 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use meerkat_base::time::Millis;
 use meerkat_storage::{
-    AccountNumber, Crowded, Draft, MessageId, Operation, Plugin, StoreError, Written,
+    AccountNumber, MessageId, NewMessage, Operation, Plugin, QueueFull, StoreError, WriteResult,
 };
 use parking_lot::Mutex;
 use sqlx::{Connection, SqliteConnection};
@@ -23,7 +23,7 @@ use xmpp_core::date::format_utc;
 use super::append::{Batch, append_events};
 use super::apply::{Change, apply};
 use super::delete::{secure_delete_fast, secure_delete_on};
-use super::failure::Named;
+use super::failure::ErrorContext;
 use super::logouts::{Logout, Logouts};
 use super::maintenance::Maintenance;
 use super::open::{Lock, Options};
@@ -31,7 +31,7 @@ use super::outbox::Events;
 use super::packed::{Owners, Pair};
 use super::readers::Readers;
 use super::unindexed_tail::Row;
-use super::wal::Log;
+use super::wal::Wal;
 use super::write_state::WriteState;
 
 /// The limits on jobs, messages and stanza bytes per commit. The last job may exceed them.
@@ -39,7 +39,7 @@ const COMMIT_JOBS: usize = 512;
 const COMMIT_ROWS: usize = 512;
 const COMMIT_BYTES: usize = 1 << 20;
 /// The maximum number of acknowledgements in one note, or deleted in one transaction.
-const ACKS: usize = 512;
+const ACK_BATCH_SIZE: usize = 512;
 /// A commit with at least this many messages always includes a note of pending acknowledgements.
 const NOTE_ROWS: usize = 16;
 /// The delay for batching acknowledgements if no commit includes them.
@@ -50,37 +50,37 @@ const AFTER_ERROR: Duration = Duration::from_millis(500);
 pub const OLDEST_OF_TAIL: &str =
     "SELECT time FROM message WHERE id > ? AND length(owners) > 0 ORDER BY id LIMIT 1";
 
-pub type Answer<T> = oneshot::Sender<Result<T, StoreError>>;
+pub type Reply<T> = oneshot::Sender<Result<T, StoreError>>;
 
 pub enum Job {
-    Save(Saving),
+    Save(SaveRequest),
     Change {
         change: Change,
-        answer: Answer<Written>,
+        answer: Reply<WriteResult>,
     },
     Logout {
         logout: Logout,
-        answer: Answer<Written>,
+        answer: Reply<WriteResult>,
     },
     /// Writes the logouts and acknowledgements that are pending in memory.
     Flush {
-        answer: Answer<()>,
+        answer: Reply<()>,
     },
     Close {
-        answer: Answer<()>,
+        answer: Reply<()>,
     },
 }
 
-pub struct Saving {
-    pub drafts: Vec<Draft>,
-    pub answer: Answer<Vec<MessageId>>,
+pub struct SaveRequest {
+    pub drafts: Vec<NewMessage>,
+    pub answer: Reply<Vec<MessageId>>,
     /// Permits for the bytes of the drafts, released when they are committed.
-    pub room: OwnedSemaphorePermit,
+    pub byte_permits: OwnedSemaphorePermit,
 }
 
 pub struct Writer {
     pub options: Options,
-    pub named: Named,
+    pub context: ErrorContext,
     /// `None` after an error, until it is reopened.
     pub connection: Option<SqliteConnection>,
     pub readers: Arc<Readers>,
@@ -91,7 +91,7 @@ pub struct Writer {
     /// after the indexed id are never deleted, and a restart continues after both.
     pub next: MessageId,
     pub maintenance: Maintenance,
-    pub log: Log,
+    pub log: Wal,
     pub logouts: Logouts,
     pub acks_at: Option<Instant>,
     /// The error of the latest commit, if it failed.
@@ -104,12 +104,12 @@ pub struct Writer {
 
 /// The jobs of one commit.
 #[derive(Default)]
-struct Gathered {
-    savings: Vec<Saving>,
+struct CommitJobs {
+    savings: Vec<SaveRequest>,
     changes: Vec<Change>,
-    answers: Vec<Answer<Written>>,
-    flushes: Vec<Answer<()>>,
-    close: Option<Answer<()>>,
+    answers: Vec<Reply<WriteResult>>,
+    flushes: Vec<Reply<()>>,
+    close: Option<Reply<()>>,
 }
 
 /// The writer's next step.
@@ -134,10 +134,10 @@ impl Writer {
                     let flushes = std::mem::take(&mut gathered.flushes);
                     self.commit(gathered).await;
                     if !flushes.is_empty() {
-                        let flushed = self.write_noted().await;
+                        let flushed = self.flush_pending().await;
                         flushes
                             .into_iter()
-                            .for_each(|answer| answer_with(answer, flushed.clone()));
+                            .for_each(|answer| send_reply(answer, flushed.clone()));
                     }
                 }
                 Next::Maintenance => {}
@@ -160,7 +160,7 @@ impl Writer {
     }
 
     async fn next(&mut self, mut timer: Pin<&mut Sleep>) -> Next {
-        let maintenance = self.maintenance.waiting(self.state.lock().tail());
+        let maintenance = self.maintenance.is_due(self.state.lock().tail());
         if maintenance && self.pause.is_none() {
             return match self.jobs.try_recv() {
                 Ok(job) => Next::Job(job),
@@ -188,15 +188,15 @@ impl Writer {
         }
     }
 
-    fn gather(&mut self, first: Job) -> Gathered {
-        let mut gathered = Gathered::default();
+    fn gather(&mut self, first: Job) -> CommitJobs {
+        let mut gathered = CommitJobs::default();
         let (mut jobs, mut rows, mut bytes) = (0, 0, 0);
         let mut next = Some(first);
         while let Some(job) = next {
             match job {
                 Job::Save(saving) => {
                     rows += saving.drafts.len();
-                    bytes += saving.room.num_permits();
+                    bytes += saving.byte_permits.num_permits();
                     gathered.savings.push(saving);
                 }
                 Job::Change { change, answer } => {
@@ -222,8 +222,8 @@ impl Writer {
     }
 
     /// Commits the jobs atomically and sends each caller its result.
-    async fn commit(&mut self, gathered: Gathered) {
-        let Gathered {
+    async fn commit(&mut self, gathered: CommitJobs) {
+        let CommitJobs {
             savings,
             changes,
             answers,
@@ -244,26 +244,31 @@ impl Writer {
         if rows.is_empty() && changes.is_empty() {
             return savings
                 .into_iter()
-                .for_each(|saving| answer_with(saving.answer, Ok(Vec::new())));
+                .for_each(|saving| send_reply(saving.answer, Ok(Vec::new())));
         }
         // Health probes arrive every few seconds, and do not count as writes.
-        let asked = changes.iter().filter(|change| change.only_asks()).count();
+        let asked = changes
+            .iter()
+            .filter(|change| change.is_pre_commit_only())
+            .count();
         let (writes, begun) = (rows.len() + changes.len() - asked, Instant::now());
         let mut removed = Vec::new();
         let outcomes = match self.put(batch, changes, &mut removed, &mut events).await {
             Ok(outcomes) => outcomes,
             Err(error) => {
-                self.options
-                    .watch
-                    .operated(Operation::SqliteCommit, begun.elapsed(), false);
-                self.state.lock().put_back_notes(notes);
+                self.options.watch.operation_finished(
+                    Operation::SqliteCommit,
+                    begun.elapsed(),
+                    false,
+                );
+                self.state.lock().requeue_notes(notes);
                 let error = self.record_failure(&error);
                 savings
                     .into_iter()
-                    .for_each(|saving| answer_with(saving.answer, Err(error.clone())));
+                    .for_each(|saving| send_reply(saving.answer, Err(error.clone())));
                 answers
                     .into_iter()
-                    .for_each(|answer| answer_with(answer, Err(error.clone())));
+                    .for_each(|answer| send_reply(answer, Err(error.clone())));
                 return;
             }
         };
@@ -272,7 +277,7 @@ impl Writer {
             self.options.watch.committed(writes, took);
             self.options
                 .watch
-                .operated(Operation::SqliteCommit, took, true);
+                .operation_finished(Operation::SqliteCommit, took, true);
             self.options.watch.batched(Plugin::Sqlite, writes);
         }
         self.record_success();
@@ -286,16 +291,16 @@ impl Writer {
         self.record_committed(rows, &removed);
         for saving in savings {
             let saved = ids.by_ref().take(saving.drafts.len()).collect();
-            answer_with(saving.answer, Ok(saved));
+            send_reply(saving.answer, Ok(saved));
         }
         answers
             .into_iter()
             .zip(outcomes)
-            .for_each(|(answer, outcome)| answer_with(answer, outcome));
+            .for_each(|(answer, outcome)| send_reply(answer, outcome));
     }
 
     /// Returns the saves, or rejects them all if the outbox is full.
-    fn admitted(&self, savings: Vec<Saving>) -> Vec<Saving> {
+    fn admitted(&self, savings: Vec<SaveRequest>) -> Vec<SaveRequest> {
         let refused = self
             .options
             .outbox
@@ -304,11 +309,11 @@ impl Writer {
         let Some(error) = refused.filter(|_| !savings.is_empty()) else {
             return savings;
         };
-        self.options.watch.crowded(Crowded::Outbox);
-        let error = self.named.counted(error);
+        self.options.watch.queue_full(QueueFull::Outbox);
+        let error = self.context.counted(error);
         savings
             .into_iter()
-            .for_each(|saving| answer_with(saving.answer, Err(error.clone())));
+            .for_each(|saving| send_reply(saving.answer, Err(error.clone())));
         Vec::new()
     }
 
@@ -321,7 +326,7 @@ impl Writer {
         if !(self.acks_are_due() || goes_along && !rows.is_empty()) {
             return Vec::new();
         }
-        let notes = self.state.lock().notes(ACKS);
+        let notes = self.state.lock().notes(ACK_BATCH_SIZE);
         if !notes.is_empty() {
             let (id, bytes) = (batch.push_note(time(), &notes), notes.len());
             rows.push(Row {
@@ -339,16 +344,16 @@ impl Writer {
         changes: Vec<Change>,
         removed: &mut Vec<AccountNumber>,
         events: &mut Events,
-    ) -> Result<Vec<Result<Written, StoreError>>, sqlx::Error> {
-        let named = self.named.clone();
+    ) -> Result<Vec<Result<WriteResult, StoreError>>, sqlx::Error> {
+        let named = self.context.clone();
         let purge = changes.iter().filter_map(Change::purges_before).max();
         let removes = changes.iter().any(Change::removes_account);
-        if let Some(before) = changes.iter().filter_map(Change::looks_before).max() {
-            self.index_what_is_old(before).await?;
+        if let Some(before) = changes.iter().filter_map(Change::needs_index_before).max() {
+            self.index_older_than(before).await?;
         }
         if changes
             .iter()
-            .any(|change| matches!(change, Change::FindText))
+            .any(|change| matches!(change, Change::UpdateTextIndex))
         {
             let write_state = self.state.clone();
             self.connection().await?;
@@ -383,7 +388,7 @@ impl Writer {
 
     /// Indexes the tail if it has messages older than `before`. A purge sees only entries, and on a
     /// quiet server old messages may still be in the tail.
-    async fn index_what_is_old(&mut self, before: Millis) -> Result<(), sqlx::Error> {
+    async fn index_older_than(&mut self, before: Millis) -> Result<(), sqlx::Error> {
         let indexed = self.state.lock().tail().indexed();
         let write_state = self.state.clone();
         self.connection().await?;
@@ -418,7 +423,7 @@ impl Writer {
             Some(connection) => connection,
             None => {
                 let mut connection = self.options.connect().await?;
-                self.log.take(&mut connection).await?;
+                self.log.prepare_connection(&mut connection).await?;
                 connection
             }
         };
@@ -428,11 +433,11 @@ impl Writer {
     /// Records a failed commit and discards the connection.
     fn record_failure(&mut self, error: &sqlx::Error) -> StoreError {
         self.log.failed(error);
-        let error = self.named.error(error);
+        let error = self.context.error(error);
         if self.failed.as_ref() != Some(&error) {
             tracing::error!(%error, "failed to write to the store");
         }
-        self.maintenance.pressed = matches!(error, StoreError::Full(_));
+        self.maintenance.is_disk_full = matches!(error, StoreError::Full(_));
         self.failed = Some(error.clone());
         self.connection = None;
         error
@@ -442,7 +447,7 @@ impl Writer {
         if self.failed.take().is_some() {
             tracing::info!("the store is writable again");
         }
-        self.maintenance.pressed = false;
+        self.maintenance.is_disk_full = false;
     }
 
     /// Commits the queued jobs, writes the acknowledgements, and checkpoints the WAL.
@@ -453,7 +458,7 @@ impl Writer {
             self.commit(gathered).await;
         }
         // Messages whose acknowledgements cannot be written are redelivered, as after a crash.
-        let _ = self.write_noted().await;
+        let _ = self.flush_pending().await;
         self.readers.close().await;
         self.log.close().await;
         if let Some(mut connection) = self.connection.take() {
@@ -468,7 +473,7 @@ impl Writer {
 }
 
 /// Sends a result. The caller may have been cancelled.
-fn answer_with<T>(answer: Answer<T>, outcome: Result<T, StoreError>) {
+fn send_reply<T>(answer: Reply<T>, outcome: Result<T, StoreError>) {
     let _ = answer.send(outcome);
 }
 

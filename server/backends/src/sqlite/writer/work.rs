@@ -2,11 +2,11 @@
 
 use std::time::Duration;
 
-use meerkat_storage::{Operation, Plugin, StoreError, Written};
+use meerkat_storage::{Operation, Plugin, StoreError, WriteResult};
 use tokio::time::Instant;
 
-use super::{ACKS, ACKS_WAIT, AFTER_ERROR, Gathered, Writer, answer_with};
-use crate::sqlite::delete::delete_taken;
+use super::{ACK_BATCH_SIZE, ACKS_WAIT, AFTER_ERROR, CommitJobs, Writer, send_reply};
+use crate::sqlite::delete::delete_acknowledged;
 use crate::sqlite::logouts;
 
 /// The estimated WAL growth per maintenance slice. Entries go to pages all over the file.
@@ -31,7 +31,9 @@ impl Writer {
         if self.log.is_due() {
             self.connection().await?;
             if let Some(connection) = &mut self.connection {
-                self.log.fold_if_long(&self.options, connection).await?;
+                self.log
+                    .checkpoint_if_long(&self.options, connection)
+                    .await?;
             }
         }
         if self.acks_at.is_none() && self.state.lock().has_acks_or_notes() {
@@ -40,7 +42,7 @@ impl Writer {
         if self.acks_are_due() && !self.state.lock().has_acks_or_notes() {
             self.acks_at = None;
         }
-        let maintenance = self.maintenance.waiting(self.state.lock().tail());
+        let maintenance = self.maintenance.is_due(self.state.lock().tail());
         if !maintenance && !self.acks_are_due() {
             return Ok(());
         }
@@ -59,14 +61,14 @@ impl Writer {
 
     async fn maintain(&mut self) -> Result<(), sqlx::Error> {
         let write_state = self.state.clone();
-        while self.maintenance.waiting(write_state.lock().tail()) {
+        while self.maintenance.is_due(write_state.lock().tail()) {
             self.connection().await?;
             let Some(connection) = &mut self.connection else {
                 return Ok(());
             };
             self.maintenance.slice(connection, &write_state).await?;
             self.log.wrote(SLICE_BYTES);
-            if !self.maintenance.behind(write_state.lock().tail()) {
+            if !self.maintenance.is_lagging(write_state.lock().tail()) {
                 break;
             }
         }
@@ -86,11 +88,12 @@ impl Writer {
 
     pub(super) async fn write_acks(&mut self) -> Result<(), sqlx::Error> {
         if self.state.lock().has_notes() {
-            self.commit(Gathered::default()).await;
+            self.commit(CommitJobs::default()).await;
         }
-        let pairs = self.state.lock().acks(ACKS);
+        let pairs = self.state.lock().acks(ACK_BATCH_SIZE);
         if !pairs.is_empty() {
-            let deleted = async { delete_taken(self.connection().await?, &pairs).await }.await;
+            let deleted =
+                async { delete_acknowledged(self.connection().await?, &pairs).await }.await;
             let dealt_with = if deleted.is_ok() { &pairs[..] } else { &[] };
             self.state
                 .lock()
@@ -109,7 +112,7 @@ impl Writer {
 
     /// Writes all pending logouts and acknowledgements. No message is committed meanwhile, so this
     /// terminates.
-    pub(super) async fn write_noted(&mut self) -> Result<(), StoreError> {
+    pub(super) async fn flush_pending(&mut self) -> Result<(), StoreError> {
         self.write_logouts().await;
         self.acks_at = Some(Instant::now());
         while self.acks_are_due() {
@@ -134,14 +137,14 @@ impl Writer {
         let took = begun.elapsed();
         self.options
             .watch
-            .operated(Operation::SqliteCommit, took, written.is_ok());
+            .operation_finished(Operation::SqliteCommit, took, written.is_ok());
         let gone = match written {
             Ok(gone) => gone,
             Err(error) => {
                 let error = self.record_failure(&error);
                 return answers
                     .into_iter()
-                    .for_each(|answer| answer_with(answer, Err(error.clone())));
+                    .for_each(|answer| send_reply(answer, Err(error.clone())));
             }
         };
         self.options.watch.committed(logouts.len(), took);
@@ -150,12 +153,12 @@ impl Writer {
         self.log.wrote(logouts.len() * LOGOUT_BYTES);
         for (logout, answer) in logouts.iter().zip(answers) {
             let is_gone = gone.contains(&logout.owner);
-            answer_with(
+            send_reply(
                 answer,
                 if is_gone {
                     Err(StoreError::no_owner(logout.owner))
                 } else {
-                    Ok(Written::Done)
+                    Ok(WriteResult::Done)
                 },
             );
         }

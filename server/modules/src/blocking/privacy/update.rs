@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use meerkat_router::account_cache::AccountInfo;
 use meerkat_router::account_cache::privacy::{COLLECTION, KEY, PrivacyLists};
-use meerkat_router::{Router, stanza_error, wait};
+use meerkat_router::{Router, retry_later_error, stanza_error};
 use meerkat_storage::records::{decode, encode};
 use meerkat_storage::{StoreError, Write};
 use meerkat_telemetry::limit::Bound;
@@ -48,7 +48,7 @@ pub async fn update(
         .await?
         .filter(|after| after.privacy != before.privacy)
     {
-        router.show_difference(&before, &after).await;
+        router.send_visibility_change(&before, &after).await;
         push_difference(&before, &after, router);
     }
     stored
@@ -83,16 +83,15 @@ async fn store(
         // Nodes of an older release would not enforce the lists, and would leave them out of the
         // shared cache.
         if expected.is_none() && !router.store.schema().await.map_err(failed)?.is_finished() {
-            return Err(wait().with_text(
+            return Err(retry_later_error().with_text(
                 "privacy lists are unavailable until the server's upgrade is finished",
             ));
         }
         let (old, new): (BTreeSet<Jid>, _) = (blocked.into_iter().collect(), after.block_list());
         if new.len() > limit as usize && !new.is_subset(&old) {
-            router.metrics.refused(Bound::BlockListItems);
-            return Err(
-                wait().with_text(format!("the default list can block at most {limit} JIDs"))
-            );
+            router.metrics.limit_reached(Bound::BlockListItems);
+            return Err(retry_later_error()
+                .with_text(format!("the default list can block at most {limit} JIDs")));
         }
         let swap = Write::SwapItem {
             owner,
@@ -113,7 +112,7 @@ async fn store(
             Err(error) => return Err(failed(error)),
         }
     }
-    Err(wait())
+    Err(retry_later_error())
 }
 
 /// Adds before it removes, so that a failure in between leaves too much blocked rather than too

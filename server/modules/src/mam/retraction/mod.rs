@@ -12,7 +12,7 @@ use std::time::Duration;
 use meerkat_router::account_cache::privacy::Traffic;
 use meerkat_router::hooks::registry::{Module, RegistryBuilder};
 use meerkat_router::hooks::{Answer, OnReceived, OnSent, RoutedStanza, Verdict};
-use meerkat_router::{Router, wait};
+use meerkat_router::{Router, retry_later_error};
 use meerkat_services::archive::reference::{Reference, is_retraction};
 use meerkat_storage::{StoreError, Write};
 use tokio::sync::Semaphore;
@@ -85,7 +85,7 @@ impl OnReceived for Retractions {
         Answer::later(async move {
             match self.apply(routed, router).await {
                 Ok(()) => Verdict::Pass,
-                Err(_) => Verdict::Refuse(wait()),
+                Err(_) => Verdict::Refuse(retry_later_error()),
             }
         })
     }

@@ -6,8 +6,8 @@ use std::time::Duration;
 
 use meerkat_router::Router;
 use meerkat_services::archive::reference::{CORRECTION, Reference, is_tombstone, sender_ids};
-use meerkat_storage::archive::{End, Filter};
-use meerkat_storage::{AccountNumber, MessageId, RemoteJidHash, Saved, StoreError};
+use meerkat_storage::archive::{ArchiveFilter, PageEnd};
+use meerkat_storage::{AccountNumber, MessageId, RemoteJidHash, StoreError, StoredMessage};
 use tokio::sync::Semaphore;
 use tokio::time::{Instant, timeout_at};
 use xmpp_core::{BareJid, Element, Jid, Payload, Stanza, ns};
@@ -71,16 +71,16 @@ impl<'a> Search<'a> {
         owner: AccountNumber,
         peer: &BareJid,
     ) -> Result<(), StoreError> {
-        let mut filter = Filter {
+        let mut filter = ArchiveFilter {
             with: Some(RemoteJidHash::of(peer)),
-            ..Filter::default()
+            ..ArchiveFilter::default()
         };
         let (mut limit, mut searched, mut permit) = (FIRST_PAGE, 0, None);
         loop {
             let page = self
                 .router
                 .store
-                .archived(owner, &filter, End::Newest, limit)
+                .archived(owner, &filter, PageEnd::Newest, limit)
                 .await?;
             page.iter().for_each(|saved| self.add(saved, owner));
             filter.before = page.first().map(|oldest| oldest.id);
@@ -155,15 +155,15 @@ impl<'a> Search<'a> {
 
     /// The cold archive keeps a tombstone for each owner, so all owners of a version must be known.
     async fn add_owner_of_versions(&mut self, owner: AccountNumber) -> Result<(), StoreError> {
-        for ids in self.versions().chunks(Filter::IDS) {
-            let filter = Filter {
+        for ids in self.versions().chunks(ArchiveFilter::MAX_IDS) {
+            let filter = ArchiveFilter {
                 ids: Some(ids.to_vec()),
-                ..Filter::default()
+                ..ArchiveFilter::default()
             };
             let page = self
                 .router
                 .store
-                .archived(owner, &filter, End::Oldest, ids.len())
+                .archived(owner, &filter, PageEnd::Oldest, ids.len())
                 .await?;
             page.iter().for_each(|saved| self.add(saved, owner));
         }
@@ -178,7 +178,7 @@ impl<'a> Search<'a> {
             .retain(|id, candidate| candidate.corrects.is_some() || Some(*id) == original);
     }
 
-    fn add(&mut self, saved: &Saved, owner: AccountNumber) {
+    fn add(&mut self, saved: &StoredMessage, owner: AccountNumber) {
         if let Some(known) = self.candidates.get_mut(&saved.id) {
             if !known.owners.contains(&owner) {
                 known.owners.push(owner);

@@ -11,18 +11,18 @@ use meerkat_router::session::Delivery;
 use tokio::time::Instant;
 use xmpp_core::{Stanza, Type};
 
-use super::follower::{Follower, Standing};
-use super::view::View;
-use super::{PING_EVERY, Replica};
+use super::follower::{Follower, FollowerStatus};
+use super::view::ReplicaView;
+use super::{PING_INTERVAL, Replica};
 use crate::muc::link::RETRY;
 use crate::muc::log::{Log, Mark, Message};
-use crate::muc::occupant::{Note, Occupant, Reader, Seat, delivery};
+use crate::muc::occupant::{Occupant, PresenceDetails, PresenceRecipient, Seat, delivery};
 use crate::muc::wire::{Action, Audience, Direct, Entry, Joiner, Position};
 
 /// Number of private messages remembered, so that a retried request is not delivered twice.
-const PRIVATE_REMEMBERED: usize = 64;
+const MAX_RECENT_PRIVATE_MESSAGES: usize = 64;
 /// How long the replica of a nonexistent room is kept.
-const MISSING: Duration = Duration::from_secs(1);
+const MISSING_ROOM_TTL: Duration = Duration::from_secs(1);
 
 impl Replica {
     pub(super) fn apply_all(&mut self, entries: Vec<Entry>) {
@@ -31,7 +31,7 @@ impl Replica {
             && let Some(entry) = entries.next()
         {
             match (entry, &mut self.snapshot) {
-                (Entry::Decided(outcome), _) => self.decide(*outcome),
+                (Entry::Decided(outcome), _) => self.complete_request(*outcome),
                 (Entry::Detached, _) => return self.detach(RETRY),
                 (Entry::Pong, _) => {}
                 (Entry::Synced { floor, start }, _) => {
@@ -70,12 +70,12 @@ impl Replica {
     }
 
     fn apply_messages(&mut self, messages: Vec<Arc<Message>>) {
-        self.seat_members(None);
+        self.add_member_followers(None);
         let deliveries: Vec<_> = messages
             .iter()
             .map(|message| Arc::new(self.view.delivery(message.stanza.clone(), message.time)))
             .collect();
-        let mut copies = self.show_to_hooks(&deliveries);
+        let mut copies = self.run_delivered_hooks(&deliveries);
         for follower in self.followers.values_mut() {
             let session = follower.session.as_ref().filter(|_| !copies.is_empty());
             let own =
@@ -86,7 +86,7 @@ impl Replica {
                         own[index] = copy;
                         own
                     });
-            self.catch_up.has_backlogs |= follower.give(
+            self.catch_up.has_backlogs |= follower.deliver(
                 own.as_ref().unwrap_or(&deliveries),
                 &self.view,
                 &self.router,
@@ -97,7 +97,7 @@ impl Replica {
             .for_each(|message| self.view.log.push(message));
     }
 
-    fn show_to_hooks(&self, deliveries: &[Arc<Delivery>]) -> OwnCopies {
+    fn run_delivered_hooks(&self, deliveries: &[Arc<Delivery>]) -> OwnCopies {
         let (batch, mut copies) = (
             RoomBatch {
                 room: &self.view.room,
@@ -123,7 +123,7 @@ impl Replica {
     }
 
     fn apply_notice(&mut self, audience: Audience, stanza: Stanza) {
-        self.seat_members(None);
+        self.add_member_followers(None);
         let notice = [Arc::new(self.view.delivery(stanza, self.router.now()))];
         for follower in self.followers.values_mut() {
             if audience == Audience::All
@@ -132,7 +132,7 @@ impl Replica {
                     .affiliation
                     .may_read_lists(self.view.is_non_anonymous())
             {
-                self.catch_up.has_backlogs |= follower.give(&notice, &self.view, &self.router);
+                self.catch_up.has_backlogs |= follower.deliver(&notice, &self.view, &self.router);
             }
         }
     }
@@ -141,7 +141,7 @@ impl Replica {
         let is_repeated = direct
             .request
             .is_some_and(|request| self.private.contains(&request));
-        self.private.truncate(PRIVATE_REMEMBERED);
+        self.private.truncate(MAX_RECENT_PRIVATE_MESSAGES);
         direct
             .request
             .into_iter()
@@ -156,7 +156,7 @@ impl Replica {
             .cloned()
         {
             Some(member) => self
-                .seat_member(&member, None)
+                .add_followers_for_member(&member, None)
                 .into_iter()
                 .map(|seat| seat.jid)
                 .collect(),
@@ -175,7 +175,7 @@ impl Replica {
                     self.router.store.acknowledged(session.account, id)
                 }
                 _ if is_repeated => {}
-                _ => follower.give_direct(&delivery, &self.router),
+                _ => follower.deliver_direct(&delivery, &self.router),
             }
             self.catch_up.has_backlogs |= follower.backlog.is_some();
             if follower.has_overflowed() {
@@ -188,13 +188,13 @@ impl Replica {
     fn apply_presence(
         &mut self,
         occupant: Arc<Occupant>,
-        note: Option<&Note>,
+        note: Option<&PresenceDetails>,
         joiner: Option<Box<Joiner>>,
     ) {
         let was_visible = self.view.occupants().contains_key(&occupant.address);
-        let plain = Note::default();
+        let plain = PresenceDetails::default();
         if occupant.is_visible || was_visible {
-            self.show_to_others(
+            self.broadcast_presence(
                 &occupant,
                 if occupant.is_visible {
                     Type::None
@@ -213,10 +213,17 @@ impl Replica {
                 .get_mut(&seat.jid)
                 .filter(|follower| !follower.is_out())
             {
-                let own =
-                    delivery(occupant.presence(Type::None, note.unwrap_or(&plain), Reader::Own));
-                let stanzas = [vec![own], self.view.unveiled(&follower.own, &occupant)].concat();
-                self.catch_up.has_backlogs |= follower.give(&stanzas, &self.view, &self.router);
+                let own = delivery(occupant.presence(
+                    Type::None,
+                    note.unwrap_or(&plain),
+                    PresenceRecipient::Own,
+                ));
+                let stanzas = [
+                    vec![own],
+                    self.view.presences_with_real_jids(&follower.own, &occupant),
+                ]
+                .concat();
+                self.catch_up.has_backlogs |= follower.deliver(&stanzas, &self.view, &self.router);
                 follower.own = occupant.clone();
             }
         }
@@ -229,12 +236,12 @@ impl Replica {
         }
         joiner
             .into_iter()
-            .for_each(|joiner| self.welcome(&occupant, *joiner));
+            .for_each(|joiner| self.send_join_sequence(&occupant, *joiner));
     }
 
     /// Sends the join sequence of XEP-0045 section 7.1: presence of other occupants, self-presence,
     /// history and subject.
-    fn welcome(&mut self, own: &Arc<Occupant>, joiner: Joiner) {
+    fn send_join_sequence(&mut self, own: &Arc<Occupant>, joiner: Joiner) {
         let sees_real_jids = self.view.shows_real_jids_to(own);
         let others = self
             .view
@@ -242,8 +249,12 @@ impl Replica {
             .values()
             .filter(|other| other.address != own.address);
         let mut stanzas: Vec<_> = joiner.before.into_iter().map(delivery).collect();
-        stanzas.extend(others.map(|other| self.view.shown(other, sees_real_jids)));
-        stanzas.push(delivery(own.presence(Type::None, &joiner.own, Reader::Own)));
+        stanzas.extend(others.map(|other| self.view.presence_for_others(other, sees_real_jids)));
+        stanzas.push(delivery(own.presence(
+            Type::None,
+            &joiner.own,
+            PresenceRecipient::Own,
+        )));
         stanzas.extend(
             joiner
                 .history
@@ -258,21 +269,21 @@ impl Replica {
         follower.backlog().queue.extend(stanzas);
         follower.drain(&router);
         if follower.backlog.is_some() {
-            self.hurry();
+            self.schedule_catch_up();
         }
     }
 
-    fn apply_leave(&mut self, occupant: &Occupant, note: &Note) {
+    fn apply_leave(&mut self, occupant: &Occupant, note: &PresenceDetails) {
         if self.members.remove(&occupant.account()).is_some() {
             let own = self
                 .followers
                 .values_mut()
                 .filter(|follower| follower.own.address == occupant.address);
             own.for_each(|follower| follower.dismiss(occupant, note, &self.view));
-            return self.hurry();
+            return self.schedule_catch_up();
         }
         if occupant.is_visible {
-            self.show_to_others(occupant, Type::Unavailable, Some(note));
+            self.broadcast_presence(occupant, Type::Unavailable, Some(note));
         }
         for seat in occupant.seats() {
             let Some(follower) = self
@@ -283,14 +294,15 @@ impl Replica {
                 continue;
             };
             if note.new_nick.is_some() {
-                let own = delivery(occupant.presence(Type::Unavailable, note, Reader::Own));
-                self.catch_up.has_backlogs |= follower.give(&[own], &self.view, &self.router);
-            } else if follower.standing() != Standing::Carried {
+                let own =
+                    delivery(occupant.presence(Type::Unavailable, note, PresenceRecipient::Own));
+                self.catch_up.has_backlogs |= follower.deliver(&[own], &self.view, &self.router);
+            } else if follower.status() != FollowerStatus::Carried {
                 follower.dismiss(occupant, note, &self.view);
                 follower.drain(&self.router);
                 match follower.backlog().queue.is_empty() {
                     true => _ = self.remove_follower(&seat.jid),
-                    false => self.hurry(),
+                    false => self.schedule_catch_up(),
                 }
             }
         }
@@ -299,7 +311,12 @@ impl Replica {
         }
     }
 
-    fn show_to_others(&mut self, occupant: &Occupant, type_: Type, note: Option<&Note>) {
+    fn broadcast_presence(
+        &mut self,
+        occupant: &Occupant,
+        type_: Type,
+        note: Option<&PresenceDetails>,
+    ) {
         let (view, mut forms): (_, [Option<[Arc<Delivery>; 1]>; 2]) = (&self.view, [None, None]);
         for follower in self
             .followers
@@ -309,14 +326,14 @@ impl Replica {
             let sees_real_jids = view.shows_real_jids_to(&follower.own);
             let form =
                 forms[usize::from(sees_real_jids)].get_or_insert_with(|| match (type_, note) {
-                    (Type::None, None) => [view.shown(occupant, sees_real_jids)],
+                    (Type::None, None) => [view.presence_for_others(occupant, sees_real_jids)],
                     _ => [delivery(occupant.presence(
                         type_,
-                        note.unwrap_or(&Note::default()),
-                        Reader::Other { sees_real_jids },
+                        note.unwrap_or(&PresenceDetails::default()),
+                        PresenceRecipient::Other { sees_real_jids },
                     ))],
                 });
-            self.catch_up.has_backlogs |= follower.give(form, view, &self.router);
+            self.catch_up.has_backlogs |= follower.deliver(form, view, &self.router);
         }
     }
 
@@ -324,8 +341,8 @@ impl Replica {
     /// up to the new one.
     fn apply_snapshot(&mut self, floor: Mark, start: Option<Position>) {
         let (before, mut seated) = (self.view.position(), HashMap::default());
-        self.view = View::new(self.view.room.clone());
-        self.view.log = Log::behind(floor);
+        self.view = ReplicaView::new(self.view.room.clone());
+        self.view.log = Log::starting_after(floor);
         for entry in self.snapshot.take().unwrap_or_default() {
             match entry {
                 Entry::State(state) => self.view.state = Some(state),
@@ -348,11 +365,11 @@ impl Replica {
         self.view.is_missing = self.view.state.is_none();
         self.link_due = Instant::now()
             + if self.view.is_missing {
-                MISSING
+                MISSING_ROOM_TTL
             } else {
-                PING_EVERY
+                PING_INTERVAL
             };
-        let serves_guests = self.serves_guests();
+        let serves_guests = self.serves_remote_occupants();
         let epoch = |position: &Option<Position>| {
             position.as_ref().map(|position| position.state.fence.epoch)
         };
@@ -364,7 +381,7 @@ impl Replica {
         for follower in self
             .followers
             .values_mut()
-            .filter(|follower| follower.standing() == Standing::In)
+            .filter(|follower| follower.status() == FollowerStatus::In)
         {
             follower.open_gap(before.clone(), true);
             let found = match self.view.is_light {
@@ -375,7 +392,11 @@ impl Replica {
             };
             match found {
                 Some((_, own)) => follower.own = own.clone(),
-                None => follower.dismiss(&follower.own.clone(), &Note::with_code(333), &self.view),
+                None => follower.dismiss(
+                    &follower.own.clone(),
+                    &PresenceDetails::with_code(333),
+                    &self.view,
+                ),
             }
         }
         if self.view.is_light {
@@ -383,17 +404,17 @@ impl Replica {
                 .into_values()
                 .map(|(seat, member)| (seat.jid.bare(), member))
                 .collect();
-            self.seat_members(before.or(start).as_ref());
+            self.add_member_followers(before.or(start).as_ref());
         } else if serves_guests {
             seated
                 .values()
                 .filter(|(seat, _)| seat.session().is_none())
-                .for_each(|(seat, own)| self.seat(seat, own, start.as_ref()));
+                .for_each(|(seat, own)| self.ensure_follower(seat, own, start.as_ref()));
         }
-        self.hurry();
+        self.schedule_catch_up();
     }
 
-    fn serves_guests(&self) -> bool {
+    fn serves_remote_occupants(&self) -> bool {
         self.link
             .as_ref()
             .is_some_and(|link| link.node == self.router.node())
@@ -401,18 +422,22 @@ impl Replica {
 
     /// Adds the available sessions of MUC Light members as followers. MUC Light has no join, so a
     /// session starts following when there is first something to deliver.
-    fn seat_members(&mut self, start: Option<&Position>) {
+    fn add_member_followers(&mut self, start: Option<&Position>) {
         let members = std::mem::take(&mut self.members);
         members
             .values()
-            .for_each(|member| _ = self.seat_member(member, start));
+            .for_each(|member| _ = self.add_followers_for_member(member, start));
         if !members.is_empty() {
-            self.used = Instant::now();
+            self.last_used = Instant::now();
         }
         self.members = members;
     }
 
-    fn seat_member(&mut self, member: &Arc<Occupant>, start: Option<&Position>) -> Vec<Seat> {
+    fn add_followers_for_member(
+        &mut self,
+        member: &Arc<Occupant>,
+        start: Option<&Position>,
+    ) -> Vec<Seat> {
         let (account, router) = (member.account(), &self.router);
         let sessions = router.cluster.find(&account);
         let available = sessions.iter().filter(|entry| {
@@ -421,15 +446,17 @@ impl Replica {
         let mut seats: Vec<_> = available
             .map(|entry| Seat::new(entry.jid.clone(), Some(entry.session)))
             .collect();
-        if self.serves_guests() && !router.is_served(account.domain()) {
+        if self.serves_remote_occupants() && !router.is_served(account.domain()) {
             seats.push(Seat::new(account.jid(), None));
         }
-        seats.iter().for_each(|seat| self.seat(seat, member, start));
+        seats
+            .iter()
+            .for_each(|seat| self.ensure_follower(seat, member, start));
         seats
     }
 
     /// Adds a follower for the seat unless one exists.
-    fn seat(&mut self, seat: &Seat, own: &Arc<Occupant>, start: Option<&Position>) {
+    fn ensure_follower(&mut self, seat: &Seat, own: &Arc<Occupant>, start: Option<&Position>) {
         if self.address_of(seat).is_none()
             && let Some(follower) = self.add_follower(seat, own)
             && start.is_some()
@@ -490,20 +517,24 @@ impl Replica {
     }
 
     /// Notifies a follower that it was removed for a technical reason (XEP-0045 section 11.1).
-    pub(super) fn put_out(&mut self, seat: &Seat) {
+    pub(super) fn evict_follower(&mut self, seat: &Seat) {
         if let Some(follower) = self
             .followers
             .get_mut(&seat.jid)
             .filter(|follower| follower.seat == *seat && !follower.is_out())
         {
-            follower.dismiss(&follower.own.clone(), &Note::with_code(333), &self.view);
-            self.hurry();
+            follower.dismiss(
+                &follower.own.clone(),
+                &PresenceDetails::with_code(333),
+                &self.view,
+            );
+            self.schedule_catch_up();
         }
     }
 
-    /// Removes a follower like `put_out`, and also notifies the room.
+    /// Removes a follower like `evict_follower`, and also notifies the room.
     pub(super) fn drop_follower(&mut self, seat: Seat) {
-        self.put_out(&seat);
+        self.evict_follower(&seat);
         self.request(seat, Action::Drop);
     }
 }

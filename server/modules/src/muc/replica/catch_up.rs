@@ -7,29 +7,31 @@ use std::time::Duration;
 
 use meerkat_base::time::Millis;
 use meerkat_router::Router;
-use meerkat_router::federation::GUEST_PATIENCE;
+use meerkat_router::federation::REMOTE_OCCUPANT_TIMEOUT;
 use meerkat_router::session::Delivery;
-use meerkat_storage::archive::{End, Filter};
+use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::{AccountNumber, MessageId, StoreError};
 use meerkat_telemetry::limit::Bound;
 use tokio::time::Instant;
 use xmpp_core::{Jid, Type};
 
-use super::follower::{Follower, Gap, Standing};
-use super::view::{Changes, View};
+use super::follower::{Follower, FollowerStatus, Gap};
+use super::view::{Changes, ReplicaView};
 use super::{Event, Replica, ReplicaHandle};
 use crate::muc::log::{Mark, Message};
-use crate::muc::occupant::{Note, Occupant, Reader, absence, delivery, status_message};
+use crate::muc::occupant::{
+    Occupant, PresenceDetails, PresenceRecipient, delivery, status_message, unavailable_presence,
+};
 
 /// Bounds of the exponential backoff for followers that accepted nothing.
-const SHORTEST_PAUSE: Duration = Duration::from_millis(2);
-const LONGEST_PAUSE: Duration = Duration::from_millis(500);
+const MIN_BACKOFF: Duration = Duration::from_millis(2);
+const MAX_BACKOFF: Duration = Duration::from_millis(500);
 const PAGE: usize = 64;
-const READ_AGAIN: Duration = Duration::from_secs(1);
+const READ_RETRY_DELAY: Duration = Duration::from_secs(1);
 /// How long a remote occupant's removal notice stays queued while its server is unreachable.
-const GUEST_FAREWELL: Duration = Duration::from_secs(3_600);
+const REMOTE_REMOVAL_TIMEOUT: Duration = Duration::from_secs(3_600);
 /// A message delivered later than this gets a `<delay/>`.
-const DELAYED: Millis = 2_000;
+const DELAY_THRESHOLD: Millis = 2_000;
 
 #[derive(Default)]
 pub struct CatchUp {
@@ -50,7 +52,7 @@ pub struct Page {
 }
 
 /// The outcome of trying to fill a gap.
-enum Filled {
+enum FillResult {
     Some,
     NeedsPage(MessageId),
     TooFarBehind,
@@ -63,7 +65,7 @@ type KnownChanges = Option<(Arc<Vec<(Jid, u64)>>, Changes)>;
 impl Replica {
     /// Schedules an immediate catch-up round, because a follower may be able to accept stanzas
     /// again.
-    pub fn hurry(&mut self) {
+    pub fn schedule_catch_up(&mut self) {
         (
             self.catch_up.has_backlogs,
             self.catch_up.next,
@@ -73,7 +75,7 @@ impl Replica {
 
     pub(super) fn receive_page(&mut self, page: Page) {
         (self.catch_up.page, self.catch_up.is_reading) = (Some(page), false);
-        self.hurry();
+        self.schedule_catch_up();
     }
 
     /// Runs a catch-up round if one is due, and returns the time of the next. Hibernating sessions
@@ -101,26 +103,29 @@ impl Replica {
             let Some(backlog) = &follower.backlog else {
                 continue;
             };
-            let is_guest_away_for = |time| follower.session.is_none() && backlog.moved + time < now;
-            match backlog.standing {
-                Standing::Out if backlog.queue.is_empty() || is_guest_away_for(GUEST_FAREWELL) => {
+            let is_guest_away_for =
+                |time| follower.session.is_none() && backlog.last_progress + time < now;
+            match backlog.status {
+                FollowerStatus::Out
+                    if backlog.queue.is_empty() || is_guest_away_for(REMOTE_REMOVAL_TIMEOUT) =>
+                {
                     done.push(follower.seat.jid.clone())
                 }
-                Standing::In if is_guest_away_for(GUEST_PATIENCE) => {
+                FollowerStatus::In if is_guest_away_for(REMOTE_OCCUPANT_TIMEOUT) => {
                     dropped.push(follower.seat.clone())
                 }
-                Standing::In if backlog.queue.is_empty() => {
-                    match fill(
+                FollowerStatus::In if backlog.queue.is_empty() => {
+                    match fill_gap(
                         follower,
                         &self.view,
                         page.as_ref(),
                         &mut changes,
                         self.router.now(),
                     ) {
-                        Filled::Some => has_moved |= follower.drain(&self.router),
-                        Filled::NeedsPage(after) => wanted = Some(after),
-                        Filled::TooFarBehind => {
-                            self.router.metrics.refused(Bound::CatchUp);
+                        FillResult::Some => has_moved |= follower.drain(&self.router),
+                        FillResult::NeedsPage(after) => wanted = Some(after),
+                        FillResult::TooFarBehind => {
+                            self.router.metrics.limit_reached(Bound::CatchUp);
                             dropped.push(follower.seat.clone());
                         }
                     }
@@ -144,9 +149,9 @@ impl Replica {
             .peekable();
         catch_up.has_backlogs = behind.peek().is_some();
         catch_up.pause = if has_moved {
-            SHORTEST_PAUSE
+            MIN_BACKOFF
         } else {
-            (catch_up.pause * 2).clamp(SHORTEST_PAUSE, LONGEST_PAUSE)
+            (catch_up.pause * 2).clamp(MIN_BACKOFF, MAX_BACKOFF)
         };
         catch_up.next = behind
             .any(|follower| !follower.is_hibernating())
@@ -173,7 +178,7 @@ impl Replica {
         tokio::spawn(async move {
             let page = read(room, after, last, most, &router).await;
             if page.is_err() {
-                tokio::time::sleep(READ_AGAIN).await;
+                tokio::time::sleep(READ_RETRY_DELAY).await;
             }
             handle.inbox.push(Event::Page(page.unwrap_or(Page {
                 after,
@@ -191,10 +196,10 @@ async fn read(
     most: u64,
     router: &Router,
 ) -> Result<Page, StoreError> {
-    let filter = Filter {
+    let filter = ArchiveFilter {
         after: Some(after),
         before: Some(MessageId(last.0 + 1)),
-        ..Filter::default()
+        ..ArchiveFilter::default()
     };
     if router.store.count_archived(room, &filter, most + 1).await? > most {
         return Ok(Page {
@@ -205,7 +210,7 @@ async fn read(
     }
     let saved = router
         .store
-        .archived(room, &filter, End::Oldest, PAGE)
+        .archived(room, &filter, PageEnd::Oldest, PAGE)
         .await?;
     let messages = saved
         .iter()
@@ -218,23 +223,23 @@ async fn read(
     })
 }
 
-fn fill(
+fn fill_gap(
     follower: &mut Follower,
-    view: &View,
+    view: &ReplicaView,
     page: Option<&Page>,
     changes: &mut KnownChanges,
     now: Millis,
-) -> Filled {
+) -> FillResult {
     let (own, session) = (follower.own.clone(), follower.seat.jid.clone());
     let backlog = follower.backlog();
     let (Some(gap), Some(current)) = (&mut backlog.gap, view.position()) else {
-        return Filled::TooFarBehind;
+        return FillResult::TooFarBehind;
     };
     let (mark, floor) = (gap.position.mark, view.log.floor);
     let late = |message: &Message| {
         // A client treats a delayed reflection of its own message as history, and displays it
         // twice.
-        let is_dated = message.time + DELAYED < now && message.sender != session;
+        let is_dated = message.time + DELAY_THRESHOLD < now && message.sender != session;
         let stanza = if is_dated {
             message.delayed(&view.room)
         } else {
@@ -248,13 +253,13 @@ fn fill(
                 after,
                 messages: None,
                 ..
-            }) if mark.saved <= *after => return Filled::TooFarBehind,
+            }) if mark.saved <= *after => return FillResult::TooFarBehind,
             Some(Page {
                 after,
                 last,
                 messages: Some(messages),
             }) if (*after..*last).contains(&mark.saved) => (*last, messages),
-            _ => return Filled::NeedsPage(mark.saved),
+            _ => return FillResult::NeedsPage(mark.saved),
         };
         backlog
             .queue
@@ -267,12 +272,12 @@ fn fill(
         );
         (gap.position.mark, gap.position.occupants, gap.own) =
             (Mark::of(last), current.occupants, own);
-        return Filled::Some;
+        return FillResult::Some;
     }
     // In an archived room, the only messages missing between two saved ones were not meant to be
     // stored.
     if mark < floor && !current.state.is_archived {
-        return Filled::TooFarBehind;
+        return FillResult::TooFarBehind;
     }
     backlog
         .queue
@@ -295,7 +300,7 @@ fn fill(
         );
     }
     backlog.close_gap();
-    Filled::Some
+    FillResult::Some
 }
 
 /// Returns the presence changes since the start of the gap. Departures come first, because another
@@ -303,7 +308,7 @@ fn fill(
 fn presence_since(
     gap: &Gap,
     own: &Occupant,
-    view: &View,
+    view: &ReplicaView,
     known: &mut KnownChanges,
 ) -> Vec<Arc<Delivery>> {
     if view.is_light {
@@ -318,7 +323,7 @@ fn presence_since(
         .filter(|address| **address != gap.own.address);
     let mut stanzas: Vec<_> = gone
         .map(|address| {
-            delivery(absence(
+            delivery(unavailable_presence(
                 address.clone(),
                 if gap.is_of_break { &[333] } else { &[] },
             ))
@@ -326,28 +331,29 @@ fn presence_since(
         .collect();
     let is_renamed = gap.own.address != own.address;
     if is_renamed {
-        let note = Note {
+        let note = PresenceDetails {
             new_nick: Some(own.nick().to_owned()),
-            ..Note::with_code(303)
+            ..PresenceDetails::with_code(303)
         };
         stanzas.push(delivery(gap.own.presence(
             Type::Unavailable,
             &note,
-            Reader::Own,
+            PresenceRecipient::Own,
         )));
     }
     if is_renamed || gap.own.presence_hash() != own.presence_hash() {
         stanzas.push(delivery(own.presence(
             Type::None,
-            &Note::default(),
-            Reader::Own,
+            &PresenceDetails::default(),
+            PresenceRecipient::Own,
         )));
     }
     let others = changes
         .changed
         .iter()
         .filter(|other| other.address != own.address);
-    stanzas.extend(others.map(|other| view.shown(other, view.shows_real_jids_to(own))));
-    stanzas.extend(view.unveiled(&gap.own, own));
+    stanzas
+        .extend(others.map(|other| view.presence_for_others(other, view.shows_real_jids_to(own))));
+    stanzas.extend(view.presences_with_real_jids(&gap.own, own));
     stanzas
 }

@@ -19,8 +19,8 @@ use serde::{Deserialize, Serialize};
 use tokio::time::Instant;
 use xmpp_core::{Kind, Type};
 
-use super::view::View;
-use crate::muc::occupant::{Note, Occupant, Reader, Seat, delivery};
+use super::view::ReplicaView;
+use crate::muc::occupant::{Occupant, PresenceDetails, PresenceRecipient, Seat, delivery};
 use crate::muc::wire::{Position, shared};
 
 const QUEUE_BYTES: usize = 64 << 10;
@@ -28,7 +28,7 @@ const QUEUE_BYTES: usize = 64 << 10;
 /// that exceeds it is removed from the room.
 const DIRECT_BYTES: usize = 1 << 20;
 /// Maximum number of stanzas for one remote occupant that are handed to a route at a time.
-const GUEST_BURST: usize = 256;
+const REMOTE_OCCUPANT_BURST: usize = 256;
 
 pub struct Follower {
     pub seat: Seat,
@@ -45,9 +45,9 @@ pub struct Backlog {
     pub gap: Option<Gap>,
     /// Stanzas addressed only to this follower that arrived during the gap.
     pub after_gap: Vec<Arc<Delivery>>,
-    pub standing: Standing,
+    pub status: FollowerStatus,
     /// When the follower last accepted a stanza.
-    pub moved: Instant,
+    pub last_progress: Instant,
 }
 
 /// The point from which a follower has missed stanzas.
@@ -62,7 +62,7 @@ pub struct Gap {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Standing {
+pub enum FollowerStatus {
     In,
     /// The session was transferred from another node, whose replica may have been ahead of this
     /// one.
@@ -82,16 +82,16 @@ impl Follower {
                 growth: 0,
                 gap: None,
                 after_gap,
-                standing: Standing::In,
-                moved: Instant::now(),
+                status: FollowerStatus::In,
+                last_progress: Instant::now(),
             })
         })
     }
 
-    pub fn standing(&self) -> Standing {
+    pub fn status(&self) -> FollowerStatus {
         self.backlog
             .as_ref()
-            .map_or(Standing::In, |backlog| backlog.standing)
+            .map_or(FollowerStatus::In, |backlog| backlog.status)
     }
 
     pub fn gap(&self) -> Option<&Gap> {
@@ -99,7 +99,7 @@ impl Follower {
     }
 
     pub fn is_out(&self) -> bool {
-        self.standing() == Standing::Out
+        self.status() == FollowerStatus::Out
     }
 
     pub fn has_ended(&self) -> bool {
@@ -122,16 +122,21 @@ impl Follower {
 
     /// Delivers stanzas that catch-up could reconstruct. `view` is the state of the room before
     /// them. Returns whether the follower has a backlog.
-    pub fn give(&mut self, deliveries: &[Arc<Delivery>], view: &View, router: &Router) -> bool {
+    pub fn deliver(
+        &mut self,
+        deliveries: &[Arc<Delivery>],
+        view: &ReplicaView,
+        router: &Router,
+    ) -> bool {
         match &self.backlog {
-            Some(backlog) if backlog.gap.is_some() || backlog.standing == Standing::Out => {}
+            Some(backlog) if backlog.gap.is_some() || backlog.status == FollowerStatus::Out => {}
             Some(backlog) if backlog.growth > QUEUE_BYTES => self.open_gap(view.position(), false),
             _ => self.enqueue(deliveries, router),
         }
         self.backlog.is_some()
     }
 
-    pub fn give_direct(&mut self, delivery: &Arc<Delivery>, router: &Arc<Router>) {
+    pub fn deliver_direct(&mut self, delivery: &Arc<Delivery>, router: &Arc<Router>) {
         let is_private =
             delivery.stanza.kind == Kind::Message && delivery.stanza.type_ != Type::Groupchat;
         let own = self.reader().filter(|_| is_private).and_then(|reader| {
@@ -148,10 +153,12 @@ impl Follower {
     /// node is responsible for the session.
     pub fn reader(&self) -> Option<RoomReader<'_>> {
         let session = self.session.as_ref()?;
-        (!matches!(self.standing(), Standing::Out | Standing::Carried)).then(|| RoomReader {
-            session,
-            address: &self.own.address,
-            occupant_id: &self.own.id,
+        (!matches!(self.status(), FollowerStatus::Out | FollowerStatus::Carried)).then(|| {
+            RoomReader {
+                session,
+                address: &self.own.address,
+                occupant_id: &self.own.id,
+            }
         })
     }
 
@@ -190,20 +197,20 @@ impl Follower {
 
     /// Queues the follower's final unavailable presence, under the nick that its client last saw.
     /// MUC Light has no presence, so none is queued there.
-    pub fn dismiss(&mut self, occupant: &Occupant, note: &Note, view: &View) {
+    pub fn dismiss(&mut self, occupant: &Occupant, note: &PresenceDetails, view: &ReplicaView) {
         let address = self
             .gap()
             .map_or(&self.own.address, |gap| &gap.own.address)
             .clone();
         let farewell = occupant
-            .presence(Type::Unavailable, note, Reader::Own)
+            .presence(Type::Unavailable, note, PresenceRecipient::Own)
             .with_from(address);
         let backlog = self.backlog();
         backlog.close_gap();
         backlog
             .queue
             .extend((!view.is_light).then(|| delivery(farewell)));
-        backlog.standing = Standing::Out;
+        backlog.status = FollowerStatus::Out;
     }
 
     /// Delivers as much of the queue as the follower accepts. Returns whether it accepted anything.
@@ -218,10 +225,12 @@ impl Follower {
                 .drain(..taken)
                 .map(|delivery| delivery.bytes as usize)
                 .sum();
-            (backlog.growth, backlog.moved) = (backlog.growth.saturating_sub(left), Instant::now());
+            (backlog.growth, backlog.last_progress) =
+                (backlog.growth.saturating_sub(left), Instant::now());
         }
-        let is_live =
-            backlog.queue.is_empty() && backlog.gap.is_none() && backlog.standing == Standing::In;
+        let is_live = backlog.queue.is_empty()
+            && backlog.gap.is_none()
+            && backlog.status == FollowerStatus::In;
         self.backlog = (!is_live).then_some(backlog);
         taken > 0
     }
@@ -229,7 +238,7 @@ impl Follower {
     /// Offers stanzas in order, and returns how many were accepted.
     fn offer(&self, deliveries: &[Arc<Delivery>], router: &Router) -> usize {
         let Some(session) = &self.session else {
-            return self.offer_to_guest(deliveries, router);
+            return self.offer_to_remote_occupant(deliveries, router);
         };
         if session.control.is_hibernating() {
             return 0;
@@ -248,7 +257,7 @@ impl Follower {
             .count()
     }
 
-    fn offer_to_guest(&self, deliveries: &[Arc<Delivery>], router: &Router) -> usize {
+    fn offer_to_remote_occupant(&self, deliveries: &[Arc<Delivery>], router: &Router) -> usize {
         if router.is_route_stalled(self.own.address.domain(), self.seat.jid.domain()) {
             return 0;
         }
@@ -262,7 +271,7 @@ impl Follower {
         };
         deliveries
             .iter()
-            .take(GUEST_BURST)
+            .take(REMOTE_OCCUPANT_BURST)
             .take_while(is_taken)
             .count()
     }

@@ -21,27 +21,27 @@ use tokio::sync::oneshot;
 use tokio::time::{Instant, sleep_until};
 use xmpp_core::{BareJid, Jid, Stanza, Type};
 
-use super::link::{Inbox, Link, RETRY, Weighed};
+use super::link::{EstimateSize, Inbox, Link, RETRY};
 use super::log::RequestId;
 use super::occupant::{Occupant, Seat, avatar_update};
 use super::wire::{Action, Entry, Item, Outcome, PeerMessage, Request, ToOwner, ToReplica};
-use super::{IDLE, Rooms, busy, is_light};
+use super::{IDLE_TIMEOUT, Rooms, is_light, temporary_error};
 use catch_up::CatchUp;
 use follower::Follower;
-pub use transfer::Carried;
-use view::View;
+pub use transfer::TransferredFollower;
+use view::ReplicaView;
 
 /// A request that is not decided within this time is rejected.
-const PATIENCE: Duration = Duration::from_secs(10);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(10);
 /// Additional time for a request that may have taken effect, which covers a commit's timeout and
 /// the lookup of its result. After that the outcome is unknown (delivery: unanswered-commit).
-const MORE_PATIENCE: Duration = Duration::from_secs(10);
+const IN_DOUBT_TIMEOUT: Duration = Duration::from_secs(10);
 /// Maximum number of requests in flight to the room. Further requests are queued here, which
 /// applies backpressure to their senders.
 const WINDOW: usize = 1_024;
 const WINDOW_BYTES: usize = 1 << 20;
 /// Interval of the pings that check whether the replica is still attached.
-const PING_EVERY: Duration = Duration::from_secs(30);
+const PING_INTERVAL: Duration = Duration::from_secs(30);
 
 pub struct ReplicaHandle {
     pub inbox: Inbox<Event>,
@@ -53,7 +53,7 @@ pub struct ReplicaHandle {
 pub enum Event {
     Request(Request, Waiter),
     Owner(NodeId, ToReplica),
-    Resume(Arc<Session>, Box<Carried>),
+    Resume(Arc<Session>, Box<TransferredFollower>),
     Page(catch_up::Page),
 }
 
@@ -61,13 +61,13 @@ pub enum Event {
 pub enum Waiter {
     Stanza(Undecided),
     Task(oneshot::Sender<Outcome>),
-    Nobody,
+    Discard,
 }
 
 pub struct Replica {
     rooms: Arc<Rooms>,
     router: Arc<Router>,
-    view: View,
+    view: ReplicaView,
     followers: HashMap<Jid, Follower>,
     /// The members of a MUC Light room. Their available sessions become followers when there is
     /// something to deliver.
@@ -85,12 +85,12 @@ pub struct Replica {
     pending: VecDeque<(Request, Waiter, Instant)>,
     sent: usize,
     sent_bytes: usize,
-    used: Instant,
+    last_used: Instant,
 }
 
 pub fn spawn(rooms: Arc<Rooms>, router: Arc<Router>, room: BareJid) -> Arc<ReplicaHandle> {
     let (followers, members, private, catch_up, pending) = Default::default();
-    let (view, now) = (View::new(room), Instant::now());
+    let (view, now) = (ReplicaView::new(room), Instant::now());
     let replica = Replica {
         rooms,
         router,
@@ -105,7 +105,7 @@ pub fn spawn(rooms: Arc<Rooms>, router: Arc<Router>, room: BareJid) -> Arc<Repli
         pending,
         sent: 0,
         sent_bytes: 0,
-        used: now,
+        last_used: now,
     };
     let handle = Arc::new(ReplicaHandle {
         inbox: Inbox::new(),
@@ -116,7 +116,7 @@ pub fn spawn(rooms: Arc<Rooms>, router: Arc<Router>, room: BareJid) -> Arc<Repli
 }
 
 async fn run(handle: Arc<ReplicaHandle>) {
-    let mut timer = std::pin::pin!(sleep_until(Instant::now() + PATIENCE));
+    let mut timer = std::pin::pin!(sleep_until(Instant::now() + REQUEST_TIMEOUT));
     loop {
         tokio::select! {
             biased;
@@ -145,7 +145,7 @@ impl Waiter {
         match self {
             Waiter::Stanza(stanza) => stanza.decide(outcome.err(), router),
             Waiter::Task(task) => _ = task.send(outcome),
-            Waiter::Nobody => {}
+            Waiter::Discard => {}
         }
     }
 }
@@ -157,18 +157,18 @@ impl Replica {
         self.read(&handle.inbox);
         let (now, router) = (Instant::now(), &self.router);
         let is_stale = |link: &Link<Item>| {
-            link.node != router.cluster.owner_node(&self.view.room) || !link.is_unbroken(router)
+            link.node != router.cluster.owner_node(&self.view.room) || !link.is_intact(router)
         };
         if handle.inbox.take_cluster_change() && self.link.as_ref().is_none_or(is_stale) {
             self.detach(Duration::ZERO);
         }
-        self.refuse_overdue(now);
+        self.fail_expired_requests(now);
         let catch_up_due = self.serve_backlogs(handle, now);
         if self.rooms.is_stopped() || (self.link.is_none() && self.is_idle()) {
             return (!self.end(handle)).then_some(now);
         }
         if self.link_due <= now {
-            self.tend_link();
+            self.maintain_link();
         }
         let link_due = if self.send() {
             self.link_due
@@ -193,13 +193,13 @@ impl Replica {
     }
 
     fn queue(&mut self, request: Request, waiter: Waiter) {
-        self.used = Instant::now();
+        self.last_used = Instant::now();
         self.pending
-            .push_back((request, waiter, self.used + PATIENCE));
+            .push_back((request, waiter, self.last_used + REQUEST_TIMEOUT));
     }
 
     fn request(&mut self, from: Seat, action: Action) {
-        self.queue(Request::new(from, action, &self.router), Waiter::Nobody);
+        self.queue(Request::new(from, action, &self.router), Waiter::Discard);
     }
 
     fn receive(&mut self, node: NodeId, message: ToReplica) {
@@ -207,7 +207,7 @@ impl Replica {
         match (message, link) {
             (ToReplica::Call { .. }, Some(_)) if self.snapshot.is_some() => {}
             (ToReplica::Call { .. }, _) => {
-                self.used = Instant::now();
+                self.last_used = Instant::now();
                 self.detach(Duration::ZERO);
             }
             (ToReplica::Detached(token), Some(link)) if link.token == token => self.detach(RETRY),
@@ -226,14 +226,14 @@ impl Replica {
         (self.sent, self.sent_bytes) = (0, 0);
     }
 
-    fn tend_link(&mut self) {
+    fn maintain_link(&mut self) {
         let is_idle = self.is_idle();
         match (&mut self.link, &self.snapshot) {
             (None, _) => self.attach(),
             (Some(_), Some(_)) => self.detach(Duration::ZERO),
             (Some(link), None) => {
                 link.push(if is_idle { Item::Idle } else { Item::Ping });
-                self.link_due = Instant::now() + PING_EVERY;
+                self.link_due = Instant::now() + PING_INTERVAL;
                 // Without an archive, a follower can catch up only from the log.
                 if !self.catch_up.has_backlogs
                     || self
@@ -281,8 +281,11 @@ impl Replica {
                 .for_each(|message| link.push(Item::Message(message.clone())));
         }
         link.push(Item::Reported(position, self.view.log.floor));
-        (self.link, self.snapshot, self.link_due) =
-            (Some(link), Some(Vec::new()), Instant::now() + PATIENCE);
+        (self.link, self.snapshot, self.link_due) = (
+            Some(link),
+            Some(Vec::new()),
+            Instant::now() + REQUEST_TIMEOUT,
+        );
     }
 
     /// Sends pending requests. Returns false if the link did not accept everything.
@@ -326,7 +329,7 @@ impl Replica {
     }
 
     /// Completes the oldest pending request.
-    fn decide(&mut self, outcome: Outcome) {
+    fn complete_request(&mut self, outcome: Outcome) {
         let Some((request, waiter, _)) = self.pending.pop_front() else {
             return;
         };
@@ -348,7 +351,7 @@ impl Replica {
                 | Action::Drop,
                 Err(_),
             ) => {
-                self.put_out(&request.from);
+                self.evict_follower(&request.from);
                 self.detach(RETRY);
             }
             _ => {}
@@ -358,16 +361,16 @@ impl Replica {
 
     /// Fails the requests whose deadline has passed. Reattaching makes the room discard the
     /// requests of the old attachment.
-    fn refuse_overdue(&mut self, now: Instant) {
+    fn fail_expired_requests(&mut self, now: Instant) {
         // A partitioned node fails requests immediately if the replica is not in sync with its
         // room.
         let is_hopeless = self.rooms.is_stopped()
-            || (self.rooms.is_cut_off() && (self.link.is_none() || self.snapshot.is_some()));
+            || (self.rooms.is_partitioned() && (self.link.is_none() || self.snapshot.is_some()));
         while let Some(((request, ..), deadline)) = self.pending.front().zip(self.next_deadline()) {
             let error = match request.may_have_taken_effect() {
                 true if deadline <= now || self.rooms.is_stopped() => in_doubt(),
                 false if deadline <= now || is_hopeless => {
-                    busy("the room is temporarily unreachable")
+                    temporary_error("the room is temporarily unreachable")
                 }
                 _ => return,
             };
@@ -375,7 +378,7 @@ impl Replica {
                 self.detach(RETRY);
             }
             self.router.metrics.rooms.timeouts.add(1);
-            self.decide(Err(error));
+            self.complete_request(Err(error));
         }
     }
 
@@ -384,7 +387,7 @@ impl Replica {
         Some(
             *deadline
                 + if request.may_have_taken_effect() {
-                    MORE_PATIENCE
+                    IN_DOUBT_TIMEOUT
                 } else {
                     Duration::ZERO
                 },
@@ -393,12 +396,12 @@ impl Replica {
 
     fn is_idle(&self) -> bool {
         let has_followers = match self.view.is_light {
-            true => self.catch_up.has_backlogs || self.rooms.is_cut_off(),
+            true => self.catch_up.has_backlogs || self.rooms.is_partitioned(),
             false => !self.followers.is_empty(),
         };
         self.pending.is_empty()
             && !has_followers
-            && (self.view.is_missing || self.used.elapsed() >= IDLE)
+            && (self.view.is_missing || self.last_used.elapsed() >= IDLE_TIMEOUT)
     }
 
     /// Unregisters the replica. Returns false if new events have arrived in the meantime.
@@ -441,7 +444,7 @@ impl Replica {
             return;
         };
         match session.ended() {
-            _ if is_light(&self.view.room) => self.forget(session),
+            _ if is_light(&self.view.room) => self.remove_session(session),
             // The client will reconnect, and should find a temporary room unchanged.
             Some(End::Shutdown) => self.request(seat, Action::Drop),
             _ => self.request(seat, Action::Stanza(presence.clone().with_to(address))),

@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::Stanza;
 
 use super::Replica;
-use super::follower::{Gap, Standing};
+use super::follower::{FollowerStatus, Gap};
 use crate::muc::occupant::{Occupant, Seat};
 use crate::muc::wire::{Action, Outcome, Reply, shared};
 
@@ -20,7 +20,7 @@ const OCCUPANT_BYTES: usize = 64;
 type Queued = (Stanza, Millis, Option<MessageId>);
 
 #[derive(Serialize, Deserialize)]
-pub struct Carried {
+pub struct TransferredFollower {
     #[serde(with = "shared")]
     pub own: Arc<Occupant>,
     queue: Vec<Queued>,
@@ -31,7 +31,11 @@ pub struct Carried {
 }
 
 impl Replica {
-    pub fn carry(&mut self, session: &Session, room_left: &mut usize) -> Option<Carried> {
+    pub fn transfer_out(
+        &mut self,
+        session: &Session,
+        room_left: &mut usize,
+    ) -> Option<TransferredFollower> {
         let follower = self
             .followers
             .get_mut(&session.jid)
@@ -41,10 +45,10 @@ impl Replica {
         let backlog = follower.backlog();
         let queue = Vec::from(std::mem::take(&mut backlog.queue));
         let after_gap = std::mem::take(&mut backlog.after_gap);
-        backlog.standing = if is_out {
-            Standing::Out
+        backlog.status = if is_out {
+            FollowerStatus::Out
         } else {
-            Standing::Carried
+            FollowerStatus::Carried
         };
         let bytes = queue
             .iter()
@@ -56,7 +60,7 @@ impl Replica {
                 .as_ref()
                 .map_or(0, |gap| gap.position.occupants.len() * OCCUPANT_BYTES);
         let Some(left) = room_left.checked_sub(bytes) else {
-            return Some(Carried {
+            return Some(TransferredFollower {
                 own,
                 queue: Vec::new(),
                 gap: None,
@@ -70,7 +74,7 @@ impl Replica {
                 .map(|one| (one.stanza.clone(), one.time, one.saved))
                 .collect()
         };
-        Some(Carried {
+        Some(TransferredFollower {
             own,
             queue: pack(queue),
             gap: backlog.gap.clone(),
@@ -79,7 +83,7 @@ impl Replica {
         })
     }
 
-    pub(super) fn resume(&mut self, session: Arc<Session>, carried: Carried) {
+    pub(super) fn resume(&mut self, session: Arc<Session>, carried: TransferredFollower) {
         let unpack = |(stanza, time, saved): Queued| {
             let mut delivery = self.view.delivery(stanza, time);
             (delivery.saved, delivery.copy) = (saved, saved.is_none());
@@ -97,37 +101,36 @@ impl Replica {
         };
         let backlog = follower.backlog();
         ((backlog.queue, backlog.after_gap), backlog.gap) = (queues, carried.gap);
-        backlog.standing = if carried.is_out {
-            Standing::Out
+        backlog.status = if carried.is_out {
+            FollowerStatus::Out
         } else {
-            Standing::Resuming
+            FollowerStatus::Resuming
         };
         if backlog.gap.is_none() {
             self.drop_follower(seat);
         }
-        self.hurry();
+        self.schedule_catch_up();
     }
 
     /// Completes a resumption. The room's reply is ordered after everything that was sent to the
     /// session's previous node.
     pub(super) fn finish_resume(&mut self, seat: &Seat, outcome: &Outcome) {
-        let follower = self
-            .followers
-            .get_mut(&seat.jid)
-            .filter(|follower| follower.seat == *seat && follower.standing() == Standing::Resuming);
+        let follower = self.followers.get_mut(&seat.jid).filter(|follower| {
+            follower.seat == *seat && follower.status() == FollowerStatus::Resuming
+        });
         match (follower, outcome) {
             (Some(follower), Ok(Reply::Resumed(own))) => {
-                (follower.own, follower.backlog().standing) = (own.clone(), Standing::In)
+                (follower.own, follower.backlog().status) = (own.clone(), FollowerStatus::In)
             }
-            (Some(_), _) => self.put_out(seat),
+            (Some(_), _) => self.evict_follower(seat),
             (None, _) => {}
         }
-        self.hurry();
+        self.schedule_catch_up();
     }
 
     /// Removes the follower of a session that has ended or moved to another node. Stanzas addressed
     /// only to it since the transfer are forwarded.
-    pub fn forget(&mut self, session: &Session) {
+    pub fn remove_session(&mut self, session: &Session) {
         if self
             .followers
             .get(&session.jid)

@@ -15,9 +15,9 @@ use crate::muc::wire::{Position, RoomState};
 
 /// Number of occupants from which presence is cached. In smaller rooms it is cheap to rebuild all
 /// presences for each join.
-const LARGE: usize = 128;
+const PRESENCE_CACHE_MIN_OCCUPANTS: usize = 128;
 
-pub struct View {
+pub struct ReplicaView {
     pub room: BareJid,
     pub is_light: bool,
     /// `None` if the state has not been received yet, or the room does not exist.
@@ -38,10 +38,10 @@ pub struct Changes {
     pub changed: Vec<Arc<Occupant>>,
 }
 
-impl View {
-    pub fn new(room: BareJid) -> View {
+impl ReplicaView {
+    pub fn new(room: BareJid) -> ReplicaView {
         let (log, visible, hashes) = Default::default();
-        View {
+        ReplicaView {
             is_light: is_light(&room),
             room,
             state: None,
@@ -127,23 +127,29 @@ impl View {
     /// Returns an occupant's presence for others. Caching it nearly doubles the occupant's memory
     /// use, so it is cached only in large rooms, only in the form that most recipients get, and
     /// only until the next `trim`.
-    pub fn shown(&self, occupant: &Occupant, sees_real_jids: bool) -> Arc<Delivery> {
-        match self.visible.len() >= LARGE && sees_real_jids == self.is_non_anonymous() {
-            true => occupant.shown_cached(sees_real_jids),
-            false => occupant.shown(sees_real_jids),
+    pub fn presence_for_others(&self, occupant: &Occupant, sees_real_jids: bool) -> Arc<Delivery> {
+        match self.visible.len() >= PRESENCE_CACHE_MIN_OCCUPANTS
+            && sees_real_jids == self.is_non_anonymous()
+        {
+            true => occupant.cached_presence_for_others(sees_real_jids),
+            false => occupant.presence_for_others(sees_real_jids),
         }
     }
 
     /// Returns the presence of the other occupants with their real JIDs, if `reader` has just
     /// become a moderator.
-    pub fn unveiled(&self, before: &Occupant, reader: &Occupant) -> Vec<Arc<Delivery>> {
+    pub fn presences_with_real_jids(
+        &self,
+        before: &Occupant,
+        reader: &Occupant,
+    ) -> Vec<Arc<Delivery>> {
         if self.shows_real_jids_to(before) || !self.shows_real_jids_to(reader) {
             return Vec::new();
         }
         self.visible
             .values()
             .filter(|other| other.address != reader.address)
-            .map(|other| self.shown(other, true))
+            .map(|other| self.presence_for_others(other, true))
             .collect()
     }
 
@@ -172,6 +178,6 @@ impl View {
         self.hashes.take();
         self.visible
             .values()
-            .for_each(|occupant| occupant.forget_shown());
+            .for_each(|occupant| occupant.clear_cached_presence());
     }
 }

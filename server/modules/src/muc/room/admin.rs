@@ -11,14 +11,14 @@ use xmpp_core::{BareJid, Element, StanzaError, Type, ns};
 use super::stored::MemberChanges;
 use super::{Actor, Room, child_named, parse_jid, reason_in};
 use crate::muc::affiliation::{Affiliation, Role, check_affiliation, check_role};
-use crate::muc::occupant::{Note, Occupant};
-use crate::muc::record::{Member, Record};
+use crate::muc::occupant::{Occupant, PresenceDetails};
+use crate::muc::record::{Member, RoomRecord};
 use crate::muc::wire::{Audience, Entry, Request};
 use crate::muc::{is_light, nick};
 
 /// Maximum number of items in one reply. Clients page through longer lists (XEP-0059).
 const PAGE: usize = 2_000;
-const VOICES_REMEMBERED: usize = 4_096;
+const MAX_STORED_VOICES: usize = 4_096;
 
 impl Room {
     pub(super) fn list(&self, actor: &Actor, query: &Element) -> Result<Element, StanzaError> {
@@ -77,9 +77,9 @@ impl Room {
                     .with_text("specify exactly one affiliation or one role to list"));
             }
         };
-        let page = Page::within(query, PAGE)?;
-        let has_set = page.is_asked_for || items.len() > PAGE;
-        let (items, set) = page.cut(items.into_iter().collect());
+        let page = Page::parse(query, PAGE)?;
+        let has_set = page.is_requested || items.len() > PAGE;
+        let (items, set) = page.select(items.into_iter().collect());
         Ok(Element::new("query", ns::MUC_ADMIN)
             .children(items)
             .children(has_set.then_some(set)))
@@ -130,7 +130,7 @@ impl Room {
                     members.insert(jid, member);
                 }
                 (None, Some(Some(role))) => {
-                    self.check_majority()?;
+                    self.check_quorum()?;
                     let target = self.occupant_named(nick.ok_or_else(bad)?)?;
                     check_role(
                         (actor.affiliation, actor.role),
@@ -178,7 +178,7 @@ impl Room {
         listed.map_or(jid, |(listed, _)| listed.clone())
     }
 
-    pub(super) fn set_role(&mut self, nick: &str, role: Role, note: Note) {
+    pub(super) fn set_role(&mut self, nick: &str, role: Role, note: PresenceDetails) {
         let Ok(before) = self
             .occupant_named(nick)
             .map(|occupant| Occupant::clone(occupant))
@@ -188,14 +188,14 @@ impl Room {
         if role == Role::None {
             return self.remove_sessions(
                 before,
-                Note {
+                PresenceDetails {
                     codes: vec![307],
                     ..note
                 },
             );
         }
         if before.affiliation < Affiliation::Admin
-            && (self.voices.len() < VOICES_REMEMBERED
+            && (self.voices.len() < MAX_STORED_VOICES
                 || self.voices.contains_key(&before.account()))
         {
             self.voices
@@ -204,7 +204,7 @@ impl Room {
         self.put_occupant(
             Occupant {
                 role,
-                is_visible: self.is_shown(role, before.is_visible),
+                is_visible: self.should_broadcast_presence(role, before.is_visible),
                 ..before
             },
             Some(note),
@@ -216,7 +216,7 @@ impl Room {
     pub(super) async fn change_members(
         &mut self,
         mut changes: MemberChanges,
-        note: Note,
+        note: PresenceDetails,
     ) -> Result<(), StanzaError> {
         changes.retain(|(jid, member)| {
             self.members
@@ -265,9 +265,9 @@ impl Room {
     /// occupants that may read the affiliation lists.
     pub(super) async fn commit_members(
         &mut self,
-        mut record: Record,
+        mut record: RoomRecord,
         mut changes: MemberChanges,
-        note: Note,
+        note: PresenceDetails,
     ) -> Result<(), StanzaError> {
         for (_, member) in &mut changes {
             record.version += 1;
@@ -315,19 +315,19 @@ impl Room {
                     Box::new(self.own_message(Type::None).with_child(&x)),
                 ));
             }
-            let note = Note {
+            let note = PresenceDetails {
                 reason: member.reason.clone(),
                 more: Some(version).filter(|_| !jid.is_domain()),
                 ..note.clone()
             };
             occupants.iter().for_each(|occupant| {
-                self.follow_affiliation(Occupant::clone(occupant), note.clone())
+                self.apply_affiliation(Occupant::clone(occupant), note.clone())
             });
         }
         Ok(())
     }
 
-    fn follow_affiliation(&mut self, mut occupant: Occupant, note: Note) {
+    fn apply_affiliation(&mut self, mut occupant: Occupant, note: PresenceDetails) {
         let affiliation = self.affiliation_of(&occupant.account());
         let config = &self.record.config;
         // A moderator who becomes a member keeps the moderator role.
@@ -345,21 +345,21 @@ impl Room {
         match affiliation {
             Affiliation::Outcast => self.remove_sessions(
                 occupant,
-                Note {
+                PresenceDetails {
                     codes: vec![301],
                     ..note
                 },
             ),
             Affiliation::None if config.members_only => self.remove_sessions(
                 occupant,
-                Note {
+                PresenceDetails {
                     codes: vec![321],
                     ..note
                 },
             ),
             _ => self.put_occupant(
                 Occupant {
-                    is_visible: self.is_shown(occupant.role, occupant.is_visible),
+                    is_visible: self.should_broadcast_presence(occupant.role, occupant.is_visible),
                     ..occupant
                 },
                 Some(note),
@@ -370,7 +370,7 @@ impl Room {
 
     /// Removes the entry of an account that is being deleted. If it was the only owner, the room
     /// has no owner until the operator assigns one.
-    pub(super) async fn forget(
+    pub(super) async fn remove_account(
         &mut self,
         account: BareJid,
         request: &Request,
@@ -389,7 +389,7 @@ impl Room {
                 self.commit_members(
                     self.record.clone(),
                     vec![(account, nobody)],
-                    Note::default(),
+                    PresenceDetails::default(),
                 )
                 .await
             }

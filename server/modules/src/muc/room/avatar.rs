@@ -10,10 +10,10 @@ use xmpp_core::{Element, Stanza, StanzaError, Type, ns};
 use super::presence::PRESENCE_BURST;
 use super::{Actor, Room, child_named};
 use crate::muc::affiliation::Affiliation;
-use crate::muc::config::within;
+use crate::muc::config::check_length;
 use crate::muc::occupant::{Occupant, avatar_hash, avatar_update, replace_avatar};
-use crate::muc::record::Record;
-use crate::muc::store_away;
+use crate::muc::record::RoomRecord;
+use crate::muc::store_unavailable;
 
 const COLLECTION: &str = "vcard";
 const KEY: &str = "vCard";
@@ -26,7 +26,7 @@ impl Room {
             .store
             .item(self.number(), COLLECTION, KEY)
             .await
-            .map_err(store_away)?;
+            .map_err(store_unavailable)?;
         Ok(stored
             .and_then(|card| Element::parse(&card).ok())
             .unwrap_or_else(|| Element::new(KEY, ns::VCARD)))
@@ -38,7 +38,7 @@ impl Room {
         card: &Element,
     ) -> Result<(), StanzaError> {
         actor.require(Affiliation::Owner)?;
-        let xml = within(
+        let xml = check_length(
             "a vCard",
             card.to_xml(),
             self.config().limits.vcard_bytes as usize,
@@ -62,7 +62,7 @@ impl Room {
             hashes.map_err(|_| StanzaError::bad_request().with_text("BINVAL is not base64"))?;
         let before = self.state();
         let is_new_avatar = avatar_hashes.first() != self.record.avatar_hashes.first();
-        let record = Record {
+        let record = RoomRecord {
             avatar_hashes,
             configured: self.record.configured + 1,
             ..self.record.clone()

@@ -9,9 +9,9 @@ use xmpp_core::{Element, StanzaError, ns};
 use super::stored::MemberChanges;
 use super::{Actor, Room, child_named, parse_jid, reason_in};
 use crate::muc::affiliation::Affiliation;
-use crate::muc::config::{TEXT_BYTES, var, within};
-use crate::muc::occupant::{Note, Occupant, status_message};
-use crate::muc::record::{Destroyed, Record};
+use crate::muc::config::{TEXT_BYTES, check_length, var};
+use crate::muc::occupant::{Occupant, PresenceDetails, status_message};
+use crate::muc::record::{RoomRecord, RoomTombstone};
 use crate::muc::wire::{Audience, Entry, RoomState};
 
 const LISTS: [(&str, &str, Affiliation); 2] = [
@@ -19,7 +19,7 @@ const LISTS: [(&str, &str, Affiliation); 2] = [
     ("roomowners", "Owners", Affiliation::Owner),
 ];
 /// How long joins to a destroyed room are answered with `gone`.
-const REMEMBERED: Millis = 30 * DAY;
+const TOMBSTONE_TTL: Millis = 30 * DAY;
 
 impl Room {
     pub(super) fn config_form(&self, actor: &Actor) -> Result<Element, StanzaError> {
@@ -51,15 +51,15 @@ impl Room {
             }
         };
         let (before, was_logged) = (self.state(), self.is_logged());
-        let config = self.record.config.clone().changed_by(form)?;
-        let members = self.listed_in(form)?;
+        let config = self.record.config.clone().with_form(form)?;
+        let members = self.member_changes_in(form)?;
         self.check_members(&members)?;
         let configured = self.record.configured + u64::from(config != self.record.config);
         if self.is_archived() && config.history != self.record.config.history {
             self.history = None;
         }
         self.commit_members(
-            Record {
+            RoomRecord {
                 config,
                 configured,
                 locked_until: 0,
@@ -73,9 +73,9 @@ impl Room {
             .iter_mut()
             .for_each(|history| history.keep_last(self.record.config.history));
         for occupant in self.occupants.values().cloned().collect::<Vec<_>>() {
-            let is_visible = self.is_shown(occupant.role, occupant.is_visible);
+            let is_visible = self.should_broadcast_presence(occupant.role, occupant.is_visible);
             if self.record.config.members_only && occupant.affiliation == Affiliation::None {
-                self.remove_sessions(Occupant::clone(&occupant), Note::with_code(322));
+                self.remove_sessions(Occupant::clone(&occupant), PresenceDetails::with_code(322));
             } else if is_visible != occupant.is_visible {
                 self.put_occupant(
                     Occupant {
@@ -111,7 +111,7 @@ impl Room {
 
     /// Returns the affiliation changes in a form, which contains the complete admin and owner
     /// lists. A JID that is removed from a list is demoted by one level.
-    fn listed_in(&self, form: Submitted) -> Result<MemberChanges, StanzaError> {
+    fn member_changes_in(&self, form: Submitted) -> Result<MemberChanges, StanzaError> {
         let (mut dropped, mut named) = (BTreeMap::new(), BTreeMap::new());
         for ((name, _, affiliation), lower) in LISTS
             .into_iter()
@@ -145,7 +145,7 @@ impl Room {
             .transpose()?;
         let reason = reason_in(asked)?;
         let password = child_named(asked, "password")
-            .map(|password| within("a password", password.content(), TEXT_BYTES))
+            .map(|password| check_length("a password", password.content(), TEXT_BYTES))
             .transpose()?;
         let texts = [("reason", &reason), ("password", &password)]
             .map(|(name, text)| Some(Element::new(name, ns::MUC_USER).text(text.as_ref()?)));
@@ -159,13 +159,13 @@ impl Room {
             .map(|(jid, _)| jid.clone())
             .collect();
         self.remove().await?;
-        self.evacuate(Note {
+        self.remove_all_occupants(PresenceDetails {
             more: Some(destroy),
-            ..Note::default()
+            ..PresenceDetails::default()
         });
         if is_remembered {
-            let destroyed = Some(Destroyed {
-                until: self.router.now() + REMEMBERED,
+            let destroyed = Some(RoomTombstone {
+                until: self.router.now() + TOMBSTONE_TTL,
                 owners,
                 alternate,
                 reason,
@@ -173,9 +173,9 @@ impl Room {
             // The room is destroyed even if its tombstone cannot be stored.
             let _ = self
                 .create(
-                    Record {
+                    RoomRecord {
                         destroyed,
-                        ..Record::default()
+                        ..RoomRecord::default()
                     },
                     Vec::new(),
                     None,

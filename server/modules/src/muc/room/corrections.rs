@@ -8,13 +8,13 @@ use std::collections::BTreeMap;
 
 use ahash::HashSet;
 use meerkat_services::archive::reference::CORRECTION;
-use meerkat_storage::archive::{End, Filter};
+use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::{MessageId, RemoteJidHash};
 use xmpp_core::{BareJid, Element, StanzaError, ns};
 
 use super::Room;
 use crate::muc::log::{Mark, Message};
-use crate::muc::store_away;
+use crate::muc::store_unavailable;
 
 /// Number of the sender's messages read per page.
 const PAGE: usize = 200;
@@ -44,31 +44,31 @@ impl Room {
         let (mark, sender) = (message.mark, message.sender.bare());
         let mut candidates = self.candidates_in_memory(&sender);
         candidates.insert(mark, Version::of(message));
-        let of_sender = Filter {
+        let of_sender = ArchiveFilter {
             with: Some(RemoteJidHash::of(&sender)),
-            ..Filter::default()
+            ..ArchiveFilter::default()
         };
-        let mut earlier = Filter {
+        let mut earlier = ArchiveFilter {
             before: Some(MessageId(mark.saved.0 + 1)),
             ..of_sender.clone()
         };
         for _ in 0..PAGES {
             if oldest_version(&candidates, mark).1
                 || !self
-                    .read_candidates(&mut earlier, End::Newest, &mut candidates)
+                    .read_candidates(&mut earlier, PageEnd::Newest, &mut candidates)
                     .await?
             {
                 break;
             }
         }
-        let mut later = Filter {
+        let mut later = ArchiveFilter {
             after: Some(mark.saved),
             ..of_sender
         };
         for _ in 0..PAGES {
             if self.log.newest().saved <= mark.saved
                 || !self
-                    .read_candidates(&mut later, End::Oldest, &mut candidates)
+                    .read_candidates(&mut later, PageEnd::Oldest, &mut candidates)
                     .await?
             {
                 break;
@@ -86,14 +86,14 @@ impl Room {
     ) -> Result<Option<Message>, StanzaError> {
         let mut candidates = self.candidates_in_memory(sender);
         let is_named = |version: &Version| version.ids.iter().any(|own| own == id);
-        let mut filter = Filter {
+        let mut filter = ArchiveFilter {
             with: Some(RemoteJidHash::of(sender)),
-            ..Filter::default()
+            ..ArchiveFilter::default()
         };
         for _ in 0..PAGES {
             if candidates.values().any(is_named)
                 || !self
-                    .read_candidates(&mut filter, End::Newest, &mut candidates)
+                    .read_candidates(&mut filter, PageEnd::Newest, &mut candidates)
                     .await?
             {
                 break;
@@ -119,8 +119,8 @@ impl Room {
     /// Reads one page and moves the filter past it. Returns whether there may be more.
     async fn read_candidates(
         &self,
-        filter: &mut Filter,
-        end: End,
+        filter: &mut ArchiveFilter,
+        end: PageEnd,
         candidates: &mut Candidates,
     ) -> Result<bool, StanzaError> {
         let page = self
@@ -128,10 +128,10 @@ impl Room {
             .store
             .archived(self.number(), filter, end, PAGE)
             .await
-            .map_err(store_away)?;
+            .map_err(store_unavailable)?;
         match end {
-            End::Newest => filter.before = page.first().map(|saved| saved.id),
-            End::Oldest => filter.after = page.last().map(|saved| saved.id),
+            PageEnd::Newest => filter.before = page.first().map(|saved| saved.id),
+            PageEnd::Oldest => filter.after = page.last().map(|saved| saved.id),
         }
         let messages = page
             .iter()

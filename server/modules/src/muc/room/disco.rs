@@ -76,13 +76,13 @@ impl Room {
             .into_iter()
             .chain(kinds.map(|(is, yes, no)| if is { yes } else { no }));
         Ok(self
-            .described(&config.name, features)
+            .disco_info_with_features(&config.name, features)
             .child(self.info_form(actor)))
     }
 
     /// Returns a disco#info result with the room's identity, the given features and the MAM
     /// features.
-    pub(super) fn described(
+    pub(super) fn disco_info_with_features(
         &self,
         name: &str,
         features: impl IntoIterator<Item = &'static str>,
@@ -108,7 +108,7 @@ impl Room {
             .record
             .subject
             .as_ref()
-            .filter(|_| self.may_look_inside(actor))
+            .filter(|_| self.may_view_contents(actor))
             .and_then(|subject| subject.payload.text_of("subject", ns::CLIENT));
         // Section 6.4 uses the first name, and Movim reads the second.
         let pubsub = (!config.pubsub.is_empty()).then(|| {
@@ -177,7 +177,7 @@ impl Room {
             Some(_) => Err(StanzaError::item_not_found()),
             None => {
                 let is_told = actor.occupant.is_some()
-                    || (self.record.config.public && self.may_look_inside(actor));
+                    || (self.record.config.public && self.may_view_contents(actor));
                 let shown = self
                     .occupants
                     .values()

@@ -4,28 +4,28 @@
 use ahash::{HashMap, HashSet};
 use meerkat_base::time::Millis;
 use meerkat_router::{RETRY_MAX_AGE, retry_fingerprint};
-use meerkat_storage::archive::{End, Filter};
+use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::{RemoteJidHash, StoreError};
 use xmpp_core::{BareJid, StanzaError};
 
 use super::{Room, Tenure};
 use crate::muc::log::{Message, RequestId};
-use crate::muc::store_away;
+use crate::muc::store_unavailable;
 use crate::muc::wire::{Action, Request};
 
 /// Messages searched for a client's retry: twice as many as one session can have unacknowledged by
 /// default.
-const RETRIED: usize = 128;
+const CLIENT_RETRY_MESSAGES: usize = 128;
 /// Messages searched for a replica's retry: more than one sender can have in flight.
-const REPEATED: usize = 2_048;
+const REPLICA_RETRY_MESSAGES: usize = 2_048;
 /// Allows for the sender's other sessions, on nodes whose clocks differ.
 const MARGIN: Millis = 15_000;
 
 /// The latest archived messages of each sender, cached for the requests of one commit.
-pub type Archived = HashMap<BareJid, Latest>;
+pub type RecentMessagesBySender = HashMap<BareJid, RecentMessages>;
 
 #[derive(Default)]
-pub struct Latest {
+pub struct RecentMessages {
     requests: HashSet<RequestId>,
     fingerprints: HashSet<u64>,
 }
@@ -34,10 +34,10 @@ impl Room {
     /// Returns whether a retried request was already executed, here or on the room's previous owner
     /// node. If the archive cannot be read, the request must not be rejected: the task exits, and
     /// its successor receives the request again.
-    pub(super) async fn was_said(
+    pub(super) async fn is_duplicate(
         &mut self,
         request: &Request,
-        archived: &mut Archived,
+        archived: &mut RecentMessagesBySender,
     ) -> Result<bool, StanzaError> {
         let (Action::Stanza(stanza) | Action::Command(stanza)) = &request.action else {
             return Ok(false);
@@ -58,14 +58,14 @@ impl Room {
         if self.log.messages.iter().any(|message| is_original(message)) {
             return Ok(true);
         }
-        if self.is_archived() && self.tenure != Tenure::Over && !archived.contains_key(&sender) {
+        if self.is_archived() && self.tenure != Tenure::Ended && !archived.contains_key(&sender) {
             match self.read_latest(&sender, request.time).await {
                 Ok(latest) => _ = archived.insert(sender.clone(), latest),
-                Err(_) => self.tenure = Tenure::Over,
+                Err(_) => self.tenure = Tenure::Ended,
             }
         }
-        if self.tenure == Tenure::Over {
-            return Err(store_away(()));
+        if self.tenure == Tenure::Ended {
+            return Err(store_unavailable(()));
         }
         Ok(archived.get(&sender).is_some_and(|latest| {
             latest.requests.contains(&request.id)
@@ -73,27 +73,31 @@ impl Room {
         }))
     }
 
-    async fn read_latest(&self, sender: &BareJid, time: Millis) -> Result<Latest, StoreError> {
+    async fn read_latest(
+        &self,
+        sender: &BareJid,
+        time: Millis,
+    ) -> Result<RecentMessages, StoreError> {
         let read = async |age: Millis, limit: usize| {
             let (with, start) = (
                 Some(RemoteJidHash::of(sender)),
                 Some(time.saturating_sub(age)),
             );
-            let filter = Filter {
+            let filter = ArchiveFilter {
                 with,
                 start,
-                ..Filter::default()
+                ..ArchiveFilter::default()
             };
             self.router
                 .store
-                .archived(self.number(), &filter, End::Newest, limit)
+                .archived(self.number(), &filter, PageEnd::Newest, limit)
                 .await
         };
-        let mut saved = read(RETRY_MAX_AGE, RETRIED).await?;
-        if saved.len() == RETRIED && saved[0].time + MARGIN >= time {
-            saved = read(MARGIN, REPEATED).await?;
+        let mut saved = read(RETRY_MAX_AGE, CLIENT_RETRY_MESSAGES).await?;
+        if saved.len() == CLIENT_RETRY_MESSAGES && saved[0].time + MARGIN >= time {
+            saved = read(MARGIN, REPLICA_RETRY_MESSAGES).await?;
         }
-        let mut latest = Latest::default();
+        let mut latest = RecentMessages::default();
         for message in saved
             .iter()
             .filter_map(|saved| Message::read(saved, self.number(), &self.router))

@@ -65,7 +65,7 @@ impl Room {
             .into_iter()
             .find(|(verb, ..)| node == format!("{FORM_TYPE}:{verb}"))
             .ok_or_else(StanzaError::item_not_found)?;
-        actor.require(if self.may_look_inside(actor) {
+        actor.require(if self.may_view_contents(actor) {
             least
         } else {
             Affiliation::Admin

@@ -11,11 +11,11 @@ use xmpp_core::{BareJid, Condition, Element, Jid, Kind, Stanza, StanzaError, Typ
 use super::stored::MemberChanges;
 use super::{Actor, Room, parse_jid, reason_in};
 use crate::muc::affiliation::Affiliation;
-use crate::muc::occupant::Note;
-use crate::muc::store_away;
+use crate::muc::occupant::PresenceDetails;
+use crate::muc::store_unavailable;
 
 /// Number of invitations that a room remembers in order to recognize duplicates and bounces.
-const REMEMBERED: usize = 256;
+const MAX_RECENT_INVITATIONS: usize = 256;
 /// A longer stanza ID is replaced, since the room keeps it in memory.
 const ID_BYTES: usize = 128;
 /// An invitation is a duplicate if it follows the automatic one within this time.
@@ -72,7 +72,7 @@ impl Room {
             }
             checked.push((to, passed));
         }
-        self.check_count(&newcomers)?;
+        self.check_affiliation_limit(&newcomers)?;
         for (to, passed) in checked {
             match passed.name() {
                 "invite" => self.invite(actor, to, stanza.id.as_deref(), passed).await?,
@@ -98,7 +98,7 @@ impl Room {
 
     fn check_inviter(&self, actor: &Actor) -> Result<(), StanzaError> {
         if actor.affiliation < Affiliation::Admin {
-            actor.inside()?;
+            actor.require_occupant()?;
             if self.record.config.members_only && !self.record.config.members_invite {
                 return Err(StanzaError::forbidden()
                     .with_text("only admins and owners may invite users to this room"));
@@ -126,12 +126,12 @@ impl Room {
             .find(&to.bare())
             .get()
             .await
-            .map_err(store_away)?
+            .map_err(store_unavailable)?
         {
             Some(invitee) if !invitee.blocks(&actor.jid) && !invitee.blocks(&self.jid.jid()) => {
                 Ok(())
             }
-            _ => Err(not_invited(to, StanzaError::service_unavailable())),
+            _ => Err(invitation_error(to, StanzaError::service_unavailable())),
         }
     }
 
@@ -250,7 +250,7 @@ impl Room {
         self.router
             .send_until_handled(message)
             .await
-            .map_err(|error| not_invited(&to, error))?;
+            .map_err(|error| invitation_error(&to, error))?;
         Ok(SentInvitation {
             id: id.into(),
             inviter: actor.jid.clone(),
@@ -261,7 +261,7 @@ impl Room {
     }
 
     fn remember_invitation(&mut self, sent: SentInvitation) {
-        self.invitations.truncate(REMEMBERED - 1);
+        self.invitations.truncate(MAX_RECENT_INVITATIONS - 1);
         self.invitations.push_front(sent);
     }
 
@@ -287,9 +287,11 @@ impl Room {
             .is_some_and(|member| Some(member.changed) == granted)
         {
             let revoked = vec![(invitee.clone(), self.member_as(&invitee, Affiliation::None))];
-            let _ = self.change_members(revoked, Note::default()).await;
+            let _ = self
+                .change_members(revoked, PresenceDetails::default())
+                .await;
         }
-        let error = not_invited(&sent.invitee, StanzaError { by: None, ..error }).to_element();
+        let error = invitation_error(&sent.invitee, StanzaError { by: None, ..error }).to_element();
         let reply = self
             .own_message(Type::Error)
             .with_id(&sent.id)
@@ -306,7 +308,7 @@ impl Room {
             &Element::new("x", ns::MUC_USER).child(decline.attr("from", actor.jid.bare_str())),
         );
         let is_inside =
-            self.send_to_those(|occupant| occupant.account() == to.bare(), message.clone());
+            self.send_to_matching(|occupant| occupant.account() == to.bare(), message.clone());
         if !is_inside
             && self
                 .members
@@ -319,7 +321,7 @@ impl Room {
 }
 
 /// Converts a delivery error into the error for the inviter.
-fn not_invited(invitee: &Jid, error: StanzaError) -> StanzaError {
+fn invitation_error(invitee: &Jid, error: StanzaError) -> StanzaError {
     match error.condition {
         Condition::ServiceUnavailable => {
             StanzaError::item_not_found().with_text(format!("{invitee} cannot be invited"))

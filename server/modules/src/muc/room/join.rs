@@ -5,7 +5,7 @@ use std::sync::Arc;
 use aws_lc_rs::constant_time::verify_slices_are_equal;
 use meerkat_base::percent;
 use meerkat_base::time::Millis;
-use meerkat_storage::archive::{End, Filter};
+use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::refusal::KEY_BYTES;
 use meerkat_telemetry::limit::Bound;
 use xmpp_core::{BareJid, Condition, Element, ErrorType, Jid, Stanza, StanzaError, date};
@@ -16,19 +16,19 @@ use crate::muc::affiliation::{Affiliation, Role};
 use crate::muc::config::RoomConfig;
 use crate::muc::log::{Log, Message};
 use crate::muc::nick;
-use crate::muc::occupant::{Note, Occupant, Seat};
-use crate::muc::record::Record;
+use crate::muc::occupant::{Occupant, PresenceDetails, Seat};
+use crate::muc::record::RoomRecord;
 use crate::muc::wire::Joiner;
 
 /// Time after which a new room that its owner has not configured is unlocked with the default
 /// configuration (section 10.1.1).
-const LOCKED: Millis = 300_000;
+const LOCK_TIMEOUT: Millis = 300_000;
 /// Number of admins and owners that may join beyond the occupant limit (section 7.2.9).
-const ADMINS_BEYOND: usize = 20;
-const SESSIONS_OF_A_NICK: usize = 32;
+const EXTRA_ADMIN_OCCUPANTS: usize = 20;
+const MAX_SESSIONS_PER_NICK: usize = 32;
 /// Multiple of the history length that is read from the archive, where markers and reactions are
 /// interleaved with the messages.
-const HISTORY_READ: usize = 4;
+const HISTORY_READ_FACTOR: usize = 4;
 
 impl Room {
     pub(super) async fn join(
@@ -38,14 +38,14 @@ impl Room {
         presence: &Stanza,
         x: &Element,
     ) -> Result<(), StanzaError> {
-        self.check_majority()?;
+        self.check_quorum()?;
         let (account, is_new) = (seat.jid.bare(), !self.exists());
         if seat.session().is_none() {
             if self.router.is_served(account.domain()) || seat.jid.as_str().len() > KEY_BYTES {
                 return Err(StanzaError::not_acceptable()
                     .with_text("only a client session can join a room"));
             }
-            self.call(&[self.router.node()], true).await;
+            self.request_attach(&[self.router.node()], true).await;
         }
         if is_new {
             self.create_by_joining(&account).await?;
@@ -63,7 +63,7 @@ impl Room {
             .occupant_of(&seat.jid)
             .is_some_and(|earlier| nick::key_of(&earlier.address) != nick::key_of(&address))
         {
-            self.unseat(&seat.jid, None, Note::default());
+            self.remove_session(&seat.jid, None, PresenceDetails::default());
         }
         let occupant = self.with_session(&address, seat, presence);
         let codes = [
@@ -71,7 +71,7 @@ impl Room {
             (self.is_logged(), 170),
             (is_new || self.record.locked_until > 0, 201),
         ];
-        let mut own = Note::confirming(presence, &occupant.address);
+        let mut own = PresenceDetails::confirming(presence, &occupant.address);
         own.codes.splice(
             ..0,
             codes
@@ -113,14 +113,14 @@ impl Room {
         self.check_may_create(owner)?;
         let settings = &self.config().modules.muc;
         let locked_until = if settings.lock_new_rooms {
-            self.router.now() + LOCKED
+            self.router.now() + LOCK_TIMEOUT
         } else {
             0
         };
-        let record = Record {
+        let record = RoomRecord {
             config: RoomConfig::new(settings),
             locked_until,
-            ..Record::default()
+            ..RoomRecord::default()
         };
         self.create(record, self.sole_owner(owner), Some(owner))
             .await
@@ -146,9 +146,9 @@ impl Room {
             ..RoomConfig::new(&self.config().modules.muc)
         };
         self.create(
-            Record {
+            RoomRecord {
                 config,
-                ..Record::default()
+                ..RoomRecord::default()
             },
             self.sole_owner(owner),
             None,
@@ -225,15 +225,15 @@ impl Room {
         let wanted = self.record.config.max_occupants.unwrap_or(u32::MAX);
         let most = self.config().modules.muc.occupants.min(wanted) as usize;
         let beyond = if self.affiliation_of(account) >= Affiliation::Admin {
-            ADMINS_BEYOND
+            EXTRA_ADMIN_OCCUPANTS
         } else {
             0
         };
         let own = self.occupants.get(&nick::key_of(address));
         if own.map_or(self.occupants.len() >= most + beyond, |own| {
-            own.sessions.len() >= SESSIONS_OF_A_NICK
+            own.sessions.len() >= MAX_SESSIONS_PER_NICK
         }) {
-            self.router.metrics.refused(Bound::Occupants);
+            self.router.metrics.limit_reached(Bound::Occupants);
             return Err(StanzaError::service_unavailable()
                 .with_type(ErrorType::Wait)
                 .with_text("the room is full"));
@@ -261,8 +261,10 @@ impl Room {
             && reported.is_none_or(|reported| reported.affiliation == occupant.affiliation)
         {
             occupant.role = role;
-            occupant.is_visible =
-                reported.map_or(self.is_shown(role, false), |reported| reported.is_visible);
+            occupant.is_visible = reported
+                .map_or(self.should_broadcast_presence(role, false), |reported| {
+                    reported.is_visible
+                });
         }
         if let Some(reported) = reported {
             occupant.sessions.sort_by_key(|(own, _)| {
@@ -315,11 +317,16 @@ impl Room {
     async fn read_history(&mut self) {
         let mut messages: Vec<_> = self.log.messages.iter().cloned().collect();
         if self.is_archived() {
-            let limit = self.record.config.history as usize * HISTORY_READ;
+            let limit = self.record.config.history as usize * HISTORY_READ_FACTOR;
             let Ok(saved) = self
                 .router
                 .store
-                .archived(self.number(), &Filter::default(), End::Newest, limit)
+                .archived(
+                    self.number(),
+                    &ArchiveFilter::default(),
+                    PageEnd::Newest,
+                    limit,
+                )
                 .await
             else {
                 return;

@@ -6,16 +6,16 @@ use std::sync::Arc;
 
 use xmpp_core::{BareJid, Element, Jid, Kind, Stanza, StanzaError, Type, ns};
 
-use super::message::unplaced;
+use super::message::new_message;
 use super::stored::MemberChanges;
 use super::{Actor, Room};
 use crate::muc::affiliation::Affiliation;
-use crate::muc::config::{RoomConfig, TEXT_BYTES, within};
+use crate::muc::config::{RoomConfig, TEXT_BYTES, check_length};
 use crate::muc::light_service::{CREATE, LIGHT, may_be_added};
 use crate::muc::occupant::{Occupant, Seat};
-use crate::muc::record::Record;
+use crate::muc::record::RoomRecord;
 use crate::muc::wire::{Action, Direct, Entry, Outcome, Reply, Request};
-use crate::muc::{is_light, store_away};
+use crate::muc::{is_light, store_unavailable};
 
 const CONFIGURATION: &str = "urn:xmpp:muclight:0#configuration";
 const AFFILIATIONS: &str = "urn:xmpp:muclight:0#affiliations";
@@ -25,7 +25,7 @@ const DESTROY: &str = "urn:xmpp:muclight:0#destroy";
 type Changes = BTreeMap<BareJid, Affiliation>;
 
 impl Room {
-    pub(super) async fn light(
+    pub(super) async fn handle_light_stanza(
         &mut self,
         actor: &Actor,
         stanza: &Stanza,
@@ -72,7 +72,7 @@ impl Room {
                     .fields
                     .get("roomname")
                     .map_or("", String::as_str);
-                return Ok(Reply::Element(self.described(
+                return Ok(Reply::Element(self.disco_info_with_features(
                     name,
                     [ns::DISCO_INFO, LIGHT, ns::STANZA_ID, ns::RETRACTION],
                 )));
@@ -204,11 +204,11 @@ impl Room {
             archived: config.modules.muc.archive,
             ..RoomConfig::default()
         };
-        let record = Record {
+        let record = RoomRecord {
             config,
             fields,
             version: 1,
-            ..Record::default()
+            ..RoomRecord::default()
         };
         self.create(record, self.as_members(&changes), Some(&creator))
             .await?;
@@ -245,7 +245,7 @@ impl Room {
                 .iter()
                 .map(|(name, text)| Element::new(name, CONFIGURATION).text(text)),
         );
-        self.append(unplaced(self.notification([x], request), request), None);
+        self.append(new_message(self.notification([x], request), request), None);
         Ok(())
     }
 
@@ -264,7 +264,10 @@ impl Room {
                         .iter()
                         .any(|known| known == name) =>
                 {
-                    Ok((name.to_owned(), within(name, field.content(), TEXT_BYTES)?))
+                    Ok((
+                        name.to_owned(),
+                        check_length(name, field.content(), TEXT_BYTES)?,
+                    ))
                 }
                 name => Err(StanzaError::bad_request()
                     .with_text(format!("unknown configuration field {name}"))),
@@ -329,7 +332,7 @@ impl Room {
             if !is_new
                 || may_be_added(&jid, &self.jid, &own, &self.router)
                     .await
-                    .map_err(store_away)?
+                    .map_err(store_unavailable)?
             {
                 changes.insert(jid, given);
             }
@@ -380,7 +383,7 @@ impl Room {
             .cloned()
             .collect();
         let previous = self.light_version("prev-version", AFFILIATIONS);
-        let record = Record {
+        let record = RoomRecord {
             version: self.record.version + 1,
             ..self.record.clone()
         };
@@ -409,7 +412,7 @@ impl Room {
             let x = Element::new("x", AFFILIATIONS)
                 .children(previous)
                 .child(version.clone());
-            unplaced(
+            new_message(
                 self.notification(
                     [x.children(
                         changes

@@ -7,7 +7,7 @@ use meerkat_router::forwarded;
 use meerkat_router::hooks::{RoomMembers, RoomMessage};
 use meerkat_router::storable::FORWARDED_MENTIONS;
 use meerkat_services::archive::reference::may_be_retraction;
-use meerkat_storage::{Saved, StoreError};
+use meerkat_storage::{StoreError, StoredMessage};
 use xmpp_core::{BareJid, ChildRef, Element, Jid, Stanza, Type, ns};
 
 use super::Room;
@@ -18,17 +18,17 @@ use crate::muc::{is_light, nick};
 use crate::xmpp_uri;
 
 /// Maximum number of mentions processed per message.
-const MENTIONED: usize = 16;
+const MAX_MENTIONS: usize = 16;
 /// Limits the search of an offline queue. If the room has an archive, the copy is on the first
 /// page.
 const QUEUE_PAGE: usize = 128;
 const QUEUE_PAGES: usize = 8;
 
 impl Room {
-    pub(super) fn notify_concerned(&self, message: &Message) {
+    pub(super) fn notify_absent_members(&self, message: &Message) {
         let mentioned = self.mentioned_in(message);
         let wants_mentions = |account: &&BareJid| {
-            (self.affiliation_of(account) >= Affiliation::Member || self.has_seat(account))
+            (self.affiliation_of(account) >= Affiliation::Member || self.is_joined(account))
                 && self
                     .members
                     .get(*account)
@@ -94,7 +94,7 @@ impl Room {
         }
     }
 
-    fn has_seat(&self, account: &BareJid) -> bool {
+    fn is_joined(&self, account: &BareJid) -> bool {
         self.seats
             .keys()
             .any(|session| session.bare_str() == account.as_str())
@@ -106,7 +106,7 @@ impl Room {
                 .get(account)
                 .is_some_and(|member| member.affiliation >= Affiliation::Member)
         });
-        absent.retain(|account| !self.has_seat(account));
+        absent.retain(|account| !self.is_joined(account));
         let Some(permit) = self
             .rooms
             .relays
@@ -165,7 +165,7 @@ impl Room {
         Ok(())
     }
 
-    fn is_forwarded_copy(&self, saved: &Saved, message: &Message) -> bool {
+    fn is_forwarded_copy(&self, saved: &StoredMessage, message: &Message) -> bool {
         let notice = Stanza::read(&saved.stanza)
             .ok()
             .filter(|notice| notice.from == Some(self.jid.jid()));
@@ -193,7 +193,7 @@ impl Room {
             .payload
             .children()
             .filter(is_mention)
-            .take(MENTIONED);
+            .take(MAX_MENTIONS);
         mentions
             .filter_map(|mention| self.mentioned(&mention.element()))
             .collect()
@@ -209,7 +209,7 @@ impl Room {
             .attribute("jid")
             .and_then(|jid| Jid::parse(jid).ok());
         uri.into_iter()
-            .flat_map(xmpp_uri::readings)
+            .flat_map(xmpp_uri::candidate_jids)
             .chain(named)
             .find_map(|jid| self.account_at(&jid))
     }

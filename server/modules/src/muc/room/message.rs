@@ -5,14 +5,14 @@ use std::sync::Arc;
 
 use meerkat_router::storable::{forbids_storing, is_worth_archiving};
 use meerkat_services::archive::reference::{self, FASTENING};
-use meerkat_storage::{Draft, MessageId};
+use meerkat_storage::{MessageId, NewMessage};
 use xmpp_core::{ChildRef, Jid, Kind, Stanza, StanzaError, Type, ns};
 
-use super::duplicates::Archived;
+use super::duplicates::RecentMessagesBySender;
 use super::moderate::MODERATION_0;
 use super::{Actor, Origin, Room, Tenure};
 use crate::muc::affiliation::{Affiliation, Role};
-use crate::muc::config::{TEXT_BYTES, within};
+use crate::muc::config::{TEXT_BYTES, check_length};
 use crate::muc::is_light;
 use crate::muc::log::{self, Mark, Message};
 use crate::muc::wire::{Action, Audience, Entry, Reply, Request};
@@ -50,16 +50,16 @@ pub fn is_subject(stanza: &Stanza) -> bool {
 }
 
 impl Room {
-    pub(super) async fn say_all(&mut self, batch: Vec<(Origin, Box<Request>)>) {
+    pub(super) async fn post_batch(&mut self, batch: Vec<(Origin, Box<Request>)>) {
         let mut accepted = Vec::with_capacity(batch.len());
-        let mut archived = Archived::default();
+        let mut archived = RecentMessagesBySender::default();
         for (_, request) in &batch {
-            accepted.push(match self.was_said(request, &mut archived).await {
+            accepted.push(match self.is_duplicate(request, &mut archived).await {
                 Ok(false) => self.accept(&self.actor(request), request).map(Some),
                 other => other.map(|_| None),
             });
         }
-        if self.tenure == Tenure::Over {
+        if self.tenure == Tenure::Ended {
             return;
         }
         let to_save = accepted
@@ -74,7 +74,7 @@ impl Room {
             let id = match (self.is_saved(&message.stanza), &mut ids) {
                 (true, Err(error)) => return Err(error.clone()),
                 (true, Ok(ids)) => ids.next(),
-                (false, _) => self.check_majority().map(|()| None)?,
+                (false, _) => self.check_quorum().map(|()| None)?,
             };
             // Only owners can write to a locked room. A chat state may be sent while the form is
             // still open.
@@ -97,7 +97,7 @@ impl Room {
     }
 
     /// Saves one message in its own commit, and appends it to the log.
-    pub(super) async fn say(&mut self, message: Message) -> Result<(), StanzaError> {
+    pub(super) async fn post_message(&mut self, message: Message) -> Result<(), StanzaError> {
         let drafts = self.is_saved(&message.stanza).then(|| self.draft(&message));
         let id = self.save(drafts.into_iter().collect()).await?.pop();
         self.append(message, id);
@@ -105,7 +105,7 @@ impl Room {
     }
 
     /// Returns the stored form of a message, with its sender's current affiliation and role.
-    pub(super) fn draft(&self, message: &Message) -> Draft {
+    pub(super) fn draft(&self, message: &Message) -> NewMessage {
         let (affiliation, role) = match self.occupant_of(&message.sender) {
             Some(sender) => (sender.affiliation, sender.role),
             None => match self.affiliation_of(&message.sender.bare()) {
@@ -116,10 +116,13 @@ impl Room {
                 other => (other, Role::None),
             },
         };
-        message.draft(self.number(), affiliation, role)
+        message.to_draft(self.number(), affiliation, role)
     }
 
-    pub(super) async fn save(&mut self, drafts: Vec<Draft>) -> Result<Vec<MessageId>, StanzaError> {
+    pub(super) async fn save(
+        &mut self,
+        drafts: Vec<NewMessage>,
+    ) -> Result<Vec<MessageId>, StanzaError> {
         let Some(fence) = self.fence.filter(|_| !drafts.is_empty()) else {
             return Ok(Vec::new());
         };
@@ -127,7 +130,7 @@ impl Room {
             .store
             .save_for_room(fence, drafts)
             .await
-            .map_err(|error| self.refusal(error))
+            .map_err(|error| self.handle_store_error(error))
     }
 
     /// Checks that the sender may speak, and returns the message as the room broadcasts it.
@@ -144,13 +147,13 @@ impl Room {
                 return Err(StanzaError::forbidden()
                     .with_text("visitors must be granted voice before they can send messages"));
             }
-            _ => actor.inside().map(|own| {
+            _ => actor.require_occupant().map(|own| {
                 stanza
                     .with_from(own.address.clone())
                     .with_child(&own.id_element())
             })?,
         };
-        Ok(unplaced(stanza, request))
+        Ok(new_message(stanza, request))
     }
 
     /// Returns a copy without `to`, and without the elements that only the room may add (XEP-0359
@@ -209,7 +212,7 @@ impl Room {
         }
         let message = Arc::new(message);
         self.add_to_history(&message);
-        self.notify_concerned(&message);
+        self.notify_absent_members(&message);
         self.log.push(message.clone());
         self.publish(Entry::Message(message));
     }
@@ -239,7 +242,7 @@ impl Room {
                 StanzaError::forbidden().with_text("only moderators may change the subject")
             );
         }
-        within(
+        check_length(
             "a subject",
             stanza
                 .payload
@@ -264,7 +267,7 @@ impl Room {
 }
 
 /// Returns a message that has no mark yet.
-pub fn unplaced(stanza: Stanza, request: &Request) -> Message {
+pub fn new_message(stanza: Stanza, request: &Request) -> Message {
     Message {
         mark: Mark::default(),
         request: request.id,

@@ -43,15 +43,15 @@ use tokio::time::Instant;
 use xmpp_core::{BareJid, Condition, Element, Jid, Kind, Stanza, StanzaError, Type, forms, ns};
 
 use super::affiliation::{Affiliation, Role};
-use super::config::{TEXT_BYTES, within};
+use super::config::{TEXT_BYTES, check_length};
 use super::link::Token;
 use super::log::Log;
-use super::occupant::{Note, Occupant};
-use super::record::{Member, Record};
+use super::occupant::{Occupant, PresenceDetails};
+use super::record::{Member, RoomRecord};
 use super::wire::{Action, Outcome, Position, Reply, Request};
-use super::{RoomInbox, Rooms, busy, is_light, nick};
+use super::{RoomInbox, Rooms, is_light, nick, temporary_error};
 use invite::SentInvitation;
-use replicas::Home;
+use replicas::AttachedReplica;
 pub use stored::Claims;
 pub use task::spawn;
 
@@ -68,7 +68,7 @@ struct Room {
     reloads: u64,
     /// `None` if the room does not exist in the store.
     fence: Option<Fence>,
-    record: Record,
+    record: RoomRecord,
     members: BTreeMap<BareJid, Member>,
     /// The accounts that have reserved nicks, by `nick::key`.
     reserved: HashMap<String, BareJid>,
@@ -79,10 +79,10 @@ struct Room {
     log: Log,
     /// The discussion history sent on join. `None` if not loaded yet.
     history: Option<Log>,
-    homes: Vec<Home>,
+    replicas: Vec<AttachedReplica>,
     /// Nodes that were requested to attach and have not done so, each with the starting position
     /// for its new followers.
-    called: Vec<(NodeId, Option<Position>)>,
+    awaited_nodes: Vec<(NodeId, Option<Position>)>,
     requests: VecDeque<(Origin, Box<Request>)>,
     /// Remote occupants whose item in the store is out of date.
     changed_guests: HashSet<Jid>,
@@ -100,7 +100,7 @@ struct Room {
     presence_rate: RateLimit,
     invitation_rate: RateLimit,
     /// When a session last left the room. Meaningful only while the room is empty.
-    emptied: Instant,
+    empty_since: Instant,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -109,7 +109,7 @@ enum Tenure {
     Held,
     /// Another node owns the room, or the database may differ from this task's state. This task
     /// processes no further requests.
-    Over,
+    Ended,
 }
 
 /// The attachment on which a request arrived.
@@ -130,18 +130,18 @@ impl Room {
         let (from, actor) = (&request.from, self.actor(request));
         match &request.action {
             Action::Stanza(stanza) | Action::Command(stanza) if is_light(&self.jid) => {
-                return self.light(&actor, stanza, request).await;
+                return self.handle_light_stanza(&actor, stanza, request).await;
             }
             Action::Stanza(stanza) | Action::Command(stanza) => {
                 return self.stanza(&actor, stanza, request).await;
             }
             Action::Resume => return self.resume(from),
             Action::Create => self.create_for_operator(&from.jid.bare()).await?,
-            Action::Forget => self.forget(from.jid.bare(), request).await?,
+            Action::Forget => self.remove_account(from.jid.bare(), request).await?,
             Action::Drop if actor.occupant.is_some() => {
-                self.unseat(&from.jid, None, Note::with_code(333))
+                self.remove_session(&from.jid, None, PresenceDetails::with_code(333))
             }
-            Action::Shutdown => self.evacuate(Note::with_code(332)),
+            Action::Shutdown => self.remove_all_occupants(PresenceDetails::with_code(332)),
             Action::Drop | Action::Wake => {}
         }
         Ok(Reply::Done)
@@ -152,7 +152,7 @@ impl Room {
         match (stanza.kind, stanza.type_) {
             (_, Type::Error) => {
                 self.undo_bounced_invitation(actor, stanza).await;
-                self.bounced(actor, stanza);
+                self.handle_bounce(actor, stanza);
             }
             (Kind::Presence, Type::None) if actor.is_operator => {
                 self.change_occupant_avatar(actor, stanza)
@@ -252,7 +252,7 @@ impl Room {
         if !self.config().modules.mam.enabled {
             return Err(StanzaError::service_unavailable());
         }
-        if !self.may_look_inside(actor) {
+        if !self.may_view_contents(actor) {
             return Err(StanzaError::forbidden()
                 .with_text("only users who may enter the room may read its archive"));
         }
@@ -262,7 +262,7 @@ impl Room {
         })
     }
 
-    fn may_look_inside(&self, actor: &Actor) -> bool {
+    fn may_view_contents(&self, actor: &Actor) -> bool {
         let is_open = !self.record.config.members_only && self.record.config.password.is_empty();
         actor.occupant.is_some()
             || actor.affiliation
@@ -358,9 +358,11 @@ impl Room {
 
     /// Fails if this node has lost contact with the quorum. Needed because the store's fencing does
     /// not cover changes that are not saved.
-    fn check_majority(&self) -> Result<(), StanzaError> {
-        if self.rooms.is_cut_off() {
-            Err(busy("this node has lost contact with the cluster"))
+    fn check_quorum(&self) -> Result<(), StanzaError> {
+        if self.rooms.is_partitioned() {
+            Err(temporary_error(
+                "this node has lost contact with the cluster",
+            ))
         } else {
             Ok(())
         }
@@ -377,8 +379,10 @@ impl Room {
         if actor.is_operator || self.invitation_rate.take(actor.jid.bare_str(), most) {
             return Ok(());
         }
-        self.router.metrics.refused(Bound::InvitationsPerMinute);
-        Err(busy(&format!(
+        self.router
+            .metrics
+            .limit_reached(Bound::InvitationsPerMinute);
+        Err(temporary_error(&format!(
             "rate limit exceeded: at most {most} invitations and requests per minute"
         )))
     }
@@ -413,7 +417,7 @@ impl Actor {
         self.role == Role::Moderator || self.affiliation >= Affiliation::Admin
     }
 
-    fn inside(&self) -> Result<&Arc<Occupant>, StanzaError> {
+    fn require_occupant(&self) -> Result<&Arc<Occupant>, StanzaError> {
         self.occupant.as_ref().ok_or_else(|| {
             StanzaError::not_acceptable().with_text("this session is not in the room")
         })
@@ -433,11 +437,11 @@ impl Actor {
         }
     }
 
-    fn note(&self, reason: Option<String>) -> Note {
-        Note {
+    fn note(&self, reason: Option<String>) -> PresenceDetails {
+        PresenceDetails {
             actor: self.occupant.as_ref().map(|own| own.nick().to_owned()),
             reason,
-            ..Note::default()
+            ..PresenceDetails::default()
         }
     }
 }
@@ -456,7 +460,7 @@ fn reason_in(parent: &Element) -> Result<Option<String>, StanzaError> {
         .map(Element::content)
         .filter(|reason| !reason.is_empty());
     reason
-        .map(|reason| within("a reason", reason, TEXT_BYTES))
+        .map(|reason| check_length("a reason", reason, TEXT_BYTES))
         .transpose()
 }
 

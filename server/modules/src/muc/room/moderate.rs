@@ -6,7 +6,7 @@ use meerkat_base::random::random_id;
 use meerkat_services::archive::reference::FASTENING;
 use xmpp_core::{Element, StanzaError, Type, ns};
 
-use super::message::unplaced;
+use super::message::new_message;
 use super::{Actor, Room, reason_in};
 use crate::muc::wire::Request;
 
@@ -32,7 +32,7 @@ impl Room {
         {
             return Err(StanzaError::bad_request().with_text("<retract/> is missing"));
         }
-        if self.was_said(request, &mut Default::default()).await? {
+        if self.is_duplicate(request, &mut Default::default()).await? {
             return Ok(());
         }
         let missing =
@@ -60,7 +60,7 @@ impl Room {
             .child(Element::new("retract", RETRACTION_0))
             .children(reason(MODERATION_0));
         let id = random_id();
-        self.bury(original, told("retracted").attr("id", &id))
+        self.replace_with_tombstone(original, told("retracted").attr("id", &id))
             .await?;
         let announcement = self
             .own_message(Type::Groupchat)
@@ -71,6 +71,6 @@ impl Room {
                     .attr_opt("id", query.attribute("id"))
                     .child(former),
             );
-        self.say(unplaced(announcement, request)).await
+        self.post_message(new_message(announcement, request)).await
     }
 }

@@ -11,14 +11,14 @@ use xmpp_core::{BareJid, Condition, Jid, Kind, Stanza, StanzaError};
 use super::{Actor, Room};
 use crate::muc::affiliation::Role;
 use crate::muc::nick;
-use crate::muc::occupant::{Note, Occupant, Seat, without_forged};
+use crate::muc::occupant::{Occupant, PresenceDetails, Seat, without_forged};
 use crate::muc::wire::{Entry, Joiner, Outcome, Reply};
 
 /// Number of presence changes per session that are broadcast immediately within ten seconds. Beyond
 /// that, only the newest is broadcast, once per second.
 pub(super) const PRESENCE_BURST: u32 = 20;
 /// Maximum payload size of an unavailable presence. A larger payload is not relayed.
-const FAREWELL_BYTES: usize = 2_048;
+const MAX_LEAVE_PAYLOAD_BYTES: usize = 2_048;
 
 impl Room {
     /// Returns the occupant for this nick, with the given session added as its newest.
@@ -48,7 +48,7 @@ impl Room {
             id: self.occupant_id(account),
             affiliation,
             role,
-            is_visible: self.is_shown(role, false),
+            is_visible: self.should_broadcast_presence(role, false),
             sessions,
             hats: self.hats_of(account),
             cache,
@@ -65,7 +65,7 @@ impl Room {
         URL_SAFE_NO_PAD.encode(&tag.as_ref()[..18])
     }
 
-    pub(super) fn is_shown(&self, role: Role, was_shown: bool) -> bool {
+    pub(super) fn should_broadcast_presence(&self, role: Role, was_shown: bool) -> bool {
         let has_place = was_shown
             || role == Role::Moderator
             || self.occupants.len() < self.config().modules.muc.visible_occupants as usize;
@@ -76,7 +76,7 @@ impl Room {
     pub(super) fn put_occupant(
         &mut self,
         occupant: Occupant,
-        note: Option<Note>,
+        note: Option<PresenceDetails>,
         mut joiner: Option<Joiner>,
     ) {
         let key = nick::key_of(&occupant.address);
@@ -93,7 +93,9 @@ impl Room {
                 .is_none()
                 .into(),
         );
-        let home = joiner.as_ref().map(|joiner| self.home_of(&joiner.seat));
+        let home = joiner
+            .as_ref()
+            .map(|joiner| self.serving_node(&joiner.seat));
         self.publish_each(|node| {
             let joiner = joiner.take_if(|_| home == Some(node)).map(Box::new);
             Some(Entry::Present {
@@ -105,7 +107,7 @@ impl Room {
     }
 
     /// Removes the sessions listed in `leaving`, and the occupant if it has no session left.
-    pub(super) fn remove_sessions(&mut self, mut leaving: Occupant, note: Note) {
+    pub(super) fn remove_sessions(&mut self, mut leaving: Occupant, note: PresenceDetails) {
         let Some(before) = self.occupants.remove(&nick::key_of(&leaving.address)) else {
             return;
         };
@@ -126,14 +128,19 @@ impl Room {
             occupant: Arc::new(leaving),
             note: Box::new(note),
         });
-        self.emptied = Instant::now();
+        self.empty_since = Instant::now();
         if !staying.sessions.is_empty() {
             self.put_occupant(staying, None, None);
         }
     }
 
     /// Removes one session, and relays its unavailable presence if it sent one.
-    pub(super) fn unseat(&mut self, session: &Jid, presence: Option<&Stanza>, note: Note) {
+    pub(super) fn remove_session(
+        &mut self,
+        session: &Jid,
+        presence: Option<&Stanza>,
+        note: PresenceDetails,
+    ) {
         let Some(mut leaving) = self
             .occupant_of(session)
             .map(|occupant| Occupant::clone(occupant))
@@ -142,7 +149,7 @@ impl Room {
         };
         leaving.sessions.retain(|(seat, _)| seat.jid == *session);
         if let Some(presence) =
-            presence.filter(|presence| presence.payload.len_bytes() <= FAREWELL_BYTES)
+            presence.filter(|presence| presence.payload.len_bytes() <= MAX_LEAVE_PAYLOAD_BYTES)
         {
             leaving.sessions[0].1 = without_forged(presence);
         }
@@ -150,7 +157,7 @@ impl Room {
     }
 
     /// Removes all occupants. Each is notified only of its own removal (sections 10.9 and 11.2).
-    pub(super) fn evacuate(&mut self, note: Note) {
+    pub(super) fn remove_all_occupants(&mut self, note: PresenceDetails) {
         let all: Vec<_> = self.occupants.values().cloned().collect();
         for occupant in &all {
             let affiliation = self.affiliation_of(&occupant.account());
@@ -180,8 +187,12 @@ impl Room {
         }
         // A locked room is deleted when its owner leaves. The `<destroy/>` of section 10.1.3 is
         // omitted, because it makes Smack's `leave` hang.
-        self.unseat(&actor.jid, Some(presence), Note::answering(presence));
-        if self.is_abandoned() && self.called.is_empty() && !self.rooms.is_cut_off() {
+        self.remove_session(
+            &actor.jid,
+            Some(presence),
+            PresenceDetails::answering(presence),
+        );
+        if self.is_abandoned() && self.awaited_nodes.is_empty() && !self.rooms.is_partitioned() {
             // If this fails, `tidy` removes the room later.
             let _ = self.remove().await;
         }
@@ -189,7 +200,7 @@ impl Room {
 
     /// Removes an occupant after an error that shows that it is unreachable, or that a stanza for a
     /// remote occupant was lost (section 18.1.2).
-    pub(super) fn bounced(&mut self, actor: &Actor, stanza: &Stanza) {
+    pub(super) fn handle_bounce(&mut self, actor: &Actor, stanza: &Stanza) {
         use Condition::*;
         let is_gone = |error: StanzaError| {
             matches!(
@@ -209,7 +220,7 @@ impl Room {
         let is_presence_lost =
             stanza.kind == Kind::Presence && !stanza.error().is_some_and(is_rejected);
         if actor.occupant.is_some() && (is_presence_lost || stanza.error().is_some_and(is_gone)) {
-            self.unseat(&actor.jid, None, Note::with_code(333));
+            self.remove_session(&actor.jid, None, PresenceDetails::with_code(333));
         }
     }
 
@@ -217,19 +228,19 @@ impl Room {
         match !self.postponed.contains_key(session)
             && self.presence_rate.take(session, PRESENCE_BURST)
         {
-            true => self.show_presence(session, presence),
+            true => self.apply_presence(session, presence),
             false => _ = self.postponed.insert(session.clone(), presence.clone()),
         }
     }
 
-    pub(super) fn show_presence(&mut self, session: &Jid, presence: &Stanza) {
+    pub(super) fn apply_presence(&mut self, session: &Jid, presence: &Stanza) {
         let Some(own) = self.occupant_of(session) else {
             return;
         };
         let Some(seat) = own.seats().find(|seat| seat.jid == *session) else {
             return;
         };
-        let note = Some(Note::confirming(presence, &own.address))
+        let note = Some(PresenceDetails::confirming(presence, &own.address))
             .filter(|note| note.id.is_some() || !note.codes.is_empty());
         self.put_occupant(self.with_session(&own.address, seat, presence), note, None);
     }
@@ -243,7 +254,7 @@ impl Room {
         address: Jid,
         presence: &Stanza,
     ) -> Result<(), StanzaError> {
-        self.check_majority()?;
+        self.check_quorum()?;
         self.check_nick(&own.account(), &address)?;
         // The change needs no extra capacity only if the session is the sole user of both nicks.
         let key = nick::key_of(&address);
@@ -264,12 +275,12 @@ impl Room {
         }
         self.remove_sessions(
             leaving,
-            Note {
+            PresenceDetails {
                 new_nick: Some(renamed.nick().to_owned()),
-                ..Note::with_code(303)
+                ..PresenceDetails::with_code(303)
             },
         );
-        let note = Note::confirming(presence, &renamed.address);
+        let note = PresenceDetails::confirming(presence, &renamed.address);
         self.put_occupant(renamed, Some(note), None);
         Ok(())
     }

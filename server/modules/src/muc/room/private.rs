@@ -1,11 +1,11 @@
 //! Stanzas from one occupant to another: messages (section 7.5) and IQs (sections 6.6 and 17.4,
 //! XEP-0410).
 
-use meerkat_router::wait;
+use meerkat_router::retry_later_error;
 use xmpp_core::{Element, ErrorType, Jid, Stanza, StanzaError, Type, ns};
 
 use super::{Actor, Room};
-use crate::muc::store_away;
+use crate::muc::store_unavailable;
 use crate::muc::wire::{Direct, Outcome, Reply, Request};
 
 impl Room {
@@ -22,7 +22,7 @@ impl Room {
             return Err(StanzaError::bad_request()
                 .with_text("a private message must not have the type groupchat"));
         }
-        let sender = actor.inside()?;
+        let sender = actor.require_occupant()?;
         if self
             .record
             .config
@@ -48,8 +48,8 @@ impl Room {
                 .save_for_recipient(stanza, &seat.jid)
                 .await
                 .map_err(|error| {
-                    if error == wait() {
-                        store_away(error)
+                    if error == retry_later_error() {
+                        store_unavailable(error)
                     } else {
                         error
                     }
@@ -72,7 +72,7 @@ impl Room {
 
     pub(super) fn iq_to_occupant(&self, actor: &Actor, stanza: &Stanza, to: &Jid) -> Outcome {
         let asks = |namespace| stanza.payload.has_ns(namespace);
-        let sender = actor.inside().map_err(|error| {
+        let sender = actor.require_occupant().map_err(|error| {
             match asks(ns::DISCO_INFO) || asks(ns::DISCO_ITEMS) {
                 true => StanzaError {
                     text: error.text,

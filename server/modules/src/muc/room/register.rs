@@ -17,7 +17,7 @@ const OFFLINE: &str = "{http://tigase.org/protocol/muc}offline";
 const APPLICANTS: usize = 64;
 /// Maximum number of admins and owners that receive a registration request while none of them is in
 /// the room.
-const ASKED_ADMINS: usize = 8;
+const MAX_NOTIFIED_ADMINS: usize = 8;
 
 impl Room {
     pub(super) fn registration(&self, actor: &Actor) -> Result<Element, StanzaError> {
@@ -53,7 +53,7 @@ impl Room {
         let is_silenced =
             self.record.config.moderated || self.voices.get(&account) == Some(&Role::Visitor);
         actor.affiliation >= Affiliation::Member
-            || (self.may_look_inside(actor) && !is_silenced && !account.is_domain())
+            || (self.may_view_contents(actor) && !is_silenced && !account.is_domain())
     }
 
     pub(super) async fn register(
@@ -89,7 +89,7 @@ impl Room {
         let message = self.own_message(Type::None).with_child(&application);
         self.applicants.truncate(APPLICANTS);
         self.applicants.push_front((nick, account));
-        if !self.send_to_those(
+        if !self.send_to_matching(
             |occupant| occupant.affiliation >= Affiliation::Admin,
             message.clone(),
         ) {
@@ -97,7 +97,7 @@ impl Room {
                 .with_affiliation(Affiliation::Owner)
                 .chain(self.with_affiliation(Affiliation::Admin));
             let admins: Vec<_> = admins
-                .take(ASKED_ADMINS)
+                .take(MAX_NOTIFIED_ADMINS)
                 .map(|(jid, _)| jid.jid())
                 .collect();
             for admin in admins {

@@ -13,21 +13,21 @@ use super::{Origin, Room, Tenure};
 use crate::muc::is_light;
 use crate::muc::link::{Link, Slice, boot_of};
 use crate::muc::log::{Log, Mark, Message};
-use crate::muc::occupant::{Note, Occupant, Seat};
+use crate::muc::occupant::{Occupant, PresenceDetails, Seat};
 use crate::muc::wire::{
     Direct, Entry, Item, Outcome, PeerMessage, Position, RoomState, ToOwner, ToReplica,
 };
 
 /// How long the room waits for the reports of the nodes that it called. The occupants of a node
 /// that reports later appear to leave and rejoin.
-const REPORTS: Duration = Duration::from_millis(500);
+const REPORT_TIMEOUT: Duration = Duration::from_millis(500);
 /// A node whose link is stalled is detached when this many bytes are queued for it in addition to
 /// its snapshot.
 const UNSENT_BYTES: usize = 8 << 20;
 /// Keeps an entry smaller than a slice, even with the longest JIDs.
 const RECIPIENTS_PER_ENTRY: usize = 64;
 
-pub struct Home {
+pub struct AttachedReplica {
     pub link: Link<Entry>,
     stage: Stage,
     report: Report,
@@ -55,7 +55,7 @@ struct Report {
     position: Option<Position>,
 }
 
-impl Home {
+impl AttachedReplica {
     fn detach(&mut self) {
         self.stage = Stage::Detached;
         self.link.clear();
@@ -66,22 +66,25 @@ impl Home {
 impl Room {
     pub(super) fn receive(&mut self) {
         if self.inbox.take_cluster_change() && self.check_tenure() {
-            self.follow_cluster();
+            self.handle_cluster_change();
         }
         for (node, message) in self.inbox.take() {
             match message {
                 ToOwner::Slice(slice) => self.receive_slice(node, slice),
-                ToOwner::Absent(None) => self.called.retain(|(called, _)| *called != node),
+                ToOwner::Absent(None) => self.awaited_nodes.retain(|(called, _)| *called != node),
                 ToOwner::Absent(Some(token)) => {
-                    self.remove_homes(|home| (home.link.node, home.link.token) == (node, token))
+                    self.remove_replicas(|home| (home.link.node, home.link.token) == (node, token))
                 }
             }
         }
         if self.tenure == Tenure::Held
-            && self.homes.iter().any(|home| home.stage == Stage::Reported)
+            && self
+                .replicas
+                .iter()
+                .any(|home| home.stage == Stage::Reported)
             && self.check_tenure()
         {
-            self.admit();
+            self.apply_reports();
         }
     }
 
@@ -94,29 +97,29 @@ impl Room {
             || boot_of(own, router) != self.boot
             || router.cluster.owner_node(&self.jid) != own
         {
-            self.tenure = Tenure::Over;
+            self.tenure = Tenure::Ended;
         }
-        self.tenure != Tenure::Over
+        self.tenure != Tenure::Ended
     }
 
-    fn follow_cluster(&mut self) {
+    fn handle_cluster_change(&mut self) {
         let router = self.router.clone();
-        self.remove_homes(|home| !home.link.is_unbroken(&router));
-        self.called
+        self.remove_replicas(|home| !home.link.is_intact(&router));
+        self.awaited_nodes
             .iter()
-            .for_each(|(node, _)| self.send_call(*node, is_light(&self.jid)));
+            .for_each(|(node, _)| self.send_attach_request(*node, is_light(&self.jid)));
     }
 
     fn receive_slice(&mut self, node: NodeId, slice: Slice<Item>) {
         let (origin, router) = ((node, slice.token), self.router.clone());
         if slice.number == 0 {
             let is_known = self
-                .home(node)
-                .is_some_and(|home| home.is_known && home.link.is_unbroken(&router));
-            self.homes.retain(|home| home.link.node != node);
+                .replica_on(node)
+                .is_some_and(|home| home.is_known && home.link.is_intact(&router));
+            self.replicas.retain(|home| home.link.node != node);
             self.requests.retain(|((from, _), _)| *from != node);
-            self.homes.reserve_exact(1);
-            self.homes.push(Home {
+            self.replicas.reserve_exact(1);
+            self.replicas.push(AttachedReplica {
                 link: Link::new(node, slice.token, &router),
                 stage: Stage::Reporting,
                 report: Report::default(),
@@ -125,7 +128,7 @@ impl Room {
             });
         }
         let Some(home) = self
-            .homes
+            .replicas
             .iter_mut()
             .find(|home| (home.link.node, home.link.token) == origin)
         else {
@@ -152,15 +155,15 @@ impl Room {
                 Item::Ping => home.link.push(Entry::Pong),
                 // A remote occupant may have joined in the meantime. The replica receives it when
                 // it reattaches.
-                Item::Idle => return self.remove_homes(|home| home.link.node == node),
+                Item::Idle => return self.remove_replicas(|home| home.link.node == node),
             }
         }
     }
 
     /// Detaches the matching replicas, and removes their occupants.
-    fn remove_homes(&mut self, which: impl Fn(&Home) -> bool) {
-        let gone: Vec<Home> = self.homes.extract_if(.., |home| which(home)).collect();
-        for Home { link, .. } in gone {
+    fn remove_replicas(&mut self, which: impl Fn(&AttachedReplica) -> bool) {
+        let gone: Vec<AttachedReplica> = self.replicas.extract_if(.., |home| which(home)).collect();
+        for AttachedReplica { link, .. } in gone {
             self.rooms.send(
                 link.node,
                 &self.jid,
@@ -168,11 +171,11 @@ impl Room {
                 &self.router,
             );
             self.requests.retain(|((from, _), _)| *from != link.node);
-            self.unseat_all(|seat| seat.node() == Some(link.node));
+            self.remove_matching_sessions(|seat| seat.node() == Some(link.node));
         }
     }
 
-    fn unseat_all(&mut self, which: impl Fn(&Seat) -> bool) {
+    fn remove_matching_sessions(&mut self, which: impl Fn(&Seat) -> bool) {
         let seats = self
             .occupants
             .values()
@@ -181,38 +184,42 @@ impl Room {
             .filter(|seat| which(seat))
             .map(|seat| seat.jid.clone())
             .collect();
-        sessions
-            .iter()
-            .for_each(|session| self.unseat(session, None, Note::with_code(333)));
+        sessions.iter().for_each(|session| {
+            self.remove_session(session, None, PresenceDetails::with_code(333))
+        });
     }
 
     /// Requests those of `nodes` that are not attached to attach, and waits for their reports. With
     /// `is_needed`, nodes without a replica create one.
-    pub(super) async fn call(&mut self, nodes: &[NodeId], is_needed: bool) {
+    pub(super) async fn request_attach(&mut self, nodes: &[NodeId], is_needed: bool) {
         self.receive();
-        let is_called =
-            |room: &Room, node: &NodeId| room.called.iter().any(|(called, _)| called == node);
+        let is_called = |room: &Room, node: &NodeId| {
+            room.awaited_nodes.iter().any(|(called, _)| called == node)
+        };
         let missing: Vec<NodeId> = nodes
             .iter()
             .copied()
             .filter(|node| {
-                self.homes.iter().all(|home| home.link.node != *node) && !is_called(self, node)
+                self.replicas.iter().all(|home| home.link.node != *node) && !is_called(self, node)
             })
             .collect();
         for node in &missing {
-            self.called.push((*node, self.start()));
-            self.send_call(*node, is_needed);
+            self.awaited_nodes.push((*node, self.start()));
+            self.send_attach_request(*node, is_needed);
         }
         let has_reported = |room: &Room, node: &NodeId| {
-            room.homes
+            room.replicas
                 .iter()
                 .any(|home| home.link.node == *node && home.stage != Stage::Reporting)
         };
-        let deadline = Instant::now() + REPORTS;
+        let deadline = Instant::now() + REPORT_TIMEOUT;
         while (missing
             .iter()
             .any(|node| is_called(self, node) && !has_reported(self, node))
-            || self.homes.iter().any(|home| home.stage == Stage::Reporting))
+            || self
+                .replicas
+                .iter()
+                .any(|home| home.stage == Stage::Reporting))
             && timeout_at(deadline, self.inbox.wake.notified())
                 .await
                 .is_ok()
@@ -221,7 +228,7 @@ impl Room {
         }
     }
 
-    fn send_call(&self, node: NodeId, is_needed: bool) {
+    fn send_attach_request(&self, node: NodeId, is_needed: bool) {
         self.rooms.send(
             node,
             &self.jid,
@@ -244,7 +251,7 @@ impl Room {
     pub(super) fn take_over(&mut self) {
         let (router, number) = (self.router.clone(), self.number());
         let reports = self
-            .homes
+            .replicas
             .iter()
             .filter_map(|home| Some((&home.report, home.report.position.as_ref()?)));
         let reports = reports.filter(|(_, position)| position.state.fence.room == number);
@@ -255,7 +262,7 @@ impl Room {
                 !self.is_archived() && position.mark.saved == self.log.floor.saved
             })
         {
-            self.log = Log::behind(furthest.floor.max(self.log.floor));
+            self.log = Log::starting_after(furthest.floor.max(self.log.floor));
             let floor = self.log.floor;
             furthest
                 .messages
@@ -271,21 +278,21 @@ impl Room {
             .cloned()
             .or_else(|| self.start());
         let has_guests = !self.seats.is_empty();
-        if has_guests && self.home(router.node()).is_none() {
-            self.send_call(router.node(), true);
+        if has_guests && self.replica_on(router.node()).is_none() {
+            self.send_attach_request(router.node(), true);
         }
-        self.called
+        self.awaited_nodes
             .extend((has_guests || is_light(&self.jid)).then_some((router.node(), None)));
-        self.called
+        self.awaited_nodes
             .iter_mut()
             .for_each(|(_, begins_at)| begins_at.clone_from(&start));
-        self.admit();
+        self.apply_reports();
     }
 
     /// Applies all complete reports, and only then sends the snapshots.
-    fn admit(&mut self) {
+    fn apply_reports(&mut self) {
         let reported = self
-            .homes
+            .replicas
             .iter_mut()
             .filter(|home| home.stage == Stage::Reported);
         let reports: Vec<_> = reported
@@ -305,7 +312,7 @@ impl Room {
                 .zip(self.fence)
                 .filter(|(theirs, own)| theirs.room == own.room);
             if fences.is_some_and(|(theirs, own)| theirs.epoch > own.epoch) {
-                self.tenure = Tenure::Over;
+                self.tenure = Tenure::Ended;
                 return;
             }
             let sessions: HashSet<_> = report
@@ -313,7 +320,7 @@ impl Room {
                 .iter()
                 .map(|(seat, _)| seat.session())
                 .collect();
-            self.unseat_all(|seat| {
+            self.remove_matching_sessions(|seat| {
                 seat.node() == Some(*node) && !sessions.contains(&seat.session())
             });
             for (seat, occupant) in report
@@ -342,7 +349,7 @@ impl Room {
 
     fn send_snapshot(&mut self, node: NodeId) {
         let start = self
-            .called
+            .awaited_nodes
             .extract_if(.., |(called, _)| *called == node)
             .last()
             .and_then(|(_, start)| start);
@@ -364,7 +371,9 @@ impl Room {
             floor: self.log.floor,
             start: start.map(Box::new),
         });
-        let Some(home) = self.home(node) else { return };
+        let Some(home) = self.replica_on(node) else {
+            return;
+        };
         entries.into_iter().for_each(|entry| home.link.push(entry));
         (home.stage, home.is_known, home.snapshot_bytes) =
             (Stage::Synced, true, home.link.unsent_bytes);
@@ -385,12 +394,12 @@ impl Room {
         }))
     }
 
-    fn home(&mut self, node: NodeId) -> Option<&mut Home> {
-        self.homes.iter_mut().find(|home| home.link.node == node)
+    fn replica_on(&mut self, node: NodeId) -> Option<&mut AttachedReplica> {
+        self.replicas.iter_mut().find(|home| home.link.node == node)
     }
 
     /// Returns the node that serves a seat. The owner node serves remote occupants.
-    pub(super) fn home_of(&self, seat: &Seat) -> NodeId {
+    pub(super) fn serving_node(&self, seat: &Seat) -> NodeId {
         seat.node().unwrap_or(self.router.node())
     }
 
@@ -406,7 +415,7 @@ impl Room {
 
     pub(super) fn publish_each(&mut self, mut entry_for: impl FnMut(NodeId) -> Option<Entry>) {
         for home in self
-            .homes
+            .replicas
             .iter_mut()
             .filter(|home| home.stage == Stage::Synced)
         {
@@ -420,7 +429,7 @@ impl Room {
     pub(super) fn send_direct(&mut self, occupant: &Occupant, direct: &Direct) {
         let seats: Vec<_> = occupant
             .seats()
-            .map(|seat| (self.home_of(seat), &seat.jid))
+            .map(|seat| (self.serving_node(seat), &seat.jid))
             .collect();
         self.publish_each(|node| {
             let to: Vec<Jid> = seats
@@ -445,7 +454,7 @@ impl Room {
             .values()
             .flat_map(|occupant| occupant.seats());
         let seats: Vec<_> = seats
-            .map(|seat| (self.home_of(seat), seat.jid.clone()))
+            .map(|seat| (self.serving_node(seat), seat.jid.clone()))
             .collect();
         for seats in seats.chunks(RECIPIENTS_PER_ENTRY) {
             self.publish_each(|node| {
@@ -466,7 +475,7 @@ impl Room {
     }
 
     /// Sends a stanza to the matching occupants. Returns false if there are none.
-    pub(super) fn send_to_those(
+    pub(super) fn send_to_matching(
         &mut self,
         which: impl Fn(&Occupant) -> bool,
         stanza: Stanza,
@@ -492,9 +501,9 @@ impl Room {
     /// Sends the outcome of a request to its replica. A request that is unanswered when the tenure
     /// ends is retried on the next owner node.
     pub(super) fn answer(&mut self, (node, token): Origin, outcome: Outcome) {
-        if self.tenure != Tenure::Over
+        if self.tenure != Tenure::Ended
             && let Some(home) = self
-                .home(node)
+                .replica_on(node)
                 .filter(|home| home.link.token == token && home.stage != Stage::Detached)
         {
             home.link.push(Entry::Decided(Box::new(outcome)));
@@ -503,7 +512,7 @@ impl Room {
 
     /// Flushes all links. Returns false if a link did not accept everything.
     pub(super) fn flush(&mut self) -> bool {
-        for home in &mut self.homes {
+        for home in &mut self.replicas {
             home.link.flush(|node, slice| {
                 match self.rooms.send(
                     node,
@@ -519,6 +528,6 @@ impl Room {
                 home.detach();
             }
         }
-        self.homes.iter().all(|home| home.link.unsent_bytes == 0)
+        self.replicas.iter().all(|home| home.link.unsent_bytes == 0)
     }
 }

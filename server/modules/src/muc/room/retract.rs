@@ -3,13 +3,13 @@
 use std::sync::Arc;
 
 use meerkat_services::archive::reference::Reference;
-use meerkat_storage::archive::{End, Filter};
+use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::{MessageId, RoomWrite};
 use xmpp_core::{Element, Stanza, StanzaError, date, ns};
 
 use super::{Actor, Room};
 use crate::muc::log::Message;
-use crate::muc::store_away;
+use crate::muc::store_unavailable;
 use crate::muc::wire::{Entry, Request};
 
 impl Room {
@@ -19,7 +19,7 @@ impl Room {
         stanza: &Stanza,
         request: &Request,
     ) -> Result<(), StanzaError> {
-        if self.was_said(request, &mut Default::default()).await? {
+        if self.is_duplicate(request, &mut Default::default()).await? {
             return Ok(());
         }
         let message = self.accept(actor, request)?;
@@ -30,9 +30,9 @@ impl Room {
             && let Some(Reference::Retraction(id)) = Reference::of(stanza)
         {
             if let Some(original) = self.find_own(&actor.jid.bare(), &id).await? {
-                self.bury(original, retracted).await?;
+                self.replace_with_tombstone(original, retracted).await?;
             }
-            return self.say(message).await;
+            return self.post_message(message).await;
         }
         let asked: Vec<Element> = stanza
             .payload
@@ -64,9 +64,9 @@ impl Room {
                     StanzaError::forbidden().with_text("only the author may retract a message")
                 );
             }
-            self.bury(original, retracted).await?;
+            self.replace_with_tombstone(original, retracted).await?;
         }
-        self.say(message).await
+        self.post_message(message).await
     }
 
     /// Returns the message whose stanza ID is the element's `id`.
@@ -94,23 +94,23 @@ impl Room {
         if known.is_some() || id > self.log.newest().saved {
             return Ok(known.map(Arc::unwrap_or_clone));
         }
-        let filter = Filter {
+        let filter = ArchiveFilter {
             ids: Some(vec![id]),
-            ..Filter::default()
+            ..ArchiveFilter::default()
         };
         let saved = self
             .router
             .store
-            .archived(self.number(), &filter, End::Oldest, 1)
+            .archived(self.number(), &filter, PageEnd::Oldest, 1)
             .await
-            .map_err(store_away)?;
+            .map_err(store_unavailable)?;
         Ok(saved
             .first()
             .and_then(|saved| Message::read(saved, self.number(), &self.router)))
     }
 
     /// Replaces a message with a tombstone, together with its original and all corrections.
-    pub(super) async fn bury(
+    pub(super) async fn replace_with_tombstone(
         &mut self,
         message: Message,
         retracted: Element,
@@ -125,7 +125,9 @@ impl Room {
             if self.record.config.forwards_mentions
                 && let Some(whole) = self.message_with_id(version.emptied.mark.id()).await?
             {
-                self.withdraw_mentions(&whole).await.map_err(store_away)?;
+                self.withdraw_mentions(&whole)
+                    .await
+                    .map_err(store_unavailable)?;
             }
             self.write_tombstone(version.emptied, &retracted).await?;
         }

@@ -7,7 +7,7 @@ use ahash::HashMap;
 use meerkat_storage::records::{decode, encode};
 use meerkat_storage::rooms::{AFFILIATION, GUEST, ROOM};
 use meerkat_storage::{
-    ClaimedRoom, Fence, ItemChange, RoomWrite, Store, StoreError, Write, Written,
+    ClaimedRoom, Fence, ItemChange, RoomWrite, Store, StoreError, Write, WriteResult,
 };
 use meerkat_telemetry::limit::Bound;
 use tokio::sync::{mpsc, oneshot};
@@ -17,11 +17,11 @@ use super::{Room, Tenure};
 use crate::muc::affiliation::Affiliation;
 use crate::muc::log::{Log, Mark};
 use crate::muc::occupant::Seat;
-use crate::muc::record::{Guest, Member, Record};
-use crate::muc::{busy, nick, store_away};
+use crate::muc::record::{Member, RemoteOccupant, RoomRecord};
+use crate::muc::{nick, store_unavailable, temporary_error};
 
 /// Maximum number of rooms claimed in one batch.
-const CLAIMED_AT_ONCE: usize = 1_024;
+const CLAIM_BATCH_SIZE: usize = 1_024;
 
 type Claimed = Result<Option<ClaimedRoom>, StoreError>;
 
@@ -34,10 +34,10 @@ pub struct Claims(mpsc::Sender<(BareJid, oneshot::Sender<Claimed>)>);
 impl Claims {
     pub fn start(store: Arc<dyn Store>) -> Claims {
         let (sender, mut asked) =
-            mpsc::channel::<(BareJid, oneshot::Sender<Claimed>)>(16 * CLAIMED_AT_ONCE);
+            mpsc::channel::<(BareJid, oneshot::Sender<Claimed>)>(16 * CLAIM_BATCH_SIZE);
         tokio::spawn(async move {
             let mut batch = Vec::new();
-            while asked.recv_many(&mut batch, CLAIMED_AT_ONCE).await > 0 {
+            while asked.recv_many(&mut batch, CLAIM_BATCH_SIZE).await > 0 {
                 let rooms: Vec<BareJid> = batch.iter().map(|(room, _)| room.clone()).collect();
                 let by_room = |all: Vec<ClaimedRoom>| {
                     all.into_iter()
@@ -83,12 +83,15 @@ impl Room {
                     (ROOM, _) => self.record = decode(value)?,
                     (AFFILIATION, Ok(jid)) => self.set_member(jid.bare(), decode(value)?),
                     (GUEST, Ok(jid)) => {
-                        guests.push((Seat::new(jid, None), decode::<Guest>(value)?))
+                        guests.push((Seat::new(jid, None), decode::<RemoteOccupant>(value)?))
                     }
                     _ => {}
                 }
             }
-            (self.fence, self.log) = (Some(claimed.fence), Log::behind(Mark::of(claimed.newest)));
+            (self.fence, self.log) = (
+                Some(claimed.fence),
+                Log::starting_after(Mark::of(claimed.newest)),
+            );
             guests.iter().for_each(|(seat, guest)| {
                 self.restore(seat, &guest.presence, &guest.address, None, guest.role)
             });
@@ -117,8 +120,8 @@ impl Room {
     fn count_creation(&self, creator: &BareJid) -> Result<(), StanzaError> {
         let most = self.config().modules.muc.rooms_per_day;
         if !self.rooms.creations.lock().take(creator, most) {
-            self.router.metrics.refused(Bound::RoomsPerDay);
-            return Err(busy(&format!(
+            self.router.metrics.limit_reached(Bound::RoomsPerDay);
+            return Err(temporary_error(&format!(
                 "an account may create at most {most} rooms per day"
             )));
         }
@@ -129,12 +132,12 @@ impl Room {
     /// checks counts against its creator's daily limit.
     pub(super) async fn create(
         &mut self,
-        record: Record,
+        record: RoomRecord,
         members: MemberChanges,
         creator: Option<&BareJid>,
     ) -> Result<(), StanzaError> {
-        self.check_majority()?;
-        self.check_count(&members)?;
+        self.check_quorum()?;
+        self.check_affiliation_limit(&members)?;
         if !self.jid.is_strict() {
             return Err(StanzaError::jid_malformed()
                 .with_text("the room's name contains a character that is not allowed"));
@@ -145,7 +148,11 @@ impl Room {
             self.jid.domain(),
         );
         if let Some(alike) = alike.ok().filter(|alike| *alike != self.jid)
-            && store.account(&alike).await.map_err(store_away)?.is_some()
+            && store
+                .account(&alike)
+                .await
+                .map_err(store_unavailable)?
+                .is_some()
         {
             return Err(StanzaError::not_allowed().with_text(format!(
                 "the name is too similar to that of the room {alike}"
@@ -159,19 +166,19 @@ impl Room {
             items: items(&record, &members),
         };
         let room = match store.write(Write::Room(create)).await {
-            Ok(Written::Account(room)) => room,
+            Ok(WriteResult::Account(room)) => room,
             Err(conflict @ StoreError::Conflict(_)) => {
-                let secrets = store.secrets(&self.jid).await.map_err(store_away)?;
+                let secrets = store.secrets(&self.jid).await.map_err(store_unavailable)?;
                 return Err(
                     match secrets.is_some_and(|secrets| !secrets.by_hash.is_empty()) {
                         true => StanzaError::not_allowed()
                             .with_text("this JID belongs to a user account"),
-                        false => self.refusal(conflict),
+                        false => self.handle_store_error(conflict),
                     },
                 );
             }
-            Err(error) => return Err(self.refusal(error)),
-            other => return Err(store_away(other)),
+            Err(error) => return Err(self.handle_store_error(error)),
+            other => return Err(store_unavailable(other)),
         };
         (self.fence, self.record, self.history) =
             (Some(Fence { room, epoch: 0 }), record, Some(Log::default()));
@@ -201,7 +208,7 @@ impl Room {
 
     pub(super) async fn change_record(
         &mut self,
-        change: impl FnOnce(&mut Record),
+        change: impl FnOnce(&mut RoomRecord),
     ) -> Result<(), StanzaError> {
         let mut record = self.record.clone();
         change(&mut record);
@@ -210,11 +217,11 @@ impl Room {
 
     pub(super) async fn commit(
         &mut self,
-        record: Record,
+        record: RoomRecord,
         members: &[(BareJid, Member)],
         more: Option<ItemChange>,
     ) -> Result<(), StanzaError> {
-        self.check_count(members)?;
+        self.check_affiliation_limit(members)?;
         let items = items(&record, members).into_iter().chain(more).collect();
         self.write(|fence| RoomWrite::Change { fence, items })
             .await?;
@@ -249,14 +256,14 @@ impl Room {
 
     /// Stores the changed remote occupants, which no replica would report to the next owner node. A
     /// failed write is retried later.
-    pub(super) async fn store_guests(&mut self) {
+    pub(super) async fn store_remote_occupants(&mut self) {
         let item = |jid: &Jid| {
             let guest = self.occupant_of(jid).and_then(|occupant| {
                 let (_, presence) = occupant
                     .sessions
                     .iter()
                     .find(|(seat, _)| seat.jid == *jid)?;
-                Some(Guest {
+                Some(RemoteOccupant {
                     address: occupant.address.clone(),
                     role: occupant.role,
                     presence: presence.clone(),
@@ -286,28 +293,31 @@ impl Room {
             .write(write)
             .await
             .map(drop)
-            .map_err(|error| self.refusal(error))
+            .map_err(|error| self.handle_store_error(error))
     }
 
     /// Converts a store error into a stanza error. After a conflict or an in-doubt commit, the
     /// store may be ahead of this task, so the task exits without replying. The next task claims
     /// the room, which fences that commit, and receives the request again.
-    pub(super) fn refusal(&mut self, error: StoreError) -> StanzaError {
+    pub(super) fn handle_store_error(&mut self, error: StoreError) -> StanzaError {
         if let StoreError::Conflict(_) | StoreError::InDoubt(_) = &error {
             tracing::info!(room = %self.jid, reason = error.reason(), "releasing a room: its stored state may have changed");
-            self.tenure = Tenure::Over;
+            self.tenure = Tenure::Ended;
         }
-        store_away(error)
+        store_unavailable(error)
     }
 
-    pub(super) fn check_count(&self, changes: &[(BareJid, Member)]) -> Result<(), StanzaError> {
+    pub(super) fn check_affiliation_limit(
+        &self,
+        changes: &[(BareJid, Member)],
+    ) -> Result<(), StanzaError> {
         let added = changes
             .iter()
             .filter(|(jid, member)| is_kept(member) && !self.members.contains_key(jid))
             .count();
         let most = self.config().modules.muc.affiliations;
         if added > 0 && self.members.len() + added > most as usize {
-            self.router.metrics.refused(Bound::Affiliations);
+            self.router.metrics.limit_reached(Bound::Affiliations);
             return Err(StanzaError::not_acceptable()
                 .with_text(format!("a room may have at most {most} affiliations")));
         }
@@ -334,7 +344,7 @@ fn is_kept(member: &Member) -> bool {
     member.affiliation != Affiliation::None || !member.hats.is_empty()
 }
 
-fn items(record: &Record, members: &[(BareJid, Member)]) -> Vec<ItemChange> {
+fn items(record: &RoomRecord, members: &[(BareJid, Member)]) -> Vec<ItemChange> {
     let members = members.iter().map(|(jid, member)| {
         ItemChange::new(
             AFFILIATION,

@@ -17,14 +17,14 @@ use xmpp_core::BareJid;
 use super::{Room, Tenure, message};
 use crate::muc::link::{Inbox, RETRY, boot_of};
 use crate::muc::wire::{Entry, PeerMessage, Request};
-use crate::muc::{IDLE, RoomInbox, Rooms, is_light, store_away};
+use crate::muc::{IDLE_TIMEOUT, RoomInbox, Rooms, is_light, store_unavailable};
 
-const TIDY_EVERY: Duration = Duration::from_secs(30);
+const MAINTENANCE_INTERVAL: Duration = Duration::from_secs(30);
 /// Delay after a failed claim or a failed write of remote occupants, and between two postponed
 /// presences.
-const SOON: Duration = Duration::from_secs(1);
+const SHORT_DELAY: Duration = Duration::from_secs(1);
 /// Delay after a failed claim while requests are queued.
-const CLAIM_AGAIN: Duration = Duration::from_millis(200);
+const CLAIM_RETRY_DELAY: Duration = Duration::from_millis(200);
 const PRESENCE_WINDOW: Duration = Duration::from_secs(10);
 
 pub fn spawn(rooms: Arc<Rooms>, router: Arc<Router>, jid: BareJid) -> Arc<RoomInbox> {
@@ -48,8 +48,8 @@ pub fn spawn(rooms: Arc<Rooms>, router: Arc<Router>, jid: BareJid) -> Arc<RoomIn
         seats,
         log,
         history: None,
-        homes,
-        called,
+        replicas: homes,
+        awaited_nodes: called,
         requests,
         changed_guests,
         postponed,
@@ -59,7 +59,7 @@ pub fn spawn(rooms: Arc<Rooms>, router: Arc<Router>, jid: BareJid) -> Arc<RoomIn
         cleared_avatars: Default::default(),
         presence_rate: RateLimit::per(PRESENCE_WINDOW),
         invitation_rate: RateLimit::per(Duration::from_secs(60)),
-        emptied: Instant::now(),
+        empty_since: Instant::now(),
     };
     tokio::spawn(Box::new(room).run());
     inbox
@@ -70,7 +70,7 @@ impl Room {
     /// is boxed.
     async fn run(mut self: Box<Self>) {
         self.router.metrics.rooms.rooms.add(1);
-        let mut tidy_due = Instant::now() + TIDY_EVERY;
+        let mut tidy_due = Instant::now() + MAINTENANCE_INTERVAL;
         let mut timer = std::pin::pin!(sleep_until(tidy_due));
         loop {
             self.receive();
@@ -82,24 +82,24 @@ impl Room {
                 self.decide_next().await;
             }
             if self.tenure == Tenure::Held && tidy_due <= Instant::now() {
-                Box::pin(self.tidy()).await;
-                tidy_due = Instant::now() + TIDY_EVERY;
+                Box::pin(self.run_maintenance()).await;
+                tidy_due = Instant::now() + MAINTENANCE_INTERVAL;
             } else if were_guests_stored && !self.changed_guests.is_empty() {
-                Box::pin(self.store_guests()).await;
+                Box::pin(self.store_remote_occupants()).await;
             }
             let is_sent = self.flush();
-            if self.tenure == Tenure::Over || (self.homes.is_empty() && !self.is_abandoned()) {
+            if self.tenure == Tenure::Ended || (self.replicas.is_empty() && !self.is_abandoned()) {
                 return self.end();
             }
             if !self.postponed.is_empty() || !self.changed_guests.is_empty() {
-                tidy_due = tidy_due.min(Instant::now() + SOON);
+                tidy_due = tidy_due.min(Instant::now() + SHORT_DELAY);
             }
             let due = match self.tenure {
                 _ if !is_sent => Instant::now() + RETRY,
                 Tenure::Unclaimed => {
                     Instant::now()
                         + if self.requests.is_empty() {
-                            SOON
+                            SHORT_DELAY
                         } else {
                             RETRY
                         }
@@ -123,8 +123,8 @@ impl Room {
         if !self.router.cluster.hears_leader() {
             return;
         }
-        self.called.clear();
-        self.call(&self.router.cluster.nodes(), is_light(&self.jid))
+        self.awaited_nodes.clear();
+        self.request_attach(&self.router.cluster.nodes(), is_light(&self.jid))
             .await;
         if self.check_tenure()
             && let Err(error) = self.claim().await
@@ -139,19 +139,19 @@ impl Room {
                 }
                 match waiting.contains(&origin) {
                     true => self.requests.push_back((origin, request)),
-                    false => self.answer(origin, Err(store_away(()))),
+                    false => self.answer(origin, Err(store_unavailable(()))),
                 }
             }
             if !self.requests.is_empty() {
                 self.flush();
-                sleep(CLAIM_AGAIN).await;
+                sleep(CLAIM_RETRY_DELAY).await;
             }
         }
     }
 
     async fn decide_next(&mut self) {
-        if is_light(&self.jid) && self.homes.len() < self.router.cluster.nodes().len() {
-            Box::pin(self.call(&self.router.cluster.nodes(), true)).await;
+        if is_light(&self.jid) && self.replicas.len() < self.router.cluster.nodes().len() {
+            Box::pin(self.request_attach(&self.router.cluster.nodes(), true)).await;
         }
         let plain = self
             .requests
@@ -164,7 +164,7 @@ impl Room {
             .count();
         if plain > 0 {
             let batch = self.requests.drain(..plain).collect();
-            Box::pin(self.say_all(batch)).await;
+            Box::pin(self.post_batch(batch)).await;
         } else if let Some((origin, request)) = self.requests.pop_front() {
             let outcome = Box::pin(self.decide(&request)).await;
             self.answer(origin, outcome);
@@ -190,7 +190,7 @@ impl Room {
                 .any(|(_, earlier)| is_of_other_session(earlier))
     }
 
-    async fn tidy(&mut self) {
+    async fn run_maintenance(&mut self) {
         let now = self.router.now();
         self.log.trim(
             if self.is_archived() {
@@ -202,11 +202,14 @@ impl Room {
         );
         self.requests.shrink_to_fit();
         for (session, presence) in std::mem::take(&mut self.postponed) {
-            self.show_presence(&session, &presence);
+            self.apply_presence(&session, &presence);
         }
-        self.store_guests().await;
+        self.store_remote_occupants().await;
         // If either write fails, the next round retries it.
-        if self.is_abandoned() && self.emptied.elapsed() >= IDLE && !self.rooms.is_cut_off() {
+        if self.is_abandoned()
+            && self.empty_since.elapsed() >= IDLE_TIMEOUT
+            && !self.rooms.is_partitioned()
+        {
             let _ = self.remove().await;
         } else if (1..now).contains(&self.record.locked_until) {
             self.unlock().await;
@@ -233,7 +236,7 @@ impl Room {
             .rooms
             .occupants
             .add(-(self.occupants.len() as i64));
-        self.homes
+        self.replicas
             .iter_mut()
             .for_each(|home| home.link.push(Entry::Detached));
         self.flush();

@@ -10,13 +10,13 @@ pub const FORM_TYPE: &str = "http://jabber.org/protocol/muc#request";
 
 impl Room {
     pub(super) fn voice(&mut self, actor: &Actor, form: Submitted) -> Result<(), StanzaError> {
-        let own = actor.inside()?;
+        let own = actor.require_occupant()?;
         match form.boolean("muc#request_allow")? {
             Some(_) if !actor.is_moderator() => {
                 return Err(StanzaError::forbidden().with_text("only moderators may grant voice"));
             }
             Some(true) if !form.is_cancelled() => {
-                self.check_majority()?;
+                self.check_quorum()?;
                 // Prefer the JID, because the nick may belong to another occupant by now.
                 let visitor = match form.parse::<String>("muc#jid")? {
                     Some(jid) => {
@@ -43,7 +43,7 @@ impl Room {
                     .child(field("jid-single", "muc#jid", "Address").child(value(&actor.jid)))
                     .child(text_field("muc#roomnick", "Nick", own.nick()))
                     .child(boolean_field("muc#request_allow", "Grant voice", false));
-                if !self.send_to_those(
+                if !self.send_to_matching(
                     |occupant| occupant.role == Role::Moderator,
                     self.own_message(Type::None).with_child(&request),
                 ) {

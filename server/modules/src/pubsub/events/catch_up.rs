@@ -18,16 +18,16 @@ use super::listener::{Listener, Recipient};
 use crate::pubsub::access::{AccessModel, Rights};
 use crate::pubsub::cache::{LastItem, LastItems};
 use crate::pubsub::config::{Field, NEVER, ON_PRESENCE};
-use crate::pubsub::node::{Node, Nodes, SUBSCRIBED};
+use crate::pubsub::node::{Node, NodeCursor, SUBSCRIBED};
 use crate::pubsub::{Pubsub, Request};
 
 /// Size limits for one catch-up, and for one node within it. The client must fetch the rest.
 const BYTES: u64 = 16 << 20;
 const NODE_BYTES: u64 = 4 << 20;
-const ACCOUNTS_AT_ONCE: usize = 1_000;
+const ACCOUNT_BATCH_SIZE: usize = 1_000;
 
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
-pub enum Owed {
+pub enum PendingRead {
     /// The last items of the nodes with these names, on the listener's own account and its
     /// contacts.
     LastItems(BTreeSet<String>),
@@ -41,7 +41,7 @@ pub enum Owed {
     OwnSince(Millis),
 }
 
-pub struct Reading<'a> {
+pub struct CatchUpReader<'a> {
     listener: &'a Listener,
     names: BTreeSet<String>,
     pubsub: &'a Arc<Pubsub>,
@@ -53,24 +53,24 @@ pub struct Reading<'a> {
 type Done = Result<(), StoreError>;
 
 /// Returns the nodes for which a client advertises `+notify`.
-pub fn notified(info: &ClientFeatures) -> impl Iterator<Item = &str> {
+pub fn notify_nodes(info: &ClientFeatures) -> impl Iterator<Item = &str> {
     info.features()
         .filter_map(|feature| feature.strip_suffix("+notify"))
 }
 
-impl<'a> Reading<'a> {
+impl<'a> CatchUpReader<'a> {
     pub fn new(
         listener: &'a Listener,
         info: Option<&ClientFeatures>,
         pubsub: &'a Arc<Pubsub>,
         router: &'a Arc<Router>,
-    ) -> Reading<'a> {
+    ) -> CatchUpReader<'a> {
         let names = info
             .into_iter()
-            .flat_map(notified)
+            .flat_map(notify_nodes)
             .map(str::to_owned)
             .collect();
-        Reading {
+        CatchUpReader {
             listener,
             names,
             pubsub,
@@ -80,18 +80,18 @@ impl<'a> Reading<'a> {
         }
     }
 
-    pub async fn all(mut self, owed: &[Owed]) -> Result<Vec<Notice>, StoreError> {
+    pub async fn all(mut self, owed: &[PendingRead]) -> Result<Vec<Notice>, StoreError> {
         for owed in owed {
             match owed {
-                Owed::LastItems(names) => {
+                PendingRead::LastItems(names) => {
                     self.own_views(names).await?;
                     self.last_items(&self.accounts().await?, names).await?
                 }
-                Owed::LastItemsOf(account) => {
+                PendingRead::LastItemsOf(account) => {
                     self.last_items(std::slice::from_ref(account), &self.names.clone())
                         .await?
                 }
-                Owed::LastItem(at) => {
+                PendingRead::LastItem(at) => {
                     if let Some(node) =
                         Node::find(&*self.router.store, &at.service, &at.name).await?
                         && node.config.text(Field::SendLast) != NEVER
@@ -99,7 +99,7 @@ impl<'a> Reading<'a> {
                         self.items(&node, 0, 1).await?;
                     }
                 }
-                Owed::Since(time) => {
+                PendingRead::Since(time) => {
                     self.since(
                         *time,
                         &self.accounts().await?,
@@ -107,7 +107,7 @@ impl<'a> Reading<'a> {
                     )
                     .await?
                 }
-                Owed::OwnSince(time)
+                PendingRead::OwnSince(time)
                     if self
                         .pubsub
                         .order
@@ -116,7 +116,7 @@ impl<'a> Reading<'a> {
                     self.since(*time, &[self.listener.jid.bare()], false)
                         .await?
                 }
-                Owed::OwnSince(_) => {}
+                PendingRead::OwnSince(_) => {}
             }
         }
         Ok(self.notices)
@@ -166,7 +166,7 @@ impl<'a> Reading<'a> {
             let (view, item) = request.bookmarks_item(&node).await?;
             self.push(Notice::of_stored(&view, &item));
         }
-        request.tell().await;
+        request.send_notifications().await;
         Ok(())
     }
 
@@ -185,7 +185,10 @@ impl<'a> Reading<'a> {
         loop {
             if !missing.is_empty() {
                 let read = cache
-                    .read_last_items(&missing[..missing.len().min(ACCOUNTS_AT_ONCE)], self.router)
+                    .read_last_items(
+                        &missing[..missing.len().min(ACCOUNT_BATCH_SIZE)],
+                        self.router,
+                    )
                     .await?;
                 missing.drain(..read.len());
                 known.extend(read);
@@ -227,7 +230,7 @@ impl<'a> Reading<'a> {
             let rights = Rights {
                 affiliation: node.affiliation_of(&viewer),
                 sees_presence: true,
-                ..node.stranger()
+                ..node.default_rights()
             };
             match notice {
                 _ if hidden.contains(&node.at.service) => {}
@@ -248,7 +251,7 @@ impl<'a> Reading<'a> {
         with_subscriptions: bool,
     ) -> Done {
         let viewer = self.listener.jid.bare();
-        let mut nodes = Nodes::of(
+        let mut nodes = NodeCursor::of(
             &*self.router.store,
             NodeFilter::PublishedFor(time, accounts, &viewer),
         );
@@ -287,7 +290,7 @@ impl<'a> Reading<'a> {
             state == SUBSCRIBED && (subscriber == jid || subscriber.is_bare() && is_available)
         });
         let rights = node
-            .gate(owner.as_deref(), store)
+            .access_checker(owner.as_deref(), store)
             .await?
             .rights_of(jid, is_subscribed);
         if rights.may_read()

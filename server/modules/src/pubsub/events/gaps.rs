@@ -20,18 +20,18 @@ use xmpp_core::ns;
 use super::event::{Event, key_of};
 use super::listener::MARGIN;
 use super::{PeerMessage, Wire, send};
-use crate::pubsub::node::{Node, Nodes};
+use crate::pubsub::node::{Node, NodeCursor};
 use crate::pubsub::{Pubsub, Request};
 
-const WATCH_EVERY: Duration = Duration::from_secs(1);
-const WATCH_ALONE_EVERY: Duration = Duration::from_secs(60);
+const WATCH_INTERVAL: Duration = Duration::from_secs(1);
+const SINGLE_NODE_WATCH_INTERVAL: Duration = Duration::from_secs(60);
 /// The read for a gap starts this long before the gap was detected.
-const BEFORE: Millis = 60_000;
+const GAP_LOOKBACK: Millis = 60_000;
 /// A gap is read a second time after this delay, because a commit may have been in progress.
-const AGAIN: Millis = 10_000;
-const ITEMS_AT_ONCE: usize = 32;
+const SECOND_READ_DELAY: Millis = 10_000;
+const ITEM_BATCH_SIZE: usize = 32;
 /// Number of presence probes after which sending pauses, so that routes can drain.
-const PROBES_AT_ONCE: usize = 256;
+const PROBE_BATCH_SIZE: usize = 256;
 
 #[derive(Default)]
 pub struct Gaps {
@@ -39,7 +39,7 @@ pub struct Gaps {
     open: Mutex<HashMap<NodeId, Millis>>,
     opened: Arc<Notify>,
     /// When this cluster node last had contact with the leader.
-    in_touch: AtomicU64,
+    last_leader_contact: AtomicU64,
 }
 
 impl Gaps {
@@ -68,7 +68,7 @@ pub async fn close_gaps(pubsub: Weak<Pubsub>, router: Weak<Router>) {
     else {
         return;
     };
-    let (mut in_touch, mut pause, mut again) = (started, WATCH_EVERY, None);
+    let (mut in_touch, mut pause, mut again) = (started, WATCH_INTERVAL, None);
     while let Some((pubsub, router)) = pubsub.upgrade().zip(router.upgrade()) {
         let (now, own, gaps) = (router.now(), router.node(), &pubsub.gaps);
         if router.cluster.hears_leader() && router.cluster.nodes().contains(&own) {
@@ -80,7 +80,7 @@ pub async fn close_gaps(pubsub: Weak<Pubsub>, router: Weak<Router>) {
                 gaps.open_everywhere(in_touch, &router);
             }
             (in_touch, boot) = (now, router.cluster.this_node().1);
-            gaps.in_touch.store(now, Ordering::Relaxed);
+            gaps.last_leader_contact.store(now, Ordering::Relaxed);
         }
         let first = gaps.open.lock().remove(&own);
         gaps.open.lock().retain(|server, since| {
@@ -93,24 +93,24 @@ pub async fn close_gaps(pubsub: Weak<Pubsub>, router: Weak<Router>) {
             .map(|(since, _)| since);
         if let Some(since) = first.into_iter().chain(second).min() {
             match pubsub
-                .catch_up(since.saturating_sub(BEFORE).max(started), &router)
+                .catch_up(since.saturating_sub(GAP_LOOKBACK).max(started), &router)
                 .await
             {
-                Ok(()) => again = first.map(|since| (since, now + AGAIN)),
+                Ok(()) => again = first.map(|since| (since, now + SECOND_READ_DELAY)),
                 Err(_) => gaps.open(own, since),
             }
             // Do not mistake a long read for a loss of contact.
             in_touch += router.now().saturating_sub(now);
         }
         pause = if router.is_alone() && again.is_none() {
-            WATCH_ALONE_EVERY
+            SINGLE_NODE_WATCH_INTERVAL
         } else {
-            WATCH_EVERY
+            WATCH_INTERVAL
         };
         let opened = gaps.opened.clone();
         drop((pubsub, router));
-        sleep(WATCH_EVERY).await;
-        let _ = timeout(pause - WATCH_EVERY, opened.notified()).await;
+        sleep(WATCH_INTERVAL).await;
+        let _ = timeout(pause - WATCH_INTERVAL, opened.notified()).await;
     }
 }
 
@@ -118,10 +118,10 @@ impl Pubsub {
     /// Returns whether this cluster node has lost contact with the leader. It must then stop
     /// writing: the others catch up on its items when they declare it down, and not again until it
     /// returns, which may never happen.
-    pub(in crate::pubsub) fn is_cut_off(&self, router: &Router) -> bool {
+    pub(in crate::pubsub) fn is_partitioned(&self, router: &Router) -> bool {
         let patience = Millis::from(self.config.load().cluster.node_timeout_ms);
         !router.cluster.hears_leader()
-            && router.now() > self.gaps.in_touch.load(Ordering::Relaxed) + patience
+            && router.now() > self.gaps.last_leader_contact.load(Ordering::Relaxed) + patience
     }
 
     /// Recovers from the failure of a cluster node. It may have failed between a commit and its
@@ -141,9 +141,9 @@ impl Pubsub {
         since: Millis,
         router: &Arc<Router>,
     ) -> Result<(), StoreError> {
-        self.cache.forget_all_last_items();
+        self.cache.invalidate_all_last_items();
         let store = router.store.pubsub();
-        let mut nodes = Nodes::of(&*router.store, NodeFilter::PublishedSince(since));
+        let mut nodes = NodeCursor::of(&*router.store, NodeFilter::PublishedSince(since));
         while let Some(node) = nodes.next().await? {
             // A later item may be subject to a stricter access model.
             let living = ItemFilter {
@@ -160,10 +160,10 @@ impl Pubsub {
             recent.retain(|item| {
                 !self
                     .order
-                    .has_heard(key_of(&node, item), (node.at.number, item.sequence))
+                    .has_seen(key_of(&node, item), (node.at.number, item.sequence))
             });
             let missed: Vec<String> = recent.into_iter().map(|item| item.id).collect();
-            for ids in missed.chunks(ITEMS_AT_ONCE) {
+            for ids in missed.chunks(ITEM_BATCH_SIZE) {
                 let items = store
                     .find_items(ItemFilter {
                         ids: Some(ids),
@@ -222,9 +222,9 @@ async fn probe_remote_contacts(router: Arc<Router>) {
             router.probe(&own, &contact.jid);
             probes += 1;
         }
-        if probes >= PROBES_AT_ONCE {
+        if probes >= PROBE_BATCH_SIZE {
             probes = 0;
-            sleep(WATCH_EVERY / 10).await;
+            sleep(WATCH_INTERVAL / 10).await;
         }
     }
 }

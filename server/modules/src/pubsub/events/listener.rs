@@ -23,21 +23,21 @@ use meerkat_router::session::Session;
 use parking_lot::Mutex;
 use xmpp_core::{BareJid, Jid};
 
-use super::catch_up::{Owed, Reading};
+use super::catch_up::{CatchUpReader, PendingRead};
 use super::event::Notice;
 use super::order::Stamp;
 use crate::pubsub::Pubsub;
-use crate::pubsub::views::Shown;
+use crate::pubsub::views::SeenBySession;
 
 const QUEUE_BYTES: usize = 1 << 20;
 /// Maximum number of pending reads, and of items tracked as delivered ahead of their events.
 const ENTRIES: usize = 4_096;
 /// Upper bound on the time that an event is in flight.
-const UNDER_WAY: Millis = 600_000;
+const MAX_EVENT_DELAY: Millis = 600_000;
 /// Allows for the delay between an item's timestamp and its commit, and for clock skew.
 pub const MARGIN: Millis = 5_000;
-const SHORTEST_PAUSE: Duration = Duration::from_millis(5);
-const LONGEST_PAUSE: Duration = Duration::from_secs(1);
+const MIN_BACKOFF: Duration = Duration::from_millis(5);
+const MAX_BACKOFF: Duration = Duration::from_secs(1);
 
 pub struct Listener {
     pub jid: Jid,
@@ -58,7 +58,7 @@ pub struct ListenerState {
     /// Set if the listener received its last items on another cluster node. It has received no
     /// event since this time.
     pub resumed_since: Option<Millis>,
-    pub shown: Shown,
+    pub seen: SeenBySession,
     /// Present while the listener's task runs.
     pub backlog: Option<Box<Backlog>>,
     /// Items that were delivered from a read, and whose events have not arrived yet.
@@ -67,9 +67,9 @@ pub struct ListenerState {
 
 #[derive(Default)]
 pub struct Backlog {
-    pub owed: Vec<Owed>,
+    pub pending_reads: Vec<PendingRead>,
     /// The reads that are in progress, or that filled the queue.
-    pub paying: Vec<Owed>,
+    pub active_reads: Vec<PendingRead>,
     /// The time of the oldest event that has been queued. `missed_since` is the time of the oldest
     /// event that did not fit in the queue.
     pub queued_since: Option<Millis>,
@@ -79,7 +79,7 @@ pub struct Backlog {
 }
 
 enum Step {
-    Read(Vec<Owed>, Option<Arc<ClientFeatures>>),
+    Read(Vec<PendingRead>, Option<Arc<ClientFeatures>>),
     Wait { has_moved: bool },
     End,
 }
@@ -103,7 +103,7 @@ impl Listener {
 
     /// Delivers or queues notices. If `feature` is given, the client must advertise it. Returns the
     /// number of notices that apply to this listener.
-    pub fn give(
+    pub fn deliver(
         self: &Arc<Self>,
         notices: &[Notice],
         feature: Option<&str>,
@@ -117,7 +117,7 @@ impl Listener {
         }
         for notice in notices {
             if covers(&state.ahead, notice)
-                || state.backlog.is_none() && self.offer(notice, &mut state.shown, router)
+                || state.backlog.is_none() && self.offer(notice, &mut state.seen, router)
             {
                 continue;
             }
@@ -137,9 +137,14 @@ impl Listener {
         notices.len()
     }
 
-    pub fn owe(self: &Arc<Self>, owed: Owed, pubsub: &Arc<Pubsub>, router: &Arc<Router>) {
+    pub fn schedule_read(
+        self: &Arc<Self>,
+        owed: PendingRead,
+        pubsub: &Arc<Pubsub>,
+        router: &Arc<Router>,
+    ) {
         self.backlog(&mut self.state.lock(), pubsub, router)
-            .owe(owed);
+            .schedule_read(owed);
     }
 
     pub fn backlog<'a>(
@@ -155,16 +160,16 @@ impl Listener {
     }
 
     async fn serve(self: Arc<Self>, pubsub: Arc<Pubsub>, router: Arc<Router>) {
-        let mut pause = SHORTEST_PAUSE;
+        let mut pause = MIN_BACKOFF;
         loop {
             match self.next_step(&router) {
                 Step::End => return,
-                Step::Read(owed, info) => self.pay(&owed, info, &pubsub, &router).await,
+                Step::Read(owed, info) => self.run_reads(&owed, info, &pubsub, &router).await,
                 Step::Wait { has_moved } => {
                     pause = if has_moved {
-                        SHORTEST_PAUSE
+                        MIN_BACKOFF
                     } else {
-                        LONGEST_PAUSE.min(pause * 2)
+                        MAX_BACKOFF.min(pause * 2)
                     };
                     tokio::time::sleep(pause).await;
                 }
@@ -179,11 +184,11 @@ impl Listener {
         };
         // The first read precedes any event: it detects events older than those that another
         // cluster node has delivered.
-        if backlog.owed.is_empty() || !backlog.paying.is_empty() {
+        if backlog.pending_reads.is_empty() || !backlog.active_reads.is_empty() {
             let taken = backlog
                 .queue
                 .iter()
-                .take_while(|notice| self.offer(notice, &mut state.shown, router))
+                .take_while(|notice| self.offer(notice, &mut state.seen, router))
                 .count();
             backlog.growth = backlog.growth.saturating_sub(
                 backlog
@@ -199,15 +204,15 @@ impl Listener {
             }
             backlog.growth = 0;
             backlog
-                .owed
-                .extend(backlog.missed_since.take().map(Owed::Since));
+                .pending_reads
+                .extend(backlog.missed_since.take().map(PendingRead::Since));
         }
-        backlog.paying = std::mem::take(&mut backlog.owed);
-        if backlog.paying.is_empty() {
+        backlog.active_reads = std::mem::take(&mut backlog.pending_reads);
+        if backlog.active_reads.is_empty() {
             state.backlog = None;
             return Step::End;
         }
-        Step::Read(backlog.paying.clone(), state.info.clone())
+        Step::Read(backlog.active_reads.clone(), state.info.clone())
     }
 
     /// Returns whether the recipient is gone. A remote listener is gone when its task holds the
@@ -220,23 +225,25 @@ impl Listener {
     }
 
     /// Performs the pending reads, and retries while the store is unavailable.
-    async fn pay(
+    async fn run_reads(
         self: &Arc<Self>,
-        owed: &[Owed],
+        owed: &[PendingRead],
         info: Option<Arc<ClientFeatures>>,
         pubsub: &Arc<Pubsub>,
         router: &Arc<Router>,
     ) {
         while !self.is_gone() {
             let turn = pubsub.listeners.readers.acquire().await;
-            match Box::pin(Reading::new(self, info.as_deref(), pubsub, router).all(owed)).await {
+            match Box::pin(CatchUpReader::new(self, info.as_deref(), pubsub, router).all(owed))
+                .await
+            {
                 Ok(read) => return self.merge(read, pubsub, router.now()),
                 Err(error) => {
                     tracing::debug!(jid = %self.jid, %error, "failed to read PubSub items for a client; retrying")
                 }
             }
             drop(turn);
-            tokio::time::sleep(LONGEST_PAUSE).await;
+            tokio::time::sleep(MAX_BACKOFF).await;
         }
     }
 
@@ -244,8 +251,8 @@ impl Listener {
     /// meantime, the newer version is kept.
     fn merge(&self, read: Vec<Notice>, pubsub: &Pubsub, now: Millis) {
         let is_ahead = |notice: &Notice| {
-            notice.delivery.time + UNDER_WAY > now
-                && !pubsub.order.has_heard(notice.key, notice.stamp)
+            notice.delivery.time + MAX_EVENT_DELAY > now
+                && !pubsub.order.has_seen(notice.key, notice.stamp)
         };
         let read: Vec<_> = read
             .into_iter()
@@ -285,7 +292,7 @@ impl Listener {
     }
 
     /// Offers a notice to the recipient. Returns false if the recipient is full.
-    fn offer(&self, notice: &Notice, shown: &mut Shown, router: &Router) -> bool {
+    fn offer(&self, notice: &Notice, shown: &mut SeenBySession, router: &Router) -> bool {
         let message = &notice.delivery.stanza;
         let session = match &self.recipient {
             Recipient::Session(session) => session,
@@ -311,9 +318,9 @@ impl Listener {
 }
 
 impl Backlog {
-    pub fn owe(&mut self, owed: Owed) {
-        if self.owed.len() < ENTRIES && !self.owed.contains(&owed) {
-            self.owed.push(owed);
+    pub fn schedule_read(&mut self, owed: PendingRead) {
+        if self.pending_reads.len() < ENTRIES && !self.pending_reads.contains(&owed) {
+            self.pending_reads.push(owed);
         }
     }
 }

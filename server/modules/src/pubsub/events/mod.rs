@@ -25,15 +25,15 @@ use xmpp_core::{BareJid, Jid, ns};
 
 use super::Pubsub;
 use super::node::Node;
-pub use catch_up::Owed;
+pub use catch_up::PendingRead;
 pub use event::{Event, Notice};
 pub use gaps::{Gaps, close_gaps};
-pub use order::Order;
+pub use order::EventOrder;
 pub use sessions::Listeners;
 
 /// With more subscribers than this, each cluster node is sent only the subscribers that have a
 /// session on it.
-const NAMED_SUBSCRIBERS: usize = 1_000;
+const MAX_UNFILTERED_SUBSCRIBERS: usize = 1_000;
 
 #[derive(Clone, Default, Serialize, Deserialize)]
 pub struct Audience {
@@ -50,7 +50,7 @@ pub enum PeerMessage {
     /// Invalidates the cached last items of an account.
     Forget(BareJid),
     /// Schedules a read for a JID's listeners, from the given service.
-    Owe(Jid, BareJid, Owed),
+    Owe(Jid, BareJid, PendingRead),
     /// Events since this time were lost.
     CatchUp(Millis),
     /// Removes a remote listener of an account: the resource has gone offline, or the sending
@@ -71,7 +71,7 @@ impl Pubsub {
         owner: Option<&AccountInfo>,
         router: &Router,
     ) -> Result<Audience, StoreError> {
-        let gate = node.gate(owner, &*router.store).await?;
+        let gate = node.access_checker(owner, &*router.store).await?;
         let subscribers = self.cache.subscribers(node, router).await?;
         let subscribers = subscribers
             .iter()
@@ -110,9 +110,9 @@ impl Pubsub {
         audience: &Audience,
         router: &Arc<Router>,
     ) {
-        for server in other_servers(router) {
+        for server in other_cluster_nodes(router) {
             let mut audience = Cow::Borrowed(audience);
-            if audience.subscribers.len() > NAMED_SUBSCRIBERS {
+            if audience.subscribers.len() > MAX_UNFILTERED_SUBSCRIBERS {
                 audience
                     .to_mut()
                     .subscribers
@@ -128,7 +128,7 @@ impl Pubsub {
     /// Sends a message to all cluster nodes, including this one.
     pub(super) fn broadcast(self: &Arc<Self>, message: PeerMessage, router: &Arc<Router>) {
         let message = Wire::Other(message);
-        for server in other_servers(router)
+        for server in other_cluster_nodes(router)
             .into_iter()
             .filter(|server| !send(*server, &message, router))
         {
@@ -147,7 +147,7 @@ impl Pubsub {
     fn handle(self: &Arc<Self>, message: Wire, router: &Arc<Router>) {
         match message {
             Wire::Event(event, audience) => self.deliver(&event, &audience, false, router),
-            Wire::Other(PeerMessage::Forget(account)) => self.cache.forget_last_items(&account),
+            Wire::Other(PeerMessage::Forget(account)) => self.cache.invalidate_last_items(&account),
             Wire::Other(PeerMessage::CatchUp(since)) => self.gaps.open(router.node(), since),
             Wire::Other(PeerMessage::Unlisten(jid, account)) => {
                 self.listeners.remove_remote(&jid, &account)
@@ -155,7 +155,7 @@ impl Pubsub {
             Wire::Other(PeerMessage::Owe(jid, service, owed)) => {
                 let mut listeners = Vec::new();
                 match owed {
-                    Owed::LastItem(_) if router.is_served(jid.domain()) => {
+                    PendingRead::LastItem(_) if router.is_served(jid.domain()) => {
                         listeners = self.listeners.of_subscriber(&jid, router)
                     }
                     _ => self.listeners.each_of(&[jid.bare()], &service, |listener| {
@@ -164,7 +164,7 @@ impl Pubsub {
                 }
                 listeners
                     .iter()
-                    .for_each(|listener| listener.owe(owed.clone(), self, router));
+                    .for_each(|listener| listener.schedule_read(owed.clone(), self, router));
             }
         }
     }
@@ -178,7 +178,7 @@ impl Pubsub {
         is_origin: bool,
         router: &Arc<Router>,
     ) {
-        self.cache.forget_last_items(&event.service);
+        self.cache.invalidate_last_items(&event.service);
         // The same lock covers ordering the event and filling the mailboxes (delivery: item-order).
         let mut order = self.order.lock(&event.service);
         let notices = order.admit(event, router.now());
@@ -188,7 +188,7 @@ impl Pubsub {
                 for listener in self.listeners.of_subscriber(jid, router) {
                     if !audience.except.contains(&listener.jid) && told.insert(listener.jid.clone())
                     {
-                        count += listener.give(&notices, None, self, router);
+                        count += listener.deliver(&notices, None, self, router);
                     }
                 }
             } else if told.insert(jid.clone()) && is_origin {
@@ -204,7 +204,7 @@ impl Pubsub {
                 let is_told = !told.is_empty()
                     && (told.contains(&listener.jid) || told.contains(&listener.jid.to_bare()));
                 if !is_told && !audience.except.contains(&listener.jid) {
-                    count += listener.give(&notices, Some(&feature), self, router);
+                    count += listener.deliver(&notices, Some(&feature), self, router);
                 }
             });
         drop(order);
@@ -212,13 +212,13 @@ impl Pubsub {
         if event.name == ns::AVATAR_METADATA && !router.sessions_of(&event.service).is_empty() {
             tokio::spawn(
                 self.clone()
-                    .show_new_avatar(event.service.clone(), router.clone()),
+                    .broadcast_avatar_change(event.service.clone(), router.clone()),
             );
         }
     }
 }
 
-fn other_servers(router: &Router) -> Vec<NodeId> {
+fn other_cluster_nodes(router: &Router) -> Vec<NodeId> {
     router
         .cluster
         .nodes()

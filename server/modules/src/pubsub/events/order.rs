@@ -31,12 +31,12 @@ pub struct Key {
 }
 
 #[derive(Default)]
-pub struct Order([Mutex<Heard>; SHARDS]);
+pub struct EventOrder([Mutex<SeenChanges>; SHARDS]);
 
 #[derive(Default)]
-pub struct Heard {
-    young: HashMap<u64, Stamp>,
-    old: HashMap<u64, Stamp>,
+pub struct SeenChanges {
+    current: HashMap<u64, Stamp>,
+    previous: HashMap<u64, Stamp>,
 }
 
 impl Key {
@@ -55,18 +55,18 @@ impl Key {
     }
 }
 
-impl Order {
-    pub fn lock(&self, service: &BareJid) -> MutexGuard<'_, Heard> {
+impl EventOrder {
+    pub fn lock(&self, service: &BareJid) -> MutexGuard<'_, SeenChanges> {
         self.0[hash(service) as usize % SHARDS].lock()
     }
 
     pub fn clear(&self) {
         self.0
             .iter()
-            .for_each(|shard| *shard.lock() = Heard::default());
+            .for_each(|shard| *shard.lock() = SeenChanges::default());
     }
 
-    pub fn has_heard(&self, key: Key, stamp: Stamp) -> bool {
+    pub fn has_seen(&self, key: Key, stamp: Stamp) -> bool {
         self.0[key.service as usize % SHARDS].lock().has(key, stamp)
     }
 
@@ -75,7 +75,7 @@ impl Order {
     }
 }
 
-impl Heard {
+impl SeenChanges {
     /// Records an event, and returns the notices for the changes that are neither duplicates nor
     /// outdated.
     pub fn admit(&mut self, event: &Event, now: Millis) -> Vec<Notice> {
@@ -87,12 +87,12 @@ impl Heard {
             if self.has(key, change.stamp) || is_overtaken && change.subject == Subject::AllItems {
                 continue;
             }
-            if self.young.len() >= ENTRIES {
-                self.old = std::mem::take(&mut self.young);
+            if self.current.len() >= ENTRIES {
+                self.previous = std::mem::take(&mut self.current);
             }
-            self.young
+            self.current
                 .extend([(key.subject, change.stamp), (key.service, (0, now))]);
-            self.young.extend(
+            self.current.extend(
                 (!is_overtaken && change.subject != Subject::Configuration)
                     .then_some((key.newest(), change.stamp)),
             );
@@ -110,7 +110,10 @@ impl Heard {
     }
 
     fn get(&self, key: u64) -> Option<Stamp> {
-        self.young.get(&key).or_else(|| self.old.get(&key)).copied()
+        self.current
+            .get(&key)
+            .or_else(|| self.previous.get(&key))
+            .copied()
     }
 }
 
@@ -128,7 +131,7 @@ mod tests {
 
     #[test]
     fn duplicate_and_outdated_events_are_dropped() {
-        let mut heard = Heard::default();
+        let mut heard = SeenChanges::default();
         let item = |id: &str| Subject::Item(id.into());
         for (subject, stamp, is_told, why) in [
             (item("a"), (1, 4), true, "first event"),

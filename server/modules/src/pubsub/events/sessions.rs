@@ -17,10 +17,10 @@ use tokio::sync::Semaphore;
 use xmpp_core::{BareJid, Jid, Type};
 
 use super::PeerMessage;
-use super::catch_up::{Owed, notified};
+use super::catch_up::{PendingRead, notify_nodes};
 use super::listener::{Listener, MARGIN, Recipient};
 use crate::pubsub::Pubsub;
-use crate::pubsub::views::Shown;
+use crate::pubsub::views::SeenBySession;
 
 /// Maximum number of listeners that read from the store concurrently.
 const READERS: usize = 8;
@@ -41,10 +41,10 @@ pub struct Listeners {
 
 /// The listener state that is transferred with a session to another cluster node.
 #[derive(Default, Serialize, Deserialize)]
-struct Carried {
+struct TransferredListener {
     had_last_items: bool,
     missed_since: Option<Millis>,
-    shown: Shown,
+    shown: SeenBySession,
 }
 
 impl Default for Listeners {
@@ -140,9 +140,9 @@ impl Pubsub {
     pub fn listen(self: &Arc<Self>, session: &Arc<Session>, router: &Arc<Router>) {
         if let Some(info) = self
             .capabilities
-            .of(session.id)
+            .session_features(session.id)
             .filter(|_| session.is_available())
-            && (notified(&info).next().is_some() || self.listeners.find(session).is_some())
+            && (notify_nodes(&info).next().is_some() || self.listeners.find(session).is_some())
         {
             self.set_capabilities(&self.listeners.of(session), info, router);
         }
@@ -179,22 +179,26 @@ impl Pubsub {
             return;
         }
         let before = state.info.replace(info.clone());
-        let known: BTreeSet<&str> = before.as_deref().into_iter().flat_map(notified).collect();
-        let new: BTreeSet<String> = notified(&info)
+        let known: BTreeSet<&str> = before
+            .as_deref()
+            .into_iter()
+            .flat_map(notify_nodes)
+            .collect();
+        let new: BTreeSet<String> = notify_nodes(&info)
             .filter(|name| !known.contains(name))
             .map(str::to_owned)
             .collect();
         if let Some(since) = state.resumed_since.take() {
             listener
                 .backlog(state, self, router)
-                .owe(Owed::Since(since));
+                .schedule_read(PendingRead::Since(since));
         } else if !new.is_empty() {
             let backlog = listener.backlog(state, self, router);
-            backlog.owe(Owed::LastItems(new));
+            backlog.schedule_read(PendingRead::LastItems(new));
             listener
                 .session()
                 .filter(|_| before.is_none())
-                .inspect(|session| backlog.owe(Owed::OwnSince(session.opened)));
+                .inspect(|session| backlog.schedule_read(PendingRead::OwnSince(session.opened)));
         }
     }
 
@@ -207,7 +211,7 @@ impl Pubsub {
     }
 
     /// Removes the listener of a session that has ended.
-    pub fn forget_session(&self, session: &Session) {
+    pub fn remove_session(&self, session: &Session) {
         let mut all = self.listeners.by_account.write();
         let account = session.jid.bare();
         let mut resources = all.remove(&account).unwrap_or_default();
@@ -221,7 +225,7 @@ impl Pubsub {
 
     /// Adds or removes a remote listener when a contact on a remote server sends presence to an
     /// account. Its capabilities are reported later.
-    pub fn hear_remote(
+    pub fn handle_remote_presence(
         self: &Arc<Self>,
         jid: &Jid,
         account: &BareJid,
@@ -248,21 +252,23 @@ impl Pubsub {
 
     /// Returns the session's listener state as JSON for a session transfer, or `None` if the
     /// session has no listener.
-    pub fn carry(&self, session: &Session) -> Option<String> {
+    pub fn transfer_out(&self, session: &Session) -> Option<String> {
         let listener = self.listeners.find(session)?;
         let state = listener.state.lock();
         let had_last_items = state.info.is_some() || state.resumed_since.is_some();
-        let mut carried = Carried {
+        let mut carried = TransferredListener {
             had_last_items,
-            shown: state.shown.clone(),
+            shown: state.seen.clone(),
             missed_since: None,
         };
         let mut times = vec![state.resumed_since];
         if let Some(backlog) = &state.backlog {
             times.extend([backlog.queued_since, backlog.missed_since]);
-            for owed in backlog.owed.iter().chain(&backlog.paying) {
+            for owed in backlog.pending_reads.iter().chain(&backlog.active_reads) {
                 match owed {
-                    Owed::Since(time) | Owed::OwnSince(time) => times.push(Some(*time)),
+                    PendingRead::Since(time) | PendingRead::OwnSince(time) => {
+                        times.push(Some(*time))
+                    }
                     _ => carried.had_last_items = false,
                 }
             }
@@ -279,7 +285,7 @@ impl Pubsub {
         carried: Option<&str>,
         router: &Arc<Router>,
     ) {
-        let carried: Carried = carried
+        let carried: TransferredListener = carried
             .and_then(|json| serde_json::from_str(json).ok())
             .unwrap_or_default();
         let since = carried
@@ -288,10 +294,10 @@ impl Pubsub {
             .min(router.now().saturating_sub(MARGIN));
         let listener = self.listeners.of(session);
         let state = &mut *listener.state.lock();
-        (state.shown, state.resumed_since) =
+        (state.seen, state.resumed_since) =
             (carried.shown, carried.had_last_items.then_some(since));
         listener
             .backlog(state, self, router)
-            .owe(Owed::Since(since));
+            .schedule_read(PendingRead::Since(since));
     }
 }

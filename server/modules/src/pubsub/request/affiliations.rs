@@ -11,10 +11,10 @@ use meerkat_storage::pubsub::NodeFilter;
 use xmpp_core::{BareJid, Element, Jid, Stanza, StanzaError, Type, forms, ns};
 
 use super::subscriptions::subscription;
-use super::{Effect, Request, away, jid_in};
+use super::{Effect, Request, jid_in, store_error};
 use crate::pubsub::access::Affiliation;
-use crate::pubsub::events::{Owed, PeerMessage};
-use crate::pubsub::node::{Nodes, affiliate, subscriber};
+use crate::pubsub::events::{PeerMessage, PendingRead};
+use crate::pubsub::node::{NodeCursor, affiliate, subscriber};
 
 /// Maximum number of affiliations per node. They are loaded together with the node.
 const AFFILIATIONS: usize = 5_000;
@@ -33,11 +33,11 @@ impl Request {
             None if wants_affiliations && sender == self.service => NodeFilter::OfService(&sender),
             None => NodeFilter::RelatedTo(&sender),
         };
-        let mut nodes = Nodes::of(store, filter);
+        let mut nodes = NodeCursor::of(store, filter);
         let mut entries = Vec::new();
         let mut bytes = 0;
         while bytes < self.answer_bytes()
-            && let Some(node) = nodes.next().await.map_err(away)?
+            && let Some(node) = nodes.next().await.map_err(store_error)?
         {
             let before = entries.len();
             match node.affiliation_of(&sender) {
@@ -51,7 +51,7 @@ impl Request {
                         .pubsub()
                         .subscriptions(node.at.number, Some(&sender))
                         .await
-                        .map_err(away)?;
+                        .map_err(store_error)?;
                     entries.extend(own.iter().map(|(jid, state)| {
                         subscription(ns::PUBSUB, jid, Some(state)).attr("node", &node.at.name)
                     }));
@@ -84,7 +84,7 @@ impl Request {
         query: &Element,
     ) -> Result<Element, StanzaError> {
         let node = self.owned(action).await?;
-        let page = Page::within(query, ENTRIES)?;
+        let page = Page::parse(query, ENTRIES)?;
         let mut all: Vec<(String, Element)> = if action.name() == "affiliations" {
             node.all_affiliations()
                 .map(|(jid, its)| {
@@ -101,7 +101,7 @@ impl Request {
                 .pubsub()
                 .subscriptions(node.at.number, None)
                 .await
-                .map_err(away)?;
+                .map_err(store_error)?;
             all.iter()
                 .map(|(jid, state)| {
                     (
@@ -112,8 +112,8 @@ impl Request {
                 .collect()
         };
         all.sort_by(|one, other| one.0.cmp(&other.0));
-        let has_set = page.is_asked_for || all.len() > page.max;
-        let (entries, set) = page.cut(all);
+        let has_set = page.is_requested || all.len() > page.max;
+        let (entries, set) = page.select(all);
         let list = Element::new(action.name(), ns::PUBSUB_OWNER)
             .attr("node", &node.at.name)
             .children(entries);
@@ -151,9 +151,9 @@ impl Request {
         }
         let (store, mut admitted) = (&*self.router.store, Vec::new());
         let gate = before
-            .gate(self.owner.as_deref(), store)
+            .access_checker(self.owner.as_deref(), store)
             .await
-            .map_err(away)?;
+            .map_err(store_error)?;
         for (jid, new) in &wanted {
             let mut rights = gate.rights_of(&jid.jid(), false);
             let could_read = rights.may_read();
@@ -164,7 +164,7 @@ impl Request {
                     .pubsub()
                     .subscriptions(node.at.number, Some(jid))
                     .await
-                    .map_err(away)?;
+                    .map_err(store_error)?;
                 change
                     .entities
                     .extend(ended.iter().map(|(jid, _)| subscriber(jid, None)));
@@ -172,7 +172,7 @@ impl Request {
                 admitted.push(Effect::Broadcast(PeerMessage::Owe(
                     jid.jid(),
                     self.service.clone(),
-                    Owed::LastItem(node.at.clone()),
+                    PendingRead::LastItem(node.at.clone()),
                 )));
             }
         }

@@ -1,13 +1,13 @@
 //! Commits a request's changes, and sends its notifications after the reply
 //! (delivery: item-saved-first).
 
-use meerkat_router::wait;
+use meerkat_router::retry_later_error;
 use meerkat_storage::pubsub::{NodeChange, PubsubUsage, PubsubWrite, Relation, Removal};
-use meerkat_storage::{StoreError, Write, Written};
+use meerkat_storage::{StoreError, Write, WriteResult};
 use meerkat_telemetry::limit::Bound;
 use xmpp_core::{BareJid, Condition, ErrorType, Stanza, StanzaError, ns};
 
-use super::{Request, away};
+use super::{Request, store_error};
 use crate::pubsub::access::Affiliation;
 use crate::pubsub::error;
 use crate::pubsub::events::{Audience, Event, PeerMessage};
@@ -39,8 +39,10 @@ impl Request {
         changes: Vec<(Node, NodeChange)>,
         notify: bool,
     ) -> Result<(), StanzaError> {
-        if self.pubsub.is_cut_off(&self.router) {
-            return Err(wait().with_text("this server has lost contact with its cluster"));
+        if self.pubsub.is_partitioned(&self.router) {
+            return Err(
+                retry_later_error().with_text("this server has lost contact with its cluster")
+            );
         }
         let (nodes, changes): (Vec<Node>, Vec<NodeChange>) = changes.into_iter().unzip();
         // Determine the audience first, because subscriptions are deleted with their node.
@@ -50,11 +52,11 @@ impl Request {
                 self.pubsub
                     .audience(&nodes[0], self.owner.as_deref(), &self.router)
                     .await
-                    .map_err(away)?,
+                    .map_err(store_error)?,
             );
         }
         let quota = self.quota(&nodes[0], &self.from.bare());
-        self.untold += 1;
+        self.unannounced_commits += 1;
         let written = self
             .router
             .store
@@ -65,14 +67,16 @@ impl Request {
             .await;
         self.may_be_stale = matches!(written, Err(StoreError::Conflict(_)));
         // Only a commit with an unknown outcome may have succeeded despite the error.
-        self.untold -= u32::from(!matches!(
+        self.unannounced_commits -= u32::from(!matches!(
             written,
             Err(StoreError::Unavailable(_) | StoreError::InDoubt(_))
         ));
-        let Written::Nodes(changed) = written.map_err(|error| self.refusal(error, quota))? else {
+        let WriteResult::Nodes(changed) =
+            written.map_err(|error| self.handle_store_error(error, quota))?
+        else {
             return Ok(());
         };
-        self.pubsub.cache.forget_last_items(&self.service);
+        self.pubsub.cache.invalidate_last_items(&self.service);
         for ((node, change), changed) in nodes.into_iter().zip(&changes).zip(changed) {
             let node = Node {
                 at: changed.at,
@@ -88,7 +92,7 @@ impl Request {
                     .add(change.publish.len() as u64);
             }
             let event = Event::of_change(&node, change, &changed.evicted, notify, self.time);
-            self.untold += 1;
+            self.unannounced_commits += 1;
             self.effects
                 .push(Effect::Event(Box::new(node), event, audience.take()));
         }
@@ -119,7 +123,7 @@ impl Request {
         }
     }
 
-    fn refusal(&self, refused: StoreError, quota: PubsubUsage) -> StanzaError {
+    fn handle_store_error(&self, refused: StoreError, quota: PubsubUsage) -> StanzaError {
         let (bound, refusal, why) = match &refused {
             StoreError::Full(why) if refused == quota.too_many_nodes() => (
                 Bound::NodesPerAccount,
@@ -129,19 +133,20 @@ impl Request {
             StoreError::Full(why) if refused == quota.too_many_bytes() => {
                 (Bound::BytesPerAccount, StanzaError::policy_violation(), why)
             }
-            _ => return away(refused),
+            _ => return store_error(refused),
         };
-        self.router.metrics.refused(bound);
+        self.router.metrics.limit_reached(bound);
         refusal.with_type(ErrorType::Cancel).with_text(why)
     }
 
     /// Sends the events and messages that the request's commits produced. Call this after the
     /// reply.
-    pub async fn tell(mut self) {
+    pub async fn send_notifications(mut self) {
         for effect in std::mem::take(&mut self.effects) {
             match effect {
                 Effect::Event(node, event, audience) => {
-                    self.untold -= u32::from(self.announce(&node, event, audience).await.is_ok())
+                    self.unannounced_commits -=
+                        u32::from(self.announce(&node, event, audience).await.is_ok())
                 }
                 Effect::Broadcast(message) => self.pubsub.broadcast(message, &self.router),
                 Effect::Message(message) => _ = Box::pin(self.router.send(message)).await,
@@ -179,7 +184,7 @@ impl Request {
 /// between a commit and its events.
 impl Drop for Request {
     fn drop(&mut self) {
-        if self.untold > 0 {
+        if self.unannounced_commits > 0 {
             self.pubsub.gaps.open_everywhere(self.time, &self.router);
         }
     }

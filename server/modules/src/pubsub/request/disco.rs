@@ -6,12 +6,12 @@ use meerkat_storage::pubsub::{ItemFilter, NodeFilter, NodeRef};
 use xmpp_core::{Element, StanzaError, date, forms, ns};
 
 use super::affiliations::ENTRIES;
-use super::{Request, away, name_in};
+use super::{Request, name_in, store_error};
 use crate::pubsub::config::Field;
-use crate::pubsub::node::{Node, Nodes};
+use crate::pubsub::node::{Node, NodeCursor};
 
 /// Maximum number of nodes scanned for one request.
-const SCANNED: usize = 20_000;
+const MAX_SCANNED_NODES: usize = 20_000;
 
 macro_rules! features {
     ($($name:literal)*) => { &[ns::PUBSUB, ns::RSM, $(concat!("http://jabber.org/protocol/pubsub#", $name)),*] };
@@ -43,7 +43,7 @@ impl Request {
                     &identity("service", Some("PubSub")),
                     &[&[ns::DISCO_INFO, ns::DISCO_ITEMS], FEATURES].concat(),
                 )),
-                _ => self.list_nodes(Page::within(query, ENTRIES)?).await,
+                _ => self.list_nodes(Page::parse(query, ENTRIES)?).await,
             };
         };
         let (node, rights) = self.existing(query).await?;
@@ -82,7 +82,7 @@ impl Request {
     async fn list_nodes(&mut self, page: Page) -> Result<Element, StanzaError> {
         let store = self.router.store.clone();
         let service = self.service.clone();
-        let mut nodes = Nodes::of(&*store, NodeFilter::OfService(&service));
+        let mut nodes = NodeCursor::of(&*store, NodeFilter::OfService(&service));
         let mut found = Vec::new();
         let mut is_whole = false;
         nodes.after = page
@@ -90,12 +90,12 @@ impl Request {
             .as_ref()
             .map(|after| NodeRef::new(&service, after, None));
         let enough = if page.before.is_some() {
-            SCANNED
+            MAX_SCANNED_NODES
         } else {
             page.index.saturating_add(ENTRIES)
         };
-        for _ in 0..SCANNED {
-            let next = nodes.next().await.map_err(away)?;
+        for _ in 0..MAX_SCANNED_NODES {
+            let next = nodes.next().await.map_err(store_error)?;
             is_whole = next.is_none();
             let Some(node) = next.filter(|_| found.len() <= enough) else {
                 break;
@@ -110,7 +110,7 @@ impl Request {
                 ));
             }
         }
-        let (count, (mut listed, _)) = (found.len(), page.cut(found));
+        let (count, (mut listed, _)) = (found.len(), page.select(found));
         let weights = listed
             .iter()
             .map(|(name, title)| (64 + service.as_str().len() + name.len() + title.len()) as u64);
@@ -130,7 +130,7 @@ impl Request {
             (is_whole && page.after.is_none()).then_some(count as u64),
         );
         let has_set =
-            listed.len() < count || page.is_asked_for && (count > 0 || self.owner.is_none());
+            listed.len() < count || page.is_requested && (count > 0 || self.owner.is_none());
         let items = listed.iter().map(|(name, title)| {
             self.disco_item()
                 .attr("node", name)

@@ -7,7 +7,7 @@ use meerkat_services::archive::rsm::{self, Page};
 use meerkat_storage::pubsub::{ItemFilter, PubsubItem};
 use xmpp_core::{Element, StanzaError, forms, ns};
 
-use super::{Request, away};
+use super::{Request, store_error};
 use crate::pubsub::node::Node;
 use crate::pubsub::unsupported;
 
@@ -57,7 +57,7 @@ impl Request {
         mut filter: ItemFilter<'_>,
         query: &Element,
     ) -> Result<(Vec<PubsubItem>, Option<Element>), StanzaError> {
-        let page = Page::within(query, PAGE_ITEMS)?;
+        let page = Page::parse(query, PAGE_ITEMS)?;
         let store = &*self.router.store;
         if let Some(after) = &page.after {
             filter.after = self.sequence_of(node, after).await?;
@@ -71,7 +71,7 @@ impl Request {
                 })
                 .await;
             filter.after = skipped
-                .map_err(away)?
+                .map_err(store_error)?
                 .last()
                 .map_or(0, |item| item.sequence);
         }
@@ -79,14 +79,14 @@ impl Request {
             filter.before = self.sequence_of(node, before).await?;
         }
         (filter.newest, filter.limit) = (
-            page.before.is_some() || !page.is_asked_for,
+            page.before.is_some() || !page.is_requested,
             filter.limit.min(page.max as u64),
         );
         let (items, is_cut) = node
             .read_items(filter, self.answer_bytes(), store)
             .await
-            .map_err(away)?;
-        if !page.is_asked_for && !is_cut && items.len() < PAGE_ITEMS {
+            .map_err(store_error)?;
+        if !page.is_requested && !is_cut && items.len() < PAGE_ITEMS {
             return Ok((items, None));
         }
         let count_before = |sequence| {
@@ -96,11 +96,11 @@ impl Request {
         };
         let index = count_before(items.first().map_or(0, |first| first.sequence))
             .await
-            .map_err(away)?;
+            .map_err(store_error)?;
         let count = if filter.since == 0 {
             node.counters.items
         } else {
-            count_before(ItemFilter::END).await.map_err(away)?
+            count_before(ItemFilter::END).await.map_err(store_error)?
         };
         let edge = |item: &PubsubItem| format!("@{}", item.sequence);
         let set = rsm::indexed_set(

@@ -18,7 +18,7 @@ use meerkat_config::Pubsub as Limits;
 use meerkat_router::account_cache::AccountInfo;
 use meerkat_router::hooks::{Iq, IqResult, Target};
 use meerkat_router::session::Session;
-use meerkat_router::{Router, in_doubt, wait};
+use meerkat_router::{Router, in_doubt, retry_later_error};
 use meerkat_storage::StoreError;
 use meerkat_storage::pubsub::{NodeChange, NodeRef, Removal};
 use meerkat_storage::refusal::KEY_BYTES;
@@ -57,16 +57,16 @@ pub struct Request {
     /// Whether the sender is allowed to know that the node exists.
     knows_node: bool,
     /// Number of commits that may have succeeded and whose events have not been sent.
-    untold: u32,
+    unannounced_commits: u32,
 }
 
 /// Converts a store error into a stanza error for the sender.
-pub(super) fn away(error: StoreError) -> StanzaError {
+pub(super) fn store_error(error: StoreError) -> StanzaError {
     tracing::debug!(%error, "failed to access the store for a PubSub request");
     if matches!(error, StoreError::InDoubt(_)) {
         in_doubt()
     } else {
-        wait()
+        retry_later_error()
     }
 }
 
@@ -91,7 +91,7 @@ impl Request {
             attempt: 1,
             may_be_stale: false,
             knows_node: false,
-            untold: 0,
+            unannounced_commits: 0,
         }
     }
 
@@ -121,16 +121,16 @@ impl Request {
     pub async fn answer_iq(pubsub: &Arc<Pubsub>, iq: &Iq<'_>, router: &Arc<Router>) -> IqResult {
         let mut request = Request::of_iq(pubsub, iq, router)?;
         let result = request.answer(&iq.query, iq.is_set).await;
-        iq.then(request.tell());
+        iq.then(request.send_notifications());
         result
     }
 
     /// Executes a query and returns the reply, retrying if the node changes concurrently. Call
-    /// [`Request::tell`] afterwards to send the events.
+    /// [`Request::send_notifications`] afterwards to send the events.
     pub async fn answer(&mut self, query: &Element, is_set: bool) -> IqResult {
         let result = loop {
             let result = self.decide(query, is_set).await;
-            if !self.tries_again(&result) {
+            if !self.should_retry(&result) {
                 break result;
             }
         };
@@ -150,7 +150,7 @@ impl Request {
         })
     }
 
-    pub(super) fn tries_again<T>(&mut self, result: &Result<T, StanzaError>) -> bool {
+    pub(super) fn should_retry<T>(&mut self, result: &Result<T, StanzaError>) -> bool {
         self.attempt += 1;
         std::mem::take(&mut self.may_be_stale) && result.is_err() && self.attempt <= ATTEMPTS
     }
@@ -216,12 +216,15 @@ impl Request {
     pub(super) async fn find(&self, name: &str) -> Result<Option<Node>, StanzaError> {
         Node::find(&*self.router.store, &self.service, name)
             .await
-            .map_err(away)
+            .map_err(store_error)
     }
 
     /// Returns the node that an element names, and the sender's rights on it.
     async fn existing(&mut self, action: &Element) -> Result<(Node, Rights), StanzaError> {
-        let node = self.find(name_in(action)?).await?.ok_or_else(no_node)?;
+        let node = self
+            .find(name_in(action)?)
+            .await?
+            .ok_or_else(node_not_found)?;
         let rights = self.rights(&node).await?;
         match &node.config.moved {
             Some(uri) => Err(StanzaError::new(Condition::Gone)
@@ -248,7 +251,7 @@ impl Request {
         let mut rights = node
             .rights_of(&self.from, self.owner.as_deref(), &*self.router.store)
             .await
-            .map_err(away)?;
+            .map_err(store_error)?;
         // A room relays the requests of all its occupants, so a roster entry or an affiliation of
         // the room grants nothing.
         if self.owner.is_some()
@@ -263,7 +266,7 @@ impl Request {
 
     /// Returns the node, or a new node with the defaults for its name, which the next commit
     /// creates. `refusal` is the error for a sender that may not create nodes.
-    pub(super) async fn found_or_new(
+    pub(super) async fn find_or_new(
         &mut self,
         name: &str,
         refusal: fn() -> StanzaError,
@@ -280,7 +283,7 @@ impl Request {
                 .find(&creator)
                 .get()
                 .await
-                .map_err(away)?,
+                .map_err(store_error)?,
             None => None,
         };
         let at = NodeRef::new(
@@ -347,7 +350,7 @@ fn jid_in(element: &Element) -> Result<Jid, StanzaError> {
 
 /// Returns `item-not-found` with the legacy code 404. Profanity 0.13 publishes its first OMEMO
 /// device list only after receiving that code.
-pub(super) fn no_node() -> StanzaError {
+pub(super) fn node_not_found() -> StanzaError {
     StanzaError {
         legacy_code: Some(404),
         ..StanzaError::item_not_found().with_text("there is no such node")

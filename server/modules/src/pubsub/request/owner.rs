@@ -8,7 +8,7 @@ use meerkat_storage::pubsub::{NodeChange, Removal};
 use xmpp_core::forms::{self, Submitted};
 use xmpp_core::{Element, StanzaError, ns};
 
-use super::{Request, away, name_in};
+use super::{Request, name_in, store_error};
 use crate::pubsub::config::{Field, NodeConfig};
 use crate::pubsub::unsupported;
 
@@ -22,7 +22,7 @@ impl Request {
     ) -> IqResult {
         let name = name_in(create).map_or_else(|_| random_id(), str::to_owned);
         let mut node = self
-            .found_or_new(&name, || {
+            .find_or_new(&name, || {
                 StanzaError::forbidden().with_text("you may not create nodes here")
             })
             .await?;
@@ -59,7 +59,7 @@ impl Request {
                     .store
                     .roster(owner.number)
                     .await
-                    .map_err(away)?
+                    .map_err(store_error)?
                     .items
                     .into_iter()
                     .flat_map(|item| item.groups),

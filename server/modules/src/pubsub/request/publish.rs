@@ -5,12 +5,12 @@ use std::sync::Arc;
 
 use meerkat_base::random::random_id;
 use meerkat_router::hooks::IqResult;
-use meerkat_router::wait;
+use meerkat_router::retry_later_error;
 use meerkat_storage::pubsub::{ItemFilter, NodeChange, PubsubItem};
 use meerkat_telemetry::limit::Bound;
 use xmpp_core::{Condition, Element, StanzaError, forms, ns};
 
-use super::{NAME_BYTES, Request, away, name_in, no_node};
+use super::{NAME_BYTES, Request, name_in, node_not_found, store_error};
 use crate::pubsub::config::{Field, NodeConfig};
 use crate::pubsub::node::Node;
 use crate::pubsub::{RATE_WINDOW, error, unsupported};
@@ -34,11 +34,11 @@ impl Request {
         let refusal = if self.owner.is_some() {
             StanzaError::forbidden
         } else {
-            no_node
+            node_not_found
         };
         let mut node = match known {
             Some(node) => node,
-            None => self.found_or_new(name, refusal).await?,
+            None => self.find_or_new(name, refusal).await?,
         };
         let rights = self.rights(&node).await?;
         if !rights.may_publish() {
@@ -95,8 +95,8 @@ impl Request {
         {
             return Ok(());
         }
-        self.router.metrics.refused(Bound::PublishesPerSecond);
-        Err(wait().with_text(format!(
+        self.router.metrics.limit_reached(Bound::PublishesPerSecond);
+        Err(retry_later_error().with_text(format!(
             "rate limit exceeded: at most {rate} items per second"
         )))
     }
@@ -157,7 +157,7 @@ impl Request {
             .number(Field::MaxPayloadSize)
             .min(self.limits.item_bytes.into());
         if item.payload.len() as u64 > most {
-            self.router.metrics.refused(Bound::ItemBytes);
+            self.router.metrics.limit_reached(Bound::ItemBytes);
             return Err(error(Condition::NotAcceptable, "payload-too-big")
                 .with_text(format!("a payload must not exceed {most} bytes")));
         }
@@ -223,7 +223,7 @@ impl Request {
                 ..node.items(self.time)
             })
             .await
-            .map_err(away)
+            .map_err(store_error)
     }
 
     fn check_all_own(&self, items: &[PubsubItem]) -> Result<(), StanzaError> {

@@ -11,9 +11,9 @@ use xmpp_core::forms::{self, Submitted};
 use xmpp_core::{Condition, Element, ErrorType, Jid, StanzaError, Type, ns};
 
 use super::affiliations::entries_of;
-use super::{Effect, Request, away, jid_in};
+use super::{Effect, Request, jid_in, store_error};
 use crate::pubsub::config::{Field, NEVER};
-use crate::pubsub::events::{Notice, Owed, PeerMessage};
+use crate::pubsub::events::{Notice, PeerMessage, PendingRead};
 use crate::pubsub::node::{Node, PAUSED, PENDING, SUBSCRIBED, subscriber};
 use crate::pubsub::{Pubsub, error, unsupported};
 
@@ -38,7 +38,7 @@ impl Request {
             return Err(unsupported("subscribe"));
         }
         let state = if rights.may_read() {
-            state_by(options)?
+            state_from_options(options)?
         } else {
             PENDING
         };
@@ -100,7 +100,7 @@ impl Request {
             self.commit(
                 &node,
                 NodeChange {
-                    entities: vec![subscriber(&jid, Some(state_by(Some(options))?))],
+                    entities: vec![subscriber(&jid, Some(state_from_options(Some(options))?))],
                     ..node.change(&self.limits)
                 },
             )
@@ -141,7 +141,7 @@ impl Request {
             .pubsub()
             .subscriptions(node.at.number, Some(&jid.bare()))
             .await
-            .map_err(away)?;
+            .map_err(store_error)?;
         Ok((
             all.iter()
                 .find(|(own, _)| own == jid)
@@ -163,9 +163,9 @@ impl Request {
             };
         }
         let gate = node
-            .gate(self.owner.as_deref(), &*self.router.store)
+            .access_checker(self.owner.as_deref(), &*self.router.store)
             .await
-            .map_err(away)?;
+            .map_err(store_error)?;
         for (jid, state) in wanted {
             if state.is_some() && !gate.rights_of(&jid, true).may_read() {
                 return Err(StanzaError::not_acceptable().with_text(format!(
@@ -173,8 +173,10 @@ impl Request {
                 )));
             }
             let before = self.state_of(&node, &jid).await?.0;
-            changes
-                .extend((shown(before.as_deref()) != shown(state)).then_some((jid, before, state)));
+            changes.extend(
+                (visible_state(before.as_deref()) != visible_state(state))
+                    .then_some((jid, before, state)),
+            );
         }
         self.change_subscriptions(&node, changes)
             .await
@@ -194,7 +196,7 @@ impl Request {
             .count() as u64;
         let most = self.limits.subscribers;
         if new > 0 && node.counters.subscribers + new > most.into() {
-            self.router.metrics.refused(Bound::Subscribers);
+            self.router.metrics.limit_reached(Bound::Subscribers);
             return Err(error(Condition::PolicyViolation, "too-many-subscriptions")
                 .with_text(format!("a node may have at most {most} subscribers")));
         }
@@ -229,7 +231,7 @@ impl Request {
                 self.effects.push(Effect::Broadcast(PeerMessage::Owe(
                     jid,
                     self.service.clone(),
-                    Owed::LastItem(node.at.clone()),
+                    PendingRead::LastItem(node.at.clone()),
                 )));
             } else if let Ok(Some(item)) = node.last_item(self.time, &*self.router.store).await {
                 self.effects.push(Effect::Message(
@@ -269,7 +271,7 @@ impl Request {
         request.from = from;
         Some(Answer::later(async move {
             let approved = request.approve(Submitted(&form)).await;
-            request.tell().await;
+            request.send_notifications().await;
             approved.map_or_else(Verdict::Refuse, |()| Verdict::Done)
         }))
     }
@@ -304,7 +306,7 @@ impl Request {
     }
 }
 
-fn state_by(options: Option<&Element>) -> Result<&'static str, StanzaError> {
+fn state_from_options(options: Option<&Element>) -> Result<&'static str, StanzaError> {
     match options
         .and_then(Submitted::within)
         .map(|form| form.boolean("pubsub#deliver"))
@@ -318,7 +320,7 @@ fn state_by(options: Option<&Element>) -> Result<&'static str, StanzaError> {
     }
 }
 
-fn shown(state: Option<&str>) -> &str {
+fn visible_state(state: Option<&str>) -> &str {
     state.map_or(
         "none",
         |state| if state == PAUSED { SUBSCRIBED } else { state },
@@ -328,7 +330,7 @@ fn shown(state: Option<&str>) -> &str {
 pub(super) fn subscription(namespace: &str, jid: &Jid, state: Option<&str>) -> Element {
     Element::new("subscription", namespace)
         .attr("jid", jid.as_str())
-        .attr("subscription", shown(state))
+        .attr("subscription", visible_state(state))
 }
 
 pub(super) fn options_form(delivers: bool) -> Element {

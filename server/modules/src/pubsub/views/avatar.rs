@@ -15,29 +15,33 @@ use meerkat_storage::pubsub::{ItemFilter, NodeChange, PubsubItem};
 use sha1::{Digest, Sha1};
 use xmpp_core::{BareJid, Element, Stanza, StanzaError, ns};
 
-use super::OldPlace;
+use super::LegacyLocation;
 use crate::pubsub::access::Rights;
 use crate::pubsub::cache::LastItems;
 use crate::pubsub::config::{Field, NodeConfig};
 use crate::pubsub::node::payload_of;
-use crate::pubsub::request::away;
+use crate::pubsub::request::store_error;
 use crate::pubsub::{Pubsub, Request};
 
-pub const OLD_PLACE: OldPlace = ("vcard", "vCard");
+pub const LEGACY_LOCATION: LegacyLocation = ("vcard", "vCard");
 /// How long presence waits for the store before it is sent without a hash.
-const PATIENCE: Duration = Duration::from_millis(500);
+const STORE_TIMEOUT: Duration = Duration::from_millis(500);
 
 impl Request {
     /// Returns the account's vCard. It includes the photo if the sender may read both avatar nodes.
-    pub async fn card(&mut self) -> Result<Option<Element>, StanzaError> {
+    pub async fn vcard(&mut self) -> Result<Option<Element>, StanzaError> {
         let mut card = None;
-        if let Some((mut stored, is_converted)) = self.read_old(OLD_PLACE).await.map_err(away)? {
+        if let Some((mut stored, is_converted)) = self
+            .read_legacy(LEGACY_LOCATION)
+            .await
+            .map_err(store_error)?
+        {
             if is_converted {
                 stored.remove("PHOTO", ns::VCARD);
             } else if has_photo(&stored) {
                 // Serve the photo from its legacy location, even if the conversion fails.
                 let _ = self.convert(ns::AVATAR_DATA).await;
-                self.with_shown(|shown| {
+                self.with_seen(|shown| {
                     shown.photo = photo_in(&stored).map(|(_, image)| hash_of(&image).into())
                 });
                 return Ok(Some(stored));
@@ -60,7 +64,7 @@ impl Request {
         else {
             return Ok(card);
         };
-        self.with_shown(|shown| shown.photo = info.attribute("id").map(Box::from));
+        self.with_seen(|shown| shown.photo = info.attribute("id").map(Box::from));
         let (mut card, part) = (
             card.unwrap_or(Element::new("vCard", ns::VCARD)),
             |name, text: &str| Element::new(name, ns::VCARD).text(text),
@@ -77,25 +81,25 @@ impl Request {
 
     /// Stores the account's vCard, and publishes its photo as the avatar. Counts against the
     /// publish rate limit.
-    pub async fn set_card(&mut self, card: &Element) -> Result<(), StanzaError> {
+    pub async fn set_vcard(&mut self, card: &Element) -> Result<(), StanzaError> {
         self.count_publish()?;
         self.convert(ns::AVATAR_DATA).await?;
-        self.write_card(card).await
+        self.write_vcard(card).await
     }
 
-    pub(super) async fn write_card(&mut self, card: &Element) -> Result<(), StanzaError> {
+    pub(super) async fn write_vcard(&mut self, card: &Element) -> Result<(), StanzaError> {
         let (photo, mut rest) = (photo_in(card), card.clone());
         loop {
             let result = self.publish_photo(photo.as_ref()).await;
-            if !self.tries_again(&result) {
+            if !self.should_retry(&result) {
                 break result?;
             }
         }
         if let Some((_, image)) = photo {
-            self.with_shown(|shown| shown.photo = Some(hash_of(&image).into()));
+            self.with_seen(|shown| shown.photo = Some(hash_of(&image).into()));
             rest.remove("PHOTO", ns::VCARD);
         }
-        self.write_old(OLD_PLACE, card, Some(rest)).await
+        self.write_legacy(LEGACY_LOCATION, card, Some(rest)).await
     }
 
     /// Publishes the avatar's data and metadata in one commit. A vCard without a photo removes the
@@ -112,7 +116,7 @@ impl Request {
         let current = current.as_ref().and_then(|info| info.attribute("id"));
         let hash = photo.map(|(_, image)| hash_of(image));
         if current == hash.as_deref()
-            || hash.is_none() && self.with_shown(|shown| shown.photo.as_deref() != current)
+            || hash.is_none() && self.with_seen(|shown| shown.photo.as_deref() != current)
         {
             return Ok(());
         }
@@ -188,7 +192,7 @@ impl Request {
             .pubsub()
             .find_items(filter)
             .await
-            .map_err(away)?
+            .map_err(store_error)?
             .pop())
     }
 }
@@ -216,7 +220,7 @@ impl Pubsub {
                 .as_ref()
                 .is_none_or(|to| account.shows_presence_to(&to.bare()));
             items
-                .and_then(|items| shown_hash(&items, sees_presence))
+                .and_then(|items| visible_hash(&items, sees_presence))
                 .inspect(|hash| set_hash(presence, hash));
             Verdict::Pass
         };
@@ -229,7 +233,7 @@ impl Pubsub {
     }
 
     /// Rebroadcasts the presence of the account's sessions on this cluster node with the new hash.
-    pub(in crate::pubsub) async fn show_new_avatar(
+    pub(in crate::pubsub) async fn broadcast_avatar_change(
         self: Arc<Self>,
         account: BareJid,
         router: Arc<Router>,
@@ -239,7 +243,7 @@ impl Pubsub {
         let Some(items) = self.own_last_items(&account, &router).await else {
             return;
         };
-        let (hash, public_hash) = (shown_hash(&items, true), shown_hash(&items, false));
+        let (hash, public_hash) = (visible_hash(&items, true), visible_hash(&items, false));
         for session in router.sessions_of(&account) {
             // Call the hooks before taking the presence lock, which must not be held while a room's
             // replica is locked.
@@ -275,7 +279,7 @@ impl Pubsub {
 
     async fn own_last_items(&self, account: &BareJid, router: &Router) -> Option<LastItems> {
         tokio::time::timeout(
-            PATIENCE,
+            STORE_TIMEOUT,
             self.cache
                 .read_last_items(std::slice::from_ref(account), router),
         )
@@ -329,11 +333,11 @@ fn info_in(metadata: &PubsubItem) -> Option<Element> {
         .cloned()
 }
 
-fn shown_hash(items: &LastItems, sees_presence: bool) -> Option<String> {
+fn visible_hash(items: &LastItems, sees_presence: bool) -> Option<String> {
     let last = items.get(ns::AVATAR_METADATA).filter(|last| {
         Rights {
             sees_presence,
-            ..last.node.stranger()
+            ..last.node.default_rights()
         }
         .may_read()
     })?;

@@ -9,14 +9,14 @@ use meerkat_storage::StoreError;
 use meerkat_storage::pubsub::{ItemFilter, NodeRef, PubsubItem};
 use xmpp_core::{BareJid, Condition, Element, Stanza, StanzaError, forms, ns};
 
-use super::{OldPlace, Shown};
+use super::{LegacyLocation, SeenBySession};
 use crate::pubsub::config::{Field, NodeConfig};
 use crate::pubsub::events::{Audience, Event};
 use crate::pubsub::node::{Node, payload_of};
-use crate::pubsub::request::{NAME_BYTES, away};
+use crate::pubsub::request::{NAME_BYTES, store_error};
 use crate::pubsub::{Request, error};
 
-pub const OLD_PLACE: OldPlace = ("private", "storage storage:bookmarks");
+pub const OLD_PLACE: LegacyLocation = ("private", "storage storage:bookmarks");
 const ITEM_ID: &str = "current";
 /// Maximum size of a list. It contains the newest bookmarks that fit.
 const LIST_BYTES: u64 = 512 << 10;
@@ -28,8 +28,8 @@ impl Request {
         let list = self
             .compose(self.find(ns::BOOKMARKS).await?.as_ref())
             .await
-            .map_err(away)?;
-        self.with_shown(|shown| shown.note_bookmarks(&list));
+            .map_err(store_error)?;
+        self.with_seen(|shown| shown.note_bookmarks(&list));
         Ok(list)
     }
 
@@ -128,9 +128,9 @@ impl Request {
                     &*self.router.store,
                 )
                 .await?;
-            list = list.children(items.iter().filter_map(as_listed));
+            list = list.children(items.iter().filter_map(to_legacy_entry));
         }
-        let Some((old, is_converted)) = self.read_old(OLD_PLACE).await? else {
+        let Some((old, is_converted)) = self.read_legacy(OLD_PLACE).await? else {
             return Ok(list);
         };
         // The node holds one entry per room. Further entries for a room, such as with another nick,
@@ -149,11 +149,11 @@ impl Request {
     pub(super) async fn write_bookmarks(&mut self, list: &Element) -> Result<(), StanzaError> {
         loop {
             let result = self.merge_bookmarks(list).await;
-            if !self.tries_again(&result) {
+            if !self.should_retry(&result) {
                 break result?;
             }
         }
-        self.with_shown(|shown| shown.note_bookmarks(list));
+        self.with_seen(|shown| shown.note_bookmarks(list));
         let rest = list
             .elements()
             .filter(|entry| room_of(entry).is_none())
@@ -163,7 +163,7 @@ impl Request {
             .elements()
             .filter_map(room_of)
             .all(|room| met.insert(room));
-        self.write_old(
+        self.write_legacy(
             OLD_PLACE,
             list,
             has_each_once.then(|| Element::new("storage", ns::BOOKMARKS_LEGACY).children(rest)),
@@ -175,14 +175,14 @@ impl Request {
     /// by other devices are preserved.
     async fn merge_bookmarks(&mut self, list: &Element) -> Result<(), StanzaError> {
         let mut node = self.own_node(ns::BOOKMARKS).await?;
-        let mut known = self.with_shown(|shown| shown.bookmarks.clone());
+        let mut known = self.with_seen(|shown| shown.bookmarks.clone());
         let items = self
             .router
             .store
             .pubsub()
             .find_items(node.items(self.time))
             .await
-            .map_err(away)?;
+            .map_err(store_error)?;
         let stored: BTreeMap<BareJid, &PubsubItem> = items
             .iter()
             .filter_map(|item| Some((BareJid::parse(&item.id).ok()?, item)))
@@ -196,14 +196,17 @@ impl Request {
             if listed.insert(room.clone())
                 && known.remove(&key(&room)) != wanted
                 && before
-                    .and_then(|item| as_listed(item))
+                    .and_then(|item| to_legacy_entry(item))
                     .map(|entry| digest(&entry))
                     != wanted
             {
                 let id = before.map_or_else(|| room.to_string(), |item| item.id.clone());
                 publish.push(self.new_item(
                     id,
-                    Some(&as_native(entry, before.and_then(|item| payload_of(item)))),
+                    Some(&to_native_entry(
+                        entry,
+                        before.and_then(|item| payload_of(item)),
+                    )),
                 ));
             }
         }
@@ -242,7 +245,7 @@ impl Request {
     }
 }
 
-impl Shown {
+impl SeenBySession {
     fn note_bookmarks(&mut self, list: &Element) {
         self.bookmarks = list
             .elements()
@@ -309,7 +312,7 @@ fn extensions(native: &Element) -> impl Iterator<Item = &Element> {
         .flat_map(Element::elements)
 }
 
-fn as_listed(item: &PubsubItem) -> Option<Element> {
+fn to_legacy_entry(item: &PubsubItem) -> Option<Element> {
     let native = payload_of(item).filter(|native| native.is("conference", ns::BOOKMARKS))?;
     Some(
         common(&native, ns::BOOKMARKS_LEGACY)
@@ -321,7 +324,7 @@ fn as_listed(item: &PubsubItem) -> Option<Element> {
 
 /// Converts a list entry to XEP-0402. Its other children become extensions. Existing extensions
 /// that the entry lacks are kept, because its client may not support them.
-fn as_native(entry: &Element, before: Option<Element>) -> Element {
+fn to_native_entry(entry: &Element, before: Option<Element>) -> Element {
     let own = entry
         .elements()
         .filter(|child| !child.is("nick", entry.ns()) && !child.is("password", entry.ns()));

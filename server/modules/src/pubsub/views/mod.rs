@@ -18,15 +18,15 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::{Element, ErrorType, StanzaError, ns};
 
 use super::Request;
-use super::request::{away, no_node};
+use super::request::{node_not_found, store_error};
 
 /// A legacy location: a collection and key among an account's items.
-type OldPlace = (&'static str, &'static str);
+type LegacyLocation = (&'static str, &'static str);
 
 /// The bookmarks and photo that a session has seen. A client writes whole lists and vCards, and an
 /// omission deletes only what its session has seen.
 #[derive(Clone, Default, Serialize, Deserialize)]
-pub struct Shown {
+pub struct SeenBySession {
     /// The hash of each bookmark, by the hash of its room JID.
     bookmarks: BTreeMap<u64, u64>,
     photo: Option<Box<str>>,
@@ -56,10 +56,10 @@ impl Request {
     pub(super) async fn convert(&self, name: &str) -> Result<(), StanzaError> {
         let place = match name {
             ns::BOOKMARKS | ns::BOOKMARKS_LEGACY => bookmarks::OLD_PLACE,
-            ns::AVATAR_DATA | ns::AVATAR_METADATA => avatar::OLD_PLACE,
+            ns::AVATAR_DATA | ns::AVATAR_METADATA => avatar::LEGACY_LOCATION,
             _ => return Ok(()),
         };
-        let Some((old, false)) = self.read_old(place).await.map_err(away)? else {
+        let Some((old, false)) = self.read_legacy(place).await.map_err(store_error)? else {
             return Ok(());
         };
         let mut own = Request::new(
@@ -70,10 +70,10 @@ impl Request {
         );
         let converted = match place {
             bookmarks::OLD_PLACE if bookmarks::has_rooms(&old) => own.write_bookmarks(&old).await,
-            avatar::OLD_PLACE if avatar::has_photo(&old) => own.write_card(&old).await,
+            avatar::LEGACY_LOCATION if avatar::has_photo(&old) => own.write_vcard(&old).await,
             _ => Ok(()),
         };
-        own.tell().await;
+        own.send_notifications().await;
         converted.or_else(|error| {
             if error.type_ == ErrorType::Wait {
                 Err(error)
@@ -85,9 +85,9 @@ impl Request {
 
     /// Returns the legacy value, and whether it has been converted. Private XML may hold several
     /// lists under one key, which are merged.
-    async fn read_old(
+    async fn read_legacy(
         &self,
-        (collection, key): OldPlace,
+        (collection, key): LegacyLocation,
     ) -> Result<Option<(Element, bool)>, StoreError> {
         let Some(value) = self
             .router
@@ -99,7 +99,7 @@ impl Request {
         };
         let all = Element::parse(&[b"<all>", &*value, b"</all>"].concat());
         let all = all.map_err(|_| {
-            StoreError::Damaged(format!("failed to parse {key} of {}", self.service))
+            StoreError::Corrupt(format!("failed to parse {key} of {}", self.service))
         })?;
         Ok(all
             .elements()
@@ -110,15 +110,17 @@ impl Request {
 
     /// Writes the legacy value. `rest` is the part of `whole` that no node holds, or `None` if that
     /// part cannot be separated from the whole.
-    async fn write_old(
+    async fn write_legacy(
         &self,
-        (collection, key): OldPlace,
+        (collection, key): LegacyLocation,
         whole: &Element,
         rest: Option<Element>,
     ) -> Result<(), StanzaError> {
         let store = &self.router.store;
         let value = match rest {
-            Some(rest) if *whole == rest || store.schema().await.map_err(away)?.is_finished() => {
+            Some(rest)
+                if *whole == rest || store.schema().await.map_err(store_error)?.is_finished() =>
+            {
                 rest.to_xml()
             }
             _ => whole.to_xml() + "\n",
@@ -130,11 +132,11 @@ impl Request {
             value: value.into(),
             limit_bytes: u32::MAX.into(),
         };
-        store.write(write).await.map(drop).map_err(away)
+        store.write(write).await.map(drop).map_err(store_error)
     }
 
     async fn own_node(&mut self, name: &str) -> Result<super::node::Node, StanzaError> {
-        self.found_or_new(name, no_node).await
+        self.find_or_new(name, node_not_found).await
     }
 
     fn account(&self) -> AccountNumber {
@@ -145,14 +147,14 @@ impl Request {
 
     /// Calls `act` with the state of the requesting session if it belongs to the account, otherwise
     /// with an empty state.
-    fn with_shown<T>(&self, act: impl FnOnce(&mut Shown) -> T) -> T {
+    fn with_seen<T>(&self, act: impl FnOnce(&mut SeenBySession) -> T) -> T {
         match self
             .session
             .as_ref()
             .filter(|session| session.jid.bare() == self.service)
         {
-            Some(session) => act(&mut self.pubsub.listeners.of(session).state.lock().shown),
-            None => act(&mut Shown::default()),
+            Some(session) => act(&mut self.pubsub.listeners.of(session).state.lock().seen),
+            None => act(&mut SeenBySession::default()),
         }
     }
 }

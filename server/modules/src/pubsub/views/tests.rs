@@ -26,7 +26,7 @@ async fn bookmarks_and_photos_of_earlier_releases_are_converted_once() {
             "<url",
         ),
         (
-            avatar::OLD_PLACE,
+            avatar::LEGACY_LOCATION,
             "<vCard xmlns='vcard-temp'><FN>J</FN><PHOTO><BINVAL>YWJj</BINVAL></PHOTO></vCard>",
             ns::AVATAR_DATA,
             "YWJj",
@@ -45,7 +45,7 @@ async fn bookmarks_and_photos_of_earlier_releases_are_converted_once() {
             };
             server.store.write(write).await.expect("the write succeeds");
             let items = juliet
-                .ask(
+                .send_iq(
                     "get",
                     None,
                     &format!(

@@ -16,7 +16,7 @@ use tokio::sync::Mutex;
 use super::{Outcome, Priority, Sender, Summary, TOKEN_SECONDS, WakeUp, failed, pkcs8};
 
 /// Delay before a failed token request is retried.
-const AGAIN_SECONDS: u64 = 4;
+const TOKEN_RETRY_SECONDS: u64 = 4;
 
 pub struct Fcm {
     account: ServiceAccount,
@@ -91,7 +91,7 @@ impl Fcm {
         }) = sent
         {
             let until = &mut self.token.lock().await.1;
-            *until = (now + AGAIN_SECONDS).min(*until);
+            *until = (now + TOKEN_RETRY_SECONDS).min(*until);
         }
         sent
     }
@@ -117,7 +117,7 @@ impl Fcm {
         let mut token = self.token.lock().await;
         if self.next_renewal.load(Ordering::Relaxed) <= now {
             self.next_renewal
-                .store(now + AGAIN_SECONDS, Ordering::Relaxed);
+                .store(now + TOKEN_RETRY_SECONDS, Ordering::Relaxed);
             token.1 = 0;
         }
     }
@@ -130,7 +130,7 @@ impl Fcm {
                 + if token.0.is_ok() {
                     TOKEN_SECONDS
                 } else {
-                    AGAIN_SECONDS
+                    TOKEN_RETRY_SECONDS
                 };
         }
         token.0.clone()

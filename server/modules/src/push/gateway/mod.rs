@@ -13,7 +13,7 @@ use std::time::Duration;
 use hyper::StatusCode;
 use hyper::http::request;
 use meerkat_base::time::Clock;
-use meerkat_net::http_client::{HttpClient, HttpError, Reach};
+use meerkat_net::http_client::{AddressPolicy, HttpClient, HttpError};
 use meerkat_storage::push::{Endpoint, GatewayNode};
 use meerkat_telemetry::push::WakeUp;
 use rustls_pki_types::PrivatePkcs8KeyDer;
@@ -22,12 +22,12 @@ use tokio::sync::Semaphore;
 use super::send::{Outcome, Summary};
 use super::summary::Priority;
 
-const PATIENCE: Duration = Duration::from_secs(10);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(10);
 /// Retry delays that Google requires: the minimum, and the delay after status 429 without
 /// `Retry-After`.
-const SHORTEST_RETRY: Duration = Duration::from_secs(10);
+const MIN_RETRY_DELAY: Duration = Duration::from_secs(10);
 const THROTTLED_RETRY: Duration = Duration::from_secs(60);
-const ANSWER_BYTES: usize = 4_096;
+const MAX_RESPONSE_BYTES: usize = 4_096;
 /// Maximum number of concurrent requests to user-supplied endpoints, and separately to Apple and
 /// Google.
 const REQUESTS: usize = 1_024;
@@ -43,21 +43,21 @@ pub struct Gateway {
     pub apns: Option<apns::Apns>,
     /// `None` unless `modules.push.fcm.service_account` is set.
     pub fcm: Option<fcm::Fcm>,
-    to_anybody: Sender,
-    to_vendors: Sender,
+    web_sender: Sender,
+    vendor_sender: Sender,
     clock: Clock,
 }
 
-type NewClient = fn(Reach, Option<&Path>, Duration) -> Result<HttpClient, HttpError>;
+type NewClient = fn(AddressPolicy, Option<&Path>, Duration) -> Result<HttpClient, HttpError>;
 
 struct Sender {
     new_client: NewClient,
-    reach: Reach,
+    reach: AddressPolicy,
     clock: Clock,
     /// Created on first use if it trusts the system's CAs. Loading them takes time and memory, and
     /// many servers never send a push notification.
     client: OnceLock<Option<HttpClient>>,
-    turns: Semaphore,
+    permits: Semaphore,
 }
 
 impl Gateway {
@@ -69,9 +69,9 @@ impl Gateway {
         clock: Clock,
     ) -> Result<Gateway, String> {
         let reach = if settings.private_addresses {
-            Reach::Any
+            AddressPolicy::Any
         } else {
-            Reach::Public
+            AddressPolicy::Public
         };
         let apns = settings.apns.key.as_ref().map(|file| {
             from_file("apns.key", file, |text| {
@@ -87,11 +87,16 @@ impl Gateway {
             web: webpush::WebPush::new(vapid_key, reach)?,
             apns: apns.transpose()?,
             fcm: fcm.transpose()?,
-            to_anybody: Sender::new(HttpClient::reaching, reach, settings.ca.as_deref(), clock)?,
+            web_sender: Sender::new(
+                HttpClient::with_address_policy,
+                reach,
+                settings.ca.as_deref(),
+                clock,
+            )?,
             // Apple treats a burst of new connections as an attack.
-            to_vendors: Sender::new(
+            vendor_sender: Sender::new(
                 HttpClient::http2_only,
-                Reach::Any,
+                AddressPolicy::Any,
                 settings.ca.as_deref(),
                 clock,
             )?,
@@ -112,14 +117,16 @@ impl Gateway {
             (Endpoint::Web { .. }, ..) if summary.priority == Priority::Silent => Ok(()),
             (Endpoint::Web { url, p256dh, auth }, ..) => {
                 self.web
-                    .send(&self.to_anybody, [url, p256dh, auth], summary, domain, now)
+                    .send(&self.web_sender, [url, p256dh, auth], summary, domain, now)
                     .await
             }
             (Endpoint::Apns { token }, Some(apns), _) => {
-                apns.send(&self.to_vendors, token, node, summary, now).await
+                apns.send(&self.vendor_sender, token, node, summary, now)
+                    .await
             }
             (Endpoint::Fcm { token }, _, Some(fcm)) => {
-                fcm.send(&self.to_vendors, token, node, summary, now).await
+                fcm.send(&self.vendor_sender, token, node, summary, now)
+                    .await
             }
             _ => Err(Outcome::new(
                 WakeUp::Refused,
@@ -133,13 +140,13 @@ impl Gateway {
 impl Sender {
     fn new(
         new_client: NewClient,
-        reach: Reach,
+        reach: AddressPolicy,
         authorities: Option<&Path>,
         clock: Clock,
     ) -> Result<Sender, String> {
         let client = match authorities {
             Some(_) => Some(
-                new_client(reach, authorities, PATIENCE)
+                new_client(reach, authorities, REQUEST_TIMEOUT)
                     .map_err(|error| format!("modules.push.ca: {error}"))?,
             )
             .into(),
@@ -150,7 +157,7 @@ impl Sender {
             reach,
             clock,
             client,
-            turns: Semaphore::new(REQUESTS),
+            permits: Semaphore::new(REQUESTS),
         })
     }
 
@@ -162,14 +169,14 @@ impl Sender {
         body: Vec<u8>,
         is_gone: fn(u16, &str) -> bool,
     ) -> Result<String, Outcome> {
-        let _turn = self.turns.acquire().await;
+        let _turn = self.permits.acquire().await;
         let client = self
             .client
-            .get_or_init(|| (self.new_client)(self.reach, None, PATIENCE).ok())
+            .get_or_init(|| (self.new_client)(self.reach, None, REQUEST_TIMEOUT).ok())
             .as_ref();
         let (response, answer) = client
             .ok_or_else(|| failed("failed to create the HTTPS client"))?
-            .exchange_with_headers(head, body.into(), ANSWER_BYTES)
+            .exchange_with_headers(head, body.into(), MAX_RESPONSE_BYTES)
             .await
             .map_err(failed)?;
         let answer = String::from_utf8_lossy(&answer.unwrap_or_default()).into_owned();
@@ -184,11 +191,11 @@ impl Sender {
         let default = if status == StatusCode::TOO_MANY_REQUESTS {
             THROTTLED_RETRY
         } else {
-            SHORTEST_RETRY
+            MIN_RETRY_DELAY
         };
         Err(Outcome {
             status: Some(status.as_u16()),
-            retry_after: asked.unwrap_or(default).max(SHORTEST_RETRY),
+            retry_after: asked.unwrap_or(default).max(MIN_RETRY_DELAY),
             ..Outcome::new(result, format!("{status}: {answer:.200}"))
         })
     }
@@ -207,7 +214,7 @@ impl Summary {
 
 fn failed(why: impl ToString) -> Outcome {
     Outcome {
-        retry_after: SHORTEST_RETRY,
+        retry_after: MIN_RETRY_DELAY,
         ..Outcome::new(WakeUp::Failed, why)
     }
 }
@@ -219,7 +226,7 @@ fn from_file<T>(
 ) -> Result<T, String> {
     let bytes = std::fs::read(file).map_err(|error| error.to_string());
     let text = bytes.and_then(|bytes| {
-        meerkat_base::text_encoding::decoded(&bytes)
+        meerkat_base::text_encoding::decode(&bytes)
             .map_err(|line| format!("line {line} is not UTF-8"))
     });
     text.and_then(|text| read(&text))

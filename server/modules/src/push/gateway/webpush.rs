@@ -12,10 +12,10 @@ use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use hyper::{Request, Uri};
 use jsonwebtoken::{Algorithm, EncodingKey, Header};
 use meerkat_net::dns::is_public;
-use meerkat_net::http_client::Reach;
+use meerkat_net::http_client::AddressPolicy;
 use serde_json::json;
 
-use super::{Outcome, PATIENCE, Sender, Summary, failed};
+use super::{Outcome, REQUEST_TIMEOUT, Sender, Summary, failed};
 
 const RECORD_BYTES: u32 = 4_096;
 /// Validity of a VAPID token. It must not exceed 24 hours by the push service's clock.
@@ -27,7 +27,7 @@ pub struct WebPush {
     key: EncodingKey,
     /// The VAPID public key in base64url, which web clients pass as `applicationServerKey`.
     pub public_key: String,
-    reach: Reach,
+    reach: AddressPolicy,
 }
 
 /// Generates a P-256 VAPID key in PKCS #8 format.
@@ -39,7 +39,7 @@ pub fn new_key() -> Vec<u8> {
 }
 
 impl WebPush {
-    pub(super) fn new(key: &[u8], reach: Reach) -> Result<WebPush, String> {
+    pub(super) fn new(key: &[u8], reach: AddressPolicy) -> Result<WebPush, String> {
         let pair = EcdsaKeyPair::from_pkcs8(&ES256, key)
             .map_err(|error| format!("the stored WebPush key is invalid: {error}"))?;
         Ok(WebPush {
@@ -56,7 +56,7 @@ impl WebPush {
         encrypt(b"", p256dh, auth)
             .ok_or("p256dh must be a P-256 point and auth must be 16 bytes, both in base64url")?;
         match tokio::time::timeout(
-            PATIENCE,
+            REQUEST_TIMEOUT,
             self.reach.addresses(url.host().unwrap_or_default()),
         )
         .await
@@ -84,7 +84,7 @@ impl WebPush {
             .trim_matches(['[', ']'])
             .parse()
         {
-            _ if self.reach == Reach::Any => Ok(url),
+            _ if self.reach == AddressPolicy::Any => Ok(url),
             Ok(address) if !is_public(address) => Err(PRIVATE),
             _ if url
                 .port_u16()
@@ -211,7 +211,7 @@ mod tests {
 
     #[test]
     fn endpoint_must_be_public_and_use_https() {
-        let web = WebPush::new(&new_key(), Reach::Public).unwrap();
+        let web = WebPush::new(&new_key(), AddressPolicy::Public).unwrap();
         assert!(web.endpoint("https://push.example:8443/a").is_ok());
         for place in [
             "127.0.0.1",

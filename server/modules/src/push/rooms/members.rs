@@ -11,21 +11,21 @@ use xmpp_core::{BareJid, Jid};
 use super::Side;
 use super::pace::Pace;
 use super::round::{Round, Snapshot};
-use crate::push::read::Read;
-use crate::push::summary::{News, Topic};
+use crate::push::read::ReadProgress;
+use crate::push::summary::{Notification, Topic};
 use crate::push::{Push, session_of};
 
 impl Push {
     /// Records a message in the room's next round for members. Called on the room's task.
     pub fn handle_room_message(self: &Arc<Self>, message: &RoomMessage<'_>, router: &Arc<Router>) {
         self.retractions.record(message.stanza, router.now());
-        let Some(read) = Read::of(message.stanza) else {
+        let Some(read) = ReadProgress::of(message.stanza) else {
             return;
         };
         let sender = message.sender.bare();
-        self.due.mark_read(&sender, message.room, true, read);
+        self.pending.mark_read(&sender, message.room, true, read);
         // An absent member would not find a `<no-store/>` message in the archive.
-        let news = News::of(message.stanza, None, router.now())
+        let news = Notification::of(message.stanza, None, router.now())
             .filter(|_| !forbids_storing(message.stanza));
         let mut rounds = self.rooms.members.lock();
         let Some(mut news) = news else {
@@ -52,13 +52,13 @@ impl Push {
         }
         for account in message.mentioned {
             let earlier = round.mentioned.remove(account);
-            let mention = News {
+            let mention = Notification {
                 topic: Topic::Mention,
                 ..news.clone()
             };
             round.mentioned.insert(
                 account.clone(),
-                earlier.into_iter().fold(mention, |new, old| old.join(new)),
+                earlier.into_iter().fold(mention, |new, old| old.merge(new)),
             );
         }
         round.push(news);
@@ -92,7 +92,7 @@ impl Push {
             .iter()
             .filter(|(jid, _)| !all.contains(jid))
             .map(|(jid, news)| (jid, None, Some(news)));
-        let recipients: Vec<(&BareJid, Option<&String>, Option<&News>)> =
+        let recipients: Vec<(&BareJid, Option<&String>, Option<&Notification>)> =
             of_all.chain(of_mentions).collect();
         for (jid, nick, mention) in recipients {
             let Some(account) = pace.find(jid, router).await else {

@@ -23,13 +23,13 @@ use pace::Pace;
 use round::Round;
 
 /// Maximum number of rounds that a node processes concurrently.
-const ROUNDS: usize = 64;
+const MAX_CONCURRENT_ROUNDS: usize = 64;
 
 pub struct RoomQueues {
     /// A room has an entry while its task runs. Lock order: after the replica's lock.
     members: Mutex<HashMap<BareJid, Round>>,
     occupants: Mutex<HashMap<BareJid, Round>>,
-    turns: Semaphore,
+    permits: Semaphore,
 }
 
 #[derive(Clone, Copy)]
@@ -43,7 +43,7 @@ impl Default for RoomQueues {
         RoomQueues {
             members: Mutex::default(),
             occupants: Mutex::default(),
-            turns: Semaphore::new(ROUNDS),
+            permits: Semaphore::new(MAX_CONCURRENT_ROUNDS),
         }
     }
 }
@@ -74,7 +74,7 @@ impl Push {
 
     async fn run_rounds(self: Arc<Self>, side: Side, room: BareJid, router: Arc<Router>) {
         loop {
-            let turn = self.rooms.turns.acquire().await;
+            let turn = self.rooms.permits.acquire().await;
             let Some(round) = self.take_round(side, &room) else {
                 return;
             };

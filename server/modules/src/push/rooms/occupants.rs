@@ -15,8 +15,8 @@ use super::pace::Pace;
 use super::round::{Occupant, Round};
 use crate::push::Push;
 use crate::push::pending::Unacknowledged;
-use crate::push::read::Read;
-use crate::push::summary::{News, Priority};
+use crate::push::read::ReadProgress;
+use crate::push::summary::{Notification, Priority};
 
 /// A message in a batch that warrants a notification, or a read marker. It is classified once for
 /// all readers.
@@ -26,7 +26,7 @@ struct Relevant<'a> {
     /// The occupant ID (XEP-0421), which is the same for all nicks of an account.
     occupant_id: Option<String>,
     /// `All` for a message that warrants a notification.
-    read: Read,
+    read: ReadProgress,
     /// Number of messages in the batch that warrant a notification, up to and including this one.
     notable_so_far: u64,
 }
@@ -35,7 +35,7 @@ struct Relevant<'a> {
 struct Reading<'a> {
     reader: RoomReader<'a>,
     /// How far the user has read, on any device.
-    read: Option<Read>,
+    read: Option<ReadProgress>,
     /// Number of messages in the batch that warrant a notification, up to the user's own last
     /// message.
     skipped: u64,
@@ -75,7 +75,7 @@ impl Push {
         let round = self.round(&mut rounds, Side::Occupants, room, router);
         let first = round.count;
         for delivery in deliveries {
-            News::of(&delivery.stanza, None, delivery.time)
+            Notification::of(&delivery.stanza, None, delivery.time)
                 .into_iter()
                 .for_each(|news| round.push(news));
         }
@@ -119,7 +119,7 @@ impl Push {
     fn mark_read(&self, room: &BareJid, readings: &[Reading<'_>]) {
         for Reading { reader, read, .. } in readings {
             let Some(read) = *read else { continue };
-            self.due
+            self.pending
                 .mark_read(&reader.session.jid.bare(), room, true, read);
             if let Some(round) = self.rooms.occupants.lock().get_mut(room)
                 && round.first_unread(read) == Some(round.count)
@@ -142,7 +142,7 @@ impl Push {
             .load_full()
             .filter(|account| has_push(account, session))?;
         self.retractions.record(&delivery.stanza, router.now());
-        let news = News::of(&delivery.stanza, delivery.saved, delivery.time)
+        let news = Notification::of(&delivery.stanza, delivery.saved, delivery.time)
             .filter(|news| news.priority() > Priority::Silent && session.is_connected())?;
         let own = own_copy(delivery);
         self.add_for_session(&account, session, &news, Some(&own), router);
@@ -203,7 +203,7 @@ impl Push {
         self: &Arc<Self>,
         account: &AccountInfo,
         session: &Arc<Session>,
-        news: &News,
+        news: &Notification,
         given: Option<&Arc<Delivery>>,
         router: &Arc<Router>,
     ) {
@@ -213,7 +213,7 @@ impl Push {
             Some(session.id),
             router,
         );
-        let news = News {
+        let news = Notification {
             grace,
             ..news.clone()
         };
@@ -228,7 +228,7 @@ impl Push {
             });
             if given
                 .as_ref()
-                .map_or(!session.is_connected(), Unacknowledged::is_open)
+                .map_or(!session.is_connected(), Unacknowledged::is_pending)
             {
                 self.add(
                     account,
@@ -256,15 +256,17 @@ impl<'a> Reading<'a> {
             let is_own = message.from == reading.reader.address
                 || message.occupant_id.as_deref() == Some(reading.reader.occupant_id);
             match (is_own, message.read) {
-                (true, Read::All) => {
+                (true, ReadProgress::All) => {
                     return Reading {
-                        read: Some(Read::All),
+                        read: Some(ReadProgress::All),
                         skipped: message.notable_so_far,
                         ..reading
                     };
                 }
                 (true, marker) => reading.read = reading.read.or(Some(marker)),
-                (false, Read::All) if !account.denies(None, Traffic::Message, message.from) => {
+                (false, ReadProgress::All)
+                    if !account.denies(None, Traffic::Message, message.from) =>
+                {
                     reading.newest = reading.newest.or(Some(message.index));
                 }
                 (false, _) => {}
@@ -278,10 +280,10 @@ fn classify(deliveries: &[Arc<Delivery>]) -> Vec<Relevant<'_>> {
     let (mut relevant, mut notable_so_far) = (Vec::new(), 0);
     for (index, delivery) in deliveries.iter().enumerate() {
         let stanza = &delivery.stanza;
-        let Some((from, read)) = stanza.from.as_ref().zip(Read::of(stanza)) else {
+        let Some((from, read)) = stanza.from.as_ref().zip(ReadProgress::of(stanza)) else {
             continue;
         };
-        notable_so_far += u64::from(matches!(read, Read::All));
+        notable_so_far += u64::from(matches!(read, ReadProgress::All));
         let occupant_id = stanza.payload.get("occupant-id", ns::OCCUPANT_ID);
         let occupant_id = occupant_id.and_then(|id| id.attribute("id").map(str::to_owned));
         relevant.push(Relevant {

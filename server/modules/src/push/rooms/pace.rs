@@ -93,9 +93,9 @@ impl Pace {
         registration: u64,
         router: &Router,
     ) -> bool {
-        let is_full = || push.is_full(router) && !push.due.has(jid, registration);
+        let is_full = || push.is_full(router) && !push.pending.has(jid, registration);
         if is_full() {
-            router.metrics.refused(Bound::Due);
+            router.metrics.limit_reached(Bound::Due);
         }
         while is_full() {
             if !self.wait().await {

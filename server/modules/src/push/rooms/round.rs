@@ -10,20 +10,20 @@ use meerkat_router::hooks::RoomMembers;
 use meerkat_router::session::{Delivery, Session};
 use xmpp_core::{BareJid, Jid};
 
-use crate::push::read::Read;
-use crate::push::summary::{EXCERPTS, News, least_important};
+use crate::push::read::ReadProgress;
+use crate::push::summary::{EXCERPTS, Notification, least_important};
 
 /// The messages of one room since its last round began, and their recipients.
 #[derive(Default)]
 pub struct Round {
     /// The newest messages with their numbers, which count from 0.
-    messages: VecDeque<(u64, News)>,
+    messages: VecDeque<(u64, Notification)>,
     pub count: u64,
     pub members: Option<Snapshot>,
     /// The number of the first unread message, for each member that has sent or read a message in
     /// this round.
     pub read: HashMap<BareJid, u64>,
-    pub mentioned: HashMap<BareJid, News>,
+    pub mentioned: HashMap<BareJid, Notification>,
     pub occupants: HashMap<SessionId, Occupant>,
 }
 
@@ -45,18 +45,19 @@ pub struct Occupant {
 }
 
 impl Round {
-    pub fn push(&mut self, news: News) {
+    pub fn push(&mut self, news: Notification) {
         self.messages.push_back((self.count, news));
         self.count += 1;
         if self.messages.len() > EXCERPTS {
-            let has_mention =
-                |(_, news): &(u64, News)| news.excerpts.iter().any(|one| !one.mentioned.is_empty());
+            let has_mention = |(_, news): &(u64, Notification)| {
+                news.excerpts.iter().any(|one| !one.mentioned.is_empty())
+            };
             self.messages
                 .remove(least_important(self.messages.iter().map(has_mention)));
         }
     }
 
-    pub fn mark_read(&mut self, account: BareJid, read: Read) {
+    pub fn mark_read(&mut self, account: BareJid, read: ReadProgress) {
         if self
             .mentioned
             .get(&account)
@@ -71,7 +72,7 @@ impl Round {
     }
 
     /// `None` if all messages of the round are unread.
-    pub fn first_unread(&self, read: Read) -> Option<u64> {
+    pub fn first_unread(&self, read: ReadProgress) -> Option<u64> {
         self.messages
             .iter()
             .rfind(|(_, news)| read.covers(news))
@@ -79,16 +80,20 @@ impl Round {
     }
 
     /// Merges the unread messages into one, excluding those from blocked senders.
-    pub fn news(&self, unread: &std::ops::Range<u64>, account: &AccountInfo) -> Option<News> {
+    pub fn news(
+        &self,
+        unread: &std::ops::Range<u64>,
+        account: &AccountInfo,
+    ) -> Option<Notification> {
         let kept = self
             .messages
             .iter()
             .filter(|(number, _)| unread.contains(number))
             .map(|(_, news)| news);
-        let (blocked, allowed): (Vec<&News>, Vec<&News>) =
+        let (blocked, allowed): (Vec<&Notification>, Vec<&Notification>) =
             kept.partition(|news| news.is_denied_by(account));
         let (oldest, newest) = (*allowed.first()?, *allowed.last()?);
-        Some(News {
+        Some(Notification {
             excerpts: allowed
                 .iter()
                 .flat_map(|news| news.excerpts.iter().cloned())

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use meerkat_base::future::Fut;
 use meerkat_base::random::random_id;
-use meerkat_router::hooks::ad_hoc::{self, Commands, Completed, Offered};
+use meerkat_router::hooks::ad_hoc::{self, CommandInfo, CommandResult, Commands};
 use meerkat_router::hooks::registry::{Identity, Service, info};
 use meerkat_router::hooks::{Answer, AnswerIq, Iq, IqResult};
 use meerkat_router::{Router, stanza_error};
@@ -59,7 +59,7 @@ impl AnswerIq for GatewayService {
                     type_: "push",
                     name: Some(NAME),
                 };
-                iq.is_get().map(|()| {
+                iq.require_get().map(|()| {
                     Some(
                         info(
                             &[identity],
@@ -70,14 +70,14 @@ impl AnswerIq for GatewayService {
                 })
             }
             _ => iq
-                .is_get()
+                .require_get()
                 .map(|()| Some(Element::new("query", ns::DISCO_ITEMS))),
         })
     }
 }
 
 impl Commands for GatewayService {
-    fn offered(&self, iq: &Iq<'_>) -> Vec<Offered> {
+    fn offered(&self, iq: &Iq<'_>) -> Vec<CommandInfo> {
         let gateway = &self.0.push.gateway;
         let all = [
             Some((WEB, "Register for WebPush")),
@@ -86,7 +86,7 @@ impl Commands for GatewayService {
         ];
         all.into_iter()
             .flatten()
-            .map(|(node, name)| Offered {
+            .map(|(node, name)| CommandInfo {
                 node,
                 name,
                 is_allowed: iq.account().is_some(),
@@ -114,7 +114,7 @@ impl Commands for GatewayService {
         form: Submitted<'a>,
         iq: &'a Iq<'a>,
         router: &'a Arc<Router>,
-    ) -> Fut<'a, Completed> {
+    ) -> Fut<'a, CommandResult> {
         Box::pin(async move {
             check_size(iq)?;
             let account = iq.account().ok_or_else(StanzaError::forbidden)?;

@@ -95,7 +95,7 @@ impl OnDelivered for PushModule {
 
 impl OnSession for PushModule {
     fn on_hibernate(&self, session: &Session) {
-        self.push.due.hurry(&session.jid.bare());
+        self.push.pending.wake_tasks(&session.jid.bare());
     }
 
     fn hibernation_seconds(&self, session: &Session) -> Option<u32> {

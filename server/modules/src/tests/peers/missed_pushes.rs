@@ -73,8 +73,8 @@ async fn both_sides_of_a_partition_receive_each_others_changes() {
     let cluster = TestCluster::new(3).await;
     let mut romeo = login(&cluster, 0, "romeo@example.com/orchard").await;
     let mut phone = login(&cluster, 1, "romeo@example.com/phone").await;
-    cluster.cut_off(&[0]);
-    cluster.until_missed().await;
+    cluster.partition(&[0]);
+    cluster.until_failure_detected().await;
     // Change the quorum's side first, so that the other side has a newer version but lacks the
     // earlier changes.
     set(&phone, "<item jid='nurse@example.com'/>").await;
@@ -116,8 +116,8 @@ async fn both_sides_of_a_partition_receive_each_others_changes() {
 async fn session_bound_during_a_partition_receives_the_other_sides_changes() {
     let cluster = TestCluster::new(3).await;
     let romeo = login(&cluster, 0, "romeo@example.com/orchard").await;
-    cluster.cut_off(&[0]);
-    cluster.until_missed().await;
+    cluster.partition(&[0]);
+    cluster.until_failure_detected().await;
     let mut tablet = login(&cluster, 1, "romeo@example.com/tablet").await;
     set(&romeo, "<item jid='nurse@example.com'/>").await;
     block(&romeo, "block", "paris@example.com").await;
@@ -215,7 +215,7 @@ async fn change_committed_by_a_failed_node_reaches_the_accounts_other_clients() 
     .await
     .expect("a store");
     cluster.kill(0).await;
-    cluster.until_missed().await;
+    cluster.until_failure_detected().await;
     let mut told = pushes(&mut phone).await;
     told.sort();
     assert_eq!(
@@ -254,8 +254,8 @@ async fn client_that_missed_more_than_the_history_receives_all_items() {
     let cluster = TestCluster::new(3).await;
     let mut romeo = login(&cluster, 0, "romeo@example.com/orchard").await;
     let phone = login(&cluster, 1, "romeo@example.com/phone").await;
-    cluster.cut_off(&[0]);
-    cluster.until_missed().await;
+    cluster.partition(&[0]);
+    cluster.until_failure_detected().await;
     for number in 0..300 {
         set(&phone, &format!("<item jid='c{number}@example.com'/>")).await;
         set(

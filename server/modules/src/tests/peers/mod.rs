@@ -177,8 +177,10 @@ async fn operator_gets_remote_session_details_or_learns_that_the_node_is_unrespo
     router
         .describe_elsewhere(&[there, ended], &mut describing)
         .await;
-    assert!(matches!(describing.of(there), Described::Known(known) if known.priority == Some(0)));
-    assert!(matches!(describing.of(ended), Described::Gone));
+    assert!(
+        matches!(describing.of(there), DetailsLookup::Known(known) if known.priority == Some(0))
+    );
+    assert!(matches!(describing.of(ended), DetailsLookup::Gone));
     let takes = Readiness {
         drain: Drain::No,
         hears_leader: true,
@@ -188,10 +190,10 @@ async fn operator_gets_remote_session_details_or_learns_that_the_node_is_unrespo
         [(there.node, Some(takes))]
     );
 
-    cluster.cut_off(&[0]);
+    cluster.partition(&[0]);
     let asked = tokio::time::Instant::now();
     router.describe_elsewhere(&[there], &mut describing).await;
-    assert!(matches!(describing.of(there), Described::Silent));
+    assert!(matches!(describing.of(there), DetailsLookup::NoReply));
     router.describe_elsewhere(&[there], &mut describing).await;
     assert!(
         asked.elapsed() < Duration::from_secs(3),

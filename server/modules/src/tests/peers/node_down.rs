@@ -12,7 +12,7 @@ const JULIET: &str = "juliet@example.com";
 const GONE: &str =
     "<presence from='romeo@example.com/orchard' to='juliet@example.com' type='unavailable'/>";
 
-async fn told(client: &mut Client) -> String {
+async fn received_text(client: &mut Client) -> String {
     client.received().await.concat()
 }
 
@@ -38,16 +38,16 @@ async fn node_failure_sends_unavailable_once_to_contacts_and_directed_recipients
     cluster.settle().await;
     for client in [&mut juliet, &mut tablet, &mut nurse, &mut own] {
         assert!(
-            told(client).await.contains("orchard"),
+            received_text(client).await.contains("orchard"),
             "{}",
             client.session.jid
         );
     }
-    told(&mut paris).await;
+    received_text(&mut paris).await;
     cluster.kill(0).await;
-    cluster.until_missed().await;
+    cluster.until_failure_detected().await;
     for client in [&mut juliet, &mut tablet, &mut nurse, &mut own] {
-        let got = told(client).await;
+        let got = received_text(client).await;
         assert_eq!(
             got.matches("type='unavailable'").count(),
             1,
@@ -59,7 +59,7 @@ async fn node_failure_sends_unavailable_once_to_contacts_and_directed_recipients
             "{got}"
         );
     }
-    assert_eq!(told(&mut paris).await, "");
+    assert_eq!(received_text(&mut paris).await, "");
     for node in [1, 2] {
         let entries = cluster.nodes[node]
             .router
@@ -80,10 +80,10 @@ async fn node_failure_sends_no_presence_to_blocked_contacts() {
     let romeo = cluster.login(0, "romeo@example.com/orchard").await;
     romeo.send("<iq type='set' id='b'><block xmlns='urn:xmpp:blocking'><item jid='juliet@example.com'/></block></iq>").await;
     cluster.settle().await;
-    told(&mut juliet).await;
+    received_text(&mut juliet).await;
     cluster.kill(0).await;
-    cluster.until_missed().await;
-    assert_eq!(told(&mut juliet).await, "");
+    cluster.until_failure_detected().await;
+    assert_eq!(received_text(&mut juliet).await, "");
 }
 
 #[tokio::test(start_paused = true)]
@@ -101,15 +101,19 @@ async fn requests_to_a_dead_node_are_answered_once() {
     cluster.kill(0).await;
     // This request never arrives.
     romeo.send(&ask("lost")).await;
-    cluster.until_missed().await;
-    let got = told(&mut romeo).await;
+    cluster.until_failure_detected().await;
+    let got = received_text(&mut romeo).await;
     for id in ["arrived", "lost"] {
         assert_eq!(got.matches(&format!("id='{id}'")).count(), 1, "{got}");
     }
     assert_eq!(got.matches("service-unavailable").count(), 2, "{got}");
     // The session is no longer in the table.
     romeo.send(&ask("late")).await;
-    assert!(told(&mut romeo).await.contains("service-unavailable"));
+    assert!(
+        received_text(&mut romeo)
+            .await
+            .contains("service-unavailable")
+    );
 }
 
 #[tokio::test(start_paused = true)]
@@ -124,7 +128,7 @@ async fn node_failure_redelivers_unacknowledged_and_unannounced_messages() {
         .send(&message("juliet@example.com/phone", "one"))
         .await;
     cluster.settle().await;
-    assert_eq!(told(&mut balcony).await, "");
+    assert_eq!(received_text(&mut balcony).await, "");
     // The message "three" is saved, but its peer message is not delivered.
     cluster.network.cut_one_way(NodeId(1), NodeId(2));
     romeo
@@ -136,7 +140,7 @@ async fn node_failure_redelivers_unacknowledged_and_unannounced_messages() {
     cluster.settle().await;
     cluster.kill(0).await;
     cluster.network.heal();
-    cluster.until_missed().await;
+    cluster.until_failure_detected().await;
     let mut got = balcony.received().await;
     got.retain(|stanza| stanza.starts_with("<message"));
     let bodies = ["one", "two", "three"];
@@ -156,21 +160,21 @@ async fn restarted_node_loses_its_sessions_and_accepts_new_logins() {
     let mut juliet = cluster.login(1, "juliet@example.com/balcony").await;
     let _romeo = cluster.login(0, "romeo@example.com/orchard").await;
     cluster.settle().await;
-    told(&mut juliet).await;
+    received_text(&mut juliet).await;
     // Restart before the failure is detected.
     cluster.kill(0).await;
     cluster.restart(0).await;
-    cluster.until_missed().await;
-    assert_eq!(told(&mut juliet).await, GONE);
+    cluster.until_failure_detected().await;
+    assert_eq!(received_text(&mut juliet).await, GONE);
     let mut romeo = cluster.login(0, "romeo@example.com/orchard").await;
-    let got = told(&mut juliet).await;
+    let got = received_text(&mut juliet).await;
     assert!(
         got.contains("orchard") && !got.contains("unavailable"),
         "{got}"
     );
     juliet.send(&message("romeo@example.com", "welcome")).await;
     cluster.settle().await;
-    assert!(told(&mut romeo).await.contains("welcome"));
+    assert!(received_text(&mut romeo).await.contains("welcome"));
 }
 
 #[tokio::test(start_paused = true)]
@@ -185,11 +189,17 @@ async fn partitioned_node_returns_with_its_sessions_and_both_sides_resync() {
         .send("<presence to='juliet@example.com/balcony'/>")
         .await;
     cluster.settle().await;
-    told(&mut juliet).await;
-    told(&mut romeo).await;
-    cluster.cut_off(&[0]);
-    cluster.until_missed().await;
-    assert_eq!(told(&mut juliet).await.matches("unavailable").count(), 1);
+    received_text(&mut juliet).await;
+    received_text(&mut romeo).await;
+    cluster.partition(&[0]);
+    cluster.until_failure_detected().await;
+    assert_eq!(
+        received_text(&mut juliet)
+            .await
+            .matches("unavailable")
+            .count(),
+        1
+    );
     // Both sides continue. Presence from the partitioned node has an outdated boot.
     romeo.send("<presence><show>away</show></presence>").await;
     romeo
@@ -201,16 +211,16 @@ async fn partitioned_node_returns_with_its_sessions_and_both_sides_resync() {
     juliet.send("<presence><show>dnd</show></presence>").await;
     nurse.end().await;
     tokio::time::sleep(std::time::Duration::from_secs(2)).await;
-    assert!(!told(&mut juliet).await.contains("romeo"));
+    assert!(!received_text(&mut juliet).await.contains("romeo"));
     cluster.network.heal();
     tokio::time::sleep(std::time::Duration::from_secs(10)).await;
-    let got = told(&mut juliet).await;
+    let got = received_text(&mut juliet).await;
     assert_eq!(got.matches("<presence").count(), 1, "{got}");
     assert!(
         got.contains("away") && got.contains("from behind") && !got.contains("unavailable"),
         "{got}"
     );
-    let got = told(&mut romeo).await;
+    let got = received_text(&mut romeo).await;
     assert!(
         got.contains("are you there") && got.contains("dnd"),
         "{got}"
@@ -233,9 +243,9 @@ async fn session_bound_during_a_partition_replaces_the_partitioned_one() {
     let mut juliet = cluster.login(1, "juliet@example.com/balcony").await;
     let behind = cluster.login(0, "romeo@example.com/orchard").await;
     cluster.settle().await;
-    told(&mut juliet).await;
-    cluster.cut_off(&[0]);
-    cluster.until_missed().await;
+    received_text(&mut juliet).await;
+    cluster.partition(&[0]);
+    cluster.until_failure_detected().await;
     let mut romeo = cluster.login(2, "romeo@example.com/orchard").await;
     cluster.settle().await;
     let got = juliet.received().await;
@@ -247,7 +257,7 @@ async fn session_bound_during_a_partition_replaces_the_partitioned_one() {
     behind.end().await;
     cluster.settle().await;
     assert_eq!(
-        told(&mut juliet).await,
+        received_text(&mut juliet).await,
         "",
         "the new session stays available"
     );
@@ -255,7 +265,7 @@ async fn session_bound_during_a_partition_replaces_the_partitioned_one() {
         .send(&message("romeo@example.com/orchard", "you"))
         .await;
     cluster.settle().await;
-    assert!(told(&mut romeo).await.contains("you"));
+    assert!(received_text(&mut romeo).await.contains("you"));
 }
 
 #[tokio::test(start_paused = true)]
@@ -272,13 +282,13 @@ async fn contacts_that_log_in_simultaneously_see_each_other() {
         });
         cluster.settle().await;
         assert!(
-            told(&mut romeo)
+            received_text(&mut romeo)
                 .await
                 .contains("juliet@example.com/balcony"),
             "{seed}"
         );
         assert!(
-            told(&mut juliet)
+            received_text(&mut juliet)
                 .await
                 .contains("romeo@example.com/orchard"),
             "{seed}"
@@ -363,7 +373,7 @@ async fn stanzas_for_a_full_link_are_delivered_after_it_drains_or_its_node_fails
         let mut romeo = cluster.login(0, "romeo@example.com/orchard").await;
         cluster.settle().await;
         for client in [&mut juliet, &mut tablet, &mut romeo, &mut phone] {
-            told(client).await;
+            received_text(client).await;
         }
         cluster.network.fill(NodeId(1), NodeId(2), true);
         romeo.send(&message("juliet@example.com", "one")).await;
@@ -373,20 +383,27 @@ async fn stanzas_for_a_full_link_are_delivered_after_it_drains_or_its_node_fails
         romeo.send("<iq type='set' id='r'><query xmlns='jabber:iq:roster'><item jid='nurse@example.com'/></query></iq>").await;
         romeo.send(&message("juliet@example.com", "two")).await;
         cluster.settle().await;
-        assert!(told(&mut romeo).await.contains("service-unavailable"));
-        assert_eq!(told(&mut juliet).await + &told(&mut tablet).await, "");
+        assert!(
+            received_text(&mut romeo)
+                .await
+                .contains("service-unavailable")
+        );
+        assert_eq!(
+            received_text(&mut juliet).await + &received_text(&mut tablet).await,
+            ""
+        );
         if dies {
             phone.send("<presence/>").await;
             cluster.settle().await;
             cluster.kill(1).await;
-            cluster.until_missed().await;
-            let got = told(&mut phone).await;
+            cluster.until_failure_detected().await;
+            let got = received_text(&mut phone).await;
             assert!(got.contains("one") && got.contains("two"), "{got}");
             continue;
         }
         cluster.network.fill(NodeId(1), NodeId(2), false);
         cluster.settle().await;
-        let got = told(&mut juliet).await;
+        let got = received_text(&mut juliet).await;
         assert!(
             got.contains("dnd") && !got.contains("away"),
             "only the newest presence: {got}"
@@ -394,11 +411,15 @@ async fn stanzas_for_a_full_link_are_delivered_after_it_drains_or_its_node_fails
         let bodies = got.find("<body>one").zip(got.find("<body>two"));
         assert!(bodies.is_some_and(|(one, two)| one < two), "{got}");
         assert_eq!(got.matches("<body>").count(), 2, "{got}");
-        assert!(told(&mut tablet).await.contains("nurse@example.com"));
+        assert!(
+            received_text(&mut tablet)
+                .await
+                .contains("nurse@example.com")
+        );
         romeo.send(&message("juliet@example.com", "three")).await;
         cluster.settle().await;
         assert!(
-            told(&mut juliet).await.contains("three"),
+            received_text(&mut juliet).await.contains("three"),
             "the retry queue is drained"
         );
     }
@@ -420,7 +441,7 @@ async fn long_delayed_peer_message_is_not_delivered_twice() {
     romeo.send(&message(0)).await;
     cluster.settle().await;
     // Deliver the message from the store, as when the sender's node is declared down.
-    cluster.nodes[1].router.give_backlog(&juliet.session);
+    cluster.nodes[1].router.deliver_backlog(&juliet.session);
     cluster.settle().await;
     assert!(juliet.received().await.concat().contains("<body>0</body>"));
     for n in 1..=1_100 {

@@ -12,11 +12,11 @@ const JULIET: &str = "juliet@example.com";
 const GONE: &str =
     "<presence from='romeo@example.com/orchard' to='juliet@example.com' type='unavailable'/>";
 
-async fn told(client: &mut Client) -> String {
+async fn received_text(client: &mut Client) -> String {
     client.received().await.concat()
 }
 
-fn ends(got: &[String]) -> usize {
+fn count_unavailable(got: &[String]) -> usize {
     got.iter()
         .filter(|stanza| stanza.contains("type='unavailable'"))
         .count()
@@ -36,18 +36,18 @@ async fn session_replaced_before_failure_detection_becomes_unavailable_once() {
     cluster.settle().await;
     for client in [&mut juliet, &mut tablet, &mut nurse] {
         assert!(
-            told(client).await.contains("orchard"),
+            received_text(client).await.contains("orchard"),
             "{}",
             client.session.jid
         );
     }
     cluster.kill(1).await;
     let again = cluster.nodes[2].bind("romeo@example.com/orchard").await;
-    cluster.until_missed().await;
+    cluster.until_failure_detected().await;
     for client in [&mut juliet, &mut tablet, &mut nurse] {
         let got = client.received().await;
         assert_eq!(
-            (got.len(), ends(&got)),
+            (got.len(), count_unavailable(&got)),
             (1, 1),
             "{}: {got:?}",
             client.session.jid
@@ -57,17 +57,22 @@ async fn session_replaced_before_failure_detection_becomes_unavailable_once() {
     again.send("<presence/>").await;
     cluster.settle().await;
     for client in [&mut juliet, &mut tablet] {
-        assert_eq!(ends(&client.received().await), 0);
+        assert_eq!(count_unavailable(&client.received().await), 0);
     }
     again.end().await;
     cluster.settle().await;
     assert_eq!(
-        (told(&mut juliet).await, told(&mut tablet).await),
+        (
+            received_text(&mut juliet).await,
+            received_text(&mut tablet).await
+        ),
         (GONE.into(), GONE.into())
     );
-    cluster.until_missed().await;
+    cluster.until_failure_detected().await;
     assert_eq!(
-        told(&mut juliet).await + &told(&mut tablet).await + &told(&mut nurse).await,
+        received_text(&mut juliet).await
+            + &received_text(&mut tablet).await
+            + &received_text(&mut nurse).await,
         ""
     );
 }
@@ -83,20 +88,20 @@ async fn unavailable_presence_lost_on_a_link_is_delivered_once() {
         let romeo = cluster.login(1, "romeo@example.com/orchard").await;
         let phone = cluster.login(1, "romeo@example.com/phone").await;
         cluster.settle().await;
-        told(&mut juliet).await;
+        received_text(&mut juliet).await;
         cluster.network.fill(NodeId(2), NodeId(1), true);
         phone.send("<presence type='unavailable'/>").await;
         romeo.end().await;
         if dies {
             cluster.kill(1).await;
         }
-        cluster.until_missed().await;
+        cluster.until_failure_detected().await;
         let got = juliet.received().await;
-        assert_eq!((got.len(), ends(&got)), (2, 2), "{got:?}");
+        assert_eq!((got.len(), count_unavailable(&got)), (2, 2), "{got:?}");
         if !dies {
             cluster.network.fill(NodeId(2), NodeId(1), false);
-            cluster.until_missed().await;
-            assert_eq!(told(&mut juliet).await, "");
+            cluster.until_failure_detected().await;
+            assert_eq!(received_text(&mut juliet).await, "");
         }
     }
 }
@@ -112,8 +117,8 @@ async fn transferred_session_becomes_unavailable_only_when_its_new_node_fails() 
     let romeo = cluster.login(1, "romeo@example.com/orchard").await;
     romeo.send("<presence to='nurse@example.com/hall'/>").await;
     cluster.settle().await;
-    told(&mut juliet).await;
-    told(&mut nurse).await;
+    received_text(&mut juliet).await;
+    received_text(&mut nurse).await;
     let taker = &cluster.nodes[2].router.cluster;
     let to = taker.next_session();
     taker
@@ -121,12 +126,15 @@ async fn transferred_session_becomes_unavailable_only_when_its_new_node_fails() 
         .await
         .expect("the session is in the table");
     cluster.kill(1).await;
-    cluster.until_missed().await;
-    assert_eq!(told(&mut juliet).await + &told(&mut nurse).await, "");
+    cluster.until_failure_detected().await;
+    assert_eq!(
+        received_text(&mut juliet).await + &received_text(&mut nurse).await,
+        ""
+    );
     cluster.kill(2).await;
-    cluster.until_missed().await;
-    assert_eq!(told(&mut juliet).await, GONE);
-    assert_eq!(ends(&nurse.received().await), 1);
+    cluster.until_failure_detected().await;
+    assert_eq!(received_text(&mut juliet).await, GONE);
+    assert_eq!(count_unavailable(&nurse.received().await), 1);
 }
 
 /// A client on a partitioned node ends up with the same roster and block list as the others.
@@ -143,11 +151,11 @@ async fn pushes_missed_during_a_partition_are_sent_after_it() {
         .send("<iq type='get' id='b'><blocklist xmlns='urn:xmpp:blocking'/></iq>")
         .await;
     cluster.settle().await;
-    told(&mut romeo).await;
-    told(&mut idle).await;
-    cluster.cut_off(&[0]);
-    cluster.until_missed().await;
-    told(&mut romeo).await;
+    received_text(&mut romeo).await;
+    received_text(&mut idle).await;
+    cluster.partition(&[0]);
+    cluster.until_failure_detected().await;
+    received_text(&mut romeo).await;
     let set = |item: &str| {
         format!("<iq type='set' id='r'><query xmlns='jabber:iq:roster'>{item}</query></iq>")
     };
@@ -164,7 +172,7 @@ async fn pushes_missed_during_a_partition_are_sent_after_it() {
         .send(&format!("<iq type='set' id='p'>{block}</iq>"))
         .await;
     cluster.settle().await;
-    assert_eq!(told(&mut romeo).await, "");
+    assert_eq!(received_text(&mut romeo).await, "");
     cluster.network.heal();
     tokio::time::sleep(Duration::from_secs(10)).await;
     let got = romeo.received().await;
@@ -187,7 +195,7 @@ async fn pushes_missed_during_a_partition_are_sent_after_it() {
         "{got:?}"
     );
     assert!(
-        !told(&mut idle).await.contains("<iq"),
+        !received_text(&mut idle).await.contains("<iq"),
         "the client never requested the lists"
     );
     // Later pushes work as usual.
@@ -195,7 +203,7 @@ async fn pushes_missed_during_a_partition_are_sent_after_it() {
         .send(&set("<item jid='nurse@example.com' name='Nurse'/>"))
         .await;
     cluster.settle().await;
-    let got = told(&mut romeo).await;
+    let got = received_text(&mut romeo).await;
     assert_eq!(got.matches("name='Nurse'").count(), 1, "{got}");
 }
 
@@ -208,7 +216,7 @@ async fn client_that_changed_nodes_stays_available_despite_a_stale_table() {
     let mut juliet = cluster.login(3, "juliet@example.com/balcony").await;
     let romeo = cluster.login(1, "romeo@example.com/orchard").await;
     cluster.settle().await;
-    told(&mut juliet).await;
+    received_text(&mut juliet).await;
     // Juliet's node receives only from the third node, which is not the leader.
     let only_hears = |others: &[u32]| {
         cluster.network.heal();
@@ -226,7 +234,7 @@ async fn client_that_changed_nodes_stays_available_despite_a_stale_table() {
         again
     });
     tokio::time::sleep(Duration::from_millis(200)).await;
-    assert!(told(&mut juliet).await.contains("<show>chat"));
+    assert!(received_text(&mut juliet).await.contains("<show>chat"));
     only_hears(&[1]);
     tokio::time::sleep(Duration::from_millis(200)).await;
     let known = cluster.nodes[3]
@@ -235,9 +243,9 @@ async fn client_that_changed_nodes_stays_available_despite_a_stale_table() {
         .find(&crate::testing::bare(ROMEO));
     assert_eq!(known[0].session.node, NodeId(2), "the table is stale");
     cluster.network.heal();
-    cluster.until_missed().await;
-    assert_eq!(told(&mut juliet).await, "");
+    cluster.until_failure_detected().await;
+    assert_eq!(received_text(&mut juliet).await, "");
     shown.await.expect("a client").end().await;
-    cluster.until_missed().await;
-    assert_eq!(told(&mut juliet).await, GONE);
+    cluster.until_failure_detected().await;
+    assert_eq!(received_text(&mut juliet).await, GONE);
 }

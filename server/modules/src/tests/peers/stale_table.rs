@@ -11,12 +11,12 @@ use crate::testing::{Client, TestCluster, bare};
 
 const BALCONY: &str = "juliet@example.com/balcony";
 
-async fn told(client: &mut Client) -> String {
+async fn received_text(client: &mut Client) -> String {
     client.received().await.concat()
 }
 
 /// Ends the session in the background, as its own task would, because that waits for the table.
-fn goes(client: Client) {
+fn end_in_background(client: Client) {
     client.session.end(End::Closed);
     tokio::spawn(async move { client.end().await });
 }
@@ -24,7 +24,7 @@ fn goes(client: Client) {
 /// Exhausts every node's task limit for requests from other nodes.
 pub(crate) fn keep_busy(cluster: &TestCluster) {
     cluster
-        .arrivals
+        .receivers
         .iter()
         .for_each(|arrivals| while arrivals.spawn_bounded(std::future::pending()) {});
 }
@@ -44,14 +44,17 @@ async fn client_that_changed_nodes_during_a_partition_receives_messages_from_the
         let romeo = cluster.login(0, "romeo@example.com/orchard").await;
         let behind = cluster.login(0, BALCONY).await;
         cluster.settle().await;
-        cluster.cut_off(&[0]);
-        goes(behind);
+        cluster.partition(&[0]);
+        end_in_background(behind);
         if seconds > 0 {
-            cluster.until_missed().await;
+            cluster.until_failure_detected().await;
         }
         let mut juliet = cluster.login(1, BALCONY).await;
         cluster.settle().await;
-        assert_eq!(told(&mut juliet).await.matches("<body>").count(), 0);
+        assert_eq!(
+            received_text(&mut juliet).await.matches("<body>").count(),
+            0
+        );
         romeo
             .send(&format!(
                 "<message to='{BALCONY}' type='chat'><body>o speak</body></message>"
@@ -59,13 +62,13 @@ async fn client_that_changed_nodes_during_a_partition_receives_messages_from_the
             .await;
         tokio::time::sleep(Duration::from_secs(seconds)).await;
         assert_eq!(
-            told(&mut juliet).await.matches("<body>").count(),
+            received_text(&mut juliet).await.matches("<body>").count(),
             0,
             "not before the heal"
         );
         cluster.network.heal();
         tokio::time::sleep(Duration::from_secs(10)).await;
-        let got = told(&mut juliet).await;
+        let got = received_text(&mut juliet).await;
         assert_eq!(
             got.matches("<body>o speak").count(),
             1,
@@ -82,10 +85,10 @@ async fn message_between_two_partitioned_nodes_is_delivered_after_the_partition(
         let romeo = cluster.login(0, "romeo@example.com/orchard").await;
         let behind = cluster.login(1, BALCONY).await;
         cluster.settle().await;
-        cluster.cut_off(&[0, 1]);
-        goes(behind);
+        cluster.partition(&[0, 1]);
+        end_in_background(behind);
         if seconds > 0 {
-            cluster.until_missed().await;
+            cluster.until_failure_detected().await;
         }
         let mut juliet = cluster.login(2, BALCONY).await;
         cluster.settle().await;
@@ -95,7 +98,7 @@ async fn message_between_two_partitioned_nodes_is_delivered_after_the_partition(
         tokio::time::sleep(Duration::from_secs(seconds)).await;
         cluster.network.heal();
         tokio::time::sleep(Duration::from_secs(10)).await;
-        let got = told(&mut juliet).await;
+        let got = received_text(&mut juliet).await;
         assert_eq!(
             got.matches("<body>o speak").count(),
             1,
@@ -111,8 +114,8 @@ async fn backlog_from_a_partition_precedes_later_messages() {
     let cluster = TestCluster::new(3).await;
     let romeo = cluster.login(0, "romeo@example.com/orchard").await;
     let mut juliet = cluster.login(2, BALCONY).await;
-    cluster.cut_off(&[2]);
-    cluster.until_missed().await;
+    cluster.partition(&[2]);
+    cluster.until_failure_detected().await;
     let say = async |what: &str| {
         romeo
             .send(&format!(
@@ -138,7 +141,7 @@ async fn backlog_from_a_partition_precedes_later_messages() {
     }
     say("again").await;
     tokio::time::sleep(Duration::from_secs(10)).await;
-    let got = told(&mut juliet).await;
+    let got = received_text(&mut juliet).await;
     let at = |what: &str| {
         got.match_indices(&format!("<body>{what}</body>"))
             .map(|(at, _)| at)
@@ -157,18 +160,18 @@ async fn left_to_the_phone(cluster: &TestCluster, alone: &[usize], cut: Duration
     let behind = cluster.login(0, BALCONY).await;
     let mut phone = cluster.login(1, "juliet@example.com/phone").await;
     cluster.settle().await;
-    told(&mut phone).await;
-    alone.iter().for_each(|node| cluster.cut_off(&[*node]));
+    received_text(&mut phone).await;
+    alone.iter().for_each(|node| cluster.partition(&[*node]));
     romeo
         .send(&format!(
             "<message to='{BALCONY}' type='chat'><body>o speak</body></message>"
         ))
         .await;
-    goes(behind);
+    end_in_background(behind);
     tokio::time::sleep(cut).await;
     cluster.network.heal();
     tokio::time::sleep(Duration::from_secs(15)).await;
-    told(&mut phone).await
+    received_text(&mut phone).await
 }
 
 /// The session's end reaches the table late.
@@ -204,7 +207,7 @@ async fn presence_reaches_a_session_that_a_stale_table_shows_as_unavailable() {
     let mut juliet = cluster.nodes[1].bind(BALCONY).await;
     let mut unavailable = cluster.nodes[1].bind("juliet@example.com/chamber").await;
     cluster.settle().await;
-    cluster.cut_off(&[2]);
+    cluster.partition(&[2]);
     juliet.send("<presence/>").await;
     assert!(juliet.session.is_available());
     romeo
@@ -212,6 +215,12 @@ async fn presence_reaches_a_session_that_a_stale_table_shows_as_unavailable() {
         .await;
     cluster.network.heal();
     cluster.settle().await;
-    assert_eq!(told(&mut juliet).await.matches("<status>below").count(), 1);
-    assert_eq!(told(&mut unavailable).await, "");
+    assert_eq!(
+        received_text(&mut juliet)
+            .await
+            .matches("<status>below")
+            .count(),
+        1
+    );
+    assert_eq!(received_text(&mut unavailable).await, "");
 }

@@ -14,7 +14,7 @@ async fn cluster(save: Save) -> TestCluster {
     TestCluster::configured(2, save, |_| {}).await
 }
 
-async fn say(romeo: &Client, to: &str, more: &str) {
+async fn send_message(romeo: &Client, to: &str, more: &str) {
     romeo
         .send(&format!(
             "<message to='{to}' type='chat' id='1'><body>o speak</body>{more}</message>"
@@ -22,7 +22,7 @@ async fn say(romeo: &Client, to: &str, more: &str) {
         .await;
 }
 
-async fn times(client: &mut Client) -> usize {
+async fn count_received(client: &mut Client) -> usize {
     client
         .received()
         .await
@@ -45,13 +45,13 @@ async fn message_for_an_ending_session_is_stored_offline() {
             .await;
         cluster.settle().await;
         juliet.session.end(End::Lost);
-        say(&romeo, to, "").await;
+        send_message(&romeo, to, "").await;
         cluster.settle().await;
         juliet.end().await;
         let mut juliet = cluster.nodes[0].bind(BALCONY).await;
         juliet.send("<presence/>").await;
         cluster.settle().await;
-        assert_eq!(times(&mut juliet).await, 1, "{to} {priority}");
+        assert_eq!(count_received(&mut juliet).await, 1, "{to} {priority}");
     }
 }
 
@@ -61,7 +61,7 @@ async fn no_store_message_for_an_ending_session_is_bounced() {
     let mut romeo = cluster.login(0, "romeo@example.com/orchard").await;
     let juliet = cluster.login(1, BALCONY).await;
     juliet.session.end(End::Lost);
-    say(&romeo, BALCONY, NO_STORE).await;
+    send_message(&romeo, BALCONY, NO_STORE).await;
     cluster.settle().await;
     assert!(
         romeo
@@ -92,12 +92,12 @@ async fn message_acknowledged_on_another_node_is_not_redelivered() {
         } else {
             "juliet@example.com"
         };
-        say(&romeo, to, "").await;
+        send_message(&romeo, to, "").await;
         cluster.settle().await;
-        assert_eq!(times(&mut laptop).await, 1);
+        assert_eq!(count_received(&mut laptop).await, 1);
         phone.end().await;
         cluster.settle().await;
-        assert_eq!(times(&mut laptop).await, 0, "{first} {carbons}");
+        assert_eq!(count_received(&mut laptop).await, 0, "{first} {carbons}");
         assert_eq!(cluster.store.count_messages(), 0);
         assert!(romeo.received().await.is_empty());
     }
@@ -110,9 +110,9 @@ async fn message_is_not_bounced_if_a_session_on_another_node_received_it() {
         let mut romeo = cluster.login(0, "romeo@example.com/orchard").await;
         let phone = cluster.login(first, "juliet@example.com/phone").await;
         let mut laptop = cluster.login(1 - first, BALCONY).await;
-        say(&romeo, "juliet@example.com", NO_STORE).await;
+        send_message(&romeo, "juliet@example.com", NO_STORE).await;
         cluster.settle().await;
-        assert_eq!(times(&mut laptop).await, 1);
+        assert_eq!(count_received(&mut laptop).await, 1);
         phone.end().await;
         cluster.settle().await;
         assert!(romeo.received().await.is_empty(), "{first}");

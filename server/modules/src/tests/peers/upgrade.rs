@@ -12,7 +12,7 @@ const LIMIT: Duration = Duration::from_secs(20);
 
 /// Sends a message from a client on each node to one on the next, and asserts delivery and the
 /// cluster's version.
-async fn all_are_heard(cluster: &TestCluster, version: u8, what: &str) {
+async fn assert_delivery_between_nodes(cluster: &TestCluster, version: u8, what: &str) {
     let count = cluster.nodes.len();
     let mut clients: Vec<Client> = Vec::new();
     for node in 0..count {
@@ -54,18 +54,18 @@ async fn all_are_heard(cluster: &TestCluster, version: u8, what: &str) {
 
 #[tokio::test(start_paused = true)]
 async fn messages_are_delivered_during_and_after_a_rolling_upgrade() {
-    let mut cluster = TestCluster::reading(3, 1).await;
-    all_are_heard(&cluster, 1, "before").await;
+    let mut cluster = TestCluster::with_max_version(3, 1).await;
+    assert_delivery_between_nodes(&cluster, 1, "before").await;
     cluster.reads = READS;
     for node in 0..cluster.nodes.len() {
         cluster.kill(node).await;
-        cluster.until_missed().await;
+        cluster.until_failure_detected().await;
         cluster.restart(node).await;
         assert!(cluster.members[node].is_up_within(LIMIT).await, "{node}");
-        cluster.until_missed().await;
-        all_are_heard(&cluster, 1, &format!("mixed-{node}")).await;
+        cluster.until_failure_detected().await;
+        assert_delivery_between_nodes(&cluster, 1, &format!("mixed-{node}")).await;
     }
     assert_eq!(cluster.members[1].upgrade(LIMIT).await, Ok(READS));
     cluster.settle().await;
-    all_are_heard(&cluster, READS, "after").await;
+    assert_delivery_between_nodes(&cluster, READS, "after").await;
 }

@@ -7,7 +7,7 @@ use super::super::certificate::{FILE_MAX_BYTES, binding_hash};
 use super::*;
 
 /// Returns the startup errors for this pair, without the directory name.
-fn refusal(bench: &Bench, pair: meerkat_config::Certificate) -> String {
+fn refusal(bench: &Fixture, pair: meerkat_config::Certificate) -> String {
     let started = Tls::start(
         &settings(vec![pair]),
         &hosts(&["montague.example"]),
@@ -23,7 +23,7 @@ fn refusal(bench: &Bench, pair: meerkat_config::Certificate) -> String {
 
 #[test]
 fn invalid_pair_error_names_key_file_and_reason() {
-    let bench = Bench::new();
+    let bench = Fixture::new();
     let (crt, key) = bench.sign(&["montague.example"], &rcgen::PKCS_ECDSA_P256_SHA256);
     let (_, other_key) = bench.sign(&["montague.example"], &rcgen::PKCS_ECDSA_P256_SHA256);
     let cut = |pem: &str| pem[..pem.len() / 2].to_owned();
@@ -89,7 +89,7 @@ fn invalid_pair_error_names_key_file_and_reason() {
 
 #[test]
 fn missing_or_unreadable_file_is_reported() {
-    let bench = Bench::new();
+    let bench = Fixture::new();
     let mut pair = bench.pair("p", &["montague.example"]);
     fs::remove_file(&pair.key).unwrap();
     assert_eq!(
@@ -102,7 +102,7 @@ fn missing_or_unreadable_file_is_reported() {
 
 #[test]
 fn all_invalid_pairs_are_reported_at_once() {
-    let bench = Bench::new();
+    let bench = Fixture::new();
     let pairs = vec![
         bench.write("a", "", ""),
         bench.pair("b", &["montague.example"]),
@@ -131,7 +131,7 @@ fn all_invalid_pairs_are_reported_at_once() {
 
 #[test]
 fn unwritable_directory_is_reported() {
-    let bench = Bench::new();
+    let bench = Fixture::new();
     // A file in place of the directory causes a failure even for root.
     fs::write(bench.path("tls"), "").unwrap();
     let started = Tls::start(
@@ -225,7 +225,7 @@ fn rsa_pss_end_point_hash_follows_its_parameters() {
 
 #[tokio::test]
 async fn each_key_type_is_served_with_its_end_point_binding() {
-    let bench = Bench::new();
+    let bench = Fixture::new();
     for (kind, hash) in [
         (&rcgen::PKCS_ECDSA_P256_SHA256, &digest::SHA256),
         (&rcgen::PKCS_ECDSA_P384_SHA384, &digest::SHA256),
@@ -236,7 +236,7 @@ async fn each_key_type_is_served_with_its_end_point_binding() {
         let tls = bench.start(vec![bench.write("p", &crt, &key)]);
         let client = bench.client(rustls::DEFAULT_VERSIONS);
         let (near, far) = shake_hands(&tls, &client, "montague.example", None).await;
-        let expected = digest::digest(hash, &shown(&near.unwrap()))
+        let expected = digest::digest(hash, &peer_certificate(&near.unwrap()))
             .as_ref()
             .to_vec();
         // The hash depends on the CA's signature, ECDSA with SHA-256, and not on the key type.

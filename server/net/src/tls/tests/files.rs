@@ -3,7 +3,7 @@ use std::sync::Mutex;
 
 use rustls::version::TLS13;
 
-use super::super::watch::Patience;
+use super::super::watch::OnInvalidPair;
 use super::*;
 
 /// Runs a check and returns the lines that it logged.
@@ -31,8 +31,8 @@ fn logged<T>(check: impl FnOnce() -> T) -> (T, Vec<String>) {
     (result, text.lines().map(str::to_owned).collect())
 }
 
-fn is_shown(tls: &Tls, file: &Path) -> bool {
-    let choice = tls.choice.load();
+fn is_served(tls: &Tls, file: &Path) -> bool {
+    let choice = tls.selector.load();
     choice
         .choose(Some("montague.example"), None, |_| true)
         .certificate
@@ -43,7 +43,7 @@ fn is_shown(tls: &Tls, file: &Path) -> bool {
 
 #[tokio::test]
 async fn new_pair_is_loaded_and_open_connection_keeps_the_old_one() {
-    let bench = Bench::new();
+    let bench = Fixture::new();
     let pair = bench.pair("a", &["montague.example", "capulet.example"]);
     let old = der_of(&pair.certificate);
     let tls = bench.start(vec![pair.clone()]);
@@ -51,7 +51,7 @@ async fn new_pair_is_loaded_and_open_connection_keeps_the_old_one() {
     let (before, held) = shake_hands(&tls, &client, "montague.example", None).await;
 
     bench.pair("a", &["montague.example", "capulet.example"]);
-    let (seen, lines) = logged(|| tls.look(Patience::LookAgain));
+    let (seen, lines) = logged(|| tls.check_files(OnInvalidPair::Retry));
     assert!(seen);
     assert_eq!(lines.len(), 1, "{lines:?}");
     assert!(
@@ -62,24 +62,24 @@ async fn new_pair_is_loaded_and_open_connection_keeps_the_old_one() {
     let mut client = client;
     client.resumption = rustls::client::Resumption::disabled();
     let (after, _) = shake_hands(&tls, &client, "montague.example", None).await;
-    assert_eq!(shown(&before.unwrap()), old);
-    assert_eq!(shown(&after.unwrap()), der_of(&pair.certificate));
+    assert_eq!(peer_certificate(&before.unwrap()), old);
+    assert_eq!(peer_certificate(&after.unwrap()), der_of(&pair.certificate));
     drop(held);
 }
 
 #[test]
 fn an_unchanged_file_is_not_read_again() {
-    let bench = Bench::new();
+    let bench = Fixture::new();
     let tls = bench.start(vec![bench.pair("a", &["montague.example"])]);
-    let before = tls.choice.load_full();
-    let (seen, lines) = logged(|| tls.look(Patience::Refuse));
+    let before = tls.selector.load_full();
+    let (seen, lines) = logged(|| tls.check_files(OnInvalidPair::Refuse));
     assert!(seen && lines.is_empty());
-    assert!(Arc::ptr_eq(&before, &tls.choice.load_full()));
+    assert!(Arc::ptr_eq(&before, &tls.selector.load_full()));
 }
 
 #[test]
 fn invalid_pair_is_logged_once_and_the_old_one_stays() {
-    let bench = Bench::new();
+    let bench = Fixture::new();
     let pair = bench.pair("a", &["montague.example"]);
     let tls = bench.start(vec![pair.clone()]);
     fs::copy(&pair.certificate, bench.path("old.crt")).unwrap();
@@ -93,38 +93,38 @@ fn invalid_pair_is_logged_once_and_the_old_one_stays() {
     ] {
         fs::write(&pair.certificate, wrong).unwrap();
         // The first check logs nothing, since the other file may be about to change.
-        let (seen, lines) = logged(|| tls.look(Patience::LookAgain));
+        let (seen, lines) = logged(|| tls.check_files(OnInvalidPair::Retry));
         assert!(!seen && lines.is_empty(), "{lines:?}");
-        let (_, lines) = logged(|| tls.look(Patience::Refuse));
+        let (_, lines) = logged(|| tls.check_files(OnInvalidPair::Refuse));
         assert_eq!(lines.len(), 1, "{lines:?}");
         assert!(
             lines[0].contains(&*pair.certificate.to_string_lossy()),
             "{lines:?}"
         );
         assert!(lines[0].contains(reason), "{lines:?}");
-        assert!(is_shown(&tls, &bench.path("old.crt")));
+        assert!(is_served(&tls, &bench.path("old.crt")));
         // The error is not logged again until the file changes.
-        let (seen, lines) = logged(|| tls.look(Patience::Refuse));
+        let (seen, lines) = logged(|| tls.check_files(OnInvalidPair::Refuse));
         assert!(seen && lines.is_empty(), "{lines:?}");
     }
 
     fs::remove_file(&pair.certificate).unwrap();
-    let (_, lines) = logged(|| tls.look(Patience::Refuse));
+    let (_, lines) = logged(|| tls.check_files(OnInvalidPair::Refuse));
     assert!(
         lines.len() == 1 && lines[0].contains("cannot be read"),
         "{lines:?}"
     );
-    assert!(is_shown(&tls, &bench.path("old.crt")));
+    assert!(is_served(&tls, &bench.path("old.crt")));
 
     bench.pair("a", &["montague.example"]);
-    assert!(tls.look(Patience::LookAgain));
-    assert!(is_shown(&tls, &pair.certificate));
+    assert!(tls.check_files(OnInvalidPair::Retry));
+    assert!(is_served(&tls, &pair.certificate));
 }
 
 /// Kubernetes mounts a secret as symlinks to a directory that is replaced as a whole.
 #[test]
 fn replaced_symlink_is_detected() {
-    let bench = Bench::new();
+    let bench = Fixture::new();
     for (folder, size) in [("one", 0), ("two", 1)] {
         fs::create_dir(bench.path(folder)).unwrap();
         let (crt, key) = bench.sign(&["montague.example"], &rcgen::PKCS_ECDSA_P256_SHA256);
@@ -141,13 +141,13 @@ fn replaced_symlink_is_detected() {
     let tls = bench.start(vec![pair.clone()]);
     std::os::unix::fs::symlink("two", bench.path("next")).unwrap();
     fs::rename(bench.path("next"), &link).unwrap();
-    assert!(tls.look(Patience::LookAgain));
-    assert!(is_shown(&tls, &bench.path("two/tls.crt")));
+    assert!(tls.check_files(OnInvalidPair::Retry));
+    assert!(is_served(&tls, &bench.path("two/tls.crt")));
 }
 
 #[tokio::test(start_paused = true)]
 async fn watcher_detects_a_change_within_its_interval() {
-    let bench = Bench::new();
+    let bench = Fixture::new();
     let pair = bench.pair("a", &["montague.example"]);
     let tls = Arc::new(bench.start(vec![pair.clone()]));
     let watch = tokio::spawn(tls.clone().watch());
@@ -163,14 +163,14 @@ async fn watcher_detects_a_change_within_its_interval() {
     tokio::time::sleep(Duration::from_millis(5_500)).await;
     bench.pair("a", &["montague.example"]);
     tokio::time::sleep(Duration::from_millis(1_500)).await;
-    assert!(is_shown(&tls, &pair.certificate));
+    assert!(is_served(&tls, &pair.certificate));
     watch.abort();
 }
 
 /// A pending long interval must not delay a new, shorter one.
 #[tokio::test(start_paused = true)]
 async fn a_reload_changes_the_interval_at_once() {
-    let bench = Bench::new();
+    let bench = Fixture::new();
     let pair = bench.pair("a", &["montague.example"]);
     let rare = meerkat_config::Tls {
         watch_seconds: 86_400,
@@ -186,13 +186,13 @@ async fn a_reload_changes_the_interval_at_once() {
     );
     bench.pair("a", &["montague.example"]);
     tokio::time::sleep(Duration::from_secs(15)).await;
-    assert!(is_shown(&tls, &pair.certificate));
+    assert!(is_served(&tls, &pair.certificate));
     watch.abort();
 }
 
 #[test]
 fn reload_applies_pairs_and_hosts_and_reports_invalid_pairs() {
-    let bench = Bench::new();
+    let bench = Fixture::new();
     let a = bench.pair("a", &["montague.example"]);
     let tls = bench.start(vec![a.clone()]);
     fs::copy(&a.certificate, bench.path("old.crt")).unwrap();
@@ -210,7 +210,7 @@ fn reload_applies_pairs_and_hosts_and_reports_invalid_pairs() {
         1,
         "{lines:?}"
     );
-    assert!(is_shown(&tls, &bench.path("old.crt")));
+    assert!(is_served(&tls, &bench.path("old.crt")));
     let files = tls.certificates().into_iter().map(|status| status.file);
     assert_eq!(
         files.collect::<Vec<_>>(),
@@ -224,7 +224,7 @@ fn reload_applies_pairs_and_hosts_and_reports_invalid_pairs() {
             .len(),
         1
     );
-    assert!(is_shown(&tls, &bench.path("old.crt")));
+    assert!(is_served(&tls, &bench.path("old.crt")));
 
     // A pair that was removed from the configuration is dropped.
     assert!(
@@ -232,12 +232,12 @@ fn reload_applies_pairs_and_hosts_and_reports_invalid_pairs() {
             .is_empty()
     );
     assert_eq!(tls.certificates().len(), 1);
-    assert!(is_shown(&tls, &b.certificate));
+    assert!(is_served(&tls, &b.certificate));
 }
 
 #[test]
 fn expired_certificate_is_accepted_with_a_warning() {
-    let bench = Bench::new();
+    let bench = Fixture::new();
     let key = KeyPair::generate().unwrap();
     let mut parameters = CertificateParams::new(vec!["montague.example".to_owned()]).unwrap();
     parameters.not_before = rcgen::date_time_ymd(2001, 1, 1);
@@ -259,7 +259,7 @@ fn expired_certificate_is_accepted_with_a_warning() {
 
 #[test]
 fn a_pair_that_drops_a_served_domain_is_refused_until_another_covers_it() {
-    let bench = Bench::new();
+    let bench = Fixture::new();
     let (first, second) = (
         bench.pair("a", &["montague.example"]),
         bench.pair("b", &["capulet.example"]),
@@ -268,8 +268,8 @@ fn a_pair_that_drops_a_served_domain_is_refused_until_another_covers_it() {
     let tls = bench.start(vec![first.clone(), second.clone()]);
 
     bench.pair("a", &["www.example"]);
-    assert!(!tls.look(Patience::LookAgain));
-    let (_, lines) = logged(|| tls.look(Patience::Refuse));
+    assert!(!tls.check_files(OnInvalidPair::Retry));
+    let (_, lines) = logged(|| tls.check_files(OnInvalidPair::Refuse));
     assert!(
         lines[0].contains("is for www.example, and would leave montague.example without"),
         "{lines:?}"
@@ -281,22 +281,22 @@ fn a_pair_that_drops_a_served_domain_is_refused_until_another_covers_it() {
         1
     );
     let shown = tls
-        .choice
+        .selector
         .load()
         .choose(Some("montague.example"), None, |_| true)
         .clone();
     assert_eq!(shown.certificate.certified.cert[0], old);
 
     bench.pair("b", &["montague.example", "capulet.example"]);
-    assert!(tls.look(Patience::LookAgain));
-    assert!(is_shown(&tls, &second.certificate));
+    assert!(tls.check_files(OnInvalidPair::Retry));
+    assert!(is_served(&tls, &second.certificate));
     assert_eq!(tls.certificates()[0].names, ["www.example"]);
 }
 
 #[test]
 fn acme_overrides_the_self_signed_certificate_but_not_a_file() {
     use crate::tls::Source;
-    let bench = Bench::new();
+    let bench = Fixture::new();
     let sources = |tls: Tls, domains: &[&str]| {
         let issue = |domain: &&str| {
             let (chain, key) = bench.sign(&[domain], &rcgen::PKCS_ECDSA_P256_SHA256);

@@ -8,7 +8,7 @@ use super::*;
 
 #[tokio::test]
 async fn tls_1_3_channel_bindings_match_the_client() {
-    let bench = Bench::new();
+    let bench = Fixture::new();
     let tls = bench.start(vec![bench.pair("a", &["montague.example"])]);
     let (near, far) = shake_hands(&tls, &bench.client(&[&TLS13]), "montague.example", None).await;
     let (near, far) = (near.unwrap(), far.unwrap());
@@ -20,7 +20,7 @@ async fn tls_1_3_channel_bindings_match_the_client() {
         .export_keying_material([0; 32], b"EXPORTER-Channel-Binding", Some(b""))
         .unwrap();
     assert_eq!(far.info.exporter, Some(theirs));
-    let hash = digest::digest(&digest::SHA256, &shown(&near))
+    let hash = digest::digest(&digest::SHA256, &peer_certificate(&near))
         .as_ref()
         .to_vec();
     assert_eq!(far.info.server_end_point, Some(hash));
@@ -28,7 +28,7 @@ async fn tls_1_3_channel_bindings_match_the_client() {
 
 #[tokio::test]
 async fn tls_1_2_has_no_exporter() {
-    let bench = Bench::new();
+    let bench = Fixture::new();
     let tls = bench.start(vec![bench.pair("a", &["montague.example"])]);
     let (near, far) = shake_hands(&tls, &bench.client(&[&TLS12]), "montague.example", None).await;
     let (near, far) = (near.unwrap(), far.unwrap());
@@ -43,7 +43,7 @@ async fn tls_1_2_has_no_exporter() {
 
 #[tokio::test]
 async fn tls_1_2_is_rejected_if_minimum_is_1_3() {
-    let bench = Bench::new();
+    let bench = Fixture::new();
     let mut settings = settings(vec![bench.pair("a", &["montague.example"])]);
     settings.min_version = TlsVersion::Tls13;
     let tls = bench.start_with(&settings);
@@ -57,7 +57,7 @@ async fn tls_1_2_is_rejected_if_minimum_is_1_3() {
 /// XEP-0368 section 3, RFC 7301 section 3.2.
 #[tokio::test]
 async fn direct_tls_accepts_only_client_alpn_or_none() {
-    let bench = Bench::new();
+    let bench = Fixture::new();
     let tls = bench.start(vec![bench.pair("a", &["montague.example"])]);
     let mut client = bench.client(&[&TLS13]);
     for (offered, agreed) in [
@@ -88,7 +88,7 @@ async fn direct_tls_accepts_only_client_alpn_or_none() {
 /// A client that sends its first bytes in one segment with its Finished.
 #[tokio::test]
 async fn data_sent_with_the_handshake_is_buffered_in_the_connection() {
-    let bench = Bench::new();
+    let bench = Fixture::new();
     let tls = bench.start(vec![bench.pair("a", &["montague.example"])]);
     let (mut near, far) = sockets().await;
     let config = Arc::new(bench.client(&[&TLS13]));
@@ -112,7 +112,7 @@ async fn data_sent_with_the_handshake_is_buffered_in_the_connection() {
         near.write_all(&flight).await.unwrap();
         near
     };
-    let (_near, accepted) = tokio::join!(client, tls.accept(far, None, false, PATIENCE));
+    let (_near, accepted) = tokio::join!(client, tls.accept(far, None, false, TIMEOUT));
     let mut accepted = accepted.unwrap();
     let mut read = [0; 15];
     std::io::Read::read_exact(&mut accepted.connection.reader(), &mut read).unwrap();
@@ -121,7 +121,7 @@ async fn data_sent_with_the_handshake_is_buffered_in_the_connection() {
 
 #[tokio::test(start_paused = true)]
 async fn handshake_with_a_silent_client_times_out() {
-    let bench = Bench::new();
+    let bench = Fixture::new();
     let tls = bench.start(vec![bench.pair("a", &["montague.example"])]);
     let (_near, far) = sockets().await;
     let started = tokio::time::Instant::now();
@@ -132,17 +132,17 @@ async fn handshake_with_a_silent_client_times_out() {
 
 #[tokio::test]
 async fn non_tls_data_and_early_close_are_distinct_errors() {
-    let bench = Bench::new();
+    let bench = Fixture::new();
     let tls = bench.start(vec![bench.pair("a", &["montague.example"])]);
     let (mut near, far) = sockets().await;
     near.write_all(b"GET / HTTP/1.1\r\n\r\n").await.unwrap();
-    let accepted = tls.accept(far, None, true, PATIENCE).await;
+    let accepted = tls.accept(far, None, true, TIMEOUT).await;
     assert!(matches!(accepted, Err(AcceptError::Refused(_))));
 
     let (near, far) = sockets().await;
     drop(near);
     assert!(matches!(
-        tls.accept(far, None, true, PATIENCE).await,
+        tls.accept(far, None, true, TIMEOUT).await,
         Err(AcceptError::Closed)
     ));
 }

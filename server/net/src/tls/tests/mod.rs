@@ -27,22 +27,22 @@ use tokio_rustls::client::TlsStream;
 
 use super::{AcceptError, Accepted, Tls};
 
-const PATIENCE: Duration = Duration::from_secs(20);
+const TIMEOUT: Duration = Duration::from_secs(20);
 const SECRET: [u8; 32] = [42; 32];
 
 /// A temporary directory for certificates, and the CA that signs them.
-struct Bench {
+struct Fixture {
     folder: TempDir,
     authority: CertifiedIssuer<'static, KeyPair>,
 }
 
-impl Bench {
-    fn new() -> Bench {
+impl Fixture {
+    fn new() -> Fixture {
         let mut parameters = CertificateParams::default();
         parameters.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
         let authority =
             CertifiedIssuer::self_signed(parameters, KeyPair::generate().unwrap()).unwrap();
-        Bench {
+        Fixture {
             folder: tempfile::tempdir().unwrap(),
             authority,
         }
@@ -160,7 +160,7 @@ async fn connect(
     let connector = TlsConnector::from(Arc::new(client.clone()));
     tokio::join!(
         connector.connect(name, near),
-        tls.accept(far, to, direct, PATIENCE)
+        tls.accept(far, to, direct, TIMEOUT)
     )
 }
 
@@ -175,7 +175,7 @@ async fn sockets() -> (TcpStream, TcpStream) {
 }
 
 /// Returns the certificate that the server presented.
-fn shown(stream: &TlsStream<TcpStream>) -> CertificateDer<'static> {
+fn peer_certificate(stream: &TlsStream<TcpStream>) -> CertificateDer<'static> {
     stream.get_ref().1.peer_certificates().unwrap()[0]
         .clone()
         .into_owned()

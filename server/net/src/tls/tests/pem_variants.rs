@@ -43,7 +43,7 @@ fn variants(first: &str, second: &str) -> Vec<(&'static str, Vec<u8>)> {
 
 #[test]
 fn every_variant_is_read_as_the_clean_file() {
-    let bench = Bench::new();
+    let bench = Fixture::new();
     let (leaf, key) = bench.sign(&["montague.example"], &rcgen::PKCS_ECDSA_P256_SHA256);
     let authority = bench.authority.pem();
     let pair = bench.write("p", &leaf, &key);
@@ -56,7 +56,7 @@ fn every_variant_is_read_as_the_clean_file() {
         fs::write(&pair.key, key_file).unwrap();
         let tls = bench.start(vec![pair.clone()]);
         assert_eq!(
-            tls.choice.load().identities[0].certificate.certified.cert,
+            tls.selector.load().identities[0].certificate.certified.cert,
             chain,
             "{name}"
         );
@@ -73,7 +73,7 @@ fn every_variant_is_read_as_the_clean_file() {
 
 #[test]
 fn a_certificate_that_is_commented_out_is_not_trusted() {
-    let (kept, removed) = (Bench::new().authority, Bench::new().authority.pem());
+    let (kept, removed) = (Fixture::new().authority, Fixture::new().authority.pem());
     let every_line = removed
         .lines()
         .map(|line| format!("# {line}\n"))
@@ -88,7 +88,7 @@ fn a_certificate_that_is_commented_out_is_not_trusted() {
 
 #[test]
 fn a_damaged_second_certificate_is_an_error_with_its_line() {
-    let authority = Bench::new().authority;
+    let authority = Fixture::new().authority;
     let good = authority.pem();
     let (line, lines) = (good.lines().count() + 1, good.lines().collect::<Vec<_>>());
     let without = |at: usize| [&lines[..at], &lines[at + 1..]].concat().join("\n");
@@ -138,7 +138,7 @@ fn a_damaged_second_certificate_is_an_error_with_its_line() {
 
 #[test]
 fn a_chain_in_the_wrong_order_is_not_blamed_on_the_key() {
-    let bench = Bench::new();
+    let bench = Fixture::new();
     let (leaf, key) = bench.sign(&["montague.example"], &rcgen::PKCS_ECDSA_P256_SHA256);
     let pair = bench.write("p", &format!("{}{leaf}", bench.authority.pem()), &key);
     let started = Tls::start(

@@ -18,7 +18,7 @@ async fn kind(tls: &Tls, client: &ClientConfig) -> HandshakeKind {
 
 #[tokio::test]
 async fn client_resumes_repeatedly_with_tickets() {
-    let bench = Bench::new();
+    let bench = Fixture::new();
     let tls = bench.start(vec![bench.pair("a", &["montague.example"])]);
     for version in [&TLS12, &TLS13] {
         let client = bench.client(&[version]);
@@ -35,7 +35,7 @@ async fn client_resumes_repeatedly_with_tickets() {
 
 #[tokio::test]
 async fn resumed_connection_has_same_end_point_and_new_exporter() {
-    let bench = Bench::new();
+    let bench = Fixture::new();
     let tls = bench.start(vec![bench.pair("a", &["montague.example"])]);
     let client = bench.client(&[&TLS13]);
     let (first, accepted) = shake_hands(&tls, &client, "montague.example", None).await;
@@ -58,7 +58,7 @@ async fn resumed_connection_has_same_end_point_and_new_exporter() {
 
 #[tokio::test]
 async fn resumption_on_another_node_requires_the_same_secret() {
-    let bench = Bench::new();
+    let bench = Fixture::new();
     let settings = settings(vec![bench.pair("a", &["montague.example"])]);
     let node = |secret| {
         Tls::start(
@@ -79,19 +79,19 @@ async fn resumption_on_another_node_requires_the_same_secret() {
 
 #[tokio::test]
 async fn new_certificate_forces_a_full_handshake() {
-    let bench = Bench::new();
+    let bench = Fixture::new();
     let tls = bench.start(vec![bench.pair("a", &["montague.example"])]);
     let client = bench.client(&[&TLS13]);
     assert_eq!(kind(&tls, &client).await, HandshakeKind::Full);
     bench.pair("a", &["montague.example"]);
-    assert!(tls.look(super::super::watch::Patience::Refuse));
+    assert!(tls.check_files(super::super::watch::OnInvalidPair::Refuse));
     assert_eq!(kind(&tls, &client).await, HandshakeKind::Full);
     assert_eq!(kind(&tls, &client).await, HandshakeKind::Resumed);
 }
 
 #[tokio::test]
 async fn disabling_tickets_disables_resumption() {
-    let bench = Bench::new();
+    let bench = Fixture::new();
     let mut settings = settings(vec![bench.pair("a", &["montague.example"])]);
     settings.session_tickets = false;
     let tls = bench.start_with(&settings);
@@ -105,7 +105,7 @@ async fn disabling_tickets_disables_resumption() {
 
 #[tokio::test]
 async fn handshake_issues_one_ticket() {
-    let bench = Bench::new();
+    let bench = Fixture::new();
     let tls = bench.start(vec![bench.pair("a", &["montague.example"])]);
     let (near, far) = shake_hands(&tls, &bench.client(&[&TLS13]), "montague.example", None).await;
     let mut near = near.unwrap();

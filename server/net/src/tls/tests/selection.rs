@@ -5,7 +5,7 @@ use super::*;
 
 #[tokio::test]
 async fn sni_overrides_to_and_to_overrides_the_default() {
-    let bench = Bench::new();
+    let bench = Fixture::new();
     let montague = bench.pair("montague", &["montague.example", "unknown.example"]);
     let capulet = bench.pair("capulet", &["capulet.example", "unknown.example"]);
     let (montague_der, capulet_der) = (der_of(&montague.certificate), der_of(&capulet.certificate));
@@ -18,7 +18,7 @@ async fn sni_overrides_to_and_to_overrides_the_default() {
             ("capulet.example", None, &capulet_der),
         ] {
             let (near, _) = shake_hands(&tls, &client, name, to).await;
-            assert_eq!(&shown(&near.unwrap()), expected, "{name} {to:?}");
+            assert_eq!(&peer_certificate(&near.unwrap()), expected, "{name} {to:?}");
         }
     }
 
@@ -31,7 +31,7 @@ async fn sni_overrides_to_and_to_overrides_the_default() {
         (None, &montague_der),
     ] {
         let (near, far) = shake_hands(&tls, &client, "unknown.example", to).await;
-        assert_eq!(&shown(&near.unwrap()), expected, "{to:?}");
+        assert_eq!(&peer_certificate(&near.unwrap()), expected, "{to:?}");
         assert_eq!(far.unwrap().sni, None);
     }
 }
@@ -40,7 +40,7 @@ async fn sni_overrides_to_and_to_overrides_the_default() {
 /// 1.2, its cipher suites.
 #[tokio::test]
 async fn client_gets_the_first_certificate_that_it_supports() {
-    let bench = Bench::new();
+    let bench = Fixture::new();
     let modern = bench.pair("modern", &["capulet.example"]);
     let (certificate, key) = bench.sign(&["capulet.example"], &rcgen::PKCS_RSA_SHA256);
     let classic = bench.write("classic", &certificate, &key);
@@ -54,13 +54,13 @@ async fn client_gets_the_first_certificate_that_it_supports() {
             let client = client_of_one_kind(root.clone(), version, key);
             for tls in [&ecdsa_first, &rsa_first] {
                 let (near, _) = shake_hands(tls, &client, "capulet.example", None).await;
-                assert_eq!(&shown(&near.unwrap()), only, "{key} {version:?}");
+                assert_eq!(&peer_certificate(&near.unwrap()), only, "{key} {version:?}");
             }
         }
         let both = bench.client(&[version]);
         for (tls, first) in [(&ecdsa_first, &modern_der), (&rsa_first, &classic_der)] {
             let (near, _) = shake_hands(tls, &both, "capulet.example", None).await;
-            assert_eq!(&shown(&near.unwrap()), first, "{version:?}");
+            assert_eq!(&peer_certificate(&near.unwrap()), first, "{version:?}");
         }
     }
 }
@@ -88,7 +88,7 @@ fn client_of_one_kind(
 
 #[test]
 fn the_default_is_the_certificate_of_the_first_served_domain() {
-    let bench = Bench::new();
+    let bench = Fixture::new();
     let tls = bench.start(vec![
         bench.pair("b", &["capulet.example"]),
         bench.pair("a", &["montague.example"]),
@@ -98,7 +98,7 @@ fn the_default_is_the_certificate_of_the_first_served_domain() {
 
 #[test]
 fn configured_hosts_override_certificate_names() {
-    let bench = Bench::new();
+    let bench = Fixture::new();
     let mut wide = bench.pair(
         "wide",
         &["capulet.example", "montague.example", "chat.example"],
@@ -115,7 +115,7 @@ fn configured_hosts_override_certificate_names() {
 /// RFC 6125 section 6.4.3.
 #[test]
 fn wildcard_matches_one_label() {
-    let bench = Bench::new();
+    let bench = Fixture::new();
     let tls = bench.start(vec![
         bench.pair("first", &["montague.example"]),
         bench.pair("wild", &["*.capulet.example"]),
@@ -129,7 +129,7 @@ fn wildcard_matches_one_label() {
 
 #[test]
 fn names_are_compared_in_lower_case_ascii() {
-    let bench = Bench::new();
+    let bench = Fixture::new();
     let tls = bench.start(vec![
         bench.pair("first", &["montague.example"]),
         bench.pair("second", &["XN--Mnchen-3ya.example"]),
@@ -162,7 +162,7 @@ fn names_without_an_ascii_form_do_not_panic() {
 }
 
 fn file(tls: &Tls, name: Option<&str>) -> String {
-    let choice = tls.choice.load();
+    let choice = tls.selector.load();
     let by_sni = choice.choose(name, None, |_| true).certificate.file.clone();
     let by_to = choice.choose(None, name, |_| true).certificate.file.clone();
     assert_eq!(by_sni, by_to);

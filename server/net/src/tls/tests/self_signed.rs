@@ -3,7 +3,7 @@ use std::os::unix::fs::PermissionsExt;
 use rustls::version::TLS13;
 
 use super::super::self_signed::{ensure, files, serves};
-use super::super::watch::Patience;
+use super::super::watch::OnInvalidPair;
 use super::*;
 
 const DAY: u64 = 86_400;
@@ -55,7 +55,7 @@ async fn certificate_is_generated_for_all_domains_and_reused() {
     let client = client(made.clone(), &[&TLS13]);
     for name in ["montague.example", "xn--mnchen-3ya.example", "127.0.0.1"] {
         let (near, _) = shake_hands(&tls, &client, name, None).await;
-        assert_eq!(shown(&near.unwrap()), made);
+        assert_eq!(peer_certificate(&near.unwrap()), made);
     }
     start();
     assert_eq!(der_of(&files.certificate), made);
@@ -106,11 +106,11 @@ fn expiring_certificate_is_renewed_at_run_time() {
         )
         .unwrap()
     );
-    assert!(tls.look(Patience::Refuse));
+    assert!(tls.check_files(OnInvalidPair::Refuse));
     let old = tls.certificates()[0].expires;
     assert!(old < (now + 30 * DAY) as i64);
 
-    assert!(tls.look(Patience::Refuse));
+    assert!(tls.check_files(OnInvalidPair::Refuse));
     assert!(tls.certificates()[0].expires > (now + 360 * DAY) as i64);
 }
 

@@ -26,7 +26,7 @@ use std::time::Duration;
 
 use aws_lc_rs::hmac;
 use futures_util::future::join_all;
-use meerkat_storage::cache::{Look, Token};
+use meerkat_storage::cache::{Lookup, Token};
 use meerkat_storage::{Cache, Store};
 use tokio::sync::Semaphore;
 use tokio::time::Instant;
@@ -36,7 +36,7 @@ use super::cache_switch::{CacheSwitch, Epoch, SwitchedOff};
 use super::{AccountInfo, record};
 
 /// How long a change retries a slow cache before it disables the cache on all nodes.
-const PATIENCE: Duration = Duration::from_millis(250);
+const RETRY_TIMEOUT: Duration = Duration::from_millis(250);
 /// Delay between attempts to reach the cache or the database.
 const PAUSE: Duration = Duration::from_millis(10);
 /// Minimum time for which an account is not cached after an unfinished change: the changing node
@@ -45,21 +45,21 @@ const BEGUN_LIFETIME: Duration = Duration::from_secs(60);
 /// Delay between attempts to repeat the begin of a change whose commit got no reply.
 const RETRY: Duration = Duration::from_millis(500);
 /// Maximum number of unanswered changes whose repeated begin has not reached the cache yet.
-const UNANSWERED_MOST: usize = 1_000;
+const MAX_UNANSWERED: usize = 1_000;
 /// How long an entry may outlive its nominal lifetime because its put was delayed.
 const SLACK: Duration = Duration::from_secs(30);
 
 /// This node's client of the shared account cache.
 pub struct SharedAccounts {
     cache: Arc<dyn Cache>,
-    agreement: Arc<CacheSwitch>,
+    switch: Arc<CacheSwitch>,
     /// The HMAC key with which JIDs are hashed into cache keys.
     key: hmac::Key,
     lifetime: Duration,
     /// Lifetime of an open change. By then the database has aborted any hung statement, and any
     /// transaction whose client has disconnected.
     begun_lifetime: Duration,
-    largest_bytes: usize,
+    max_record_bytes: usize,
     unanswered: Arc<Semaphore>,
 }
 
@@ -71,19 +71,19 @@ pub struct Stamp {
 }
 
 /// The result of a lookup in the shared cache.
-pub enum Found {
+pub enum SharedLookup {
     /// The caller's version is current.
-    Same,
+    Unchanged,
     /// A hit: the account (`None` if it does not exist) and its version.
-    There(Option<AccountInfo>, Stamp),
+    Hit(Option<AccountInfo>, Stamp),
     /// A miss. The caller may read the database and put the result with this stamp.
-    Absent(Stamp),
+    Miss(Stamp),
     /// The caller must read the database, and must not cache the result.
-    Nowhere,
+    Bypass,
 }
 
 /// A change that has been begun but not ended.
-pub struct Begun {
+pub struct OpenChange {
     change: Token,
     keys: Vec<String>,
     /// Set if the begin did not reach the cache, so that the cache was disabled instead.
@@ -105,60 +105,61 @@ impl SharedAccounts {
         largest_bytes: usize,
     ) -> Arc<SharedAccounts> {
         let agreement = CacheSwitch::new(store, cache.clone());
-        tokio::spawn(CacheSwitch::keep(agreement.clone()));
+        tokio::spawn(CacheSwitch::run(agreement.clone()));
         let key = hmac::Key::new(hmac::HMAC_SHA256, secret);
         let begun_lifetime = BEGUN_LIFETIME.max(statement_limit * 2);
-        let unanswered = Arc::new(Semaphore::new(UNANSWERED_MOST));
+        let unanswered = Arc::new(Semaphore::new(MAX_UNANSWERED));
         Arc::new(SharedAccounts {
             cache,
-            agreement,
+            switch: agreement,
             key,
             lifetime,
             begun_lifetime,
-            largest_bytes,
+            max_record_bytes: largest_bytes,
             unanswered,
         })
     }
 
     /// Returns whether the cache is currently in use.
     pub fn is_used(&self) -> bool {
-        self.agreement
+        self.switch
             .epoch()
             .is_some_and(|epoch| self.cache.identity() == Some(epoch.identity))
     }
 
     /// Looks up an account. `known` is the version that the caller has cached locally.
-    pub async fn look(&self, jid: &BareJid, known: Option<Stamp>) -> Found {
-        let Some(epoch) = self.agreement.epoch() else {
-            return Found::Nowhere;
+    pub async fn lookup(&self, jid: &BareJid, known: Option<Stamp>) -> SharedLookup {
+        let Some(epoch) = self.switch.epoch() else {
+            return SharedLookup::Bypass;
         };
         let known = known
             .filter(|known| known.epoch == epoch)
             .map(|known| known.version);
         let looked = self
             .cache
-            .look(epoch.identity, epoch.token, &self.key(jid), known)
+            .lookup(epoch.identity, epoch.token, &self.key(jid), known)
             .await;
         // The result is valid only within its epoch.
-        if self.agreement.epoch() != Some(epoch) {
-            return Found::Nowhere;
+        if self.switch.epoch() != Some(epoch) {
+            return SharedLookup::Bypass;
         }
         match looked {
-            Ok(Look::Same) => Found::Same,
-            Ok(Look::Value(version, record)) => match record::read(jid, &record) {
-                Some(info) => Found::There(info, Stamp { epoch, version }),
-                None => Found::Nowhere,
+            Ok(Lookup::Unchanged) => SharedLookup::Unchanged,
+            Ok(Lookup::Value(version, record)) => match record::read(jid, &record) {
+                Some(info) => SharedLookup::Hit(info, Stamp { epoch, version }),
+                None => SharedLookup::Bypass,
             },
-            Ok(Look::Absent(version)) => Found::Absent(Stamp { epoch, version }),
-            Ok(Look::Changing) | Err(_) => Found::Nowhere,
+            Ok(Lookup::Absent(version)) => SharedLookup::Miss(Stamp { epoch, version }),
+            Ok(Lookup::Changing) | Err(_) => SharedLookup::Bypass,
         }
     }
 
-    /// Caches an account that was read from the database after `Found::Absent` returned `stamp`.
+    /// Caches an account that was read from the database after `SharedLookup::Miss` returned
+    /// `stamp`.
     pub async fn put(&self, jid: &BareJid, info: Option<&AccountInfo>, stamp: Stamp) {
         let Stamp { epoch, version } = stamp;
         let record =
-            Some(record::write(jid, info)).filter(|record| record.len() <= self.largest_bytes);
+            Some(record::write(jid, info)).filter(|record| record.len() <= self.max_record_bytes);
         let key = self.key(jid);
         let put = self.cache.put(
             epoch.identity,
@@ -173,27 +174,27 @@ impl SharedAccounts {
     }
 
     /// Begins a change of these accounts. Call it before the commit.
-    pub async fn begin(&self, accounts: &[BareJid]) -> Begun {
+    pub async fn begin(&self, accounts: &[BareJid]) -> OpenChange {
         let keys: Vec<String> = accounts.iter().map(|jid| self.key(jid)).collect();
         let change = Token(rand::random());
-        let mut begun = Begun {
+        let mut begun = OpenChange {
             change,
             keys,
             hold: None,
         };
         // While this node holds the cache disabled, the cache need not be notified.
-        if self.agreement.holds().await || !patiently(|| self.send_begin(&begun)).await {
+        if self.switch.holds().await || !with_retries(|| self.send_begin(&begun)).await {
             // If the database is unreachable, the change itself will fail too.
-            begun.hold = self.agreement.hold().await.ok();
+            begun.hold = self.switch.hold().await.ok();
         }
         begun
     }
 
     /// Ends a change that was or may have been committed. Call it before the change is announced.
     /// `more` lists further accounts that the commit turned out to change.
-    pub async fn end(&self, mut begun: Begun, more: &[BareJid]) {
+    pub async fn end(&self, mut begun: OpenChange, more: &[BareJid]) {
         if let Some(hold) = begun.hold
-            && self.agreement.still_holds(hold).await
+            && self.switch.still_holds(hold).await
         {
             return;
         }
@@ -204,10 +205,10 @@ impl SharedAccounts {
             return;
         }
         let give_up = Instant::now() + self.lifetime + SLACK;
-        if patiently(|| self.send_end(&begun)).await {
+        if with_retries(|| self.send_end(&begun)).await {
             return;
         }
-        while !self.send_end(&begun).await && self.agreement.hold().await.is_err() {
+        while !self.send_end(&begun).await && self.switch.hold().await.is_err() {
             if Instant::now() > give_up {
                 tracing::error!(
                     "cache invalidation timed out: Redis and the database are unreachable"
@@ -221,7 +222,7 @@ impl SharedAccounts {
     /// Handles a change whose commit got no reply and may still apply. Its accounts must not be
     /// cached until that is no longer possible. The write may have outlasted the open change, so
     /// the begin is repeated. The cache stays disabled until that succeeds.
-    pub fn unanswered(self: &Arc<Self>, begun: Begun) {
+    pub fn unanswered(self: &Arc<Self>, begun: OpenChange) {
         let Ok(place) = self.unanswered.clone().try_acquire_owned() else {
             tracing::error!(
                 "too many unanswered account changes: the shared cache may be temporarily stale"
@@ -232,20 +233,20 @@ impl SharedAccounts {
         tokio::spawn(async move {
             let _place = place;
             let give_up = Instant::now() + this.begun_lifetime;
-            while !patiently(|| this.send_begin(&begun)).await && Instant::now() < give_up {
-                let _ = this.agreement.hold().await;
+            while !with_retries(|| this.send_begin(&begun)).await && Instant::now() < give_up {
+                let _ = this.switch.hold().await;
                 tokio::time::sleep(RETRY).await;
             }
         });
     }
 
-    async fn send_begin(&self, begun: &Begun) -> bool {
+    async fn send_begin(&self, begun: &OpenChange) -> bool {
         let Some(identity) = self.cache.identity() else {
             return false;
         };
         let begin = async |key: &String| {
             self.cache
-                .begin(identity, key, begun.change, self.begun_lifetime)
+                .begin_change(identity, key, begun.change, self.begun_lifetime)
                 .await
                 .is_ok()
         };
@@ -253,17 +254,22 @@ impl SharedAccounts {
     }
 
     /// Sends the end to the cache, and verifies that no other cache is the enabled one.
-    async fn send_end(&self, begun: &Begun) -> bool {
+    async fn send_end(&self, begun: &OpenChange) -> bool {
         let Some(identity) = self.cache.identity() else {
             return false;
         };
-        let end = async |key: &String| self.cache.end(identity, key, begun.change).await.is_ok();
+        let end = async |key: &String| {
+            self.cache
+                .end_change(identity, key, begun.change)
+                .await
+                .is_ok()
+        };
         if !all(begun.keys.iter().map(end)).await {
             return false;
         }
-        match self.agreement.epoch() {
+        match self.switch.epoch() {
             Some(epoch) => epoch.identity == identity,
-            None => match self.agreement.epoch_now().await {
+            None => match self.switch.epoch_now().await {
                 Ok(Some(epoch)) => epoch.identity == identity,
                 // The cache is disabled, so any later put was read after the commit.
                 Ok(None) => true,
@@ -287,11 +293,11 @@ async fn all(asked: impl Iterator<Item = impl Future<Output = bool>>) -> bool {
     join_all(asked).await.into_iter().all(|is| is)
 }
 
-/// Retries an idempotent command for up to `PATIENCE`. Returns whether it succeeded.
-async fn patiently<F: Future<Output = bool>>(say: impl Fn() -> F) -> bool {
+/// Retries an idempotent command for up to `RETRY_TIMEOUT`. Returns whether it succeeded.
+async fn with_retries<F: Future<Output = bool>>(say: impl Fn() -> F) -> bool {
     let began = Instant::now();
     while !say().await {
-        if began.elapsed() > PATIENCE {
+        if began.elapsed() > RETRY_TIMEOUT {
             return false;
         }
         tokio::time::sleep(PAUSE).await;

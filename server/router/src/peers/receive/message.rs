@@ -7,9 +7,9 @@ use xmpp_core::BareJid;
 
 use super::PeerReceiver;
 use crate::Router;
-use crate::hooks::{Delivered, Given, RecipientSide, SenderSide};
+use crate::hooks::{Delivered, DeliveredSession, RecipientSide, SenderSide};
 use crate::peers::RemoteDelivery;
-use crate::session::{Delivery, Put, Session};
+use crate::session::{Delivery, PutResult, Session};
 
 impl PeerReceiver {
     /// Puts the message into local mailboxes, calls the hooks, and reroutes it if a session did not
@@ -27,12 +27,16 @@ impl PeerReceiver {
         };
         let delivery =
             Arc::new(Delivery::saved(stanza, message.time, message.saved).traced(span.context()));
-        router.acknowledge_if_remote(&delivery, message.given.iter().copied());
-        let mut given: SmallVec<[Given; 4]> = SmallVec::new();
+        router.acknowledge_if_remote(&delivery, message.delivered_to.iter().copied());
+        let mut given: SmallVec<[DeliveredSession; 4]> = SmallVec::new();
         let mut outcomes: SmallVec<[Outcome; 4]> = SmallVec::new();
-        for id in message.given.iter().filter(|id| id.node == router.node) {
+        for id in message
+            .delivered_to
+            .iter()
+            .filter(|id| id.node == router.node)
+        {
             let session = router.sessions.find(*id);
-            given.extend(session.iter().map(|session| Given {
+            given.extend(session.iter().map(|session| DeliveredSession {
                 session: *id,
                 jid: session.jid.clone(),
             }));
@@ -40,7 +44,7 @@ impl PeerReceiver {
         }
         let (is_missed, is_given) = (
             outcomes.contains(&Outcome::Gone),
-            outcomes.contains(&Outcome::Given),
+            outcomes.contains(&Outcome::Delivered),
         );
         // No session has the message, and it is not saved. Its carbons are created when it is
         // saved.
@@ -65,7 +69,7 @@ impl PeerReceiver {
         router: &Arc<Router>,
         message: &RemoteDelivery,
         delivery: &Arc<Delivery>,
-        mut given: SmallVec<[Given; 4]>,
+        mut given: SmallVec<[DeliveredSession; 4]>,
         is_hidden: bool,
     ) {
         let recipients = message
@@ -75,11 +79,11 @@ impl PeerReceiver {
         let recipients = recipients.as_deref().unwrap_or_default();
         // Only the session table has the JIDs of sessions on other nodes, and of local ones that
         // have ended.
-        if message.recipient.is_some() && given.len() < message.given.len() {
+        if message.recipient.is_some() && given.len() < message.delivered_to.len() {
             given = recipients
                 .iter()
-                .filter(|e| message.given.contains(&e.session))
-                .map(Given::of)
+                .filter(|e| message.delivered_to.contains(&e.session))
+                .map(DeliveredSession::of)
                 .collect();
         }
         let sender = message
@@ -107,7 +111,7 @@ impl PeerReceiver {
                 in_archive: message.in_senders_archive,
             },
             original: message.recipient.is_some().then_some(delivery),
-            given: &given,
+            delivered_to: &given,
             entered_here: false,
             ..Delivered::new(&delivery.stanza, delivery.time)
         };
@@ -115,7 +119,7 @@ impl PeerReceiver {
         // ended.
         let is_for_recipient = || {
             message
-                .given
+                .delivered_to
                 .iter()
                 .any(|session| session.node == router.node)
                 || delivered
@@ -165,7 +169,7 @@ impl PeerReceiver {
 /// The result of delivering a message to one session.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Outcome {
-    Given,
+    Delivered,
     /// The session reads its backlog instead, because only the store can tell whether the message
     /// is still pending.
     InBacklog,
@@ -192,11 +196,11 @@ fn put(
         .saved
         .is_some_and(|id| session.may_have_forgotten(id))
     {
-        router.give_backlog(&session);
+        router.deliver_backlog(&session);
         return Outcome::InBacklog;
     }
     match session.put(delivery.clone()) {
-        Put::Put => Outcome::Given,
+        PutResult::Accepted => Outcome::Delivered,
         _ => Outcome::Gone,
     }
 }

@@ -11,15 +11,15 @@ use meerkat_base::time::Millis;
 use tokio::sync::Semaphore;
 use xmpp_core::{BareJid, Jid, Kind, Stanza, Type};
 
-use super::{Audience, Number, PeerMessage, PeerReply, PeerRequest, SessionLocation};
+use super::{Audience, PeerMessage, PeerReply, PeerRequest, SessionLocation, SessionNumber};
 use crate::Router;
 use crate::message::unavailable;
-use crate::session::{Delivery, Put, Session, Wants};
+use crate::session::{Delivery, PutResult, Session, Wants};
 
 /// Maximum concurrent tasks for requests and undelivered stanzas.
 const TASKS: usize = 4_096;
 /// How long this node may take to apply the log from another node's failure to its return.
-const READ_ON: Duration = Duration::from_secs(1);
+const LOG_CATCH_UP: Duration = Duration::from_secs(1);
 
 /// The receiving end of the links. Created before the router, which is attached later.
 pub struct PeerReceiver {
@@ -93,7 +93,7 @@ impl MessageReceiver for PeerReceiver {
                 let mut is_told = false;
                 router.apply_presence(from, boot, &stanza, is_end, || {
                     is_told = true;
-                    show_presence(&router, &stanza, time, &to);
+                    deliver_presence(&router, &stanza, time, &to);
                 });
                 // Recipients that also had directed presence must not receive the unavailable
                 // presence again.
@@ -116,7 +116,7 @@ impl MessageReceiver for PeerReceiver {
             } => router.push_to_local(&owner, step, &payload),
             PeerMessage::SendBacklog { session } => {
                 if let Some(session) = router.session_numbered(session) {
-                    router.give_backlog(&session);
+                    router.deliver_backlog(&session);
                 }
             }
             PeerMessage::ForgetDirected { session, to } => {
@@ -201,7 +201,7 @@ impl MessageReceiver for PeerReceiver {
             // A returning node resyncs by itself. But it may have returned before these changes
             // were made, if this node was partitioned and is only now applying its failure from the
             // log.
-            tokio::time::sleep(READ_ON).await;
+            tokio::time::sleep(LOG_CATCH_UP).await;
             if router.cluster.nodes().contains(&to) {
                 changes
                     .iter()
@@ -220,7 +220,7 @@ impl PeerReceiver {
         from: NodeId,
         stanza: Stanza,
         time: Millis,
-        to: &[Number],
+        to: &[SessionNumber],
         only: Audience,
     ) {
         if stanza.kind == Kind::Iq
@@ -244,7 +244,7 @@ impl PeerReceiver {
                 if delivery.stanza.kind == Kind::Presence {
                     router.record_presence(&session, &delivery.stanza, from);
                 }
-                is_given |= session.put(delivery.clone()) == Put::Put;
+                is_given |= session.put(delivery.clone()) == PutResult::Accepted;
             }
         }
         let is_request = delivery.stanza.kind == Kind::Iq
@@ -259,12 +259,17 @@ impl PeerReceiver {
     }
 
     /// Delivers a stanza that a session's previous node has forwarded.
-    fn receive_forwarded(&self, router: &Arc<Router>, number: Number, delivery: Arc<Delivery>) {
+    fn receive_forwarded(
+        &self,
+        router: &Arc<Router>,
+        number: SessionNumber,
+        delivery: Arc<Delivery>,
+    ) {
         let session = router.session_numbered(number);
         router.record_transferred_presence(number, &delivery.stanza);
         if session
             .as_ref()
-            .is_some_and(|session| session.put_forwarded(delivery.clone()) == Put::Put)
+            .is_some_and(|session| session.put_forwarded(delivery.clone()) == PutResult::Accepted)
         {
             return;
         }
@@ -291,7 +296,7 @@ impl PeerReceiver {
         // Invalidate immediately, so that later peer messages see no stale data.
         changed
             .iter()
-            .for_each(|account| router.accounts.forget(account));
+            .for_each(|account| router.accounts.invalidate(account));
         let asked = router.clone();
         let work = async move {
             let told = asked.answer_request(ask).await;
@@ -330,7 +335,7 @@ fn resume_trace(router: &Router, delivery: &mut Arc<Delivery>) {
 
 /// Delivers presence to each session, addressed to its bare JID, unless the session blocks the
 /// sender.
-fn show_presence(router: &Router, stanza: &Stanza, time: Millis, to: &[Number]) {
+fn deliver_presence(router: &Router, stanza: &Stanza, time: Millis, to: &[SessionNumber]) {
     // Sessions of one account are adjacent, and share one delivery.
     let mut last: Option<Arc<Delivery>> = None;
     for session in to
@@ -380,7 +385,7 @@ fn needs_availability(stanza: &Stanza) -> bool {
 
 impl Router {
     /// Returns the local session with this number.
-    pub(crate) fn session_numbered(&self, number: Number) -> Option<Arc<Session>> {
+    pub(crate) fn session_numbered(&self, number: SessionNumber) -> Option<Arc<Session>> {
         self.sessions.find(SessionId {
             node: self.node,
             number,
@@ -400,7 +405,7 @@ impl Router {
     /// Has the backlog delivered to this session, on any node.
     pub fn send_backlog_to(self: &Arc<Self>, session: SessionId) {
         match self.locate(session) {
-            SessionLocation::Local(session) => self.give_backlog(&session),
+            SessionLocation::Local(session) => self.deliver_backlog(&session),
             SessionLocation::Remote(session) => {
                 _ = self.send_or_queue(
                     session.node,

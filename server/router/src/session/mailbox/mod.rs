@@ -10,7 +10,8 @@ use tokio::sync::Notify;
 use xmpp_core::{Kind, Type};
 
 use super::{
-    BEHIND_BACKLOG, Backlog, Delivery, End, Full, LiveBuffer, REMEMBERED_IDS, Session, State,
+    Backlog, Delivery, End, LIVE_BUFFER_STANZAS, LiveBuffer, MailboxLimit, REMEMBERED_IDS, Session,
+    State,
 };
 
 /// Capacity, in stanzas, that an empty mailbox may keep. A larger allocation is released.
@@ -18,9 +19,9 @@ const KEPT_CAPACITY: usize = 16;
 
 /// The result of putting a stanza into a mailbox.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Put {
+pub enum PutResult {
     /// The stanza is in the mailbox, is queued after the backlog, or was delivered before.
-    Put,
+    Accepted,
     /// The session has ended.
     Gone,
     /// The mailbox is full, so the session is ended as too slow.
@@ -60,10 +61,10 @@ enum Reservation {
 
 impl Session {
     /// Puts a stanza into the mailbox without waiting.
-    pub fn put(&self, delivery: Arc<Delivery>) -> Put {
+    pub fn put(&self, delivery: Arc<Delivery>) -> PutResult {
         let mut state = self.state.lock();
         if state.end.is_some() {
-            return Put::Gone;
+            return PutResult::Gone;
         }
         match self.put_during_transfer(&mut state, delivery) {
             Ok(put) => put,
@@ -72,9 +73,9 @@ impl Session {
     }
 
     /// Like `put`, for a session that has not ended, and without the transfer check.
-    pub(super) fn put_now(&self, state: &mut State, delivery: Arc<Delivery>) -> Put {
+    pub(super) fn put_now(&self, state: &mut State, delivery: Arc<Delivery>) -> PutResult {
         if delivery.saved.is_some_and(|id| state.was_given(id)) {
-            return Put::Put;
+            return PutResult::Accepted;
         }
         // A backlog never contains groupchat or headlines, so these cannot overtake their own kind.
         if delivery.stanza.kind != Kind::Message
@@ -87,35 +88,35 @@ impl Session {
             Backlog::Reading { live, again } => (live, again),
             Backlog::StoreDown { again } if delivery.saved.is_some() => {
                 *again = true;
-                return Put::Put;
+                return PutResult::Accepted;
             }
             _ => return self.queue(state, delivery),
         };
         // The buffer must later fit into the half of the mailbox that the backlog leaves free.
-        match live.push(&delivery, BEHIND_BACKLOG, self.bounds.bytes / 2) {
+        match live.push(&delivery, LIVE_BUFFER_STANZAS, self.bounds.bytes / 2) {
             Ok(()) => {}
             // A saved message is still in the store, so read the backlog again.
             Err(_) if delivery.saved.is_some() => *again = true,
             Err(full) => {
                 state.end = Some(End::Slow(full));
                 self.wake_for_end();
-                return Put::Full;
+                return PutResult::Full;
             }
         }
-        Put::Put
+        PutResult::Accepted
     }
 
     /// Like `put`, but waits for space. For stanzas that the session itself requested.
-    pub async fn put_waiting(&self, delivery: Arc<Delivery>) -> Put {
+    pub async fn put_waiting(&self, delivery: Arc<Delivery>) -> PutResult {
         self.put_when_room(|| Some((delivery, ()))).await
     }
 
     /// Like `put_waiting`, but returns `None` instead of waiting for space.
-    pub fn put_if_room(&self, delivery: &Arc<Delivery>) -> Option<Put> {
+    pub fn put_if_room(&self, delivery: &Arc<Delivery>) -> Option<PutResult> {
         match self.reserve() {
-            Reservation::Reserved => Some(self.put_in_place(|| Some((delivery.clone(), ())))),
+            Reservation::Reserved => Some(self.put_reserved(|| Some((delivery.clone(), ())))),
             Reservation::NoRoom => None,
-            Reservation::Ended => Some(Put::Gone),
+            Reservation::Ended => Some(PutResult::Gone),
         }
     }
 
@@ -147,41 +148,44 @@ impl Session {
 
     /// Like `put_waiting`, but calls `read` for the stanza only once there is space. `read` may
     /// also return a guard, such as a lock, which is held until the stanza is in the mailbox.
-    pub async fn put_when_room<G>(&self, read: impl FnOnce() -> Option<(Arc<Delivery>, G)>) -> Put {
+    pub async fn put_when_room<G>(
+        &self,
+        read: impl FnOnce() -> Option<(Arc<Delivery>, G)>,
+    ) -> PutResult {
         loop {
             let room = self.bounds.room.notified();
             tokio::pin!(room);
             // Register before checking, so that no wakeup is missed.
             room.as_mut().enable();
             match self.reserve() {
-                Reservation::Reserved => return self.put_in_place(read),
+                Reservation::Reserved => return self.put_reserved(read),
                 Reservation::NoRoom => room.await,
-                Reservation::Ended => return Put::Gone,
+                Reservation::Ended => return PutResult::Gone,
             }
         }
     }
 
     /// Waits until there is space for requested stanzas, without reserving it.
-    pub async fn until_room(&self) -> Put {
+    pub async fn until_room(&self) -> PutResult {
         self.put_when_room::<()>(|| None).await
     }
 
     /// Puts a stanza into the slot that `reserve` has reserved.
-    fn put_in_place<G>(&self, read: impl FnOnce() -> Option<(Arc<Delivery>, G)>) -> Put {
+    fn put_reserved<G>(&self, read: impl FnOnce() -> Option<(Arc<Delivery>, G)>) -> PutResult {
         let read = read();
         let mut state = self.state.lock();
-        state.kept_places -= 1;
+        state.reserved_slots -= 1;
         let Some((delivery, _kept)) = read else {
-            return Put::Put;
+            return PutResult::Accepted;
         };
         // During a transfer, the session's new node delivers saved messages from the store.
         if state.end.is_some()
-            || (state.is_transferring_out() && delivery.saved.is_some() && !delivery.asked_for)
+            || (state.is_transferring_out() && delivery.saved.is_some() && !delivery.is_requested)
         {
-            return Put::Gone;
+            return PutResult::Gone;
         }
         if !state.record_delivered(&delivery) {
-            return Put::Put;
+            return PutResult::Accepted;
         }
         // Remove it from the live buffer, because its ID may be evicted by the end of a long
         // backlog.
@@ -192,7 +196,7 @@ impl Session {
             .queued_bytes
             .fetch_add(delivery.bytes as usize, Ordering::Relaxed);
         self.push(&mut state, delivery);
-        Put::Put
+        PutResult::Accepted
     }
 
     /// Reserves a slot. Requested stanzas fill at most half of the mailbox. The other half is for
@@ -206,24 +210,28 @@ impl Session {
         if state.queue.len() > self.bounds.stanzas / 2 || bytes > self.bounds.bytes / 2 {
             return Reservation::NoRoom;
         }
-        state.kept_places += 1;
+        state.reserved_slots += 1;
         Reservation::Reserved
     }
 
-    pub(super) fn queue(&self, state: &mut State, delivery: Arc<Delivery>) -> Put {
+    pub(super) fn queue(&self, state: &mut State, delivery: Arc<Delivery>) -> PutResult {
         let bytes = delivery.bytes as usize;
         let queued = self.bounds.queued_bytes.fetch_add(bytes, Ordering::Relaxed);
         let full = queued + bytes > self.bounds.bytes && queued > 0;
         // Record the ID only if the stanza really enters the mailbox.
-        if full || state.queue.len() + state.kept_places >= self.bounds.stanzas {
+        if full || state.queue.len() + state.reserved_slots >= self.bounds.stanzas {
             self.bounds.queued_bytes.fetch_sub(bytes, Ordering::Relaxed);
-            state.end = Some(End::Slow(if full { Full::Bytes } else { Full::Stanzas }));
+            state.end = Some(End::Slow(if full {
+                MailboxLimit::Bytes
+            } else {
+                MailboxLimit::Stanzas
+            }));
             self.wake_for_end();
-            return Put::Full;
+            return PutResult::Full;
         }
         state.record_delivered(&delivery);
         self.push(state, delivery);
-        Put::Put
+        PutResult::Accepted
     }
 
     /// Appends a stanza, and wakes the task only if the mailbox was empty. The task sleeps only
@@ -384,7 +392,7 @@ impl Session {
         behind: impl IntoIterator<Item = Arc<Delivery>>,
     ) {
         for delivery in behind {
-            if state.end.is_some() || self.put_now(state, delivery.clone()) == Put::Full {
+            if state.end.is_some() || self.put_now(state, delivery.clone()) == PutResult::Full {
                 state.queue.push_back(delivery);
             }
         }
@@ -404,7 +412,7 @@ impl State {
             return true;
         };
         if !self.delivered_ids.insert(id) {
-            return delivery.asked_for;
+            return delivery.is_requested;
         }
         self.delivered_ids.keep_last(REMEMBERED_IDS);
         self.unacknowledged_ids.insert(id);

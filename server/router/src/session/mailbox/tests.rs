@@ -13,16 +13,16 @@ fn message() -> Arc<Delivery> {
 /// Fills a mailbox with empty messages, so that the stanza limit applies before the byte limit.
 fn filled(stanzas: usize) -> Arc<Session> {
     let session = bare_session("romeo@example.com/orchard");
-    (0..stanzas).for_each(|_| assert_eq!(session.put(message()), Put::Put));
+    (0..stanzas).for_each(|_| assert_eq!(session.put(message()), PutResult::Accepted));
     session
 }
 
 #[tokio::test]
 async fn a_full_mailbox_ends_the_session_and_takes_nothing_more() {
     let session = filled(4096);
-    assert_eq!(session.put(message()), Put::Full);
-    assert_eq!(session.ended(), Some(End::Slow(Full::Stanzas)));
-    assert_eq!(session.put(message()), Put::Gone);
+    assert_eq!(session.put(message()), PutResult::Full);
+    assert_eq!(session.ended(), Some(End::Slow(MailboxLimit::Stanzas)));
+    assert_eq!(session.put(message()), PutResult::Gone);
     assert_eq!(std::iter::from_fn(|| session.take()).count(), 4096);
 }
 
@@ -39,11 +39,11 @@ async fn waiting_put_completes_when_half_is_free_or_the_session_ends() {
         let expected = match ends {
             true => {
                 session.end(End::Closed);
-                Put::Gone
+                PutResult::Gone
             }
             false => {
                 session.unqueued(&session.take().expect("a stanza"));
-                Put::Put
+                PutResult::Accepted
             }
         };
         let put = tokio::time::timeout(Duration::from_secs(1), waiting).await;
@@ -60,7 +60,7 @@ async fn task_is_woken_again_after_draining_the_mailbox() {
     let session = filled(2);
     session.wake.notified().await;
     while session.take().is_some() {}
-    assert_eq!(session.put(message()), Put::Put);
+    assert_eq!(session.put(message()), PutResult::Accepted);
     session.wake.notified().await;
 }
 
@@ -76,7 +76,7 @@ async fn live_message_that_is_also_in_a_long_backlog_is_delivered_once() {
         ))
     };
     assert!(session.begin_backlog());
-    (1..=100).for_each(|id| assert_eq!(session.put(saved(id)), Put::Put));
+    (1..=100).for_each(|id| assert_eq!(session.put(saved(id)), PutResult::Accepted));
     let mut taken = Vec::new();
     let mut take_all = || {
         while let Some(delivery) = session.take() {
@@ -86,7 +86,7 @@ async fn live_message_that_is_also_in_a_long_backlog_is_delivered_once() {
     };
     // Message 100 is not in the store, because another session has acknowledged it.
     for id in (1..100).chain(101..=3000) {
-        assert_eq!(session.put_waiting(saved(id)).await, Put::Put);
+        assert_eq!(session.put_waiting(saved(id)).await, PutResult::Accepted);
         take_all();
     }
     assert!(session.end_backlog());

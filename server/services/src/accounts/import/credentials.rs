@@ -2,9 +2,9 @@
 //!
 //! | Format | Source |
 //! |---|---|
-//! | `SCRAM-SHA-256$ROUNDS:SALT$STOREDKEY:SERVERKEY` | RFC 5803 section 2: LDAP directories and databases |
-//! | `==MULTI_SCRAM==,ROUNDS,===SHA1===SALT\|STOREDKEY\|SERVERKEY,==SHA256==...` | MongooseIM |
-//! | `==SCRAM==,STOREDKEY,SERVERKEY,SALT,ROUNDS` | MongooseIM up to 3.6, for SHA-1 |
+//! | `SCRAM-SHA-256$ITERATIONS:SALT$STOREDKEY:SERVERKEY` | RFC 5803 section 2: LDAP directories and databases |
+//! | `==MULTI_SCRAM==,ITERATIONS,===SHA1===SALT\|STOREDKEY\|SERVERKEY,==SHA256==...` | MongooseIM |
+//! | `==SCRAM==,STOREDKEY,SERVERKEY,SALT,ITERATIONS` | MongooseIM up to 3.6, for SHA-1 |
 //! | four columns in Base64 | ejabberd |
 //! | four columns, with hexadecimal keys and an unencoded salt | Prosody |
 
@@ -16,22 +16,22 @@ use xmpp_core::sasl::{ScramHash, ScramSecret};
 
 /// The accepted PBKDF2 iteration counts, the same as for `auth.scram_iterations`. The server
 /// computes all iterations for each PLAIN login.
-const ROUNDS: RangeInclusive<u32> = 4_096..=10_000_000;
+const ITERATIONS: RangeInclusive<u32> = 4_096..=10_000_000;
 const SALT_MAX_BYTES: usize = 1024;
 
 /// The reason why credentials are unusable. The error never contains the credentials.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum KeysError {
+pub enum CredentialsError {
     /// The format is unknown or the data is malformed.
-    Form,
+    Malformed,
     /// The iteration count is too low to be safe or too high to verify.
-    Rounds,
+    Iterations,
     /// None of the credentials uses a hash function that this server supports.
-    Hash,
+    UnsupportedHash,
 }
 
 /// Parses the credentials in one cell. Multiple credentials are separated by white space.
-pub fn parse(text: &str) -> Result<Vec<ScramSecret>, KeysError> {
+pub fn parse(text: &str) -> Result<Vec<ScramSecret>, CredentialsError> {
     let secrets = match (
         text.strip_prefix("==MULTI_SCRAM==,"),
         text.strip_prefix("==SCRAM==,"),
@@ -48,7 +48,7 @@ pub fn parse(text: &str) -> Result<Vec<ScramSecret>, KeysError> {
     secrets.sort_by_key(|secret| secret.hash);
     secrets.dedup_by_key(|secret| secret.hash);
     if secrets.is_empty() {
-        Err(KeysError::Hash)
+        Err(CredentialsError::UnsupportedHash)
     } else {
         Ok(secrets)
     }
@@ -56,7 +56,7 @@ pub fn parse(text: &str) -> Result<Vec<ScramSecret>, KeysError> {
 
 /// Combines the columns StoredKey, ServerKey, salt and iteration count into the RFC 5803 format.
 /// Input in an unknown format yields a string that `parse` rejects.
-pub fn joined([stored_key, server_key, salt, rounds]: [&str; 4]) -> String {
+pub fn join_columns([stored_key, server_key, salt, rounds]: [&str; 4]) -> String {
     // ejabberd prefixes the key with the hash name, as in `sha256:...`, except for SHA-1.
     let stored_key = stored_key.rsplit(':').next().unwrap_or_default();
     let (stored_key, server_key, salt) = match (hex::decode(stored_key), hex::decode(server_key)) {
@@ -79,7 +79,7 @@ pub fn joined([stored_key, server_key, salt, rounds]: [&str; 4]) -> String {
     format!("SCRAM-{hash}${rounds}:{salt}${stored_key}:{server_key}")
 }
 
-fn rfc_5803(text: &str) -> Result<Option<ScramSecret>, KeysError> {
+fn rfc_5803(text: &str) -> Result<Option<ScramSecret>, CredentialsError> {
     let mut parts = text.split(['$', ':']);
     let (Some(mechanism), Some(rounds), Some(salt), Some(stored_key), Some(server_key), None) = (
         parts.next(),
@@ -89,36 +89,38 @@ fn rfc_5803(text: &str) -> Result<Option<ScramSecret>, KeysError> {
         parts.next(),
         parts.next(),
     ) else {
-        return Err(KeysError::Form);
+        return Err(CredentialsError::Malformed);
     };
     secret(
-        mechanism.strip_prefix("SCRAM-").ok_or(KeysError::Form)?,
+        mechanism
+            .strip_prefix("SCRAM-")
+            .ok_or(CredentialsError::Malformed)?,
         rounds,
         [salt, stored_key, server_key],
     )
 }
 
-fn multi_scram(text: &str) -> Result<Vec<Option<ScramSecret>>, KeysError> {
-    let (rounds, all) = text.split_once(',').ok_or(KeysError::Form)?;
+fn multi_scram(text: &str) -> Result<Vec<Option<ScramSecret>>, CredentialsError> {
+    let (rounds, all) = text.split_once(',').ok_or(CredentialsError::Malformed)?;
     let one = |text: &str| {
         let (hash, keys) = text
             .trim_start()
             .trim_start_matches('=')
             .split_once("==")
-            .ok_or(KeysError::Form)?;
+            .ok_or(CredentialsError::Malformed)?;
         let mut parts = keys.trim_start_matches('=').split('|');
         let hash = hash.replacen("SHA", "SHA-", 1);
         match (parts.next(), parts.next(), parts.next(), parts.next()) {
             (Some(salt), Some(stored_key), Some(server_key), None) => {
                 secret(&hash, rounds, [salt, stored_key, server_key])
             }
-            _ => Err(KeysError::Form),
+            _ => Err(CredentialsError::Malformed),
         }
     };
     all.split(',').map(one).collect()
 }
 
-fn scram(text: &str) -> Result<Option<ScramSecret>, KeysError> {
+fn scram(text: &str) -> Result<Option<ScramSecret>, CredentialsError> {
     let parts: Vec<&str> = text.split(',').collect();
     match parts.as_slice() {
         [stored_key, server_key, salt, rounds] => secret(
@@ -126,21 +128,28 @@ fn scram(text: &str) -> Result<Option<ScramSecret>, KeysError> {
             rounds,
             [salt, stored_key, server_key],
         ),
-        _ => Err(KeysError::Form),
+        _ => Err(CredentialsError::Malformed),
     }
 }
 
 /// Decodes one credential. Returns `None` for an unsupported hash function.
-fn secret(hash: &str, rounds: &str, parts: [&str; 3]) -> Result<Option<ScramSecret>, KeysError> {
-    let iterations: u32 = rounds.trim().parse().map_err(|_| KeysError::Form)?;
-    if !ROUNDS.contains(&iterations) {
-        return Err(KeysError::Rounds);
+fn secret(
+    hash: &str,
+    rounds: &str,
+    parts: [&str; 3],
+) -> Result<Option<ScramSecret>, CredentialsError> {
+    let iterations: u32 = rounds
+        .trim()
+        .parse()
+        .map_err(|_| CredentialsError::Malformed)?;
+    if !ITERATIONS.contains(&iterations) {
+        return Err(CredentialsError::Iterations);
     }
     let Some(hash) = ScramHash::from_name(hash) else {
         return if hash.starts_with("SHA") {
             Ok(None)
         } else {
-            Err(KeysError::Form)
+            Err(CredentialsError::Malformed)
         };
     };
     let [salt, stored_key, server_key] =
@@ -159,26 +168,26 @@ fn secret(hash: &str, rounds: &str, parts: [&str; 3]) -> Result<Option<ScramSecr
     if is_whole {
         Ok(Some(secret))
     } else {
-        Err(KeysError::Form)
+        Err(CredentialsError::Malformed)
     }
 }
 
-impl std::fmt::Display for KeysError {
+impl std::fmt::Display for CredentialsError {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
-            KeysError::Form => f.write_str(
+            CredentialsError::Malformed => f.write_str(
                 "the SCRAM credentials are malformed or in an unknown format; expected \
                  SCRAM-SHA-256$ROUNDS:SALT$STOREDKEY:SERVERKEY",
             ),
-            KeysError::Rounds => {
+            CredentialsError::Iterations => {
                 write!(
                     f,
                     "the SCRAM iteration count must be between {} and {}",
-                    ROUNDS.start(),
-                    ROUNDS.end()
+                    ITERATIONS.start(),
+                    ITERATIONS.end()
                 )
             }
-            KeysError::Hash => {
+            CredentialsError::UnsupportedHash => {
                 f.write_str("the SCRAM credentials must use SHA-1, SHA-256 or SHA-512")
             }
         }
@@ -250,9 +259,9 @@ mod tests {
         );
         assert_eq!(hashes_of(MONGOOSE, "padthai"), [Sha1, Sha256, Sha512]);
         assert_eq!(hashes_of(MONGOOSE_3_6, "misio"), [Sha1]);
-        assert_eq!(hashes_of(&joined(EJABBERD[0]), "pencil"), [Sha1]);
-        assert_eq!(hashes_of(&joined(EJABBERD[1]), "pencil"), [Sha256]);
-        assert_eq!(hashes_of(&joined(PROSODY), "pencil"), [Sha1]);
+        assert_eq!(hashes_of(&join_columns(EJABBERD[0]), "pencil"), [Sha1]);
+        assert_eq!(hashes_of(&join_columns(EJABBERD[1]), "pencil"), [Sha256]);
+        assert_eq!(hashes_of(&join_columns(PROSODY), "pencil"), [Sha1]);
     }
 
     #[test]
@@ -261,26 +270,35 @@ mod tests {
         let prosody = |at: usize, text| {
             let mut columns = PROSODY;
             columns[at] = text;
-            joined(columns)
+            join_columns(columns)
         };
         for (text, error) in [
-            ("hunter2".to_owned(), KeysError::Form),
-            (RFC_7677.replace("WG5d", "WG"), KeysError::Form),
-            (RFC_7677.replace("SHA-256", "SHA-1"), KeysError::Form),
-            (RFC_7677.replace("SCRAM-", ""), KeysError::Form),
+            ("hunter2".to_owned(), CredentialsError::Malformed),
+            (RFC_7677.replace("WG5d", "WG"), CredentialsError::Malformed),
+            (
+                RFC_7677.replace("SHA-256", "SHA-1"),
+                CredentialsError::Malformed,
+            ),
+            (RFC_7677.replace("SCRAM-", ""), CredentialsError::Malformed),
             (
                 RFC_7677.replace(":W22ZaJ0SNY7soEsUEjb6gQ==", ":"),
-                KeysError::Form,
+                CredentialsError::Malformed,
             ),
-            (format!("{RFC_7677}:x"), KeysError::Form),
-            (RFC_7677.replace("4096", "many"), KeysError::Form),
-            (RFC_7677.replace("4096", "1"), KeysError::Rounds),
-            (RFC_7677.replace("4096", "4000000000"), KeysError::Rounds),
-            (sha_224.to_owned(), KeysError::Hash),
-            (prosody(0, "617a"), KeysError::Form),
-            (prosody(1, ""), KeysError::Form),
-            (prosody(2, ""), KeysError::Form),
-            (prosody(3, ""), KeysError::Form),
+            (format!("{RFC_7677}:x"), CredentialsError::Malformed),
+            (
+                RFC_7677.replace("4096", "many"),
+                CredentialsError::Malformed,
+            ),
+            (RFC_7677.replace("4096", "1"), CredentialsError::Iterations),
+            (
+                RFC_7677.replace("4096", "4000000000"),
+                CredentialsError::Iterations,
+            ),
+            (sha_224.to_owned(), CredentialsError::UnsupportedHash),
+            (prosody(0, "617a"), CredentialsError::Malformed),
+            (prosody(1, ""), CredentialsError::Malformed),
+            (prosody(2, ""), CredentialsError::Malformed),
+            (prosody(3, ""), CredentialsError::Malformed),
         ] {
             assert_eq!(parse(&text).map(|_| ()), Err(error), "{text}");
             assert!(!error.to_string().contains("hunter2"));

@@ -14,21 +14,21 @@ use xmpp_core::BareJid;
 use xmpp_core::sasl::{PreparedPassword, ScramHash, ScramSecret};
 
 use super::secrets::{self, KeyPolicy};
-use super::{Directory, DirectoryError};
-use crate::accounts::hashing::Passwords;
-use credentials::KeysError;
+use super::{AccountError, AccountManager};
+use crate::accounts::hashing::HashingPool;
+use credentials::CredentialsError;
 use rows::{Row, Rows};
 
 /// The number of rows whose credentials are derived in one job.
-const TOGETHER: usize = 8;
+const BATCH_ROWS: usize = 8;
 
 /// The result of an import. Every row has been attempted.
 #[derive(Debug, Default, PartialEq, Eq)]
-pub struct Imported {
+pub struct ImportReport {
     /// The number of accounts created.
     pub created: usize,
     /// The rejected rows, ordered by line.
-    pub refused: Vec<Refused>,
+    pub refused: Vec<RejectedRow>,
     /// For each hash that a domain offers, the number of new accounts without credentials for it.
     /// Clients that choose that mechanism cannot log in to those accounts.
     pub without_keys: BTreeMap<ScramHash, usize>,
@@ -36,11 +36,11 @@ pub struct Imported {
 
 /// A row for which no account was created.
 #[derive(Debug, PartialEq, Eq)]
-pub struct Refused {
+pub struct RejectedRow {
     /// The line on which the row starts, counted from 1.
     pub line: usize,
     /// The reason for the rejection.
-    pub why: RowError,
+    pub reason: RowError,
 }
 
 /// The reason why a row was rejected.
@@ -51,9 +51,9 @@ pub enum RowError {
     /// A quoted field is unterminated, or text follows its closing quote.
     Quotes,
     /// The SCRAM credentials are unusable.
-    Keys(KeysError),
+    Keys(CredentialsError),
     /// The account could not be created.
-    Account(DirectoryError),
+    Account(AccountError),
 }
 
 /// One chunk of an account list, as produced by `ListParts`.
@@ -106,7 +106,7 @@ type RowOutcome = Result<Vec<ScramHash>, RowError>;
 /// login pool so that logins do not queue behind an import.
 pub(super) struct ImportThreads {
     processors: usize,
-    threads: Passwords,
+    threads: HashingPool,
 }
 
 impl ImportThreads {
@@ -116,14 +116,14 @@ impl ImportThreads {
         // connection to the control socket.
         ImportThreads {
             processors,
-            threads: Passwords::new(processors, usize::MAX),
+            threads: HashingPool::new(processors, usize::MAX),
         }
     }
 }
 
-impl Directory {
+impl AccountManager {
     /// Imports a list that contains only passwords, not SCRAM credentials.
-    pub async fn import(self: &Arc<Self>, csv: &str) -> Imported {
+    pub async fn import(self: &Arc<Self>, csv: &str) -> ImportReport {
         self.import_part(ListPart {
             csv,
             first_line: 1,
@@ -133,8 +133,8 @@ impl Directory {
     }
 
     /// Imports one chunk of a list. A rejected row does not stop the import.
-    pub async fn import_part(self: &Arc<Self>, part: ListPart<'_>) -> Imported {
-        let mut imported = Imported::default();
+    pub async fn import_part(self: &Arc<Self>, part: ListPart<'_>) -> ImportReport {
+        let mut imported = ImportReport::default();
         let rows = Rows::new(part.csv, part.first_line);
         let mut left: Vec<ListedRow> = rows.map(|row| self.read_row(row, part.has_keys)).collect();
         // Rows are written concurrently. A duplicate JID is deferred to a later pass, so that the
@@ -152,38 +152,43 @@ impl Directory {
         imported
     }
 
-    async fn import_rows(self: &Arc<Self>, rows: Vec<ListedRow>, imported: &mut Imported) {
+    async fn import_rows(self: &Arc<Self>, rows: Vec<ListedRow>, imported: &mut ImportReport) {
         let mut under_way = JoinSet::new();
         let mut rows = rows.into_iter();
         loop {
-            let some: Vec<ListedRow> = rows.by_ref().take(TOGETHER).collect();
+            let some: Vec<ListedRow> = rows.by_ref().take(BATCH_ROWS).collect();
             if some.is_empty() {
                 break;
             }
             // Two jobs per core: one derives credentials while the other writes its accounts.
             if under_way.len() >= 2 * self.import_threads.processors {
-                imported.note(under_way.join_next().await);
+                imported.record(under_way.join_next().await);
             }
             let this = self.clone();
             under_way.spawn(async move {
                 let lines: Vec<usize> = some.iter().map(|row| row.line).collect();
                 lines
                     .into_iter()
-                    .zip(this.import_together(some).await)
+                    .zip(this.import_batch(some).await)
                     .collect()
             });
         }
         while !under_way.is_empty() {
-            imported.note(under_way.join_next().await);
+            imported.record(under_way.join_next().await);
         }
     }
 
-    async fn import_together(&self, rows: Vec<ListedRow>) -> Vec<RowOutcome> {
+    async fn import_batch(&self, rows: Vec<ListedRow>) -> Vec<RowOutcome> {
         let rows = join_all(rows.into_iter().map(|row| self.check(row))).await;
         let count = rows.len();
-        let Ok(rows) = self.import_threads.threads.run(move || derived(rows)).await else {
+        let Ok(rows) = self
+            .import_threads
+            .threads
+            .run(move || derive_credentials(rows))
+            .await
+        else {
             return (0..count)
-                .map(|_| Err(RowError::Account(DirectoryError::Busy)))
+                .map(|_| Err(RowError::Account(AccountError::Busy)))
                 .collect();
         };
         let written = rows.into_iter().map(|row| async move {
@@ -236,7 +241,7 @@ impl Directory {
             "" => {
                 let prepared = PreparedPassword::new(&password);
                 KeySource::Password(
-                    prepared.map_err(|_| RowError::Account(DirectoryError::BadPassword))?,
+                    prepared.map_err(|_| RowError::Account(AccountError::BadPassword))?,
                 )
             }
             keys => KeySource::Keys(credentials::parse(keys).map_err(RowError::Keys)?),
@@ -249,17 +254,19 @@ impl Directory {
     }
 
     fn join(&self, user: &str, domain: &str) -> Result<BareJid, RowError> {
-        self.address(user.trim(), domain.trim())
+        self.account_jid(user.trim(), domain.trim())
             .map_err(RowError::Account)
     }
 }
 
 fn parse(jid: &str) -> Result<BareJid, RowError> {
-    let no_address = |_| RowError::Account(DirectoryError::NoAddress(jid.to_owned()));
+    let no_address = |_| RowError::Account(AccountError::InvalidJid(jid.to_owned()));
     BareJid::parse(jid.trim()).map_err(no_address)
 }
 
-fn derived(rows: Vec<Result<NewAccount, RowError>>) -> Vec<Result<KeyedAccount, RowError>> {
+fn derive_credentials(
+    rows: Vec<Result<NewAccount, RowError>>,
+) -> Vec<Result<KeyedAccount, RowError>> {
     let passwords = rows.iter().flatten().filter_map(|new| match &new.source {
         KeySource::Password(password) => Some((&new.policy, password)),
         KeySource::Keys(_) => None,
@@ -285,9 +292,9 @@ fn derived(rows: Vec<Result<NewAccount, RowError>>) -> Vec<Result<KeyedAccount, 
     derived.collect()
 }
 
-impl Imported {
+impl ImportReport {
     /// Adds the results of one job. Jobs are never aborted and do not panic.
-    fn note(&mut self, tried: Option<Result<Vec<(usize, RowOutcome)>, JoinError>>) {
+    fn record(&mut self, tried: Option<Result<Vec<(usize, RowOutcome)>, JoinError>>) {
         let Some(Ok(tried)) = tried else { return };
         for (line, tried) in tried {
             match tried {
@@ -297,7 +304,7 @@ impl Imported {
                         .into_iter()
                         .for_each(|hash| *self.without_keys.entry(hash).or_default() += 1);
                 }
-                Err(why) => self.refused.push(Refused { line, why }),
+                Err(why) => self.refused.push(RejectedRow { line, reason: why }),
             }
         }
     }
@@ -317,8 +324,8 @@ impl std::fmt::Display for RowError {
             ),
             RowError::Keys(error) => error.fmt(f),
             // Do not echo the value: a misplaced column may contain a password.
-            RowError::Account(DirectoryError::NoAddress(_)) => f.write_str("the JID is invalid"),
-            RowError::Account(DirectoryError::NotServed(_)) => {
+            RowError::Account(AccountError::InvalidJid(_)) => f.write_str("the JID is invalid"),
+            RowError::Account(AccountError::NotServed(_)) => {
                 f.write_str("this server does not serve its domain")
             }
             RowError::Account(error) => error.fmt(f),

@@ -42,7 +42,7 @@ impl Iterator for Rows<'_> {
             let taken = &self.rest[..self.rest.len() - behind.len()];
             self.line += taken.matches('\n').count();
             self.rest = behind;
-            let is_header = line == 1 && fields.as_ref().is_ok_and(|fields| names_fields(fields));
+            let is_header = line == 1 && fields.as_ref().is_ok_and(|fields| is_header_row(fields));
             if !taken.trim().is_empty() && !is_header {
                 return Some(Row { line, fields });
             }
@@ -83,7 +83,7 @@ impl<'t> ListParts<'t> {
     }
 }
 
-fn names_fields(fields: &[String]) -> bool {
+fn is_header_row(fields: &[String]) -> bool {
     let names: Vec<&str> = fields.iter().map(|field| field.trim()).collect();
     matches!(
         names.as_slice(),

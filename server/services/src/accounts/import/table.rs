@@ -33,8 +33,8 @@ pub struct AccountList {
 }
 
 /// Detects the encoding, separator and columns of a file, and normalizes it.
-pub fn cleaned(bytes: &[u8]) -> Result<AccountList, TableError> {
-    let text = text_encoding::decoded(bytes).map_err(TableError::Encoding)?;
+pub fn normalize_account_list(bytes: &[u8]) -> Result<AccountList, TableError> {
+    let text = text_encoding::decode(bytes).map_err(TableError::Encoding)?;
     // Classic Mac OS ends lines with CR only.
     let text = if text.contains('\n') {
         text
@@ -57,7 +57,7 @@ pub fn cleaned(bytes: &[u8]) -> Result<AccountList, TableError> {
     let mut ambiguous_lines = Vec::new();
     while !rest.is_empty() {
         let (row, behind) = match take_cells(rest, columns.separator) {
-            Ok((_, behind)) if number < columns.above => (None, behind),
+            Ok((_, behind)) if number < columns.header_rows => (None, behind),
             Ok((cells, behind)) => {
                 let fields = columns.without_padding(cells);
                 ambiguous_lines.extend(fields.is_none().then_some(line));
@@ -87,7 +87,7 @@ pub fn cleaned(bytes: &[u8]) -> Result<AccountList, TableError> {
 struct Columns {
     separator: char,
     /// The number of title and header rows before the first account.
-    above: usize,
+    header_rows: usize,
     order: Order,
 }
 
@@ -125,7 +125,7 @@ impl Columns {
                 if let Some(order) = Order::of(fields.clone()) {
                     return Ok(Columns {
                         separator: *separator,
-                        above: number + 1,
+                        header_rows: number + 1,
                         order,
                     });
                 }
@@ -157,7 +157,7 @@ impl Columns {
         {
             return Ok(Columns {
                 separator,
-                above: 0,
+                header_rows: 0,
                 order: Order::Usual,
             });
         }
@@ -170,7 +170,7 @@ impl Columns {
             Some((line, fields)) if fields.len() > 1 => Err(TableError::Columns(line)),
             _ => Ok(Columns {
                 separator: separators[0],
-                above: 0,
+                header_rows: 0,
                 order: Order::Usual,
             }),
         }
@@ -331,7 +331,7 @@ impl KeyColumns {
             }
             Keys::Four(columns) => (
                 String::new(),
-                credentials::joined(columns.map(|at| cell(at).trim())),
+                credentials::join_columns(columns.map(|at| cell(at).trim())),
             ),
         };
         vec![of(Some(self.user)), of(self.domain), password, keys]
@@ -381,7 +381,7 @@ mod tests {
     const CLEAN: &str = "romeo,localhost,art thou\njuliet,localhost,\"a,b;c\"\n";
 
     fn clean(text: &str) -> String {
-        let AccountList { csv, has_keys, .. } = cleaned(text.as_bytes()).unwrap();
+        let AccountList { csv, has_keys, .. } = normalize_account_list(text.as_bytes()).unwrap();
         assert!(!has_keys, "{text:?}");
         csv.trim_start_matches('\n').to_owned()
     }
@@ -428,7 +428,7 @@ mod tests {
             let little: Vec<u8> = marked.encode_utf16().flat_map(u16::to_le_bytes).collect();
             let big: Vec<u8> = marked.encode_utf16().flat_map(u16::to_be_bytes).collect();
             for bytes in [marked.into_bytes(), little, big] {
-                assert_eq!(cleaned(&bytes).unwrap(), cleaned(text.as_bytes()).unwrap(), "{how}");
+                assert_eq!(normalize_account_list(&bytes).unwrap(), normalize_account_list(text.as_bytes()).unwrap(), "{how}");
             }
         }
     }
@@ -488,7 +488,7 @@ mod tests {
             let marked = format!("\u{feff}{text}");
             let wide: Vec<u8> = marked.encode_utf16().flat_map(u16::to_le_bytes).collect();
             for bytes in [text.into_bytes(), marked.into_bytes(), wide] {
-                let table = cleaned(&bytes).unwrap();
+                let table = normalize_account_list(&bytes).unwrap();
                 assert!(table.has_keys, "{names}");
                 let rows: Vec<&str> = table.csv.lines().filter(|line| !line.is_empty()).collect();
                 assert_eq!(rows, [expected.as_str()], "{names}");
@@ -504,20 +504,27 @@ mod tests {
             "romeo,localhost,\"1\n2\"\n\"\"?\nlast,localhost,x"
         );
         assert_eq!(
-            cleaned(text.as_bytes()).unwrap().csv.lines().nth(2),
+            normalize_account_list(text.as_bytes())
+                .unwrap()
+                .csv
+                .lines()
+                .nth(2),
             Some("romeo,localhost,\"1")
         );
     }
 
     #[test]
     fn unrecognized_file_is_rejected_without_echoing_cells() {
-        assert_eq!(cleaned(b"a@b,x\nc@d,\xe9"), Err(TableError::Encoding(2)));
+        assert_eq!(
+            normalize_account_list(b"a@b,x\nc@d,\xe9"),
+            Err(TableError::Encoding(2))
+        );
         for text in [
             "hunter2,romeo@localhost\n",
             "Kennwort;Name\n",
             "\nhunter2;romeo@localhost",
         ] {
-            let error = cleaned(text.as_bytes()).unwrap_err();
+            let error = normalize_account_list(text.as_bytes()).unwrap_err();
             assert!(matches!(error, TableError::Columns(1 | 2)), "{error:?}");
             assert!(!error.to_string().contains("hunter2"));
         }

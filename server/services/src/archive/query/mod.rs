@@ -2,26 +2,26 @@
 
 use meerkat_router::StanzaIds;
 use meerkat_storage::MessageId;
-use meerkat_storage::archive::{End, Filter, RemoteJidHash, words};
+use meerkat_storage::archive::{ArchiveFilter, PageEnd, RemoteJidHash, search_terms};
 use xmpp_core::forms::{Submitted, unreadable};
 use xmpp_core::{BareJid, Element, Jid, StanzaError, date, ns};
 
-use super::Source;
+use super::ArchiveSource;
 
 /// The form field for full-text search (XEP-0431).
 const FULL_TEXT: &str = "{urn:xmpp:fulltext:0}fulltext";
 /// The maximum number of search terms in a query.
-const WORDS: usize = 32;
+const MAX_SEARCH_TERMS: usize = 32;
 
 #[derive(Debug, Default, PartialEq)]
 pub struct Query {
     /// The client's query id, echoed in each result.
     pub queryid: Option<String>,
-    pub filter: Filter,
+    pub filter: ArchiveFilter,
     /// The `with` field, if it is a full JID. The index covers only the bare JID.
     pub with: Option<Jid>,
     /// The decoded ids that the query refers to. It is an error if one is not in the archive.
-    pub named: Vec<MessageId>,
+    pub referenced_ids: Vec<MessageId>,
     pub page: Page,
     /// True if the page's results are sent newest first.
     pub flipped: bool,
@@ -38,11 +38,11 @@ pub struct Page {
 
 impl Page {
     /// Returns the end of the result set from which the page is taken.
-    pub fn end(&self) -> End {
+    pub fn end(&self) -> PageEnd {
         if self.before.is_some() {
-            End::Newest
+            PageEnd::Newest
         } else {
-            End::Oldest
+            PageEnd::Oldest
         }
     }
 }
@@ -71,14 +71,14 @@ pub fn form(namespace: &str, full_text: bool) -> Element {
 }
 
 /// A parser for queries on one archive.
-pub struct Reader<'a> {
-    pub source: &'a Source,
+pub struct QueryParser<'a> {
+    pub source: &'a ArchiveSource,
     pub ids: &'a StanzaIds,
     /// True if full-text search is enabled.
     pub full_text: bool,
 }
 
-impl Reader<'_> {
+impl QueryParser<'_> {
     pub fn read(&self, query: &Element) -> Result<Query, StanzaError> {
         if query.attribute("node").is_some() {
             // Section 6.2: this attribute selects the archive of a PubSub node, which an account
@@ -185,8 +185,11 @@ impl Reader<'_> {
         let ids = values
             .map(|value| self.id(&value.content(), query))
             .collect::<Result<Vec<_>, _>>()?;
-        if ids.len() > Filter::IDS {
-            let text = format!("at most {} ids may be requested at a time", Filter::IDS);
+        if ids.len() > ArchiveFilter::MAX_IDS {
+            let text = format!(
+                "at most {} ids may be requested at a time",
+                ArchiveFilter::MAX_IDS
+            );
             return Err(StanzaError::not_acceptable().with_text(text));
         }
         query.filter.ids = Some(ids);
@@ -228,19 +231,20 @@ impl Reader<'_> {
             .ids
             .decode(self.source.number, text.trim())
             .ok_or_else(StanzaError::item_not_found)?;
-        if !query.named.contains(&id) {
-            query.named.push(id);
+        if !query.referenced_ids.contains(&id) {
+            query.referenced_ids.push(id);
         }
         Ok(id)
     }
 }
 
 fn read_text(text: String) -> Result<String, StanzaError> {
-    match words(&text).count() {
+    match search_terms(&text).count() {
         0 => Err(unreadable(FULL_TEXT)),
-        1..=WORDS => Ok(text),
-        _ => Err(StanzaError::not_acceptable()
-            .with_text(format!("at most {WORDS} words may be searched for"))),
+        1..=MAX_SEARCH_TERMS => Ok(text),
+        _ => Err(StanzaError::not_acceptable().with_text(format!(
+            "at most {MAX_SEARCH_TERMS} words may be searched for"
+        ))),
     }
 }
 

@@ -5,13 +5,13 @@ use super::*;
 const OWNER: AccountNumber = AccountNumber(3);
 
 fn read(inner: &str) -> Result<Query, StanzaError> {
-    let source = Source {
+    let source = ArchiveSource {
         number: OWNER,
         jid: BareJid::parse("juliet@localhost").expect("valid JID"),
         room: None,
     };
     let query = Element::parse(format!("<query xmlns='urn:xmpp:mam:2'>{inner}</query>").as_bytes());
-    Reader {
+    QueryParser {
         source: &source,
         ids: &ids(),
         full_text: false,
@@ -49,16 +49,16 @@ fn each_form_field_restricts_the_query() {
     let romeo = BareJid::parse("romeo@localhost").expect("valid JID");
     assert_eq!(
         query.filter,
-        Filter {
+        ArchiveFilter {
             with: Some(RemoteJidHash::of(&romeo)),
             start: date::parse_utc("2026-11-21T12:00:00Z"),
             end: date::parse_utc("2026-11-21T12:00:00.250Z"),
             after: Some(MessageId(1)),
             before: Some(MessageId(2)),
-            ..Filter::default()
+            ..ArchiveFilter::default()
         }
     );
-    assert_eq!(query.named, [MessageId(1), MessageId(2)]);
+    assert_eq!(query.referenced_ids, [MessageId(1), MessageId(2)]);
     assert_eq!(query.with, None);
     let full = read(&form(&[("with", "romeo@localhost/orchard")])).expect("a query");
     assert_eq!(full.with, Jid::parse("romeo@localhost/orchard").ok());
@@ -75,12 +75,12 @@ fn a_page_is_taken_from_either_end() {
     let read = page("<max>10</max><before/>").expect("a query").page;
     assert_eq!(
         (read.max, read.before, read.end()),
-        (Some(10), Some(None), End::Newest)
+        (Some(10), Some(None), PageEnd::Newest)
     );
     let read = page(&format!("<after>{id}</after>")).expect("a query").page;
     assert_eq!(
         (read.max, read.after, read.end()),
-        (None, Some(MessageId(9)), End::Oldest)
+        (None, Some(MessageId(9)), PageEnd::Oldest)
     );
     for (refused, error) in [
         ("<max>many</max>", StanzaError::bad_request().condition),

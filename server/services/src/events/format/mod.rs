@@ -8,32 +8,35 @@ use meerkat_base::time::Millis;
 use meerkat_base::topic::Topic;
 use meerkat_router::StanzaIds;
 use meerkat_storage::events::Event;
-use meerkat_storage::outbox::{AccountEvent, Item, SavedMessage};
+use meerkat_storage::outbox::{AccountEvent, OutboxEvent, SavedMessage};
 use meerkat_storage::{AccountNumber, MessageId, OutboxRow, Owner};
 use smallvec::SmallVec;
 use xmpp_core::date::format_utc;
 use xmpp_core::{BareJid, Jid};
 
 use super::head::{bare, head};
-use super::json::{Members, Object, Written};
+use super::json::{JsonString, Members, Object};
 
 /// The version of the event format. Within a version, fields may be added but never removed.
 pub const SCHEMA: i64 = 1;
 
 /// The estimated size of an event in bytes, excluding its variable-length strings.
-const ROOM: usize = 400;
+const BASE_CAPACITY: usize = 400;
 
 /// Converts outbox rows and best-effort events to JSON events.
 pub struct EventFormatter {
     ids: StanzaIds,
     /// The size above which an event omits its stanza.
-    most_bytes: usize,
+    max_bytes: usize,
 }
 
 impl EventFormatter {
     /// Creates a formatter that omits the stanza from events larger than `most_bytes`.
     pub fn new(ids: StanzaIds, most_bytes: usize) -> EventFormatter {
-        EventFormatter { ids, most_bytes }
+        EventFormatter {
+            ids,
+            max_bytes: most_bytes,
+        }
     }
 
     /// Appends the events of one row to `out`, for the topics that `takes` accepts. Returns `None`
@@ -48,18 +51,18 @@ impl EventFormatter {
             match item {
                 // Subscription stanzas queued for a remote server are stored like messages, but
                 // produce no event.
-                Item::Message(message) if message.stanza.starts_with(b"<presence") => {}
-                Item::Message(message) => self.message(&message, &takes, out),
-                Item::Account(event) if takes(Topic::Account) => {
+                OutboxEvent::Message(message) if message.stanza.starts_with(b"<presence") => {}
+                OutboxEvent::Message(message) => self.message(&message, &takes, out),
+                OutboxEvent::Account(event) if takes(Topic::Account) => {
                     // The id encodes the row's position and the index in the row, so it is stable
                     // across retries.
                     let id = self.ids.encode(
                         AccountNumber(u64::MAX),
-                        MessageId(row.place.0 << 20 | place),
+                        MessageId(row.position.0 << 20 | place),
                     );
                     out.push(account(&id, &event));
                 }
-                Item::Account(_) => {}
+                OutboxEvent::Account(_) => {}
             }
         }
         Some(())
@@ -80,14 +83,20 @@ impl EventFormatter {
             head.from.as_deref().unwrap_or_default(),
             head.to.as_deref().unwrap_or_default(),
         );
-        let mut common = Object::new(ROOM / 2);
+        let mut common = Object::new(BASE_CAPACITY / 2);
         common.text("from", from).text("to", to);
-        common.text("type", &marked(head.type_.as_deref().unwrap_or("normal")));
-        common.text_or_null("message_id", head.id.as_deref().map(marked).as_deref());
-        let told = Told {
+        common.text(
+            "type",
+            &truncate_with_ellipsis(head.type_.as_deref().unwrap_or("normal")),
+        );
+        common.text_or_null(
+            "message_id",
+            head.id.as_deref().map(truncate_with_ellipsis).as_deref(),
+        );
+        let told = MessageFields {
             common: common.into_members(),
             time: format_utc(message.time),
-            stanza: Written::new(&stanza),
+            stanza: JsonString::new(&stanza),
             stanza_bytes: stanza.len(),
             from,
             to,
@@ -118,7 +127,12 @@ impl EventFormatter {
 
     /// Builds the `message.accepted` event. Its id is the recipient's stanza id, or the sender's if
     /// the recipient does not store the message.
-    fn accepted(&self, told: &Told, message: &SavedMessage, ids: &[(&str, String)]) -> Event {
+    fn accepted(
+        &self,
+        told: &MessageFields,
+        message: &SavedMessage,
+        ids: &[(&str, String)],
+    ) -> Event {
         let recipients = message
             .owners
             .iter()
@@ -139,7 +153,7 @@ impl EventFormatter {
         })
     }
 
-    fn archived(&self, told: &Told, owner: &Owner, account: &str, id: &str) -> Event {
+    fn archived(&self, told: &MessageFields, owner: &Owner, account: &str, id: &str) -> Event {
         let (direction, with) = match owner.role.sent {
             true => ("sent", bare(told.to)),
             false => ("received", bare(told.from)),
@@ -163,20 +177,20 @@ impl EventFormatter {
         topic: Topic,
         key: String,
         id: &str,
-        told: &Told,
+        told: &MessageFields,
         more: impl Fn(&mut Object),
     ) -> Event {
-        let form = |stanza: Option<&Written>| {
-            let mut event = begun(
+        let form = |stanza: Option<&JsonString>| {
+            let mut event = start_event(
                 topic,
                 Some(id),
                 &told.time,
-                ROOM + stanza.map_or(0, Written::len),
+                BASE_CAPACITY + stanza.map_or(0, JsonString::len),
             );
             event.members(&told.common);
             more(&mut event);
             match stanza {
-                Some(stanza) => event.written("stanza", stanza),
+                Some(stanza) => event.serialized_text("stanza", stanza),
                 None => event
                     .text_or_null("stanza", None)
                     .number("omitted_bytes", told.stanza_bytes as i64),
@@ -184,7 +198,7 @@ impl EventFormatter {
             event.finish()
         };
         let mut payload = form(Some(&told.stanza));
-        if payload.len() + key.len() > self.most_bytes {
+        if payload.len() + key.len() > self.max_bytes {
             payload = form(None);
         }
         Event {
@@ -196,25 +210,25 @@ impl EventFormatter {
 }
 
 /// The fields shared by all events of one message, serialized once.
-struct Told<'m> {
+struct MessageFields<'m> {
     common: Members,
     time: String,
-    stanza: Written,
+    stanza: JsonString,
     stanza_bytes: usize,
     from: &'m str,
     to: &'m str,
 }
 
-impl Told<'_> {
+impl MessageFields<'_> {
     /// Returns the owner's bare JID.
     fn account(&self, owner: &Owner) -> &str {
         bare(if owner.role.sent { self.from } else { self.to })
     }
 }
 
-fn begun(topic: Topic, id: Option<&str>, time: &str, room: usize) -> Object {
+fn start_event(topic: Topic, id: Option<&str>, time: &str, room: usize) -> Object {
     let mut event = Object::new(room);
-    event.number("schema", SCHEMA).text("event", topic.word());
+    event.number("schema", SCHEMA).text("event", topic.as_str());
     if let Some(id) = id {
         event.text("id", id);
     }
@@ -223,9 +237,14 @@ fn begun(topic: Topic, id: Option<&str>, time: &str, room: usize) -> Object {
 }
 
 fn account(id: &str, event: &AccountEvent) -> Event {
-    let mut form = begun(Topic::Account, Some(id), &format_utc(event.time), ROOM);
+    let mut form = start_event(
+        Topic::Account,
+        Some(id),
+        &format_utc(event.time),
+        BASE_CAPACITY,
+    );
     form.text("account", event.account.as_str())
-        .text("action", event.change.word());
+        .text("action", event.change.as_str());
     if let Some(reason) = &event.reason {
         form.text("reason", reason);
     }
@@ -239,11 +258,11 @@ fn account(id: &str, event: &AccountEvent) -> Event {
 /// A best-effort event. It is compact so that many can be queued, and only the sending task formats
 /// it.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Passing {
+pub enum BestEffortEvent {
     /// A message was delivered to sessions.
     Delivered {
         /// The delivered message.
-        message: Passed,
+        message: MessageSummary,
         /// The account's number and the message id, if the message was saved for the account.
         saved: Option<(AccountNumber, MessageId)>,
         /// The full JIDs of the receiving sessions.
@@ -252,14 +271,14 @@ pub enum Passing {
     /// A message was queued for an account that has no session to receive it.
     Push {
         /// The queued message.
-        message: Passed,
+        message: MessageSummary,
     },
     /// The presence of a session changed.
     Presence {
         /// The full JID of the session.
         session: Jid,
         /// The new presence, or `None` if the session became unavailable.
-        presence: Option<Shown>,
+        presence: Option<PresenceSummary>,
     },
     /// A session was opened or closed.
     Session {
@@ -272,7 +291,7 @@ pub enum Passing {
 
 /// The attributes of a message that delivery events report.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Passed {
+pub struct MessageSummary {
     /// The receiving account.
     pub account: BareJid,
     /// The `from` attribute.
@@ -285,7 +304,7 @@ pub struct Passed {
 
 /// The presence of an available session.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Shown {
+pub struct PresenceSummary {
     /// The `<show/>` value, or `None` for plain availability.
     pub show: Option<String>,
     /// The status text.
@@ -294,31 +313,31 @@ pub struct Shown {
     pub priority: i8,
 }
 
-impl Passing {
+impl BestEffortEvent {
     /// Returns the topic to which the event is published.
     pub fn topic(&self) -> Topic {
         match self {
-            Passing::Delivered { .. } => Topic::MessageDelivered,
-            Passing::Push { .. } => Topic::Push,
-            Passing::Presence { .. } => Topic::Presence,
-            Passing::Session { .. } => Topic::Session,
+            BestEffortEvent::Delivered { .. } => Topic::MessageDelivered,
+            BestEffortEvent::Push { .. } => Topic::Push,
+            BestEffortEvent::Presence { .. } => Topic::Presence,
+            BestEffortEvent::Session { .. } => Topic::Session,
         }
     }
 }
 
 impl EventFormatter {
     /// Formats a best-effort event that occurred at `time`.
-    pub fn passing(&self, passing: &Passing, time: Millis) -> Event {
+    pub fn best_effort(&self, passing: &BestEffortEvent, time: Millis) -> Event {
         let (topic, time) = (passing.topic(), format_utc(time));
         match passing {
-            Passing::Delivered {
+            BestEffortEvent::Delivered {
                 message,
                 saved,
                 sessions,
             } => {
                 let id = saved.map(|(owner, id)| self.ids.encode(owner, id));
-                let mut event = begun(topic, id.as_deref(), &time, ROOM);
-                message.tell(&mut event);
+                let mut event = start_event(topic, id.as_deref(), &time, BASE_CAPACITY);
+                message.write_fields(&mut event);
                 event.texts("sessions", sessions.iter().map(Jid::as_str));
                 Event {
                     topic,
@@ -326,51 +345,56 @@ impl EventFormatter {
                     payload: event.finish(),
                 }
             }
-            Passing::Push { message } => {
-                let mut event = begun(topic, None, &time, ROOM);
-                message.tell(&mut event);
+            BestEffortEvent::Push { message } => {
+                let mut event = start_event(topic, None, &time, BASE_CAPACITY);
+                message.write_fields(&mut event);
                 Event {
                     topic,
                     key: message.account.to_string(),
                     payload: event.finish(),
                 }
             }
-            Passing::Presence { session, presence } => of_session(topic, &time, session, |event| {
-                event.boolean("available", presence.is_some());
-                let Some(Shown {
-                    show,
-                    status,
-                    priority,
-                }) = presence
-                else {
-                    return;
-                };
-                event.text("show", show.as_deref().unwrap_or("available"));
-                event.number("priority", i64::from(*priority));
-                if let Some(status) = status {
-                    event.text("status", shortened(status));
-                }
-            }),
-            Passing::Session { session, opened } => of_session(topic, &time, session, |event| {
-                event.text("action", if *opened { "opened" } else { "closed" });
-            }),
+            BestEffortEvent::Presence { session, presence } => {
+                session_event(topic, &time, session, |event| {
+                    event.boolean("available", presence.is_some());
+                    let Some(PresenceSummary {
+                        show,
+                        status,
+                        priority,
+                    }) = presence
+                    else {
+                        return;
+                    };
+                    event.text("show", show.as_deref().unwrap_or("available"));
+                    event.number("priority", i64::from(*priority));
+                    if let Some(status) = status {
+                        event.text("status", truncate(status));
+                    }
+                })
+            }
+            BestEffortEvent::Session { session, opened } => {
+                session_event(topic, &time, session, |event| {
+                    event.text("action", if *opened { "opened" } else { "closed" });
+                })
+            }
         }
     }
 }
 
-impl Passed {
-    fn tell(&self, event: &mut Object) {
+impl MessageSummary {
+    fn write_fields(&self, event: &mut Object) {
         event
             .text("account", self.account.as_str())
             .text_or_null("from", self.from.as_ref().map(Jid::as_str));
-        event
-            .text("type", self.type_)
-            .text_or_null("message_id", self.id.as_deref().map(marked).as_deref());
+        event.text("type", self.type_).text_or_null(
+            "message_id",
+            self.id.as_deref().map(truncate_with_ellipsis).as_deref(),
+        );
     }
 }
 
-fn of_session(topic: Topic, time: &str, session: &Jid, more: impl Fn(&mut Object)) -> Event {
-    let mut event = begun(topic, None, time, ROOM);
+fn session_event(topic: Topic, time: &str, session: &Jid, more: impl Fn(&mut Object)) -> Event {
+    let mut event = start_event(topic, None, time, BASE_CAPACITY);
     let account = bare(session.as_str());
     event
         .text("account", account)
@@ -384,7 +408,7 @@ fn of_session(topic: Topic, time: &str, session: &Jid, more: impl Fn(&mut Object
 }
 
 /// Truncates a client-supplied string, which would otherwise make the event size unbounded.
-fn shortened(text: &str) -> &str {
+fn truncate(text: &str) -> &str {
     const MOST_BYTES: usize = 1_024;
     let mut end = text.len().min(MOST_BYTES);
     while !text.is_char_boundary(end) {
@@ -393,10 +417,10 @@ fn shortened(text: &str) -> &str {
     text.get(..end).unwrap_or_default()
 }
 
-/// Truncates like `shortened` and appends an ellipsis, so that a truncated id is not mistaken for a
+/// Truncates like `truncate` and appends an ellipsis, so that a truncated id is not mistaken for a
 /// complete one.
-fn marked(text: &str) -> Cow<'_, str> {
-    match shortened(text) {
+fn truncate_with_ellipsis(text: &str) -> Cow<'_, str> {
+    match truncate(text) {
         short if short.len() < text.len() => Cow::Owned(format!("{short}\u{2026}")),
         _ => Cow::Borrowed(text),
     }

@@ -1,6 +1,6 @@
 use bytes::Bytes;
 use meerkat_storage::outbox::{AccountChange, Packer};
-use meerkat_storage::{Draft, OutboxPosition, RemoteJidHash, Role};
+use meerkat_storage::{NewMessage, OutboxPosition, RemoteJidHash, Role};
 use serde_json::{Value, json};
 use smallvec::smallvec;
 use xmpp_core::{Element, Stanza, Type, ns};
@@ -47,7 +47,7 @@ fn row(owners: &[(u64, Role)], stanza: Vec<u8>) -> OutboxRow {
         role: *role,
         peer: RemoteJidHash(0),
     });
-    let draft = Draft {
+    let draft = NewMessage {
         time: 1_795_261_800_123,
         owners: owners.collect(),
         stanza: Bytes::from(stanza),
@@ -56,7 +56,7 @@ fn row(owners: &[(u64, Role)], stanza: Vec<u8>) -> OutboxRow {
     packer.message(5, &draft);
     let content = packer.finish().remove(0).content;
     OutboxRow {
-        place: OutboxPosition(3),
+        position: OutboxPosition(3),
         first: MessageId(100),
         content: content.into(),
     }
@@ -234,7 +234,7 @@ fn account_event_has_a_stable_id() {
     packer.account(&event);
     let content = packer.finish().remove(0).content;
     let row = OutboxRow {
-        place: OutboxPosition(3),
+        position: OutboxPosition(3),
         first: MessageId(0),
         content: content.into(),
     };
@@ -251,7 +251,7 @@ fn account_event_has_a_stable_id() {
 #[test]
 fn corrupt_row_produces_no_event() {
     let row = OutboxRow {
-        place: OutboxPosition(3),
+        position: OutboxPosition(3),
         first: MessageId(0),
         content: Bytes::from_static(b"\x01\x07"),
     };
@@ -264,15 +264,15 @@ fn corrupt_row_produces_no_event() {
 #[test]
 fn best_effort_events_are_formatted() {
     let formatter = formatter(1_000_000);
-    let told = |passing: Passing| {
-        let event = formatter.passing(&passing, 0);
+    let told = |passing: BestEffortEvent| {
+        let event = formatter.best_effort(&passing, 0);
         (
             event.key,
             serde_json::from_slice::<Value>(&event.payload).expect("JSON"),
         )
     };
     let account = BareJid::parse("a@x").expect("valid JID");
-    let message = Passed {
+    let message = MessageSummary {
         account,
         from: Some(jid("b@x/1")),
         id: None,
@@ -280,7 +280,7 @@ fn best_effort_events_are_formatted() {
     };
     let sessions = smallvec![jid("a@x/1"), jid("a@x/2")];
     let saved = Some((AccountNumber(1), MessageId(9)));
-    let (key, event) = told(Passing::Delivered {
+    let (key, event) = told(BestEffortEvent::Delivered {
         message: message.clone(),
         saved,
         sessions,
@@ -290,15 +290,15 @@ fn best_effort_events_are_formatted() {
         (&event["sessions"], &event["message_id"]),
         (&json!(["a@x/1", "a@x/2"]), &Value::Null)
     );
-    let (_, event) = told(Passing::Push { message });
+    let (_, event) = told(BestEffortEvent::Push { message });
     assert_eq!((&event["event"], event.get("id")), (&json!("push"), None));
     let status = Some("\u{1f339}".repeat(1_000));
-    let presence = Some(Shown {
+    let presence = Some(PresenceSummary {
         show: None,
         status,
         priority: -1,
     });
-    let (key, event) = told(Passing::Presence {
+    let (key, event) = told(BestEffortEvent::Presence {
         session: jid("a@x/1"),
         presence,
     });
@@ -307,7 +307,7 @@ fn best_effort_events_are_formatted() {
         ("a@x", &json!("available"), &json!(-1))
     );
     assert_eq!(event["status"].as_str().map(str::len), Some(1_024));
-    let (_, event) = told(Passing::Session {
+    let (_, event) = told(BestEffortEvent::Session {
         session: jid("a@x/1"),
         opened: false,
     });

@@ -12,7 +12,7 @@ use std::time::Duration;
 use ahash::HashMap;
 use cluster::NodeId;
 use meerkat_base::random::random_id;
-use meerkat_router::peers::{ANSWERED, NodeCommand};
+use meerkat_router::peers::{NodeCommand, PEER_REQUEST_TIMEOUT};
 use meerkat_telemetry::limit::Bound;
 use parking_lot::Mutex;
 use tokio::sync::{mpsc, oneshot};
@@ -79,7 +79,7 @@ impl C2s {
                     )
                     .await;
             }
-            Some(_) => self.bosh.pass(request),
+            Some(_) => self.bosh.dispatch(request),
         }
         answer.await.unwrap_or_else(|_| terminate("item-not-found"))
     }
@@ -95,7 +95,7 @@ impl C2s {
         let router = self.router.clone();
         let read = self.read_bosh(body.as_bytes(), is_encrypted);
         let answer = read.map(|(request, answer)| {
-            self.bosh.pass(request);
+            self.bosh.dispatch(request);
             answer
         });
         tokio::spawn(async move {
@@ -103,7 +103,11 @@ impl C2s {
                 .await
                 .unwrap_or_else(terminate);
             router
-                .command(from, &NodeCommand::BoshAnswer { number, body }, ANSWERED)
+                .command(
+                    from,
+                    &NodeCommand::BoshAnswer { number, body },
+                    PEER_REQUEST_TIMEOUT,
+                )
                 .await
         });
     }
@@ -200,7 +204,7 @@ impl C2s {
             tls: peer.tls.map(|_| xmpp_core::sasl::TlsInfo::of_proxy()),
             ..peer
         };
-        self.serve_page(socket, WebClient { peer, local_origin }, None);
+        self.serve_web_stream(socket, WebClient { peer, local_origin }, None);
         let c2s = self.clone();
         tokio::spawn(async move {
             session.run(requests).await;
@@ -225,7 +229,10 @@ impl C2s {
         // Use a separate task, so that the command is cleaned up even if the client disconnects.
         if is_up()
             && matches!(
-                tokio::spawn(async move { own.command(node, &request, ANSWERED).await }).await,
+                tokio::spawn(
+                    async move { own.command(node, &request, PEER_REQUEST_TIMEOUT).await }
+                )
+                .await,
                 Ok(Some(_))
             )
         {
@@ -244,7 +251,7 @@ impl C2s {
 }
 
 impl BoshSessions {
-    fn pass(&self, request: Request) {
+    fn dispatch(&self, request: Request) {
         let session = self
             .by_sid
             .lock()

@@ -11,7 +11,7 @@ use std::time::Duration;
 
 use meerkat_config::Bosh;
 use meerkat_net::socket::Socket;
-use meerkat_net::socket::bosh::{BoshSocket, Unpolled};
+use meerkat_net::socket::bosh::{BoshOutput, BoshSocket};
 use meerkat_net::socket::memory::{self, MemorySocket};
 use sha1::{Digest, Sha1};
 use tokio::sync::{mpsc, oneshot};
@@ -27,7 +27,7 @@ const XBOSH: &str = "urn:xmpp:xbosh";
 const REQUESTS: usize = 2;
 const VERSION: (u32, u32) = (1, 11);
 /// How long the first and the last request wait for the stream, regardless of `wait`.
-const BEGIN_OR_END: Duration = Duration::from_secs(5);
+const OPEN_CLOSE_TIMEOUT: Duration = Duration::from_secs(5);
 
 pub struct Request {
     pub rid: u64,
@@ -38,7 +38,7 @@ pub struct Request {
 
 pub struct BoshSession {
     to_server: MemorySocket,
-    to_client: Arc<Unpolled>,
+    to_client: Arc<BoshOutput>,
     /// Bytes that the stream has not consumed yet, and their limit.
     input: Vec<u8>,
     input_bytes: usize,
@@ -66,7 +66,7 @@ enum Stage {
     Open,
     /// The client has terminated the session, and its last request waits for the end of the stream.
     Closing,
-    Over,
+    Closed,
 }
 
 impl BoshSession {
@@ -111,7 +111,7 @@ impl BoshSession {
             .attr_opt("xml:lang", body.lang())
             .attr("version", "1.0");
         let (from_client, to_server) = memory::pair(peer);
-        let to_client = Arc::<Unpolled>::default();
+        let to_client = Arc::<BoshOutput>::default();
         let socket = Socket::Bosh(Box::new(BoshSocket {
             from_client,
             to_client: to_client.clone(),
@@ -131,7 +131,7 @@ impl BoshSession {
             key: body.attribute("newkey").map(str::to_ascii_lowercase),
             wait: Duration::from_secs(wait * hold),
             inactivity: Duration::from_secs(inactivity.into()),
-            until: Instant::now() + BEGIN_OR_END,
+            until: Instant::now() + OPEN_CLOSE_TIMEOUT,
             is_encrypted,
             stage: Stage::Open,
         };
@@ -139,7 +139,7 @@ impl BoshSession {
     }
 
     pub async fn run(mut self, mut requests: mpsc::Receiver<Request>) {
-        while self.stage != Stage::Over {
+        while self.stage != Stage::Closed {
             tokio::select! {
                 _ = self.to_server.writable(), if !self.input.is_empty() => {
                     let taken = self.to_server.try_write(&self.input).unwrap_or(self.input.len());
@@ -150,7 +150,7 @@ impl BoshSession {
                 () = sleep_until(self.until) => self.handle_timeout(),
             }
             // Do not send content on a closed connection: a live client repeats that request.
-            if self.to_client.has_news() && self.held.as_ref().is_some_and(|held| !held.is_closed())
+            if self.to_client.is_ready() && self.held.as_ref().is_some_and(|held| !held.is_closed())
             {
                 self.answer_with_content();
             }
@@ -162,7 +162,7 @@ impl BoshSession {
         let goes_on = self.held.is_some() && self.stage == Stage::Open;
         self.answer(if goes_on { "" } else { " type='terminate'" }, &[]);
         if !goes_on {
-            self.stage = Stage::Over;
+            self.stage = Stage::Closed;
         }
     }
 
@@ -179,7 +179,7 @@ impl BoshSession {
                 return [request]
                     .into_iter()
                     .chain(self.early.take())
-                    .for_each(|request| self.take(request));
+                    .for_each(|request| self.process(request));
             }
             _ => {
                 return match self.answers.iter().find(|(rid, _)| *rid == request.rid) {
@@ -191,7 +191,7 @@ impl BoshSession {
         _ = repeated.map(|former| former.send(TRY_AGAIN.to_owned()));
     }
 
-    fn take(&mut self, request: Request) {
+    fn process(&mut self, request: Request) {
         let body = &request.body;
         if let Some(expected) = &self.key {
             if body
@@ -229,7 +229,7 @@ impl BoshSession {
             .for_each(|element| element.write(HTTPBIND, &mut self.input));
         if body.attribute("type") == Some("terminate") {
             self.input.extend(Piece::End.standing_alone().concat());
-            (self.stage, self.until) = (Stage::Closing, Instant::now() + BEGIN_OR_END);
+            (self.stage, self.until) = (Stage::Closing, Instant::now() + OPEN_CLOSE_TIMEOUT);
         }
     }
 
@@ -254,7 +254,7 @@ impl BoshSession {
             }
         }
         match end {
-            Some(_) => self.stage = Stage::Over,
+            Some(_) => self.stage = Stage::Closed,
             // The content is never confirmed, so it stays queued for the next session.
             None if self.stage == Stage::Closing => return,
             None => {}
@@ -276,6 +276,6 @@ impl BoshSession {
     fn fail(&mut self, request: Request, condition: &str) {
         let _ = request.reply.send(terminate(condition));
         self.answer(" type='terminate' condition='other-request'", &[]);
-        self.stage = Stage::Over;
+        self.stage = Stage::Closed;
     }
 }

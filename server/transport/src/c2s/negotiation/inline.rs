@@ -4,17 +4,17 @@ use std::time::Duration;
 
 use meerkat_router::session::control::Enable;
 use meerkat_router::session::{End, Wants};
-use meerkat_services::archive::{self, Source};
+use meerkat_services::archive::{self, ArchiveSource};
 use meerkat_services::devices::sessions_of;
 use xmpp_core::stream::{Bind2, Inline, InlineSession};
 use xmpp_core::{BareJid, Condition, Element, Jid, StreamCondition, StreamError, ns, sm};
 
 use super::{Negotiator, Outcome};
-use crate::c2s::bind::{PREDECESSOR, bind};
+use crate::c2s::bind::{REPLACE_TIMEOUT, bind};
 use crate::c2s::resume;
 
 /// Timeout for reading the MAM metadata. After it, `<bound/>` is sent without the metadata.
-const METADATA: Duration = Duration::from_secs(1);
+const METADATA_TIMEOUT: Duration = Duration::from_secs(1);
 
 impl Negotiator {
     pub(super) async fn inline(&mut self, account: &BareJid, mut inline: Box<Inline>) {
@@ -123,13 +123,13 @@ impl Negotiator {
                 .signal(session, |said| said.active = Some(false));
         }
         if router.modules().has_archives {
-            let source = Source {
+            let source = ArchiveSource {
                 number: session.account,
                 jid: account.clone(),
                 room: None,
             };
             result = result.children(
-                tokio::time::timeout(METADATA, archive::metadata(&source, &router))
+                tokio::time::timeout(METADATA_TIMEOUT, archive::metadata(&source, &router))
                     .await
                     .into_iter()
                     .flatten(),
@@ -170,10 +170,10 @@ impl Negotiator {
         };
         let jid = account.with_resource(&stem).ok()?;
         let former = sessions_of(router, account, mark);
-        if !self.socket.is_of_page() {
+        if !self.socket.is_web() {
             for entry in former.iter().filter(|entry| entry.jid != jid) {
                 router
-                    .end_session(entry.session, End::Replaced, PREDECESSOR)
+                    .end_session(entry.session, End::Replaced, REPLACE_TIMEOUT)
                     .await;
             }
             return Some(jid);
@@ -199,7 +199,7 @@ impl Negotiator {
             .login
             .revocable
             .as_ref()
-            .filter(|_| !self.settings.config.has_guests(jid.domain()))
+            .filter(|_| !self.settings.config.allows_anonymous(jid.domain()))
         else {
             return false;
         };

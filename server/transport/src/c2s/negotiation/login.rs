@@ -1,7 +1,7 @@
 //! Looks up and verifies SCRAM credentials, passwords and tokens during a login, and records its
 //! outcome.
 
-use meerkat_services::accounts::hashing::Busy;
+use meerkat_services::accounts::hashing::HashingQueueFull;
 use meerkat_services::devices::{Grant, Proof};
 use meerkat_telemetry::labels::Login;
 use meerkat_telemetry::limit::Bound as Limit;
@@ -53,7 +53,7 @@ impl Negotiator {
         let allowed = self.c2s.admission.may_log_in(self.peer.ip(), account).await;
         self.login.limited = allowed.is_err();
         allowed
-            .map_err(|bound| self.c2s.router.metrics.refused(bound))
+            .map_err(|bound| self.c2s.router.metrics.limit_reached(bound))
             .is_ok()
     }
 
@@ -77,7 +77,7 @@ impl Negotiator {
             .ok_or(AuthError::WrongPassword)?;
         self.login.proof = Some(Proof::Secret(Grant {
             salt: None,
-            until: identified.until,
+            until: identified.expires,
         }));
         match self
             .c2s
@@ -159,8 +159,8 @@ impl Negotiator {
                 Verdict::Right
             }
             Ok((false, _)) => Verdict::Wrong,
-            Err(Busy) => {
-                self.c2s.router.metrics.refused(Limit::HashingQueue);
+            Err(HashingQueueFull) => {
+                self.c2s.router.metrics.limit_reached(Limit::HashingQueue);
                 Verdict::Unavailable
             }
         };

@@ -11,7 +11,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use meerkat_base::random::random_bytes;
-use meerkat_base::rate_limit::token_bucket::Bucket;
+use meerkat_base::rate_limit::token_bucket::TokenBucket;
 use meerkat_config::TlsMode;
 use meerkat_net::local_origin::LocalOrigin;
 use meerkat_net::socket::{Socket, buffers};
@@ -25,7 +25,7 @@ use xmpp_core::stream::{Action, Established, Negotiation, Verdict};
 use xmpp_core::xml::{Frame, Scanner};
 use xmpp_core::{BareJid, Condition, Jid, StanzaError, StreamCondition, StreamError, Type};
 
-use super::bind::{Bound, bind};
+use super::bind::{BoundSession, bind};
 use super::reader::Reader;
 use super::settings::Settings;
 use super::task::{Connection, Task};
@@ -61,7 +61,7 @@ pub struct Negotiator {
 
 /// The result of a successful negotiation.
 enum Outcome {
-    Bound(Bound),
+    Bound(BoundSession),
     Resumed {
         session: Arc<Session>,
         previd: Option<String>,
@@ -72,10 +72,10 @@ enum Outcome {
 /// The state of the negotiation after one action.
 #[derive(PartialEq)]
 enum Progress {
-    Going,
+    Continue,
     /// More input is needed.
-    Hungry,
-    Over,
+    NeedsInput,
+    Finished,
 }
 
 impl Negotiator {
@@ -90,10 +90,10 @@ impl Negotiator {
     ) -> Negotiator {
         let is_encrypted = tls.is_some();
         let mut negotiation = Negotiation::new(settings.stream(mode), tls, &mut random_bytes);
-        if c2s.invites.expects_somebody(c2s.router.now()) {
+        if c2s.invites.has_open_registration(c2s.router.now()) {
             negotiation.expect_invited();
         }
-        let scanner = if socket.is_of_page() {
+        let scanner = if socket.is_web() {
             Scanner::framed(settings.limits)
         } else {
             Scanner::new(settings.limits)
@@ -134,7 +134,7 @@ impl Negotiator {
                     false => until = self.settings.unauthenticated_until(),
                 },
                 _ = tokio::time::sleep_until(until) => {
-                    self.c2s.router.metrics.refused(Limit::UnauthenticatedSeconds);
+                    self.c2s.router.metrics.limit_reached(Limit::UnauthenticatedSeconds);
                     self.negotiation.handle_timeout();
                     break false;
                 }
@@ -146,7 +146,7 @@ impl Negotiator {
         };
         if !ended {
             // Only the final stream error remains to be written.
-            let last = async { while self.act().await == Progress::Going {} };
+            let last = async { while self.perform_action().await == Progress::Continue {} };
             let _ = tokio::time::timeout(Duration::from_secs(2), last).await;
         }
         if let Some(error) = self.negotiation.error() {
@@ -164,14 +164,14 @@ impl Negotiator {
     /// accounts gets a new deadline and byte limit for each.
     async fn negotiate(&mut self) -> bool {
         loop {
-            match self.act().await {
-                Progress::Going if std::mem::take(&mut self.has_registered) => {
+            match self.perform_action().await {
+                Progress::Continue if std::mem::take(&mut self.has_registered) => {
                     self.received = 0;
                     return false;
                 }
-                Progress::Going => {}
-                Progress::Over => return true,
-                Progress::Hungry => match self.scanner.next() {
+                Progress::Continue => {}
+                Progress::Finished => return true,
+                Progress::NeedsInput => match self.scanner.next() {
                     Ok(Some(frame)) => {
                         if let Frame::Header(header) = &frame {
                             self.to.clone_from(&header.to);
@@ -179,7 +179,7 @@ impl Negotiator {
                         self.negotiation.handle_frame(frame, &mut random_bytes);
                     }
                     Ok(None) => {
-                        if self.flush().await == Progress::Over {
+                        if self.flush().await == Progress::Finished {
                             return true;
                         }
                         self.feed().await
@@ -194,9 +194,9 @@ impl Negotiator {
         let bytes = std::mem::take(&mut self.unsent);
         self.c2s.router.metrics.bytes_out(bytes.len());
         if self.socket.write_all(&bytes).await.is_ok() {
-            Progress::Going
+            Progress::Continue
         } else {
-            Progress::Over
+            Progress::Finished
         }
     }
 
@@ -218,7 +218,10 @@ impl Negotiator {
         self.received += read;
         self.c2s.router.metrics.bytes_in(read);
         if self.received > self.settings.config.limits.unauthenticated_bytes as usize {
-            self.c2s.router.metrics.refused(Limit::UnauthenticatedBytes);
+            self.c2s
+                .router
+                .metrics
+                .limit_reached(Limit::UnauthenticatedBytes);
             let error = StreamError::new(StreamCondition::PolicyViolation)
                 .with_text("too much data before authentication");
             return self.negotiation.handle_error(error);
@@ -227,9 +230,9 @@ impl Negotiator {
     }
 
     /// Performs the next action of the state machine.
-    async fn act(&mut self) -> Progress {
+    async fn perform_action(&mut self) -> Progress {
         let Some(action) = self.negotiation.poll_action() else {
-            return Progress::Hungry;
+            return Progress::NeedsInput;
         };
         match action {
             Action::Send(bytes) => self.unsent.extend(bytes),
@@ -299,34 +302,34 @@ impl Negotiator {
             Action::Bind { jid, by_server } => self.bind(jid, by_server).await,
             Action::Resume { account, resume } => self.resume(&account, resume).await,
             Action::Established(established) => {
-                if self.flush().await == Progress::Going {
+                if self.flush().await == Progress::Continue {
                     self.established(established);
                 }
-                return Progress::Over;
+                return Progress::Finished;
             }
             Action::Close => {
                 self.flush().await;
-                return Progress::Over;
+                return Progress::Finished;
             }
         }
-        Progress::Going
+        Progress::Continue
     }
 
     async fn start_tls(&mut self, proceed: &'static [u8]) -> Progress {
         // RFC 6120 section 5.4.3.3: plaintext input must not be treated as encrypted.
         if !self.scanner.take_rest().iter().all(u8::is_ascii_whitespace) {
             self.negotiation.handle_injection();
-            return Progress::Going;
+            return Progress::Continue;
         }
         self.unsent.extend(proceed);
-        if self.flush().await == Progress::Over {
-            return Progress::Over;
+        if self.flush().await == Progress::Finished {
+            return Progress::Finished;
         }
         let limits = self.settings.limits;
         self.scanner = Scanner::new(limits);
         let placeholder = Arc::new(Socket::Closed);
         let Ok(stream) = std::mem::replace(&mut self.socket, placeholder).into_plain() else {
-            return Progress::Over;
+            return Progress::Finished;
         };
         let within =
             Duration::from_secs(self.settings.config.limits.unauthenticated_seconds.into());
@@ -340,11 +343,11 @@ impl Negotiator {
                 self.socket = Arc::new(Socket::tls(accepted.socket, accepted.connection));
                 self.is_encrypted = true;
                 self.negotiation.tls_established(accepted.info);
-                Progress::Going
+                Progress::Continue
             }
             Err(error) => {
                 tracing::debug!(peer = %self.peer, %error, "the TLS handshake failed");
-                Progress::Over
+                Progress::Finished
             }
         }
     }
@@ -417,7 +420,7 @@ impl Negotiator {
         let generation = resume::next_generation();
         let session = match outcome {
             Outcome::Bound(bound) => {
-                let session = bound.for_its_task();
+                let session = bound.into_session();
                 let connection = Connection {
                     socket: self.socket.clone(),
                     generation,
@@ -441,7 +444,7 @@ impl Negotiator {
             resumed = established.resumed,
             "session connected"
         );
-        session.heard(self.c2s.router.now());
+        session.record_activity(self.c2s.router.now());
         let reader = Reader {
             router: self.c2s.router.clone(),
             stop: session.control.begin_reader(generation),
@@ -452,7 +455,7 @@ impl Negotiator {
             generation,
             lang: established.lang.as_deref().map(Arc::from),
             handled: 0,
-            bucket: Bucket::new(self.settings.reader.rate),
+            bucket: TokenBucket::new(self.settings.reader.rate),
             _permit: self.permit.take(),
         };
         tokio::spawn(Box::new(reader).run());

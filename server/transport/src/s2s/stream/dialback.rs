@@ -8,7 +8,7 @@ use xmpp_core::s2s::{Pair, Proof};
 use xmpp_core::{Condition, StreamCondition};
 
 use super::Stream;
-use crate::s2s::connect::Ground;
+use crate::s2s::connect::PeerVerification;
 use crate::s2s::handle::{Authenticated, Command};
 
 /// Maximum number of keys that a stream without an authenticated pair can submit. Each causes an
@@ -41,7 +41,7 @@ impl Stream {
                     self.add(Authenticated {
                         pair,
                         proof: Proof::Dialback,
-                        ground: first.ground,
+                        verification: first.verification,
                     })?;
                     self.exchange.attach(attachment);
                 }
@@ -88,7 +88,7 @@ impl Stream {
         if self.pairs.len() + self.verifying.len() >= most
             || (self.pairs.is_empty() && self.claims > UNAUTHENTICATED_CLAIMS)
         {
-            self.s2s.router.metrics.refused(Bound::Pairs);
+            self.s2s.router.metrics.limit_reached(Bound::Pairs);
             return Err(Verdict::Error(
                 Condition::ResourceConstraint,
                 "too many domain pairs on this stream".into(),
@@ -111,7 +111,7 @@ impl Stream {
     pub(super) fn handle_verified(
         &mut self,
         pair: Pair,
-        verified: Result<Ground, Verdict>,
+        verified: Result<PeerVerification, Verdict>,
     ) -> Result<(), StreamEnd> {
         self.verifying.retain(|other| *other != pair);
         let verdict = match verified {
@@ -119,7 +119,7 @@ impl Stream {
                 .add(Authenticated {
                     pair: pair.clone(),
                     proof: Proof::Dialback,
-                    ground,
+                    verification: ground,
                 })
                 .map(|()| Verdict::Valid)?,
             // XEP-0220 section 2.2.1: an invalid key closes the stream, unless it carries other

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use meerkat_base::random::random_id;
 use meerkat_config::Policy;
-use meerkat_net::xml_stream::{NEGOTIATION, StreamEnd, XmlStream};
+use meerkat_net::xml_stream::{NEGOTIATION_TIMEOUT, StreamEnd, XmlStream};
 use meerkat_router::federation::destination::route_address;
 use meerkat_router::federation::{RecentMessages, Signal};
 use meerkat_telemetry::federation::StreamKind;
@@ -24,7 +24,7 @@ use xmpp_core::{
 };
 
 use super::S2s;
-use super::connect::{Connected, Ground, Security};
+use super::connect::{Connected, PeerVerification, Security};
 use super::handle::{Authenticated, Command, StreamHandle};
 use super::remote_domains::RESUMABLE;
 use crate::admission::Permit;
@@ -76,7 +76,7 @@ impl Stream {
             Step::Authenticated(pair) => stream.add(Authenticated {
                 pair,
                 proof: Proof::External,
-                ground: Ground::Certificate,
+                verification: PeerVerification::Certificate,
             }),
             Step::Dialback(dialback) => stream.handle_dialback(dialback),
             _ => Err(StreamEnd::unauthenticated()),
@@ -90,7 +90,7 @@ impl Stream {
             xml,
             established,
             security,
-            ground,
+            verification: ground,
             uses_a_labels,
         } = connected;
         let features = established.features;
@@ -110,7 +110,7 @@ impl Stream {
         let begun = stream.add(Authenticated {
             pair,
             proof: established.proof,
-            ground,
+            verification: ground,
         });
         tokio::spawn(stream.run(begun));
         handle
@@ -166,7 +166,7 @@ impl Stream {
         begun: Result<(), StreamEnd>,
     ) -> Result<std::convert::Infallible, StreamEnd> {
         begun?;
-        let mut until = self.look_around()?;
+        let mut until = self.run_maintenance()?;
         loop {
             let element = match self.exchange.next(until).await? {
                 Some(Frame::Stanza(stanza)) if self.is_send_only() && stanza.is_error() => {
@@ -188,7 +188,7 @@ impl Stream {
             if let Some(element) = element {
                 Box::pin(self.handle_element(element)).await?;
             }
-            until = self.look_around()?;
+            until = self.run_maintenance()?;
         }
     }
 
@@ -337,7 +337,7 @@ impl Stream {
             .domains
             .add(&pair.theirs, &self.handle, &config.s2s)
         else {
-            router.metrics.refused(Bound::Streams);
+            router.metrics.limit_reached(Bound::Streams);
             return Err(StreamEnd::fault(
                 StreamCondition::ResourceConstraint,
                 format!("{} has too many streams", pair.theirs),
@@ -371,7 +371,7 @@ impl Stream {
 
     /// Executes queued commands, and closes the stream if it is idle or no longer allowed. Returns
     /// the time of the next check.
-    fn look_around(&mut self) -> Result<Instant, StreamEnd> {
+    fn run_maintenance(&mut self) -> Result<Instant, StreamEnd> {
         let commands = std::mem::take(&mut self.handle.state.lock().commands);
         for command in commands {
             match command {
@@ -386,7 +386,7 @@ impl Stream {
                         pair,
                     });
                     self.claiming
-                        .push((attachment, Instant::now() + NEGOTIATION));
+                        .push((attachment, Instant::now() + NEGOTIATION_TIMEOUT));
                 }
             }
         }
@@ -402,7 +402,7 @@ impl Stream {
         self.handle.state.lock().confirm = self.exchange.sender.confirm.as_str();
         self.claiming.retain(|(_, until)| *until > now);
         let idle_at = self.exchange.last_stanza + self.idle;
-        let expires_at = self.certificate_lasts().map(|left| now + left);
+        let expires_at = self.certificate_validity().map(|left| now + left);
         if !self.handle.control.is_closing() {
             self.check_pairs()?;
             if expires_at == Some(now) {
@@ -425,11 +425,11 @@ impl Stream {
 
     /// Returns the remaining validity of the peer's certificate, if the stream's authentication
     /// depends on it.
-    fn certificate_lasts(&self) -> Option<Duration> {
+    fn certificate_validity(&self) -> Option<Duration> {
         let (first, _) = self.pairs.first()?;
         let rests_on_it = matches!(
-            first.ground,
-            Ground::Certificate | Ground::ParentCertificate
+            first.verification,
+            PeerVerification::Certificate | PeerVerification::ParentCertificate
         ) && (!self.handle.is_incoming || first.proof == Proof::External);
         let expires = self.handle.security.expires.filter(|_| rests_on_it)?;
         Some(Duration::from_millis(
@@ -440,7 +440,15 @@ impl Stream {
     /// Rechecks the pairs, because a reload or an operator may have removed a domain or changed a
     /// policy.
     fn check_pairs(&self) -> Result<(), StreamEnd> {
-        for (Authenticated { pair, ground, .. }, _) in &self.pairs {
+        for (
+            Authenticated {
+                pair,
+                verification: ground,
+                ..
+            },
+            _,
+        ) in &self.pairs
+        {
             if !self.s2s.router.is_ours(pair.ours.as_str()) {
                 self.handle
                     .control
@@ -449,7 +457,7 @@ impl Stream {
             }
             self.s2s
                 .admit(pair.ours.as_str(), Some(pair.theirs.as_str()))?;
-            if *ground == Ground::Dns
+            if *ground == PeerVerification::Dns
                 && self.s2s.config().s2s.policy(pair.theirs.as_str()) != Policy::Dialback
             {
                 return Err(StreamEnd::fault(

@@ -21,10 +21,10 @@ use xmpp_core::{Kind, Type};
 use crate::testing::{Client, TestCluster};
 
 const ACCOUNTS: usize = 5;
-const ACTS: usize = 50;
+const STEPS: usize = 50;
 
 /// A client, and what it has received.
-struct Player {
+struct SimulatedClient {
     name: String,
     node: usize,
     client: Client,
@@ -35,24 +35,24 @@ struct Player {
     /// The last presence received from each full JID: its number, or `None` for unavailable.
     seen: BTreeMap<String, Option<String>>,
     /// The JIDs from which unavailable presence was received twice in a row.
-    gone_twice: Vec<String>,
+    unavailable_twice: Vec<String>,
 }
 
-struct Play {
+struct Simulation {
     cluster: TestCluster,
-    chance: u64,
+    rng_state: u64,
     is_up: Vec<bool>,
-    players: Vec<Player>,
+    players: Vec<SimulatedClient>,
     /// The clients whose sessions have ended.
-    past: Vec<Player>,
+    past: Vec<SimulatedClient>,
     /// The saved messages, and their recipients.
     saved: BTreeMap<u64, String>,
     next: u64,
     script: Vec<String>,
 }
 
-impl Play {
-    async fn new(nodes: u32, seed: u64) -> Play {
+impl Simulation {
+    async fn new(nodes: u32, seed: u64) -> Simulation {
         let cluster = TestCluster::seeded(nodes, seed).await;
         for one in 0..ACCOUNTS {
             for other in 0..one {
@@ -63,9 +63,9 @@ impl Play {
         }
         let is_up = vec![true; nodes as usize];
         let (players, past, saved) = (Vec::new(), Vec::new(), BTreeMap::new());
-        Play {
+        Simulation {
             cluster,
-            chance: seed,
+            rng_state: seed,
             is_up,
             players,
             past,
@@ -76,21 +76,21 @@ impl Play {
     }
 
     /// SplitMix64.
-    fn draw(&mut self, below: usize) -> usize {
-        self.chance = self.chance.wrapping_add(0x9e37_79b9_7f4a_7c15);
-        let mut mixed = self.chance;
+    fn random_below(&mut self, below: usize) -> usize {
+        self.rng_state = self.rng_state.wrapping_add(0x9e37_79b9_7f4a_7c15);
+        let mut mixed = self.rng_state;
         mixed = (mixed ^ (mixed >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
         mixed = (mixed ^ (mixed >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
         ((mixed ^ (mixed >> 31)) % below.max(1) as u64) as usize
     }
 
     async fn act(&mut self) {
-        match self.draw(20) {
+        match self.random_below(20) {
             0..=4 => self.log_in().await,
             5 => self.log_out(),
             6..=12 => self.send().await,
             13..=14 => self.change_presence().await,
-            15 => self.cut(),
+            15 => self.partition(),
             16 => {
                 self.script.push("heal".into());
                 self.cluster.network.heal();
@@ -98,11 +98,11 @@ impl Play {
             17 => self.kill().await,
             18 => self.restart().await,
             _ => {
-                let pause = [10, 500, 6_000][self.draw(3)];
+                let pause = [10, 500, 6_000][self.random_below(3)];
                 tokio::time::sleep(Duration::from_millis(pause)).await;
             }
         }
-        let reader = self.draw(self.players.len());
+        let reader = self.random_below(self.players.len());
         if let Some(player) = self.players.get_mut(reader) {
             player.read().await;
         }
@@ -110,22 +110,25 @@ impl Play {
     }
 
     async fn log_in(&mut self) {
-        let (node, name) = (self.draw(self.is_up.len()), account(self.draw(ACCOUNTS)));
+        let (node, name) = (
+            self.random_below(self.is_up.len()),
+            account(self.random_below(ACCOUNTS)),
+        );
         if !self.is_up[node] {
             return;
         }
-        let jid = format!("{name}/r{}", self.draw(2));
+        let jid = format!("{name}/r{}", self.random_below(2));
         self.script.push(format!("{jid} logs in on {node}"));
         let Some(client) = self.cluster.nodes[node].try_bind(&jid).await else {
             return;
         };
-        let mut player = Player::new(jid, node, client);
-        player.show(&mut self.next).await;
+        let mut player = SimulatedClient::new(jid, node, client);
+        player.send_presence(&mut self.next).await;
         self.players.push(player);
     }
 
     fn log_out(&mut self) {
-        let at = self.draw(self.players.len());
+        let at = self.random_below(self.players.len());
         if let Some(player) = self.players.get(at) {
             self.script.push(format!("{} leaves", player.name));
             player
@@ -136,9 +139,12 @@ impl Play {
     }
 
     async fn send(&mut self) {
-        let (at, to) = (self.draw(self.players.len()), account(self.draw(ACCOUNTS)));
-        let address = if self.draw(4) == 0 {
-            format!("{to}/r{}", self.draw(2))
+        let (at, to) = (
+            self.random_below(self.players.len()),
+            account(self.random_below(ACCOUNTS)),
+        );
+        let address = if self.random_below(4) == 0 {
+            format!("{to}/r{}", self.random_below(2))
         } else {
             to.clone()
         };
@@ -159,7 +165,10 @@ impl Play {
     }
 
     async fn change_presence(&mut self) {
-        let (at, leaves) = (self.draw(self.players.len()), self.draw(4) == 0);
+        let (at, leaves) = (
+            self.random_below(self.players.len()),
+            self.random_below(4) == 0,
+        );
         let Some(player) = self.players.get_mut(at) else {
             return;
         };
@@ -175,18 +184,21 @@ impl Play {
                 player.read().await;
                 player.seen.clear();
             }
-            false => player.show(&mut self.next).await,
+            false => player.send_presence(&mut self.next).await,
         }
     }
 
-    fn cut(&mut self) {
-        let (one, other) = (self.draw(self.is_up.len()), self.draw(self.is_up.len()));
+    fn partition(&mut self) {
+        let (one, other) = (
+            self.random_below(self.is_up.len()),
+            self.random_below(self.is_up.len()),
+        );
         self.script.push(format!("cut off {one} {other}"));
-        self.cluster.cut_off(&[one, other]);
+        self.cluster.partition(&[one, other]);
     }
 
     async fn kill(&mut self) {
-        let node = self.draw(self.is_up.len());
+        let node = self.random_below(self.is_up.len());
         // Keep a quorum alive, or the cluster cannot make progress.
         let up = self.is_up.iter().filter(|is_up| **is_up).count();
         if self.is_up[node] && (up - 1) * 2 > self.is_up.len() {
@@ -212,7 +224,7 @@ impl Play {
             .players
             .extract_if(.., |player| player.client.session.ended().is_some());
         for player in ended.collect::<Vec<_>>() {
-            let ending = player.client.again();
+            let ending = player.client.handle();
             tokio::spawn(async move { ending.end().await });
             self.past.push(player);
         }
@@ -244,17 +256,17 @@ impl Play {
     }
 
     /// Iterates over the current and the past clients.
-    fn everybody(&self) -> impl Iterator<Item = &Player> {
+    fn all_clients(&self) -> impl Iterator<Item = &SimulatedClient> {
         self.players.iter().chain(&self.past)
     }
 
     fn has_arrived(&self, number: u64, account: &str) -> bool {
-        let mut of_account = self.everybody().filter(|player| player.is_of(account));
+        let mut of_account = self.all_clients().filter(|player| player.is_of(account));
         of_account.any(|player| player.got.iter().any(|(got, _)| *got == number))
     }
 }
 
-impl Drop for Play {
+impl Drop for Simulation {
     fn drop(&mut self) {
         if std::thread::panicking() {
             eprintln!("{}", self.script.join("\n"));
@@ -262,10 +274,10 @@ impl Drop for Play {
     }
 }
 
-impl Player {
-    fn new(name: String, node: usize, client: Client) -> Player {
+impl SimulatedClient {
+    fn new(name: String, node: usize, client: Client) -> SimulatedClient {
         let (got, senders, seen) = (Vec::new(), BTreeMap::new(), BTreeMap::new());
-        Player {
+        SimulatedClient {
             name,
             node,
             client,
@@ -273,7 +285,7 @@ impl Player {
             got,
             senders,
             seen,
-            gone_twice: Vec::new(),
+            unavailable_twice: Vec::new(),
         }
     }
 
@@ -283,7 +295,7 @@ impl Player {
             .is_some_and(|rest| rest.starts_with('/'))
     }
 
-    async fn show(&mut self, next: &mut u64) {
+    async fn send_presence(&mut self, next: &mut u64) {
         *next += 1;
         let presence = format!("<presence><status>{next}</status></presence>");
         self.client.send(&presence).await;
@@ -311,7 +323,7 @@ impl Player {
                 (Kind::Presence, Type::None) => _ = self.seen.insert(from, Some(status(&stanza))),
                 (Kind::Presence, Type::Unavailable) => {
                     let before = self.seen.insert(from.clone(), None);
-                    self.gone_twice
+                    self.unavailable_twice
                         .extend((before == Some(None)).then_some(from));
                 }
                 _ => {}
@@ -332,8 +344,8 @@ fn account(number: usize) -> String {
 }
 
 async fn play(nodes: u32, seed: u64) {
-    let mut play = Play::new(nodes, seed).await;
-    for _ in 0..ACTS {
+    let mut play = Simulation::new(nodes, seed).await;
+    for _ in 0..STEPS {
         play.act().await;
     }
     play.close().await;

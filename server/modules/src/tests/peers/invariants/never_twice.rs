@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use super::Play;
+use super::Simulation;
 
-pub fn check(play: &Play) {
-    for player in play.everybody() {
+pub fn check(play: &Simulation) {
+    for player in play.all_clients() {
         let numbers: BTreeSet<u64> = player.got.iter().map(|(number, _)| *number).collect();
         assert_eq!(
             numbers.len(),

@@ -1,8 +1,8 @@
 //! No account with an available session has undelivered messages (delivery: nobody-left-waiting).
 
-use super::Play;
+use super::Simulation;
 
-pub fn check(play: &Play) {
+pub fn check(play: &Simulation) {
     for (number, to) in &play.saved {
         let is_there = play
             .players

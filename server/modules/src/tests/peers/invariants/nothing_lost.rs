@@ -4,16 +4,17 @@ use std::collections::BTreeSet;
 
 use meerkat_storage::{MessageId, OfflineQueue};
 
-use super::Play;
+use super::Simulation;
 
-pub async fn check(play: &Play) {
+pub async fn check(play: &Simulation) {
     for (number, to) in &play.saved {
-        let is_there = play.has_arrived(*number, to) || waits(play, to).await.contains(number);
+        let is_there =
+            play.has_arrived(*number, to) || offline_messages(play, to).await.contains(number);
         assert!(is_there, "{number} to {to} is lost");
     }
 }
 
-async fn waits(play: &Play, account: &str) -> BTreeSet<u64> {
+async fn offline_messages(play: &Simulation, account: &str) -> BTreeSet<u64> {
     let number = play.cluster.nodes[0].account(account).await;
     let waiting = play
         .cluster

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use super::Play;
+use super::Simulation;
 
-pub fn check(play: &Play) {
-    for player in play.everybody() {
+pub fn check(play: &Simulation) {
+    for player in play.all_clients() {
         let mut last: BTreeMap<&str, u64> = BTreeMap::new();
         for (number, _) in player.got.iter().filter(|(_, is_live)| *is_live) {
             let sender = player.senders[number].as_str();

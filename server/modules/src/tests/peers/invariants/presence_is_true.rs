@@ -1,9 +1,9 @@
 //! The last presence that each client received from a contact's session is that session's current
 //! presence.
 
-use super::{Play, status};
+use super::{Simulation, status};
 
-pub fn check(play: &Play) {
+pub fn check(play: &Simulation) {
     for viewer in play.players.iter().filter(|player| player.is_available) {
         for other in play
             .players

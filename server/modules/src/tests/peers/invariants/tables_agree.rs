@@ -1,9 +1,9 @@
 //! All nodes have the same session table, and it lists exactly the live sessions.
 
-use super::{ACCOUNTS, Play, account};
+use super::{ACCOUNTS, Simulation, account};
 use crate::testing::bare;
 
-pub fn check(play: &Play) {
+pub fn check(play: &Simulation) {
     for account in (0..ACCOUNTS).map(account) {
         let first = play.cluster.nodes[0].router.cluster.find(&bare(&account));
         for node in &play.cluster.nodes {

@@ -3,15 +3,15 @@
 
 use std::collections::BTreeSet;
 
-use super::Play;
+use super::Simulation;
 
-pub fn check(play: &Play) {
-    for viewer in play.everybody() {
+pub fn check(play: &Simulation) {
+    for viewer in play.all_clients() {
         assert!(
-            viewer.gone_twice.is_empty(),
+            viewer.unavailable_twice.is_empty(),
             "duplicate unavailable presence for {}: {:?}",
             viewer.name,
-            viewer.gone_twice
+            viewer.unavailable_twice
         );
     }
     let here: BTreeSet<&String> = play.players.iter().map(|player| &player.name).collect();

@@ -5,8 +5,8 @@ mod service;
 use std::collections::HashMap;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-use meerkat_storage::memory::Memory;
-use meerkat_storage::{AccountNumber, Rosters, Store, StoreError, Write, Written};
+use meerkat_storage::memory::MemoryStore;
+use meerkat_storage::{AccountNumber, Rosters, Store, StoreError, Write, WriteResult};
 use parking_lot::Mutex;
 use rand::rngs::StdRng;
 use rand::{Rng, SeedableRng};
@@ -15,25 +15,25 @@ use xmpp_core::Jid;
 
 use super::*;
 use crate::account_cache::Accounts;
-use service::{Entry, Service, Weather, Wire};
+use service::{ConnectionState, Entry, Service, Wire};
 
 const STATEMENT: Duration = Duration::from_secs(10);
 const LIFETIME: Duration = Duration::from_secs(60);
 
 /// Nodes that share a store and a cache, and an account whose block list only grows.
 struct Fixture {
-    store: Arc<Memory>,
+    store: Arc<MemoryStore>,
     service: Arc<Mutex<Service>>,
     nodes: Vec<(Arc<Accounts>, Arc<Wire>)>,
     juliet: BareJid,
     number: AccountNumber,
     /// Number of block list entries that have been announced.
-    told: AtomicUsize,
+    announced: AtomicUsize,
 }
 
 impl Fixture {
     async fn new(nodes: u64) -> Arc<Fixture> {
-        let store = Arc::new(Memory::new());
+        let store = Arc::new(MemoryStore::new());
         let juliet = BareJid::parse("juliet@example.com").expect("valid JID");
         let write = Write::CreateAccount {
             jid: juliet.clone(),
@@ -41,12 +41,12 @@ impl Fixture {
             time: 0,
             roster_epoch: 1,
         };
-        let Ok(Written::Account(number)) = store.write(write).await else {
+        let Ok(WriteResult::Account(number)) = store.write(write).await else {
             panic!("failed to create the account")
         };
         let service = Arc::new(Mutex::new(Service {
             identity: 1,
-            careless: false,
+            ignores_invalidations: false,
             entries: HashMap::new(),
         }));
         let nodes = (0..nodes).map(|seed| {
@@ -69,7 +69,7 @@ impl Fixture {
             nodes,
             juliet,
             number,
-            told: AtomicUsize::new(0),
+            announced: AtomicUsize::new(0),
         };
         // Wait until the cache is enabled.
         sleep(Duration::from_secs(5)).await;
@@ -89,12 +89,12 @@ impl Fixture {
         };
         let written = self.store.write(write).await;
         change.end(&written, &[]).await;
-        self.told.fetch_max(next, Ordering::SeqCst);
+        self.announced.fetch_max(next, Ordering::SeqCst);
     }
 
     /// Reads the block list, and asserts that it has all announced entries.
     async fn read(&self, node: usize, what: &str) {
-        let told = self.told.load(Ordering::SeqCst);
+        let told = self.announced.load(Ordering::SeqCst);
         let info = self.nodes[node]
             .0
             .find(&self.juliet)
@@ -120,7 +120,7 @@ impl Fixture {
     }
 
     /// Injects or heals one random fault.
-    fn disturb(&self, random: &mut StdRng, copy: &mut Option<HashMap<String, Entry>>) {
+    fn inject_fault(&self, random: &mut StdRng, copy: &mut Option<HashMap<String, Entry>>) {
         let node = random.random_range(0..self.nodes.len());
         let mut service = self.service.lock();
         match random.random_range(0..10) {
@@ -131,16 +131,16 @@ impl Fixture {
                 service.identity += 1;
                 service.entries = copy.clone().unwrap_or_default();
             }
-            3 | 4 => *self.nodes[node].1.weather.lock() = Weather::Away,
-            5 | 6 => *self.nodes[node].1.weather.lock() = Weather::Silent,
+            3 | 4 => *self.nodes[node].1.state.lock() = ConnectionState::Disconnected,
+            5 | 6 => *self.nodes[node].1.state.lock() = ConnectionState::Unresponsive,
             7 => self
                 .nodes
                 .iter()
-                .for_each(|(_, wire)| *wire.weather.lock() = Weather::Silent),
+                .for_each(|(_, wire)| *wire.state.lock() = ConnectionState::Unresponsive),
             _ => self
                 .nodes
                 .iter()
-                .for_each(|(_, wire)| *wire.weather.lock() = Weather::Fine),
+                .for_each(|(_, wire)| *wire.state.lock() = ConnectionState::Healthy),
         }
     }
 }
@@ -194,10 +194,10 @@ async fn nodes_share_entries_and_see_each_others_changes() {
 /// The changing node cannot reach the cache, while the other node still reads from it.
 #[tokio::test(start_paused = true)]
 async fn change_is_visible_when_the_writer_cannot_reach_the_cache() {
-    for weather in [Weather::Away, Weather::Silent] {
+    for weather in [ConnectionState::Disconnected, ConnectionState::Unresponsive] {
         let fixture = Fixture::new(2).await;
         fixture.read(1, "").await;
-        *fixture.nodes[0].1.weather.lock() = weather;
+        *fixture.nodes[0].1.state.lock() = weather;
         let began = Instant::now();
         fixture.block(0).await;
         let took = began.elapsed();
@@ -216,7 +216,7 @@ async fn change_is_visible_when_the_writer_cannot_reach_the_cache() {
         fixture.block(0).await;
         fixture.read(1, "much later").await;
         // The cache recovers, is cleared, and is enabled in a new epoch.
-        *fixture.nodes[0].1.weather.lock() = Weather::Fine;
+        *fixture.nodes[0].1.state.lock() = ConnectionState::Healthy;
         sleep(Duration::from_secs(6)).await;
         let (hits, _) = fixture.hits();
         for node in [1, 0, 1, 0] {
@@ -247,7 +247,7 @@ async fn change_that_was_never_ended_is_visible() {
         .await
         .expect("writes");
     drop(change);
-    fixture.told.store(1, Ordering::SeqCst);
+    fixture.announced.store(1, Ordering::SeqCst);
     for _ in 0..100 {
         fixture.read(1, "after the writer died").await;
         sleep(Duration::from_secs(1)).await;
@@ -257,7 +257,11 @@ async fn change_that_was_never_ended_is_visible() {
 /// The database does not reply for longer than the open change lives, and commits much later.
 #[tokio::test(start_paused = true)]
 async fn unanswered_change_that_commits_late_is_visible() {
-    for weather in [Weather::Fine, Weather::Away, Weather::Silent] {
+    for weather in [
+        ConnectionState::Healthy,
+        ConnectionState::Disconnected,
+        ConnectionState::Unresponsive,
+    ] {
         let fixture = Fixture::new(2).await;
         fixture.read(1, "").await;
         let change = fixture.nodes[0]
@@ -267,12 +271,12 @@ async fn unanswered_change_that_commits_late_is_visible() {
         // The open change expires, so caching resumes.
         sleep(Duration::from_secs(90)).await;
         fixture.read(1, "old value cached").await;
-        *fixture.nodes[0].1.weather.lock() = weather;
+        *fixture.nodes[0].1.state.lock() = weather;
         change
             .end(&Err(StoreError::Unavailable("no answer".to_owned())), &[])
             .await;
         sleep(Duration::from_secs(3)).await;
-        *fixture.nodes[0].1.weather.lock() = Weather::Fine;
+        *fixture.nodes[0].1.state.lock() = ConnectionState::Healthy;
         for _ in 0..20 {
             sleep(Duration::from_secs(1)).await;
             fixture.read(1, "before the commit").await;
@@ -287,7 +291,7 @@ async fn unanswered_change_that_commits_late_is_visible() {
             })
             .await
             .expect("writes");
-        fixture.told.store(1, Ordering::SeqCst);
+        fixture.announced.store(1, Ordering::SeqCst);
         for _ in 0..100 {
             fixture.read(1, "after the late commit").await;
             sleep(Duration::from_secs(1)).await;
@@ -328,7 +332,7 @@ async fn cache_restarted_from_an_old_snapshot_is_not_trusted() {
 async fn reads_are_never_stale_after_an_announced_change() {
     let mut hits = 0;
     for seed in 0..6 {
-        hits += disturbed(seed, false).await;
+        hits += run_with_faults(seed, false).await;
     }
     assert!(hits > 1_000, "too few cache hits: {hits}");
 }
@@ -337,13 +341,13 @@ async fn reads_are_never_stale_after_an_announced_change() {
 #[tokio::test(start_paused = true)]
 #[should_panic(expected = "no stale reads")]
 async fn cache_that_ignores_invalidations_is_detected() {
-    disturbed(0, true).await;
+    run_with_faults(0, true).await;
 }
 
 /// Runs readers, writers and faults for 30 seconds. Returns the number of cache hits.
-async fn disturbed(seed: u64, careless: bool) -> usize {
+async fn run_with_faults(seed: u64, careless: bool) -> usize {
     let fixture = Fixture::new(3).await;
-    fixture.service.lock().careless = careless;
+    fixture.service.lock().ignores_invalidations = careless;
     let end = Instant::now() + Duration::from_secs(30);
     let mut tasks = Vec::new();
     for node in [0, 0, 1, 1, 2, 2] {
@@ -368,7 +372,7 @@ async fn disturbed(seed: u64, careless: bool) -> usize {
     let mut copy = None;
     while Instant::now() < end {
         sleep(Duration::from_millis(random.random_range(0..3_000))).await;
-        fixture.disturb(&mut random, &mut copy);
+        fixture.inject_fault(&mut random, &mut copy);
     }
     for task in tasks {
         task.await.expect("no stale reads");

@@ -7,7 +7,8 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use meerkat_storage::cache::{
-    Attempt, Cache, CacheError, CacheFut, FailureCounts, Failures, Identity, Look, Token,
+    Attempt, Cache, CacheError, CacheFut, CacheIdentity, FailureCounter, FailureCounts, Lookup,
+    Token,
 };
 use parking_lot::Mutex;
 use rand::rngs::StdRng;
@@ -19,7 +20,7 @@ use tokio::time::{Instant, sleep};
 pub struct Service {
     pub identity: u64,
     /// Whether to ignore invalidations.
-    pub careless: bool,
+    pub ignores_invalidations: bool,
     pub entries: HashMap<String, Entry>,
 }
 
@@ -34,19 +35,19 @@ pub struct Entry {
 /// One node's connection to the cache server.
 pub struct Wire {
     pub service: Arc<Mutex<Service>>,
-    pub weather: Arc<Mutex<Weather>>,
+    pub state: Arc<Mutex<ConnectionState>>,
     random: Mutex<StdRng>,
     pub looks: AtomicUsize,
     pub hits: AtomicUsize,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub enum Weather {
-    Fine,
+pub enum ConnectionState {
+    Healthy,
     /// No connection.
-    Away,
+    Disconnected,
     /// No replies. A command is executed later, or never.
-    Silent,
+    Unresponsive,
 }
 
 impl Service {
@@ -58,16 +59,16 @@ impl Service {
         entry
     }
 
-    fn look(&mut self, epoch: Token, key: &str, known: Option<Token>) -> Look {
+    fn look(&mut self, epoch: Token, key: &str, known: Option<Token>) -> Lookup {
         let entry = self.entry(key);
         if !entry.changes.is_empty() {
-            return Look::Changing;
+            return Lookup::Changing;
         }
         match (entry.version, &entry.value) {
             (Some((in_epoch, version)), value) if in_epoch == epoch => match value {
-                _ if known == Some(version) => Look::Same,
-                Some(value) => Look::Value(version, value.clone()),
-                None => Look::Absent(version),
+                _ if known == Some(version) => Lookup::Unchanged,
+                Some(value) => Lookup::Value(version, value.clone()),
+                None => Lookup::Absent(version),
             },
             _ => {
                 let version = Token(rand::random());
@@ -77,7 +78,7 @@ impl Service {
                     until,
                     ..Entry::default()
                 };
-                Look::Absent(version)
+                Lookup::Absent(version)
             }
         }
     }
@@ -98,7 +99,7 @@ impl Service {
     }
 
     fn begin(&mut self, key: &str, change: Token, lifetime: Duration) {
-        if self.careless {
+        if self.ignores_invalidations {
             return;
         }
         let entry = self.entry(key);
@@ -108,7 +109,7 @@ impl Service {
     }
 
     fn end(&mut self, key: &str, change: Token) {
-        if self.careless {
+        if self.ignores_invalidations {
             return;
         }
         let entry = self.entry(key);
@@ -121,7 +122,7 @@ impl Wire {
     pub fn new(service: &Arc<Mutex<Service>>, seed: u64) -> Arc<Wire> {
         Arc::new(Wire {
             service: service.clone(),
-            weather: Arc::new(Mutex::new(Weather::Fine)),
+            state: Arc::new(Mutex::new(ConnectionState::Healthy)),
             random: Mutex::new(StdRng::seed_from_u64(seed)),
             looks: AtomicUsize::new(0),
             hits: AtomicUsize::new(0),
@@ -133,13 +134,13 @@ impl Wire {
     }
 
     /// Executes a command, with a short random delay in each direction.
-    async fn ask<T: Send + 'static>(
+    async fn execute<T: Send + 'static>(
         &self,
-        of: Identity,
+        of: CacheIdentity,
         ask: impl FnOnce(&mut Service) -> T + Send + 'static,
     ) -> Result<T, CacheError> {
         if self.identity() != Some(of) {
-            return Err(CacheError::Away);
+            return Err(CacheError::Unavailable);
         }
         sleep(self.micros(4_000)).await;
         // A connection belongs to one server process, and breaks when that restarts.
@@ -148,10 +149,10 @@ impl Wire {
             let mut service = service.lock();
             (service.identity == of.0).then(|| ask(&mut service))
         };
-        let weather = *self.weather.lock();
+        let weather = *self.state.lock();
         match weather {
-            Weather::Away => Err(CacheError::Broken("reset".to_owned())),
-            Weather::Silent => {
+            ConnectionState::Disconnected => Err(CacheError::Failed("reset".to_owned())),
+            ConnectionState::Unresponsive => {
                 if self.random.lock().random_bool(0.5) {
                     tokio::spawn(async move {
                         sleep(late).await;
@@ -159,36 +160,37 @@ impl Wire {
                     });
                 }
                 sleep(Duration::from_millis(5)).await;
-                Err(CacheError::Slow)
+                Err(CacheError::Timeout)
             }
-            Weather::Fine => {
+            ConnectionState::Healthy => {
                 let answer = ask();
                 sleep(self.micros(4_000)).await;
-                answer.ok_or_else(|| CacheError::Broken("reset".to_owned()))
+                answer.ok_or_else(|| CacheError::Failed("reset".to_owned()))
             }
         }
     }
 }
 
 impl Cache for Wire {
-    fn identity(&self) -> Option<Identity> {
-        (*self.weather.lock() == Weather::Fine).then(|| Identity(self.service.lock().identity))
+    fn identity(&self) -> Option<CacheIdentity> {
+        (*self.state.lock() == ConnectionState::Healthy)
+            .then(|| CacheIdentity(self.service.lock().identity))
     }
 
-    fn look<'a>(
+    fn lookup<'a>(
         &'a self,
-        of: Identity,
+        of: CacheIdentity,
         epoch: Token,
         key: &'a str,
         known: Option<Token>,
-    ) -> CacheFut<'a, Look> {
+    ) -> CacheFut<'a, Lookup> {
         let key = key.to_owned();
         Box::pin(async move {
             let looked = self
-                .ask(of, move |service| service.look(epoch, &key, known))
+                .execute(of, move |service| service.look(epoch, &key, known))
                 .await;
             self.looks.fetch_add(1, Ordering::Relaxed);
-            if matches!(looked, Ok(Look::Same | Look::Value(..))) {
+            if matches!(looked, Ok(Lookup::Unchanged | Lookup::Value(..))) {
                 self.hits.fetch_add(1, Ordering::Relaxed);
             }
             looked
@@ -197,7 +199,7 @@ impl Cache for Wire {
 
     fn put<'a>(
         &'a self,
-        of: Identity,
+        of: CacheIdentity,
         epoch: Token,
         key: &'a str,
         token: Token,
@@ -205,35 +207,40 @@ impl Cache for Wire {
         lifetime: Duration,
     ) -> CacheFut<'a, ()> {
         let key = key.to_owned();
-        Box::pin(self.ask(of, move |service| {
+        Box::pin(self.execute(of, move |service| {
             service.put(epoch, &key, token, value, lifetime)
         }))
     }
 
-    fn begin<'a>(
+    fn begin_change<'a>(
         &'a self,
-        of: Identity,
+        of: CacheIdentity,
         key: &'a str,
         change: Token,
         life: Duration,
     ) -> CacheFut<'a, ()> {
         let key = key.to_owned();
-        Box::pin(self.ask(of, move |service| service.begin(&key, change, life)))
+        Box::pin(self.execute(of, move |service| service.begin(&key, change, life)))
     }
 
-    fn end<'a>(&'a self, of: Identity, key: &'a str, change: Token) -> CacheFut<'a, ()> {
+    fn end_change<'a>(
+        &'a self,
+        of: CacheIdentity,
+        key: &'a str,
+        change: Token,
+    ) -> CacheFut<'a, ()> {
         let key = key.to_owned();
-        Box::pin(self.ask(of, move |service| service.end(&key, change)))
+        Box::pin(self.execute(of, move |service| service.end(&key, change)))
     }
 
-    fn clear<'a>(&'a self, of: Identity) -> CacheFut<'a, ()> {
+    fn clear<'a>(&'a self, of: CacheIdentity) -> CacheFut<'a, ()> {
         let forget = |entry: &mut Entry| (entry.version, entry.value) = (None, None);
-        Box::pin(self.ask(of, move |service| {
+        Box::pin(self.execute(of, move |service| {
             service.entries.values_mut().for_each(forget)
         }))
     }
 
-    fn failures<'a>(&'a self, _: &'a Failures, _: Attempt) -> CacheFut<'a, FailureCounts> {
-        Box::pin(async { Err(CacheError::Away) })
+    fn failures<'a>(&'a self, _: &'a FailureCounter, _: Attempt) -> CacheFut<'a, FailureCounts> {
+        Box::pin(async { Err(CacheError::Unavailable) })
     }
 }
