@@ -159,7 +159,7 @@ pub fn open_cache(
 pub fn open_cache(
     config: &Config,
     _: &str,
-    _: Arc<dyn CacheWatch>,
+    _: Arc<dyn CacheObserver>,
 ) -> Result<Option<Arc<dyn Cache>>, StoreError> {
     match config.storage.redis.url {
         None => Ok(None),

@@ -251,7 +251,7 @@ impl Membership {
             None => next_leader(&status, there),
         };
         let found = found.ok_or_else(|| {
-            ActionError::NotFound("no such node is available to become the leader".to_owned())
+            ActionError::NotFound("no suitable node is available to become the leader".to_owned())
         })?;
         let (member, id, name) = (inner.member.clone(), found.node, &found.peer.name);
         if id != leader && !there.contains(&id) {

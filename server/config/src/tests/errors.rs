@@ -184,7 +184,7 @@ fn s3_requires_a_bucket_and_https_for_clients() {
 #[cfg(not(feature = "s3"))]
 #[test]
 fn s3_is_rejected_without_its_feature() {
-    let found = complaints("[modules.upload]\nstore = \"s3\"\n", &[]);
+    let found = error_lines("[modules.upload]\nstore = \"s3\"\n", &[]);
     let sentence = "m.toml:2: modules.upload.store: this binary was built without it; build with `--features s3`";
     assert!(found.contains(&sentence.to_owned()), "{found:?}");
 }

@@ -438,7 +438,7 @@ async fn an_import_tries_every_row() {
         (7, "this server does not serve its domain"),
         (
             8,
-            "a password has at least one character, and no control characters",
+            "a password must be non-empty and must not contain control characters",
         ),
     ];
     assert_eq!(refused, expected.map(|(line, why)| (line, why.to_owned())));
@@ -491,12 +491,15 @@ async fn import_accepts_scram_credentials_from_another_server() {
         [5, 6, 7]
     );
     assert!(
-        refused[0].1.starts_with("its keys are damaged") && !refused[0].1.contains("hunter2"),
+        refused[0]
+            .1
+            .starts_with("the SCRAM credentials are malformed")
+            && !refused[0].1.contains("hunter2"),
         "{refused:?}"
     );
     assert_eq!(
         refused[1].1,
-        "a password has at least one character, and no control characters"
+        "a password must be non-empty and must not contain control characters"
     );
     assert_eq!(refused[2].1, "the account romeo@example.com exists already");
     // The two accounts with only SHA-1 credentials cannot log in with these mechanisms.
