@@ -49,6 +49,8 @@ fn options(help: &str) -> BTreeSet<String> {
     let mut found = BTreeSet::new();
     for line in help
         .lines()
+        // A wrapped description is indented further than an option, and may start with `--` too.
+        .filter(|line| !line.starts_with("       ") || line.trim_start().starts_with("- "))
         .map(str::trim_start)
         .filter(|line| line.starts_with('-'))
     {
@@ -72,7 +74,8 @@ fn options(help: &str) -> BTreeSet<String> {
         .skip(1)
         .filter_map(|note| note.split(']').next())
     {
-        let Some((kind @ ("possible values" | "env" | "aliases"), names)) = note.split_once(": ")
+        let Some((kind @ ("possible values" | "env" | "alias" | "aliases"), names)) =
+            note.split_once(": ")
         else {
             continue;
         };
