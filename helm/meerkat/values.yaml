@@ -281,7 +281,7 @@ monitoring:
     # The labels by which the sidecar selects it.
     labels: { grafana_dashboard: "1" }
 
-# The URL of the project's repository. Alerts link to URL/blob/main/docs/operate/runbooks.md. Empty: they name the file and section.
+# The URL of the project's repository. Alerts link to docs/operate/runbooks.md below its /blob/main/. Empty: they name the file and section.
 projectUrl: ""
 
 # Replaces the chart's name in the names of all objects.

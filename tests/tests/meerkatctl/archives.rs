@@ -237,7 +237,7 @@ fn export_contains_all_data_of_an_account() {
     let into = [&export[..], &["--filename", name]].concat();
     assert_eq!(
         server.ctl(&into).done(),
-        format!("The data of juliet@localhost are in {name}\n")
+        format!("The data of juliet@localhost was exported to {name}\n")
     );
     let written = std::fs::read_to_string(&file).expect("reads");
     assert_eq!(

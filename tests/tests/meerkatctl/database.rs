@@ -114,7 +114,10 @@ fn an_upgrade_is_reported_and_finished_while_the_server_runs() {
         prepared.contains(&format!("schema    {sentence}")),
         "{prepared}"
     );
-    assert!(prepared.contains("\nfinish    from 20"), "{prepared}");
+    assert!(
+        prepared.contains("\nfinish    automatically from 20"),
+        "{prepared}"
+    );
     let checked = db(&server, &[], &["check"]).done();
     assert_eq!(
         checked,

@@ -55,7 +55,13 @@ async fn a_server_is_alive_while_it_waits_for_its_database_and_ready_after_it() 
     let data = folder.path().to_owned();
     let starting = tokio::spawn(async move { Node::open(config, &data).await });
     until(address, "/healthz", " 200 ", Duration::from_secs(2)).await;
-    until(address, "/readyz", "store: awaited", Duration::from_secs(2)).await;
+    until(
+        address,
+        "/readyz",
+        "store: waiting for",
+        Duration::from_secs(2),
+    )
+    .await;
     assert!(
         get(address, "/readyz")
             .await
