@@ -31,7 +31,9 @@ fuzz_target!(|document: &str| {
         (Err(error), Some(_)) => {
             let bounded = error.condition == xmpp_core::StreamCondition::PolicyViolation;
             // Whitespace around the element, in any notation.
-            let behind = error.to_string().ends_with("unexpected data after the element");
+            let behind = error
+                .to_string()
+                .ends_with("unexpected data after the element");
             let before = trimmed.starts_with("<![CDATA[") || trimmed.starts_with("&#");
             let meant = bounded || behind || before || oracle::has_names_beyond_ascii(trimmed);
             assert!(meant, "rejected input that rxml accepts: {error}");

@@ -41,7 +41,10 @@ fuzz_target!(|data: &[u8]| {
         }
         match step {
             Step::Challenge(challenge) => {
-                assert!(challenge.starts_with(b"r="), "expected a server-first message")
+                assert!(
+                    challenge.starts_with(b"r="),
+                    "expected a server-first message"
+                )
             }
             Step::Failed(_) => return,
             Step::Done(_) => panic!("authenticated without the secret"),

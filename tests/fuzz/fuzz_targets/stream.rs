@@ -13,7 +13,7 @@ fuzz_target!(|data: &[u8]| {
     };
     let start_tls = choice & 1 != 0;
     let setup = if start_tls {
-        Setup::usual()
+        Setup::default_config()
     } else {
         Setup::open()
     };
@@ -25,28 +25,39 @@ fuzz_target!(|data: &[u8]| {
         unavailable: true,
         ..setup
     };
-    let whole = said(&setup, bytes, bytes.len().max(1));
+    let whole = output(&setup, bytes, bytes.len().max(1));
     // After <starttls/>, the result intentionally depends on where the input is split.
     if !start_tls {
-        assert_eq!(said(&setup, bytes, 1), whole, "byte by byte");
-        assert_eq!(said(&setup, bytes, usize::from(*cut).max(2)), whole, "in chunks");
+        assert_eq!(output(&setup, bytes, 1), whole, "byte by byte");
+        assert_eq!(
+            output(&setup, bytes, usize::from(*cut).max(2)),
+            whole,
+            "in chunks"
+        );
     }
 });
 
-fn said(setup: &Setup, bytes: &[u8], piece: usize) -> String {
+fn output(setup: &Setup, bytes: &[u8], piece: usize) -> String {
     let mut server = Server::new(setup);
     for piece in bytes.chunks(piece) {
         server.feed(piece);
     }
     server.with(|negotiation| negotiation.handle_eof());
-    let said = server.said();
+    let output = server.take_output();
     // One of the driver's domains verifies tokens, and has a valid token.
-    if !server.facts.iter().any(|fact| fact.starts_with("verify")) {
+    if !server
+        .events
+        .iter()
+        .any(|event| event.starts_with("verify"))
+    {
         assert!(
             server.closed && server.established.is_none(),
             "EOF must close the stream without a session"
         );
-        assert!(!said.contains("<success"), "authenticated without a password");
+        assert!(
+            !output.contains("<success"),
+            "authenticated without a password"
+        );
     }
-    said
+    output
 }

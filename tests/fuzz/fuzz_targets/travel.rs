@@ -45,7 +45,10 @@ fuzz_target!(|data: &[u8]| {
                 "rejected {original:?}: {error}"
             );
         }
-        Ok(None) => assert!(meant.is_none(), "scanner still expects input after {original:?}"),
+        Ok(None) => assert!(
+            meant.is_none(),
+            "scanner still expects input after {original:?}"
+        ),
         other => panic!("{original:?} gave {other:?}"),
     }
 });
