@@ -18,12 +18,3 @@ pub fn files_below(folder: &Path, is_left_out: &dyn Fn(&Path) -> bool) -> Vec<Pa
     }
     files
 }
-
-/// Returns a file's path in the checkout, for tests that regenerate it. `tests/run` works on a
-/// copy, and passes the checkout's path in `MEERKAT_CHECKOUT`.
-pub fn in_checkout(file: &str) -> PathBuf {
-    let checkout = std::env::var_os("MEERKAT_CHECKOUT").map(PathBuf::from);
-    checkout
-        .unwrap_or_else(|| Path::new(env!("CARGO_MANIFEST_DIR")).join(".."))
-        .join(file)
-}

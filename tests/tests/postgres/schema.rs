@@ -6,8 +6,8 @@ use std::process::{Command, Stdio};
 
 use meerkat_backends::postgres::{Postgres, pgsql};
 use meerkat_backends::sqlite;
+use meerkat_base::testing::in_checkout;
 use meerkat_storage::{Finish, Store, StoreError, Upgrade, Users};
-use meerkat_tests::files::in_checkout;
 use meerkat_tests::postgres::PostgresServer;
 use meerkat_tests::released;
 use sqlx::postgres::PgConnection;

@@ -9,7 +9,7 @@ mod xeps;
 use std::fs;
 use std::path::Path;
 
-use meerkat_tests::files::in_checkout;
+use meerkat_base::testing::in_checkout;
 
 fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR"))
