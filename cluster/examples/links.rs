@@ -70,7 +70,8 @@ fn runtime() -> Runtime {
 }
 
 fn node(number: u32) -> Node {
-    let (raft, messages) = (runtime(), runtime());
+    let raft = runtime();
+    let messages = runtime();
     let links = Links::start(LinksParts {
         id: Some(NodeId(number)),
         name: format!("meerkat@node-{number}"),
@@ -102,7 +103,8 @@ fn node(number: u32) -> Node {
 }
 
 fn main() {
-    let (one, two) = (node(1), node(2));
+    let one = node(1);
+    let two = node(2);
     let know = |from: &Node, number: u32, to: &Node| {
         let peer = NodeAddress {
             name: format!("meerkat@node-{number}"),
@@ -134,11 +136,9 @@ fn measure_at_rate(one: &Node, two: &Node, rate: u64) {
     const SECONDS: u64 = 4;
     two.clock.is_timed.store(true, Ordering::Relaxed);
     two.clock.nanos.lock().clear();
-    let (before, cpu, begin) = (
-        two.clock.count.load(Ordering::Relaxed),
-        cpu_seconds(),
-        Instant::now(),
-    );
+    let before = two.clock.count.load(Ordering::Relaxed);
+    let cpu = cpu_seconds();
+    let begin = Instant::now();
     let mut own = Duration::ZERO;
     for number in 0..rate * SECONDS {
         let due = Duration::from_nanos(number * 1_000_000_000 / rate);
@@ -176,7 +176,8 @@ fn flood(one: &Node, two: &Node, bytes_per_second: Option<u64>) {
     const LASTS: Duration = Duration::from_secs(20);
     let is_over = Arc::new(AtomicBool::new(false));
     let beats = {
-        let (links, is_over) = (one.links.clone(), is_over.clone());
+        let links = one.links.clone();
+        let is_over = is_over.clone();
         std::thread::spawn(move || {
             let runtime = tokio::runtime::Builder::new_current_thread()
                 .enable_all()
@@ -198,11 +199,9 @@ fn flood(one: &Node, two: &Node, bytes_per_second: Option<u64>) {
         })
     };
     let message = Bytes::from(vec![7; MESSAGE_BYTES]);
-    let (before, cpu, begin) = (
-        two.clock.count.load(Ordering::Relaxed),
-        cpu_seconds(),
-        Instant::now(),
-    );
+    let before = two.clock.count.load(Ordering::Relaxed);
+    let cpu = cpu_seconds();
+    let begin = Instant::now();
     let mut sent = 0_u64;
     while begin.elapsed() < LASTS {
         let allowed = bytes_per_second.map_or(u64::MAX, |b| {
@@ -223,7 +222,8 @@ fn flood(one: &Node, two: &Node, bytes_per_second: Option<u64>) {
     while two.clock.count.load(Ordering::Relaxed) < before + sent {
         std::thread::sleep(Duration::from_millis(1));
     }
-    let (cpu, took) = (cpu_seconds() - cpu, begin.elapsed());
+    let cpu = cpu_seconds() - cpu;
+    let took = begin.elapsed();
     is_over.store(true, Ordering::Relaxed);
     let mut delays = beats.join().expect("beats");
     delays.sort_unstable();

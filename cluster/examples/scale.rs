@@ -60,7 +60,8 @@ fn main() {
     });
     assert_eq!(leader.status().leader, Some(NodeId(1)));
 
-    let (cpu, begun) = (cpu_time(&of_leader), Instant::now());
+    let cpu = cpu_time(&of_leader);
+    let begun = Instant::now();
     let idle = {
         std::thread::sleep(Duration::from_secs(5));
         (cpu_time(&of_leader) - cpu).as_secs_f64() / begun.elapsed().as_secs_f64()
@@ -70,9 +71,11 @@ fn main() {
         idle * 100.0
     );
 
-    let (cpu, begun) = (cpu_time(&of_leader), Instant::now());
+    let cpu = cpu_time(&of_leader);
+    let begun = Instant::now();
     of_others.block_on(binds(&others, sessions));
-    let (took, cpu) = (begun.elapsed(), cpu_time(&of_leader) - cpu);
+    let took = begun.elapsed();
+    let cpu = cpu_time(&of_leader) - cpu;
     println!(
         "{sessions} binds of {} nodes in {took:.1?}, all on this machine",
         NODES - 1

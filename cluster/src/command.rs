@@ -356,7 +356,8 @@ mod tests {
 
     #[test]
     fn batch_round_trips_and_truncated_batch_is_rejected() {
-        let (node, boot) = (NodeId(7), Boot(1_700_000_000_000_000));
+        let node = NodeId(7);
+        let boot = Boot(1_700_000_000_000_000);
         let session = |number| SessionId { node, number };
         let jid = Jid::parse("romeo@montague.example/orchard").unwrap();
         let commands = vec![

@@ -131,8 +131,10 @@ async fn fill(
     messages: u64,
     mut months: Option<&mut PgConnection>,
 ) -> (MessageId, MessageId) {
-    let (start, used) = (Instant::now(), cpu());
-    let (mut oldest, mut last) = (None, MessageId(0));
+    let start = Instant::now();
+    let used = cpu();
+    let mut oldest = None;
+    let mut last = MessageId(0);
     let month = (messages / MONTHS).next_multiple_of(BATCH);
     for first in (0..messages).step_by(BATCH as usize) {
         if let Some(connection) = months.as_deref_mut()
@@ -161,7 +163,8 @@ async fn fill(
         oldest = oldest.or(ids.first().copied());
         last = *ids.last().expect("the batch is not empty");
     }
-    let (time, cpu) = (start.elapsed().as_secs_f64(), (cpu() - used).as_secs_f64());
+    let time = start.elapsed().as_secs_f64();
+    let cpu = (cpu() - used).as_secs_f64();
     let rate = messages as f64 / time;
     println!(
         "filled: {:.1} us of CPU a message, {rate:.0} messages/s",

@@ -142,7 +142,8 @@ fn draft(number: u64) -> NewMessage {
             .wrapping_mul(0xbf58_476d_1ce4_e5b9)
             >> 16
     };
-    let (sender, recipient) = (random(1) % OWNERS, random(2) % OWNERS);
+    let sender = random(1) % OWNERS;
+    let recipient = random(2) % OWNERS;
     let words: Vec<String> = (0..4 + random(3) % 12)
         .map(|n| {
             format!(

@@ -97,7 +97,8 @@ async fn fill(store: &dyn Store, contacts: u64) -> Vec<AccountNumber> {
             })
             .await
             .expect("write failed");
-        let (collection, key) = (COLLECTION.to_owned(), KEY.to_owned());
+        let collection = COLLECTION.to_owned();
+        let key = KEY.to_owned();
         let value = Bytes::from_static(PREFERENCES.as_bytes());
         let write = Write::SetItem {
             owner,
@@ -200,7 +201,8 @@ async fn shared(store: Arc<dyn Store>, contacts: u64, reads: u64) {
             1 << 20,
         )
     };
-    let (remembering, forgetful) = (open(), open());
+    let remembering = open();
+    let forgetful = open();
     while !(remembering.is_used() && forgetful.is_used()) {
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
@@ -269,7 +271,8 @@ async fn shared(store: Arc<dyn Store>, contacts: u64, reads: u64) {
 }
 
 async fn measure(what: &str, service: u32, reads: u64, ask: impl AsyncFn(u64)) {
-    let (used, mut took) = (cpu(service), Vec::new());
+    let used = cpu(service);
+    let mut took = Vec::new();
     for read in 0..reads {
         let began = Instant::now();
         ask(read).await;

@@ -189,11 +189,10 @@ impl Measure {
     }
 
     fn say(&self, name: &str, messages: u64) {
-        let (time, cpu) = (self.start.elapsed(), cpu() - self.cpu);
-        let (each, rate) = (
-            cpu.as_secs_f64() * 1e6 / messages as f64,
-            messages as f64 / time.as_secs_f64(),
-        );
+        let time = self.start.elapsed();
+        let cpu = cpu() - self.cpu;
+        let each = cpu.as_secs_f64() * 1e6 / messages as f64;
+        let rate = messages as f64 / time.as_secs_f64();
         println!("{name}: {each:.1} us of CPU a message, {rate:.0} messages/s");
     }
 }

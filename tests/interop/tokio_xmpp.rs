@@ -33,13 +33,12 @@ async fn main() -> Result<(), Box<dyn std::error::Error>> {
         return Err("usage: tokio-xmpp-client JID PASSWORD ADDRESS starttls|direct".into());
     };
 
-    let (jid, password) = (Jid::new(jid)?, password.clone());
-    let (server, timeouts) = (
-        DnsConfig::Addr {
-            addr: address.clone(),
-        },
-        Timeouts::tight(),
-    );
+    let jid = Jid::new(jid)?;
+    let password = password.clone();
+    let server = DnsConfig::Addr {
+        addr: address.clone(),
+    };
+    let timeouts = Timeouts::tight();
     let mut stream = match tls.as_str() {
         "direct" => StanzaStream::new_c2s(
             DirectTlsServerConnector::from(server),

@@ -204,10 +204,8 @@ pub fn is_presigned(
         .filter(|pair| !pair.starts_with("X-Amz-Signature="))
         .collect();
     pairs.sort_unstable();
-    let (query, names) = (
-        pairs.join("&"),
-        value("X-Amz-SignedHeaders").replace("%3B", ";"),
-    );
+    let query = pairs.join("&");
+    let names = value("X-Amz-SignedHeaders").replace("%3B", ";");
     let payload = payload.map_or_else(|| "UNSIGNED-PAYLOAD".to_owned(), sha256);
     let request = sha256(&format!(
         "{method}\n/{path}\n{query}\n{headers}\n{names}\n{payload}"

@@ -81,7 +81,9 @@ impl KafkaServer {
 
     /// Prepares a broker without starting it.
     pub fn stopped(settings: &str) -> KafkaServer {
-        let (port, secure_port, controller_port) = (free_port(), free_port(), free_port());
+        let port = free_port();
+        let secure_port = free_port();
+        let controller_port = free_port();
         let authority = tempfile::TempDir::new().expect("failed to create a directory");
         let certificate = certificate(authority.path(), ADDRESS);
         let mut command = Command::new("bash");

@@ -168,10 +168,8 @@ impl Trap {
 }
 
 async fn accept(listener: std::net::TcpListener, shared: Arc<Shared>) {
-    let (listener, mut connections) = (
-        TcpListener::from_std(listener).expect("failed to register the listener"),
-        JoinSet::new(),
-    );
+    let listener = TcpListener::from_std(listener).expect("failed to register the listener");
+    let mut connections = JoinSet::new();
     while let Ok((client, _)) = listener.accept().await {
         connections.spawn(serve(client, shared.clone()));
     }
@@ -207,7 +205,8 @@ async fn forward(
     server: &mut TcpStream,
     shared: &Shared,
 ) -> io::Result<(Armed, Vec<u8>)> {
-    let (mut requests, mut replies) = (vec![0; 65_536], vec![0; 65_536]);
+    let mut requests = vec![0; 65_536];
+    let mut replies = vec![0; 65_536];
     let mut has_carried_earlier = false;
     loop {
         tokio::select! {

@@ -41,7 +41,8 @@ impl TestServer {
         config.auth.plain_without_tls = true;
         let folder =
             TempDir::new().map_err(|e| format!("failed to create the data directory: {e}"))?;
-        let (store, clock) = (Arc::new(MemoryStore::new()), Clock::runtime());
+        let store = Arc::new(MemoryStore::new());
+        let clock = Clock::runtime();
         let connections = AtomicUsize::new(0);
         let mut server = TestServer {
             nodes: Vec::new(),

@@ -68,7 +68,8 @@ async fn redis() {
 #[tokio::test]
 async fn s3() {
     let s3 = S3Server::shared();
-    let (bucket, mut config) = (s3.bucket(), Config::default());
+    let bucket = s3.bucket();
+    let mut config = Config::default();
     config.storage.s3 = s3.settings(&bucket);
     let (level, seen, _) = only(&config, "s3").await;
     assert_eq!(level, Level::Ok, "{seen}");

@@ -48,7 +48,8 @@ fn rust_and_python_respect_each_others_reservations() {
 
 #[test]
 fn a_range_without_a_usable_port_is_reported() {
-    let (reserved, ephemeral) = (free_port(), ephemeral_range());
+    let reserved = free_port();
+    let ephemeral = ephemeral_range();
     for (first, last) in [(reserved, reserved), ephemeral.into_inner()] {
         let mut child = Command::new(std::env::current_exe().expect("this program"));
         child.args([

@@ -323,7 +323,8 @@ impl Talk {
             .stdout(Stdio::piped())
             .spawn()
             .expect("starts");
-        let (stdin, stdout) = (child.stdin.take(), child.stdout.take().expect("piped"));
+        let stdin = child.stdin.take();
+        let stdout = child.stdout.take().expect("piped");
         let mut talk = Talk {
             child,
             stdin,

@@ -12,8 +12,11 @@ pub fn format_utc(millis_since_epoch: u64) -> String {
     let millis = millis_since_epoch.min(END - 1);
     let (year, month, day) = date_of(millis / MILLIS_PER_DAY);
     let rest = millis % MILLIS_PER_DAY;
-    let (seconds, fraction) = (rest / 1000, rest % 1000);
-    let (hour, minute, second) = (seconds / 3600, seconds / 60 % 60, seconds % 60);
+    let seconds = rest / 1000;
+    let fraction = rest % 1000;
+    let hour = seconds / 3600;
+    let minute = seconds / 60 % 60;
+    let second = seconds % 60;
     let mut text = String::with_capacity(24);
     // Formatted manually: every saved message and event has a timestamp, and `format!` is ten times
     // slower.
@@ -61,12 +64,11 @@ pub fn parse_utc(text: &str) -> Option<u64> {
     {
         return None;
     }
-    let (year, month, day) = (
-        digits(bytes.get(..4)?)?,
-        digits(bytes.get(5..7)?)?,
-        digits(bytes.get(8..10)?)?,
-    );
-    let (hour, minute) = (digits(bytes.get(11..13)?)?, digits(bytes.get(14..16)?)?);
+    let year = digits(bytes.get(..4)?)?;
+    let month = digits(bytes.get(5..7)?)?;
+    let day = digits(bytes.get(8..10)?)?;
+    let hour = digits(bytes.get(11..13)?)?;
+    let minute = digits(bytes.get(14..16)?)?;
     let second = digits(bytes.get(17..19)?)?;
     // A leap second is written as 60; it counts as the first second of the next minute.
     if hour > 23 || minute > 59 || second > 60 {
@@ -108,7 +110,8 @@ fn offset_millis(zone: &[u8]) -> Option<i64> {
     if rest.len() != 5 || rest.get(2) != Some(&b':') {
         return None;
     }
-    let (hours, minutes) = (digits(rest.get(..2)?)?, digits(rest.get(3..)?)?);
+    let hours = digits(rest.get(..2)?)?;
+    let minutes = digits(rest.get(3..)?)?;
     (hours <= 23 && minutes <= 59).then_some(sign * (hours * 60 + minutes) as i64 * 60_000)
 }
 
@@ -132,13 +135,15 @@ fn days_until(year: u64, month: u64, day: u64) -> Option<i64> {
     if day == 0 || day > length {
         return None;
     }
-    let (year, month) = (year as i64, month as i64);
+    let year = year as i64;
+    let month = month as i64;
     let (year, month) = if month <= 2 {
         (year - 1, month + 9)
     } else {
         (year, month - 3)
     };
-    let (era, year_of_era) = (year.div_euclid(400), year.rem_euclid(400));
+    let era = year.div_euclid(400);
+    let year_of_era = year.rem_euclid(400);
     let day_of_year = (153 * month + 2) / 5 + day as i64 - 1;
     Some(
         era * 146_097 + year_of_era * 365 + year_of_era / 4 - year_of_era / 100 + day_of_year
@@ -149,7 +154,8 @@ fn days_until(year: u64, month: u64, day: u64) -> Option<i64> {
 /// Returns the year, month and day that is `days` days after 1970-01-01.
 fn date_of(days: u64) -> (u64, u64, u64) {
     let days = days + 719_468;
-    let (era, day_of_era) = (days / 146_097, days % 146_097);
+    let era = days / 146_097;
+    let day_of_era = days % 146_097;
     let year_of_era =
         (day_of_era - day_of_era / 1460 + day_of_era / 36_524 - day_of_era / 146_096) / 365;
     let day_of_year = day_of_era - (365 * year_of_era + year_of_era / 4 - year_of_era / 100);

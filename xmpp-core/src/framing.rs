@@ -70,7 +70,8 @@ impl<'a> Piece<'a> {
 }
 
 fn element_length(bytes: &[u8]) -> Option<usize> {
-    let (mut at, mut depth) = (0, 0);
+    let mut at = 0;
+    let mut depth = 0;
     loop {
         let start = at + memchr(b'<', &bytes[at..])?;
         at = tag_end(bytes, start)? + 1;

@@ -167,7 +167,8 @@ fn describe(frame: Frame) -> String {
         Frame::Header(header) => format!("header{}", attributes(&header)),
         Frame::Stanza(stanza) => format!("stanza {}", written(&stanza)),
         Frame::Malformed(malformed) => {
-            let (fault, condition) = (malformed.fault, malformed.condition.as_str());
+            let fault = malformed.fault;
+            let condition = malformed.condition.as_str();
             format!("malformed {fault:?} {condition} {}", xml(&malformed.stanza))
         }
         Frame::Element(element) => format!("element {}", element.to_xml()),

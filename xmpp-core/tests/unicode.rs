@@ -110,7 +110,8 @@ fn parts_that_precis_rejects_are_kept_and_can_be_read_again() {
         assert_eq!(from.bare().is_strict(), from.is_full());
 
         let stanza = Stanza::read(format!("<message from='{text}'/>").as_bytes()).unwrap();
-        let (mut xml, mut internal) = (Vec::new(), Vec::new());
+        let mut xml = Vec::new();
+        let mut internal = Vec::new();
         stanza.write(&mut xml);
         stanza.encode_internal(&mut internal);
         assert_eq!(Stanza::read(&xml).unwrap().from.as_ref(), Some(&from));

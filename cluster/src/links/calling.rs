@@ -187,7 +187,9 @@ fn handle_connect_error(
             // The refusal will persist until an operator fixes its cause.
             pause.set_to_max();
             if inner.log_limiter.allows(&format!("call {}", peer.address)) {
-                let (node, address, check) = (&peer.name, &peer.address, reason.check());
+                let node = &peer.name;
+                let address = &peer.address;
+                let check = reason.check();
                 tracing::warn!(%node, %address, %reason, %check, "outgoing cluster connection refused");
             }
         }

@@ -135,10 +135,8 @@ mod tests {
 
     #[test]
     fn certificate_is_valid_only_for_its_nodes_host() {
-        let (now, day) = (
-            Duration::from_secs(1_800_000_000),
-            Duration::from_secs(86_400),
-        );
+        let now = Duration::from_secs(1_800_000_000);
+        let day = Duration::from_secs(86_400);
         let authority = make_authority(now, day * 365).unwrap();
         let check = |node: &str, other: &str| {
             let pair = make_certificate(&authority, node, now, day).unwrap();

@@ -174,7 +174,9 @@ fn put_node_info(out: &mut Vec<u8>, speaker: &NodeInfo) {
 }
 
 fn read_node_info(reader: &mut Reader, versions: (u8, u8)) -> Result<NodeInfo, Malformed> {
-    let (name, incarnation, software) = (reader.text()?, reader.number()?, reader.text()?);
+    let name = reader.text()?;
+    let incarnation = reader.number()?;
+    let software = reader.text()?;
     let id = reader.option(read_id)?;
     let cluster = reader.option(Reader::bytes)?;
     let is_short = cluster

@@ -186,7 +186,8 @@ impl Links {
         if matches!(&parts.proof, Proof::Cookie(cookie) if cookie.is_empty()) {
             return Err(LinksError::NoCookie);
         }
-        let (tls, prover) = (tls::tls(&parts.proof)?, Prover::new(&parts.proof));
+        let tls = tls::tls(&parts.proof)?;
+        let prover = Prover::new(&parts.proof);
         let (listener, address) = listen(&parts).map_err(LinksError::Listen)?;
         let inner = Arc::new(Inner {
             name: parts.name,
@@ -237,7 +238,8 @@ impl Links {
 
     /// Identifies the node that listens at `HOST:PORT`.
     pub async fn probe(&self, address: &str, limit: Duration) -> Result<ProbeReply, ConnectError> {
-        let (inner, address) = (self.inner.clone(), address.to_owned());
+        let inner = self.inner.clone();
+        let address = address.to_owned();
         let probing = async move {
             calling::call(&inner, &address, Kind::Probe, None, limit)
                 .await

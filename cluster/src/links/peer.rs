@@ -302,7 +302,8 @@ mod tests {
     async fn silent_peer_is_pinged_three_times_and_then_times_out() {
         let peer_link = PeerLink::new(NodeId(1), &Bounds::default());
         let pulse = Liveness::new(&peer_link);
-        let (begin, asked) = (Instant::now(), AtomicU64::new(0));
+        let begin = Instant::now();
+        let asked = AtomicU64::new(0);
         let limit = Duration::from_secs(4);
         pulse
             .silence(limit, || {

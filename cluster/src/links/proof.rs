@@ -119,7 +119,8 @@ mod tests {
     fn proof_is_bound_to_cookie_side_channel_and_messages() {
         let prover = Prover::new(&Proof::Cookie("secret".into()));
         let other = Prover::new(&Proof::Cookie("Secret".into()));
-        let (here, elsewhere) = ([1; 32], [2; 32]);
+        let here = [1; 32];
+        let elsewhere = [2; 32];
         let proof = prover.prove(Side::Caller, &here, &[b"call"]);
         assert!(prover.is_proved(Side::Caller, &here, &[b"call"], &proof));
         assert!(!other.is_proved(Side::Caller, &here, &[b"call"], &proof));

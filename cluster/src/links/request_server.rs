@@ -83,11 +83,9 @@ async fn spawn_request(office: &RequestContext, room: &Arc<Semaphore>, frame: Fr
     let Ok(permit) = room.clone().acquire_many_owned(cost).await else {
         return;
     };
-    let (answers, write_queue, node) = (
-        office.handler.clone(),
-        office.write_queue.clone(),
-        office.node,
-    );
+    let answers = office.handler.clone();
+    let write_queue = office.write_queue.clone();
+    let node = office.node;
     tokio::spawn(async move {
         let answer = answers.answer(node, frame.body).await;
         if !write_queue.put(FrameKind::Answer, frame.number, &answer) {

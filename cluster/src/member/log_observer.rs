@@ -69,9 +69,12 @@ impl LogObserver {
         message_sender: Arc<dyn MessageSender>,
         transport: Arc<dyn Transport>,
     ) -> LogObserver {
-        let (state, up) = (Mutex::default(), watch::channel(None).0);
-        let (members, is_removed) = (Mutex::default(), AtomicBool::new(false));
-        let (boot, bytes) = (AtomicU64::new(0), AtomicU64::new(0));
+        let state = Mutex::default();
+        let up = watch::channel(None).0;
+        let members = Mutex::default();
+        let is_removed = AtomicBool::new(false);
+        let boot = AtomicU64::new(0);
+        let bytes = AtomicU64::new(0);
         LogObserver {
             id,
             table,
@@ -282,7 +285,8 @@ impl ApplyObserver for LogObserver {
         }
         self.events.snapshot_installed();
         self.emit_became_willing();
-        let (state, seen) = (self.state.lock(), self.table.node(self.id));
+        let state = self.state.lock();
+        let seen = self.table.node(self.id);
         if let (Some(waits), Some(seen)) = (&state.pending, seen)
             && (waits.boot == seen.boot && waits.from <= seen.batch)
         {

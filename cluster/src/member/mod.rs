@@ -180,7 +180,8 @@ impl Member {
         };
         let raft = RaftNode::start(&settings, raft_parts).await?;
         let (queue, asked) = mpsc::channel(QUEUE_MAX);
-        let (overflow, numbers) = (Overflow::default(), AtomicU64::new(start));
+        let overflow = Overflow::default();
+        let numbers = AtomicU64::new(start);
         let inner = Arc::new(Inner {
             id,
             peer,

@@ -174,7 +174,8 @@ impl Proposer {
 
     /// Proposes `NodeUp` until it is committed.
     async fn announce_up(&mut self) {
-        let (node, start) = (self.inner.id, self.start);
+        let node = self.inner.id;
+        let start = self.start;
         self.inner.log_observer.expect_start(start);
         let commands = vec![Command::NodeUp { node, start }];
         let batch = Batch {
@@ -439,7 +440,9 @@ impl Proposer {
         if let Ok(reply) = replies.try_recv() {
             return Some(reply);
         }
-        let (node, boot, number) = (self.inner.id, self.boot, self.number);
+        let node = self.inner.id;
+        let boot = self.boot;
+        let number = self.number;
         let stale = Some((number, BatchReply::Stale));
         if self.inner.log_observer.up() != Some(boot) {
             return stale;

@@ -63,7 +63,8 @@ pub async fn tell(inner: Arc<Inner>) {
     let mut told = None;
     while inner.table.version() < inner.table.reads() {
         sleep(CHECK_INTERVAL).await;
-        let (reads, status) = (inner.table.reads(), inner.raft.status());
+        let reads = inner.table.reads();
+        let status = inner.raft.status();
         let newest_boot = inner
             .table
             .nodes()

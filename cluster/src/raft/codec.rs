@@ -24,7 +24,8 @@ pub fn put_vote(out: &mut Vec<u8>, vote: &Vote) {
 }
 
 pub fn read_vote(reader: &mut Reader) -> Result<Vote, Malformed> {
-    let (term, node) = (reader.number()?, read_node(reader)?);
+    let term = reader.number()?;
+    let node = read_node(reader)?;
     let vote = if reader.flag()? {
         Vote::new_committed(term, node)
     } else {
@@ -40,7 +41,8 @@ pub fn put_log_id(out: &mut Vec<u8>, id: LogId) {
 }
 
 pub fn read_log_id(reader: &mut Reader) -> Result<LogId, Malformed> {
-    let (term, node) = (reader.number()?, read_node(reader)?);
+    let term = reader.number()?;
+    let node = read_node(reader)?;
     Ok(LogId {
         leader_id: LeaderId::new(term, node),
         index: reader.number()?,

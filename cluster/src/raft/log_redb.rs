@@ -95,14 +95,18 @@ impl RedbLog {
         };
         let database = Database::create(path).map_err(|error| fail(error.to_string()))?;
         let memory = read_state(&database).map_err(|error| fail(error.to_string()))?;
-        let (database, memory) = (Arc::new(database), Arc::new(Mutex::new(memory)));
+        let database = Arc::new(database);
+        let memory = Arc::new(Mutex::new(memory));
         let (jobs, asked) = mpsc::channel(JOBS_MAX);
-        let (file, kept, named) = (database.clone(), memory.clone(), path.to_owned());
+        let file = database.clone();
+        let kept = memory.clone();
+        let named = path.to_owned();
         let writer = std::thread::Builder::new()
             .name("raft-log".to_owned())
             .spawn(move || run_writer(&file, &kept, &named, asked))
             .map_err(|error| fail(error.to_string()))?;
-        let (jobs, writer) = (Mutex::new(Some(jobs)), Mutex::new(Some(writer)));
+        let jobs = Mutex::new(Some(jobs));
+        let writer = Mutex::new(Some(writer));
         Ok(RedbLog {
             shared: Arc::new(Shared {
                 path: path.to_owned(),

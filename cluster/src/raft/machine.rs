@@ -147,7 +147,8 @@ impl RaftStateMachine<Types> for Machine {
         body: Body,
     ) -> Result<(), io::Error> {
         self.observer.before_restore();
-        let (table, place) = (self.table.clone(), self.snapshots.clone());
+        let table = self.table.clone();
+        let place = self.snapshots.clone();
         let install = move || -> io::Result<SnapshotMeta> {
             let meta = load(&table, &body)?;
             place.keep(&body)?;
@@ -171,11 +172,9 @@ impl RaftSnapshotBuilder<Types> for Builder {
     type SnapshotData = Body;
 
     async fn build_snapshot(&mut self) -> Result<Snapshot, io::Error> {
-        let (frozen, meta, place) = (
-            self.frozen.clone(),
-            self.meta.clone(),
-            self.snapshots.clone(),
-        );
+        let frozen = self.frozen.clone();
+        let meta = self.meta.clone();
+        let place = self.snapshots.clone();
         let build = move || -> io::Result<Body> {
             let mut growing = place.begin("snapshot.new")?;
             write_snapshot(&mut growing, &meta, &frozen)?;

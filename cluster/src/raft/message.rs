@@ -156,7 +156,8 @@ impl Answer {
             b'2' => Answer::Append(AppendEntriesResponse::Conflict),
             b'3' => Answer::Append(AppendEntriesResponse::HigherVote(read_vote(reader)?)),
             b'V' => {
-                let (vote, granted) = (read_vote(reader)?, reader.flag()?);
+                let vote = read_vote(reader)?;
+                let granted = reader.flag()?;
                 Answer::Vote(VoteResponse::new(
                     vote,
                     reader.option(read_log_id)?,
@@ -247,7 +248,8 @@ mod tests {
             ),
             entry(7, EntryPayload::Membership(membership)),
         ];
-        let (vote, prev_log_id) = (Vote::new_committed(3, 2), Some(log_id(4)));
+        let vote = Vote::new_committed(3, 2);
+        let prev_log_id = Some(log_id(4));
         let append = AppendEntriesRequest {
             vote,
             prev_log_id,

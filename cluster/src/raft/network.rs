@@ -135,7 +135,8 @@ impl RaftNetworkV2<Types> for RaftConnection {
     ) -> Result<SnapshotResponse<Types>, StreamingError<Types>> {
         let mut cancel = std::pin::pin!(cancel);
         self.transfers += 1;
-        let (transfer, body) = (self.transfers, snapshot.snapshot);
+        let transfer = self.transfers;
+        let body = snapshot.snapshot;
         let mut offset = 0;
         loop {
             let read = |from| body.read_at(from, CHUNK_BYTES);

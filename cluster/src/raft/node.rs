@@ -134,7 +134,8 @@ impl RaftNode {
             }
         };
         let raft = started.map_err(|error| stop(&error))?;
-        let (incoming, led) = (Incoming::new(place), Mutex::new(Instant::now()));
+        let incoming = Incoming::new(place);
+        let led = Mutex::new(Instant::now());
         Ok(RaftNode {
             raft,
             incoming,

@@ -123,7 +123,8 @@ impl SnapshotStore {
     pub fn keep(&self, body: &Body) -> io::Result<()> {
         let _one_at_a_time = REPLACE_LOCK.lock();
         let last = |body: &Body| body.open().map(|(meta, _)| meta.last_log_id);
-        let (new, current) = (last(body)?, self.current()?);
+        let new = last(body)?;
+        let current = self.current()?;
         // An unreadable current snapshot is replaced.
         if current.is_some_and(|current| last(&current).is_ok_and(|current| current > new)) {
             return body.discard();
@@ -282,7 +283,10 @@ pub fn write_snapshot(
 }
 
 fn read_head(reader: &mut dyn Read) -> io::Result<SnapshotMeta> {
-    let (mut magic, mut version, mut length, mut sum) = ([0; MAGIC.len()], [0; 1], [0; 4], [0; 4]);
+    let mut magic = [0; MAGIC.len()];
+    let mut version = [0; 1];
+    let mut length = [0; 4];
+    let mut sum = [0; 4];
     reader.read_exact(&mut magic)?;
     reader.read_exact(&mut version)?;
     reader.read_exact(&mut length)?;
@@ -328,17 +332,14 @@ mod tests {
     use crate::{Command, NodeId, Presence, SessionId, SessionTable};
 
     fn table() -> SessionTable {
-        let (table, jid) = (SessionTable::default(), |text| {
-            xmpp_core::Jid::parse(text).unwrap()
-        });
+        let table = SessionTable::default();
+        let jid = |text| xmpp_core::Jid::parse(text).unwrap();
         let session = |node, number| SessionId {
             node: NodeId(node),
             number,
         };
-        let (balcony, phone) = (
-            jid("juliet@example.com/balcony"),
-            jid("juliet@example.com/phone"),
-        );
+        let balcony = jid("juliet@example.com/balcony");
+        let phone = jid("juliet@example.com/phone");
         for command in [
             Command::NodeUp {
                 node: NodeId(1),

@@ -407,7 +407,8 @@ impl Shard {
         if !self.is_watching.load(Ordering::Relaxed) {
             return false;
         }
-        let (mut watched, now) = (self.watched.lock(), Instant::now());
+        let mut watched = self.watched.lock();
+        let now = Instant::now();
         self.is_watching
             .store(!watched.expire(now).is_idle(), Ordering::Relaxed);
         watched.is_watched(hash)

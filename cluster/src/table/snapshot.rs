@@ -57,7 +57,8 @@ impl SessionTable {
         for shard in &self.shards {
             accounts.extend(shard.accounts.read().iter().cloned());
         }
-        let (version, nodes) = (self.version(), order.nodes.all().collect());
+        let version = self.version();
+        let nodes = order.nodes.all().collect();
         Frozen {
             version,
             applied: order.applied,
@@ -69,7 +70,8 @@ impl SessionTable {
     /// Replaces the table's contents with a snapshot. On an error the table is unchanged. Each
     /// account changes atomically for readers.
     pub fn restore(&self, from: &mut dyn Read) -> Result<(), SnapshotError> {
-        let (mut magic, mut version) = ([0; MAGIC.len()], [0; 1]);
+        let mut magic = [0; MAGIC.len()];
+        let mut version = [0; 1];
         from.read_exact(&mut magic)?;
         from.read_exact(&mut version)?;
         let [version] = version;
@@ -124,7 +126,8 @@ impl Shard {
         hash_of: impl Fn(&AccountSessions) -> u64,
         appeared: &mut Vec<Entry>,
     ) {
-        let (mut watched, now) = (self.watched.lock(), Instant::now());
+        let mut watched = self.watched.lock();
+        let now = Instant::now();
         if watched.expire(now).is_idle() {
             return;
         }
@@ -185,7 +188,8 @@ impl Frozen {
         }
         self.put_versions(&mut head);
         write_block(to, &head)?;
-        let (mut block, mut count) = (Vec::with_capacity(BLOCK_BYTES * 2), 0);
+        let mut block = Vec::with_capacity(BLOCK_BYTES * 2);
+        let mut count = 0;
         for sessions in &self.accounts {
             put_account(&mut block, sessions);
             count += 1;
@@ -252,7 +256,9 @@ fn read_head(reader: &mut Reader) -> Result<(u64, Nodes), Malformed> {
     let mut nodes = Nodes::default();
     for _ in 0..reader.count()? {
         let id = NodeId(reader.small()?);
-        let (start, boot, batch) = (reader.number()?, Boot(reader.number()?), reader.number()?);
+        let start = reader.number()?;
+        let boot = Boot(reader.number()?);
+        let batch = reader.number()?;
         let (is_up, is_removed) = match reader.byte()? {
             state @ 0..=2 => (state == 1, state == 2),
             _ => return Err(Malformed),
@@ -274,7 +280,8 @@ fn read_head(reader: &mut Reader) -> Result<(u64, Nodes), Malformed> {
 
 fn read_versions(reader: &mut Reader, nodes: &mut Nodes) -> Result<(), Malformed> {
     for _ in 0..reader.count()? {
-        let (id, reads) = (NodeId(reader.small()?), reader.byte()?);
+        let id = NodeId(reader.small()?);
+        let reads = reader.byte()?;
         nodes.set_reads(id, reads);
     }
     Ok(())

@@ -373,7 +373,8 @@ fn concurrent_lookup_and_presence_do_not_miss_each_other() {
     let name = |number| format!("user{number}@m/a");
     (0..ROUNDS).for_each(|number| drop(open(&table, &name(number), number)));
     let round = std::sync::Barrier::new(2);
-    let (mut seen, mut told) = (Vec::new(), Vec::new());
+    let mut seen = Vec::new();
+    let mut told = Vec::new();
     std::thread::scope(|scope| {
         scope.spawn(|| {
             for number in 0..ROUNDS {
@@ -411,7 +412,8 @@ fn concurrent_lookup_and_presence_do_not_miss_each_other() {
 
 #[test]
 fn restore_reports_available_sessions_of_watched_accounts() {
-    let (table, other) = (table(), SessionTable::default());
+    let table = table();
+    let other = SessionTable::default();
     for number in 0..10 {
         open(&table, &format!("user{number}@m/a"), number);
         presence(

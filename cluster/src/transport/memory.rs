@@ -69,8 +69,11 @@ pub struct MemoryTransport {
 impl MemoryNetwork {
     /// Creates an empty network whose random delays and losses derive from `seed`.
     pub fn new(seed: u64, weather: Weather) -> MemoryNetwork {
-        let (nodes, stalls, cuts) = (BTreeMap::new(), BTreeMap::new(), BTreeSet::new());
-        let (trace, begun) = (0, Instant::now());
+        let nodes = BTreeMap::new();
+        let stalls = BTreeMap::new();
+        let cuts = BTreeSet::new();
+        let trace = 0;
+        let begun = Instant::now();
         let (versions, messages) = Default::default();
         let inner = Inner {
             nodes,
@@ -239,7 +242,8 @@ impl Transport for MemoryTransport {
         request: Bytes,
         limit: Duration,
     ) -> Fut<'static, Result<Bytes, TransportError>> {
-        let (network, here) = (self.network.clone(), self.here);
+        let network = self.network.clone();
+        let here = self.here;
         let until = Instant::now() + limit;
         Box::pin(async move {
             let exchange = async {

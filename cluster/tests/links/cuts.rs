@@ -51,7 +51,8 @@ fn is_increasing(numbers: &[u32]) -> bool {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn hundreds_of_disconnects_cause_no_loss_or_duplicates() {
-    let (one, two) = (node(with_fast_reconnect(1)), node(with_fast_reconnect(2)));
+    let one = node(with_fast_reconnect(1));
+    let two = node(with_fast_reconnect(2));
     let between = FaultProxy::to(two.address()).await;
     between.cut_within.store(40_000, Ordering::Relaxed);
     one.connect_to(2, between.address);
@@ -70,10 +71,8 @@ async fn hundreds_of_disconnects_cause_no_loss_or_duplicates() {
     })
     .await;
     assert_eq!(arrived(&two), (0..MESSAGES).collect::<Vec<_>>());
-    let (status, made) = (
-        &one.links.status()[0],
-        between.connections.load(Ordering::Relaxed),
-    );
+    let status = &one.links.status()[0];
+    let made = between.connections.load(Ordering::Relaxed);
     assert!(made >= 200, "{made} connections");
     assert!(status.resent > 0);
     assert_eq!(

@@ -140,10 +140,8 @@ async fn version_1_node_is_compatible() {
     // The request is handled concurrently, so the pong may arrive before the response.
     let mut answers = vec![0; 13 + 16];
     raft.read_exact(&mut answers).await.unwrap();
-    let (answer, sign) = (
-        b"\0\0\0\x0cA\0\0\0\0\0\0\x01\x02ask",
-        b"\0\0\0\x09O\0\0\0\0\0\0\0\x05",
-    );
+    let answer = b"\0\0\0\x0cA\0\0\0\0\0\0\x01\x02ask";
+    let sign = b"\0\0\0\x09O\0\0\0\0\0\0\0\x05";
     assert!(answers == [&answer[..], sign].concat() || answers == [&sign[..], answer].concat());
 
     let mut messages = connect_authenticated(two.address(), b'P', 1).await;
@@ -172,10 +170,8 @@ async fn version_1_node_is_refused_after_upgrade_to_version_2() {
         version: watched,
         ..parts(2)
     });
-    let (mut raft, mut messages) = (
-        connect_authenticated(two.address(), b'R', 1).await,
-        connect_authenticated(two.address(), b'P', 1).await,
-    );
+    let mut raft = connect_authenticated(two.address(), b'R', 1).await;
+    let mut messages = connect_authenticated(two.address(), b'P', 1).await;
     let friend = node(parts(3));
     friend.connect_to(2, two.address());
     until("both links are connected", || {
@@ -227,7 +223,8 @@ async fn requests_without_a_valid_proof_are_not_served() {
 #[tokio::test]
 async fn replayed_proof_is_rejected_on_another_connection() {
     // Node 1 connects to an impostor of node 2, which relays the hello to the real node 2.
-    let (one, two) = (node(parts(1)), node(parts(2)));
+    let one = node(parts(1));
+    let two = node(parts(2));
     let listener = TcpListener::bind("127.61.0.3:0").await.unwrap();
     one.connect_to(2, listener.local_addr().unwrap());
     let mut heard = accept_as_impostor(&listener).await;

@@ -59,7 +59,8 @@ async fn wrong_cookie_is_logged_once_on_each_node() {
         bounds: often,
         ..parts(71)
     };
-    let (wrong, right) = (node(wrong), node(parts(72)));
+    let wrong = node(wrong);
+    let right = node(parts(72));
     wrong.connect_to(72, right.address());
     until("the node has retried several times", || {
         wrong.links.status()[0].dials >= 10
@@ -103,22 +104,18 @@ async fn unsupported_cluster_version_is_logged_once_on_each_node() {
         bounds: often,
         ..parts(73)
     };
-    let (old, new) = (
-        node(old),
-        node(LinksParts {
-            version,
-            ..parts(74)
-        }),
-    );
+    let old = node(old);
+    let new = node(LinksParts {
+        version,
+        ..parts(74)
+    });
     old.connect_to(74, new.address());
     until("the node has retried several times", || {
         old.links.status()[0].dials >= 10
     })
     .await;
-    let (why, check) = (
-        "the cluster version was raised, and the older node does not support it",
-        "start the newer release on the refused node",
-    );
+    let why = "the cluster version was raised, and the older node does not support it";
+    let check = "start the newer release on the refused node";
     let called = lines_with(&[
         "incoming cluster connection refused",
         "meerkat@too-old",

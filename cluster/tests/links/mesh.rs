@@ -111,7 +111,8 @@ pub struct Node {
 }
 
 pub fn node(parts: LinksParts) -> Node {
-    let (links, inbox) = (Links::start(parts).unwrap(), Arc::new(Inbox::default()));
+    let links = Links::start(parts).unwrap();
+    let inbox = Arc::new(Inbox::default());
     links.attach(Arc::new(Echo), inbox.clone());
     Node { links, inbox }
 }
@@ -139,7 +140,8 @@ impl Drop for Node {
 
 /// Starts two nodes that connect to each other.
 pub fn pair() -> (Node, Node) {
-    let (one, two) = (node(parts(1)), node(parts(2)));
+    let one = node(parts(1));
+    let two = node(parts(2));
     one.connect_to(2, two.address());
     two.connect_to(1, one.address());
     (one, two)
@@ -181,8 +183,10 @@ impl FaultProxy {
             is_frozen: Arc::default(),
             cut_all: watch::Sender::new(0),
         };
-        let (made, cut_within) = (between.connections.clone(), between.cut_within.clone());
-        let (is_frozen, cuts) = (between.is_frozen.clone(), between.cut_all.subscribe());
+        let made = between.connections.clone();
+        let cut_within = between.cut_within.clone();
+        let is_frozen = between.is_frozen.clone();
+        let cuts = between.cut_all.subscribe();
         tokio::spawn(async move {
             while let Ok((near, _)) = listener.accept().await {
                 let number = made.fetch_add(1, Ordering::Relaxed);
@@ -222,7 +226,8 @@ pub fn random_up_to(number: u64, most: u64) -> u64 {
 }
 
 async fn forward(near: TcpStream, far: TcpStream, cut_after: u64, is_frozen: Arc<AtomicBool>) {
-    let (near, far) = (near.into_split(), far.into_split());
+    let near = near.into_split();
+    let far = far.into_split();
     let passed = Arc::new(AtomicU64::new(0));
     tokio::select! {
         () = one_way(near.0, far.1, &passed, cut_after, &is_frozen) => {}

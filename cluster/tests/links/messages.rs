@@ -105,7 +105,8 @@ async fn send_fails_for_an_unknown_node_or_a_full_queue() {
         messages: 3,
         bytes: 10,
     };
-    let (one, two) = (node(small), node(parts(2)));
+    let one = node(small);
+    let two = node(parts(2));
     assert_eq!(one.links.send(NodeId(2), text("a")).unwrap_err().0, "a");
     let address = two.address();
     drop(two);
@@ -131,7 +132,8 @@ async fn send_fails_for_an_unknown_node_or_a_full_queue() {
 
 #[tokio::test]
 async fn receiver_restart_returns_messages_for_the_previous_incarnation() {
-    let (one, two) = (node(parts(1)), node(parts(2)));
+    let one = node(parts(1));
+    let two = node(parts(2));
     one.connect_to(2, two.address());
     one.links.send(NodeId(2), text("before")).unwrap();
     until("it arrived", || two.inbox.texts() == ["before"]).await;
@@ -173,7 +175,8 @@ async fn first_message_of_a_restarted_sender_is_delivered() {
 
 #[tokio::test]
 async fn node_down_immediately_returns_messages_for_a_stalled_peer() {
-    let (one, two) = (node(parts(1)), node(parts(2)));
+    let one = node(parts(1));
+    let two = node(parts(2));
     let between = FaultProxy::to(two.address()).await;
     one.connect_to(2, between.address);
     until("the link is connected", || {
@@ -208,11 +211,14 @@ async fn slow_receiver_fills_only_its_own_queue() {
         messages: 100_000,
         bytes: 1024 * 1024,
     };
-    let (one, slow, quick) = (node(small), node(parts(2)), node(parts(3)));
+    let one = node(small);
+    let slow = node(parts(2));
+    let quick = node(parts(3));
     one.connect_to(2, slow.address());
     one.connect_to(3, quick.address());
     slow.inbox.micros.store(100, Ordering::Relaxed);
-    let (mut taken, mut refused) = (0, 0);
+    let mut taken = 0;
+    let mut refused = 0;
     for number in 0..30_000_u32 {
         let mut message = vec![0; 500];
         message[..4].copy_from_slice(&number.to_be_bytes());
@@ -263,11 +269,10 @@ async fn forgotten_node_can_be_added_again() {
 /// The link switches to a new address as soon as it is set.
 #[tokio::test]
 async fn link_follows_an_address_change() {
-    let (one, two) = (node(parts(1)), node(parts(2)));
-    let (first, second) = (
-        FaultProxy::to(two.address()).await,
-        FaultProxy::to(two.address()).await,
-    );
+    let one = node(parts(1));
+    let two = node(parts(2));
+    let first = FaultProxy::to(two.address()).await;
+    let second = FaultProxy::to(two.address()).await;
     one.connect_to(2, first.address);
     one.links.send(NodeId(2), text("first")).unwrap();
     until("it arrived", || two.inbox.texts() == ["first"]).await;

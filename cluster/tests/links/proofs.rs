@@ -19,7 +19,8 @@ async fn probe(from: &Node, at: &Node) -> Result<ProbeReply, ConnectError> {
 /// Checks that the link is refused with `reason`, and carries neither requests nor peer messages.
 async fn assert_refused(caller: LinksParts, called: LinksParts, reason: Reason) {
     let number = called.id.unwrap().0;
-    let (caller, called) = (node(caller), node(called));
+    let caller = node(caller);
+    let called = node(called);
     caller.connect_to(number, called.address());
     let to = NodeId(number);
     until("the refusal is known", || {
@@ -50,7 +51,8 @@ fn with_cookie(number: u32, cookie: &str) -> LinksParts {
 
 fn with_certificate(number: u32, authority: &Pair, name: &str) -> LinksParts {
     let pair = make_certificate(authority, name, now(), DAY).unwrap();
-    let (certificate, key) = (pair.certificate.into_bytes(), pair.key.into_bytes());
+    let certificate = pair.certificate.into_bytes();
+    let key = pair.key.into_bytes();
     let ca = authority.certificate.clone().into_bytes();
     LinksParts {
         proof: Proof::Certificates {
@@ -70,7 +72,8 @@ fn now() -> Duration {
 
 #[tokio::test]
 async fn matching_cookies_are_accepted() {
-    let (one, two) = (node(parts(1)), node(parts(2)));
+    let one = node(parts(1));
+    let two = node(parts(2));
     let met = probe(&one, &two).await.unwrap();
     let expected = ProbeReply {
         id: Some(NodeId(2)),
@@ -92,7 +95,8 @@ async fn matching_cookies_are_accepted() {
 
 #[tokio::test]
 async fn different_cookie_is_refused_in_both_directions() {
-    let (one, other) = (node(with_cookie(1, "ours")), node(with_cookie(2, "theirs")));
+    let one = node(with_cookie(1, "ours"));
+    let other = node(with_cookie(2, "theirs"));
     assert_eq!(
         probe(&one, &other).await,
         Err(ConnectError::Refused(Reason::OtherCookie))
@@ -116,7 +120,8 @@ async fn node_without_an_id_can_only_probe() {
         identity: None,
         ..parts(9)
     };
-    let (new, old) = (node(new), node(parts(2)));
+    let new = node(new);
+    let old = node(parts(2));
     assert_eq!(probe(&new, &old).await.unwrap().id, Some(NodeId(2)));
     assert_eq!(probe(&old, &new).await.unwrap().id, None);
     // The node cannot send requests until it has an id.
@@ -159,7 +164,8 @@ async fn other_cluster_and_other_name_are_refused_with_their_reasons() {
 
 #[tokio::test]
 async fn id_in_use_under_another_name_is_refused() {
-    let (two, one) = (node(parts(2)), node(parts(1)));
+    let two = node(parts(2));
+    let one = node(parts(1));
     two.connect_to(1, one.address());
     until("the nodes are connected", || {
         two.links.status()[0].is_raft_connected
@@ -185,7 +191,8 @@ async fn id_in_use_under_another_name_is_refused() {
 
 #[tokio::test]
 async fn wrong_node_at_the_address_receives_no_messages() {
-    let (one, three) = (node(parts(1)), node(parts(3)));
+    let one = node(parts(1));
+    let three = node(parts(3));
     one.connect_to(2, three.address());
     one.links.send(NodeId(2), text("for two")).unwrap();
     until("the refusal is recorded", || {
@@ -197,7 +204,8 @@ async fn wrong_node_at_the_address_receives_no_messages() {
 
 #[tokio::test]
 async fn removed_node_is_disconnected_and_refused() {
-    let (one, two) = (node(parts(1)), node(parts(2)));
+    let one = node(parts(1));
+    let two = node(parts(2));
     one.connect_to(2, two.address());
     two.connect_to(1, one.address());
     until("they are linked", || {
@@ -226,10 +234,8 @@ async fn removed_node_is_disconnected_and_refused() {
 
 #[tokio::test]
 async fn peers_get_not_ready_until_handlers_are_attached() {
-    let (one, two) = (
-        node(parts(1)),
-        cluster::links::Links::start(parts(2)).unwrap(),
-    );
+    let one = node(parts(1));
+    let two = cluster::links::Links::start(parts(2)).unwrap();
     one.connect_to(2, two.address());
     until("it is not ready", || {
         one.links.status()[0].refused == Some(Reason::NotReady)
@@ -261,10 +267,8 @@ async fn certificates_from_the_same_ca_are_accepted() {
 
 #[tokio::test]
 async fn certificates_from_different_cas_are_refused() {
-    let (ours, theirs) = (
-        make_authority(now(), DAY).unwrap(),
-        make_authority(now(), DAY).unwrap(),
-    );
+    let ours = make_authority(now(), DAY).unwrap();
+    let theirs = make_authority(now(), DAY).unwrap();
     let one = || with_certificate(1, &ours, "meerkat@node-1");
     let two = || with_certificate(2, &theirs, "meerkat@node-2");
     assert_refused(one(), two(), Reason::OtherAuthority).await;

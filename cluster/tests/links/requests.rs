@@ -108,7 +108,8 @@ async fn unreachable_peer_fails_fast_and_is_reconnected() {
 
 #[tokio::test]
 async fn link_failure_fails_pending_requests() {
-    let (one, two) = (node(parts(1)), node(parts(2)));
+    let one = node(parts(1));
+    let two = node(parts(2));
     let between = FaultProxy::to(two.address()).await;
     one.connect_to(2, between.address);
     one.links
@@ -161,7 +162,8 @@ fn connection_holding_the_last_links_reference_does_not_deadlock() {
             .build()
             .unwrap();
         runtime.block_on(async {
-            let (one, two) = (node(parts(1)), Links::start(parts(2)).unwrap());
+            let one = node(parts(1));
+            let two = Links::start(parts(2)).unwrap();
             two.attach(Arc::new(Member(two.clone())), Arc::new(Inbox::default()));
             one.connect_to(2, two.address());
             one.links

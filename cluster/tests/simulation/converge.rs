@@ -63,10 +63,8 @@ fn live_node_declared_down_restores_its_sessions() {
         let rest: Vec<u32> = ids.iter().copied().filter(|id| *id != away).collect();
         let member = sim.member(away);
         let old_boot = member.this_node().1;
-        let (kept, taken) = (
-            jid("romeo@montague.example/orchard"),
-            jid("juliet@capulet.example/balcony"),
-        );
+        let kept = jid("romeo@montague.example/orchard");
+        let taken = jid("juliet@capulet.example/balcony");
         let one = bind(&member, &kept).await.unwrap();
         let two = bind(&member, &taken).await.unwrap();
         member

@@ -111,7 +111,8 @@ fn node_removed_while_down_detects_its_removal() {
 #[test]
 fn running_node_detects_its_removal_and_loses_its_sessions() {
     for_seeds(4, 3, |mut sim| async move {
-        let (gone, asked) = (sim.random_node(), sim.random_node());
+        let gone = sim.random_node();
+        let asked = sim.random_node();
         let romeo = jid("romeo@montague.example/orchard");
         bind(&sim.member(gone), &romeo).await.unwrap();
         assert!(sim.member(asked).remove(NodeId(gone), LIMIT).await);
@@ -210,10 +211,8 @@ fn only_surviving_disk_can_force_a_new_cluster() {
             .await
             .unwrap();
         }
-        let (left, boot) = (
-            sim.random_node(),
-            sim.member(1).table().nodes().iter().map(|n| n.1.boot).max(),
-        );
+        let left = sim.random_node();
+        let boot = sim.member(1).table().nodes().iter().map(|n| n.1.boot).max();
         let lost: Vec<u32> = sim.ids().into_iter().filter(|id| *id != left).collect();
         if sim.random_below(2) == 0 {
             sim.member(left).snapshot().await;
@@ -265,7 +264,8 @@ fn only_surviving_disk_can_force_a_new_cluster() {
 fn leadership_is_transferred_to_the_requested_node() {
     for_seeds(4, 5, |mut sim| async move {
         for _ in 0..3 {
-            let (to, asked) = (sim.random_node(), sim.random_node());
+            let to = sim.random_node();
+            let asked = sim.random_node();
             assert!(sim.member(asked).transfer_leader(NodeId(to), SOON).await);
             let ids = sim.ids();
             sim.within(SOON, "leader", |sim| sim.leader_of(&ids) == Some(to))
@@ -308,15 +308,14 @@ fn overflowing_presence_and_close_commands_are_applied_later() {
         let leader = sim.leader_of(&ids).unwrap();
         let alone = *ids.iter().find(|id| **id != leader).unwrap();
         let rest: Vec<u32> = ids.into_iter().filter(|id| *id != alone).collect();
-        let (stays, ends) = (
-            jid("romeo@montague.example/orchard"),
-            jid("juliet@capulet.example/balcony"),
-        );
+        let stays = jid("romeo@montague.example/orchard");
+        let ends = jid("juliet@capulet.example/balcony");
         let member = sim.member(alone);
         let one = bind(&member, &stays).await.unwrap();
         let two = bind(&member, &ends).await.unwrap();
         sim.partition(&[alone], &rest);
-        let (filler, mut waiting) = (member.next_session(), Vec::new());
+        let filler = member.next_session();
+        let mut waiting = Vec::new();
         for _ in 0..20_000 {
             let mut asked = member.presence(&stays, filler, Presence::Present);
             if (&mut asked).now_or_never().is_none() {

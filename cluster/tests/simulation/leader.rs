@@ -7,7 +7,8 @@ use super::sim::{bind, for_one_seed, jid};
 #[test]
 fn three_nodes_elect_a_leader_after_each_of_200_leader_crashes() {
     for_one_seed(3, |mut sim| async move {
-        let (mut longest, mut total) = (Duration::ZERO, Duration::ZERO);
+        let mut longest = Duration::ZERO;
+        let mut total = Duration::ZERO;
         for kill in 0..200 {
             let ids = sim.ids();
             let leader = sim.leader_of(&ids).unwrap();

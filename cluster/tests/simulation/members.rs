@@ -173,10 +173,8 @@ fn leader_handover_does_not_wait_for_a_dead_target() {
 #[test]
 fn interrupted_voter_change_is_completed_after_restart() {
     for_seeds(24, 2, |mut sim| async move {
-        let (member, until) = (
-            sim.member(1),
-            Duration::from_micros(sim.random_below(12_000)),
-        );
+        let member = sim.member(1);
+        let until = Duration::from_micros(sim.random_below(12_000));
         let giving = tokio::spawn(async move { member.give_up_leadership(NodeId(2)).await });
         tokio::time::sleep(until).await;
         sim.kill(1).await;

@@ -24,7 +24,8 @@ fn run_with_faults(count: u32, seeds: u64) {
         let ids = sim.ids();
         let mut senders = Vec::new();
         for from in ids.clone() {
-            let (member, ids) = (sim.member(from), ids.clone());
+            let member = sim.member(from);
+            let ids = ids.clone();
             senders.push(tokio::spawn(async move {
                 let mut taken = BTreeSet::new();
                 for number in 0..400u64 {

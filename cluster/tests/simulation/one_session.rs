@@ -19,7 +19,9 @@ fn contended(count: u32, seeds: u64) {
         let bound: std::sync::Arc<Mutex<Vec<(u32, SessionId)>>> = Default::default();
         let mut binders = Vec::new();
         for id in sim.ids() {
-            let (member, bound, addresses) = (sim.member(id), bound.clone(), addresses.clone());
+            let member = sim.member(id);
+            let bound = bound.clone();
+            let addresses = addresses.clone();
             binders.push(tokio::spawn(async move {
                 for round in 0..12 {
                     let address = &addresses[(round + id as usize) % addresses.len()];
@@ -104,7 +106,8 @@ fn claim_is_exclusive_and_next_holder_has_a_later_epoch() {
 
     for_seeds(2, 3, |mut sim| async move {
         let address = jid("task@meerkat.invalid/0");
-        let (first, second) = (sim.member(3), sim.member(2));
+        let first = sim.member(3);
+        let second = sim.member(2);
         let claim = async |member: &cluster::Member, address| {
             let session = member.next_session();
             loop {

@@ -10,10 +10,8 @@ use super::sim::{bind, for_seeds, jid};
 #[test]
 fn minority_refuses_binds_but_serves_lookups() {
     for_seeds(4, 3, |mut sim| async move {
-        let (romeo, juliet) = (
-            jid("romeo@montague.example/orchard"),
-            jid("juliet@capulet.example/balcony"),
-        );
+        let romeo = jid("romeo@montague.example/orchard");
+        let juliet = jid("juliet@capulet.example/balcony");
         let alone = sim.random_node();
         let others: Vec<u32> = sim.ids().into_iter().filter(|id| *id != alone).collect();
         let member = sim.member(alone);
@@ -88,7 +86,8 @@ fn refused_bind_replaces_no_session_after_the_partition_heals() {
         sim.partition(&[alone], &rest);
         let member = sim.member(alone);
         let refused = tokio::spawn({
-            let (member, juliet) = (member.clone(), juliet.clone());
+            let member = member.clone();
+            let juliet = juliet.clone();
             async move { bind(&member, &juliet).await }
         });
         tokio::time::sleep(Duration::from_secs(1)).await;

@@ -252,7 +252,8 @@ impl Sim {
 
     pub async fn start_as(&mut self, id: u32, peer: NodeAddress) {
         self.starts += 1_000_000;
-        let (happened, removed) = (self.happened.clone(), Mutex::default());
+        let happened = self.happened.clone();
+        let removed = Mutex::default();
         let (replaced, returned, gone) = Default::default();
         let told = Arc::new(EventRecorder {
             node: id,
@@ -324,10 +325,8 @@ impl Sim {
         let mut newcomer = None;
         while Instant::now() < until {
             sleep(Duration::from_millis(self.random_below(1200))).await;
-            let (one, other) = (
-                all[self.random_below(all.len() as u64) as usize],
-                all[self.random_below(all.len() as u64) as usize],
-            );
+            let one = all[self.random_below(all.len() as u64) as usize];
+            let other = all[self.random_below(all.len() as u64) as usize];
             let rest: Vec<u32> = all.iter().copied().filter(|id| *id != one).collect();
             match self.random_below(10) {
                 0 => self.network.cut_one_way(NodeId(one), NodeId(other)),

@@ -57,7 +57,8 @@ async fn bind_everywhere(sim: &Sim, what: &str) {
 #[test]
 fn version_can_be_raised_after_the_last_node_is_upgraded() {
     for_seeds_at_version_1(8, 3, |mut sim| async move {
-        let (mut order, mut left) = (sim.ids(), sim.ids());
+        let mut order = sim.ids();
+        let mut left = sim.ids();
         order.rotate_left(sim.random_below(3) as usize);
         for id in order {
             restart_with_version(&mut sim, id, READS).await;
@@ -89,7 +90,8 @@ fn version_can_be_raised_after_the_last_node_is_upgraded() {
         })
         .await;
         assert!(are_all_at(&sim, 1), "no upgrade was requested yet");
-        let (waits, asks) = (sim.member(sim.ids()[0]), sim.member(asked));
+        let waits = sim.member(sim.ids()[0]);
+        let asks = sim.member(asked);
         let (_, raised) = tokio::join!(waits.until_version(READS), asks.upgrade(SOON));
         assert_eq!(raised, Ok(READS));
         sim.within(SOON, "version", |sim| are_all_at(sim, READS))
@@ -233,7 +235,8 @@ fn upgrade_under_faults_converges_on_the_later_version() {
             .await;
         sim.within(SOON, "agreement", Sim::is_converged).await;
         for id in sim.ids() {
-            let (address, begun) = (jid(&format!("user{id}@example.org/later")), Instant::now());
+            let address = jid(&format!("user{id}@example.org/later"));
+            let begun = Instant::now();
             // A link may stay stalled for a few more seconds, during which clients must retry.
             while bind(&sim.member(id), &address).await.is_none() {
                 assert!(begun.elapsed() < LIMIT, "later on {id}");

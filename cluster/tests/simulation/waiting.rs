@@ -83,7 +83,8 @@ impl Model {
     }
 
     fn route_again(&self, node: u32, account: &str) {
-        let (model, account) = (self.clone(), account.to_owned());
+        let model = self.clone();
+        let account = account.to_owned();
         tokio::spawn(async move {
             sleep(Duration::from_millis(50)).await;
             model.route(node, &account);

@@ -24,18 +24,22 @@ fn one_thread() -> Runtime {
 #[test]
 fn message_flood_does_not_delay_heartbeats() {
     let _turn = crate::TEST_LOCK.blocking_lock();
-    let (raft, messages) = (one_thread(), one_thread());
+    let raft = one_thread();
+    let messages = one_thread();
     let with_threads = |number| LinksParts {
         raft: raft.handle().clone(),
         messages: messages.handle().clone(),
         ..on(&raft, number)
     };
-    let (one, two) = (node(with_threads(1)), node(with_threads(2)));
+    let one = node(with_threads(1));
+    let two = node(with_threads(2));
     one.connect_to(2, two.address());
-    let (links, is_over) = (one.links.clone(), Arc::new(AtomicBool::new(false)));
+    let links = one.links.clone();
+    let is_over = Arc::new(AtomicBool::new(false));
     let is_flood_over = is_over.clone();
     let flood = std::thread::spawn(move || {
-        let (message, mut taken) = (Bytes::from(vec![7; 1000]), 0_u64);
+        let message = Bytes::from(vec![7; 1000]);
+        let mut taken = 0_u64;
         while !is_flood_over.load(Ordering::Relaxed) {
             match links.send(NodeId(2), EncodedMessage(message.clone())) {
                 Ok(()) => taken += 1,
@@ -59,7 +63,8 @@ fn message_flood_does_not_delay_heartbeats() {
     is_over.store(true, Ordering::Relaxed);
     let taken = flood.join().unwrap();
     delays.sort();
-    let (middle, most) = (delays[75], delays[149]);
+    let middle = delays[75];
+    let most = delays[149];
     assert!(taken > 10_000, "{taken} messages are too few for a flood");
     // The limits are ten times the target, because this build is slow and the machine may be too.
     assert!(

@@ -9,7 +9,8 @@ use crate::mesh::{FaultProxy, node, parts, until};
 #[tokio::test]
 async fn unresponsive_peer_is_detected_within_5_s() {
     let _turn = crate::TEST_LOCK.lock().await;
-    let (one, two) = (node(parts(1)), node(parts(2)));
+    let one = node(parts(1));
+    let two = node(parts(2));
     let between = FaultProxy::to(two.address()).await;
     one.connect_to(2, between.address);
     let up = || {

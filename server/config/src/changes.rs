@@ -70,7 +70,8 @@ fn compare(old: &dyn Section, new: &dyn Section, path: &str, changes: &mut Vec<C
             (SettingView::Value(old), SettingView::Value(new)) => {
                 // Compares the exact values, since different secrets look the same when masked.
                 if old != new {
-                    let (old, new) = (old.map(|old| old.masked), new.map(|new| new.masked));
+                    let old = old.map(|old| old.masked);
+                    let new = new.map(|new| new.masked);
                     changes.push(Change {
                         key: path,
                         old,

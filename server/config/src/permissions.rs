@@ -101,7 +101,9 @@ impl Denied {
         } else {
             cause
         };
-        let (owner, group, mode) = (metadata.uid(), metadata.gid(), metadata.mode() & 0o7777);
+        let owner = metadata.uid();
+        let group = metadata.gid();
+        let mode = metadata.mode() & 0o7777;
         Some(Denied {
             path: path.to_owned(),
             owner,
@@ -113,7 +115,9 @@ impl Denied {
 
     /// Returns the recommended fix.
     pub fn advice(&self) -> String {
-        let (path, user, group) = (self.path.display(), geteuid().as_raw(), getegid().as_raw());
+        let path = self.path.display();
+        let user = geteuid().as_raw();
+        let group = getegid().as_raw();
         match self.cause {
             Cause::ReadOnlyFileSystem => {
                 "mount a writable volume there (systemd: ReadWritePaths=), or choose another directory"
@@ -151,10 +155,8 @@ impl fmt::Display for Denied {
 
 /// Returns `NAME (ID)`, or only the ID if the file has no entry for it, as is common in containers.
 fn named(file: &str, id: u32) -> String {
-    let (entries, id) = (
-        std::fs::read_to_string(file).unwrap_or_default(),
-        id.to_string(),
-    );
+    let entries = std::fs::read_to_string(file).unwrap_or_default();
+    let id = id.to_string();
     let entry = entries
         .lines()
         .find(|line| line.split(':').nth(2) == Some(id.as_str()));

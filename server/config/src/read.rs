@@ -162,7 +162,8 @@ pub(crate) fn is_set(node: &Node, path: &[&str]) -> bool {
     let Some((name, rest)) = path.split_first() else {
         return true;
     };
-    let (node, index) = (expanded(node), name.parse::<usize>().ok());
+    let node = expanded(node);
+    let index = name.parse::<usize>().ok();
     let inner = match &node.content {
         Content::Table(table) => table.get(*name),
         Content::Array(entries) => index.and_then(|index| entries.get(index)),

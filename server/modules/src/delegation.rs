@@ -89,8 +89,10 @@ impl Delegation {
         routed: &'a RoutedStanza,
         router: &'a Arc<Router>,
     ) -> Option<Answer<'a, Verdict>> {
-        let (request, config) = (&routed.stanza, self.live.load());
-        let (from, query) = (request.from.as_ref()?, request.payload.first()?);
+        let request = &routed.stanza;
+        let config = self.live.load();
+        let from = request.from.as_ref()?;
+        let query = request.payload.first()?;
         let to = Some(request.to.clone().unwrap_or_else(|| from.to_bare())).filter(Jid::is_bare)?;
         config
             .components_of(to.domain())

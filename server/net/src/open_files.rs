@@ -50,7 +50,8 @@ pub fn raise() {
 
 /// Warns if the server will run out of descriptors before it reaches `limits.connections`.
 pub fn warn_if_too_low(config: &Config) {
-    let (budget, limit) = (Budget::of(config), Limits::current().soft);
+    let budget = Budget::of(config);
+    let limit = Limits::current().soft;
     if !budget.fits(limit) {
         tracing::warn!(
             limit,

@@ -95,7 +95,8 @@ impl Router {
     }
 
     fn spawn_backlog_reader(self: &Arc<Self>, session: &Arc<Session>) {
-        let (router, session) = (self.clone(), session.clone());
+        let router = self.clone();
+        let session = session.clone();
         tokio::spawn(async move {
             loop {
                 let Err(error) = router.read_backlog(&session).await else {

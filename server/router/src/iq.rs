@@ -106,7 +106,8 @@ impl Router {
         is_request: bool,
     ) -> bool {
         let stanza = &routed.stanza;
-        let (time, numbers) = (routed.time, vec![to.number]);
+        let time = routed.time;
+        let numbers = vec![to.number];
         let message = PeerMessage::Stanza {
             stanza: stanza.clone(),
             time,
@@ -139,7 +140,8 @@ impl Router {
         {
             return Some(Audience::All);
         }
-        let (from, recipient) = (routed.stanza.from.as_ref()?, routed.recipient.as_ref()?);
+        let from = routed.stanza.from.as_ref()?;
+        let recipient = routed.recipient.as_ref()?;
         Some(if recipient.shows_presence_to(&from.bare()) {
             Audience::All
         } else {
@@ -179,8 +181,10 @@ impl Router {
             return IqOutcome::immediate(Err(unavailable()));
         };
         let is_set = stanza.type_ == Type::Set;
-        let (query, session) = (child.element(), routed.session());
-        let (behind, later) = (Mutex::default(), Mutex::default());
+        let query = child.element();
+        let session = routed.session();
+        let behind = Mutex::default();
+        let later = Mutex::default();
         let iq = Iq {
             stanza,
             from,

@@ -155,7 +155,8 @@ impl Router {
         let id = match self.store.save(vec![draft]).await {
             Ok(mut ids) => ids.pop().ok_or_else(retry_later_error)?,
             Err(StoreError::InDoubt(doubt)) => {
-                let (router, recipient) = (self.clone(), to.bare());
+                let router = self.clone();
+                let recipient = to.bare();
                 tokio::spawn(async move {
                     if let Outcome::Committed(_) = doubt.outcome().await {
                         router.deliver_original(&recipient);

@@ -32,7 +32,8 @@ impl StanzaIds {
         let bytes: [u8; 16] = URL_SAFE_NO_PAD.decode(text).ok()?.try_into().ok()?;
         let mut block = Block::<Aes128>::from(bytes);
         self.0.decrypt_block(&mut block);
-        let (of, id) = (u64_at(&block, 0), u64_at(&block, 8));
+        let of = u64_at(&block, 0);
+        let id = u64_at(&block, 8);
         (of == owner.0).then_some(MessageId(id))
     }
 

@@ -274,7 +274,8 @@ impl Invites {
         to: &BareJid,
         router: &Arc<Router>,
     ) {
-        let (config, mut request) = (self.config.load_full(), Vec::new());
+        let config = self.config.load_full();
+        let mut request = Vec::new();
         // Only a request is stored. Without a stanza, the router generates the presence of the
         // verb's type.
         if verb == SubscriptionType::Subscribe {

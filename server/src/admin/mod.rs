@@ -141,7 +141,8 @@ impl Admin {
                     continue;
                 }
             };
-            let (admin, place) = (self.clone(), places.clone().try_acquire_owned());
+            let admin = self.clone();
+            let place = places.clone().try_acquire_owned();
             tokio::spawn(async move {
                 let served = match place {
                     Ok(_place) => socket::connection::serve(admin, stream).await,

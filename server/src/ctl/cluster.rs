@@ -37,12 +37,10 @@ fn create_files(Certificate { node, folder, days }: &Certificate) -> Result<Vec<
     let name: NodeName = node
         .parse()
         .map_err(|()| format!("{node:?} is not a valid node name, such as meerkat@meerkat-0"))?;
-    let (folder, now) = (
-        FilePath::new(folder),
-        SystemTime::now()
-            .duration_since(UNIX_EPOCH)
-            .unwrap_or_default(),
-    );
+    let folder = FilePath::new(folder);
+    let now = SystemTime::now()
+        .duration_since(UNIX_EPOCH)
+        .unwrap_or_default();
     let valid = Duration::from_secs(u64::from(*days) * 86_400);
     std::fs::create_dir_all(folder).map_err(|error| format!("{}: {error}", folder.display()))?;
     let file = |name: &str| folder.join(name);
@@ -72,10 +70,8 @@ fn create_files(Certificate { node, folder, days }: &Certificate) -> Result<Vec<
     };
     let made = make_certificate(&authority, name.as_str(), now, valid)
         .map_err(|error| error.to_string())?;
-    let (certificate, key) = (
-        file(&format!("{}.crt", name.host())),
-        file(&format!("{}.key", name.host())),
-    );
+    let certificate = file(&format!("{}.crt", name.host()));
+    let key = file(&format!("{}.key", name.host()));
     write(&key, &made.key, 0o600)?;
     write(&certificate, &made.certificate, 0o644)?;
     lines.push(format!(

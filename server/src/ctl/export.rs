@@ -26,7 +26,8 @@ pub fn export(
     out: &mut impl Write,
 ) -> Result<ExitCode, Failure> {
     let mut connection = Connection::open(socket)?;
-    let (file, user) = (arguments.filename.clone(), arguments.user.clone());
+    let file = arguments.filename.clone();
+    let user = arguments.user.clone();
     let command = Command::Account(AccountCommand::ExportData(arguments));
     connection.send(&command)?;
     // Read the first line before creating the file, so that a rejected request leaves no file.

@@ -44,7 +44,8 @@ pub fn import(
         Bar::on_terminal(csv.len())
     };
     let mut imported = ImportResult::default();
-    let (mut left, mut bytes) = (ListParts::new(&csv), FIRST_PART_BYTES);
+    let mut left = ListParts::new(&csv);
+    let mut bytes = FIRST_PART_BYTES;
     while let Some((first_line, part)) = left.take(bytes) {
         let arguments = ImportUsers {
             filename: file.to_owned(),

@@ -41,7 +41,8 @@ impl Drop for Bar {
 }
 
 fn line((done, all): (usize, usize), elapsed: Duration, what: &str) -> String {
-    let (done, all) = (done.min(all), all.max(1));
+    let done = done.min(all);
+    let all = all.max(1);
     let full = WIDTH * done / all;
     let bar = format!(
         "[{}{}] {:3} %  {what}",

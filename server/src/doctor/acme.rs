@@ -36,7 +36,8 @@ pub async fn examine(config: &Config, node: Option<&Node>) -> Vec<Finding> {
 }
 
 fn findings(status: &OrderStatus) -> Vec<Finding> {
-    let (check, summary) = (format!("{CHECK} {}", status.domain), status.summary());
+    let check = format!("{CHECK} {}", status.domain);
+    let summary = status.summary();
     let advice = format!(
         "check the DNS records, and port 80 or tls.acme.dns_hook (docs/configure/tls.md); then run `meerkatctl certificate renew {}`",
         status.domain

@@ -149,7 +149,9 @@ impl Names<'_> {
                 .map(|port| port.port)
                 .collect::<Vec<_>>()
         };
-        let (mut findings, mut is_denied, mut unlisted_direct) = (Vec::new(), false, None);
+        let mut findings = Vec::new();
+        let mut is_denied = false;
+        let mut unlisted_direct = None;
         for (tls, whom) in [
             (S2sTls::Starttls, "other servers"),
             (S2sTls::Direct, "other servers using direct TLS"),

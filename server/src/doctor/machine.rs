@@ -66,12 +66,11 @@ fn free_space(data_dir: &Path, folder: &Path) -> Finding {
             );
         }
     };
-    let (free, all) = (
-        about.f_bavail * about.f_frsize,
-        about.f_blocks * about.f_frsize,
-    );
+    let free = about.f_bavail * about.f_frsize;
+    let all = about.f_blocks * about.f_frsize;
     // Some file systems allocate inodes on demand, and report a total of zero.
-    let (inodes, all_inodes) = (about.f_favail, about.f_files);
+    let inodes = about.f_favail;
+    let all_inodes = about.f_files;
     let percent = |part: u64, of: u64| (part * 100).checked_div(of).unwrap_or(100);
     let seen = format!(
         "{}: {} MB free ({} %){}",
@@ -112,7 +111,8 @@ fn memory() -> Option<Finding> {
         let line = text.lines().find_map(|line| line.strip_prefix(name))?;
         Some(line.split_whitespace().next()?.parse::<u64>().ok()? << 10)
     };
-    let (free, all) = (bytes("MemAvailable:")?, bytes("MemTotal:")?);
+    let free = bytes("MemAvailable:")?;
+    let all = bytes("MemTotal:")?;
     let seen = format!("{} of {} MB are free", free / MEGABYTE, all / MEGABYTE);
     Some(match free < MEMORY_WARNING {
         false => Finding::ok("memory", seen),

@@ -64,7 +64,9 @@ pub async fn check_running_server(
     config_option: Option<&Path>,
     data_option: Option<&Path>,
 ) -> Report {
-    let (config, configured, data_dir) = (&node.config(), &node.configured(), &node.data_dir);
+    let config = &node.config();
+    let configured = &node.configured();
+    let data_dir = &node.data_dir;
     let mut findings = settings::of_server(configured, config_option, data_option);
     let subject = Subject {
         config,

@@ -44,7 +44,8 @@ pub async fn examine(config: &Config, listening: &Listening) -> Vec<Finding> {
         Err(why) => return vec![Finding::failed("s2s", why, "correct s2s.ca")],
     };
     for ((address, tls), settings) in listening.s2s.iter().zip(config.listen.s2s.iter()) {
-        let (check, own) = (format!("s2s {address}"), listeners::local_address(*address));
+        let check = format!("s2s {address}");
+        let own = listeners::local_address(*address);
         if settings
             .proxy_protocol_from
             .iter()

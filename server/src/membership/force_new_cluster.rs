@@ -321,7 +321,8 @@ pub(super) async fn finish_forced_cluster(
             tracing::error!("not re-creating the cluster: another node has already done so");
             return place.set_forced_cluster(None).map_err(failed);
         }
-        let (disk, id) = (Disk::Folder(place.log(marker.id)), NodeId(marker.id));
+        let disk = Disk::Folder(place.log(marker.id));
+        let id = NodeId(marker.id);
         let peer = NodeAddress {
             name: marker.name.clone(),
             address: address.to_owned(),

@@ -77,7 +77,8 @@ async fn join(inner: &ClusterNode) -> Joined {
             display_name(other)
         ));
     }
-    let (mut pause, mut awaited) = (RETRY_DELAY.0, AwaitedAddresses::default());
+    let mut pause = RETRY_DELAY.0;
+    let mut awaited = AwaitedAddresses::default();
     loop {
         let members = members(inner).await.unwrap_or_default();
         let addresses: Vec<String> = join_candidates(inner, &members)
@@ -196,7 +197,8 @@ async fn record_joined(
 /// Probes all known nodes, and sends a join request to each member. Non-members that respond are
 /// waiting to join too.
 async fn try_known_nodes(inner: &ClusterNode, identity: &str) -> Result<JoinAttempt, StoreError> {
-    let (mut refused, mut is_heard) = (None, false);
+    let mut refused = None;
+    let mut is_heard = false;
     let is_forming = has_joining_nodes(inner).await?;
     let members = members(inner).await?;
     for other in join_candidates(inner, &members).await {
@@ -304,7 +306,8 @@ async fn rejoin(inner: &ClusterNode) {
 
 /// Probes the other nodes to find out whether this node was removed or is rejected.
 async fn check_still_member(inner: &ClusterNode) -> Result<(), StoreError> {
-    let (mut refused, mut is_heard) = (None, false);
+    let mut refused = None;
+    let mut is_heard = false;
     let is_forming = has_joining_nodes(inner).await?;
     for other in join_candidates(inner, &members(inner).await?).await {
         match inner.links.probe(&other.address, PROBE_TIMEOUT).await {
@@ -326,7 +329,8 @@ async fn check_still_member(inner: &ClusterNode) -> Result<(), StoreError> {
 
 /// Polls the database for changes to other nodes and to this one, while this node is a member.
 async fn watch_membership(inner: &ClusterNode) {
-    let (mut awaited, mut position) = (AwaitedAddresses::default(), LogPosition::default());
+    let mut awaited = AwaitedAddresses::default();
+    let mut position = LogPosition::default();
     loop {
         match sync_with_database(inner).await {
             Ok(rows) => {

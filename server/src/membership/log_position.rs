@@ -55,7 +55,8 @@ pub async fn record_last(inner: &ClusterNode) {
 }
 
 async fn write(inner: &ClusterNode, position: u64) -> Result<(), StoreError> {
-    let (collection, key) = (COLLECTION.to_owned(), inner.id.0.to_string());
+    let collection = COLLECTION.to_owned();
+    let key = inner.id.0.to_string();
     let value = Bytes::from(position.to_string());
     inner
         .store

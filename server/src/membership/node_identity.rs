@@ -97,7 +97,8 @@ mod tests {
             state,
             changed: 1,
         };
-        let (ours, other) = (row("cafe"), row("beef"));
+        let ours = row("cafe");
+        let other = row("beef");
         let member = marker(JoinState::Member);
         let new = |before| NodeIdentity::New { before };
 
@@ -144,7 +145,8 @@ mod tests {
             decide_identity(Some(&member), true, Some(&other), &removed, "a@b"),
             NodeIdentity::Removed(7)
         );
-        let (begins, joins) = (marker(JoinState::Begins), marker(JoinState::Joining));
+        let begins = marker(JoinState::Begins);
+        let joins = marker(JoinState::Joining);
         let joining = [node(NodeState::Joining)];
         assert_eq!(
             decide_identity(Some(&begins), false, None, &joining, "a@b"),

@@ -47,7 +47,8 @@ impl Membership {
     /// Starts the node, and returns as soon as its identity is known. Joining continues in the
     /// background, without a timeout.
     pub async fn open(opening: MembershipParts<'_>) -> Result<Arc<Membership>, OpenError> {
-        let (name, part) = (opening.plan.name.clone(), opening.plan.cluster.clone());
+        let name = opening.plan.name.clone();
+        let part = opening.plan.cluster.clone();
         let place = ClusterDirectory::of(opening.data_dir);
         let opened = Membership::open_planned(opening).await;
         if let (Err(OpenError::Refused(_)), Some(part)) = (&opened, part) {
@@ -184,12 +185,14 @@ async fn identify(
     part: &ClusterPlan,
     place: &ClusterDirectory,
 ) -> Result<ResolvedIdentity, OpenError> {
-    let (name, store) = (&opening.plan.name, &opening.store);
+    let name = &opening.plan.name;
+    let store = &opening.store;
     super::force_new_cluster::finish_forced_cluster(place, &part.address, &**store).await?;
     let marker = place
         .read()
         .map_err(|error| OpenError::place(place, &error))?;
-    let (cluster, nodes) = (store.cluster().await?, store.nodes().await?);
+    let cluster = store.cluster().await?;
+    let nodes = store.nodes().await?;
     let has_log = match &marker {
         Some(marker) => log_position::has_whole_log(&**store, place, marker.id).await?,
         None => false,
@@ -281,7 +284,8 @@ async fn open(
         receives,
         ..
     } = opening;
-    let (id, incarnation) = (NodeId(marker.id), micros());
+    let id = NodeId(marker.id);
+    let incarnation = micros();
     let thread = RaftThread::start()
         .map_err(|error| OpenError::Cluster(format!("failed to start the Raft thread: {error}")))?;
     let known = (!marker.identity.is_empty()).then(|| Bytes::from(marker.identity.clone()));

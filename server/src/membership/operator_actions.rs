@@ -170,7 +170,8 @@ impl Membership {
                 self.name
             )));
         }
-        let (member, id) = (inner.member.clone(), inner.id);
+        let member = inner.member.clone();
+        let id = inner.id;
         let is_whole = inner
             .thread
             .run(async move { member.remove(id, CHANGE_TIMEOUT).await })
@@ -204,7 +205,8 @@ impl Membership {
         let found = found.ok_or_else(|| {
             ActionError::NotFound(format!("there is no node {node} in the cluster"))
         })?;
-        let (id, name) = (found.node, found.peer.name.clone());
+        let id = found.node;
+        let name = found.peer.name.clone();
         if id == inner.id {
             return Err(ActionError::Refused(format!(
                 "{name} is this node: use `meerkatctl cluster leave` to remove it"
@@ -253,7 +255,9 @@ impl Membership {
         let found = found.ok_or_else(|| {
             ActionError::NotFound("no suitable node is available to become the leader".to_owned())
         })?;
-        let (member, id, name) = (inner.member.clone(), found.node, &found.peer.name);
+        let member = inner.member.clone();
+        let id = found.node;
+        let name = &found.peer.name;
         if id != leader && !there.contains(&id) {
             return Err(ActionError::Refused(format!(
                 "{name} cannot become the leader: it is not responding, or is drained"

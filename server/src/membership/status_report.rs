@@ -191,7 +191,8 @@ impl Membership {
 
     /// Returns the values for the cluster metrics.
     pub fn metrics_reading(&self) -> ClusterReading {
-        let (here, links) = (self.local_report(), self.links());
+        let here = self.local_report();
+        let links = self.links();
         let sum = |of: fn(&LinkStatus) -> u64| links.iter().map(of).sum();
         ClusterReading {
             nodes: here.nodes,
@@ -333,7 +334,8 @@ impl ClusterNode {
     /// Returns advice on restoring quorum, naming the unreachable voters. A two-node cluster has
     /// only one voter, and a three-node cluster needs two.
     fn advice(&self) -> Option<String> {
-        let (status, links) = (self.member.status(), self.links.status());
+        let status = self.member.status();
+        let links = self.links.status();
         if self.has_quorum(&status) || status.nodes.is_empty() {
             return None;
         }
@@ -366,7 +368,8 @@ impl ClusterNode {
     }
 
     async fn list(&self) -> Vec<NodeReport> {
-        let (status, links) = (self.member.status(), self.links.status());
+        let status = self.member.status();
+        let links = self.links.status();
         let mut nodes: Vec<NodeReport> = status
             .nodes
             .iter()

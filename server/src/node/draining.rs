@@ -119,7 +119,8 @@ impl Node {
     /// Hands the routes over to other nodes. Call this after closing the sessions, whose final
     /// presence must still be sent.
     pub(super) async fn drain_routes(&self) {
-        let (cluster, candidate) = (&self.router.cluster, self.candidate());
+        let cluster = &self.router.cluster;
+        let candidate = self.candidate();
         let resigned = cluster.close(&candidate, self.candidacy);
         // Without quorum, the command is applied later, or the node is declared down.
         let _ = tokio::time::timeout(

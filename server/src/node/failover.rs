@@ -114,7 +114,9 @@ async fn reload_on_new_generation(node: Weak<Node>, mut generation: watch::Recei
 /// (delivery: one-database).
 async fn agree_on_database(router: Weak<Router>, stopping: watch::Receiver<bool>) {
     let mut own: Option<Announcement> = None;
-    let (mut is_starting, started, mut last_connected) = (true, Instant::now(), Instant::now());
+    let mut is_starting = true;
+    let started = Instant::now();
+    let mut last_connected = Instant::now();
     while let Some(router) = router.upgrade().filter(|_| !*stopping.borrow()) {
         let (cluster, Some(failover)) = (&router.cluster, router.store.failover()) else {
             return;

@@ -28,7 +28,8 @@ impl Node {
 
     /// Starts the job that moves old messages to the cold archive.
     pub(super) fn spawn_cold_archive_job(&self, cold: &Arc<TieredStore>) {
-        let (expiry, config) = (self.expiry.clone(), self.config.clone());
+        let expiry = self.expiry.clone();
+        let config = self.config.clone();
         let before = move |now: u64| {
             let days = config.load().modules.mam.cold.after_days.at_most()?;
             Some(now.saturating_sub(days.saturating_mul(time::DAY)))
@@ -84,11 +85,9 @@ impl Node {
     /// Registers as a candidate for owner node, and maintains the routes assigned to this node,
     /// until it drains.
     pub(super) async fn own_routes(self: Arc<Self>) {
-        let (cluster, candidate, mut closing) = (
-            &self.router.cluster,
-            self.candidate(),
-            self.closing.subscribe(),
-        );
+        let cluster = &self.router.cluster;
+        let candidate = self.candidate();
+        let mut closing = self.closing.subscribe();
         let work = async {
             cluster.until_version(WIRE_VERSION).await;
             while !cluster.hears_leader()
@@ -143,10 +142,8 @@ mod tests {
     /// configuration, or `None` after 100 hours.
     async fn hours_until_finished(text: &str) -> Option<u64> {
         let config = meerkat_config::parse(text, Path::new("test"), &[]).expect("a configuration");
-        let (store, folder) = (
-            Arc::new(MemoryStore::new()),
-            TempDir::new().expect("a folder"),
-        );
+        let store = Arc::new(MemoryStore::new());
+        let folder = TempDir::new().expect("a folder");
         store.begin_upgrade();
         let node = Node::build(
             config,
@@ -156,7 +153,8 @@ mod tests {
             Arc::default(),
             ClusterParts::single_node(),
         );
-        let (node, begun) = (node.await.expect("a node"), Instant::now());
+        let node = node.await.expect("a node");
+        let begun = Instant::now();
         tokio::time::timeout(Duration::from_secs(100 * 3_600), node.finish_upgrade())
             .await
             .ok()?;

@@ -252,7 +252,8 @@ impl Node {
             monitoring,
         } = among;
         let health = monitoring.health.clone();
-        let (store_is_well, listens) = (health.condition("store"), health.condition("listeners"));
+        let store_is_well = health.condition("store");
+        let listens = health.condition("listeners");
 
         // Subscribe before anything is read and cached.
         let generation = store.failover().map(|failover| failover.generation());
@@ -507,7 +508,8 @@ impl Node {
             self.uploads.wait_until_idle().await;
         };
         if tokio::time::timeout(drain, ended).await.is_err() {
-            let (left, uploads) = (self.router.sessions.len(), self.uploads.in_progress());
+            let left = self.router.sessions.len();
+            let uploads = self.uploads.in_progress();
             tracing::warn!(
                 left,
                 uploads,

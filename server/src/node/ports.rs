@@ -51,7 +51,8 @@ impl Node {
                 at.max_connections,
                 &at.proxy_protocol_from,
             )?;
-            let (c2s, tls) = (self.c2s.clone(), at.tls);
+            let c2s = self.c2s.clone();
+            let tls = at.tls;
             let listener = if tls == meerkat_config::TlsMode::Direct {
                 listener
             } else {
@@ -91,7 +92,8 @@ impl Node {
             let Some(listener) = skip_if_default(bound, listen.s2s == default.s2s)? else {
                 continue;
             };
-            let (s2s, tls) = (self.s2s.clone(), at.tls);
+            let s2s = self.s2s.clone();
+            let tls = at.tls;
             listening.s2s.push((listener.address, tls));
             tokio::spawn(listener.run(self.closing.subscribe(), move |arrival| {
                 s2s.clone().serve(arrival, tls)

@@ -137,7 +137,8 @@ impl Node {
             }
             config.general.hosts.push(host);
         }
-        let (mut served, config) = (domains(&config), Arc::new(config));
+        let mut served = domains(&config);
+        let config = Arc::new(config);
         served.disabled.extend(disabled);
         self.tls.set_stored(identities);
         let refused = self.tls.reload(&config.tls, &with_files);
@@ -190,7 +191,8 @@ impl Node {
     }
 
     async fn remove_domains(self: &Arc<Self>) -> Result<(), AccountError> {
-        let (router, failed) = (&self.router, AccountError::Store);
+        let router = &self.router;
+        let failed = AccountError::Store;
         self.read_domains().await.map_err(failed)?;
         let all = self.sources.lock().stored.clone();
         for (name, _) in all.iter().filter(|(name, domain)| {

@@ -85,7 +85,9 @@ impl Node {
     /// Publishes this node's markers, and logs a warning whenever the set of nodes with a separate
     /// directory changes.
     pub(super) async fn watch_shared_directories(self: Arc<Self>) {
-        let (mut logged, mut nodes_up, mut due) = (Vec::new(), None, Instant::now());
+        let mut logged = Vec::new();
+        let mut nodes_up = None;
+        let mut due = Instant::now();
         loop {
             let report = self.membership.local_report();
             if report.id.is_none() {
@@ -193,7 +195,8 @@ impl Node {
             .map(|nonce| format!("{nonce:016x}"))
             .unwrap_or_default()
             .into();
-        let (collection, key) = (COLLECTION.to_owned(), kind.item(id));
+        let collection = COLLECTION.to_owned();
+        let key = kind.item(id);
         self.router
             .store
             .write(Write::SetSharedItem {
@@ -262,7 +265,8 @@ impl Peers {
 impl SharedDirectory {
     /// Returns the directory, or `None` unless new files are stored on disk.
     fn path(self, config: &Config) -> Option<PathBuf> {
-        let (upload, cold) = (&config.modules.upload, &config.modules.mam.cold);
+        let upload = &config.modules.upload;
+        let cold = &config.modules.mam.cold;
         match self {
             SharedDirectory::Uploads => {
                 let is_used = upload.enabled && !config.listen.http.is_empty();

@@ -67,7 +67,8 @@ impl SharedCache {
         let lifetime = Duration::from_secs(config.storage.redis.account_seconds.into());
         let statement = Duration::from_secs(config.storage.postgres.statement_seconds.into());
         let largest = config.storage.redis.account_bytes as usize;
-        let (store, cache) = (store.clone(), self.cache.clone());
+        let store = store.clone();
+        let cache = self.cache.clone();
         Some(SharedAccounts::new(
             store,
             cache,

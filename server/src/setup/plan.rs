@@ -92,7 +92,8 @@ impl Plan {
             return Err(SetupError::OwnFile { file, settings });
         }
         let plan = Plan::of(domain, admin.clone(), file, None, config);
-        let (acme, wanted) = (&plan.config.tls.acme, &generated.tls.acme);
+        let acme = &plan.config.tls.acme;
+        let wanted = &generated.tls.acme;
         let has_port = |port| {
             plan.config
                 .listen

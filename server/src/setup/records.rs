@@ -28,7 +28,9 @@ enum Data {
 }
 
 pub fn records(plan: &Plan, addresses: &Addresses) -> Vec<Record> {
-    let (domain, host, config) = (ascii(&plan.domain), &plan.host, &plan.config);
+    let domain = ascii(&plan.domain);
+    let host = &plan.host;
+    let config = &plan.config;
     let known = addresses.public.iter().copied().map(Some);
     let addresses = addresses
         .needs_ipv4

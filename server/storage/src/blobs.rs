@@ -206,7 +206,8 @@ pub async fn probe(blobs: &dyn BlobStore) -> Result<ProbeTimings, StoreError> {
             PutError::Store(error) => error,
             PutError::Incomplete(why) => StoreError::Unavailable(why),
         })?;
-    let (put, begun) = (begun.elapsed(), Instant::now());
+    let put = begun.elapsed();
+    let begun = Instant::now();
     let read = read_whole(blobs, &name).await;
     let get = begun.elapsed();
     // Remove the blob even if the read failed.

@@ -159,7 +159,8 @@ impl LocalNodes {
             (node.state, node.changed) = (NodeState::Removed, changed);
         }
         own.last += 1;
-        let (id, state) = (own.last, NodeState::Joining);
+        let id = own.last;
+        let state = NodeState::Joining;
         own.nodes.push(NodeRow {
             id,
             name: name.to_owned(),

@@ -91,7 +91,8 @@ mod tests {
     #[test]
     fn ready_only_when_all_conditions_are_good() {
         let health = Health::default();
-        let (store, listening) = (health.condition("store"), health.condition("listening"));
+        let store = health.condition("store");
+        let listening = health.condition("listening");
         assert!(!health.is_ready());
         store.good();
         assert!(!health.is_ready());

@@ -528,7 +528,8 @@ impl Metrics {
     /// Writes the standard process metrics, with the names that all Prometheus client libraries
     /// use.
     fn process(&self, page: &mut Page) -> fmt::Result {
-        let (bytes, seconds) = (Some(Unit::Bytes), Some(Unit::Seconds));
+        let bytes = Some(Unit::Bytes);
+        let seconds = Some(Unit::Seconds);
         let started = self
             .started
             .duration_since(UNIX_EPOCH)

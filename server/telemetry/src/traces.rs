@@ -115,7 +115,8 @@ impl Tracer {
         }
         let hash = hash.finalize();
         let (trace_id, rest) = hash.split_first_chunk()?;
-        let (trace_id, span_id) = (*trace_id, *rest.first_chunk()?);
+        let trace_id = *trace_id;
+        let span_id = *rest.first_chunk()?;
         let is_sampled = u64::from_be_bytes(*rest.last_chunk()?).is_multiple_of(one_in.into());
         is_sampled.then(|| {
             Box::new(Context {

@@ -168,7 +168,8 @@ impl Components {
     }
 
     async fn exchange(&self, mut xml: XmlStream, component: &Component, route: &Arc<Route>) {
-        let (router, config) = (&self.router, self.config());
+        let router = &self.router;
+        let config = self.config();
         xml.out.extend_from_slice(component::ACCEPTED);
         xml.allow_stanzas(&config);
         let host = config
@@ -311,7 +312,8 @@ impl Components {
                 .map(|entry| entry.session)
                 .collect()
         };
-        let (mut known, mut is_flowing) = (instances(), true);
+        let mut known = instances();
+        let mut is_flowing = true;
         // The first connection reads the stored stanzas now, and again later for nodes that had not
         // learned of it.
         let mut looks = if known.first() == Some(&route.session) {
@@ -380,7 +382,8 @@ impl Components {
     }
 
     async fn expire_for(&self, component: &Component) -> Result<(), StoreError> {
-        let (router, cluster) = (&self.router, &self.router.cluster);
+        let router = &self.router;
+        let cluster = &self.router.cluster;
         let is_due = |account: &_| {
             cluster.find(account).is_empty()
                 && cluster.owner_node(account) == router.node()

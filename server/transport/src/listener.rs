@@ -119,7 +119,8 @@ impl Listener {
     ) where
         F: Future<Output = ()> + Send + 'static,
     {
-        let (serve, port) = (Arc::new(serve), self.address.port());
+        let serve = Arc::new(serve);
+        let port = self.address.port();
         let mut logged_errors = RateLimit::per(LOG_ERRORS_EVERY);
         loop {
             let accepted = tokio::select! {

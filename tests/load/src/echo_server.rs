@@ -76,7 +76,8 @@ pub async fn run(options: &EchoServer) -> Result<()> {
     });
     loop {
         let (socket, _) = listener.accept().await?;
-        let (house, acceptor) = (house.clone(), acceptor.clone());
+        let house = house.clone();
+        let acceptor = acceptor.clone();
         tokio::spawn(async move {
             // An error affects only this connection.
             let _ = serve(socket, acceptor, house).await;

@@ -134,7 +134,8 @@ impl Talker {
         loop {
             let Talker { session, meter, .. } = self;
             session.poll_stanzas(cx, |stanza, _| note_bounce(stanza, meter))?;
-            let (now, due) = (self.meter.now(), self.due(cx));
+            let now = self.meter.now();
+            let due = self.due(cx);
             self.write(due, now);
             match self.session.poll_flush(cx)? {
                 Poll::Ready(()) if self.flow.sent() < due => {}
@@ -146,7 +147,8 @@ impl Talker {
     /// Returns how many messages should have been sent by now.
     fn due(&self, cx: &Context<'_>) -> u64 {
         let arrived = self.flow.arrived(cx.waker());
-        let (now, end) = (self.meter.now(), self.meter.end_of_sending());
+        let now = self.meter.now();
+        let end = self.meter.end_of_sending();
         match self.pace {
             Pace::Window { .. } if now >= end => self.flow.sent(),
             Pace::Window { messages, fan } => messages + arrived / fan,

@@ -128,7 +128,8 @@ fn tls_chat_works_and_logins_resume_only_if_enabled() {
     let key = folder.path().join("key.pem");
     std::fs::write(&certificate, made.cert.pem()).unwrap();
     std::fs::write(&key, made.signing_key.serialize_pem()).unwrap();
-    let (certificate, key) = (certificate.to_str().unwrap(), key.to_str().unwrap());
+    let certificate = certificate.to_str().unwrap();
+    let key = key.to_str().unwrap();
     let stub = Stub::start(&["--certificate", certificate, "--key", key]);
 
     let (code, report) = stub.report(&[

@@ -134,7 +134,10 @@ async fn until_acknowledged(books: &[Arc<Book>], before: usize) {
 }
 
 async fn report(books: &[Arc<Book>]) -> i32 {
-    let (mut sent, mut acknowledged, mut arrived, mut lost) = (0, 0, 0, 0);
+    let mut sent = 0;
+    let mut acknowledged = 0;
+    let mut arrived = 0;
+    let mut lost = 0;
     let mut faults = Vec::new();
     for (pair, book) in books.iter().enumerate() {
         let (numbers, here) = (book.acknowledged.lock().await, book.arrived.lock().await);
@@ -240,7 +243,9 @@ async fn receive_on(mut client: Client, book: &Book) {
     if !client.send("<presence/>").await {
         return;
     }
-    let (mut handled, mut last, mut last_came) = (0, None, Instant::now());
+    let mut handled = 0;
+    let mut last = None;
+    let mut last_came = Instant::now();
     loop {
         let frame = match timeout(QUIET, client.next()).await {
             Ok(Some(frame)) => frame,

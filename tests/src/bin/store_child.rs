@@ -95,7 +95,9 @@ async fn save_and_take(store: &Sqlite, owner: AccountNumber) {
 async fn change_roster(store: &Sqlite, owner: AccountNumber) {
     let contact = BareJid::parse("juliet@example.com").expect("invalid JID");
     loop {
-        let (contact, name, groups) = (contact.clone(), String::new(), vec![]);
+        let contact = contact.clone();
+        let name = String::new();
+        let groups = vec![];
         let write = Write::SetRosterItem {
             owner,
             contact,
@@ -137,10 +139,8 @@ async fn talk(store: &Sqlite) {
                     .map(|number| format!("account {}", number.0))
             }
             ["save", owner, count, bytes] => {
-                let (owner, body) = (
-                    account(owner),
-                    "x".repeat(bytes.parse().expect("invalid size")),
-                );
+                let owner = account(owner);
+                let body = "x".repeat(bytes.parse().expect("invalid size"));
                 let count: u64 = count.parse().expect("invalid count");
                 let saved = store
                     .save((0..count).map(|_| draft(owner, &body)).collect())

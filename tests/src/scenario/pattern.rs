@@ -224,10 +224,8 @@ mod tests {
     use crate::xml::elements;
 
     fn check(pattern: &str, got: &str) -> Result<Known, String> {
-        let (pattern, got) = (
-            elements(pattern).expect("invalid pattern"),
-            elements(got).expect("invalid stanza"),
-        );
+        let pattern = elements(pattern).expect("invalid pattern");
+        let got = elements(got).expect("invalid stanza");
         let mut known = Known::from([("id".to_owned(), "m1".to_owned())]);
         matches(&pattern[0], &got[0], false, &mut known).map(|()| known)
     }

@@ -80,10 +80,8 @@ fn cluster_recovers_from_a_dump_older_than_one_of_its_nodes() {
         "[storage]\nmain = 'postgres'\n[storage.postgres]\nurl = '{}'\n",
         crowd.url
     );
-    let (config, accept) = (
-        servers[0].file("restored.toml", &config),
-        commands("meerkatctl db accept"),
-    );
+    let config = servers[0].file("restored.toml", &config);
+    let accept = commands("meerkatctl db accept");
     let arguments = accept
         .split_whitespace()
         .skip(1)
@@ -123,13 +121,11 @@ fn another_identity_is_final_only_when_no_other_node_is_joining() {
         .expect("a runtime");
     crowd.url = runtime.block_on(PostgresServer::shared().database());
     let seeds = crowd.address(0);
-    let (plain, seeded) = (
-        [("MASTER_ORDINAL", "1")],
-        [
-            ("MASTER_ORDINAL", "1"),
-            ("MEERKAT__CLUSTER__SEEDS", &*seeds),
-        ],
-    );
+    let plain = [("MASTER_ORDINAL", "1")];
+    let seeded = [
+        ("MASTER_ORDINAL", "1"),
+        ("MEERKAT__CLUSTER__SEEDS", &*seeds),
+    ];
     let [mut first, mut second, mut third] = [(); 3].map(|()| Server::absent());
     crowd.run(&mut first, 1, &plain);
     first.started();

@@ -58,12 +58,12 @@ fn separate_directories_are_reported() {
 
 #[test]
 fn a_shared_directory_stays_shared_until_a_node_gets_a_copy() {
-    let (crowd, folder) = (
-        Crowd::new(72),
-        tempfile::TempDir::new().expect("a directory"),
-    );
-    let (shared, copy) = (folder.path().join("shared"), folder.path().join("copy"));
-    let (mut first, mut second) = (Server::absent(), Server::absent());
+    let crowd = Crowd::new(72);
+    let folder = tempfile::TempDir::new().expect("a directory");
+    let shared = folder.path().join("shared");
+    let copy = folder.path().join("copy");
+    let mut first = Server::absent();
+    let mut second = Server::absent();
     run_with(&crowd, &mut first, 0, &shared);
     let sees = |server: &Server, text: &str| {
         until(server, |server| {

@@ -42,7 +42,9 @@ fn a_save_that_never_arrived_is_not_repeated_after_its_retry() {
 /// The session of the retry has ended by the time the first node recovers.
 fn retry_on_another_node(crowd: Crowd, fault: Fault) {
     let port = PostgresServer::shared().port();
-    let (proxy, healthy, mut cut_off) = (Proxy::start(port), crowd.start(0), Server::absent());
+    let proxy = Proxy::start(port);
+    let healthy = crowd.start(0);
+    let mut cut_off = Server::absent();
     crowd.run(&mut cut_off, 1, &[(URL, &proxy.url(&crowd.url))]);
     [&healthy, &cut_off].into_iter().for_each(Server::started);
     ["juliet", "romeo"]
@@ -134,7 +136,8 @@ fn a_node_that_finds_only_the_old_primary_is_not_ready() {
 
 #[test]
 fn a_node_that_starts_on_a_physical_copy_does_not_switch_the_cluster_to_it() {
-    let (mut crowd, original) = (Crowd::new(64), PostgresServer::start("fsync = off"));
+    let mut crowd = Crowd::new(64);
+    let original = PostgresServer::start("fsync = off");
     crowd.url = original.url("postgres");
     let mut servers = crowd.joined(3);
     stop(&mut servers[2]);

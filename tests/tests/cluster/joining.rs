@@ -60,7 +60,8 @@ fn three_nodes_join_in_any_order_and_keep_their_ids_across_restarts() {
         until(server, |server| up(server).len() == 3);
         is_list_of_three(server, number);
     }
-    let (primary, two) = (Crowd::name(0), Crowd::name(2));
+    let primary = Crowd::name(0);
+    let two = Crowd::name(2);
     let said = lines(&servers[0]);
     assert_eq!(
         said,
@@ -191,8 +192,10 @@ fn standalone_server_becomes_the_first_node_of_a_cluster() {
 #[test]
 fn node_with_joining_disabled_accepts_nodes_that_join_it() {
     let crowd = Crowd::new(47);
-    let (mut first, mut second) = (Server::absent(), Server::absent());
-    let (one, two) = (Crowd::name(0), Crowd::name(1));
+    let mut first = Server::absent();
+    let mut second = Server::absent();
+    let one = Crowd::name(0);
+    let two = Crowd::name(1);
     crowd.run(&mut first, 0, &[("JOIN_CLUSTER", "false")]);
     first.started();
     assert_eq!(

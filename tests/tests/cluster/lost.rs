@@ -112,7 +112,8 @@ fn bootstrap_is_refused_while_a_node_with_its_disk_is_reachable() {
 /// A single I/O error stops Raft on the node, which must not keep serving clients without it.
 #[test]
 fn a_node_whose_log_fails_exits_and_rejoins() {
-    let (crowd, disk) = (Crowd::new(44), FailingSync::new());
+    let crowd = Crowd::new(44);
+    let disk = FailingSync::new();
     let mut servers = crowd.joined(2);
     let mut third = Server::absent();
     let environment = disk.environment("raft.redb");

@@ -61,11 +61,9 @@ fn sessions_of_all_nodes_are_listed_kicked_and_drained() {
         .iter()
         .map(|s| (&s["user"], &s["node"], &s["own"], &s["ip"], &s["priority"]))
         .collect();
-    let (here, null, loopback) = (
-        |number| json!(Crowd::name(number)),
-        Value::Null,
-        json!("127.0.0.1"),
-    );
+    let here = |number| json!(Crowd::name(number));
+    let null = Value::Null;
+    let loopback = json!("127.0.0.1");
     assert_eq!(
         shown,
         [

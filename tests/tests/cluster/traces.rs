@@ -13,7 +13,8 @@ fn message(id: &str, to: &str) -> String {
 
 #[test]
 fn a_trace_follows_its_stanza_to_other_nodes() {
-    let (crowd, collector) = (Crowd::new(90), Collector::start());
+    let crowd = Crowd::new(90);
+    let collector = Collector::start();
     let [here, there] = [0, 1].map(|number| {
         let mut server = Server::absent();
         crowd.run(&mut server, number, &collector.variables());

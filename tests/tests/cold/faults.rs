@@ -118,7 +118,8 @@ async fn a_flipped_byte_and_a_missing_file_are_found() {
     assert_eq!((looked.messages, looked.findings), (moved.messages, vec![]));
 
     let files = fixture.catalogue().await;
-    let (flipped, missing) = (&files[0], &files[1]);
+    let flipped = &files[0];
+    let missing = &files[1];
     let mut bytes = object(&fixture.bucket, flipped).await;
     bytes[flipped.bytes as usize / 3] ^= 4;
     put(&*blobs(&fixture.bucket), flipped, bytes).await;

@@ -229,7 +229,8 @@ pub async fn try_all(
     end: PageEnd,
     page: usize,
 ) -> Result<Vec<Seen>, StoreError> {
-    let (mut filter, mut seen) = (filter.clone(), Vec::new());
+    let mut filter = filter.clone();
+    let mut seen = Vec::new();
     loop {
         let mut messages = store.archived(owner, &filter, end, page).await?;
         assert!(
@@ -303,10 +304,8 @@ pub fn draft((romeo, juliet): (AccountNumber, AccountNumber), n: u64, time: Mill
             "only of Romeo",
         ),
         _ => {
-            let (to_her, from_him) = (
-                own(romeo, false, true, RemoteJidHash(2)),
-                own(juliet, n.is_multiple_of(7), false, RemoteJidHash(1)),
-            );
+            let to_her = own(romeo, false, true, RemoteJidHash(2));
+            let from_him = own(juliet, n.is_multiple_of(7), false, RemoteJidHash(1));
             (vec![to_her, from_him], JULIET, "of both")
         }
     };

@@ -103,10 +103,8 @@ async fn purged_messages_are_removed_from_files() {
             };
             all(&*fixture.cold, owner, &filter, PageEnd::Oldest, 50).await
         };
-        let (his, hers) = (
-            expected(fixture.romeo, Some(before)).await,
-            expected(fixture.juliet, None).await,
-        );
+        let his = expected(fixture.romeo, Some(before)).await;
+        let hers = expected(fixture.juliet, None).await;
         let waiting = fixture
             .cold
             .count_queued(fixture.juliet)
@@ -211,10 +209,8 @@ async fn files_that_no_domain_retains_are_dropped_whole() {
 #[tokio::test]
 async fn a_message_that_is_retracted_in_its_file_is_read_as_its_tombstone() {
     let fixture = Fixture::new(Kind::Sqlite).await;
-    let (cold, jid) = (
-        &fixture.cold,
-        BareJid::parse("hall@conference.example.com").expect("an address"),
-    );
+    let cold = &fixture.cold;
+    let jid = BareJid::parse("hall@conference.example.com").expect("an address");
     cold.write(Write::Room(RoomWrite::Create {
         jid: jid.clone(),
         time: 1,

@@ -277,10 +277,8 @@ async fn database_copy_includes_the_catalogue() {
     let url = meerkat_tests::postgres::PostgresServer::shared()
         .database()
         .await;
-    let (from, to) = (
-        meerkat_backends::sqlite::Options::new(&fixture.url),
-        meerkat_backends::postgres::Options::new(&url).expect("a URL"),
-    );
+    let from = meerkat_backends::sqlite::Options::new(&fixture.url);
+    let to = meerkat_backends::postgres::Options::new(&url).expect("a URL");
     meerkat_backends::maintenance::copy::copy(&from, &to, &mut |_| {})
         .await
         .expect("copies");

@@ -8,7 +8,8 @@ const ROOM: &str = "feast@conference.localhost";
 
 pub fn is_in_effect(server: &Server) {
     let login = |name, resource| Client::login(server.client_port(), name, resource);
-    let (mut capulet, mut peter) = (login("capulet", "hall"), login("peter", "kitchen"));
+    let mut capulet = login("capulet", "hall");
+    let mut peter = login("peter", "kitchen");
 
     let archive = ask(
         &mut capulet,

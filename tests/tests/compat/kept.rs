@@ -136,10 +136,8 @@ fn passwords_are_good(server: &Server) {
     let mut sha256 = Scram::<Sha256>::new("sha256", "secret", none()).expect("a random nonce");
     for mechanism in [&mut sha1 as &mut dyn Mechanism, &mut sha256] {
         let mut client = Client::connected(port, "localhost");
-        let (name, message) = (
-            mechanism.name().to_owned(),
-            BASE64.encode(mechanism.initial()),
-        );
+        let name = mechanism.name().to_owned();
+        let message = BASE64.encode(mechanism.initial());
         let sasl = "xmlns='urn:ietf:params:xml:ns:xmpp-sasl'";
         client.send(&format!("<auth {sasl} mechanism='{name}'>{message}</auth>"));
         let answer = mechanism

@@ -37,7 +37,8 @@ fn metrics_and_http_paths_still_exist() {
     for version in versions() {
         let server = start(&version);
         let (_, page) = get(&address(&server, "metrics"), "/metrics");
-        let (now, then) = (metrics(&page), text(&version, "metrics.txt"));
+        let now = metrics(&page);
+        let then = text(&version, "metrics.txt");
         let gone: Vec<&str> = then
             .lines()
             .filter(|metric| !now.contains(*metric))

@@ -30,7 +30,8 @@ const INPUT: &str = "nurse,localhost,secret\n";
 /// Replays every command of a transcript. Returns a description of each response that lacks
 /// recorded data.
 pub fn say_again(server: &Server, version: &Path, name: &str, kept: Kept) -> Vec<String> {
-    let (transcript, config) = (text(version, name), version.join("sqlite.toml"));
+    let transcript = text(version, name);
+    let config = version.join("sqlite.toml");
     let lines: Vec<Value> = transcript
         .lines()
         .map(|line| serde_json::from_str(line).expect("a line of JSON"))
@@ -49,7 +50,8 @@ pub fn say_again(server: &Server, version: &Path, name: &str, kept: Kept) -> Vec
         let words: Vec<&str> = words.collect();
         // `db` commands read the server's configuration instead of using the control socket.
         let said = if words[0] == "db" {
-            let (config, data) = (config.to_string_lossy(), server.data());
+            let config = config.to_string_lossy();
+            let data = server.data();
             tool(
                 &[
                     &words[..],

@@ -32,7 +32,8 @@ fn privacy_lists_and_new_jids_wait_for_the_finished_upgrade() {
         .to_string();
     assert!(!export.contains("privacy"), "{export}");
 
-    let (config, data) = (version.join("sqlite.toml"), server.data());
+    let config = version.join("sqlite.toml");
+    let data = server.data();
     let config = config.to_str().expect("UTF-8");
     tool(
         &[

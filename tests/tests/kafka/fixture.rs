@@ -65,7 +65,8 @@ pub const BROKERS: &str = "MEERKAT__STORAGE__KAFKA__BROKERS";
 
 /// Starts a server that publishes to `kafka`, with additional environment variables.
 pub fn server(kafka: &KafkaServer, more: &[(&str, &str)]) -> Server {
-    let (broker, topics) = (kafka.broker(), topics(kafka));
+    let broker = kafka.broker();
+    let topics = topics(kafka);
     let topics: Vec<(&str, &str)> = topics
         .iter()
         .map(|(name, topic)| (&**name, &**topic))

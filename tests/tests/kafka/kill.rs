@@ -82,11 +82,9 @@ async fn kill(store: &[(&str, &str)]) {
     let stop = Arc::new(AtomicBool::new(false));
     let senders: Vec<_> = (0..PAIRS)
         .map(|pair| {
-            let (door, book, stop) = (
-                doors[pair % doors.len()].clone(),
-                books[pair].clone(),
-                stop.clone(),
-            );
+            let door = doors[pair % doors.len()].clone();
+            let book = books[pair].clone();
+            let stop = stop.clone();
             thread::spawn(move || {
                 while !stop.load(Ordering::Relaxed) {
                     let port = *door.lock().expect("no panic");
@@ -107,7 +105,8 @@ async fn kill(store: &[(&str, &str)]) {
             .wrapping_add(1_442_695_040_888_963_407);
         (chance >> 33) % bound
     };
-    let (begun, mut kills) = (Instant::now(), [0; 3]);
+    let begun = Instant::now();
+    let mut kills = [0; 3];
     while begun.elapsed() < killing() || kills.contains(&0) {
         thread::sleep(Duration::from_millis(300 + below(1_500)));
         // Inject each fault at least once, however slow the machine is.
@@ -151,13 +150,15 @@ async fn kill(store: &[(&str, &str)]) {
 
 fn account_for(kafka: &KafkaServer, books: &[Arc<Book>], kills: [u32; 3]) {
     let all = events(kafka, ACCEPTED);
-    let (count, mut told) = (all.len(), HashMap::<String, Vec<u64>>::new());
+    let count = all.len();
+    let mut told = HashMap::<String, Vec<u64>>::new();
     for (key, event) in first_seen(all.into_iter()) {
         told.entry(key)
             .or_default()
             .push(body(&event).parse().expect("a number"));
     }
-    let (mut acknowledged, mut once) = (0, 0);
+    let mut acknowledged = 0;
+    let mut once = 0;
     for (pair, book) in books.iter().enumerate() {
         let told = told
             .remove(&format!("receiver{pair}@localhost sender{pair}@localhost"))
@@ -213,7 +214,8 @@ fn send(port: SocketAddr, pair: usize, book: &Book, stop: &AtomicBool) -> Option
     stream.hear("</iq>")?;
     stream.say("<enable xmlns='urn:xmpp:sm:3'/>")?;
     stream.hear("<enabled")?;
-    let (mut numbers, mut acknowledged) = (Vec::new(), 0);
+    let mut numbers = Vec::new();
+    let mut acknowledged = 0;
     while !stop.load(Ordering::Relaxed) {
         while ((numbers.len() - acknowledged) as u64) < WINDOW {
             let number = book.sent.fetch_add(1, Ordering::Relaxed);

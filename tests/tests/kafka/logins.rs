@@ -24,10 +24,8 @@ const TOKEN_SECONDS: u64 = 6;
 
 /// Starts a server. `settings` are keys of `storage.kafka`, spelled as in environment variables.
 fn start(kafka: &KafkaServer, settings: &[(&str, &str)]) -> Server {
-    let (broker, authority) = (
-        kafka.secure_broker(),
-        kafka.authority().display().to_string(),
-    );
+    let broker = kafka.secure_broker();
+    let authority = kafka.authority().display().to_string();
     let usual = [("BROKERS", &*broker), ("TLS", "true"), ("CA", &*authority)];
     let named = |(key, value): &(&str, &str)| {
         (
@@ -71,10 +69,8 @@ fn fails_with(server: &Server, words: &str) {
 #[tokio::test(flavor = "multi_thread")]
 async fn client_certificate_authenticates_to_the_broker() {
     let _turn = turn().await;
-    let (ours, stranger) = (
-        KafkaServer::authority_alone(),
-        KafkaServer::authority_alone(),
-    );
+    let ours = KafkaServer::authority_alone();
+    let stranger = KafkaServer::authority_alone();
     let file = |folder: &TempDir, name: &str| folder.path().join(name).display().to_string();
     let kafka = prepared(KafkaServer::start_with(&format!(
         "listener.security.protocol.map=CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,SASL_SSL:SSL\n\
@@ -82,7 +78,8 @@ async fn client_certificate_authenticates_to_the_broker() {
         file(&ours, "authority.pem")
     )))
     .await;
-    let (own, other) = (file(&ours, "client.pem"), file(&stranger, "client.pem"));
+    let own = file(&ours, "client.pem");
+    let other = file(&stranger, "client.pem");
     let server = start(&kafka, &[("CERTIFICATE", &own), ("KEY", &own)]);
     server.account("romeo");
     drained(&server);
@@ -152,14 +149,13 @@ impl Provider {
     /// expires.
     async fn broker(&self, folder: &TempDir) -> KafkaServer {
         let (x, y) = self.key.public_key().as_ref()[1..].split_at(32);
-        let (x, y) = (URL_SAFE_NO_PAD.encode(x), URL_SAFE_NO_PAD.encode(y));
+        let x = URL_SAFE_NO_PAD.encode(x);
+        let y = URL_SAFE_NO_PAD.encode(y);
         let keys = json!({ "keys": [{ "kty": "EC", "crv": "P-256", "kid": "one", "use": "sig", "x": x, "y": y }] });
         let file = folder.path().join("jwks.json");
         std::fs::write(&file, keys.to_string()).expect("writes");
-        let (listener, package) = (
-            "listener.name.sasl_ssl.oauthbearer",
-            "org.apache.kafka.common.security.oauthbearer",
-        );
+        let listener = "listener.name.sasl_ssl.oauthbearer";
+        let package = "org.apache.kafka.common.security.oauthbearer";
         prepared(KafkaServer::start_with(&format!(
             "sasl.enabled.mechanisms=OAUTHBEARER\n\
              {listener}.sasl.jaas.config={package}.OAuthBearerLoginModule required;\n\
@@ -199,8 +195,10 @@ impl Provider {
 #[tokio::test(flavor = "multi_thread")]
 async fn tokens_are_refreshed_and_an_endpoint_outage_does_not_block_chat() {
     let _turn = turn().await;
-    let (provider, folder) = (Arc::new(Provider::new()), TempDir::new().expect("a folder"));
-    let (kafka, url) = (provider.broker(&folder).await, provider.clone().serve());
+    let provider = Arc::new(Provider::new());
+    let folder = TempDir::new().expect("a folder");
+    let kafka = provider.broker(&folder).await;
+    let url = provider.clone().serve();
     let with_secret = |secret: &str| {
         let client = [
             ("OAUTH__CLIENT_ID", "meerkat"),
@@ -277,8 +275,10 @@ async fn tokens_are_refreshed_and_an_endpoint_outage_does_not_block_chat() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_token_file_is_read_again() {
     let _turn = turn().await;
-    let (provider, folder) = (Provider::new(), TempDir::new().expect("a folder"));
-    let (kafka, file) = (provider.broker(&folder).await, folder.path().join("token"));
+    let provider = Provider::new();
+    let folder = TempDir::new().expect("a folder");
+    let kafka = provider.broker(&folder).await;
+    let file = folder.path().join("token");
     let settings = [
         OAUTHBEARER,
         ("OAUTH__TOKEN_PATH", file.to_str().expect("UTF-8")),

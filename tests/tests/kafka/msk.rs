@@ -31,7 +31,9 @@ fn receive_token(tls: Arc<ServerConfig>, socket: TcpStream) -> Option<String> {
         stream.read_exact(&mut length).ok()?;
         let mut request = vec![0; u32::from_be_bytes(length) as usize];
         stream.read_exact(&mut request).ok()?;
-        let (api, version, correlation) = (request[1], request[3], &request[4..8]);
+        let api = request[1];
+        let version = request[3];
+        let correlation = &request[4..8];
         let body = match api {
             API_VERSIONS => {
                 let error = if version == 0 { 0 } else { UNSUPPORTED_VERSION };
@@ -88,21 +90,17 @@ fn the_token_is_a_presigned_url() {
         received.try_for_each(|token| sender.send(token))
     });
 
-    let (access_key, secret_key, token) = (
-        "ASIAMSK".to_owned(),
-        "secret-of-msk".to_owned(),
-        "a+b/c=".to_owned(),
-    );
+    let access_key = "ASIAMSK".to_owned();
+    let secret_key = "secret-of-msk".to_owned();
+    let token = "a+b/c=".to_owned();
     let aws = CredentialServices::start(Some(Session {
         access_key,
         secret_key,
         token,
         seconds: 3600,
     }));
-    let (role, authority) = (
-        aws.web_identity(folder.path()),
-        folder.path().join("authority.pem"),
-    );
+    let role = aws.web_identity(folder.path());
+    let authority = folder.path().join("authority.pem");
     let mut variables = offline();
     variables.extend([
         (BROKERS, &*broker),

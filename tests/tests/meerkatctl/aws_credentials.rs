@@ -34,11 +34,9 @@ fn start(endpoint: &str, bucket: &str, aws: &[(&str, String)], more: &[(&str, &s
 }
 
 fn session(name: &str, seconds: u64) -> Option<Session> {
-    let (access_key, secret_key, token) = (
-        format!("ASIA{name}"),
-        format!("secret-{name}"),
-        format!("token+{name}/="),
-    );
+    let access_key = format!("ASIA{name}");
+    let secret_key = format!("secret-{name}");
+    let token = format!("token+{name}/=");
     Some(Session {
         access_key,
         secret_key,
@@ -57,10 +55,8 @@ fn environment(access_key: &str, secret_key: &str) -> Variables {
 /// Starts a mock S3 that holds one object and accepts any signature. Returns its URL, and the
 /// `Authorization` header and session token of its last request.
 fn lenient_s3() -> (String, Arc<Mutex<String>>) {
-    let (last, object) = (
-        Arc::new(Mutex::new(String::new())),
-        Mutex::new(String::new()),
-    );
+    let last = Arc::new(Mutex::new(String::new()));
+    let object = Mutex::new(String::new());
     let seen = last.clone();
     let url = http_mock::serve(move |request| {
         let header = |name| request.header(name).unwrap_or_default();
@@ -111,12 +107,12 @@ fn until(server: &Server, mut is_so: impl FnMut() -> bool) {
 /// empty here.
 #[test]
 fn every_source_signs_requests_that_s3_accepts() {
-    let (s3, folder) = (
-        S3Server::shared(),
-        tempfile::TempDir::new().expect("a directory"),
-    );
-    let (endpoint, bucket) = (format!("http://127.0.0.1:{}", s3.port()), s3.bucket());
-    let (access_key, secret_key) = (ACCESS_KEY.to_owned(), SECRET_KEY.to_owned());
+    let s3 = S3Server::shared();
+    let folder = tempfile::TempDir::new().expect("a directory");
+    let endpoint = format!("http://127.0.0.1:{}", s3.port());
+    let bucket = s3.bucket();
+    let access_key = ACCESS_KEY.to_owned();
+    let secret_key = SECRET_KEY.to_owned();
     let aws = CredentialServices::start(Some(Session {
         access_key,
         secret_key,
@@ -281,10 +277,8 @@ fn the_environment_supplies_region_and_token_only_without_configured_keys() {
 #[test]
 fn missing_credentials_are_explained() {
     let ((endpoint, _), folder) = (lenient_s3(), tempfile::TempDir::new().expect("a directory"));
-    let (denying, working) = (
-        CredentialServices::start(None),
-        CredentialServices::start(session("ONE", 3600)),
-    );
+    let denying = CredentialServices::start(None);
+    let working = CredentialServices::start(session("ONE", 3600));
     let broken_token = (
         "AWS_CONTAINER_AUTHORIZATION_TOKEN",
         format!("{WORKLOAD_TOKEN}\n"),
@@ -305,10 +299,8 @@ fn missing_credentials_are_explained() {
         ),
     ] {
         let server = start(&endpoint, "files", &variables, &[]);
-        let (refused, found) = (
-            server.ctl(&["upload", "test"]).refused(),
-            finding(&server, "s3 credentials"),
-        );
+        let refused = server.ctl(&["upload", "test"]).refused();
+        let found = finding(&server, "s3 credentials");
         assert!(found.starts_with("FAILED "), "{found}");
         for text in [refused, found, server.log()] {
             assert!(

@@ -118,7 +118,8 @@ fn a_bad_archive_changes_nothing() {
     let whole = fs::read(back_up(&server)).expect("an archive");
     server.ctl(&["stop"]).done();
     server.wait();
-    let (before, bad) = (data(&server), server.folder().join("bad.tar"));
+    let before = data(&server);
+    let bad = server.folder().join("bad.tar");
     for length in [
         0,
         100,

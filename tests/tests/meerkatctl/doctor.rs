@@ -86,7 +86,9 @@ pub fn certificate(
 #[test]
 fn healthy_deployment_passes() {
     let mut server = Server::absent();
-    let (starttls, direct, s2s) = (free_port(), free_port(), free_port());
+    let starttls = free_port();
+    let direct = free_port();
+    let s2s = free_port();
     let names = NameServer::start(&[
         format!("_xmpp-server._tcp.example.test. 60 IN SRV 0 5 {s2s} xmpp.example.test."),
         format!("_xmpp-client._tcp.example.test. 60 IN SRV 0 5 {starttls} xmpp.example.test."),

@@ -351,7 +351,8 @@ fn nat_without_hairpinning_has_only_warnings() {
 #[test]
 fn a_url_that_leads_to_a_web_site_fails() {
     let url = |status| format!("http://xmpp.example.test:{}", web_site(status));
-    let (pages, uploads) = (url(200), url(403));
+    let pages = url(200);
+    let uploads = url(403);
     let (code, report) = Deployment::complete()
         .set("MEERKAT__GENERAL__HTTP_URL", &pages)
         .set("MEERKAT__MODULES__UPLOAD__BASE_URL", &uploads)

@@ -133,7 +133,8 @@ fn progress_bar_is_drawn_only_on_a_terminal() {
     let server = Server::start();
     let on_terminal = |name: &str, options: &str| {
         let list = server.file("users.csv", &format!("{name}@localhost,x\n"));
-        let (tool, socket) = (binaries().tool.display(), server.socket());
+        let tool = binaries().tool.display();
+        let socket = server.socket();
         let import = format!(
             "{tool} --socket {} account importUsers {options}",
             socket.display()

@@ -27,7 +27,8 @@ fn connect(address: SocketAddr) -> TcpStream {
 
 /// Sends a request and returns everything that the server sends until it closes the connection.
 fn exchange(address: SocketAddr, request: &str) -> String {
-    let (mut stream, mut answer) = (connect(address), String::new());
+    let mut stream = connect(address);
+    let mut answer = String::new();
     stream.write_all(request.as_bytes()).expect("sent");
     stream.read_to_string(&mut answer).expect("an answer");
     answer

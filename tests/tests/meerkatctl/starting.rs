@@ -114,7 +114,8 @@ fn a_permission_error_names_the_owner_and_the_user() {
 #[test]
 fn check_reports_unreadable_files_and_prints_a_summary_on_a_terminal() {
     let server = Server::absent();
-    let (readable, folder) = (server.file("ca.pem", ""), server.folder());
+    let readable = server.file("ca.pem", "");
+    let folder = server.folder();
     let text = format!(
         "[general]\nhosts = ['example.org']\n[s2s]\nca = {readable:?}\n[storage.disk]\npath = 'not-yet'\n\
          [[tls.certificates]]\ncertificate = 'missing.crt'\nkey = {folder:?}\n"

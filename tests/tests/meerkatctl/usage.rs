@@ -169,7 +169,8 @@ fn the_server_is_found_without_the_socket_option() {
             .env(name, value);
         run(command, "").code
     };
-    let (data, socket) = (server.data(), server.socket());
+    let data = server.data();
+    let socket = server.socket();
     assert_eq!(ask("MEERKAT_CTL", socket.to_str().expect("UTF-8")), 0);
     assert_eq!(ask("MEERKAT_DATA", data.to_str().expect("UTF-8")), 0);
     assert_eq!(

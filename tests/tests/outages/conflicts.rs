@@ -20,8 +20,10 @@ async fn connections_killed_in_mid_transaction() {
     let live = Live::start(&url).await;
     let load = Load::start(&live).await;
     let mut killer = PgConnection::connect(&url).await.expect("connects");
-    let (begun, mut killed) = (Instant::now(), 0);
-    let (mut arrived, mut in_a_row) = (load.arrived(), 0);
+    let begun = Instant::now();
+    let mut killed = 0;
+    let mut arrived = load.arrived();
+    let mut in_a_row = 0;
     // Allow more time on a busy machine.
     while begun.elapsed() < LONG || (killed < 10 && begun.elapsed() < 8 * LONG) {
         sleep(Duration::from_millis(30)).await;
@@ -83,7 +85,8 @@ async fn deadlocks_and_serialisation_failures() {
         )
         .await;
     let mut rival = PgConnection::connect(&url).await.expect("connects");
-    let (begun, mut count) = (Instant::now(), (0, 0));
+    let begun = Instant::now();
+    let mut count = (0, 0);
     let is_enough = |(provoked, deadlocks)| provoked > 5 && deadlocks > 5;
     // Allow more time on a busy machine.
     while begun.elapsed() < LONG || (!is_enough(count) && begun.elapsed() < 8 * LONG) {

@@ -61,14 +61,16 @@ impl Load {
     pub async fn start(live: &Live) -> Load {
         let (stop_sending, sending) = watch::channel(false);
         let (stop_receiving, receiving) = watch::channel(false);
-        let (mut owners, arrivals) = (Vec::new(), Arc::new(AtomicU64::new(0)));
+        let mut owners = Vec::new();
+        let arrivals = Arc::new(AtomicU64::new(0));
         for pair in 0..PAIRS {
             owners.push(live.account(&format!("sender{pair}")).await);
             live.account(&format!("receiver{pair}")).await;
         }
         live.account("bystander").await;
         // These clients log in before any fault is injected.
-        let (mut receivers, mut senders) = (Vec::new(), Vec::new());
+        let mut receivers = Vec::new();
+        let mut senders = Vec::new();
         for pair in 0..PRESENT {
             let client = login(live.address, &format!("receiver{pair}")).await;
             receivers.push(tokio::spawn(receive(
@@ -104,7 +106,8 @@ impl Load {
 
     /// Waits until 50 more messages have arrived, and returns how long that took.
     pub async fn until_flowing(&self, patience: Duration) -> Duration {
-        let (begun, before) = (Instant::now(), self.arrived());
+        let begun = Instant::now();
+        let before = self.arrived();
         while self.arrived() < before + 50 {
             assert!(
                 begun.elapsed() < patience,
@@ -204,7 +207,8 @@ async fn stand_by(mut client: Client, stop: watch::Receiver<bool>) -> Seen {
     client.send("<presence/>").await;
     let mut handled = 0;
     while !*stop.borrow() {
-        let (begun, id) = (Instant::now(), format!("p{}", seen.pings));
+        let begun = Instant::now();
+        let id = format!("p{}", seen.pings);
         let ping = format!(
             "<message to='bystander@localhost/r' type='headline'><body>{id}</body></message>\
              <iq type='get' to='localhost' id='{id}'><ping xmlns='urn:xmpp:ping'/></iq>"

@@ -105,7 +105,8 @@ pub async fn send(mut stream: Resumable, pair: usize, mut stop: watch::Receiver<
     let mut said = Sent::default();
     // Maps the stream's stanza count to the message's number.
     let mut outstanding: BTreeMap<u64, u64> = BTreeMap::new();
-    let (mut refusals, mut handled) = (0, 0);
+    let mut refusals = 0;
+    let mut handled = 0;
     loop {
         let client = &mut stream.client;
         let stops = *stop.borrow_and_update();
@@ -216,7 +217,8 @@ pub async fn receive(
 ) -> Arrived {
     let mut got = Arrived::default();
     client.send("<presence/>").await;
-    let (mut handled, mut last) = (0, None);
+    let mut handled = 0;
+    let mut last = None;
     loop {
         match timeout(QUIET, client.next()).await {
             Ok(Some(Frame::Stanza(stanza))) => {

@@ -7,7 +7,8 @@ use crate::live::{Live, next_with};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn logins_and_rosters_work_while_messages_are_refused() {
-    let (postgres, url) = (PostgresServer::shared(), PostgresServer::prepared().await);
+    let postgres = PostgresServer::shared();
+    let url = PostgresServer::prepared().await;
     let database = url.split(['/', '?']).nth(3).expect("a database");
     let live = Live::start(&url).await;
     live.account("romeo").await;

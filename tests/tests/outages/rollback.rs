@@ -78,10 +78,8 @@ async fn sessions_of_lost_accounts_end_and_no_event_or_roster_change_is_missed()
 
     databases.stop_replication().await;
     let lost_number = live.account("lost").await;
-    let (mut lost, mut romeo) = (
-        login(live.address, "lost").await,
-        login(live.address, "romeo").await,
-    );
+    let mut lost = login(live.address, "lost").await;
+    let mut romeo = login(live.address, "romeo").await;
     add_contact(&mut romeo, "rosaline").await;
     let lost_roster = roster(&mut romeo, "").await;
     let lost_version = lost_roster

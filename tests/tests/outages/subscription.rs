@@ -14,10 +14,8 @@ async fn a_request_that_turns_out_committed_reaches_the_contact() {
     let live = Live::start(&proxy.url(&PostgresServer::prepared().await)).await;
     live.account("romeo").await;
     live.account("juliet").await;
-    let (mut romeo, mut juliet) = (
-        login(live.address, "romeo").await,
-        login(live.address, "juliet").await,
-    );
+    let mut romeo = login(live.address, "romeo").await;
+    let mut juliet = login(live.address, "juliet").await;
     juliet.send("<presence/>").await;
     next_with(&mut juliet, "<presence").await;
 

@@ -70,7 +70,8 @@ async fn copy_transfers_all_data_and_resumes_after_interruption() {
     };
     assert!(said.contains("is not empty"), "{said}");
 
-    let (one, other) = (Sqlite::open(from).await.expect("opens"), open(&url).await);
+    let one = Sqlite::open(from).await.expect("opens");
+    let other = open(&url).await;
     compare(&one, &*other).await;
     new_ones_come_behind(&one, &*other).await;
     one.close().await;
@@ -92,7 +93,8 @@ async fn keys_too_long_to_index_are_skipped_and_counted() {
     let path = folder.path().join("meerkat.db");
     let from = sqlite::Options::new(path.clone());
     let store = Sqlite::open(from.clone()).await.expect("opens");
-    let (jid, secrets) = (bare("romeo@example.com"), vec![]);
+    let jid = bare("romeo@example.com");
+    let secrets = vec![];
     store
         .write(Write::CreateAccount {
             jid,
@@ -153,7 +155,8 @@ async fn fill(store: &Sqlite) {
         };
         let secret = ScramSecret::derive(ScramHash::Sha256, password, b"0123456789abcdef", 1)
             .expect("derives");
-        let (jid, secrets) = (bare(&name(number)), vec![secret]);
+        let jid = bare(&name(number));
+        let secrets = vec![secret];
         let made = store.write(Write::CreateAccount {
             jid,
             secrets,
@@ -171,7 +174,8 @@ async fn fill(store: &Sqlite) {
         .await
         .expect("shares");
     for number in 0..20 {
-        let (collection, key) = ("caps".to_owned(), number.to_string());
+        let collection = "caps".to_owned();
+        let key = number.to_string();
         let write = Write::SetSharedItem {
             collection,
             key,
@@ -231,7 +235,8 @@ async fn fill_account(store: &Sqlite, owner: AccountNumber, number: u64) {
         .await
         .expect("publishes");
     let value = Bytes::from(vec![0, 1, 2, 254, 255]);
-    let (collection, key) = ("private".to_owned(), "a \"key\" ü".to_owned());
+    let collection = "private".to_owned();
+    let key = "a \"key\" ü".to_owned();
     let friend = number.saturating_sub(1);
     let limits = RosterLimits {
         items: 100,
@@ -301,7 +306,8 @@ async fn fill_account(store: &Sqlite, owner: AccountNumber, number: u64) {
         store.write(write).await.expect("writes");
     }
     if number.is_multiple_of(3) {
-        let (name, blob) = (number.to_string(), format!("s3:{number}"));
+        let name = number.to_string();
+        let blob = format!("s3:{number}");
         let stored = Write::StoreFile {
             name,
             blob,
@@ -371,7 +377,8 @@ async fn compare(one: &dyn Store, other: &dyn Store) {
     assert_eq!(Ok(files), other.files(None, "", 1_000).await);
     let mut waiting = 0;
     for account in &accounts {
-        let (jid, owner) = (&account.jid, account.number);
+        let jid = &account.jid;
+        let owner = account.number;
         assert_eq!(one.secrets(jid).await, other.secrets(jid).await);
         assert_eq!(one.last_logout(owner).await, other.last_logout(owner).await);
         let files = one.files(Some(owner), "", 9).await;
@@ -386,10 +393,8 @@ async fn compare(one: &dyn Store, other: &dyn Store) {
             one.subscription_requests(owner).await,
             other.subscription_requests(owner).await
         );
-        let (ours, theirs) = (
-            one.roster(owner).await.expect("reads"),
-            other.roster(owner).await.expect("reads"),
-        );
+        let ours = one.roster(owner).await.expect("reads");
+        let theirs = other.roster(owner).await.expect("reads");
         assert_eq!((ours.version, &ours.items), (theirs.version, &theirs.items));
         let since = meerkat_storage::RosterVersion {
             counter: 1,
@@ -457,7 +462,8 @@ async fn new_ones_come_behind(one: &dyn Store, other: &dyn Store) {
         time: 1,
         roster_epoch: 1,
     };
-    let (ours, theirs) = (one.write(write.clone()).await, other.write(write).await);
+    let ours = one.write(write.clone()).await;
+    let theirs = other.write(write).await;
     let Ok(WriteResult::Account(owner)) = theirs.clone() else {
         panic!("{theirs:?}")
     };
@@ -467,13 +473,12 @@ async fn new_ones_come_behind(one: &dyn Store, other: &dyn Store) {
         owners: [Owner::queued(owner)].into_iter().collect(),
         stanza: "x".into(),
     };
-    let (ours, theirs) = (
-        one.save(vec![draft.clone()]).await,
-        other.save(vec![draft]).await,
-    );
+    let ours = one.save(vec![draft.clone()]).await;
+    let theirs = other.save(vec![draft]).await;
     assert!(ours.expect("saves") < theirs.expect("saves"));
     for number in 20..31 {
-        let (collection, key) = ("caps".to_owned(), number.to_string());
+        let collection = "caps".to_owned();
+        let key = number.to_string();
         let write = Write::SetSharedItem {
             collection,
             key,

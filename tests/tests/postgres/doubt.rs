@@ -20,20 +20,16 @@ pub struct Pair {
 
 impl Pair {
     pub async fn new() -> Pair {
-        let (url, proxy) = (
-            PostgresServer::prepared().await,
-            Proxy::start(PostgresServer::shared().port()),
-        );
+        let url = PostgresServer::prepared().await;
+        let proxy = Proxy::start(PostgresServer::shared().port());
         // Use the default timeouts, so that no test passes because of a timeout.
         let open = async |url: &str| {
             Postgres::open(Options::new(url).expect("a URL"))
                 .await
                 .expect("opens")
         };
-        let (proxied, direct) = (
-            Arc::new(open(&proxy.url(&url)).await),
-            Arc::new(open(&url).await),
-        );
+        let proxied = Arc::new(open(&proxy.url(&url)).await);
+        let direct = Arc::new(open(&url).await);
         let romeo = create(&direct, "romeo@example.com").await.expect("creates");
         Pair {
             proxy,

@@ -288,7 +288,8 @@ struct Said {
 impl Load {
     async fn start(store: &Arc<Postgres>, senders: usize) -> Load {
         let owner = create(store, "owner@example.com").await.expect("creates");
-        let (saved, over) = (Arc::<AtomicUsize>::default(), Arc::<AtomicBool>::default());
+        let saved = Arc::<AtomicUsize>::default();
+        let over = Arc::<AtomicBool>::default();
         let mut load = Load {
             owner,
             saved,
@@ -310,7 +311,8 @@ impl Load {
     /// Waits until `more` further messages are saved, so that a fault happens under load even on a
     /// slow machine.
     async fn saves(&self, more: usize) {
-        let (began, wanted) = (Instant::now(), self.saved.load(Ordering::SeqCst) + more);
+        let began = Instant::now();
+        let wanted = self.saved.load(Ordering::SeqCst) + more;
         while self.saved.load(Ordering::SeqCst) < wanted {
             assert!(
                 began.elapsed() < Duration::from_secs(30),
@@ -407,8 +409,9 @@ impl Said {
 
 impl std::fmt::Display for Said {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        let (saved, refused, accounts) =
-            (self.saved.len(), self.refused.len(), self.accounts.len());
+        let saved = self.saved.len();
+        let refused = self.refused.len();
+        let accounts = self.accounts.len();
         write!(
             f,
             "{saved} messages saved, {refused} refused, {accounts} accounts made"

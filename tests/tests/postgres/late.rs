@@ -70,9 +70,11 @@ async fn creating_a_late_partition_does_not_block_saves() {
     when_it_is_read(&server, &format!("PERFORM pg_sleep({READING})")).await;
     let over = Arc::new(AtomicBool::new(false));
     let sender = tokio::spawn({
-        let (store, over) = (store.clone(), over.clone());
+        let store = store.clone();
+        let over = over.clone();
         async move {
-            let (mut longest, mut bodies) = (Duration::ZERO, 0_usize);
+            let mut longest = Duration::ZERO;
+            let mut bodies = 0_usize;
             while !over.load(Ordering::Relaxed) {
                 let begun = Instant::now();
                 save(&store, &[romeo], &format!("meanwhile {bodies}"))

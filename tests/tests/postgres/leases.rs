@@ -28,7 +28,8 @@ fn write(lease: &Lease, jid: &str) -> Write {
 #[tokio::test]
 async fn holder_of_an_expired_lease_cannot_commit() {
     let url = PostgresServer::prepared().await;
-    let (sleeper, other) = (open(&url).await, open(&url).await);
+    let sleeper = open(&url).await;
+    let other = open(&url).await;
     let lease = sleeper
         .lease(Job::Outbox, "sleeper", LONG)
         .await
@@ -64,7 +65,8 @@ async fn holder_of_an_expired_lease_cannot_commit() {
 #[tokio::test]
 async fn lease_handover_waits_for_the_transaction_that_uses_it() {
     let url = PostgresServer::prepared().await;
-    let (one, other) = (open(&url).await, open(&url).await);
+    let one = open(&url).await;
+    let other = open(&url).await;
     let lease = one
         .lease(Job::Cold, "one", LONG)
         .await

@@ -173,7 +173,8 @@ async fn fill(store: &Postgres, juliet: AccountNumber, romeo: AccountNumber) {
         files: 10,
         bytes: 10,
     };
-    let (name, limit) = (String::new(), 10);
+    let name = String::new();
+    let limit = 10;
     for write in [
         Write::SetSecrets {
             jid: bare(JULIET),

@@ -87,7 +87,8 @@ async fn archive(store: &Postgres, owner: AccountNumber) -> Vec<MessageId> {
 /// in the archive of `owner`, and every second one is also queued and archived for `other`. Each
 /// day also has an unarchived message queued for `other`.
 async fn aged(url: &str, months: i64, (owner, other): (AccountNumber, AccountNumber)) {
-    let (owner, other) = (owner.0, other.0);
+    let owner = owner.0;
+    let other = other.0;
     let sql = format!(
         "DO $$ DECLARE least bigint := 0; BEGIN
              DROP TABLE message_first, archive_first, message_text_first;
@@ -417,7 +418,8 @@ async fn saves_and_reads_continue_while_partitions_are_created_and_dropped() {
     let stop = Arc::new(std::sync::atomic::AtomicBool::new(false));
     let mut busy = tokio::task::JoinSet::new();
     for reads in [false, true] {
-        let (store, stop) = (store.clone(), stop.clone());
+        let store = store.clone();
+        let stop = stop.clone();
         busy.spawn(async move {
             let mut rounds = 0;
             while !stop.load(std::sync::atomic::Ordering::Relaxed) {
@@ -491,7 +493,8 @@ async fn unpartitioned_database_is_migrated() {
         INSERT INTO archive SELECT 1, id, 1, false FROM generate_series(1, 10) AS id;";
     execute(&url, &sql).await;
     let store = open(&url).await;
-    let (romeo, juliet) = (AccountNumber(1), AccountNumber(2));
+    let romeo = AccountNumber(1);
+    let juliet = AccountNumber(2);
     let seen = store.verify_archives().await.expect("reads");
     let all = ArchiveCheckReport {
         messages: 610,

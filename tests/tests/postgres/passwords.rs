@@ -13,13 +13,15 @@ use crate::fixture::{bare, create, open};
 #[tokio::test]
 async fn password_set_by_an_older_server_replaces_all_previous_credentials() {
     let url = PostgresServer::shared().database().await;
-    let (store, romeo) = (open(&url).await, bare("romeo@example.com"));
+    let store = open(&url).await;
+    let romeo = bare("romeo@example.com");
     let owner = create(&store, "romeo@example.com").await.expect("creates");
     let secret = |password| {
         ScramSecret::derive(ScramHash::Sha256, password, b"0123456789abcdef", 1)
             .expect("a valid password")
     };
-    let (before, new) = (secret("m²"), secret("m³"));
+    let before = secret("m²");
+    let new = secret("m³");
     let write = Write::SetSecrets {
         jid: romeo.clone(),
         secrets: vec![before.clone()],

@@ -312,7 +312,8 @@ async fn page_query_seeks_and_reads_only_its_rows() {
 async fn count_queue_and_purge_queries_use_bounded_index_scans() {
     let filled = Filled::new().await;
     let store = open(&filled.url, false).await;
-    let (owner, all) = (filled.owner, ArchiveFilter::default());
+    let owner = filled.owner;
+    let all = ArchiveFilter::default();
     let peer = ArchiveFilter {
         with: Some(RemoteJidHash(7)),
         ..all.clone()

@@ -70,7 +70,8 @@ async fn take_identifiers(
     owner: AccountNumber,
     name: &str,
 ) -> ([(&'static str, u64); 7], RosterVersion) {
-    let (romeo, contact) = (bare("romeo@example.com"), format!("{name}@example.com"));
+    let romeo = bare("romeo@example.com");
+    let contact = format!("{name}@example.com");
     let account = create(store, &contact).await.expect("creates");
     let message = save(store, &[owner], name).await.expect("saves");
     let Ok(WriteResult::Nodes(nodes)) = store.write(furnished_node(&romeo, owner, name)).await
@@ -83,7 +84,8 @@ async fn take_identifiers(
         .await
         .expect("asks")
         .expect("it is free");
-    let (contact, groups) = (bare(&contact), vec![]);
+    let contact = bare(&contact);
+    let groups = vec![];
     let item = Write::SetRosterItem {
         owner,
         contact,
@@ -108,7 +110,8 @@ async fn take_identifiers(
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn no_identifier_is_reused_after_a_failover_that_lost_commits() {
-    let (databases, node) = (ReplicatedPair::start().await, Node::new());
+    let databases = ReplicatedPair::start().await;
+    let node = Node::new();
     let store = node.open(&databases.url()).await;
     let romeo = create(&store, "romeo@example.com").await.expect("creates");
     databases.stop_replication().await;
@@ -150,7 +153,8 @@ async fn no_identifier_is_reused_after_a_failover_that_lost_commits() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_failover_that_loses_nothing_is_no_rollback() {
-    let (databases, node) = (ReplicatedPair::start().await, Node::new());
+    let databases = ReplicatedPair::start().await;
+    let node = Node::new();
     let store = node.open(&databases.url()).await;
     let romeo = create(&store, "romeo@example.com").await.expect("creates");
     save(&store, &[romeo], "replicated").await.expect("saves");
@@ -165,7 +169,8 @@ async fn a_failover_that_loses_nothing_is_no_rollback() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_restarted_node_detects_the_rollback_and_skips_the_old_primary() {
-    let (databases, node) = (ReplicatedPair::start().await, Node::new());
+    let databases = ReplicatedPair::start().await;
+    let node = Node::new();
     let store = node.open(&databases.url()).await;
     let romeo = create(&store, "romeo@example.com").await.expect("creates");
     databases.stop_replication().await;
@@ -210,7 +215,8 @@ async fn a_restarted_node_detects_the_rollback_and_skips_the_old_primary() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_unrelated_database_is_used_only_after_it_was_accepted() {
-    let (other, node) = (PostgresServer::start(""), Node::new());
+    let other = PostgresServer::start("");
+    let node = Node::new();
     node.open(&PostgresServer::prepared().await)
         .await
         .close()
@@ -242,11 +248,9 @@ async fn a_copy_on_the_same_server_is_refused() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_restart_does_not_move_a_node_to_an_unpromoted_copy() {
-    let (original, node, idle) = (
-        PostgresServer::start("fsync = off"),
-        Node::new(),
-        Node::new(),
-    );
+    let original = PostgresServer::start("fsync = off");
+    let node = Node::new();
+    let idle = Node::new();
     let store = node.open(&original.url("postgres")).await;
     let romeo = create(&store, "romeo@example.com").await.expect("creates");
     let copy = original.copy();
@@ -255,10 +259,8 @@ async fn a_restart_does_not_move_a_node_to_an_unpromoted_copy() {
 
     // The copy is the first host, for a starting node and for `db accept`.
     let url = copy.url_with(&original);
-    let (store, idle) = (
-        node.open(&url).await,
-        idle.open(&original.url_with(&copy)).await,
-    );
+    let store = node.open(&url).await;
+    let idle = idle.open(&original.url_with(&copy)).await;
     let refusal = tools::accept(&options(&url))
         .await
         .expect_err("it is ambiguous");
@@ -321,7 +323,8 @@ async fn writes_without_a_synchronous_standby_do_not_exhaust_connections() {
 /// Both are on the same timeline.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_second_promoted_standby_is_refused() {
-    let (databases, node) = (ReplicatedPair::start().await, Node::new());
+    let databases = ReplicatedPair::start().await;
+    let node = Node::new();
     node.open(&databases.url()).await.close().await;
     databases.stop_replication().await;
     let second = databases.primary.standby();

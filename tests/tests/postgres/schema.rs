@@ -132,7 +132,8 @@ fn the_files_in_priv_are_the_schemas() {
 #[tokio::test]
 async fn database_created_with_psql_is_identical_and_accepted() {
     let server = PostgresServer::shared();
-    let (by_psql, by_server) = (server.database().await, server.database().await);
+    let by_psql = server.database().await;
+    let by_server = server.database().await;
     let made = Command::new("psql")
         .args(["-X", "-q", "-v", "ON_ERROR_STOP=1", "-f"])
         .arg(in_priv("pgsql.sql"))
@@ -141,7 +142,8 @@ async fn database_created_with_psql_is_identical_and_accepted() {
         .status();
     assert!(made.expect("psql starts").success());
     drop(open(&by_server).await);
-    let (one, other) = (catalogue(&by_psql).await, catalogue(&by_server).await);
+    let one = catalogue(&by_psql).await;
+    let other = catalogue(&by_server).await;
     assert!(one.len() > 80, "{one:#?}");
     let differ = |one: &[String], other: &[String]| -> Vec<String> {
         one.iter()
@@ -163,7 +165,8 @@ async fn database_created_with_psql_is_identical_and_accepted() {
 #[tokio::test]
 async fn finished_upgrade_has_the_same_schema_as_a_new_database() {
     let server = PostgresServer::shared();
-    let (new, upgraded) = (server.database().await, server.database().await);
+    let new = server.database().await;
+    let upgraded = server.database().await;
     drop(open(&new).await);
     let mut connection = PgConnection::connect(&upgraded).await.expect("connects");
     sqlx::raw_sql(AssertSqlSafe(released::postgres()))
@@ -178,10 +181,8 @@ async fn finished_upgrade_has_the_same_schema_as_a_new_database() {
     assert_eq!(catalogue(&new).await, catalogue(&upgraded).await);
 
     let folder = tempfile::TempDir::new().expect("a folder");
-    let (new, upgraded) = (
-        folder.path().join("new.db"),
-        folder.path().join("upgraded.db"),
-    );
+    let new = folder.path().join("new.db");
+    let upgraded = folder.path().join("upgraded.db");
     sqlite::Sqlite::open(sqlite::Options::new(&new))
         .await
         .expect("opens")
@@ -225,10 +226,8 @@ async fn catalogue(url: &str) -> Vec<String> {
 async fn manually_created_sqlite_file_is_identical_and_accepted() {
     use sqlite::{Options, Sqlite};
     let folder = tempfile::TempDir::new().expect("a folder");
-    let (by_hand, by_server) = (
-        folder.path().join("hand.db"),
-        folder.path().join("server.db"),
-    );
+    let by_hand = folder.path().join("hand.db");
+    let by_server = folder.path().join("server.db");
     execute_sqlite(
         &by_hand,
         std::fs::read_to_string(in_priv("sqlite.sql")).expect("a file"),

@@ -28,7 +28,8 @@ async fn forgetful(to: SocketAddr) -> SocketAddr {
 
 async fn pass(mut client: TcpStream, to: SocketAddr) {
     let mut server = TcpStream::connect(to).await.expect("it is there");
-    let (mut there, mut back) = (vec![0; 65_536], vec![0; 65_536]);
+    let mut there = vec![0; 65_536];
+    let mut back = vec![0; 65_536];
     let both = async {
         loop {
             let passed = timeout(FORGOTTEN_AFTER, async {

@@ -22,7 +22,8 @@ async fn a_node_that_dies_holding_the_id_lock_does_not_stall_the_others() {
         Fault::Truncate(SYNC_BYTES),
         Some(Route::Silent),
     );
-    let (dead, romeo) = (pair.proxied.clone(), pair.romeo);
+    let dead = pair.proxied.clone();
+    let romeo = pair.romeo;
     tokio::spawn(async move { save(&dead, &[romeo], "truncated").await });
     trap.triggered().await;
     for body in ["first", "second"] {
@@ -61,7 +62,8 @@ async fn a_truncated_request_is_sent_again_on_a_new_connection() {
 async fn a_silent_primary_fails_the_health_check_and_its_replacement_is_used_at_once() {
     let pair = Pair::new().await;
     pair.proxy.route(Route::Silent);
-    let (store, romeo) = (pair.proxied.clone(), pair.romeo);
+    let store = pair.proxied.clone();
+    let romeo = pair.romeo;
     let pending = tokio::spawn(async move { save(&store, &[romeo], "pending").await });
     let health = pair.proxied.health().await;
     assert!(
@@ -97,9 +99,11 @@ async fn acknowledgements_and_the_sweep_of_removed_accounts_do_not_starve_each_o
         .execute(&mut database)
         .await
         .expect("valid SQL");
-    let (store, other) = (open(&url).await, open(&url).await);
+    let store = open(&url).await;
+    let other = open(&url).await;
     let romeo = create(&store, "romeo@example.com").await.expect("creates");
-    let (began, mut acknowledged_during_sweep) = (Instant::now(), 0);
+    let began = Instant::now();
+    let mut acknowledged_during_sweep = 0;
     while acknowledged_during_sweep < 5 {
         assert!(
             began.elapsed() < Duration::from_secs(60),

@@ -53,7 +53,8 @@ async fn ids_increase_in_commit_order_over_two_servers() {
 /// Reads the queue page by page, each after the last ID of the previous page, and returns the
 /// number of messages.
 async fn read_on(store: Arc<Postgres>, owner: AccountNumber, written: Arc<AtomicBool>) -> usize {
-    let (mut after, mut count) = (MessageId(0), 0);
+    let mut after = MessageId(0);
+    let mut count = 0;
     loop {
         let was_written = written.load(Ordering::SeqCst);
         let page = store.waiting(owner, after, 50).await.expect("reads");
@@ -106,7 +107,8 @@ async fn message_is_deleted_when_both_owners_acknowledge_it_concurrently() {
 #[tokio::test]
 async fn saves_and_acknowledgements_are_visible_to_the_other_server() {
     let url = PostgresServer::prepared().await;
-    let (one, other) = (open(&url).await, open(&url).await);
+    let one = open(&url).await;
+    let other = open(&url).await;
     let romeo = create(&one, "romeo@example.com").await.expect("creates");
     assert_eq!(other.count_queued(romeo).await, Ok(0));
     let first = save(&one, &[romeo], "first").await.expect("saves");
@@ -131,7 +133,8 @@ async fn saves_and_acknowledgements_are_visible_to_the_other_server() {
 #[tokio::test]
 async fn unwritten_acknowledgements_can_be_passed_to_another_server() {
     let url = PostgresServer::prepared().await;
-    let (one, other) = (open(&url).await, open(&url).await);
+    let one = open(&url).await;
+    let other = open(&url).await;
     let romeo = create(&one, "romeo@example.com").await.expect("creates");
     let mut ids = Vec::new();
     for body in ["first", "second", "third"] {

@@ -36,7 +36,8 @@ async fn redis_outages_cause_no_wrong_results() {
         fixture.create(&format!("juliet{pair}")).await;
     }
     fixture.is_shared().await;
-    let (done, over) = (Arc::new(Done::default()), Arc::new(AtomicBool::new(false)));
+    let done = Arc::new(Done::default());
+    let over = Arc::new(AtomicBool::new(false));
     let mut tasks = tokio::task::JoinSet::new();
     for pair in 0..PAIRS {
         tasks.spawn(quarrel(fixture.clone(), pair, done.clone(), over.clone()));
@@ -105,7 +106,8 @@ async fn off_the_reactor(redis: &Arc<RedisServer>, what: fn(&RedisServer)) {
 /// Juliet blocks and unblocks Romeo while he writes to her, and both alternate between the nodes.
 /// Messages sent while he is blocked must never arrive; later ones must.
 async fn quarrel(fixture: Arc<Fixture>, pair: usize, done: Arc<Done>, over: Arc<AtomicBool>) {
-    let (his_name, her_name) = (format!("romeo{pair}"), format!("juliet{pair}"));
+    let his_name = format!("romeo{pair}");
+    let her_name = format!("juliet{pair}");
     let mut his = [
         fixture.log_in(0, &his_name, "a").await,
         fixture.log_in(1, &his_name, "b").await,
@@ -120,7 +122,8 @@ async fn quarrel(fixture: Arc<Fixture>, pair: usize, done: Arc<Done>, over: Arc<
     let mut round = 0;
     while !over.load(Ordering::SeqCst) {
         round += 1;
-        let (changing, writing) = (round % 2, round / 2 % 2);
+        let changing = round % 2;
+        let writing = round / 2 % 2;
         timed(&done.slowest_change, hers[changing].request("set", &block)).await;
         let id = format!("blocked{round}");
         timed(

@@ -105,10 +105,8 @@ async fn sentinels_have_their_own_password_and_the_newest_view_wins() {
 
 #[tokio::test]
 async fn old_primary_is_abandoned_although_it_still_accepts_writes() {
-    let (old, new) = (
-        RedisServer::start(Kind::Plain),
-        RedisServer::start(Kind::Plain),
-    );
+    let old = RedisServer::start(Kind::Plain);
+    let new = RedisServer::start(Kind::Plain);
     let sentinels = [old.sentinel(1, 0), new.sentinel(1, 1)];
     sentinels[1].stop();
     let cache = Redis::open(options(&old, &sentinel_url(&sentinels)));

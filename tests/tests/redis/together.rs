@@ -201,7 +201,8 @@ async fn failed_logins_count_for_both_servers_together() {
     let attempt = async |node: usize, address: &str, name: &str, password: &str| {
         fixture.connect(node, address).log_in(name, password).await
     };
-    let (here, elsewhere) = ("192.0.2.1", "192.0.2.2");
+    let here = "192.0.2.1";
+    let elsewhere = "192.0.2.2";
     for failed in 0..6 {
         let answer = attempt(failed % 2, here, "romeo", "wrong")
             .await

@@ -82,7 +82,8 @@ async fn living(fixture: &Fixture) -> Vec<AccountNumber> {
 
 /// Compares all readable state of the two stores.
 async fn compare(memory: &Fixture, durable: &Fixture, chance: &Chance) {
-    let (one, other) = (&memory.store, &durable.store);
+    let one = &memory.store;
+    let other = &durable.store;
     for name in NAMES {
         assert_eq!(
             one.account(&bare(name)).await,
@@ -95,10 +96,8 @@ async fn compare(memory: &Fixture, durable: &Fixture, chance: &Chance) {
             durable.bodies(owner).await,
             "{owner:?}"
         );
-        let (ours, theirs) = (
-            one.roster(owner).await.expect("reads"),
-            other.roster(owner).await.expect("reads"),
-        );
+        let ours = one.roster(owner).await.expect("reads");
+        let theirs = other.roster(owner).await.expect("reads");
         assert_eq!(
             (ours.version, ours.items),
             (theirs.version, theirs.items),
@@ -193,7 +192,8 @@ impl Chance {
 
     fn write(&mut self) -> Write {
         let owner = self.owner();
-        let (from, to) = (self.one_of(&NAMES), self.one_of(&NAMES));
+        let from = self.one_of(&NAMES);
+        let to = self.one_of(&NAMES);
         let is_local = |jid: &str| jid.ends_with("@example.com");
         let number = self.below(4).to_string();
         match self.below(24) {
@@ -226,10 +226,8 @@ impl Chance {
                 jids: self.jids(),
             },
             9 | 10 => {
-                let (collection, value) = (
-                    "private".to_owned(),
-                    Bytes::from("x".repeat(self.below(20) as usize)),
-                );
+                let collection = "private".to_owned();
+                let value = Bytes::from("x".repeat(self.below(20) as usize));
                 Write::SetItem {
                     owner,
                     collection,
@@ -268,7 +266,9 @@ impl Chance {
                 limit: 3,
             },
             16 => {
-                let (owner, contact, contact_is_local) = (bare(from), bare(to), is_local(to));
+                let owner = bare(from);
+                let contact = bare(to);
+                let contact_is_local = is_local(to);
                 Write::RemoveRosterItem {
                     owner,
                     contact,

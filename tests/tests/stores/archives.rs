@@ -245,7 +245,8 @@ fn questions(known: &[Known]) -> Vec<ArchiveFilter> {
             before: at(last),
             ..all.clone()
         });
-        let (start, end) = (time(first as u64), time(last as u64));
+        let start = time(first as u64);
+        let end = time(last as u64);
         questions.push(ArchiveFilter {
             start,
             ..all.clone()

@@ -181,7 +181,8 @@ async fn oversized_keys_are_rejected(fixture: Fixture) {
         (4_000, false),
         (60_000, false),
     ] {
-        let (key, collection) = (random(length), "private".to_owned());
+        let key = random(length);
+        let collection = "private".to_owned();
         let shared = |value| Write::SetSharedItem {
             collection: "caps".into(),
             key: key.clone(),
@@ -259,7 +260,8 @@ async fn oldest_shared_value_is_evicted_first(fixture: Fixture) {
 
 async fn shared_value_supports_compare_and_swap(fixture: Fixture) {
     let swap = |expected: Option<&'static str>, value: &'static str| {
-        let (collection, key) = ("cache".to_owned(), "agreement".to_owned());
+        let collection = "cache".to_owned();
+        let key = "agreement".to_owned();
         let expected = expected.map(Bytes::from);
         fixture.write(Write::SwapSharedItem {
             collection,

@@ -56,7 +56,8 @@ async fn rows(fixture: &Fixture) -> Vec<OutboxRow> {
 /// Returns the message events (body and ID) and the account events (JID and change), in outbox
 /// order.
 async fn told(fixture: &Fixture) -> (Vec<(String, MessageId)>, Vec<(String, AccountChange)>) {
-    let (mut messages, mut accounts) = (Vec::new(), Vec::new());
+    let mut messages = Vec::new();
+    let mut accounts = Vec::new();
     for item in rows(fixture)
         .await
         .iter()
@@ -154,10 +155,8 @@ async fn account_changes_produce_events(fixture: Fixture) {
         })
         .await;
     // The password stays the same, so there is no event.
-    let (expected, secrets) = (
-        secret(ScramHash::Sha256).stored_key,
-        vec![secret(ScramHash::Sha256)],
-    );
+    let expected = secret(ScramHash::Sha256).stored_key;
+    let secrets = vec![secret(ScramHash::Sha256)];
     fixture
         .done(Write::SwapSecrets {
             jid: jid.clone(),

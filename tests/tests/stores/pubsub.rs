@@ -77,7 +77,8 @@ async fn history(fixture: Fixture) -> Vec<String> {
     let mut chance = StdRng::seed_from_u64(1);
     let mut lines = Vec::new();
     for time in 5..120 {
-        let (mut changes, first) = (Vec::new(), chance.random_range(0..4));
+        let mut changes = Vec::new();
+        let first = chance.random_range(0..4);
         for name in
             (first..first + chance.random_range(1..3)).map(|number| format!("node{}", number % 4))
         {

@@ -86,7 +86,8 @@ async fn an_item_is_set_and_set_again(fixture: Fixture) {
 async fn a_roster_is_bounded(fixture: Fixture) {
     let owner = fixture.create("romeo@example.com").await;
     let set = |contact: &str| {
-        let (name, groups) = (String::new(), vec![]);
+        let name = String::new();
+        let groups = vec![];
         Write::SetRosterItem {
             owner,
             contact: bare(contact),
@@ -159,7 +160,8 @@ async fn version_from_another_epoch_is_unknown(fixture: Fixture) {
             .items
             .is_empty()
     );
-    let (jid, secrets) = (bare("romeo@example.com"), vec![]);
+    let jid = bare("romeo@example.com");
+    let secrets = vec![];
     let again = Write::CreateAccount {
         jid,
         secrets,

@@ -53,9 +53,11 @@ const ROMEO: &str = "romeo@example.com";
 const JULIET: &str = "juliet@example.com";
 
 async fn two_accounts_subscribe_mutually_and_unsubscribe(fixture: Fixture) {
-    let (romeo, juliet) = (fixture.create(ROMEO).await, fixture.create(JULIET).await);
+    let romeo = fixture.create(ROMEO).await;
+    let juliet = fixture.create(JULIET).await;
     let asked = effects(&fixture, send(ROMEO, SubscriptionType::Subscribe, JULIET)).await;
-    let (from, to) = (bare(ROMEO), bare(JULIET));
+    let from = bare(ROMEO);
+    let to = bare(JULIET);
     let version = RosterVersion {
         epoch: 7,
         counter: 1,
@@ -143,7 +145,8 @@ async fn pending_request_survives_a_restart_and_is_not_listed(fixture: Fixture) 
         effects(&fixture, send(asker, SubscriptionType::Subscribe, JULIET)).await;
     }
     // Adding the requester to the roster does not answer the request.
-    let (name, groups) = ("Paris".to_owned(), vec![]);
+    let name = "Paris".to_owned();
+    let groups = vec![];
     let contact = bare("paris@example.com");
     fixture
         .done(Write::SetRosterItem {
@@ -283,7 +286,8 @@ async fn remote_subscription_updates_only_the_local_side(fixture: Fixture) {
 }
 
 async fn a_removed_account_leaves_the_rosters_of_others(fixture: Fixture) {
-    let (romeo, juliet) = (fixture.create(ROMEO).await, fixture.create(JULIET).await);
+    let romeo = fixture.create(ROMEO).await;
+    let juliet = fixture.create(JULIET).await;
     for (from, to) in [(ROMEO, JULIET), (JULIET, ROMEO)] {
         effects(&fixture, send(from, SubscriptionType::Subscribe, to)).await;
         effects(&fixture, send(to, SubscriptionType::Subscribed, from)).await;

@@ -164,12 +164,14 @@ async fn search_finds_messages_with_all_words(fixture: Fixture) {
     let filled = Filled::new(fixture.searchable(true).await).await;
     filled.compare(0).await;
     // A search can be combined with filters on peer, time and ID.
-    let (text, ids) = (Some("thou art".to_owned()), &filled.ids);
+    let text = Some("thou art".to_owned());
+    let ids = &filled.ids;
     let all = filled.expected(filled.romeo, &[0, 1], 0);
     let number =
         |id: &MessageId| ids.iter().position(|one| one == id).expect("it was saved") as u64;
     let some: Vec<MessageId> = ids[50..90].to_vec();
-    let (start, end) = (Some(NOON + 100_000), Some(NOON + 300_000));
+    let start = Some(NOON + 100_000);
+    let end = Some(NOON + 300_000);
     let plain = ArchiveFilter {
         text,
         ..ArchiveFilter::default()
@@ -271,10 +273,8 @@ async fn deleted_messages_are_not_found(fixture: Fixture) {
 
 async fn a_retraction_replaces_a_message_for_all_its_owners(fixture: Fixture) {
     let fixture = fixture.searchable(true).await;
-    let (romeo, juliet) = (
-        fixture.create("romeo@example.com").await,
-        fixture.create("juliet@example.com").await,
-    );
+    let romeo = fixture.create("romeo@example.com").await;
+    let juliet = fixture.create("juliet@example.com").await;
     let ids = fixture.save(vec![draft(1, romeo, juliet); 2]).await;
     let bold = ArchiveFilter {
         text: Some("bold".into()),

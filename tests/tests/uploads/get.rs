@@ -40,10 +40,8 @@ async fn head_returns_the_headers_of_get_without_a_body() {
     let path = fixture
         .uploaded("a.txt", Some("text/plain"), b"0123456789")
         .await;
-    let (get, head) = (
-        fixture.get(&path, &[]).await,
-        ask(fixture.plain, "HEAD", &path, &[], b"").await,
-    );
+    let get = fixture.get(&path, &[]).await;
+    let head = ask(fixture.plain, "HEAD", &path, &[], b"").await;
     assert_eq!((head.status, head.body.len()), (200, 0));
     let without_date = |headers: &[(String, String)]| {
         let mut headers: Vec<_> = headers

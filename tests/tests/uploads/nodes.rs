@@ -13,7 +13,8 @@ async fn one_of_two_wins(configure: impl Fn(&mut Config)) {
     let two = one.beside(&configure).await;
     for round in 0..5 {
         let slot = one.slot("a.bin", 1 << 16, None).await;
-        let (ours, theirs) = (vec![1; 1 << 16], vec![2; 1 << 16]);
+        let ours = vec![1; 1 << 16];
+        let theirs = vec![2; 1 << 16];
         let (at_one, at_two) = tokio::join!(
             one.put(&slot.put, &[], &ours),
             two.put(&slot.put, &[], &theirs)

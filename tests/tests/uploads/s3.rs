@@ -42,7 +42,8 @@ pub async fn said(arguments: &[&str]) -> String {
 /// path-style and virtual-hosted-style URLs.
 #[tokio::test]
 async fn file_uploaded_with_curl_is_stored_and_served() {
-    let (plain, tls) = (S3Server::shared(), S3Server::over_tls());
+    let plain = S3Server::shared();
+    let tls = S3Server::over_tls();
     let buckets = [plain.bucket(), plain.bucket(), tls.bucket(), tls.bucket()];
     let [one, two, three, four] = &buckets;
     for (server, bucket, settings) in [
@@ -58,11 +59,9 @@ async fn file_uploaded_with_curl_is_stored_and_served() {
         let slot = fixture
             .slot("très cool.txt", text.len() as u64, Some("text/plain"))
             .await;
-        let (put, get, file) = (
-            fixture.url(&slot.put),
-            fixture.url(&slot.get),
-            file.display().to_string(),
-        );
+        let put = fixture.url(&slot.put);
+        let get = fixture.url(&slot.get);
+        let file = file.display().to_string();
         let type_ = "Content-Type: text/plain";
         assert_eq!(
             said(&["-T", &file, "-H", type_, &put]).await,

@@ -40,7 +40,8 @@ async fn looked_until(fixture: &Fixture, mut holds: impl AsyncFnMut() -> bool) {
 /// Covers HTTP and HTTPS, with path-style and virtual-hosted-style URLs.
 #[tokio::test]
 async fn direct_upload_is_served_by_the_server() {
-    let (plain, tls) = (S3Server::shared(), S3Server::over_tls());
+    let plain = S3Server::shared();
+    let tls = S3Server::over_tls();
     let ca = tls.authority().display().to_string();
     let buckets = [plain.bucket(), plain.bucket(), tls.bucket(), tls.bucket()];
     let [one, two, three, four] = &buckets;
@@ -104,8 +105,11 @@ async fn upload_that_does_not_match_its_slot_is_rejected_by_s3() {
         std::fs::write(&file, text).expect("written");
         file.display().to_string()
     };
-    let (right, long, short) = (write("tototo"), write("tototo!"), write("toto"));
-    let (plain, html) = ("Content-Type: text/plain", "Content-Type: text/html");
+    let right = write("tototo");
+    let long = write("tototo!");
+    let short = write("toto");
+    let plain = "Content-Type: text/plain";
+    let html = "Content-Type: text/html";
     let slot = fixture.grant("a.txt", 6, Some("text/plain")).await;
     let other = fixture.grant("b.txt", 6, Some("text/plain")).await;
     let name = |url: &str| path(url).split('/').nth(2).expect("a name").to_owned();

@@ -27,7 +27,8 @@ fn request() -> SlotRequest {
 /// Each error message names the endpoint and the configuration key to correct.
 #[tokio::test]
 async fn a_wrong_setting_is_named() {
-    let (server, tls) = (S3Server::shared(), S3Server::over_tls());
+    let server = S3Server::shared();
+    let tls = S3Server::over_tls();
     let bucket = server.bucket();
     let right = server.settings(&bucket);
     let nobody = format!("http://127.0.0.1:{}", free_port());

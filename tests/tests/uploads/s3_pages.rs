@@ -135,7 +135,8 @@ async fn short_pages_and_empty_ones_hide_nothing() {
     let s3 = s3::S3::open(Options::configured(&settings).expect("complete settings"))
         .expect("an S3 client");
 
-    let (mut arrived, mut from) = (Vec::new(), None);
+    let mut arrived = Vec::new();
+    let mut from = None;
     loop {
         let page = s3
             .direct_uploads()

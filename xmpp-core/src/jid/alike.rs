@@ -45,7 +45,8 @@ impl Jid {
     /// Like [`Jid::is_alike`], but compares the bare JIDs.
     #[inline]
     pub fn is_alike_bare(&self, other: &Jid) -> bool {
-        let (one, two) = (self.bare_str(), other.bare_str());
+        let one = self.bare_str();
+        let two = other.bare_str();
         one == two
             || (!(one.is_ascii() && two.is_ascii()) && self.to_bare().folds_to(&other.to_bare()))
     }

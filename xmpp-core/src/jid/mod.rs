@@ -218,7 +218,8 @@ impl Jid {
         let Ok(domain) = idna::domain_to_ascii(self.domain()) else {
             return self.clone();
         };
-        let (text, domain_at) = (self.as_str(), usize::from(self.domain_at));
+        let text = self.as_str();
+        let domain_at = usize::from(self.domain_at);
         let text = [
             &text[..domain_at],
             domain.as_str(),

@@ -282,7 +282,8 @@ fn lengths() {
 fn non_precis_parts_of_any_length_match_case_insensitively() {
     let jid = |text: String| Jid::parse(&text).unwrap();
     for length in [1, 46, 47, 48, 500] {
-        let (small, capital) = ("ж".repeat(length), "Ж".repeat(length));
+        let small = "ж".repeat(length);
+        let capital = "Ж".repeat(length);
         let banned = jid(format!("{small}♥@example.net"));
         assert_eq!(banned.as_str(), format!("{small}♥@example.net"));
         let sender = jid(format!("{capital}♥@example.net/{capital}"));

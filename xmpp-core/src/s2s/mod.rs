@@ -78,7 +78,8 @@ pub fn find_pair<'a>(
             "a stanza lacks a valid 'from' or 'to'",
         ));
     };
-    let (ours, theirs) = (to.domain(), from.domain());
+    let ours = to.domain();
+    let theirs = from.domain();
     let mut to_us = pairs
         .filter(|(_, pair)| pair.ours.as_str() == ours)
         .peekable();

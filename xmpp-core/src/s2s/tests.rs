@@ -39,7 +39,8 @@ fn play<S, E>(
     streams: &[&str],
     mut handle: impl FnMut(crate::Frame, &mut Vec<u8>) -> Result<S, E>,
 ) -> (Result<S, E>, String) {
-    let (mut last, mut out) = (None, Vec::new());
+    let mut last = None;
+    let mut out = Vec::new();
     for stream in streams {
         let mut scanner = Scanner::with_content(Limits::default(), ns::SERVER);
         scanner.feed(stream.as_bytes());

@@ -174,7 +174,8 @@ macro_rules! lanes {
                 compress(&mut state, &from_fn(|at| load(|lane| keys[lane][at] ^ pad)));
                 state
             };
-            let (inner, outer) = (keyed(0x36), keyed(0x5c));
+            let inner = keyed(0x36);
+            let outer = keyed(0x5c);
             let mut block = [splat(0); 16];
             for at in 0..STATE {
                 block[at] = load(|lane| first[lane][at]);
@@ -204,7 +205,8 @@ macro_rules! lanes {
             for round in 0..$rounds {
                 let at = round % 16;
                 if round >= 16 {
-                    let (x, y) = (schedule[(at + 1) % 16], schedule[(at + 14) % 16]);
+                    let x = schedule[(at + 1) % 16];
+                    let y = schedule[(at + 14) % 16];
                     let x = xor3(
                         rotate_right::<$x1, { BITS - $x1 }>(x),
                         rotate_right::<$x2, { BITS - $x2 }>(x),

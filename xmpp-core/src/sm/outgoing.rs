@@ -361,7 +361,8 @@ mod tests {
             let mut outgoing = outgoing(&[]);
             outgoing.acknowledged = start;
             let mut model: VecDeque<u64> = VecDeque::new();
-            let (mut sent, mut acknowledged) = (0u64, 0u64);
+            let mut sent = 0u64;
+            let mut acknowledged = 0u64;
             for (writes, h) in steps {
                 for _ in 0..writes {
                     sent += 1;

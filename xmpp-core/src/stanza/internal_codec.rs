@@ -71,7 +71,8 @@ impl Stanza {
     /// Use it only for trusted input: it checks the children's offsets and UTF-8, but not that they
     /// are well-formed XML.
     pub fn decode_internal(mut bytes: Bytes) -> Option<Stanza> {
-        let (what, there) = (bytes.try_get_u8().ok()?, bytes.try_get_u8().ok()?);
+        let what = bytes.try_get_u8().ok()?;
+        let there = bytes.try_get_u8().ok()?;
         let kind = *KINDS.get(usize::from(what >> TYPE_BITS))?;
         let type_ = *TYPES.get(usize::from(what & ((1 << TYPE_BITS) - 1)))?;
         if there >> 4 != 0

@@ -14,7 +14,8 @@ pub(crate) fn tls_only() -> Element {
 }
 
 pub(super) fn before_auth(core: &Core, host: &Host, offer: &Offer, start_tls: bool) -> Element {
-    let (mut features, settings) = (features(), &core.settings);
+    let mut features = features();
+    let settings = &core.settings;
     if start_tls {
         features.push(Element::new("starttls", ns::TLS));
     }

@@ -56,10 +56,8 @@ impl ExpectAuth {
     }
 
     fn begin(self, auth: &Element, core: &mut Core) -> Transition {
-        let (name, is_sasl2) = (
-            auth.attribute("mechanism").unwrap_or_default(),
-            auth.ns() == ns::SASL2,
-        );
+        let name = auth.attribute("mechanism").unwrap_or_default();
+        let is_sasl2 = auth.ns() == ns::SASL2;
         let token = self.offer.find_token(name).filter(|_| is_sasl2);
         let found = token.map_or_else(|| self.offer.for_profile(is_sasl2).find(name), Ok);
         let mechanism = match found {
@@ -377,7 +375,8 @@ impl Attempt {
     }
 
     fn fail(self, error: AuthError, core: &mut Core) -> Transition {
-        let (mechanism, profile) = (Some(self.exchange.mechanism()), self.profile());
+        let mechanism = Some(self.exchange.mechanism());
+        let profile = self.profile();
         core.act(Action::AuthFailed {
             account: self.account,
             mechanism,

@@ -165,7 +165,9 @@ fn envelope(
     limits: &Limits,
 ) -> (Stanza, Option<Fault>) {
     let mut stanza = Stanza::new(kind, Type::None);
-    let (mut from_is_bad, mut to_is_bad, mut type_is_bad) = (false, false, kind == Kind::Iq);
+    let mut from_is_bad = false;
+    let mut to_is_bad = false;
+    let mut type_is_bad = kind == Kind::Iq;
     for attribute in attributes {
         let value = &*attribute.value;
         if attribute.is_lang() {

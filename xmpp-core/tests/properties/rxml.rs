@@ -54,7 +54,8 @@ pub fn read(document: &str) -> Option<Vec<Tree>> {
                 };
                 let mut attributes: Vec<_> = attributes.iter().map(owned).collect();
                 attributes.sort();
-                let (name, namespace) = (name.to_string(), namespace.to_string());
+                let name = name.to_string();
+                let namespace = namespace.to_string();
                 around.push(Tree::Element {
                     name,
                     namespace,

@@ -375,7 +375,8 @@ pub fn play(setup: &Setup, lines: &[Line]) -> Server {
         );
         server
     };
-    let (server, slow) = (once(false), once(true));
+    let server = once(false);
+    let slow = once(true);
     assert_eq!((&server.events, server.closed), (&slow.events, slow.closed));
     assert_eq!(server.established.is_some(), slow.established.is_some());
     server

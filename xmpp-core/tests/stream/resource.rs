@@ -36,7 +36,8 @@ fn server_generates_a_missing_resource() {
 
 #[test]
 fn invalid_resource_is_sanitized() {
-    let (long, longest) = ("x".repeat(1100), "x".repeat(1023));
+    let long = "x".repeat(1100);
+    let longest = "x".repeat(1023);
     let all = [
         ("a&#x9;b", "ab"),
         (long.as_str(), longest.as_str()),

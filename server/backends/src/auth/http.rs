@@ -43,10 +43,8 @@ impl HttpAuth {
     }
 
     async fn request(&self, path: &str, fields: &[(&str, &str)]) -> Result<Reply, StoreError> {
-        let (base, fields) = (
-            self.settings.url.as_ref().map_or("", |url| url.base()),
-            form(fields),
-        );
+        let base = self.settings.url.as_ref().map_or("", |url| url.base());
+        let fields = form(fields);
         let (mut request, body) = match self.settings.method {
             HttpAuthMethod::Post => (
                 Request::post(format!("{base}/{path}")).header(header::CONTENT_TYPE, FORM),

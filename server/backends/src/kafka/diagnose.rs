@@ -54,7 +54,8 @@ async fn check_brokers(kafka: &Arc<Kafka>) -> Vec<Finding> {
             }
         },
     };
-    let (asked, begun) = (kafka.clone(), Instant::now());
+    let asked = kafka.clone();
+    let begun = Instant::now();
     // The metadata request blocks its thread.
     let answer = tokio::task::spawn_blocking(move || {
         loop {

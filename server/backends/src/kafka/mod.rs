@@ -185,7 +185,8 @@ impl Kafka {
             done: false,
         };
         let window = self.window.begin(batch.len());
-        let (mut trouble, mut too_large) = (None, Vec::new());
+        let mut trouble = None;
+        let mut too_large = Vec::new();
         let one_by_one = self.one_by_one.load(Relaxed);
         for (place, event) in batch.pending() {
             let Some(name) = self.name(event.topic) else {

@@ -65,7 +65,8 @@ impl Batch {
 
     /// Builds a batch that also writes events to the outbox.
     pub fn with_events<'a>(drafts: impl Iterator<Item = &'a NewMessage>) -> Batch {
-        let (mut batch, mut packer) = (Batch::default(), Packer::default());
+        let mut batch = Batch::default();
+        let mut packer = Packer::default();
         for (draft, offset) in drafts.zip(0..) {
             packer.message(offset, draft);
             batch.push(draft);

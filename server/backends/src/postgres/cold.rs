@@ -94,7 +94,9 @@ impl Catalogue for Postgres {
         limit: usize,
     ) -> StoreFut<'a, Vec<ColdCandidate>> {
         Box::pin(async move {
-            let (after, below, limit) = (after.0 as i64, below.0 as i64, bounded(limit));
+            let after = after.0 as i64;
+            let below = below.0 as i64;
+            let limit = bounded(limit);
             let query = || sqlx::query_as(MESSAGES).bind(after).bind(below).bind(limit);
             let messages: Vec<MessageRow> = self.pool.all(query).await?;
             let mut of: (Vec<i64>, Vec<i64>) = (Vec::new(), Vec::new());
@@ -137,7 +139,8 @@ impl Catalogue for Postgres {
 
     fn clear_cold<'a>(&'a self, lease: &'a Lease, up_to: MessageId) -> StoreFut<'a, u64> {
         Box::pin(async move {
-            let (up_to, mut dropped) = (i64::try_from(up_to.0).unwrap_or(i64::MAX), 0);
+            let up_to = i64::try_from(up_to.0).unwrap_or(i64::MAX);
+            let mut dropped = 0;
             loop {
                 let oldest = self.pool.one(|| sqlx::query_as(OLDEST).bind(up_to)).await?;
                 let Some((name,)): Option<(String,)> = oldest else {
@@ -160,7 +163,9 @@ impl Catalogue for Postgres {
         Box::pin(async move {
             let sql = PARTS[usize::from(end == PageEnd::Newest)];
             let signed = |id: MessageId| i64::try_from(id.0).unwrap_or(i64::MAX);
-            let (owner, after, before) = (owner.0 as i64, signed(after), signed(before));
+            let owner = owner.0 as i64;
+            let after = signed(after);
+            let before = signed(before);
             let query = || {
                 sqlx::query_as(sql)
                     .bind(owner)
@@ -182,7 +187,8 @@ impl Catalogue for Postgres {
         Box::pin(async move {
             let sql = "SELECT owner, first, last, entries FROM cold_part
                        WHERE file = $1 AND owner > $2 ORDER BY owner LIMIT $3";
-            let (number, after) = (number as i64, after.0 as i64);
+            let number = number as i64;
+            let after = after.0 as i64;
             let query = || {
                 sqlx::query_as(sql)
                     .bind(number)

@@ -109,7 +109,8 @@ pub async fn find_primaries(options: &Options) -> Result<Vec<Session>, OpenError
     let mut attempts: FuturesUnordered<_> = (0..options.hosts.len())
         .map(|host| open(options, host))
         .collect();
-    let (mut primaries, mut failures) = (Vec::new(), Vec::new());
+    let mut primaries = Vec::new();
+    let mut failures = Vec::new();
     let mut deadline = Instant::now() + options.connect_timeout + GRACE;
     while let Ok(Some(attempt)) = timeout_at(deadline, attempts.next()).await {
         match attempt {
@@ -144,7 +145,8 @@ pub async fn find_primaries(options: &Options) -> Result<Vec<Session>, OpenError
 
 /// Connects to one host, whatever its role.
 pub async fn open(options: &Options, host: usize) -> Result<Session, OpenError> {
-    let (named, limit) = (&options.context, options.connect_timeout);
+    let named = &options.context;
+    let limit = options.connect_timeout;
     let connecting = async {
         let failed = |error| OpenError::of(error, named);
         let mut connection = options.hosts[host].connect().await.map_err(failed)?;

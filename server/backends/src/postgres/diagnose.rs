@@ -75,7 +75,8 @@ async fn run_checks(
     options: &Options,
     connected: Duration,
 ) -> Result<Vec<Finding>, sqlx::Error> {
-    let (connection, place) = (&mut session.connection, &options.context.place);
+    let connection = &mut session.connection;
+    let place = &options.context.place;
     let (version, tls): (String, bool) = sqlx::query_as(
         "SELECT current_setting('server_version'),
              coalesce((SELECT ssl FROM pg_stat_ssl WHERE pid = pg_backend_pid()), false)",

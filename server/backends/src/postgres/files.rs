@@ -43,7 +43,8 @@ impl Files for Postgres {
                            (extract(epoch FROM awaited_until) * 1000)::bigint,
                            (extract(epoch FROM expires) * 1000)::bigint, stored, blob
                        FROM file WHERE name > $1 AND ($2::bigint IS NULL OR owner = $2) ORDER BY name LIMIT $3";
-            let (owner, limit) = (owner.map(|owner| owner.0 as i64), bounded(limit));
+            let owner = owner.map(|owner| owner.0 as i64);
+            let limit = bounded(limit);
             let query = || sqlx::query_as(sql).bind(after).bind(owner).bind(limit);
             let rows: Vec<FileRow> = self.pool.all(query).await?;
             Ok(rows.into_iter().map(file).collect())
@@ -61,7 +62,9 @@ impl Files for Postgres {
                        WHERE owner = $1
                        AND created >= 'epoch'::timestamptz + $2::bigint * interval '1 millisecond'
                        ORDER BY created, size LIMIT $3";
-            let (owner, since, limit) = (owner.0 as i64, since as i64, bounded(limit));
+            let owner = owner.0 as i64;
+            let since = since as i64;
+            let limit = bounded(limit);
             let query = || sqlx::query_as(sql).bind(owner).bind(since).bind(limit);
             let rows: Vec<(i64, i64)> = self.pool.all(query).await?;
             Ok(rows
@@ -79,7 +82,8 @@ impl Files for Postgres {
                        UNION SELECT name FROM file WHERE NOT stored AND awaited_until <= (SELECT now FROM at)
                        UNION SELECT name FROM file WHERE owner IS NULL
                        ORDER BY name LIMIT $2";
-            let (now, limit) = (now as i64, bounded(limit));
+            let now = now as i64;
+            let limit = bounded(limit);
             let rows: Vec<(String,)> = self
                 .pool
                 .all(|| sqlx::query_as(sql).bind(now).bind(limit))

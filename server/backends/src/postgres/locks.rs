@@ -37,10 +37,8 @@ impl LockTable {
 
     /// Returns the problem and advice, or `None` if the lock table is large enough.
     pub fn shortage(&self) -> Option<(String, String)> {
-        let (room, wanted) = (
-            self.locks_per_connection * self.connections,
-            self.partitions * LOCKS_PER_PARTITION * CONCURRENT_DELETERS,
-        );
+        let room = self.locks_per_connection * self.connections;
+        let wanted = self.partitions * LOCKS_PER_PARTITION * CONCURRENT_DELETERS;
         if wanted * 2 <= room {
             return None;
         }

@@ -42,7 +42,8 @@ pub struct Maintenance {
 impl Maintenance {
     /// Starts the tasks. `due` is notified when there are acknowledgements to write.
     pub fn start(pool: Arc<Pool>, write_state: Arc<WriteState>, due: Arc<Notify>) -> Maintenance {
-        let (mut tasks, closing) = (JoinSet::new(), watch::Sender::new(false));
+        let mut tasks = JoinSet::new();
+        let closing = watch::Sender::new(false);
         tasks.spawn(write_acks(
             pool.clone(),
             write_state,

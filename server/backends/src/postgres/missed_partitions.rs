@@ -38,7 +38,8 @@ const VALIDATION_TIMEOUT: Duration = Duration::from_secs(60 * 60);
 /// Turns `rest` into a bounded partition and returns its name. Returns `None` if `rest` is empty or
 /// another node is converting it.
 pub async fn convert_rest(pool: &Pool) -> Result<Option<String>, StoreError> {
-    let (limit, named) = (pool.options.statement_timeout, pool.context());
+    let limit = pool.options.statement_timeout;
+    let named = pool.context();
     let mut taken = pool.acquire().await?;
     let making = convert_under_lock(&mut taken.connection, limit);
     let error = match pool

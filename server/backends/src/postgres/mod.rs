@@ -217,10 +217,8 @@ impl Postgres {
 async fn open_primary(
     options: &Arc<Options>,
 ) -> Result<(Arc<Primary>, primary::Monitors), OpenError> {
-    let (named, state) = (
-        &options.context,
-        State::load(options).map_err(OpenError::Permanent)?,
-    );
+    let named = &options.context;
+    let state = State::load(options).map_err(OpenError::Permanent)?;
     let mut session = history::find_acceptable(options, &state)
         .await?
         .map_err(OpenError::Unavailable)?;

@@ -127,7 +127,8 @@ impl Postgres {
         name: &str,
         lease: &Lease,
     ) -> Result<u64, StoreError> {
-        let (job, epoch) = (lease.job.name(), lease.epoch as i64);
+        let job = lease.job.name();
+        let epoch = lease.epoch as i64;
         let loosen = "SELECT meerkat_loosen_part($1, $2, $3)";
         self.pool
             .one::<(i64,)>(|| sqlx::query_as(loosen).bind(name).bind(job).bind(epoch))

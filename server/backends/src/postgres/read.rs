@@ -223,7 +223,8 @@ impl OfflineQueue for Postgres {
         limit: usize,
     ) -> StoreFut<'a, Vec<StoredMessage>> {
         Box::pin(async move {
-            let (mut attempt, mut after) = (1, after);
+            let mut attempt = 1;
+            let mut after = after;
             loop {
                 let reading = self.write_state.begin(owner);
                 let taken = reading.acknowledged().clone();
@@ -423,7 +424,8 @@ impl Postgres {
         taken: &BTreeSet<MessageId>,
     ) -> Result<Vec<SavedRow>, StoreError> {
         let taken: Vec<i64> = taken.range(after..).map(|id| id.0 as i64).collect();
-        let (owner, mut after) = (owner.0 as i64, after.0 as i64);
+        let owner = owner.0 as i64;
+        let mut after = after.0 as i64;
         let range = format!(
             "SELECT min(id), max(id) FROM (SELECT id FROM waiting WHERE {WAITS} ORDER BY id LIMIT $3) AS next"
         );

@@ -46,7 +46,8 @@ pub fn item(row: ItemRow, named: &ErrorContext) -> Result<RosterItem, StoreError
         "both" => Subscription::Both,
         _ => Subscription::None,
     };
-    let (contact, request) = (contact(&jid, named)?, request.map(Bytes::from));
+    let contact = contact(&jid, named)?;
+    let request = request.map(Bytes::from);
     Ok(RosterItem {
         contact,
         name,

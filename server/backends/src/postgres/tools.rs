@@ -54,7 +54,8 @@ pub async fn status(options: &Options) -> Result<DatabaseStatus, StoreError> {
             .await
             .map_err(error)?,
     };
-    let (mut servers, mut new_since) = (Vec::new(), None);
+    let mut servers = Vec::new();
+    let mut new_since = None;
     if schema.prepared > RELEASED {
         servers = upgrade::servers(&mut connection).await.map_err(error)?;
     }

@@ -68,7 +68,8 @@ impl Postgres {
         newest: i64,
         verified: &mut ArchiveCheckReport,
     ) -> Result<(), StoreError> {
-        let (mut last, mut latest) = (-1, 0);
+        let mut last = -1;
+        let mut latest = 0;
         let mut alone = Vec::new();
         loop {
             let query = || {
@@ -119,7 +120,9 @@ impl Postgres {
         newest: i64,
         verified: &mut ArchiveCheckReport,
     ) -> Result<u64, StoreError> {
-        let (mut owner, mut id, mut count) = (0, 0, 0);
+        let mut owner = 0;
+        let mut id = 0;
+        let mut count = 0;
         loop {
             let query = || {
                 sqlx::query_as(sql)

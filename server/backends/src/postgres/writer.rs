@@ -102,14 +102,12 @@ impl Writer {
         jobs: mpsc::Receiver<Job>,
         write_state: Arc<WriteState>,
     ) -> Writer {
-        let (commit, connection) = (
-            Commit {
-                boot,
-                slot: 0,
-                number: 0,
-            },
-            Some(connection),
-        );
+        let commit = Commit {
+            boot,
+            slot: 0,
+            number: 0,
+        };
+        let connection = Some(connection);
         Writer {
             primary,
             commit,
@@ -165,7 +163,9 @@ impl Writer {
     }
 
     fn gather(&mut self, first: Job) -> Vec<SaveRequest> {
-        let (mut savings, mut rows, mut bytes) = (Vec::new(), 0, 0);
+        let mut savings = Vec::new();
+        let mut rows = 0;
+        let mut bytes = 0;
         let mut next = Some(first);
         while let Some(job) = next {
             match job {
@@ -195,7 +195,8 @@ impl Writer {
     /// Commits the saves atomically and sends each caller its result.
     async fn commit(&mut self, mut savings: Vec<SaveRequest>) {
         self.refuse_unadmitted(&mut savings);
-        let (begun, mut attempts) = (Instant::now(), 0);
+        let begun = Instant::now();
+        let mut attempts = 0;
         let error = loop {
             if savings.is_empty() {
                 return;
@@ -299,7 +300,9 @@ impl Writer {
         backend: Backend,
     ) -> Attempt {
         self.commit.number += 1;
-        let (primary, commit, sent) = (&*self.primary, self.commit, Instant::now());
+        let primary = &*self.primary;
+        let commit = self.commit;
+        let sent = Instant::now();
         let options = &primary.options;
         let guard = Guard {
             deadline: primary.database_time() + ARRIVAL_MILLIS,
@@ -324,7 +327,8 @@ impl Writer {
             }
             Err(error) => error,
         };
-        let (meaning, described) = (classify(&error), options.context.error(&error));
+        let meaning = classify(&error);
+        let described = options.context.error(&error);
         self.connection = meaning.keeps_connection().then_some((connection, backend));
         if let Some(rooms) = fenced_rooms(&error) {
             return Attempt::Fenced(rooms);
@@ -372,7 +376,8 @@ impl Writer {
         begun: Instant,
     ) {
         self.fail(&error, begun);
-        let (primary, mut resolvers) = (self.primary.clone(), Vec::new());
+        let primary = self.primary.clone();
+        let mut resolvers = Vec::new();
         primary.options.context.watch.in_doubt();
         tracing::error!(messages = batch.len(), %error, "the outcome of a commit is unknown");
         for saving in savings {
@@ -416,7 +421,8 @@ impl Writer {
         let options = &self.primary.options;
         let ids = saved.first as u64..saved.first as u64 + batch.len() as u64;
         if !batch.is_empty() {
-            let (watch, took) = (&options.context.watch, begun.elapsed());
+            let watch = &options.context.watch;
+            let took = begun.elapsed();
             watch.committed(batch.len(), took);
             watch.operation_finished(Operation::PostgresSave, took, true);
             watch.batched(Plugin::Postgres, batch.len());

@@ -120,8 +120,10 @@ impl Link {
     ) -> Result<Link, RedisError> {
         let mut first = first;
         let ranges: Vec<Vec<Value>> = cmd("CLUSTER").arg("SLOTS").query_async(&mut first).await?;
-        let (mut slots, mut places, mut servers, mut ids) =
-            (Vec::new(), Vec::new(), Vec::new(), Vec::new());
+        let mut slots = Vec::new();
+        let mut places = Vec::new();
+        let mut servers = Vec::new();
+        let mut ids = Vec::new();
         for range in ranges {
             let Some((from, to, host, port)) = parse_range(&range, &seed.0) else {
                 return Err(failure("invalid reply to CLUSTER SLOTS"));
@@ -290,7 +292,9 @@ fn parse_range(range: &[Value], seed: &str) -> Option<(u16, u16, String, u16)> {
     let host = host
         .filter(|host| !host.is_empty())
         .unwrap_or_else(|| seed.to_owned());
-    let (from, to, port) = (number(from)?, number(to)?, number(port)?);
+    let from = number(from)?;
+    let to = number(to)?;
+    let port = number(port)?;
     (from <= to && to < SLOTS).then_some((from, to, host, port))
 }
 

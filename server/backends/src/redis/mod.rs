@@ -384,7 +384,9 @@ impl Cache for Redis {
 
 /// Connects, pings and reconnects until the cache is dropped.
 async fn maintain_connection(redis: Weak<Redis>) {
-    let (mut retry, mut told, mut silent_since) = (MIN_RETRY_DELAY, false, None);
+    let mut retry = MIN_RETRY_DELAY;
+    let mut told = false;
+    let mut silent_since = None;
     while let Some(redis) = redis.upgrade() {
         let Some(link) = redis.link.load_full() else {
             let watch: Arc<dyn StoreObserver> = redis.options.watch.clone();

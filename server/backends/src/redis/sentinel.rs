@@ -55,7 +55,8 @@ impl Sentinels {
 
     /// Returns the address of the current primary. The error lists each Sentinel's failure.
     pub async fn primary(&mut self) -> Result<Address, String> {
-        let (mut views, mut failures) = (Vec::new(), Vec::new());
+        let mut views = Vec::new();
+        let mut failures = Vec::new();
         for view in self.views().await {
             match view {
                 Ok(view) => views.push(view),
@@ -77,7 +78,9 @@ impl Sentinels {
 
     /// Queries all Sentinels at once.
     pub async fn views(&mut self) -> Vec<Result<Primary, String>> {
-        let (url, authority, name) = (&self.url, self.authority.as_deref(), self.name.as_str());
+        let url = &self.url;
+        let authority = self.authority.as_deref();
+        let name = self.name.as_str();
         let mut queries = Vec::new();
         for ((host, port), kept) in url.servers.iter().zip(&mut self.connections) {
             queries.push(async move {

@@ -39,7 +39,8 @@ impl S3 {
         if let Some(base) = base {
             return Ok(format!("{base}/{key}"));
         }
-        let (bucket, region) = (&self.options.bucket, &self.options.region);
+        let bucket = &self.options.bucket;
+        let region = &self.options.region;
         let amazon = format!("https://s3.{region}.amazonaws.com");
         let endpoint = self
             .options
@@ -182,7 +183,8 @@ impl DirectUploads for S3 {
                 .metadata_directive(MetadataDirective::Replace)
                 .set_content_type(shown.media_type.clone())
                 .content_disposition(&shown.disposition);
-            let (wait, begun) = (self.options.wait * COPY_WAITS, Instant::now());
+            let wait = self.options.wait * COPY_WAITS;
+            let begun = Instant::now();
             match self
                 .request_with_timeout(wait, Operation::S3Copy, begun, Box::pin(copy.send()))
                 .await

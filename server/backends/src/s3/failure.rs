@@ -114,7 +114,8 @@ impl ErrorContext {
     }
 
     fn refusal(&self, doing: &str, status: u16, code: &str, said: &str) -> StoreError {
-        let (bucket, region) = (&self.bucket, &self.region);
+        let bucket = &self.bucket;
+        let region = &self.region;
         if let Some(why) = self.rejected_chain(status, code) {
             return self.unavailable(doing, &why);
         }

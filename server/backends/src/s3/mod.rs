@@ -227,7 +227,8 @@ impl S3 {
             Err(failure) if failure.is_missing() => return Ok(None),
             Err(failure) => return Err(failure.error),
         };
-        let (left, wait) = (range.end - range.start, self.options.wait);
+        let left = range.end - range.start;
+        let wait = self.options.wait;
         let parts = stream::try_unfold((object.body, left), move |(mut body, left)| async move {
             if left == 0 {
                 return Ok(None);
@@ -355,7 +356,8 @@ impl BlobStore for S3 {
         Box::pin(self.health.or_probe(|| async {
             let list = self.client.list_objects_v2().bucket(&self.options.bucket);
             let list = list.prefix(&self.options.prefix).max_keys(1);
-            let (wait, begun) = (self.options.wait.min(health::PROBE_TIMEOUT), Instant::now());
+            let wait = self.options.wait.min(health::PROBE_TIMEOUT);
+            let begun = Instant::now();
             let listed = self
                 .request_with_timeout(wait, Operation::S3List, begun, Box::pin(list.send()))
                 .await;

@@ -84,7 +84,8 @@ impl Pump {
         match self.left {
             0 => PumpOutcome::Complete,
             left => {
-                let (came, size) = (self.size - left, self.size);
+                let came = self.size - left;
+                let size = self.size;
                 self.broken(format!("received {came} of {size} bytes"))
                     .await
             }

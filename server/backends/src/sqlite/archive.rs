@@ -343,10 +343,8 @@ impl Sqlite {
             .bind(i64::from(filter.sent))
             .bind(bounds.limit);
         if let Some(text) = text {
-            let (peer, ids) = (
-                filter.with.map(|peer| peer.0 as i64),
-                filter.ids.as_deref().map(json),
-            );
+            let peer = filter.with.map(|peer| peer.0 as i64);
+            let ids = filter.ids.as_deref().map(json);
             return self.all(query.bind(text).bind(peer).bind(ids)).await;
         }
         if let Some(ids) = &filter.ids {

@@ -120,7 +120,8 @@ impl Catalogue for Sqlite {
                         peer: RemoteJidHash(peer as u64),
                     });
                 }
-                let (id, time) = (MessageId(id as u64), millis(&time, &self.context)?);
+                let id = MessageId(id as u64);
+                let time = millis(&time, &self.context)?;
                 candidates.push(ColdCandidate {
                     id,
                     time,
@@ -134,7 +135,8 @@ impl Catalogue for Sqlite {
 
     fn clear_cold<'a>(&'a self, lease: &'a Lease, up_to: MessageId) -> StoreFut<'a, u64> {
         Box::pin(async move {
-            let (mut after, mut cleared) = (MessageId(0), 0);
+            let mut after = MessageId(0);
+            let mut cleared = 0;
             loop {
                 self.leases.check(lease)?;
                 match self
@@ -166,7 +168,9 @@ impl Catalogue for Sqlite {
         Box::pin(async move {
             let sql = PARTS[usize::from(end == PageEnd::Newest)];
             let signed = |id: MessageId| i64::try_from(id.0).unwrap_or(i64::MAX);
-            let (owner, after, before) = (owner.0 as i64, signed(after), signed(before));
+            let owner = owner.0 as i64;
+            let after = signed(after);
+            let before = signed(before);
             let query = sqlx::query_as(sql)
                 .bind(owner)
                 .bind(after)
@@ -186,7 +190,8 @@ impl Catalogue for Sqlite {
         Box::pin(async move {
             let sql = "SELECT owner, first, last, entries FROM cold_part
                        WHERE file = ?1 AND owner > ?2 ORDER BY owner LIMIT ?3";
-            let (number, after) = (number as i64, after.0 as i64);
+            let number = number as i64;
+            let after = after.0 as i64;
             let query = sqlx::query_as(sql)
                 .bind(number)
                 .bind(after)

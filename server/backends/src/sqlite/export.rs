@@ -290,14 +290,12 @@ impl Export {
         for (owner, id, waits, archived, sent, peer) in rows {
             let account = AccountNumber(owner as u64);
             if accounts.contains(&account) {
-                let (role, peer) = (
-                    Role {
-                        waits,
-                        archived,
-                        sent,
-                    },
-                    RemoteJidHash(peer as u64),
-                );
+                let role = Role {
+                    waits,
+                    archived,
+                    sent,
+                };
+                let peer = RemoteJidHash(peer as u64);
                 entries
                     .entry(MessageId(id as u64))
                     .or_default()

@@ -172,7 +172,8 @@ impl Maintenance {
         } else if self.text_is_due(write_state.lock().tail()) {
             self.fill_text(connection, write_state).await?;
         }
-        let (time, rows) = (start.elapsed(), self.slice_rows);
+        let time = start.elapsed();
+        let rows = self.slice_rows;
         let rows = if time > SLICE_TIME {
             rows / 2
         } else if time < SLICE_TIME / 2 {

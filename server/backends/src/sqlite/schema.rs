@@ -230,7 +230,8 @@ async fn is_new_for(
     connection: &mut SqliteConnection,
     time: Duration,
 ) -> Result<bool, sqlx::Error> {
-    let (now, since) = (super::writer::time(), new_since(connection).await?);
+    let now = super::writer::time();
+    let since = new_since(connection).await?;
     Ok(since.is_some_and(|since| u128::from(now.saturating_sub(since)) >= time.as_millis()))
 }
 

@@ -38,7 +38,8 @@ impl Sqlite {
             .one(sqlx::query_as(PROGRESS))
             .await?
             .map_or(0, |row: (i64, Vec<u8>)| row.0);
-        let (mut last, mut newest) = (0, 0);
+        let mut last = 0;
+        let mut newest = 0;
         loop {
             let error = |error: sqlx::Error| self.context.error(&error);
             let mut reader = self.readers.get().await.map_err(error)?;
@@ -112,7 +113,8 @@ impl Sqlite {
         counted: i64,
         verified: &mut ArchiveCheckReport,
     ) -> Result<(), StoreError> {
-        let (mut owner, mut id) = (0, 0);
+        let mut owner = 0;
+        let mut id = 0;
         loop {
             let part = sqlx::query_as(statement)
                 .bind(owner)

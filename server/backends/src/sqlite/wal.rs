@@ -135,7 +135,8 @@ impl Wal {
                 .await
                 .map(drop);
         }
-        let (options, kept) = (options.clone(), self.connection.take());
+        let options = options.clone();
+        let kept = self.connection.take();
         self.checkpoint = Some(tokio::spawn(async move {
             let mut connection = match kept {
                 Some(connection) => connection,

@@ -198,7 +198,8 @@ impl Check<'_> {
             .map(|listener| (listener.ip, listener.port))
             .enumerate();
         // The default s2s and component listeners are skipped at startup if their port is in use.
-        let (listen, default) = (&config.listen, crate::Listen::default());
+        let listen = &config.listen;
+        let default = crate::Listen::default();
         let s2s = listen
             .s2s
             .iter()

@@ -9,11 +9,9 @@ const S3_OBJECT_BYTES: u64 = 5 << 30;
 
 impl Check<'_> {
     pub(super) fn s3(&mut self, config: &Config) {
-        let (s3, upload, cold) = (
-            &config.storage.s3,
-            &config.modules.upload,
-            &config.modules.mam.cold,
-        );
+        let s3 = &config.storage.s3;
+        let upload = &config.modules.upload;
+        let cold = &config.modules.mam.cold;
         let has_uploads = upload.store == UploadStore::S3;
         let is_used = has_uploads || cold.store == Some(ColdStore::S3);
         if !is_used && s3.bucket.is_none() {
@@ -39,7 +37,8 @@ impl Check<'_> {
                 ConfigErrorKind::RequiredBy { by },
             );
         }
-        let (access_key, secret_key) = ("storage.s3.access_key", "storage.s3.secret_key");
+        let access_key = "storage.s3.access_key";
+        let secret_key = "storage.s3.secret_key";
         match (
             is_set(s3.access_key.as_deref()),
             is_set(s3.secret_key.as_ref().map(Secret::reveal)),

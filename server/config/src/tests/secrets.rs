@@ -44,7 +44,8 @@ fn secrets_are_masked_in_output() {
 
 #[test]
 fn changed_secret_is_reported_with_both_values_masked() {
-    let (old, new) = (read("key = \"hunter2\"\n"), read("key = \"hunter3\"\n"));
+    let old = read("key = \"hunter2\"\n");
+    let new = read("key = \"hunter3\"\n");
     let changes = crate::changes::differences(&old, &new);
     assert_eq!(changes.len(), 1);
     assert_eq!(

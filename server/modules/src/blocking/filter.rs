@@ -9,7 +9,8 @@ use meerkat_router::hooks::{RoutedStanza, Verdict};
 use xmpp_core::{Element, ErrorType, Jid, Kind, Stanza, StanzaError, Type, ns};
 
 pub fn outbound(account: &AccountInfo, routed: &RoutedStanza, router: &Router) -> Verdict {
-    let (stanza, session) = (&routed.stanza, routed.session());
+    let stanza = &routed.stanza;
+    let session = routed.session();
     let Some(to) = stanza.to.as_ref().filter(|to| !is_server(to, router)) else {
         return Verdict::Pass;
     };

@@ -20,7 +20,9 @@ pub async fn get(account: &AccountInfo, iq: &Iq<'_>, router: &Arc<Router>) -> Iq
     }
     let blocked = router.store.blocked(account.number).await;
     if let Some(session) = iq.session {
-        let (session, router, owner) = (session.clone(), router.clone(), account.number);
+        let session = session.clone();
+        let router = router.clone();
+        let owner = account.number;
         let told = blocked.clone().unwrap_or_default();
         iq.then(async move { catch_up(&session, &router, owner, told).await });
     }

@@ -58,7 +58,8 @@ impl Reports {
         config: &Config,
         router: &Arc<Router>,
     ) {
-        let (settings, now) = (&config.modules.blocking, router.now());
+        let settings = &config.modules.blocking;
+        let now = router.now();
         let limit = settings.reports_per_account as usize;
         let items = block
             .elements()

@@ -293,14 +293,11 @@ impl Announcement {
     }
 
     fn from_hash(hash: &Element) -> Option<Announcement> {
-        let (name, ver) = (
-            hash.attribute("algo")?,
-            Some(hash.content().trim().to_owned()).filter(|ver| ver.len() <= VER_MAX_BYTES)?,
-        );
-        let (hash, node) = (
-            Some(HashFunction::HashSet(hash_set::algorithm(name)?)),
-            format!("{}#{name}.{ver}", ns::CAPS_2),
-        );
+        let name = hash.attribute("algo")?;
+        let ver =
+            Some(hash.content().trim().to_owned()).filter(|ver| ver.len() <= VER_MAX_BYTES)?;
+        let hash = Some(HashFunction::HashSet(hash_set::algorithm(name)?));
+        let node = format!("{}#{name}.{ver}", ns::CAPS_2);
         Some(Announcement {
             hash,
             ver,
@@ -312,11 +309,9 @@ impl Announcement {
     /// Parses a XEP-0115 element. Returns `None` for the format before version 1.4, which cannot be
     /// verified (section 10).
     fn from_ver(c: &Element, jid: &Jid) -> Option<Announcement> {
-        let (name, node, ver) = (
-            c.attribute("hash")?,
-            c.attribute("node")?,
-            c.attribute("ver")?,
-        );
+        let name = c.attribute("hash")?;
+        let node = c.attribute("node")?;
+        let ver = c.attribute("ver")?;
         if name.len() > VER_MAX_BYTES || ver.len() > VER_MAX_BYTES || node.len() > NODE_MAX_BYTES {
             return None;
         }
@@ -415,7 +410,8 @@ impl CapsResolver {
             }
             None => {
                 asking.insert(announced.key.clone(), PendingAnnouncers::default());
-                let (this, router) = (self.clone(), router.clone());
+                let this = self.clone();
+                let router = router.clone();
                 tokio::spawn(async move {
                     this.resolve(announcer, &announced, &router).await;
                     this.process_postponed(most, &router);
@@ -426,7 +422,8 @@ impl CapsResolver {
 
     /// Resolves a hash, and then runs the hooks for all entities that announced it.
     async fn resolve(&self, first: Announcer, announced: &Announcement, router: &Arc<Router>) {
-        let (mut info, mut asked) = (self.load_stored(announced, router).await, vec![first]);
+        let mut info = self.load_stored(announced, router).await;
+        let mut asked = vec![first];
         let waiting = loop {
             if let (None, Some(announcer)) = (&info, asked.last()) {
                 info = self.query_and_verify(announcer, announced, router).await;

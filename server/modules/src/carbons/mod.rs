@@ -182,7 +182,8 @@ impl Carbons {
     /// Hashes the identity of a message. The recipient's resource is ignored, because a message to
     /// a bare JID may be answered from a full JID.
     fn key(&self, sender: &Option<Jid>, recipient: &Option<Jid>, id: Option<&str>) -> Option<u64> {
-        let (sender, recipient) = (sender.as_ref()?, recipient.as_ref()?);
+        let sender = sender.as_ref()?;
+        let recipient = recipient.as_ref()?;
         Some(
             self.hasher
                 .hash_one((sender.as_str(), recipient.bare_str(), id?)),

@@ -167,7 +167,8 @@ impl OnSession for FederatedPresence {
     ) -> Answer<'a, ()> {
         Answer::later(async move {
             for LostSession { entry, .. } in gone {
-                let (from, account) = (&entry.jid, entry.jid.bare());
+                let from = &entry.jid;
+                let account = entry.jid.bare();
                 if entry.presence == Presence::None
                     || router.cluster.owner_node(&account) != router.node()
                 {
@@ -208,7 +209,8 @@ impl FederatedPresence {
     }
 
     async fn handle_route_event(self, pair: Pair, event: RouteEvent, router: Arc<Router>) {
-        let (began, ids) = (Instant::now(), self.seen.lock().sessions(&pair));
+        let began = Instant::now();
+        let ids = self.seen.lock().sessions(&pair);
         let sessions = || ids.iter().filter_map(|id| router.sessions.find(*id));
         if event == RouteEvent::Lost {
             return sessions()

@@ -214,7 +214,8 @@ impl Conversations<'_> {
         summary: Summary,
         is_wanted: impl Fn(&BareJid) -> bool,
     ) -> Result<Vec<Conversation>, StoreError> {
-        let (store, own) = (&*self.router.store, self.account.number);
+        let store = &*self.router.store;
+        let own = self.account.number;
         let settings: BTreeMap<_, _> = store
             .items(own, CONVERSATION_SETTINGS)
             .await?
@@ -253,7 +254,8 @@ impl Conversations<'_> {
     /// Updates and returns the summary. Returns `None` if there are more new messages than one
     /// request may read.
     async fn summary(&self) -> Result<Option<Summary>, StoreError> {
-        let (store, own) = (&self.router.store, self.account.number);
+        let store = &self.router.store;
+        let own = self.account.number;
         let mut summary: Summary = store
             .item(own, SUMMARY, "")
             .await?
@@ -391,7 +393,9 @@ impl Conversations<'_> {
             pages,
             read_to,
         } = tail;
-        let (mut events, mut replay, mut is_complete) = (Vec::new(), Replay::default(), false);
+        let mut events = Vec::new();
+        let mut replay = Replay::default();
+        let mut is_complete = false;
         for &limit in pages {
             let page = self
                 .router

@@ -153,7 +153,8 @@ async fn change(
     conversations: &Conversations<'_>,
     boxes: &[&str],
 ) -> IqResult {
-    let (router, now) = (conversations.router, conversations.router.now());
+    let router = conversations.router;
+    let now = conversations.router.now();
     iq.query
         .elements()
         .next()

@@ -79,7 +79,8 @@ impl Rooms {
         let (Some(from), Some(to)) = (&stanza.from, &stanza.to) else {
             return Handled::Now;
         };
-        let (room, is_for_service) = (to.bare(), to.local().is_none());
+        let room = to.bare();
+        let is_for_service = to.local().is_none();
         let seat = routed
             .session()
             .map_or_else(|| seat_for_jid(from, router), |session| Seat::of(session));
@@ -220,7 +221,8 @@ impl Rooms {
         let Some(query) = stanza.payload.first().map(|child| child.element()) else {
             return router.reply(&routed, Err(StanzaError::bad_request())).await;
         };
-        let (asker, is_set) = (seat.jid.clone(), stanza.type_ == Type::Set);
+        let asker = seat.jid.clone();
+        let is_set = stanza.type_ == Type::Set;
         let outcome = match room.local() {
             None if query.ns() == ns::PING => Ok(Reply::Done),
             None if is_light(&room) => {

@@ -210,7 +210,8 @@ async fn block(owner: AccountNumber, query: &Element, router: &Router) -> Outcom
         .into_iter()
         .chain(denied)
         .map(|(key, is_denied)| {
-            let (collection, key) = (BLOCKED.to_owned(), key.clone());
+            let collection = BLOCKED.to_owned();
+            let key = key.clone();
             match is_denied {
                 true => Write::SetItem {
                     owner,

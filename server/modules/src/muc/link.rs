@@ -84,7 +84,8 @@ impl<T: EstimateSize> Link<T> {
     /// items stay queued.
     pub fn flush(&mut self, mut send: impl FnMut(NodeId, Slice<T>) -> Option<Slice<T>>) {
         while !self.unsent.is_empty() {
-            let (mut content, mut bytes) = (Vec::new(), 0);
+            let mut content = Vec::new();
+            let mut bytes = 0;
             while bytes < SLICE_BYTES
                 && let Some(item) = self.unsent.pop_front()
             {

@@ -26,7 +26,8 @@ const LOAD_ROOMS_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Notifies every room and replica when a node joins, leaves or starts draining.
 pub async fn watch_cluster(rooms: Weak<Rooms>, router: Weak<Router>) {
-    let (mut known, mut leader_heard) = (None, Instant::now());
+    let mut known = None;
+    let mut leader_heard = Instant::now();
     while let Some((rooms, router)) = rooms.upgrade().zip(router.upgrade()) {
         let cluster = &router.cluster;
         let boots: Vec<_> = cluster

@@ -51,7 +51,8 @@ impl OnSession for Rooms {
     }
 
     fn on_transfer_out(&self, session: &Session) -> Option<String> {
-        let (mut all, mut room_left) = (Vec::new(), MAX_TRANSFER_BYTES);
+        let mut all = Vec::new();
+        let mut room_left = MAX_TRANSFER_BYTES;
         self.each_replica(session, |replica| {
             all.extend(replica.transfer_out(session, &mut room_left))
         });

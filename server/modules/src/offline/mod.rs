@@ -67,7 +67,8 @@ impl OnReceived for Offline {
         else {
             return Answer::Now(Verdict::Pass);
         };
-        let (number, jid) = (recipient.number, recipient.jid.clone());
+        let number = recipient.number;
+        let jid = recipient.jid.clone();
         routed.owner(number).role.waits = true;
         let entries = router.cluster.find(&jid);
         let addressed =

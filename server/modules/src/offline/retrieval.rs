@@ -54,7 +54,8 @@ impl AnswerIq for DiscoNode {
 async fn disco(iq: &Iq<'_>, router: &Arc<Router>) -> IqResult {
     iq.require_get()?;
     let mut retrieval = Retrieval::open(iq, None, router).await?;
-    let (mut count, mut headers) = (0, Vec::new());
+    let mut count = 0;
+    let mut headers = Vec::new();
     while let Some(page) = retrieval.next_page().await? {
         count += page.len();
         let header = |OfflineMessage { node, stanza, .. }| {

@@ -288,10 +288,8 @@ async fn next_available_session_gets_backlog_of_replaced_session() {
     romeo
         .send(&format!("<message to='{JULIET}'><body>x</body></message>"))
         .await;
-    let (first, mut next) = (
-        server.bind(BALCONY).await,
-        server.bind("juliet@example.com/phone").await,
-    );
+    let first = server.bind(BALCONY).await;
+    let mut next = server.bind("juliet@example.com/phone").await;
     first.send("<presence/>").await;
     server
         .store

@@ -115,7 +115,8 @@ async fn available(
         }
     }
     let before = session.presence().map(|presence| presence.priority);
-    let (was, is) = (before.map_or(Presence::None, class), class(priority));
+    let was = before.map_or(Presence::None, class);
+    let is = class(priority);
     // Buffer live messages from the moment the session table marks the session as `Willing`, so
     // that they are delivered after the offline messages.
     let backlog = is == Presence::Willing && was != is && session.begin_backlog();

@@ -512,7 +512,8 @@ async fn large_roster_does_not_overflow_mailbox() {
         contacts.last().expect("one").send("<presence/>").await;
     }
     let romeo = server.bind(ORCHARD).await;
-    let (session, router) = (romeo.session.clone(), server.router.clone());
+    let session = romeo.session.clone();
+    let router = server.router.clone();
     let submitted = tokio::spawn(async move {
         let presence =
             xmpp_core::Stanza::presence(xmpp_core::Type::None).with_from(session.jid.clone());

@@ -130,7 +130,8 @@ impl Field {
     }
 
     fn normalize(self, mut values: Vec<String>, limits: &Limits) -> Option<String> {
-        let (text, syntax) = (values.join("\n"), self.definition().0);
+        let text = values.join("\n");
+        let syntax = self.definition().0;
         values.retain(|value| !value.is_empty());
         match syntax {
             _ if text.len() > VALUE_BYTES => None,

@@ -60,7 +60,8 @@ impl Pubsub {
     /// Removes a deleted account from other PubSub nodes; its PEP nodes are deleted with its row.
     /// Nodes of the service are kept if they have another owner. The account's bans are kept.
     async fn remove_account(self: &Arc<Self>, jid: &BareJid, router: &Arc<Router>) -> Done {
-        let (store, limits) = (&*router.store, self.limits());
+        let store = &*router.store;
+        let limits = self.limits();
         let Some(account) = store.account(jid).await? else {
             return Ok(());
         };

@@ -171,7 +171,8 @@ impl Node {
         owner: Option<&'a AccountInfo>,
         store: &dyn Store,
     ) -> Result<AccessChecker<'a>, StoreError> {
-        let (stranger, mut in_groups) = (self.default_rights(), HashSet::default());
+        let stranger = self.default_rights();
+        let mut in_groups = HashSet::default();
         if let Some(owner) = owner.filter(|_| stranger.access == AccessModel::Roster) {
             let is_allowed = |group: &String| {
                 self.config

@@ -248,13 +248,12 @@ fn setting_in(bookmark: &Element) -> Option<Notify> {
 /// Returns whether `text` contains `word`, ignoring case. `Ann` does not match `planned`, but
 /// scripts without spaces need no word boundary.
 fn has_word(text: &str, word: &str) -> bool {
-    let (text, word) = (text.to_lowercase(), word.to_lowercase());
+    let text = text.to_lowercase();
+    let word = word.to_lowercase();
     let continues = |letter: char| letter.is_alphanumeric() && letter < '\u{E00}';
     text.match_indices(&word).any(|(at, _)| {
-        let (before, after) = (
-            text.get(..at).unwrap_or_default(),
-            text.get(at + word.len()..).unwrap_or_default(),
-        );
+        let before = text.get(..at).unwrap_or_default();
+        let after = text.get(at + word.len()..).unwrap_or_default();
         !before.ends_with(continues) && !after.starts_with(continues)
     })
 }

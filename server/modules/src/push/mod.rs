@@ -198,7 +198,9 @@ impl Push {
             router.metrics.limit_reached(Bound::Due);
             return self.recovery.after_overflow();
         };
-        let (push, message, router) = (self.clone(), message.clone(), router.clone());
+        let push = self.clone();
+        let message = message.clone();
+        let router = router.clone();
         tokio::spawn(async move {
             for jid in accounts.iter().filter(|jid| router.is_served(jid.domain())) {
                 match router.accounts.find(jid).get().await {

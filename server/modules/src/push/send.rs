@@ -166,7 +166,8 @@ impl Push {
         }
         let count =
             (router.store.count_queued(account.number).await? + in_rooms).max(news.messages);
-        let (content, priority) = (self.config.load().modules.push.content, news.priority());
+        let content = self.config.load().modules.push.content;
+        let priority = news.priority();
         let body = news
             .body
             .as_deref()
@@ -208,12 +209,10 @@ async fn record_outcome(
     patience: Millis,
     router: &Router,
 ) -> Result<(), RetryAfter> {
-    let (jid, service, why, now) = (
-        &account.jid,
-        &registration.service,
-        outcome.reason.as_str(),
-        router.now(),
-    );
+    let jid = &account.jid;
+    let service = &registration.service;
+    let why = outcome.reason.as_str();
+    let now = router.now();
     let is_dead = outcome.is_rejection
         && registration
             .rejected_since

@@ -329,7 +329,8 @@ impl Excerpt {
                 || child.is("mention", "urn:xmpp:mentions:0")
                 || child.is("reply", ns::REPLY)
         };
-        let (mut mentioned, mut may_mention_all) = (Vec::new(), is_encrypted);
+        let mut mentioned = Vec::new();
+        let mut may_mention_all = is_encrypted;
         for child in stanza.payload.children().filter(is_mention).take(MENTIONS) {
             let mention = child.element();
             let uri = mention

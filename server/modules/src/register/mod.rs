@@ -101,8 +101,8 @@ impl RegisterAccount for Register {
             if registrant.query.is("preauth", ns::PREAUTH) {
                 return self.preauthorize(&mut registrant).await;
             }
-            let (config, is_invited) =
-                (self.live.load_full(), registrant.state.invitation.is_some());
+            let config = self.live.load_full();
+            let is_invited = registrant.state.invitation.is_some();
             let settings = &config.modules.register;
             if !(is_invited || (settings.enabled && settings.open)) {
                 return Err(StanzaError::service_unavailable());

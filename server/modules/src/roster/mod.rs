@@ -103,7 +103,9 @@ async fn get(account: &AccountInfo, iq: &Iq<'_>, router: &Arc<Router>) -> IqResu
             ..account.roster
         };
         let news = news.unwrap_or_else(|| RosterDelta::of(Vec::new(), told));
-        let (session, router, owner) = (session.clone(), router.clone(), account.number);
+        let session = session.clone();
+        let router = router.clone();
+        let owner = account.number;
         iq.then(async move { catch_up(&session, &router, owner, news).await });
     }
     answer
@@ -310,7 +312,8 @@ async fn put_item(
     limit: u32,
     router: &Arc<Router>,
 ) -> Result<(), StoreError> {
-    let (from, to) = (account.jid.clone(), item.contact.clone());
+    let from = account.jid.clone();
+    let to = item.contact.clone();
     let effect = match (before.from(), item.subscription.from()) {
         (false, true) => Some(Effect::SendPresence { from, to }),
         (true, false) => Some(Effect::SendUnavailable { from, to }),

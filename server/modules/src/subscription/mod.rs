@@ -118,7 +118,8 @@ impl SubscriptionModule {
         {
             return Verdict::Done;
         }
-        let (sender, recipient) = (from.bare(), to.bare());
+        let sender = from.bare();
+        let recipient = to.bare();
         let whole = match encode(verb, stanza, &sender, &recipient) {
             Ok(whole) => whole,
             Err(error) => return Verdict::Refuse(error),

@@ -395,10 +395,8 @@ async fn rows_read_by_two_nodes(contacts: u32) -> usize {
                 .expect("a roster");
         }
     }
-    let (mut romeo, mut juliet) = (
-        cluster.login(0, ORCHARD).await,
-        cluster.login(1, BALCONY).await,
-    );
+    let mut romeo = cluster.login(0, ORCHARD).await;
+    let mut juliet = cluster.login(1, BALCONY).await;
     // Each node caches the other user's account first.
     for (one, other) in [(&romeo, JULIET), (&juliet, ROMEO)] {
         one.send(&format!(
@@ -475,7 +473,8 @@ async fn cached_roster_always_matches_store() {
         (chance >> 33) as usize % bound
     };
     for step in 0..300 {
-        let (own, other) = (below(names.len()), names[below(names.len())]);
+        let own = below(names.len());
+        let other = names[below(names.len())];
         if below(4) == 0 {
             server.router.refresh_account(&bare(names[own])).await;
         }

@@ -68,10 +68,8 @@ impl TestServer {
 
     /// Creates a server with the test's own hooks in addition to the modules'.
     pub async fn hooked(add: impl FnOnce(&mut ModuleRegistry)) -> TestServer {
-        let (store, cluster) = (
-            Arc::new(MemoryStore::new()),
-            Arc::new(SingleNode::new(Boot(1))),
-        );
+        let store = Arc::new(MemoryStore::new());
+        let cluster = Arc::new(SingleNode::new(Boot(1)));
         TestServer::on(
             Config::default(),
             meerkat_router::Save::Always,

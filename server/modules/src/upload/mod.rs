@@ -143,10 +143,8 @@ impl Upload {
                 .reserved_account(&owner)
                 .await
                 .map_err(|error| stanza_error(&error))?;
-            let (files_per_day, bytes_per_day) = (
-                component.upload_files_per_day,
-                component.upload_bytes_per_day,
-            );
+            let files_per_day = component.upload_files_per_day;
+            let bytes_per_day = component.upload_bytes_per_day;
             return Ok((
                 owner,
                 SlotLimits {

@@ -23,7 +23,8 @@ async fn slot_has_unguessable_put_and_get_urls() {
             let element = slot.find(name, "urn:xmpp:http:upload:0").expect(name);
             element.attribute("url").expect("a URL").to_owned()
         };
-        let (put, get) = (url("put"), url("get"));
+        let put = url("put");
+        let get = url("get");
         let path = get
             .strip_prefix("https://example.com:5443/upload/")
             .expect("an https URL when TLS is enabled");

@@ -43,10 +43,8 @@ impl Connector {
 
     async fn connect(self, url: Uri) -> io::Result<Stream> {
         let is_https = url.scheme_str() == Some("https");
-        let (host, port) = (
-            url.host().unwrap_or_default(),
-            url.port_u16().unwrap_or(if is_https { 443 } else { 80 }),
-        );
+        let host = url.host().unwrap_or_default();
+        let port = url.port_u16().unwrap_or(if is_https { 443 } else { 80 });
         if is_https && let Some(proxy) = self.proxy.proxy_for(host, port)? {
             return self.tunnel(proxy, host, port).await;
         }

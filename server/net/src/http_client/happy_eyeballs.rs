@@ -16,7 +16,8 @@ const MAX_ADDRESSES: usize = 16;
 /// Connects to `port` at the first of the addresses that responds.
 pub async fn connect(addresses: Vec<SocketAddr>, port: u16) -> io::Result<TcpStream> {
     // Section 4: the address families alternate, because one of them may be broken as a whole.
-    let (mut ordered, mut counts) = (Vec::new(), [0, 0]);
+    let mut ordered = Vec::new();
+    let mut counts = [0, 0];
     for address in addresses {
         let count = &mut counts[usize::from(address.is_ipv6())];
         ordered.push((*count, SocketAddr::new(address.ip(), port)));
@@ -41,7 +42,8 @@ where
     E: From<io::Error> + Send + 'static,
     F: Future<Output = Result<T, E>> + Send + 'static,
 {
-    let (mut attempts, mut running) = (attempts.into_iter(), JoinSet::new());
+    let mut attempts = attempts.into_iter();
+    let mut running = JoinSet::new();
     let mut failure = E::from(io::Error::other("there is no address to connect to"));
     loop {
         if let Some(attempt) = attempts.next() {

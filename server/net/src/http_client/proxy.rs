@@ -63,7 +63,8 @@ impl ProxySettings {
 
     fn is_exempt(&self, host: &str, port: u16) -> bool {
         let host = host.trim_matches(['[', ']']).trim_end_matches('.');
-        let (address, port) = (host.parse::<IpAddr>().ok(), format!(":{port}"));
+        let address = host.parse::<IpAddr>().ok();
+        let port = format!(":{port}");
         let matches = |entry: &str| match (entry, address) {
             ("*", _) => true,
             (_, Some(address)) => entry

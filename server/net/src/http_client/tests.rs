@@ -48,7 +48,8 @@ async fn a_burst_shares_one_connection_and_sees_response_headers() {
     );
     let mut burst = JoinSet::new();
     for _ in 0..40 {
-        let (client, request) = (client.clone(), Request::post(&url));
+        let client = client.clone();
+        let request = Request::post(&url);
         burst.spawn(async move {
             client
                 .exchange_with_headers(request, Bytes::new(), 100)

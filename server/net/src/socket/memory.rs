@@ -31,10 +31,8 @@ struct Direction {
 
 /// Creates the server's and the client's end of a connection. `peer` is the client's address.
 pub fn pair(peer: SocketAddr) -> (MemorySocket, MemorySocket) {
-    let (up, down) = (
-        Arc::new(Direction::default()),
-        Arc::new(Direction::default()),
-    );
+    let up = Arc::new(Direction::default());
+    let down = Arc::new(Direction::default());
     let server = MemorySocket {
         incoming: up.clone(),
         outgoing: down.clone(),

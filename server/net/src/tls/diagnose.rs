@@ -103,7 +103,8 @@ fn days_left(certificate: &Certificate, now: Duration) -> i64 {
 }
 
 fn dates(certificate: &Certificate, now: Duration) -> Finding {
-    let (file, names) = (certificate.file.display(), certificate.names.join(", "));
+    let file = certificate.file.display();
+    let names = certificate.names.join(", ");
     let advice = "renew it; the server reloads changed files automatically";
     let seconds = now.as_secs() as i64;
     if certificate.valid.0 > seconds {

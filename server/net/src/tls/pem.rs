@@ -151,7 +151,9 @@ fn is_binary(bytes: &[u8]) -> bool {
 }
 
 fn sections(text: &str) -> Result<Vec<Section<'_>>, CertificateErrorKind> {
-    let (mut sections, mut rest, mut line) = (Vec::new(), text, 1);
+    let mut sections = Vec::new();
+    let mut rest = text;
+    let mut line = 1;
     while let Some((before, begun)) = rest.split_once(BEGIN) {
         check_between_sections(before, line)?;
         line += before.matches('\n').count();

@@ -142,7 +142,8 @@ impl CertificateSelector {
             claim: Claim::Other,
             indexes: vec![0],
         };
-        let (mut by_name, mut by_wildcard) = (HashMap::new(), HashMap::new());
+        let mut by_name = HashMap::new();
+        let mut by_wildcard = HashMap::new();
         for (index, (_, hosts)) in identities.iter().enumerate() {
             for host in hosts {
                 claim(&mut by_name, &ascii(host), Claim::Configured, index);

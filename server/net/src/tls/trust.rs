@@ -98,7 +98,8 @@ impl TrustStore {
             }
             error => TrustError::Invalid(error.to_string()),
         });
-        let (names, xmpp_names) = (names(&parsed), xmpp_names(&parsed));
+        let names = names(&parsed);
+        let xmpp_names = xmpp_names(&parsed);
         let names = [names, xmpp_names.clone()].concat();
         let description = format!(
             "for {}, by {issuer}, until {}",

@@ -164,7 +164,8 @@ impl WatchedCertificates {
         maker: &IdentityBuilder,
         patience: OnInvalidPair,
     ) -> (bool, Vec<CertificateError>) {
-        let (mut has_changed, mut errors) = (false, Vec::new());
+        let mut has_changed = false;
+        let mut errors = Vec::new();
         if self.self_signed
             && !self.is_self_signed_good()
             && self.renew_after <= now()
@@ -236,7 +237,8 @@ impl WatchedCertificates {
                     .all(|other| !other.certificate.covers(host))
         };
         let lost: Vec<String> = self.hosts.iter().filter(is_lost).cloned().collect();
-        let (mut taken_up, mut errors) = (false, Vec::new());
+        let mut taken_up = false;
+        let mut errors = Vec::new();
         for pair in &mut self.pairs {
             let Some(candidate) = &pair.candidate else {
                 continue;
@@ -248,7 +250,8 @@ impl WatchedCertificates {
             };
             match lost.iter().find(covered) {
                 Some(domain) => {
-                    let (domain, names) = (domain.clone(), candidate.certificate.names.clone());
+                    let domain = domain.clone();
+                    let names = candidate.certificate.names.clone();
                     errors.push(
                         pair.files
                             .certificate_error(CertificateErrorKind::DropsDomain { domain, names }),
@@ -292,7 +295,8 @@ impl WatchedCertificates {
             .filter(|issued| !self.has_own_certificate(&issued.domain))
             .collect();
         let pairs = self.pairs.iter().filter_map(|pair| {
-            let (identity, mut hosts) = (pair.identity.clone()?, pair.hosts.clone());
+            let identity = pair.identity.clone()?;
+            let mut hosts = pair.hosts.clone();
             if !self.self_signed {
                 return Some(Entry {
                     identity,
@@ -332,7 +336,8 @@ impl WatchedCertificates {
         let mut warnings = Vec::new();
         for identity in &choice.identities {
             let certificate = &identity.certificate;
-            let (file, now) = (certificate.file.display(), now() as i64);
+            let file = certificate.file.display();
+            let now = now() as i64;
             if certificate.valid.1 <= now {
                 warnings.push(format!(
                     "the certificate in {file} has expired: clients will refuse it"

@@ -255,7 +255,8 @@ impl CacheSwitch {
 
     /// Compares and swaps the stored value. Returns `false` if it was not `expected`.
     async fn swap(&self, expected: Option<Bytes>, value: Bytes) -> Result<bool, StoreError> {
-        let (collection, key) = (COLLECTION.to_owned(), KEY.to_owned());
+        let collection = COLLECTION.to_owned();
+        let key = KEY.to_owned();
         match self
             .store
             .write(Write::SwapSharedItem {

@@ -337,12 +337,14 @@ impl Accounts {
             && let Some(changes) = self.store.roster_since(owner, known.roster).await?
         {
             let requests = self.store.subscription_requests(owner).await?.len() as u32;
-            let (mut version, mut contacts) = (known.roster, known.contacts.clone());
+            let mut version = known.roster;
+            let mut contacts = known.contacts.clone();
             for change in changes {
                 let (contact, now) = match change {
                     RosterChange::Put(item, at) => {
                         version = at;
-                        let (subscription, ask) = (item.subscription, item.ask);
+                        let subscription = item.subscription;
+                        let ask = item.ask;
                         (
                             item.contact.clone(),
                             Some(Contact {

@@ -222,7 +222,8 @@ impl PrivacyLists {
     }
 
     fn unused_name(&self) -> String {
-        let (mut name, mut number) = (BLOCK_LIST_NAME.to_owned(), 1);
+        let mut name = BLOCK_LIST_NAME.to_owned();
+        let mut number = 1;
         while self.lists.contains_key(&name) {
             number += 1;
             name = format!("{BLOCK_LIST_NAME}-{number}");

@@ -58,7 +58,8 @@ pub async fn newest(
     about: Option<&Jid>,
     limit: usize,
 ) -> Result<Vec<(BareJid, Report)>, StoreError> {
-    let (mut found, mut after) = (Vec::new(), AccountNumber(0));
+    let mut found = Vec::new();
+    let mut after = AccountNumber(0);
     loop {
         let reporters = store.owners(COLLECTION, after, PAGE).await?;
         let Some((last, _)) = reporters.last() else {
@@ -97,7 +98,8 @@ pub async fn delete(store: &dyn Store, about: &Jid) -> Result<usize, StoreError>
         *stored = (!reports.is_empty()).then_some(reports);
         deleted
     };
-    let (mut deleted, mut after) = (0, AccountNumber(0));
+    let mut deleted = 0;
+    let mut after = AccountNumber(0);
     loop {
         let reporters = store.owners(COLLECTION, after, PAGE).await?;
         let Some((last, _)) = reporters.last() else {

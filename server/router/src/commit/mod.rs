@@ -245,7 +245,8 @@ impl Router {
                 after: behind,
                 bytes,
             } = pending;
-            let (session, came) = (routed.session().cloned(), routed.received_at);
+            let session = routed.session().cloned();
+            let came = routed.received_at;
             self.after_save(routed, behind);
             if let Some(session) = session {
                 self.metrics.routed(came.elapsed());
@@ -310,7 +311,8 @@ async fn until_resolved(
     pending: &mut mpsc::Receiver<PendingStanza>,
     router: &Arc<Router>,
 ) -> Vec<PendingStanza> {
-    let (doubt, mut batch) = (held.doubt.clone(), Vec::new());
+    let doubt = held.doubt.clone();
+    let mut batch = Vec::new();
     loop {
         tokio::select! {
             biased;

@@ -201,7 +201,8 @@ impl Router {
         error: &StanzaError,
     ) -> Result<(MessageId, Option<Millis>), StoreError> {
         // Usually not even the oldest has expired, so read only that at first.
-        let (mut last, mut limit) = (MessageId(0), 1);
+        let mut last = MessageId(0);
+        let mut limit = 1;
         loop {
             let page = self
                 .store

@@ -193,7 +193,8 @@ impl RemoteInbound {
             return;
         }
         self.state.lock().busy.insert(lane, VecDeque::new());
-        let (inbound, router) = (self.clone(), router.clone());
+        let inbound = self.clone();
+        let router = router.clone();
         tokio::spawn(async move {
             routing.as_mut().await;
             while let Some((stanza, place)) = inbound.next_in(lane) {

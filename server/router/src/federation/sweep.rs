@@ -100,7 +100,8 @@ impl Router {
     /// is being deleted. The first sweep bans it, with the time as the reason; senders get a
     /// temporary error until the second.
     async fn retire(&self, account: &Account, is_used: bool) -> Result<(), StoreError> {
-        let (jid, now) = (account.jid.clone(), self.now());
+        let jid = account.jid.clone();
+        let now = self.now();
         let write = match account
             .banned
             .as_ref()

@@ -167,7 +167,8 @@ impl PeerMessage {
         let peer_message = match reader.byte()? {
             b'M' => PeerMessage::Message(Box::new(message(&mut reader)?)),
             b'S' => {
-                let (stanza, time) = (stanza(&mut reader)?, reader.number()?);
+                let stanza = stanza(&mut reader)?;
+                let time = reader.number()?;
                 let only = audience(reader.byte()?)?;
                 PeerMessage::Stanza {
                     stanza,
@@ -177,7 +178,8 @@ impl PeerMessage {
                 }
             }
             tag @ (b'P' | b'G') => {
-                let (stanza, time) = (stanza(&mut reader)?, reader.number()?);
+                let stanza = stanza(&mut reader)?;
+                let time = reader.number()?;
                 PeerMessage::Presence {
                     stanza,
                     time,
@@ -280,7 +282,8 @@ fn put_message(out: &mut Vec<u8>, passed: &RemoteDelivery) {
 fn message(reader: &mut Reader) -> Result<RemoteDelivery, Malformed> {
     // The peer message contains little else, so the stanza's payload can share its buffer.
     let sent = Stanza::decode_internal(reader.sized()?).ok_or(Malformed)?;
-    let (from, to) = (sent.from.clone(), sent.to.as_ref().map(Jid::to_bare));
+    let from = sent.from.clone();
+    let to = sent.to.as_ref().map(Jid::to_bare);
     Ok(RemoteDelivery {
         sent,
         time: reader.number()?,

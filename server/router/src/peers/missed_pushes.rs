@@ -115,7 +115,8 @@ impl Router {
                 self.push_later(&session.jid.bare());
             } else if session.transfers_to().is_none() {
                 // Spawned, because the hooks may wait for mailbox space.
-                let (router, session) = (self.clone(), session.clone());
+                let router = self.clone();
+                let session = session.clone();
                 tokio::spawn(async move {
                     for (_, hook) in &router.modules().session {
                         hook.on_missed_push(&session, &router).get().await;

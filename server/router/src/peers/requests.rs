@@ -158,7 +158,8 @@ impl PeerCaches for PeerInvalidation {
                 )
                 .await;
             if heard.len() < others.len() {
-                let (heard, of) = (heard.len(), others.len());
+                let heard = heard.len();
+                let of = others.len();
                 tracing::debug!(
                     heard,
                     of,

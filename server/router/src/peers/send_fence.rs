@@ -69,7 +69,8 @@ mod tests {
     async fn pass_waits_for_current_holders_but_not_for_later_ones() {
         let fence = SendFence::default();
         for _ in 0..3 {
-            let (one, other) = (fence.hold(), fence.hold());
+            let one = fence.hold();
+            let other = fence.hold();
             let passing = fence.pass();
             tokio::pin!(passing);
             for held in [one, other] {

@@ -157,7 +157,8 @@ impl Router {
 
     /// Returns the details of a local session.
     pub fn describe(&self, session: &Session) -> SessionDetails {
-        let (peer, now) = (session.client.lock().clone(), self.now());
+        let peer = session.client.lock().clone();
+        let now = self.now();
         SessionDetails {
             number: session.id.number,
             address: peer.address,

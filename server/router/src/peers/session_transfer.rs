@@ -208,7 +208,8 @@ impl Router {
                 _ => {}
             }
         }
-        let (snapshot, deliveries) = (*snapshot?, awaited.take()?);
+        let snapshot = *snapshot?;
+        let deliveries = awaited.take()?;
         let is_whole = snapshot.queued() <= deliveries.len();
         (is_whole && snapshot.jid.bare() == *account).then_some(ReceivedSession {
             snapshot,
@@ -418,7 +419,8 @@ impl Router {
     /// Schedules the end of an incoming transfer, in case the previous node never reports that
     /// forwarding has finished.
     pub fn finish_transfer_in_time(self: &Arc<Self>, session: &Arc<Session>) {
-        let (router, session) = (Arc::downgrade(self), session.clone());
+        let router = Arc::downgrade(self);
+        let session = session.clone();
         tokio::spawn(async move {
             tokio::time::sleep(FORWARDING_TIMEOUT).await;
             if let Some(router) = router.upgrade() {

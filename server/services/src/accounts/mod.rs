@@ -75,7 +75,8 @@ impl AccountManager {
         passwords: Arc<HashingPool>,
         config: Arc<ArcSwap<Config>>,
     ) -> AccountManager {
-        let (router, import_threads) = (Arc::downgrade(router), ImportThreads::new());
+        let router = Arc::downgrade(router);
+        let import_threads = ImportThreads::new();
         AccountManager {
             router,
             passwords,
@@ -127,7 +128,8 @@ impl AccountManager {
     /// These are the credentials for the SASLprep form of the password, and for hashes that the
     /// domain did not offer when the password was set or that an import did not include.
     pub async fn complete_secrets(&self, jid: &BareJid, password: &str) -> AccountResult {
-        let (router, policy) = (self.router()?, self.policy(jid)?);
+        let router = self.router()?;
+        let policy = self.policy(jid)?;
         let password =
             PreparedPassword::new(password).map_err(|BadPassword| AccountError::BadPassword)?;
         let secrets = router
@@ -432,7 +434,8 @@ fn end_sessions(router: &Arc<Router>, jid: &BareJid, end: End) {
         match router.locate(entry.session) {
             SessionLocation::Local(session) => _ = session.end(end),
             SessionLocation::Remote(_) => {
-                let (router, session) = (router.clone(), entry.session);
+                let router = router.clone();
+                let session = entry.session;
                 tokio::spawn(async move {
                     router.end_session(session, end, REMOTE_CLOSE_TIMEOUT).await
                 });

@@ -133,7 +133,8 @@ impl Solver<'_> {
 /// Waits for every authorization, not only for the first failure, so that one retry drops all
 /// failing names.
 async fn await_validation(order: &mut Order) -> Result<(), AcmeError> {
-    let (deadline, mut pause) = (Instant::now() + VALIDATION_TIMEOUT, FIRST_POLL);
+    let deadline = Instant::now() + VALIDATION_TIMEOUT;
+    let mut pause = FIRST_POLL;
     let mut rejected = BTreeMap::new();
     let mut authorizations = order.authorizations();
     while let Some(authorization) = authorizations.next().await {

@@ -142,10 +142,8 @@ impl Acme {
             .into_iter()
             .find(|wanted| wanted.domain == domain);
         let wanted = wanted.ok_or_else(|| AcmeError::NotManaged(domain.to_owned()))?;
-        let (seal_key, record) = (
-            self.seal_keys.current(&config)?,
-            self.records().certificate(domain).await?,
-        );
+        let seal_key = self.seal_keys.current(&config)?;
+        let record = self.records().certificate(domain).await?;
         if request != Request::NewKey && !self.seal_keys.can_recover(&record, &config) {
             record.private_key(&seal_key)?;
         }
@@ -169,7 +167,8 @@ impl Acme {
     /// Performs the steps that are due. Returns the time until the next round; `None` if ACME has
     /// no domain.
     async fn round(&self, lease: &mut JobLease) -> Result<Option<Duration>, StoreError> {
-        let (config, all) = (self.config.load_full(), self.read().await?);
+        let config = self.config.load_full();
+        let all = self.read().await?;
         if all.is_empty() {
             return Ok(None);
         }

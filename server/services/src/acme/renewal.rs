@@ -217,11 +217,9 @@ impl Renewal<'_> {
         record: &mut Record,
         is_requested: bool,
     ) -> Result<Vec<String>, AcmeError> {
-        let (zone, now, required) = (
-            Zone::new(self.config),
-            self.acme.now(),
-            &self.wanted.required,
-        );
+        let zone = Zone::new(self.config);
+        let now = self.acme.now();
+        let required = &self.wanted.required;
         let needs_addresses = self.settings().dns_hook.is_none();
         // The CA's view of DNS may differ from this server's, so names that it has validated before
         // are not checked here.
@@ -268,7 +266,8 @@ impl Renewal<'_> {
         if record.key.is_none() && record.key_to_certify(self.seal_key).is_err() {
             self.prepare_new_key(record)?;
         }
-        let (mut resumptions, mut has_replaced_key) = (0, false);
+        let mut resumptions = 0;
+        let mut has_replaced_key = false;
         loop {
             let key = record.key_to_certify(self.seal_key)?;
             let error = match Box::pin(self.order(record, transport, names, &key)).await {
@@ -310,9 +309,11 @@ impl Renewal<'_> {
         names: &[String],
         key: &str,
     ) -> Result<String, AcmeError> {
-        let (records, settings) = (self.acme.records(), self.settings());
+        let records = self.acme.records();
+        let settings = self.settings();
         let account = account::open(records, settings, transport, self.seal_key).await?;
-        let (directory, profile) = (settings.directory.to_string(), settings.profile.clone());
+        let directory = settings.directory.to_string();
+        let profile = settings.profile.clone();
         let request = OrderRequest {
             directory,
             profile,
@@ -351,7 +352,8 @@ impl Renewal<'_> {
     }
 
     fn accept(&self, record: &mut Record, chain: String, key: &str) -> Result<(), AcmeError> {
-        let (domain, now) = (&self.wanted.domain, self.acme.now());
+        let domain = &self.wanted.domain;
+        let now = self.acme.now();
         let identity = self.acme.tls.parse_identity(domain, &chain, key.as_bytes());
         let identity =
             identity.map_err(|error| AcmeError::BadCertificate(error.kind.to_string()))?;
@@ -442,7 +444,8 @@ impl Renewal<'_> {
     }
 
     fn record_failure(&self, record: &mut Record, error: &AcmeError, retry_after: Millis) {
-        let (domain, message) = (&self.wanted.domain, error.to_string());
+        let domain = &self.wanted.domain;
+        let message = error.to_string();
         let pause = if let AcmeError::Unresolved(_) = error {
             if record.error.as_ref() != Some(&message) {
                 tracing::warn!(

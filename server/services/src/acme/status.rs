@@ -86,10 +86,8 @@ impl OrderStatus {
 
     /// Describes the certificate and the next order on one line.
     pub fn summary(&self) -> String {
-        let (names, expires) = (
-            self.names.join(", "),
-            self.expires.as_deref().unwrap_or_default(),
-        );
+        let names = self.names.join(", ");
+        let expires = self.expires.as_deref().unwrap_or_default();
         let mut summary = match self.phase {
             Phase::Pending => "no certificate has been issued yet".to_owned(),
             Phase::Valid => format!("the certificate for {names} is valid until {expires}"),

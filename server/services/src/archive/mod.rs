@@ -103,7 +103,8 @@ pub fn put_results(
         return Err(StanzaError::resource_constraint_wait()
             .with_text("read the results of the other queries first"));
     };
-    let (session, rest) = (session.clone(), results.split_off(first_left));
+    let session = session.clone();
+    let rest = results.split_off(first_left);
     Ok(Some(Box::pin(async move {
         let _waiting = waiting;
         for result in rest {

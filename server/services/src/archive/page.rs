@@ -154,7 +154,8 @@ async fn read(
     router: &Router,
 ) -> Result<Found, StanzaError> {
     let mut found = Found::default();
-    let (mut bytes, mut looked_at) = (0, 0);
+    let mut bytes = 0;
+    let mut looked_at = 0;
     let end = query.page.end();
     loop {
         // Read one extra message to find out whether more follow.
@@ -246,7 +247,8 @@ fn wrapped(namespace: &str, query: &Query, id: &str, time: u64, stanza: &Stanza)
         .attr("id", id);
     let delay = Element::new("delay", ns::DELAY).attr("stamp", date::format_utc(time));
     let forwarded = Element::new("forwarded", ns::FORWARD).child(delay);
-    let (result, forwarded) = (attributes.to_xml(), forwarded.to_xml());
+    let result = attributes.to_xml();
+    let forwarded = forwarded.to_xml();
     let mut xml = Vec::with_capacity(stanza.payload.len_bytes() + 600);
     // Reopen both elements: `<result/>` is self-closing, and `<forwarded>` has an end tag.
     xml.extend_from_slice(result.trim_end_matches("/>").as_bytes());

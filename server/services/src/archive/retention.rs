@@ -33,10 +33,8 @@ pub async fn expire_archives(
 ) -> Result<u64, StoreError> {
     let store = turn.store.clone();
     let mut dropped = 0;
-    let (domains, resumed) = (
-        domains(config),
-        turn.position(STEP).and_then(|jid| BareJid::parse(jid).ok()),
-    );
+    let domains = domains(config);
+    let resumed = turn.position(STEP).and_then(|jid| BareJid::parse(jid).ok());
     let is_resumed = |domain: &str| resumed.as_ref().is_some_and(|last| last.domain() == domain);
     let first = domains
         .iter()

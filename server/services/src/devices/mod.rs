@@ -139,7 +139,8 @@ impl Devices {
         proof: &Proof,
         inline: &Inline,
     ) -> Result<Option<Element>, StoreError> {
-        let (router, config) = (self.router()?, self.config.load_full());
+        let router = self.router()?;
+        let config = self.config.load_full();
         let Some(mark) = mark else { return Ok(None) };
         let account = router
             .accounts

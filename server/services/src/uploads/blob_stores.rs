@@ -84,7 +84,8 @@ impl Counted {
     }
 
     fn counted(&self, content: Content, direction: BlobDirection) -> Content {
-        let (kind, metrics) = (self.kind(), self.metrics.clone());
+        let kind = self.kind();
+        let metrics = self.metrics.clone();
         Box::pin(content.inspect(move |part| {
             if let Ok(part) = part {
                 metrics.blobs.bytes(kind, direction, part.len() as u64);

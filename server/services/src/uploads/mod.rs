@@ -469,10 +469,8 @@ impl Uploads {
             Err(error) => return SlotError::Store(error),
         };
         let by_count = granted.len() as u64 >= quota.files;
-        let (mut files, mut bytes) = (
-            granted.len() as u64,
-            granted.iter().map(|(_, size)| size).sum::<u64>(),
-        );
+        let mut files = granted.len() as u64;
+        let mut bytes = granted.iter().map(|(_, size)| size).sum::<u64>();
         let mut retry = None;
         for (time, freed) in granted {
             if files < quota.files && bytes.saturating_add(size) <= quota.bytes {

@@ -54,7 +54,9 @@ impl Uploads {
             names.push(name.to_owned());
             names.clone()
         };
-        let (mut stored, mut unused, mut removed) = (0, 0, Vec::new());
+        let mut stored = 0;
+        let mut unused = 0;
+        let mut removed = Vec::new();
         for name in list.update("", add).await?.into_iter().rev() {
             if let Some(file) = self.store.file(&name).await? {
                 let count = if file.stored {

@@ -70,7 +70,8 @@ mod tests {
         let place = |ports: &[(u16, HttpTls)]| {
             PublicUrl::of(ports.iter().copied()).base(None, "example.com")
         };
-        let (none, direct) = (HttpTls::None, HttpTls::Direct);
+        let none = HttpTls::None;
+        let direct = HttpTls::Direct;
         assert_eq!(
             place(&[(5280, none), (5443, direct)]),
             "https://example.com:5443"

@@ -172,7 +172,8 @@ async fn clock_forty_days_ahead_does_not_expire_current_files() {
         vec![],
         &Arc::default(),
     );
-    let (store, live) = (fixture.store.clone(), fixture.live.clone());
+    let store = fixture.store.clone();
+    let live = fixture.live.clone();
     let uploads = Uploads::new(
         store,
         places,
@@ -273,7 +274,8 @@ async fn two_uploads_into_one_slot_do_not_mix() {
 #[tokio::test(start_paused = true)]
 async fn deleting_an_account_deletes_its_files() {
     let fixture = Fixture::new().await;
-    let (done, late) = (fixture.slot(2, None).await, fixture.slot(2, None).await);
+    let done = fixture.slot(2, None).await;
+    let late = fixture.slot(2, None).await;
     fixture.put(&done, "hi").await.expect("upload accepted");
     let (name, until, signature) = &late;
     let put = PutRequest {

@@ -94,7 +94,8 @@ impl Commands for OperatorCommands {
             let Some(arguments) = arguments(node) else {
                 return service_administration::execute(node, form, iq.to(), &admin).await;
             };
-            let (mut options, mut positional) = (Vec::new(), vec!["--".to_owned()]);
+            let mut options = Vec::new();
+            let mut positional = vec!["--".to_owned()];
             for argument in arguments {
                 let values = form
                     .values(var(argument))

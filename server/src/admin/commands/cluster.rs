@@ -237,7 +237,8 @@ async fn list(admin: &Admin) -> Vec<NodeReport> {
 }
 
 async fn drain(admin: &Admin, leaves: bool) -> CommandResult {
-    let (membership, router) = (&admin.node.membership, &admin.node.router);
+    let membership = &admin.node.membership;
+    let router = &admin.node.router;
     let here = membership.local_report();
     if router.is_alone() {
         let why = format!(
@@ -319,7 +320,8 @@ async fn join(admin: &Admin, node: &str) -> CommandResult {
             format!("{node:?} is not a valid node name, such as meerkat@meerkat-0"),
         )
     })?;
-    let (running, config) = (&admin.node, admin.node.config());
+    let running = &admin.node;
+    let config = admin.node.config();
     let joins = running
         .membership
         .join(

@@ -79,7 +79,9 @@ fn cold(admin: &Admin) -> Result<&Arc<TieredStore>, Refusal> {
 }
 
 async fn move_now(admin: &Admin, arguments: Move) -> CommandResult {
-    let (cold, config, now) = (cold(admin)?, admin.node.config(), admin.node.router.now());
+    let cold = cold(admin)?;
+    let config = admin.node.config();
+    let now = admin.node.router.now();
     let settings = &config.modules.mam.cold;
     if settings.store.is_none() {
         let unset =
@@ -110,7 +112,8 @@ async fn move_now(admin: &Admin, arguments: Move) -> CommandResult {
         1 => format!("1 {one}"),
         _ => format!("{count} {one}s"),
     };
-    let (messages, files) = (many(moved.messages, "message"), many(moved.files, "file"));
+    let messages = many(moved.messages, "message");
+    let files = many(moved.files, "file");
     let message = match arguments.dry_run {
         true => format!("{messages} would be moved, in {files}; nothing was moved"),
         false => format!("{messages} moved, in {files} of {} bytes", moved.bytes),

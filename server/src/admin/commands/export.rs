@@ -238,10 +238,8 @@ impl Export<'_> {
 
     /// Exports the account's PEP nodes, and the nodes that it created on the PubSub service.
     async fn pubsub(&mut self) -> Done {
-        let (store, filter) = (
-            &*self.admin.node.router.store,
-            NodeFilter::OfAccount(self.account.number),
-        );
+        let store = &*self.admin.node.router.store;
+        let filter = NodeFilter::OfAccount(self.account.number);
         self.begin("pubsubNodes").await?;
         let mut nodes = NodeCursor::of(store, filter);
         while let Some(node) = nodes.next().await? {

@@ -153,7 +153,8 @@ async fn purge(admin: &Admin, arguments: Purge) -> CommandResult {
         }
         (Some(domain), None) => {
             let domain = served(admin, domain)?;
-            let (mut accounts, mut messages) = (AccountPager::new(store, &domain), 0);
+            let mut accounts = AccountPager::new(store, &domain);
+            let mut messages = 0;
             while let Some(account) = accounts.next().await? {
                 messages += purge_one(store, account.number, before, arguments.dry_run).await?;
             }
@@ -241,7 +242,8 @@ async fn count(admin: &Admin, arguments: Count, output: &mut Output) -> CommandR
             .collect(),
     };
     for domain in domains {
-        let (mut accounts, mut all) = (AccountPager::new(store, &domain), 0);
+        let mut accounts = AccountPager::new(store, &domain);
+        let mut all = 0;
         while let Some(account) = accounts.next().await? {
             let messages = of(account.number).await?;
             all += messages;

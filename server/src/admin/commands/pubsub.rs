@@ -102,7 +102,8 @@ impl NodeName {
 
     /// Performs the request as the node's owner, so that subscribers are notified.
     async fn request_as_owner(&self, admin: &Admin, verb: &str) -> CommandResult {
-        let (at, router) = (self.find(admin).await?.at, &admin.node.router);
+        let at = self.find(admin).await?.at;
+        let router = &admin.node.router;
         let mut request = Request::new(
             &admin.node.pubsub,
             at.service.clone(),

@@ -139,7 +139,8 @@ async fn add(admin: &Admin, arguments: AddContact) -> CommandResult {
             "an account cannot be its own contact",
         ));
     }
-    let (owner, limit) = (account.number, limits.roster_items);
+    let owner = account.number;
+    let limit = limits.roster_items;
     let done_so = format!("{contact} is in the roster of {}", account.jid);
     let write = match arguments.subscription {
         None => Write::SetRosterItem {

@@ -132,7 +132,8 @@ impl ServerCommand {
                 Err(problems) => Err(Refusal::new(Code::BadConfiguration, problems.to_string())),
             },
             ServerCommand::Doctor {} => {
-                let (config, data) = (admin.config_option.as_deref(), admin.data_option.as_deref());
+                let config = admin.config_option.as_deref();
+                let data = admin.data_option.as_deref();
                 done(
                     doctor::check_running_server(&admin.node, &admin.listening, config, data).await,
                 )
@@ -235,7 +236,8 @@ fn status(admin: &Admin) -> Status {
 }
 
 fn config_file(admin: &Admin) -> PathBuf {
-    let (data, environment) = (admin.data_option.as_deref(), meerkat_config::environment());
+    let data = admin.data_option.as_deref();
+    let environment = meerkat_config::environment();
     let file = meerkat_config::config_file(admin.config_option.as_deref(), data, &environment);
     let file = file.unwrap_or_else(|| meerkat_config::generated_config_file(data, &environment));
     std::path::absolute(&file).unwrap_or(file)

@@ -57,7 +57,8 @@ impl StanzaCommand {
     pub(crate) async fn run(self, admin: &Arc<Admin>) -> CommandResult {
         let stanza = match self {
             StanzaCommand::SendMessage(SendMessage { from, to, body }) => {
-                let (from, to) = (refusals::address(&from)?, refusals::address(&to)?);
+                let from = refusals::address(&from)?;
+                let to = refusals::address(&to)?;
                 let body = Element::new("body", ns::CLIENT).text(&body);
                 let message = Stanza::message(Type::Chat)
                     .with_from(from)
@@ -109,7 +110,8 @@ async fn send_iq_request(admin: &Admin, iq: Stanza) -> Result<String, Refusal> {
             format!("there is no session {to}"),
         ));
     }
-    let (id, to) = (iq.id.clone().unwrap_or_default(), to.clone());
+    let id = iq.id.clone().unwrap_or_default();
+    let to = to.clone();
     match router.send_and_wait(iq).await {
         Some(answer) => {
             let mut xml = Vec::new();
@@ -167,10 +169,8 @@ async fn check_sender(admin: &Admin, from: Option<&Jid>) -> Result<(), Refusal> 
 /// Checks the recipient first. The router would return the error to the stanza's sender, not to the
 /// operator.
 async fn check_recipient(admin: &Admin, stanza: &Stanza) -> Result<(), Refusal> {
-    let (router, from) = (
-        &admin.node.router,
-        stanza.from.as_ref().map_or("", Jid::domain),
-    );
+    let router = &admin.node.router;
+    let from = stanza.from.as_ref().map_or("", Jid::domain);
     match &stanza.to {
         Some(to)
             if !router.is_served(to.domain()) && router.find_route(from, to.domain()).is_ok() =>

@@ -118,7 +118,9 @@ async fn test(admin: &Admin) -> CommandResult {
     let blobs = admin.node.uploads.backends.main();
     let tried = probe(blobs).await?;
     let millis = |time: std::time::Duration| (time.as_secs_f64() * 1e5).round() / 1e2;
-    let (place, put, get) = (blobs.location(), millis(tried.put), millis(tried.get));
+    let place = blobs.location();
+    let put = millis(tried.put);
+    let get = millis(tried.get);
     let mut message =
         format!("Uploads in {place} can be written ({put} ms), read ({get} ms) and removed");
     let mut findings = blobs.diagnose().await;

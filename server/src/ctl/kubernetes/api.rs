@@ -65,15 +65,15 @@ async fn stateful_set(name: &str) -> Result<StatefulSet, String> {
         let path = format!("{SERVICE_ACCOUNT_DIR}/{name}");
         std::fs::read_to_string(&path).map_err(|error| format!("{path}: {error}"))
     };
-    let (server, port) = (
-        variable("KUBERNETES_SERVICE_HOST")?,
-        variable("KUBERNETES_SERVICE_PORT")?,
-    );
-    let (namespace, token) = (file("namespace")?, file("token")?);
+    let server = variable("KUBERNETES_SERVICE_HOST")?;
+    let port = variable("KUBERNETES_SERVICE_PORT")?;
+    let namespace = file("namespace")?;
+    let token = file("token")?;
     let port: u16 = port
         .parse()
         .map_err(|_| format!("KUBERNETES_SERVICE_PORT: {port:?} is not a valid port"))?;
-    let (address, namespace) = (meerkat_config::address(&server, port), namespace.trim());
+    let address = meerkat_config::address(&server, port);
+    let namespace = namespace.trim();
     let url = format!("https://{address}/apis/apps/v1/namespaces/{namespace}/statefulsets/{name}");
     let failed = |error: &dyn std::fmt::Display| format!("{url}: {error}");
 

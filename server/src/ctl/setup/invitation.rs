@@ -36,10 +36,8 @@ pub(super) fn invite(
         console.print_line(&format!("The administrator {admin} already has an account"))?;
         return Ok(None);
     }
-    let (domain, username) = (
-        plan.domain.to_string(),
-        admin.local().unwrap_or_default().to_owned(),
-    );
+    let domain = plan.domain.to_string();
+    let username = admin.local().unwrap_or_default().to_owned();
     // The server stores only a hash of each token, so an earlier invitation cannot be shown again.
     for earlier in server.list(&Command::Invite(InviteCommand::List {}))? {
         if let Some(id) = earlier["id"]

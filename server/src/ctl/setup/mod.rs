@@ -231,7 +231,8 @@ fn await_certificate(
     deadline: Instant,
     console: &mut Console,
 ) -> Result<Option<OrderStatus>, Failure> {
-    let (mut has_requested, mut reported) = (false, None);
+    let mut has_requested = false;
+    let mut reported = None;
     loop {
         let Some(status) = server.certificate(&plan.domain)? else {
             return Ok(None);

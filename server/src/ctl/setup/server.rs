@@ -91,7 +91,8 @@ impl<'a> Server<'a> {
                 file.into()
             };
         }
-        let (data, environment) = (options.place.data_option(), meerkat_config::environment());
+        let data = options.place.data_option();
+        let environment = meerkat_config::environment();
         let file = meerkat_config::config_file(options.place.config_option(), data, &environment);
         let file = file.or_else(|| has_unit(options).then(|| PACKAGE_FILE.into()));
         let file =
@@ -191,7 +192,8 @@ impl<'a> Server<'a> {
     }
 
     pub fn list(&self, command: &Command) -> Result<Vec<Value>, Failure> {
-        let (mut connection, mut items) = (self.connect()?, Vec::new());
+        let mut connection = self.connect()?;
+        let mut items = Vec::new();
         connection.send(command)?;
         loop {
             match connection.next()? {

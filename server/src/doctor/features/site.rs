@@ -65,7 +65,8 @@ impl<'a> Site<'a> {
         } else {
             format!("{host}:{port}")
         };
-        let (key, prefix) = (configured.map(|(key, _)| key), prefix.to_owned());
+        let key = configured.map(|(key, _)| key);
+        let prefix = prefix.to_owned();
         Site {
             context,
             domain,
@@ -216,10 +217,8 @@ impl<'a> Site<'a> {
     }
 
     async fn attempt(&self, address: SocketAddr, path: &str) -> (SocketAddr, io::Result<Response>) {
-        let (target, tls_name) = (
-            format!("{}{path}", self.prefix),
-            self.is_https.then_some(self.host.as_str()),
-        );
+        let target = format!("{}{path}", self.prefix);
+        let tls_name = self.is_https.then_some(self.host.as_str());
         (
             address,
             Box::pin(probe_client::http_get(
@@ -234,7 +233,9 @@ impl<'a> Site<'a> {
 
     /// Returns the problem for a response that did not come from this server.
     fn foreign(&self, address: SocketAddr, response: &Response, chat: &[Endpoint]) -> Problem {
-        let (base, status, ip) = (&self.base, response.status, address.ip());
+        let base = &self.base;
+        let status = response.status;
+        let ip = address.ip();
         if response.header(probe::HEADER).is_some() {
             let seen = format!("{base} leads to a different Meerkat server at {address}");
             return Problem::failure(seen, self.advice(chat));

@@ -19,7 +19,8 @@ pub async fn examine(context: &Context<'_>, domain: &str) -> Vec<Finding> {
 }
 
 async fn uploads(context: &Context<'_>, domain: &str) -> Vec<Finding> {
-    let (check, config) = (format!("uploads {domain}"), context.config);
+    let check = format!("uploads {domain}");
+    let config = context.config;
     let settings = &config.modules.upload;
     if !settings.enabled {
         return vec![Finding::ok(check, DISABLED)];
@@ -41,10 +42,8 @@ async fn uploads(context: &Context<'_>, domain: &str) -> Vec<Finding> {
 }
 
 async fn pages(context: &Context<'_>, domain: &str) -> Vec<Finding> {
-    let (invitations, web_client) = (
-        format!("invitations {domain}"),
-        format!("web client {domain}"),
-    );
+    let invitations = format!("invitations {domain}");
+    let web_client = format!("web client {domain}");
     let modules = &context.config.modules;
     if context.config.listen.http.is_empty() {
         return vec![

@@ -84,7 +84,8 @@ async fn service(
     (kind, label): (&str, &str),
     is_enabled: bool,
 ) -> Vec<Finding> {
-    let (check, name) = (format!("{kind} {domain}"), format!("{label}.{domain}"));
+    let check = format!("{kind} {domain}");
+    let name = format!("{label}.{domain}");
     if !is_enabled || context.config.host(&name).is_some() {
         return vec![Finding::ok(check, "disabled")];
     }
@@ -173,8 +174,8 @@ async fn reach(
     let mut handshakes = Vec::new();
     for endpoint in &endpoints {
         for ip in &endpoint.addresses {
-            let (address, is_direct_tls) =
-                (SocketAddr::new(*ip, endpoint.port), endpoint.is_direct_tls);
+            let address = SocketAddr::new(*ip, endpoint.port);
+            let is_direct_tls = endpoint.is_direct_tls;
             handshakes.push(async move {
                 (
                     address,
@@ -225,7 +226,8 @@ async fn own_chain(context: &Context<'_>, peer: Peer, name: &str) -> Option<Chai
 /// Returns the first TLS listener that expects no PROXY header from this machine, and whether it
 /// uses direct TLS.
 fn own_listener(context: &Context<'_>, peer: Peer) -> Option<(SocketAddr, bool)> {
-    let (listening, listen) = (context.running.as_ref()?.listening, &context.config.listen);
+    let listening = context.running.as_ref()?.listening;
+    let listen = &context.config.listen;
     let usable = |address: SocketAddr, proxies: &[Network], is_direct_tls: bool| {
         let address = local_address(address);
         proxies

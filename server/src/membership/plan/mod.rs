@@ -259,7 +259,9 @@ fn proof(around: &HostEnvironment, config: &meerkat_config::Cluster) -> Option<C
     }
     if let (Some(ca), Some(certificate), Some(key)) = (&config.ca, &config.certificate, &config.key)
     {
-        let (ca, certificate, key) = (ca.clone(), certificate.clone(), key.clone());
+        let ca = ca.clone();
+        let certificate = certificate.clone();
+        let key = key.clone();
         return Some(Credentials::Certificates {
             ca,
             certificate,

@@ -73,7 +73,8 @@ impl Node {
     }
 
     async fn run_daily(&self, turn: &mut JobLease, job: Job) -> Result<(), StoreError> {
-        let (config, now) = (self.config.load_full(), self.expiry.now());
+        let config = self.config.load_full();
+        let now = self.expiry.now();
         let _renewal = turn.renew_in_background();
         if job != Job::Partitions {
             return self.expire_all(turn, &config, now).await;
@@ -108,7 +109,8 @@ impl Node {
             .iter()
             .position(|step| Some(step.name()) == resumed.as_deref())
             .unwrap_or(0);
-        let (mut outcome, mut last) = (Ok(()), Ok(()));
+        let mut outcome = Ok(());
+        let mut last = Ok(());
         for step in &Step::ALL[first..] {
             outcome = outcome.and(last);
             let position = turn.position(step.name()).unwrap_or_default().to_owned();

@@ -49,7 +49,8 @@ async fn slow_store() -> Arc<MemoryStore> {
 async fn node(store: &Arc<MemoryStore>, directory: &TempDir) -> Arc<Node> {
     let config = meerkat_config::parse("modules.mam.retention_days = 1", Path::new("test"), &[])
         .expect("valid");
-    let (store, among) = (store.clone(), ClusterParts::single_node());
+    let store = store.clone();
+    let among = ClusterParts::single_node();
     Node::build(
         config,
         directory.path(),
@@ -75,7 +76,8 @@ async fn until_messages_left(store: &MemoryStore, count: usize) {
 
 #[tokio::test(start_paused = true)]
 async fn a_step_that_outlasts_the_lease_keeps_it() {
-    let (store, directory) = (slow_store().await, TempDir::new().expect("a directory"));
+    let store = slow_store().await;
+    let directory = TempDir::new().expect("a directory");
     let nodes = [
         node(&store, &directory).await,
         node(&store, &directory).await,
@@ -100,11 +102,10 @@ async fn a_step_that_outlasts_the_lease_keeps_it() {
 
 #[tokio::test(start_paused = true)]
 async fn the_next_holder_continues_at_the_cursor() {
-    let (store, directory) = (slow_store().await, TempDir::new().expect("a directory"));
-    let (first, second) = (
-        node(&store, &directory).await,
-        node(&store, &directory).await,
-    );
+    let store = slow_store().await;
+    let directory = TempDir::new().expect("a directory");
+    let first = node(&store, &directory).await;
+    let second = node(&store, &directory).await;
     store.delay(Duration::from_secs(1));
     let job = tokio::spawn(first.daily(Job::Retention));
     until_messages_left(&store, 20).await;

@@ -78,10 +78,8 @@ async fn node_at_its_transfer_limit_rejects_and_the_session_stays() {
     let (servers, romeo, id, h) = scene().await;
     servers.network.cut_one_way(NodeId(2), NodeId(3));
     let router = &servers.nodes[2].router;
-    let (juliet, nobodys) = (
-        bare("juliet"),
-        SmId::new(2, 1, 77, &mut |bytes| bytes.fill(7)).encode(),
-    );
+    let juliet = bare("juliet");
+    let nobodys = SmId::new(2, 1, 77, &mut |bytes| bytes.fill(7)).encode();
     let others = join_all((0..4_096).map(|_| {
         let to = router.cluster.next_session();
         router.fetch_session(&juliet, &nobodys, 0, to, Duration::from_secs(2))

@@ -211,7 +211,8 @@ async fn talk(
 async fn storm(fault: Fault, seed: u64) {
     let mut chance = StdRng::seed_from_u64(seed);
     let servers = Servers::with(3, |config| config.modules.muc.lock_new_rooms = false).await;
-    let (victim, mut all) = (seed as usize % 3, Vec::new());
+    let victim = seed as usize % 3;
+    let mut all = Vec::new();
     for number in 0..6 {
         all.push(Occupant::join(&servers, number, ROOMS).await);
     }

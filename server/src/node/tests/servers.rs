@@ -52,12 +52,11 @@ impl Servers {
         view: impl Fn(&Arc<MemoryStore>) -> Arc<MemoryStore>,
     ) -> Servers {
         let network = MemoryNetwork::new(u64::from(count), Weather::calm());
-        let (store, folder) = (
-            Arc::new(MemoryStore::new()),
-            TempDir::new().expect("a folder"),
-        );
-        let (mut nodes, mut members, mut all_arrivals) =
-            (Vec::new(), Vec::<Arc<Member>>::new(), Vec::new());
+        let store = Arc::new(MemoryStore::new());
+        let folder = TempDir::new().expect("a folder");
+        let mut nodes = Vec::new();
+        let mut members = Vec::<Arc<Member>>::new();
+        let mut all_arrivals = Vec::new();
         for id in 1..=count {
             let id = NodeId(id);
             let arrivals = Arc::new(PeerReceiver::default());
@@ -95,7 +94,8 @@ impl Servers {
             let mut config = Config::default();
             config.auth.plain_without_tls = true;
             configure(&mut config);
-            let (store, metrics) = (view(&store), Arc::new(Metrics::default()));
+            let store = view(&store);
+            let metrics = Arc::new(Metrics::default());
             let node = Node::build(
                 config,
                 folder.path(),

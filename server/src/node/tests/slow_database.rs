@@ -185,7 +185,8 @@ impl<'a> App<'a> {
 
     async fn reconnect(&mut self, chance: &mut StdRng) {
         self.client.socket.close();
-        let (name, h) = (name(self.number), self.client.h);
+        let name = name(self.number);
+        let h = self.client.h;
         let is_resumed = match self.resume_id.clone() {
             Some(id) => {
                 self.client = self.servers.authenticate(self.healthy, &name).await;
@@ -246,7 +247,8 @@ async fn stored(servers: &Servers, owner: &BareJid) -> Stored {
         }
         counts
     };
-    let (store, all) = (&servers.store, 100_000);
+    let store = &servers.store;
+    let all = 100_000;
     let owner = store
         .account(owner)
         .await
@@ -297,7 +299,9 @@ async fn storm(seed: u64) -> usize {
         ) = (false, true);
     };
     let servers = Servers::on(3, configure, connect).await;
-    let (healthy, mut apps, is_over) = (seed as usize % 3, Vec::new(), Cell::new(false));
+    let healthy = seed as usize % 3;
+    let mut apps = Vec::new();
+    let is_over = Cell::new(false);
     for number in 0..USERS {
         apps.push(App::start(&servers, healthy, number, &mut chance).await);
     }

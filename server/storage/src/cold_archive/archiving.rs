@@ -68,7 +68,8 @@ impl TieredStore {
             let slice = self
                 .next_batch(self.files()?.cold_high_water_mark().await?, border, before)
                 .await?;
-            let (last, is_last) = (slice.last, slice.is_last);
+            let last = slice.last;
+            let is_last = slice.is_last;
             if !slice.entries.is_empty() {
                 let moving = self.move_batch(turn, slice, now);
                 let Some(file) = observe(&self.observer, Operation::ColdMove, moving).await? else {
@@ -257,7 +258,8 @@ pub(super) async fn encode(entries: Vec<Entry>) -> Result<format::EncodedFile, S
 }
 
 fn new_file(place: String) -> ColdFile {
-    let (none, sum) = (MessageId(0), String::new());
+    let none = MessageId(0);
+    let sum = String::new();
     ColdFile {
         number: 0,
         place,

@@ -242,10 +242,8 @@ pub fn read(
     let index = Index::read(bytes.get(at..).unwrap_or_default(), index_at)?;
     let mut entries = Vec::new();
     for block in &index.blocks {
-        let (from, to) = (
-            block.offset as usize,
-            (block.offset + block.length) as usize,
-        );
+        let from = block.offset as usize;
+        let to = (block.offset + block.length) as usize;
         entries.extend(block.read(bytes.get(from..to).unwrap_or_default())?);
     }
     let messages = entries
@@ -264,7 +262,8 @@ pub fn read(
 pub fn parts(entries: &[Entry]) -> Vec<ColdPart> {
     let of_owner = entries.chunk_by(|one, next| one.owner == next.owner);
     let parts = of_owner.filter_map(|entries| {
-        let (first, last) = (entries.first()?, entries.last()?);
+        let first = entries.first()?;
+        let last = entries.last()?;
         Some(ColdPart {
             owner: first.owner,
             first: first.id,
@@ -367,23 +366,20 @@ fn write_index(index: &Index) -> Vec<u8> {
 
 fn read_index(mut bytes: &[u8]) -> Option<Index> {
     let bytes = &mut bytes;
-    let (messages, entries, count) = (
-        read_number(bytes)?,
-        read_number(bytes)?,
-        read_number(bytes)?,
-    );
+    let messages = read_number(bytes)?;
+    let entries = read_number(bytes)?;
+    let count = read_number(bytes)?;
     let mut blocks = Vec::new();
     let mut at = MAGIC.len() as u64;
     for _ in 0..count {
-        let (length, unpacked) = (
-            read_number(bytes)?,
-            usize::try_from(read_number(bytes)?).ok()?,
-        );
+        let length = read_number(bytes)?;
+        let unpacked = usize::try_from(read_number(bytes)?).ok()?;
         let first = (
             AccountNumber(read_number(bytes)?),
             MessageId(read_number(bytes)?),
         );
-        let (entries, oldest) = (read_number(bytes)?, read_number(bytes)?);
+        let entries = read_number(bytes)?;
+        let oldest = read_number(bytes)?;
         let newest = oldest.checked_add(read_number(bytes)?)?;
         let mut peers = Vec::new();
         for _ in 0..read_number(bytes)? {
@@ -414,8 +410,10 @@ fn read_entries(block: &Bytes) -> Option<Vec<Entry>> {
     let mut entries = Vec::new();
     let mut bytes: &[u8] = block;
     while !bytes.is_empty() {
-        let (owner, id) = (read_number(&mut bytes)?, read_number(&mut bytes)?);
-        let (time, sent) = (read_number(&mut bytes)?, read_number(&mut bytes)?);
+        let owner = read_number(&mut bytes)?;
+        let id = read_number(&mut bytes)?;
+        let time = read_number(&mut bytes)?;
+        let sent = read_number(&mut bytes)?;
         let (peer, rest) = bytes.split_first_chunk()?;
         bytes = rest;
         let length = usize::try_from(read_number(&mut bytes)?).ok()?;

@@ -68,7 +68,8 @@ impl TieredStore {
     ) -> Result<(), StoreError> {
         let tidied = self.compact(turn, now).await?;
         if tidied != Default::default() {
-            let (rewritten, removed) = (tidied.rewritten, tidied.removed);
+            let rewritten = tidied.rewritten;
+            let removed = tidied.removed;
             tracing::info!(
                 rewritten,
                 removed,
@@ -82,7 +83,9 @@ impl TieredStore {
         if let Some(moved) = self.move_before(turn, before, now).await? {
             *next_move = Instant::now() + DAILY_INTERVAL;
             if moved.files > 0 {
-                let (files, messages, bytes) = (moved.files, moved.messages, moved.bytes);
+                let files = moved.files;
+                let messages = moved.messages;
+                let bytes = moved.bytes;
                 tracing::info!(
                     files,
                     messages,

@@ -125,7 +125,8 @@ impl TieredStore {
             .iter()
             .find(|blobs| blobs.kind() == place.kind);
         let blobs = blobs.ok_or_else(|| {
-            let (kind, name) = (place.kind, &place.name);
+            let kind = place.kind;
+            let name = &place.name;
             StoreError::Unavailable(format!(
                 "the cold file {name} is stored in {kind}: set storage.{kind}"
             ))

@@ -106,7 +106,8 @@ impl TieredStore {
 
     /// Counts all entries of the owner from the catalogue, without reading any file.
     async fn count_all(&self, owner: AccountNumber, at_most: u64) -> Result<u64, StoreError> {
-        let (mut after, mut count) = (MessageId(0), 0);
+        let mut after = MessageId(0);
+        let mut count = 0;
         while count < at_most {
             let ever = MessageId(u64::MAX);
             let parts = self
@@ -138,7 +139,8 @@ impl TieredStore {
         let mut before = filter.before.map_or(u64::MAX, |id| id.0).min(most);
         let mut looked_at = 0;
         loop {
-            let (low, high) = (MessageId(after), MessageId(before));
+            let low = MessageId(after);
+            let high = MessageId(before);
             let parts = self
                 .files()?
                 .cold_parts(owner, low, high, end, PARTS)

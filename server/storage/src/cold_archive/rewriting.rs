@@ -37,7 +37,8 @@ impl TieredStore {
         let _one = self.working.lock().await;
         let _renewal = turn.acquire().await?.map(|_| turn.renew_in_background());
         let mut tidied = CompactionReport::default();
-        let (mut after, mut failed) = (0, None);
+        let mut after = 0;
+        let mut failed = None;
         loop {
             let files = self.files()?.cold_files(after, true, FILES).await?;
             let Some(last) = files.last() else { break };
@@ -135,10 +136,13 @@ impl TieredStore {
     pub(super) async fn entries_of(&self, file: &ColdFile) -> Result<Vec<Entry>, StoreError> {
         let bytes = self.fetch(&file.place, 0, file.bytes).await?;
         let bytes = bytes.ok_or_else(|| {
-            let (number, place, hint) = (file.number, &file.place, missing_hint(&file.place));
+            let number = file.number;
+            let place = &file.place;
+            let hint = missing_hint(&file.place);
             StoreError::Unavailable(format!("the cold file {number} ({place}): not found{hint}"))
         })?;
-        let (sum, index_at) = (file.sum.clone(), file.index_at);
+        let sum = file.sum.clone();
+        let index_at = file.index_at;
         let read = tokio::task::spawn_blocking(move || format::read(&bytes, &sum, index_at)).await;
         let read = read.map_err(|_| StoreError::closed())?;
         read.map(|(_, entries)| entries)
@@ -149,7 +153,8 @@ impl TieredStore {
         &self,
         number: u64,
     ) -> Result<HashMap<AccountNumber, ColdPart>, StoreError> {
-        let (mut parts, mut after) = (HashMap::new(), AccountNumber(0));
+        let mut parts = HashMap::new();
+        let mut after = AccountNumber(0);
         loop {
             let page = self.files()?.cold_parts_of(number, after, PARTS).await?;
             let Some(last) = page.last() else {

@@ -27,7 +27,8 @@ impl Archive for TieredStore {
             // Read the inner store first: any message already deleted from it is in a file.
             let own = self.store.archived(owner, filter, end, limit).await?;
             let mut of_files = filter.clone();
-            let (mut missing, newest) = (limit, end == PageEnd::Newest);
+            let mut missing = limit;
+            let newest = end == PageEnd::Newest;
             if newest {
                 // The inner store has the newest messages, because it deletes the oldest first.
                 missing = limit - own.len().min(limit);
@@ -158,7 +159,8 @@ impl TieredStore {
     ) -> Result<u64, StoreError> {
         let mut dropped = 0;
         loop {
-            let (after, ever) = (MessageId(0), MessageId(u64::MAX));
+            let after = MessageId(0);
+            let ever = MessageId(u64::MAX);
             let parts = self
                 .files()?
                 .cold_parts(owner, after, ever, PageEnd::Oldest, 1)

@@ -31,7 +31,8 @@ impl TieredStore {
     /// means that the catalogue is unreadable.
     pub async fn verify(&self) -> Result<VerifyReport, StoreError> {
         let mut looked = VerifyReport::default();
-        let (mut after, mut reach) = (0, MessageId(0));
+        let mut after = 0;
+        let mut reach = MessageId(0);
         while looked.findings.len() < FINDINGS {
             let files = self.files()?.cold_files(after, false, FILES).await?;
             let Some(last) = files.last() else { break };

@@ -85,7 +85,8 @@ impl ExpiryClock {
             return Ok(());
         }
         let value = self.now().to_string().into();
-        let (collection, key) = (COLLECTION.to_owned(), KEY.to_owned());
+        let collection = COLLECTION.to_owned();
+        let key = KEY.to_owned();
         store
             .write(Write::SetSharedItem {
                 collection,
@@ -165,7 +166,8 @@ mod tests {
                 expected
             );
         }
-        let (expected, now) = (START + 25 * JUMP_THRESHOLD, start + HOUR * 25);
+        let expected = START + 25 * JUMP_THRESHOLD;
+        let now = start + HOUR * 25;
         assert_eq!(
             believed.observe(expected + 40 * DAY, now),
             expected + 40 * DAY
@@ -182,7 +184,8 @@ mod tests {
         assert_eq!(believed.observe(START + 40 * DAY, start), START);
         assert_eq!(believed.observe(START + 5, start + HOUR / 60), START + 5);
         // Two days later, the time since the first jump does not count towards the second.
-        let (now, right) = (start + HOUR * 48, START + 2 * DAY);
+        let now = start + HOUR * 48;
+        let right = START + 2 * DAY;
         assert_eq!(believed.observe(right, now), right);
         assert_eq!(believed.observe(right + 40 * DAY, now), right);
     }

@@ -81,7 +81,9 @@ impl JobLease {
 
     /// Keeps the lease while a job runs, however long a single part of it takes.
     pub fn renew_in_background(&self) -> Renewal {
-        let (store, job, holder) = (self.store.clone(), self.job, self.holder.clone());
+        let store = self.store.clone();
+        let job = self.job;
+        let holder = self.holder.clone();
         let mut task = JoinSet::new();
         task.spawn(async move {
             loop {
@@ -137,7 +139,8 @@ impl JobLease {
         let Some(lease) = self.acquire().await? else {
             return Ok(false);
         };
-        let (collection, key) = (CURSORS.to_owned(), self.job.name().to_owned());
+        let collection = CURSORS.to_owned();
+        let key = self.job.name().to_owned();
         let write = Write::SetSharedItem {
             collection,
             key,

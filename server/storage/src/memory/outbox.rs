@@ -25,7 +25,8 @@ struct Row {
 impl Rows {
     /// Appends the packed events. Returns the numbers of rows and bytes added.
     pub fn put(&mut self, first: MessageId, packer: Packer, written: Millis) -> (u64, u64) {
-        let (mut rows, mut bytes) = (0, 0);
+        let mut rows = 0;
+        let mut bytes = 0;
         for packed in packer.finish() {
             self.last += 1;
             rows += 1;

@@ -175,7 +175,8 @@ impl Pair {
         if self.from.jid == self.to.jid {
             return Ok(effects);
         }
-        let (from, to) = (self.from.jid.clone(), self.to.jid.clone());
+        let from = self.from.jid.clone();
+        let to = self.to.jid.clone();
         match &mut self.from.home {
             RosterLocation::Missing => return Ok(effects),
             RosterLocation::Remote => {
@@ -267,7 +268,8 @@ impl Pair {
             self.deliver_and_reply(SubscriptionType::Unsubscribe, &Bytes::new(), effects);
         }
         if before.from {
-            let (from, to) = (self.from.jid.clone(), self.to.jid.clone());
+            let from = self.from.jid.clone();
+            let to = self.to.jid.clone();
             effects.push(Effect::SendUnavailable { from, to });
         }
         if before.from || before.pending_in {
@@ -295,7 +297,8 @@ impl Pair {
             effects,
         );
         let Some(reply) = reply else { return };
-        let (from, to) = (self.from.jid.clone(), self.to.jid.clone());
+        let from = self.from.jid.clone();
+        let to = self.to.jid.clone();
         // Section 3.3.3: the former subscriber receives unavailable presence from all resources.
         if reply == SubscriptionType::Unsubscribed && subscribed_before {
             effects.push(Effect::SendUnavailable {
@@ -328,11 +331,9 @@ fn receive(
 ) -> Option<SubscriptionType> {
     let request = (verb == SubscriptionType::Subscribe).then(|| stanza.clone());
     let deliver = |to: &BareJid| {
-        let (from, to, stanza) = (
-            sender.clone(),
-            to.clone(),
-            (!stanza.is_empty()).then(|| stanza.clone()),
-        );
+        let from = sender.clone();
+        let to = to.clone();
+        let stanza = (!stanza.is_empty()).then(|| stanza.clone());
         Effect::Deliver {
             from,
             to,
@@ -459,7 +460,8 @@ impl RosterDelta {
             counter: version.counter.saturating_sub(1),
             ..version
         };
-        let (contact, now) = (item.contact.clone(), Some((item.subscription, item.ask)));
+        let contact = item.contact.clone();
+        let now = Some((item.subscription, item.ask));
         RosterDelta {
             owner,
             contact,

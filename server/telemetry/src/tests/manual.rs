@@ -53,7 +53,8 @@ const HEADINGS: [(&str, &[&str]); 10] = [
 fn manual_matches_the_exposed_metrics() {
     let file = workspace().join("docs/reference/metrics.md");
     let text = std::fs::read_to_string(&file).expect("docs/reference/metrics.md");
-    let (begin, end) = ("<!-- metrics:begin -->\n", "<!-- metrics:end -->");
+    let begin = "<!-- metrics:begin -->\n";
+    let end = "<!-- metrics:end -->";
     let (before, rest) = text
         .split_once(begin)
         .expect("the marker before the tables");
@@ -91,11 +92,9 @@ fn tables() -> String {
         } else {
             ""
         };
-        let (kind, labels, help) = (
-            &family.kind,
-            labels(&family),
-            family.help.trim_end_matches('.'),
-        );
+        let kind = &family.kind;
+        let labels = labels(&family);
+        let help = family.help.trim_end_matches('.');
         writeln!(
             tables[heading],
             "| `{name}{total}` | {kind} | {labels} | {help} |"

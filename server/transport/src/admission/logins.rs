@@ -88,7 +88,8 @@ impl Logins {
     /// Returns the number of tracked entries.
     #[cfg(test)]
     pub fn tracked_entries(&self) -> usize {
-        let (by_address, by_account) = (&self.by_address, &self.by_account);
+        let by_address = &self.by_address;
+        let by_account = &self.by_account;
         let by_address =
             by_address.failures.len() + by_address.shares.len() + by_address.shared.len();
         by_address + by_account.failures.len() + by_account.from.len()

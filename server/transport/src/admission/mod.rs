@@ -107,7 +107,8 @@ impl Admission {
     /// Applies new limits to future connections and logins. Open connections stay counted; the
     /// failure counters are reset if their limits change.
     pub fn reload(&self, config: &Config) {
-        let (before, after) = (self.settings.load_full(), Settings::new(config));
+        let before = self.settings.load_full();
+        let after = Settings::new(config);
         if (before.failed_per_address, before.failed_per_account)
             != (after.failed_per_address, after.failed_per_account)
         {

@@ -36,7 +36,8 @@ impl SharedLoginCounters {
     ) -> Result<(), Bound> {
         let source = self.hash(&source.bytes());
         let account = self.hash(account.as_bytes());
-        let (by_address, by_account) = (settings.failed_per_address, settings.failed_per_account);
+        let by_address = settings.failed_per_address;
+        let by_account = settings.failed_per_account;
         // An account's failures count against other accounts at the same address with at most a
         // tenth of the limit. An address's failures count against an account in full.
         let share = by_address

@@ -91,10 +91,8 @@ fn per_address_limit_set_by_reload_counts_open_connections() {
 #[test]
 fn each_listener_has_its_own_limit() {
     let admission = admission(|_| {});
-    let (narrow, wide) = (
-        ListenerLimit::new(Limit::AtMost(1)),
-        ListenerLimit::new(Limit::None),
-    );
+    let narrow = ListenerLimit::new(Limit::AtMost(1));
+    let wide = ListenerLimit::new(Limit::None);
     let first = admission
         .admit(ip("192.0.2.1"))
         .and_then(|permit| permit.with_listener(&narrow))
@@ -169,7 +167,9 @@ async fn failures_block_account_at_that_address_for_the_window() {
         config.auth.failed_logins_per_address_seconds = 80;
         config.auth.failed_logins_per_account = Limit::None;
     });
-    let (here, elsewhere, romeo) = (ip("192.0.2.1"), ip("192.0.2.2"), account("romeo"));
+    let here = ip("192.0.2.1");
+    let elsewhere = ip("192.0.2.2");
+    let romeo = account("romeo");
     for _ in 0..3 {
         assert_eq!(admission.check_locally(here, &romeo), Ok(()));
         admission.record_local_failure(here, Some(&romeo));

@@ -144,7 +144,8 @@ mod tests {
         use rand::{Rng, SeedableRng};
         let mut random = StdRng::seed_from_u64(1);
         let mut windows = SlidingWindows::new(8 * MINUTE);
-        let (mut now, mut times) = (windows.origin, Vec::new());
+        let mut now = windows.origin;
+        let mut times = Vec::new();
         for _ in 0..10_000 {
             now += Duration::from_secs(random.random_range(0..300));
             let step = |time: Instant| (time - windows.origin).as_secs() / 60;

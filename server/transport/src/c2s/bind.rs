@@ -60,7 +60,8 @@ impl Drop for BoundSession {
         }
         // Without a runtime the process is exiting, and there is nothing to notify.
         if let Ok(runtime) = Handle::try_current() {
-            let (router, session) = (self.router.clone(), self.session.clone());
+            let router = self.router.clone();
+            let session = self.session.clone();
             runtime.spawn(async move { end_without_task(&router, &session, End::Lost).await });
         }
     }

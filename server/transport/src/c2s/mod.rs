@@ -83,10 +83,8 @@ impl C2s {
         stopping: watch::Receiver<bool>,
     ) -> Arc<C2s> {
         let settings = ArcSwap::from_pointee(Settings::new(config, &router, fake_key));
-        let (timed_out, passwords) = (
-            resume::TimedOutSessions::default(),
-            directory.passwords.clone(),
-        );
+        let timed_out = resume::TimedOutSessions::default();
+        let passwords = directory.passwords.clone();
         Arc::new(C2s {
             router,
             tls,

@@ -139,7 +139,8 @@ fn stream_settings(
 
 fn stream_host(config: &Config, router: &Router, name: &str) -> Host {
     let mechanisms = config.mechanisms(name).into_iter();
-    let (directory, on) = (config.auth_backend(name), &config.modules);
+    let directory = config.auth_backend(name);
+    let on = &config.modules;
     let is_internal = directory == DirectoryKind::Internal;
     let credentials = match directory {
         DirectoryKind::Internal => {

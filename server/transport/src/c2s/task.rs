@@ -304,7 +304,8 @@ impl Task {
         let Some(connection) = &self.connection else {
             return;
         };
-        let (socket, generation) = (connection.socket.clone(), connection.generation);
+        let socket = connection.socket.clone();
+        let generation = connection.generation;
         let written = self.wait_and_write(&socket, generation, &mut batch).await;
         // A BOSH write is complete even while it is unconfirmed, so a stream error can still follow
         // it.

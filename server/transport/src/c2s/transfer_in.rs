@@ -28,12 +28,10 @@ pub async fn take_over(
     (id, resume): (SmId, &Resume),
     peer: ClientConnection,
 ) -> Option<Arc<Session>> {
-    let (c2s, settings, account, resume) = (
-        c2s.clone(),
-        settings.clone(),
-        account.clone(),
-        resume.clone(),
-    );
+    let c2s = c2s.clone();
+    let settings = settings.clone();
+    let account = account.clone();
+    let resume = resume.clone();
     // Use a separate task: the connection may close at any time, and the transferred stanzas must
     // not be lost.
     let taken_over = async move {
@@ -115,7 +113,8 @@ impl TransferIn {
 
     /// Claims the session in the session table.
     async fn claim(self) -> Option<Arc<Session>> {
-        let (router, session) = (self.c2s.router.clone(), self.session.clone());
+        let router = self.c2s.router.clone();
+        let session = self.session.clone();
         match router
             .cluster
             .take_over(&session.jid, session.id, self.snapshot.from)
@@ -141,7 +140,8 @@ impl TransferIn {
             }
         }
         router.refresh_session(&session).await;
-        let (account, number) = (session.jid.bare(), session.account);
+        let account = session.jid.bare();
+        let number = session.account;
         self.start_session();
         if !is_account_valid(&router, &account, number).await {
             session.end(End::Removed);

@@ -153,7 +153,8 @@ impl Task {
         std::mem::take(&mut self.send_queue)
             .iter()
             .for_each(|delivery| self.session.unqueued(delivery));
-        let (router, session) = (self.router.clone(), self.session.clone());
+        let router = self.router.clone();
+        let session = self.session.clone();
         {
             let known = router.wait_until_all_know_move(&session);
             tokio::pin!(known);

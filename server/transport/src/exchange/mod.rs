@@ -414,7 +414,8 @@ impl Exchange {
         let Some(closing) = &self.closing else {
             return Ok(());
         };
-        let (end, passed) = (closing.end.clone(), closing.since.elapsed());
+        let end = closing.end.clone();
+        let passed = closing.since.elapsed();
         if closing.is_end_written {
             return if passed < CLOSE_PHASE_TIMEOUT {
                 Ok(())

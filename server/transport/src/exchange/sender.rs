@@ -126,7 +126,9 @@ impl Sender {
 
     /// Writes a batch, and returns its number of stanzas.
     pub(crate) fn write_stanzas(&mut self, router: &Arc<Router>, out: &mut Vec<u8>) -> u64 {
-        let (before, mut empty_routes, mut now) = (self.written, 0, None);
+        let before = self.written;
+        let mut empty_routes = 0;
+        let mut now = None;
         while empty_routes < self.attached.len() && out.len() < WRITE_BYTES && self.has_room() {
             self.turn = (self.turn + 1) % self.attached.len();
             let attachment = &self.attached[self.turn];

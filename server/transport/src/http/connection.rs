@@ -40,7 +40,8 @@ pub struct TrackedService<A> {
 impl<S> TimeoutStream<S> {
     /// Wraps a stream and its service. `silence` is the idle timeout.
     pub fn new<A>(stream: S, silence: Duration, inner: A) -> (TimeoutStream<S>, TrackedService<A>) {
-        let (is_asked, moved) = (Arc::<AtomicBool>::default(), Instant::now());
+        let is_asked = Arc::<AtomicBool>::default();
+        let moved = Instant::now();
         let head = moved + HEAD_TIMEOUT;
         let answering = TrackedService {
             inner,
@@ -150,7 +151,8 @@ where
 
     fn call(&self, request: R) -> Self::Future {
         self.is_handling.store(true, Relaxed);
-        let (answer, is_asked) = (self.inner.call(request), self.is_handling.clone());
+        let answer = self.inner.call(request);
+        let is_asked = self.is_handling.clone();
         Box::pin(async move {
             let answer = answer.await;
             is_asked.store(false, Relaxed);

@@ -45,7 +45,8 @@ async fn as_json(
     Extension(caller): Extension<Arc<Caller>>,
     headers: HeaderMap,
 ) -> impl IntoResponse {
-    let (config, host) = (site.config.load(), caller.host(&headers));
+    let config = site.config.load();
+    let host = caller.host(&headers);
     let ips = &config.s2s.public_addresses;
     let direct = config
         .listen
@@ -53,7 +54,8 @@ async fn as_json(
         .iter()
         .filter(|port| port.tls == S2sTls::Direct && !ips.is_empty());
     let link = |port| {
-        let (rel, sni) = ("urn:xmpp:alt-connections:s2s-tls", host.as_ref()?.host());
+        let rel = "urn:xmpp:alt-connections:s2s-tls";
+        let sni = host.as_ref()?.host();
         Some(
             json!({ "rel": rel, "port": port, "ips": ips, "priority": 10, "weight": 50, "sni": sni }),
         )

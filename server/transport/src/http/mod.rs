@@ -198,7 +198,8 @@ impl Http {
         } else {
             &self.router
         };
-        let (routes, asker) = (TowerToHyperService::new(router.clone()), caller.clone());
+        let routes = TowerToHyperService::new(router.clone());
+        let asker = caller.clone();
         let service = service_fn(move |mut request: Request<Incoming>| {
             request.extensions_mut().insert(asker.clone());
             routes.call(request)

@@ -41,7 +41,8 @@ impl S2s {
     /// Returns the hosts of a domain's server, in the order in which to try them.
     pub(super) async fn targets(&self, theirs: &str) -> Result<Vec<Target>, ConnectError> {
         if let Some(remote) = self.config().s2s.addresses(theirs) {
-            let (tls, source) = (remote.tls, Source::Configured);
+            let tls = remote.tls;
+            let source = Source::Configured;
             let addresses = remote.addresses.iter().map(|at| {
                 (
                     at.host().to_owned(),
@@ -57,7 +58,8 @@ impl S2s {
                 })
                 .collect());
         }
-        let (host, tls) = (ascii(theirs).into_owned(), S2sTls::Starttls);
+        let host = ascii(theirs).into_owned();
+        let tls = S2sTls::Starttls;
         if host.parse::<IpAddr>().is_err() {
             let dns = self.dns()?;
             let (direct, starttls) = tokio::join!(

@@ -71,7 +71,8 @@ struct Outage {
 
 impl RouteTask {
     pub fn spawn(s2s: Arc<S2s>, route: Arc<Route>, pair: Pair) {
-        let (router, poison) = (s2s.router.clone(), PoisonSearch::default());
+        let router = s2s.router.clone();
+        let poison = PoisonSearch::default();
         let task = RouteTask {
             s2s,
             router,
@@ -163,7 +164,8 @@ impl RouteTask {
     async fn pause(&mut self, outage: &mut Outage) -> Option<()> {
         let settings = &self.s2s.config().s2s;
         let longest = SECOND * settings.retry_seconds.min(1 << (self.attempts - 1).min(20));
-        let (began, route) = (Instant::now(), self.route.clone());
+        let began = Instant::now();
+        let route = self.route.clone();
         let until = began + longest.mul_f64(rand::random_range(0.75..=1.0));
         outage.next_try = Some(until);
         let pause = async {
@@ -251,7 +253,8 @@ impl RouteTask {
             outage.is_lost = true;
             self.router.announce_route(&self.route, RouteEvent::Lost);
         }
-        let (now, settings) = (self.router.now(), &self.s2s.config().s2s);
+        let now = self.router.now();
+        let settings = &self.s2s.config().s2s;
         if outage.next_expiry.is_none_or(|due| due > now) {
             return;
         }

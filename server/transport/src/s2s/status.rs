@@ -80,7 +80,8 @@ impl S2s {
                 })
             ))
         };
-        let (now, mut states) = (is_away(&state), self.states.lock());
+        let now = is_away(&state);
+        let mut states = self.states.lock();
         let before = match state {
             Some(state) => states.insert(pair.clone(), state),
             None => states.remove(pair),
@@ -238,7 +239,8 @@ impl StreamReport {
     }
 
     fn of_stream(pair: &Pair, direction: &str, stream: &StreamHandle) -> StreamReport {
-        let (known, security) = (stream.find(pair), &stream.security);
+        let known = stream.find(pair);
+        let security = &stream.security;
         StreamReport {
             host: Some(pair.ours.to_string()),
             seconds: stream.since.elapsed().as_secs(),

@@ -91,7 +91,8 @@ fn bucket_of(value: u64) -> usize {
 }
 
 fn upper_end(bucket: usize) -> u64 {
-    let (row, place) = (bucket as u64 / PARTS, bucket as u64 % PARTS);
+    let row = bucket as u64 / PARTS;
+    let place = bucket as u64 % PARTS;
     if row == 0 {
         place
     } else {

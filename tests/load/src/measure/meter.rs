@@ -130,10 +130,8 @@ impl Meter {
     }
 
     fn record(&self, histogram: &Mutex<Histogram>, now: u64, since: &[u64]) {
-        let (begin, end) = (
-            self.begin.load(Ordering::Relaxed),
-            self.end.load(Ordering::Relaxed),
-        );
+        let begin = self.begin.load(Ordering::Relaxed);
+        let end = self.end.load(Ordering::Relaxed);
         if now < begin {
             return;
         }

@@ -147,7 +147,8 @@ async fn hear_all(
     let count = sessions.len();
     let mut sessions = sessions.into_iter();
     in_parallel(count, count, |_| {
-        let (session, meter) = (sessions.next(), meter.clone());
+        let session = sessions.next();
+        let meter = meter.clone();
         async move {
             let mut session = session.ok_or(LoadError::Closed)?;
             let mut heard = 0;
@@ -192,7 +193,8 @@ struct End {
 impl Walker {
     async fn walk(self, mut session: Session) -> Result<(Session, Seen)> {
         let mut seen = Seen::default();
-        let (mut sequence, mut after) = (Sequence::default(), None);
+        let mut sequence = Sequence::default();
+        let mut after = None;
         while !self.stop.load(Ordering::Relaxed) {
             let asked = self.meter.now();
             let end = self

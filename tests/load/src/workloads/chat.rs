@@ -75,7 +75,8 @@ pub async fn run(options: &Chat) -> Result<Report> {
             .await?,
         );
     }
-    let (first, every) = (options.target.first, options.acknowledgement.every());
+    let first = options.target.first;
+    let every = options.acknowledgement.every();
     let sessions = log_in_at(&dialers, &options.target, first, options.pairs * 2, every).await?;
 
     let meter = Arc::new(Meter::new());

@@ -116,7 +116,9 @@ async fn add_up(
     for talker in talkers {
         unacknowledged += talker.await.map_err(ended)?;
     }
-    let (mut lost, mut duplicated, mut out_of_order) = (0, 0, 0);
+    let mut lost = 0;
+    let mut duplicated = 0;
+    let mut out_of_order = 0;
     for listener in listeners {
         let tally = listener.await.map_err(ended)?;
         unacknowledged += tally.unacknowledged;

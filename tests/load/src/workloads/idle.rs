@@ -119,8 +119,10 @@ async fn hold(
     meter: &Arc<Meter>,
 ) -> Result<JoinSet<()>> {
     let mut held = JoinSet::new();
-    let (first, per_account) = (options.target.first, options.per_account.max(1));
-    let (presence, acknowledge_every) = (!options.no_presence, options.acknowledgement.every());
+    let first = options.target.first;
+    let per_account = options.per_account.max(1);
+    let presence = !options.no_presence;
+    let acknowledge_every = options.acknowledgement.every();
     // Log in in batches, so that early sessions are read while later ones connect.
     let mut opened = 0;
     while opened < count {

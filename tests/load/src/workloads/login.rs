@@ -58,7 +58,9 @@ pub async fn run(options: &Login) -> Result<Report> {
     let nodes = Arc::new(Nodes(nodes));
     // Log in each account once beforehand to derive and cache its SCRAM keys (PBKDF2). Any failure
     // here aborts the run.
-    let (accounts, first, presence) = (options.accounts.max(1), target.first, options.presence);
+    let accounts = options.accounts.max(1);
+    let first = target.first;
+    let presence = options.presence;
     in_parallel(accounts, options.concurrency, |number| {
         let nodes = nodes.clone();
         async move {

@@ -43,7 +43,8 @@ pub struct ManyToOne {
 pub async fn run(options: &ManyToOne) -> Result<Report> {
     let process = process(&options.output)?;
     let dialer = dialer(&options.target, options.senders + 1).await?;
-    let (first, every) = (options.target.first, options.acknowledgement.every());
+    let first = options.target.first;
+    let every = options.acknowledgement.every();
     let sessions =
         log_in_accounts(&dialer, &options.target, first, options.senders + 1, every).await?;
     let mut sessions = sessions.into_iter();

@@ -145,7 +145,9 @@ async fn store(
                 Template::message(&to, meter.run, flow, options.size)
             })
             .collect();
-        let (meter, messages, window) = (meter.clone(), options.messages, options.window.max(1));
+        let meter = meter.clone();
+        let messages = options.messages;
+        let window = options.window.max(1);
         async move {
             let (_, session) =
                 next.ok_or_else(|| LoadError::Options("a session is missing".into()))?;
@@ -204,12 +206,14 @@ async fn collect(
     meter: &Arc<Meter>,
 ) -> Result<(Faults, f64)> {
     let first_recipient = options.target.first + options.senders;
-    let (messages, patience) = (options.messages, Duration::from_secs_f64(options.patience));
+    let messages = options.messages;
+    let patience = Duration::from_secs_f64(options.patience);
     let results = in_parallel(
         options.recipients,
         options.target.setup_concurrency,
         |recipient| {
-            let (dialer, meter) = (dialer.clone(), meter.clone());
+            let dialer = dialer.clone();
+            let meter = meter.clone();
             let wish = Wish {
                 account: first_recipient + recipient,
                 resource: "load",

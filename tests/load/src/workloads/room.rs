@@ -135,7 +135,8 @@ async fn join_all(
     each(
         sessions.into_iter().enumerate().collect(),
         |(number, mut session)| {
-            let (rooms, shared) = (rooms_of(number), shared.clone());
+            let rooms = rooms_of(number);
+            let shared = shared.clone();
             async move {
                 for room in rooms {
                     let _turn = shared.0.acquire().await;

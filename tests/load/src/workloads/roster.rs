@@ -67,7 +67,8 @@ pub async fn run(options: &Roster) -> Result<Report> {
     let dialer = dialer(&options.target, count).await?;
     let sessions =
         log_in_accounts(&dialer, &options.target, options.target.first, count, None).await?;
-    let (items, domain) = (options.items, options.target.domain.clone());
+    let items = options.items;
+    let domain = options.target.domain.clone();
     let sessions = each(sessions, |session| fill(session, items, domain.clone())).await?;
     let lacking = look(sessions, size).await?;
     let missing = pairs(&lacking);

@@ -50,7 +50,8 @@ pub struct Deframer {
 impl Deframer {
     /// Moves the payload bytes to the start of `bytes`, and returns their length.
     pub fn strip(&mut self, bytes: &mut [u8]) -> usize {
-        let (mut at, mut kept) = (0, 0);
+        let mut at = 0;
+        let mut kept = 0;
         while at < bytes.len() {
             let payload = at..bytes.len().min(at + self.left);
             if payload.is_empty() {

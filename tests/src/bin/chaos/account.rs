@@ -74,7 +74,8 @@ pub async fn account(database: &str, books: &[Arc<Book>]) -> Account {
             .collect();
         account.lost += lost.len();
         if !lost.is_empty() {
-            let (count, some) = (lost.len(), &lost[..lost.len().min(10)]);
+            let count = lost.len();
+            let some = &lost[..lost.len().min(10)];
             let fault =
                 format!("pair {pair}: {count} acknowledged messages were lost, including {some:?}");
             account.faults.push(fault);
@@ -117,7 +118,8 @@ async fn archive_of(store: &Postgres, name: &str) -> HashMap<u64, usize> {
         .expect("failed to look up the account")
         .expect("the account does not exist")
         .number;
-    let (mut numbers, mut filter) = (HashMap::new(), ArchiveFilter::default());
+    let mut numbers = HashMap::new();
+    let mut filter = ArchiveFilter::default();
     loop {
         let page = store
             .archived(owner, &filter, PageEnd::Oldest, 1000)

@@ -88,7 +88,9 @@ pub async fn send(world: Arc<World>, pair: usize, book: Arc<Book>) {
 /// Sends on one connection. Messages that are unacknowledged when it closes may or may not arrive.
 async fn send_on(mut client: Client, world: &World, pair: usize, book: &Book) {
     let mut outstanding: BTreeMap<u64, u64> = BTreeMap::new();
-    let (mut count, mut handled, mut last_heard) = (0, 0, Instant::now());
+    let mut count = 0;
+    let mut handled = 0;
+    let mut last_heard = Instant::now();
     let life = book.lives.fetch_add(1, Ordering::Relaxed);
     loop {
         let stops = world.stop_sending.load(Ordering::Relaxed);

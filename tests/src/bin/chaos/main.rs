@@ -111,7 +111,8 @@ async fn act(number: u64, fault: Fault, nodes: &mut Nodes, lasts: Duration) -> b
             })
         })
         .collect();
-    let (mut senders, mut receivers) = (JoinSet::new(), JoinSet::new());
+    let mut senders = JoinSet::new();
+    let mut receivers = JoinSet::new();
     for (pair, book) in books.iter().enumerate() {
         senders.spawn(clients::send(world.clone(), pair, book.clone()));
         receivers.spawn(clients::receive(world.clone(), pair, book.clone()));

@@ -26,7 +26,8 @@ impl Net {
         run(&format!("ip addr add {OUTSIDE}/24 dev meerkats"));
         run("ip link set meerkats up");
         for node in 0..nodes {
-            let (space, outer) = (name(node), format!("to-{}", node + 1));
+            let space = name(node);
+            let outer = format!("to-{}", node + 1);
             run(&format!("ip netns add {space}"));
             run(&format!(
                 "ip link add {outer} type veth peer name eth0 netns {space}"

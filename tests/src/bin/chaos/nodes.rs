@@ -37,11 +37,9 @@ impl Nodes {
         let postgres = PostgresServer::start("");
         let database_is_there = Arc::new(AtomicBool::new(true));
         let processes = (0..count).map(|_| None).collect();
-        let (folder, today, released) = (
-            folder.to_owned(),
-            today.to_owned(),
-            released.map(Path::to_owned),
-        );
+        let folder = folder.to_owned();
+        let today = today.to_owned();
+        let released = released.map(Path::to_owned);
         let binaries = vec![released.clone().unwrap_or_else(|| today.clone()); count];
         let net = Net::new(count);
         tokio::spawn(lead_to(postgres.port(), database_is_there.clone()));
@@ -228,7 +226,8 @@ impl Nodes {
 
     /// Finalizes the upgrade of the shared database (`meerkatctl db migrate --finish`).
     pub fn finish_upgrade(&self, node: usize) -> Result<(), String> {
-        let (config, data) = (self.config_file(node), self.data(node));
+        let config = self.config_file(node);
+        let data = self.data(node);
         let place = [
             "--config",
             &config.to_string_lossy(),

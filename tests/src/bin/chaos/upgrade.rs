@@ -15,10 +15,8 @@ use crate::nodes::Nodes;
 const PATIENCE: Duration = Duration::from_secs(60);
 
 pub async fn upgrade(nodes: &mut Nodes, lasts: Duration, seen: &mut Seen) {
-    let (today, released) = (
-        nodes.today.clone(),
-        nodes.released.clone().expect("--released is required"),
-    );
+    let today = nodes.today.clone();
+    let released = nodes.released.clone().expect("--released is required");
     println!("chaos: upgrade from {}", released.display());
     let rounds = [
         ("the current", &today),

@@ -100,12 +100,11 @@ impl Claims {
         domain: &str,
         now: SystemTime,
     ) -> Result<VerifiedIdentity, Rejection> {
-        let (claims, now) = (
-            &self.0,
-            now.duration_since(UNIX_EPOCH)
-                .unwrap_or_default()
-                .as_secs_f64(),
-        );
+        let claims = &self.0;
+        let now = now
+            .duration_since(UNIX_EPOCH)
+            .unwrap_or_default()
+            .as_secs_f64();
         let expires = claims["exp"].as_f64().ok_or(Rejection::NoExpiry)?;
         if expires < now - LEEWAY_SECONDS {
             return Err(Rejection::Expired);

@@ -92,7 +92,8 @@ pub async fn save(
     let backup = UnfinishedDir::create(&folder)?;
     let (mut contents, uploads) =
         snapshot(config, data_dir, backup.path(), files, Transfer::Copy).await?;
-    let (from, to) = (uploads_dir(config, data_dir), backup.path().join(UPLOADS));
+    let from = uploads_dir(config, data_dir);
+    let to = backup.path().join(UPLOADS);
     contents.uploads = copy_blobs(&uploads, &from, &to, Transfer::Copy)?;
     backup.finish(&folder)?;
     Ok(contents)
@@ -135,7 +136,8 @@ async fn snapshot(
     transfer: Transfer,
 ) -> Result<(BackupContents, Vec<BlobLocation>), BackupError> {
     let sqlite = sqlite_options(config, data_dir);
-    let (cold_from, cold_to) = (cold_dir(config, data_dir), folder.join(COLD));
+    let cold_from = cold_dir(config, data_dir);
+    let cold_to = folder.join(COLD);
     if files {
         // Copy cold files first: a file that is rewritten during the database copy is deleted, but
         // the copy may still refer to it.

@@ -81,7 +81,8 @@ async fn add(
             .map(|part| of(part) as i64)
             .collect::<Vec<i64>>()
     };
-    let (owners, firsts) = (column(|part| part.owner.0), column(|part| part.first.0));
+    let owners = column(|part| part.owner.0);
+    let firsts = column(|part| part.first.0);
     // Purges and account removals lock the account. Either one ran before this, and the owner's
     // first entry is missing because the oldest are deleted first, or it runs afterwards and sees
     // the new part.

@@ -69,7 +69,8 @@ impl Changes {
         let waiting = Arc::new(Semaphore::new(
             options.max_queued_writes.clamp(1, Semaphore::MAX_PERMITS),
         ));
-        let (slots, lookups) = (Mutex::new(slots.collect()), Mutex::default());
+        let slots = Mutex::new(slots.collect());
+        let lookups = Mutex::default();
         Changes(Arc::new(Inner {
             pool,
             slots,
@@ -109,9 +110,11 @@ impl Inner {
     }
 
     async fn write(&self, write: Write) -> Result<WriteResult, StoreError> {
-        let (begun, told) = (Instant::now(), outbox::event(&write));
+        let begun = Instant::now();
+        let told = outbox::event(&write);
         let outcome = self.try_write(write).await;
-        let (watch, took) = (&self.options.context.watch, begun.elapsed());
+        let watch = &self.options.context.watch;
+        let took = begun.elapsed();
         // A write that conflicts with the data is not a database failure.
         let well = matches!(
             outcome,
@@ -126,7 +129,8 @@ impl Inner {
     }
 
     async fn try_write(&self, write: Write) -> Result<WriteResult, StoreError> {
-        let (named, primary) = (&self.options.context, &self.pool.primary);
+        let named = &self.options.context;
+        let primary = &self.pool.primary;
         primary
             .check_writable()
             .await
@@ -207,11 +211,9 @@ impl Inner {
             retryable: classify(error) != ErrorClass::Permanent,
             error: self.options.context.error(error),
         };
-        let (primary, backend, limit) = (
-            &self.pool.primary,
-            taken.backend,
-            self.options.statement_timeout,
-        );
+        let primary = &self.pool.primary;
+        let backend = taken.backend;
+        let limit = self.options.statement_timeout;
         let preparing = self.prepare(&mut taken.connection, commit, write);
         let (written, transaction) = match primary
             .supervise(backend, limit * STATEMENT_TIMEOUTS_PER_WRITE, preparing)

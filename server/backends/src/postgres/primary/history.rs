@@ -80,7 +80,10 @@ pub async fn inspect(
     commits: LastCommits,
 ) -> Result<Inspection, sqlx::Error> {
     let [save, write] = commits.acknowledged;
-    let (mut boots, mut slots, mut numbers, mut acknowledged) = (vec![], vec![], vec![], vec![]);
+    let mut boots = vec![];
+    let mut slots = vec![];
+    let mut numbers = vec![];
+    let mut acknowledged = vec![];
     for (last, is_acknowledged) in [(save, true), (write, true), (commits.probe, false)] {
         let Some((commit, _)) = last.filter(|(_, time)| time + RECORDED_FOR > now()) else {
             continue;

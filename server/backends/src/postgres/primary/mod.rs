@@ -126,7 +126,9 @@ impl Primary {
             options,
         });
         primary.select_first(&mut session).await?;
-        let (first, mut session, mut monitors) = (session.host, Some(session), JoinSet::new());
+        let first = session.host;
+        let mut session = Some(session);
+        let mut monitors = JoinSet::new();
         for host in 0..primary.options.hosts.len() {
             monitors.spawn(monitor::run(
                 primary.clone(),
@@ -142,10 +144,8 @@ impl Primary {
     pub async fn connect(&self) -> Result<(PgConnection, Backend), OpenError> {
         let mut attempts = ATTEMPTS;
         loop {
-            let (target, began) = (
-                self.target().await.map_err(OpenError::Unavailable)?,
-                Instant::now(),
-            );
+            let target = self.target().await.map_err(OpenError::Unavailable)?;
+            let began = Instant::now();
             let failure = tokio::select! {
                 opened = connect::open(&self.options, target.host) => match opened {
                     // The host name may meanwhile resolve to another server.
@@ -177,7 +177,8 @@ impl Primary {
         statements: impl Future<Output = Result<T, sqlx::Error>>,
     ) -> Result<T, sqlx::Error> {
         let watchdog = async {
-            let (began, mut report) = (Instant::now(), None);
+            let began = Instant::now();
+            let mut report = None;
             loop {
                 sleep(CHECK_EVERY).await;
                 if !self.is_current(backend) {
@@ -290,7 +291,8 @@ impl Primary {
         if let TargetState::Up(target) = self.status.borrow().target {
             return Ok(target);
         }
-        let (mut status, limit) = (self.status.subscribe(), self.options.connect_timeout);
+        let mut status = self.status.subscribe();
+        let limit = self.options.connect_timeout;
         let _ = timeout(
             limit,
             status.wait_for(|status| status.target != TargetState::Switching),

@@ -44,7 +44,8 @@ impl Primary {
                 resolved => resolved?,
             }
         }
-        let (commits, sent) = (*self.commits.lock(), Instant::now());
+        let commits = *self.commits.lock();
+        let sent = Instant::now();
         let found = history::inspect(&mut session.connection, server, commits).await?;
         Ok(Observation::Primary(server, found, sent))
     }
@@ -128,13 +129,15 @@ impl Primary {
         session: &mut Session,
         server: Server,
     ) -> Result<Result<(), Mismatch>, sqlx::Error> {
-        let (known, commits, sent) = (*self.lineage.borrow(), *self.commits.lock(), Instant::now());
+        let known = *self.lineage.borrow();
+        let commits = *self.commits.lock();
+        let sent = Instant::now();
         let found = history::inspect(&mut session.connection, server, commits).await?;
         if let Err(mismatch) = found.continues(&known, self.was_last_target(session.host)) {
             return Ok(Err(mismatch));
         }
-        let (address, mut generation) =
-            (self.options.address(session.host), found.lineage.generation);
+        let address = self.options.address(session.host);
+        let mut generation = found.lineage.generation;
         if found.is_read_only {
             // Nothing can be written, so no identifier can be reused before the database is
             // adopted.
@@ -183,7 +186,8 @@ impl Primary {
         if outcome.is_ok() {
             self.generation
                 .send_if_modified(|used| std::mem::replace(used, generation) != generation);
-            let (timeline, read_only) = (server.timeline, found.is_read_only);
+            let timeline = server.timeline;
+            let read_only = found.is_read_only;
             tracing::info!(
                 host = address,
                 timeline,

@@ -250,7 +250,8 @@ async fn apply_write(
             stanza,
             limits,
         } => {
-            let (from, to) = ((from, from_is_local), (to, to_is_local));
+            let from = (from, from_is_local);
+            let to = (to, to_is_local);
             let mut pair = sides.pair(connection, from, to, limits).await?;
             let effects = pair.send(verb, &stanza)?;
             let written = pair.written(effects);

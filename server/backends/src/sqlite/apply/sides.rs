@@ -118,7 +118,8 @@ impl RosterWorkingSet {
             request,
             ..,
         ) = row;
-        let (listed, changed) = (row.11, row.12.unwrap_or(0));
+        let listed = row.11;
+        let changed = row.12.unwrap_or(0);
         let cells = || {
             Some((
                 name?,
@@ -227,9 +228,11 @@ impl RosterWorkingSet {
         let Some(owner) = self.owners.get(jid) else {
             return Ok(RosterLocation::Missing);
         };
-        let (number, version) = (owner.number, owner.version);
+        let number = owner.number;
+        let version = owner.version;
         let item = self.item(jid, contact)?;
-        let (mut listed, mut requests) = (0, 0);
+        let mut listed = 0;
+        let mut requests = 0;
         if limits != RosterLimits::NONE && !item.as_ref().is_some_and(|item| item.listed) {
             // Flush earlier changes, so that they are counted too.
             self.write_back(connection).await?;

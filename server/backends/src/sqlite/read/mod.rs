@@ -488,7 +488,8 @@ fn account(
     (number, jid, created, banned): AccountRow,
     named: &ErrorContext,
 ) -> Result<Account, StoreError> {
-    let (jid, created) = (contact(&jid, named)?, millis(&created, named)?);
+    let jid = contact(&jid, named)?;
+    let created = millis(&created, named)?;
     Ok(Account {
         number: AccountNumber(number as u64),
         jid,

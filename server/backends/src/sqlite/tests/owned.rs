@@ -77,7 +77,8 @@ async fn populate(store: &Sqlite, jid: &str, contact: &str) -> AccountNumber {
     )
     .await;
     for contact in [contact, "gone@elsewhere.example"] {
-        let (name, groups) = (format!("known to {jid}"), vec![format!("of {jid}")]);
+        let name = format!("known to {jid}");
+        let groups = vec![format!("of {jid}")];
         let contact = bare(contact);
         done(
             store,
@@ -91,7 +92,8 @@ async fn populate(store: &Sqlite, jid: &str, contact: &str) -> AccountNumber {
         )
         .await;
     }
-    let (owner_jid, contact_jid) = (bare(jid), bare("gone@elsewhere.example"));
+    let owner_jid = bare(jid);
+    let contact_jid = bare("gone@elsewhere.example");
     done(
         store,
         Write::RemoveRosterItem {
@@ -380,7 +382,8 @@ async fn removed_account_without_contacts_leaves_no_bytes() {
     let juliet = populate(&store, JULIET, "nurse@elsewhere.example").await;
     let romeo = populate(&store, ROMEO, "nurse@elsewhere.example").await;
     for n in 0..3_000 {
-        let (own, hers) = ([owner(romeo, SENT)], [owner(juliet, RECEIVED)]);
+        let own = [owner(romeo, SENT)];
+        let hers = [owner(juliet, RECEIVED)];
         let drafts = vec![
             message(ROMEO, "nurse@elsewhere.example", &format!("{n}"), &own),
             message("nurse@elsewhere.example", JULIET, &format!("{n}"), &hers),

@@ -7,10 +7,8 @@ use super::*;
 
 /// Creates an account and a PubSub node, and returns their numbers.
 async fn take_numbers(folder: &TestDir, name: &str) -> (u64, u64) {
-    let (store, jid) = (
-        folder.open().await,
-        BareJid::new(Some(name), "example.com").expect("a JID"),
-    );
+    let store = folder.open().await;
+    let jid = BareJid::new(Some(name), "example.com").expect("a JID");
     let create = Write::CreateAccount {
         jid: jid.clone(),
         secrets: vec![],
@@ -44,7 +42,8 @@ async fn take_numbers(folder: &TestDir, name: &str) -> (u64, u64) {
 
 #[tokio::test]
 async fn numbers_continue_above_the_lost_ones() {
-    let (original, restored) = (TestDir::new(), TestDir::new());
+    let original = TestDir::new();
+    let restored = TestDir::new();
     original.open().await.close().await;
     backup::copy(&Options::new(original.path()), &restored.path())
         .await

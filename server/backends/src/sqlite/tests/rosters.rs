@@ -40,13 +40,16 @@ async fn steps(contacts: u32, limits: RosterLimits) -> u64 {
         .await
         .expect("a handle")
         .set_progress_handler(1, count);
-    let (romeo, juliet) = ("romeo@example.com", "juliet@example.com");
+    let romeo = "romeo@example.com";
+    let juliet = "juliet@example.com";
     for (from, verb, to) in [
         (romeo, SubscriptionType::Subscribe, juliet),
         (juliet, SubscriptionType::Subscribed, romeo),
     ] {
         let [from, to] = [from, to].map(|jid| BareJid::parse(jid).expect("a JID"));
-        let (from_is_local, to_is_local, stanza) = (true, true, Bytes::from_static(b"<presence/>"));
+        let from_is_local = true;
+        let to_is_local = true;
+        let stanza = Bytes::from_static(b"<presence/>");
         let write = Write::Subscribe {
             from,
             to,

@@ -109,14 +109,16 @@ fn filters() -> Vec<ArchiveFilter> {
             sent: true,
             ..all.clone()
         });
-        let (start, end) = (Some(NOON + 500_000), Some(NOON + 2_600_000));
+        let start = Some(NOON + 500_000);
+        let end = Some(NOON + 2_600_000);
         questions.push(ArchiveFilter {
             text: text.clone(),
             start,
             end,
             ..all.clone()
         });
-        let (after, before) = (Some(MessageId(40)), Some(MessageId(2_900)));
+        let after = Some(MessageId(40));
+        let before = Some(MessageId(2_900));
         questions.push(ArchiveFilter {
             text: text.clone(),
             after,
@@ -173,7 +175,8 @@ async fn compare(store: &Sqlite, plain: &MemoryStore, owner: AccountNumber) {
 #[tokio::test]
 async fn full_text_search_matches_the_memory_store() {
     let place = TestDir::new();
-    let (store, plain) = (place.open_searchable(true).await, MemoryStore::new());
+    let store = place.open_searchable(true).await;
+    let plain = MemoryStore::new();
     let mut owners = Vec::new();
     for jid in ["romeo@example.com", "juliet@example.com"] {
         let owner = account(&store, jid).await;
@@ -189,7 +192,8 @@ async fn full_text_search_matches_the_memory_store() {
         assert_eq!(same, Ok(WriteResult::Account(owner)));
         owners.push(owner);
     }
-    let (romeo, juliet) = (owners[0], owners[1]);
+    let romeo = owners[0];
+    let juliet = owners[1];
     for first in (0..3_000).step_by(100) {
         let drafts: Vec<NewMessage> = (first..first + 100)
             .map(|n| draft(n, romeo, juliet))

@@ -16,7 +16,8 @@ async fn long_wal_is_checkpointed_in_the_background_and_restarts() {
     // The salt changes each time the log restarts
     // (https://www.sqlite.org/fileformat2.html#walformat).
     let salt = || std::fs::read(suffixed(&place.path(), "-wal")).expect("a log")[16..24].to_vec();
-    let (first, mut saved) = (salt(), 0);
+    let first = salt();
+    let mut saved = 0;
     while salt() == first {
         assert!(
             saved * PAGES < 10 * CHECKPOINT_PAGES as usize,

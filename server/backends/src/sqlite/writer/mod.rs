@@ -190,7 +190,9 @@ impl Writer {
 
     fn gather(&mut self, first: Job) -> CommitJobs {
         let mut gathered = CommitJobs::default();
-        let (mut jobs, mut rows, mut bytes) = (0, 0, 0);
+        let mut jobs = 0;
+        let mut rows = 0;
+        let mut bytes = 0;
         let mut next = Some(first);
         while let Some(job) = next {
             match job {
@@ -234,7 +236,9 @@ impl Writer {
         let mut events = Events::of(&self.options);
         let mut rows: Vec<Row> = Vec::new();
         for draft in savings.iter().flat_map(|saving| &saving.drafts) {
-            let (id, bytes, owners) = (batch.push(draft), draft.stanza.len(), draft.owners.clone());
+            let id = batch.push(draft);
+            let bytes = draft.stanza.len();
+            let owners = draft.owners.clone();
             events.message(id.0 - self.next.0, draft);
             rows.push(Row { id, bytes, owners });
         }
@@ -251,7 +255,8 @@ impl Writer {
             .iter()
             .filter(|change| change.is_pre_commit_only())
             .count();
-        let (writes, begun) = (rows.len() + changes.len() - asked, Instant::now());
+        let writes = rows.len() + changes.len() - asked;
+        let begun = Instant::now();
         let mut removed = Vec::new();
         let outcomes = match self.put(batch, changes, &mut removed, &mut events).await {
             Ok(outcomes) => outcomes,
@@ -328,7 +333,8 @@ impl Writer {
         }
         let notes = self.state.lock().notes(ACK_BATCH_SIZE);
         if !notes.is_empty() {
-            let (id, bytes) = (batch.push_note(time(), &notes), notes.len());
+            let id = batch.push_note(time(), &notes);
+            let bytes = notes.len();
             rows.push(Row {
                 id,
                 bytes,

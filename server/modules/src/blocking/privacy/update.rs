@@ -60,7 +60,8 @@ async fn store(
     limit: u32,
     router: &Router,
 ) -> Result<(), StanzaError> {
-    let (owner, failed) = (account.number, |error: StoreError| stanza_error(&error));
+    let owner = account.number;
+    let failed = |error: StoreError| stanza_error(&error);
     for _ in 0..ATTEMPTS {
         let expected = router
             .store

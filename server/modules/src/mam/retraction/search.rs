@@ -75,7 +75,9 @@ impl<'a> Search<'a> {
             with: Some(RemoteJidHash::of(peer)),
             ..ArchiveFilter::default()
         };
-        let (mut limit, mut searched, mut permit) = (FIRST_PAGE, 0, None);
+        let mut limit = FIRST_PAGE;
+        let mut searched = 0;
+        let mut permit = None;
         loop {
             let page = self
                 .router

@@ -98,13 +98,11 @@ impl Replica {
     }
 
     fn run_delivered_hooks(&self, deliveries: &[Arc<Delivery>]) -> OwnCopies {
-        let (batch, mut copies) = (
-            RoomBatch {
-                room: &self.view.room,
-                deliveries,
-            },
-            OwnCopies::default(),
-        );
+        let batch = RoomBatch {
+            room: &self.view.room,
+            deliveries,
+        };
+        let mut copies = OwnCopies::default();
         for (_, hook) in &self.router.modules().delivered {
             // MUC Light has no occupants, so the room itself notifies all devices that are not
             // connected.
@@ -340,7 +338,8 @@ impl Replica {
     /// Replaces the view with a snapshot. Every follower opens a gap at the old view, and catches
     /// up to the new one.
     fn apply_snapshot(&mut self, floor: Mark, start: Option<Position>) {
-        let (before, mut seated) = (self.view.position(), HashMap::default());
+        let before = self.view.position();
+        let mut seated = HashMap::default();
         self.view = ReplicaView::new(self.view.room.clone());
         self.view.log = Log::starting_after(floor);
         for entry in self.snapshot.take().unwrap_or_default() {
@@ -438,7 +437,8 @@ impl Replica {
         member: &Arc<Occupant>,
         start: Option<&Position>,
     ) -> Vec<Seat> {
-        let (account, router) = (member.account(), &self.router);
+        let account = member.account();
+        let router = &self.router;
         let sessions = router.cluster.find(&account);
         let available = sessions.iter().filter(|entry| {
             entry.session.node == router.node() && entry.presence != Presence::None

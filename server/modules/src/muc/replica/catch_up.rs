@@ -230,12 +230,14 @@ fn fill_gap(
     changes: &mut KnownChanges,
     now: Millis,
 ) -> FillResult {
-    let (own, session) = (follower.own.clone(), follower.seat.jid.clone());
+    let own = follower.own.clone();
+    let session = follower.seat.jid.clone();
     let backlog = follower.backlog();
     let (Some(gap), Some(current)) = (&mut backlog.gap, view.position()) else {
         return FillResult::TooFarBehind;
     };
-    let (mark, floor) = (gap.position.mark, view.log.floor);
+    let mark = gap.position.mark;
+    let floor = view.log.floor;
     let late = |message: &Message| {
         // A client treats a delayed reflection of its own message as history, and displays it
         // twice.

@@ -90,7 +90,8 @@ pub struct Replica {
 
 pub fn spawn(rooms: Arc<Rooms>, router: Arc<Router>, room: BareJid) -> Arc<ReplicaHandle> {
     let (followers, members, private, catch_up, pending) = Default::default();
-    let (view, now) = (ReplicaView::new(room), Instant::now());
+    let view = ReplicaView::new(room);
+    let now = Instant::now();
     let replica = Replica {
         rooms,
         router,
@@ -155,7 +156,8 @@ impl Replica {
     /// replica has shut down.
     fn work(&mut self, handle: &Arc<ReplicaHandle>) -> Option<Instant> {
         self.read(&handle.inbox);
-        let (now, router) = (Instant::now(), &self.router);
+        let now = Instant::now();
+        let router = &self.router;
         let is_stale = |link: &Link<Item>| {
             link.node != router.cluster.owner_node(&self.view.room) || !link.is_intact(router)
         };

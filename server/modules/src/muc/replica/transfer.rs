@@ -41,7 +41,8 @@ impl Replica {
             .get_mut(&session.jid)
             .filter(|follower| follower.seat == Seat::of(session))?;
         follower.open_gap(self.view.position(), false);
-        let (own, is_out) = (follower.own.clone(), follower.is_out());
+        let own = follower.own.clone();
+        let is_out = follower.is_out();
         let backlog = follower.backlog();
         let queue = Vec::from(std::mem::take(&mut backlog.queue));
         let after_gap = std::mem::take(&mut backlog.after_gap);

@@ -94,13 +94,15 @@ impl Room {
             return Err(StanzaError::forbidden()
                 .with_text("only moderators, admins and owners may do this"));
         }
-        let (mut members, mut roles) = (BTreeMap::new(), Vec::new());
+        let mut members = BTreeMap::new();
+        let mut roles = Vec::new();
         let bad = || {
             StanzaError::bad_request()
                 .with_text("each item must have an affiliation and a JID, or a role and a nick")
         };
         for item in query.elements().filter(|item| item.name() == "item") {
-            let (nick, reason) = (item.attribute("nick"), reason_in(item)?);
+            let nick = item.attribute("nick");
+            let reason = reason_in(item)?;
             match (
                 item.attribute("affiliation").map(Affiliation::parse),
                 item.attribute("role").map(Role::parse),

@@ -50,7 +50,8 @@ impl Room {
                 return Err(StanzaError::bad_request().with_text("a form or <destroy/> is missing"));
             }
         };
-        let (before, was_logged) = (self.state(), self.is_logged());
+        let before = self.state();
+        let was_logged = self.is_logged();
         let config = self.record.config.clone().with_form(form)?;
         let members = self.member_changes_in(form)?;
         self.check_members(&members)?;
@@ -112,7 +113,8 @@ impl Room {
     /// Returns the affiliation changes in a form, which contains the complete admin and owner
     /// lists. A JID that is removed from a list is demoted by one level.
     fn member_changes_in(&self, form: Submitted) -> Result<MemberChanges, StanzaError> {
-        let (mut dropped, mut named) = (BTreeMap::new(), BTreeMap::new());
+        let mut dropped = BTreeMap::new();
+        let mut named = BTreeMap::new();
         for ((name, _, affiliation), lower) in LISTS
             .into_iter()
             .zip([Affiliation::Member, Affiliation::Admin])

@@ -41,7 +41,8 @@ type Candidates = BTreeMap<Mark, Version>;
 impl Room {
     /// Returns the message, its original and all corrections by the same account, oldest first.
     pub(super) async fn versions_of(&self, message: Message) -> Result<Vec<Version>, StanzaError> {
-        let (mark, sender) = (message.mark, message.sender.bare());
+        let mark = message.mark;
+        let sender = message.sender.bare();
         let mut candidates = self.candidates_in_memory(&sender);
         candidates.insert(mark, Version::of(message));
         let of_sender = ArchiveFilter {
@@ -147,10 +148,8 @@ impl Version {
         let is_retraction = payload.has_ns(ns::RETRACTION) && !payload.has("body", ns::CLIENT);
         let usable = |id: Option<&str>| id.filter(|id| id.len() <= ID_BYTES).map(str::to_owned);
         let id_in = |name, namespace| usable(payload.get(name, namespace)?.attribute("id"));
-        let (origin, replaces) = (
-            id_in("origin-id", ns::STANZA_ID),
-            id_in("replace", CORRECTION),
-        );
+        let origin = id_in("origin-id", ns::STANZA_ID);
+        let replaces = id_in("replace", CORRECTION);
         let ids = [
             usable(message.stanza.id.as_deref()),
             origin.clone(),
@@ -177,10 +176,8 @@ impl Version {
 /// Follows the corrections back from a message. Returns the oldest version found, and whether that
 /// is the original.
 fn oldest_version(candidates: &Candidates, mark: Mark) -> (Mark, bool) {
-    let (mut oldest, mut wanted) = (
-        mark,
-        candidates.get(&mark).and_then(|own| own.replaces.as_ref()),
-    );
+    let mut oldest = mark;
+    let mut wanted = candidates.get(&mark).and_then(|own| own.replaces.as_ref());
     for (earlier, version) in candidates.range(..mark).rev() {
         let Some(id) = wanted else { break };
         if version.ids.contains(id) {
@@ -196,7 +193,8 @@ fn oldest_version(candidates: &Candidates, mark: Mark) -> (Mark, bool) {
 /// every session, so a correction belongs to the latest message with the ID that it names.
 fn linked_versions(mut candidates: Candidates, mark: Mark) -> Vec<Version> {
     let (oldest, _) = oldest_version(&candidates, mark);
-    let (mut versions, mut ids) = (Vec::new(), HashSet::<String>::default());
+    let mut versions = Vec::new();
+    let mut ids = HashSet::<String>::default();
     for (place, version) in candidates.split_off(&oldest) {
         if place == oldest
             || place == mark

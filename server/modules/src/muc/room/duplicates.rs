@@ -45,10 +45,8 @@ impl Room {
         if !request.is_repeated {
             return Ok(false);
         }
-        let (sender, fingerprint) = (
-            request.from.jid.bare(),
-            retry_fingerprint(&self.without_forged(stanza)),
-        );
+        let sender = request.from.jid.bare();
+        let fingerprint = retry_fingerprint(&self.without_forged(stanza));
         let is_original = |message: &Message| {
             message.request == request.id
                 || (fingerprint.is_some()
@@ -79,10 +77,8 @@ impl Room {
         time: Millis,
     ) -> Result<RecentMessages, StoreError> {
         let read = async |age: Millis, limit: usize| {
-            let (with, start) = (
-                Some(RemoteJidHash::of(sender)),
-                Some(time.saturating_sub(age)),
-            );
+            let with = Some(RemoteJidHash::of(sender));
+            let start = Some(time.saturating_sub(age));
             let filter = ArchiveFilter {
                 with,
                 start,

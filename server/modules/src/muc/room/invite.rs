@@ -54,7 +54,8 @@ impl Room {
         if asked.is_empty() {
             return Err(StanzaError::bad_request().with_text("<invite/> or <decline/> is missing"));
         }
-        let (mut checked, mut newcomers) = (Vec::new(), MemberChanges::new());
+        let mut checked = Vec::new();
+        let mut newcomers = MemberChanges::new();
         for asked in asked {
             self.count_invitation(actor)?;
             let to = parse_jid(asked.attribute("to").unwrap_or_default())?;

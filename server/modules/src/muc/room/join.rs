@@ -39,7 +39,8 @@ impl Room {
         x: &Element,
     ) -> Result<(), StanzaError> {
         self.check_quorum()?;
-        let (account, is_new) = (seat.jid.bare(), !self.exists());
+        let account = seat.jid.bare();
+        let is_new = !self.exists();
         if seat.session().is_none() {
             if self.router.is_served(account.domain()) || seat.jid.as_str().len() > KEY_BYTES {
                 return Err(StanzaError::not_acceptable()

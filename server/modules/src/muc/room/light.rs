@@ -171,7 +171,8 @@ impl Room {
                 StanzaError::conflict().with_text(format!("the room {} already exists", self.jid))
             );
         }
-        let (creator, config) = (actor.jid.bare(), self.config());
+        let creator = actor.jid.bare();
+        let config = self.config();
         self.check_may_create(&creator)?;
         let mut fields: BTreeMap<_, _> = config
             .modules
@@ -286,7 +287,8 @@ impl Room {
         actor: &Actor,
         list: Option<&Element>,
     ) -> Result<Changes, StanzaError> {
-        let (own, mut changes) = (actor.jid.bare(), Changes::new());
+        let own = actor.jid.bare();
+        let mut changes = Changes::new();
         let users: Vec<&Element> = list
             .map(|list| list.elements().collect())
             .unwrap_or_default();

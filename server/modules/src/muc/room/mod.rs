@@ -127,7 +127,8 @@ struct Actor {
 impl Room {
     /// Processes any request other than the plain messages, which are committed in batches.
     async fn decide(&mut self, request: &Request) -> Outcome {
-        let (from, actor) = (&request.from, self.actor(request));
+        let from = &request.from;
+        let actor = self.actor(request);
         match &request.action {
             Action::Stanza(stanza) | Action::Command(stanza) if is_light(&self.jid) => {
                 return self.handle_light_stanza(&actor, stanza, request).await;

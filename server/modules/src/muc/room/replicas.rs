@@ -91,7 +91,8 @@ impl Room {
     /// Returns false if this task no longer owns the room. Checks the cluster directly, because the
     /// change signal may arrive after other nodes' reports.
     pub(super) fn check_tenure(&mut self) -> bool {
-        let (router, own) = (&self.router, self.router.node());
+        let router = &self.router;
+        let own = self.router.node();
         if self.rooms.is_stopped()
             || self.rooms.reloads() != self.reloads
             || boot_of(own, router) != self.boot
@@ -111,7 +112,8 @@ impl Room {
     }
 
     fn receive_slice(&mut self, node: NodeId, slice: Slice<Item>) {
-        let (origin, router) = ((node, slice.token), self.router.clone());
+        let origin = (node, slice.token);
+        let router = self.router.clone();
         if slice.number == 0 {
             let is_known = self
                 .replica_on(node)
@@ -249,7 +251,8 @@ impl Room {
     /// Takes over the room after a successful claim. The log continues from the most advanced
     /// replica, and remote occupants catch up from the least advanced one.
     pub(super) fn take_over(&mut self) {
-        let (router, number) = (self.router.clone(), self.number());
+        let router = self.router.clone();
+        let number = self.number();
         let reports = self
             .replicas
             .iter()

@@ -201,7 +201,8 @@ impl<'a> CatchUpReader<'a> {
     }
 
     async fn choose(&mut self, all: &[LastItems], names: &BTreeSet<String>) -> Done {
-        let (viewer, now) = (self.listener.jid.bare(), self.router.now());
+        let viewer = self.listener.jid.bare();
+        let now = self.router.now();
         let is_sent = |LastItem { node, item, .. }: &&LastItem| {
             node.config.text(Field::SendLast) == ON_PRESENCE
                 && node.config.is_set(Field::DeliverNotifications)

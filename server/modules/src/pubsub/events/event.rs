@@ -64,7 +64,8 @@ impl Event {
         notify: bool,
         time: Millis,
     ) -> Event {
-        let (mut event, config) = (Event::new(node, time), &node.config);
+        let mut event = Event::new(node, time);
+        let config = &node.config;
         let sequence = node.counters.sequence - change.publish.len() as u64;
         let mut add = |subject, is_told: bool, child: Element| {
             event.add(node, subject, sequence, is_told.then_some(child))

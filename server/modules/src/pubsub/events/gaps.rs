@@ -68,9 +68,13 @@ pub async fn close_gaps(pubsub: Weak<Pubsub>, router: Weak<Router>) {
     else {
         return;
     };
-    let (mut in_touch, mut pause, mut again) = (started, WATCH_INTERVAL, None);
+    let mut in_touch = started;
+    let mut pause = WATCH_INTERVAL;
+    let mut again = None;
     while let Some((pubsub, router)) = pubsub.upgrade().zip(router.upgrade()) {
-        let (now, own, gaps) = (router.now(), router.node(), &pubsub.gaps);
+        let now = router.now();
+        let own = router.node();
+        let gaps = &pubsub.gaps;
         if router.cluster.hears_leader() && router.cluster.nodes().contains(&own) {
             // This cluster node was partitioned or stalled. The others may also have missed its
             // events.
@@ -205,7 +209,8 @@ impl Pubsub {
 /// Probes the remote contacts of local users. Their replies register them as listeners again, on
 /// whichever cluster node receives them.
 async fn probe_remote_contacts(router: Arc<Router>) {
-    let (mut accounts, mut probes) = (HashSet::default(), 0);
+    let mut accounts = HashSet::default();
+    let mut probes = 0;
     for session in router.sessions.all() {
         let Some(own) = session
             .info

@@ -267,7 +267,8 @@ impl Listener {
             .iter()
             .map(|notice| (notice.key.subject, notice.stamp))
             .collect();
-        let (mut fresh, mut stamps) = (Vec::new(), HashMap::default());
+        let mut fresh = Vec::new();
+        let mut stamps = HashMap::default();
         for (is_ahead, notice) in read {
             // The same version of an item may be due again, but an older version never is.
             if covers(&known, &notice) || state.ahead.get(&notice.key.subject) > Some(&notice.stamp)

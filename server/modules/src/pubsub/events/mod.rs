@@ -182,7 +182,8 @@ impl Pubsub {
         // The same lock covers ordering the event and filling the mailboxes (delivery: item-order).
         let mut order = self.order.lock(&event.service);
         let notices = order.admit(event, router.now());
-        let (mut told, mut count) = (HashSet::default(), 0);
+        let mut told = HashSet::default();
+        let mut count = 0;
         for jid in &audience.subscribers {
             if router.is_served(jid.domain()) {
                 for listener in self.listeners.of_subscriber(jid, router) {

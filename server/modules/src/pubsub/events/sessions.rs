@@ -65,7 +65,8 @@ impl Listeners {
         account: &BareJid,
         mut act: impl FnMut(&Arc<Listener>),
     ) {
-        let (local, remote) = (self.by_account.read(), self.remote.read());
+        let local = self.by_account.read();
+        let remote = self.remote.read();
         for contact in contacts {
             local
                 .get(contact)

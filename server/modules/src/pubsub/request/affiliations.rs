@@ -124,7 +124,8 @@ impl Request {
 
     /// Changes affiliations atomically.
     pub(super) async fn set_affiliations(&mut self, action: &Element) -> IqResult {
-        let (before, mut wanted) = (self.owned(action).await?, BTreeMap::new());
+        let before = self.owned(action).await?;
+        let mut wanted = BTreeMap::new();
         for entry in entries_of(action)? {
             if let Some(word) = entry.attribute("affiliation") {
                 wanted.insert(
@@ -149,7 +150,8 @@ impl Request {
             return Err(StanzaError::not_acceptable()
                 .with_text("a node must have an owner, and an account always owns its PEP nodes"));
         }
-        let (store, mut admitted) = (&*self.router.store, Vec::new());
+        let store = &*self.router.store;
+        let mut admitted = Vec::new();
         let gate = before
             .access_checker(self.owner.as_deref(), store)
             .await

@@ -271,7 +271,8 @@ impl Request {
         name: &str,
         refusal: fn() -> StanzaError,
     ) -> Result<Node, StanzaError> {
-        let (found, creator) = (self.find(name).await?, self.from.bare());
+        let found = self.find(name).await?;
+        let creator = self.from.bare();
         if let Some(node) = found.as_ref().filter(|node| node.exists()) {
             return Ok(node.clone());
         }

@@ -88,7 +88,8 @@ impl Request {
     }
 
     pub(super) async fn write_vcard(&mut self, card: &Element) -> Result<(), StanzaError> {
-        let (photo, mut rest) = (photo_in(card), card.clone());
+        let photo = photo_in(card);
+        let mut rest = card.clone();
         loop {
             let result = self.publish_photo(photo.as_ref()).await;
             if !self.should_retry(&result) {
@@ -243,7 +244,8 @@ impl Pubsub {
         let Some(items) = self.own_last_items(&account, &router).await else {
             return;
         };
-        let (hash, public_hash) = (visible_hash(&items, true), visible_hash(&items, false));
+        let hash = visible_hash(&items, true);
+        let public_hash = visible_hash(&items, false);
         for session in router.sessions_of(&account) {
             // Call the hooks before taking the presence lock, which must not be held while a room's
             // replica is locked.

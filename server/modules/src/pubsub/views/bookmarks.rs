@@ -187,12 +187,14 @@ impl Request {
             .iter()
             .filter_map(|item| Some((BareJid::parse(&item.id).ok()?, item)))
             .collect();
-        let (mut publish, mut listed) = (Vec::new(), BTreeSet::new());
+        let mut publish = Vec::new();
+        let mut listed = BTreeSet::new();
         for (room, entry) in list
             .elements()
             .filter_map(|entry| Some((room_of(entry)?, entry)))
         {
-            let (wanted, before) = (Some(digest(entry)), stored.get(&room));
+            let wanted = Some(digest(entry));
+            let before = stored.get(&room);
             if listed.insert(room.clone())
                 && known.remove(&key(&room)) != wanted
                 && before

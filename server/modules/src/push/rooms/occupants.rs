@@ -88,7 +88,8 @@ impl Push {
         } in &readings
         {
             let Some(newest) = *newest else { continue };
-            let (session, start) = (reader.session, first + skipped);
+            let session = reader.session;
+            let start = first + skipped;
             let occupant = round
                 .occupants
                 .entry(session.id)
@@ -277,7 +278,8 @@ impl<'a> Reading<'a> {
 }
 
 fn classify(deliveries: &[Arc<Delivery>]) -> Vec<Relevant<'_>> {
-    let (mut relevant, mut notable_so_far) = (Vec::new(), 0);
+    let mut relevant = Vec::new();
+    let mut notable_so_far = 0;
     for (index, delivery) in deliveries.iter().enumerate() {
         let stanza = &delivery.stanza;
         let Some((from, read)) = stanza.from.as_ref().zip(ReadProgress::of(stanza)) else {

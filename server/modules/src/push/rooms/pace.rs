@@ -122,7 +122,8 @@ mod tests {
     use super::*;
 
     async fn seconds_of_round(notifications: usize, is_busy: bool) -> f64 {
-        let (began, mut pace) = (Instant::now(), Pace::new());
+        let began = Instant::now();
+        let mut pace = Pace::new();
         for _ in 0..notifications {
             pace.notified().await;
         }

@@ -92,7 +92,8 @@ impl Round {
             .map(|(_, news)| news);
         let (blocked, allowed): (Vec<&Notification>, Vec<&Notification>) =
             kept.partition(|news| news.is_denied_by(account));
-        let (oldest, newest) = (*allowed.first()?, *allowed.last()?);
+        let oldest = *allowed.first()?;
+        let newest = *allowed.last()?;
         Some(Notification {
             excerpts: allowed
                 .iter()

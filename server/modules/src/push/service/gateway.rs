@@ -132,7 +132,8 @@ impl Commands for GatewayService {
                     token: text("token")?,
                 },
                 _ => {
-                    let (p256dh, auth) = (text("p256dh")?, text("auth")?);
+                    let p256dh = text("p256dh")?;
+                    let auth = text("auth")?;
                     self.0
                         .push
                         .gateway

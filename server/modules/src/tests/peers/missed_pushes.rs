@@ -140,7 +140,8 @@ async fn missed_pushes_are_sent_when_a_link_recovers() {
     let romeo = login(&cluster, 1, "romeo@example.com/orchard").await;
     let mut phone = login(&cluster, 2, "romeo@example.com/phone").await;
     for fails_by_queue in [true, false] {
-        let (from, to) = (NodeId(2), NodeId(3));
+        let from = NodeId(2);
+        let to = NodeId(3);
         match fails_by_queue {
             true => cluster.network.fill(from, to, true),
             false => cluster.network.cut_one_way(from, to),

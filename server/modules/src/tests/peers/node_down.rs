@@ -436,7 +436,8 @@ async fn long_delayed_peer_message_is_not_delivered_twice() {
         format!("<message to='juliet@example.com' type='chat'><body>{n}</body></message>")
     };
     let nurse = cluster.login(1, "nurse@example.com/kitchen").await;
-    let (from, to) = (NodeId(1), NodeId(2));
+    let from = NodeId(1);
+    let to = NodeId(2);
     cluster.network.cut_one_way(from, to);
     romeo.send(&message(0)).await;
     cluster.settle().await;

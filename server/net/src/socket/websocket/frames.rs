@@ -31,7 +31,8 @@ pub struct Incoming {
 impl Incoming {
     /// Moves the text payload in `buffer[1..]` to the front, and returns its length.
     pub fn unframe(&mut self, buffer: &mut [u8]) -> usize {
-        let (mut at, mut kept) = (1, 0);
+        let mut at = 1;
+        let mut kept = 0;
         while self.closure.is_none() {
             let Some((left, mask)) = &mut self.payload else {
                 let Some(byte) = buffer.get(at) else { break };
@@ -72,7 +73,8 @@ impl Incoming {
         let [first, second, ref rest @ ..] = self.header[..self.header_bytes] else {
             return Ok(());
         };
-        let (is_final, short) = (first & 0x80 != 0, second & 0x7F);
+        let is_final = first & 0x80 != 0;
+        let short = second & 0x7F;
         let is_in_message = match (first & 0x7F, self.is_in_message) {
             _ if second & 0x80 == 0 => return Err((1002, "client frames must be masked")),
             (BINARY, _) => return Err((1003, "XMPP requires text frames")),
@@ -144,7 +146,8 @@ mod tests {
         ]
         .concat();
         for size in 1..=frames.len() {
-            let (mut incoming, mut text) = (Incoming::default(), Vec::new());
+            let mut incoming = Incoming::default();
+            let mut text = Vec::new();
             for mut buffer in frames.chunks(size).map(|chunk| [&[0], chunk].concat()) {
                 let kept = incoming.unframe(&mut buffer);
                 text.extend_from_slice(&buffer[..kept]);

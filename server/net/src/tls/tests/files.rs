@@ -260,10 +260,8 @@ fn expired_certificate_is_accepted_with_a_warning() {
 #[test]
 fn a_pair_that_drops_a_served_domain_is_refused_until_another_covers_it() {
     let bench = Fixture::new();
-    let (first, second) = (
-        bench.pair("a", &["montague.example"]),
-        bench.pair("b", &["capulet.example"]),
-    );
+    let first = bench.pair("a", &["montague.example"]);
+    let second = bench.pair("b", &["capulet.example"]);
     let old = der_of(&first.certificate);
     let tls = bench.start(vec![first.clone(), second.clone()]);
 

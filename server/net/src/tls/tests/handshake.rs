@@ -11,7 +11,8 @@ async fn tls_1_3_channel_bindings_match_the_client() {
     let bench = Fixture::new();
     let tls = bench.start(vec![bench.pair("a", &["montague.example"])]);
     let (near, far) = shake_hands(&tls, &bench.client(&[&TLS13]), "montague.example", None).await;
-    let (near, far) = (near.unwrap(), far.unwrap());
+    let near = near.unwrap();
+    let far = far.unwrap();
 
     assert!(far.info.version_1_3);
     assert_eq!(far.sni.as_deref(), Some("montague.example"));
@@ -31,7 +32,8 @@ async fn tls_1_2_has_no_exporter() {
     let bench = Fixture::new();
     let tls = bench.start(vec![bench.pair("a", &["montague.example"])]);
     let (near, far) = shake_hands(&tls, &bench.client(&[&TLS12]), "montague.example", None).await;
-    let (near, far) = (near.unwrap(), far.unwrap());
+    let near = near.unwrap();
+    let far = far.unwrap();
     assert_eq!(
         near.get_ref().1.protocol_version(),
         Some(rustls::ProtocolVersion::TLSv1_2)

@@ -59,10 +59,8 @@ impl Fixture {
     }
 
     fn write(&self, name: &str, certificate: &str, key: &str) -> meerkat_config::Certificate {
-        let (crt, key_file) = (
-            self.path(&format!("{name}.crt")),
-            self.path(&format!("{name}.key")),
-        );
+        let crt = self.path(&format!("{name}.crt"));
+        let key_file = self.path(&format!("{name}.key"));
         fs::write(&crt, certificate).unwrap();
         fs::write(&key_file, key).unwrap();
         meerkat_config::Certificate {

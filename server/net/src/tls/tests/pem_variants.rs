@@ -73,7 +73,8 @@ fn every_variant_is_read_as_the_clean_file() {
 
 #[test]
 fn a_certificate_that_is_commented_out_is_not_trusted() {
-    let (kept, removed) = (Fixture::new().authority, Fixture::new().authority.pem());
+    let kept = Fixture::new().authority;
+    let removed = Fixture::new().authority.pem();
     let every_line = removed
         .lines()
         .map(|line| format!("# {line}\n"))
@@ -90,7 +91,8 @@ fn a_certificate_that_is_commented_out_is_not_trusted() {
 fn a_damaged_second_certificate_is_an_error_with_its_line() {
     let authority = Fixture::new().authority;
     let good = authority.pem();
-    let (line, lines) = (good.lines().count() + 1, good.lines().collect::<Vec<_>>());
+    let line = good.lines().count() + 1;
+    let lines = good.lines().collect::<Vec<_>>();
     let without = |at: usize| [&lines[..at], &lines[at + 1..]].concat().join("\n");
     for (second, expected) in [
         (without(0), "BEGIN line is missing".to_owned()),

@@ -8,7 +8,8 @@ use super::*;
 /// handshake.
 async fn kind(tls: &Tls, client: &ClientConfig) -> HandshakeKind {
     let (near, far) = shake_hands(tls, client, "montague.example", Some("montague.example")).await;
-    let (mut near, far) = (near.unwrap(), far.unwrap());
+    let mut near = near.unwrap();
+    let far = far.unwrap();
     let kind = near.get_ref().1.handshake_kind().unwrap();
     assert_eq!(far.connection.handshake_kind(), Some(kind));
     drop(far);
@@ -40,12 +41,14 @@ async fn resumed_connection_has_same_end_point_and_new_exporter() {
     let client = bench.client(&[&TLS13]);
     let (first, accepted) = shake_hands(&tls, &client, "montague.example", None).await;
     let accepted = accepted.unwrap();
-    let (info, mut first) = (accepted.info, first.unwrap());
+    let info = accepted.info;
+    let mut first = first.unwrap();
     drop((accepted.socket, accepted.connection));
     let _ = first.read(&mut [0; 1]).await;
 
     let (near, far) = shake_hands(&tls, &client, "montague.example", None).await;
-    let (near, far) = (near.unwrap(), far.unwrap());
+    let near = near.unwrap();
+    let far = far.unwrap();
     let (_, connection) = near.get_ref();
     assert_eq!(connection.handshake_kind(), Some(HandshakeKind::Resumed));
     let theirs = connection

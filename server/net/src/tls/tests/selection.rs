@@ -8,7 +8,8 @@ async fn sni_overrides_to_and_to_overrides_the_default() {
     let bench = Fixture::new();
     let montague = bench.pair("montague", &["montague.example", "unknown.example"]);
     let capulet = bench.pair("capulet", &["capulet.example", "unknown.example"]);
-    let (montague_der, capulet_der) = (der_of(&montague.certificate), der_of(&capulet.certificate));
+    let montague_der = der_of(&montague.certificate);
+    let capulet_der = der_of(&capulet.certificate);
     let tls = bench.start(vec![montague, capulet]);
     for version in [&TLS12, &TLS13] {
         let client = bench.client(&[version]);
@@ -44,7 +45,8 @@ async fn client_gets_the_first_certificate_that_it_supports() {
     let modern = bench.pair("modern", &["capulet.example"]);
     let (certificate, key) = bench.sign(&["capulet.example"], &rcgen::PKCS_RSA_SHA256);
     let classic = bench.write("classic", &certificate, &key);
-    let (modern_der, classic_der) = (der_of(&modern.certificate), der_of(&classic.certificate));
+    let modern_der = der_of(&modern.certificate);
+    let classic_der = der_of(&classic.certificate);
     let ecdsa_first = bench.start(vec![modern.clone(), classic.clone()]);
     let rsa_first = bench.start(vec![classic, modern]);
 

@@ -42,10 +42,8 @@ impl PeerReceiver {
             }));
             outcomes.push(put(router, session, &message, &delivery));
         }
-        let (is_missed, is_given) = (
-            outcomes.contains(&Outcome::Gone),
-            outcomes.contains(&Outcome::Delivered),
-        );
+        let is_missed = outcomes.contains(&Outcome::Gone);
+        let is_given = outcomes.contains(&Outcome::Delivered);
         // No session has the message, and it is not saved. Its carbons are created when it is
         // saved.
         let is_left =
@@ -161,7 +159,8 @@ impl PeerReceiver {
         if delivery.is_acknowledged() {
             return;
         }
-        let (router, recipient) = (router.clone(), recipient.clone());
+        let router = router.clone();
+        let recipient = recipient.clone();
         self.spawn_bounded(async move { router.save_or_bounce(&recipient, &delivery).await });
     }
 }

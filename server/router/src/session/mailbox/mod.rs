@@ -128,8 +128,9 @@ impl Session {
         if state.end.is_some() || state.transfer.is_some() {
             return 0;
         }
-        let (queued, mut bytes, mut count) =
-            (self.bounds.queued_bytes.load(Ordering::Relaxed), 0, 0);
+        let queued = self.bounds.queued_bytes.load(Ordering::Relaxed);
+        let mut bytes = 0;
+        let mut count = 0;
         for delivery in deliveries {
             if state.queue.len() >= self.bounds.stanzas / 3
                 || queued + bytes > self.bounds.bytes / 3
@@ -262,7 +263,8 @@ impl Session {
 
     /// Releases the bytes of a stanza that the session's task is done with.
     pub fn unqueued(&self, delivery: &Delivery) {
-        let (bytes, half) = (delivery.bytes as usize, self.bounds.bytes / 2);
+        let bytes = delivery.bytes as usize;
+        let half = self.bounds.bytes / 2;
         let before = self.bounds.queued_bytes.fetch_sub(bytes, Ordering::Relaxed);
         if before > half && before.saturating_sub(bytes) <= half {
             self.bounds.room.notify_waiters();

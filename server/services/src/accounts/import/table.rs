@@ -53,7 +53,9 @@ pub fn normalize_account_list(bytes: &[u8]) -> Result<AccountList, TableError> {
     };
     let columns = Columns::of(&text, said)?;
     let mut cleaned = String::with_capacity(text.len());
-    let (mut rest, mut number, mut line) = (text.as_str(), 0, 1);
+    let mut rest = text.as_str();
+    let mut number = 0;
+    let mut line = 1;
     let mut ambiguous_lines = Vec::new();
     while !rest.is_empty() {
         let (row, behind) = match take_cells(rest, columns.separator) {
@@ -195,14 +197,12 @@ impl Columns {
         let is_padded_alike = cells.iter().enumerate().skip(1).any(|(at, other)| {
             at != column && !other.text.trim().is_empty() && padding(&other.text) == padding(text)
         });
-        let (password, unpadded) = (
-            text.trim(),
-            if is_padded_alike {
-                text.trim_start()
-            } else {
-                text.as_str()
-            },
-        );
+        let password = text.trim();
+        let unpadded = if is_padded_alike {
+            text.trim_start()
+        } else {
+            text.as_str()
+        };
         if !password.is_empty() && password != unpadded {
             return None;
         }
@@ -241,7 +241,8 @@ impl Columns {
 
 /// Returns the rows, each with the line on which it starts.
 fn rows(text: &str, separator: char) -> impl Iterator<Item = (usize, Vec<String>)> {
-    let (mut rest, mut line) = (text, 1);
+    let mut rest = text;
+    let mut line = 1;
     std::iter::from_fn(move || {
         let (fields, behind) = take_row(rest, separator)
             .ok()
@@ -309,7 +310,8 @@ impl KeyColumns {
                 ])
             }
         };
-        let (jid, user) = (find(&["jid"]), find(&["user", "username"]));
+        let jid = find(&["jid"]);
+        let user = find(&["user", "username"]);
         let domain = find(&["domain", "server", "server_host"]).filter(|_| jid.is_none());
         Some(KeyColumns {
             user: jid.or(user)?,
@@ -484,7 +486,8 @@ mod tests {
                 format!(",localhost,,{joined}"),
             ),
         ] {
-            let (text, expected) = (format!("{names}\n{row}\n"), format!("romeo{expected}"));
+            let text = format!("{names}\n{row}\n");
+            let expected = format!("romeo{expected}");
             let marked = format!("\u{feff}{text}");
             let wide: Vec<u8> = marked.encode_utf16().flat_map(u16::to_le_bytes).collect();
             for bytes in [text.into_bytes(), marked.into_bytes(), wide] {

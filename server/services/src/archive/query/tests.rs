@@ -37,7 +37,8 @@ fn form(fields: &[(&str, &str)]) -> String {
 #[test]
 fn each_form_field_restricts_the_query() {
     let id = |number| ids().encode(OWNER, MessageId(number));
-    let (one, two) = (id(1), id(2));
+    let one = id(1);
+    let two = id(2);
     let query = read(&form(&[
         ("with", "Romeo@localhost"),
         ("start", "2026-11-21T12:00:00Z"),

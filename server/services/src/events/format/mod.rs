@@ -79,10 +79,8 @@ impl EventFormatter {
             Err(_) => String::from_utf8_lossy(&message.stanza),
         };
         let head = head(&stanza);
-        let (from, to) = (
-            head.from.as_deref().unwrap_or_default(),
-            head.to.as_deref().unwrap_or_default(),
-        );
+        let from = head.from.as_deref().unwrap_or_default();
+        let to = head.to.as_deref().unwrap_or_default();
         let mut common = Object::new(BASE_CAPACITY / 2);
         common.text("from", from).text("to", to);
         common.text(
@@ -139,7 +137,8 @@ impl EventFormatter {
             .position(|owner| !owner.role.sent)
             .unwrap_or(0);
         let id = ids.get(recipients).map_or("", |(_, id)| id);
-        let (one, other) = (bare(told.from), bare(told.to));
+        let one = bare(told.from);
+        let other = bare(told.to);
         let key = if one <= other {
             format!("{one} {other}")
         } else {
@@ -328,7 +327,8 @@ impl BestEffortEvent {
 impl EventFormatter {
     /// Formats a best-effort event that occurred at `time`.
     pub fn best_effort(&self, passing: &BestEffortEvent, time: Millis) -> Event {
-        let (topic, time) = (passing.topic(), format_utc(time));
+        let topic = passing.topic();
+        let time = format_utc(time);
         match passing {
             BestEffortEvent::Delivered {
                 message,

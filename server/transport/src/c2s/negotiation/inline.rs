@@ -52,7 +52,8 @@ impl Negotiator {
         self.login.revocable = mark
             .clone()
             .filter(|_| self.login.is_by_token() && !inline.invalidate);
-        let (mut session, mut results) = (None, Vec::new());
+        let mut session = None;
+        let mut results = Vec::new();
         if let Some(wanted) = &inline.resume {
             session = self.resume_inline(account, wanted, &mut results).await;
         }

@@ -126,7 +126,8 @@ impl Negotiator {
 
     /// Runs until a session is established, the client disconnects, or the deadline passes.
     pub async fn run(mut self, until: Instant) {
-        let (mut stopping, mut until) = (self.c2s.stopping.clone(), until);
+        let mut stopping = self.c2s.stopping.clone();
+        let mut until = until;
         let ended = loop {
             tokio::select! {
                 is_over = self.negotiate() => match is_over {
@@ -362,7 +363,8 @@ impl Negotiator {
     }
 
     async fn bind(&mut self, jid: Jid, by_server: bool) {
-        let (router, config) = (self.c2s.router.clone(), self.settings.config.clone());
+        let router = self.c2s.router.clone();
+        let config = self.settings.config.clone();
         let marked = self.login.revocable.as_ref().and_then(|mark| {
             jid.with_resource(&format!("{}/{mark}", jid.resource()?))
                 .or_else(|_| jid.with_resource(mark))

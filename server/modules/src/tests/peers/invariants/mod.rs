@@ -62,7 +62,9 @@ impl Simulation {
             }
         }
         let is_up = vec![true; nodes as usize];
-        let (players, past, saved) = (Vec::new(), Vec::new(), BTreeMap::new());
+        let players = Vec::new();
+        let past = Vec::new();
+        let saved = BTreeMap::new();
         Simulation {
             cluster,
             rng_state: seed,
@@ -110,10 +112,8 @@ impl Simulation {
     }
 
     async fn log_in(&mut self) {
-        let (node, name) = (
-            self.random_below(self.is_up.len()),
-            account(self.random_below(ACCOUNTS)),
-        );
+        let node = self.random_below(self.is_up.len());
+        let name = account(self.random_below(ACCOUNTS));
         if !self.is_up[node] {
             return;
         }
@@ -139,10 +139,8 @@ impl Simulation {
     }
 
     async fn send(&mut self) {
-        let (at, to) = (
-            self.random_below(self.players.len()),
-            account(self.random_below(ACCOUNTS)),
-        );
+        let at = self.random_below(self.players.len());
+        let to = account(self.random_below(ACCOUNTS));
         let address = if self.random_below(4) == 0 {
             format!("{to}/r{}", self.random_below(2))
         } else {
@@ -165,10 +163,8 @@ impl Simulation {
     }
 
     async fn change_presence(&mut self) {
-        let (at, leaves) = (
-            self.random_below(self.players.len()),
-            self.random_below(4) == 0,
-        );
+        let at = self.random_below(self.players.len());
+        let leaves = self.random_below(4) == 0;
         let Some(player) = self.players.get_mut(at) else {
             return;
         };
@@ -189,10 +185,8 @@ impl Simulation {
     }
 
     fn partition(&mut self) {
-        let (one, other) = (
-            self.random_below(self.is_up.len()),
-            self.random_below(self.is_up.len()),
-        );
+        let one = self.random_below(self.is_up.len());
+        let other = self.random_below(self.is_up.len());
         self.script.push(format!("cut off {one} {other}"));
         self.cluster.partition(&[one, other]);
     }
@@ -276,7 +270,9 @@ impl Drop for Simulation {
 
 impl SimulatedClient {
     fn new(name: String, node: usize, client: Client) -> SimulatedClient {
-        let (got, senders, seen) = (Vec::new(), BTreeMap::new(), BTreeMap::new());
+        let got = Vec::new();
+        let senders = BTreeMap::new();
+        let seen = BTreeMap::new();
         SimulatedClient {
             name,
             node,

@@ -144,7 +144,8 @@ impl Wire {
         }
         sleep(self.micros(4_000)).await;
         // A connection belongs to one server process, and breaks when that restarts.
-        let (service, late) = (self.service.clone(), self.micros(2_000_000));
+        let service = self.service.clone();
+        let late = self.micros(2_000_000);
         let ask = move || {
             let mut service = service.lock();
             (service.identity == of.0).then(|| ask(&mut service))
