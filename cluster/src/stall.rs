@@ -82,9 +82,10 @@ impl<F: Future> Future for Gated<F> {
     type Output = F::Output;
 
     fn poll(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<F::Output> {
-        match self.stall.is_running_or_register(context) {
-            true => self.future.as_mut().poll(context),
-            false => Poll::Pending,
+        if self.stall.is_running_or_register(context) {
+            self.future.as_mut().poll(context)
+        } else {
+            Poll::Pending
         }
     }
 }

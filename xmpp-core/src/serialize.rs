@@ -22,9 +22,10 @@ impl Serialize for Stanza {
 
 impl<'de> Deserialize<'de> for Stanza {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Stanza, D::Error> {
-        let stanza = match deserializer.is_human_readable() {
-            true => Stanza::read(String::deserialize(deserializer)?.as_bytes()).ok(),
-            false => Stanza::decode_internal(Bytes::deserialize(deserializer)?),
+        let stanza = if deserializer.is_human_readable() {
+            Stanza::read(String::deserialize(deserializer)?.as_bytes()).ok()
+        } else {
+            Stanza::decode_internal(Bytes::deserialize(deserializer)?)
         };
         stanza.ok_or_else(|| D::Error::custom("not a stanza"))
     }

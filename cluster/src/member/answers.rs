@@ -87,9 +87,10 @@ impl Inner {
                 return LeaderReply::RetryLater;
             }
         }
-        let taken = match members.contains_key(&node) {
-            true => self.raft.set_node(node, peer).await,
-            false => self.raft.add_learner(node, peer).await,
+        let taken = if members.contains_key(&node) {
+            self.raft.set_node(node, peer).await
+        } else {
+            self.raft.add_learner(node, peer).await
         };
         match taken {
             Ok(()) => LeaderReply::Done,

@@ -54,9 +54,12 @@ impl MemoryNetwork {
 
     /// Sets whether the peer message queue from `from` to `to` is simulated as full.
     pub fn fill(&self, from: NodeId, to: NodeId, is_full: bool) {
-        self.with_messages(|messages| match is_full {
-            true => messages.full.insert((from, to)),
-            false => messages.full.remove(&(from, to)),
+        self.with_messages(|messages| {
+            if is_full {
+                messages.full.insert((from, to))
+            } else {
+                messages.full.remove(&(from, to))
+            }
         });
     }
 

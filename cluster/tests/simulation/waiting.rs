@@ -152,9 +152,10 @@ impl Model {
             number: number(),
         };
         let account = words.next().unwrap();
-        match came_back {
-            true => self.route(node, account),
-            false => self.deliver_pending(node, account, session),
+        if came_back {
+            self.route(node, account)
+        } else {
+            self.deliver_pending(node, account, session)
         }
     }
 

@@ -133,11 +133,10 @@ pub fn open_events(
     config: &Config,
     _: Arc<dyn StoreObserver>,
 ) -> Result<Option<Arc<dyn EventStream>>, String> {
-    match config.storage.kafka.brokers.is_empty() {
-        true => Ok(None),
-        false => {
-            Err("this binary was built without Kafka: build with `--features kafka`".to_owned())
-        }
+    if config.storage.kafka.brokers.is_empty() {
+        Ok(None)
+    } else {
+        Err("this binary was built without Kafka: build with `--features kafka`".to_owned())
     }
 }
 

@@ -62,16 +62,15 @@ impl IgnoredPostgresUrl {
 
     /// Explains why the URL is ignored.
     pub fn cause(&self) -> String {
-        match cfg!(feature = "postgres") {
-            true => format!(
+        if cfg!(feature = "postgres") {
+            format!(
                 "storage.postgres.url is NOT used, because the SQLite database {} already has data and storage.main is \
                  not set",
                 self.sqlite.display()
-            ),
-            false => {
-                "storage.postgres.url is NOT used, because this binary was built without PostgreSQL"
-                    .to_owned()
-            }
+            )
+        } else {
+            "storage.postgres.url is NOT used, because this binary was built without PostgreSQL"
+                .to_owned()
         }
     }
 }

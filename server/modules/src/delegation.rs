@@ -152,9 +152,10 @@ impl Delegation {
             })
             .filter(|(_, namespace)| !namespace.starts_with(ns::DELEGATION))
             .collect();
-        let (own, scope) = match is_domain {
-            true => (router.modules().server_info(), ""),
-            false => (router.modules().account_info(), "bare"),
+        let (own, scope) = if is_domain {
+            (router.modules().server_info(), "")
+        } else {
+            (router.modules().account_info(), "bare")
         };
         let is_delegated = |var: &str| {
             delegated

@@ -67,9 +67,10 @@ impl AnswerIq for Disco {
             return handler.answer(iq, router);
         }
         let own = iq.require_get().and_then(|()| {
-            let answer = match iq.query.ns() == ns::DISCO_INFO {
-                true => info(iq, node, router),
-                false => items(iq, node, router),
+            let answer = if iq.query.ns() == ns::DISCO_INFO {
+                info(iq, node, router)
+            } else {
+                items(iq, node, router)
             };
             // Section 3.2: the answer mirrors the node.
             answer.map(|answer| Some(answer.attr_opt("node", node)))

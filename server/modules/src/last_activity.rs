@@ -162,9 +162,10 @@ impl LastActivity {
             status.pop();
         }
         let mut said = self.statuses.lock();
-        match status.is_empty() {
-            true => said.remove(&session),
-            false => said.insert(session, status),
+        if status.is_empty() {
+            said.remove(&session)
+        } else {
+            said.insert(session, status)
         };
     }
 }

@@ -180,19 +180,20 @@ impl StoredValue {
 
     fn write(self, owner: AccountNumber, key: String, limit_bytes: u64) -> Write {
         let collection = COLLECTION.to_owned();
-        match self.is_empty {
-            true => Write::RemoveItem {
+        if self.is_empty {
+            Write::RemoveItem {
                 owner,
                 collection,
                 key,
-            },
-            false => Write::SetItem {
+            }
+        } else {
+            Write::SetItem {
                 owner,
                 collection,
                 key,
                 value: Bytes::from(self.xml),
                 limit_bytes,
-            },
+            }
         }
     }
 }

@@ -101,13 +101,14 @@ fn message_to_send(
     let message = message.ok_or_else(|| {
         StanzaError::bad_request().with_text("the request contains no forwarded message")
     })?;
-    match message
+    if message
         .from
         .as_ref()
         .is_some_and(|from| from.is_bare() && from.domain() == host.as_str())
     {
-        true => Ok(message),
-        false => Err(forbidden("'from' is not a bare JID of this domain")),
+        Ok(message)
+    } else {
+        Err(forbidden("'from' is not a bare JID of this domain"))
     }
 }
 

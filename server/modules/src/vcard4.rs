@@ -26,13 +26,14 @@ impl Module for Vcard4 {
 impl AnswerIq for Vcard4 {
     fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> Answer<'a, IqResult> {
         let element = |name| Element::new(name, ns::PUBSUB);
-        let action = match iq.is_set {
-            true => element("publish").child(
+        let action = if iq.is_set {
+            element("publish").child(
                 element("item")
                     .attr("id", "current")
                     .child(iq.query.clone()),
-            ),
-            false => element("items").attr("max_items", "1"),
+            )
+        } else {
+            element("items").attr("max_items", "1")
         };
         let query = element("pubsub").child(action.attr("node", ns::VCARD4_NODE));
         Answer::later(async move {

@@ -38,9 +38,10 @@ impl Version {
             .child(part("name", "Meerkat"))
             .child(part("version", env!("CARGO_PKG_VERSION")));
         // Section 5: the administrator decides whether the operating system is disclosed.
-        match self.live.load().modules.version.os_info {
-            true => query.child(part("os", std::env::consts::OS)),
-            false => query,
+        if self.live.load().modules.version.os_info {
+            query.child(part("os", std::env::consts::OS))
+        } else {
+            query
         }
     }
 }

@@ -93,12 +93,13 @@ impl XmlStream {
 
     /// Fails if the peer has sent more data than is allowed before authentication.
     pub fn check_unauthenticated(&self) -> Result<(), StreamEnd> {
-        match self.received > NEGOTIATION_BYTES {
-            true => Err(StreamEnd::fault(
+        if self.received > NEGOTIATION_BYTES {
+            Err(StreamEnd::fault(
                 StreamCondition::PolicyViolation,
                 "too much before authentication",
-            )),
-            false => Ok(()),
+            ))
+        } else {
+            Ok(())
         }
     }
 

@@ -208,9 +208,10 @@ impl Router {
                 return None;
             }
         };
-        let mut stanza = match self.shows_id(waiting.archived) {
-            true => self.with_stanza_id(&stanza, &session.jid.bare(), session.account, waiting.id),
-            false => stanza,
+        let mut stanza = if self.shows_id(waiting.archived) {
+            self.with_stanza_id(&stanza, &session.jid.bare(), session.account, waiting.id)
+        } else {
+            stanza
         };
         add_delay(&mut stanza, session.jid.domain(), waiting.time);
         Some(stanza)

@@ -164,9 +164,10 @@ pub(crate) fn targets<'a>(stanza: &Stanza, to: &Jid, entries: &'a [Entry]) -> Ta
 /// Returns the verdict for a message to the server itself, which handles none (RFC 6120
 /// section 10.5.1).
 fn server_message_verdict(type_: Type) -> Verdict {
-    match is_normal(type_) || type_ == Type::Chat || type_ == Type::Groupchat {
-        true => Verdict::Refuse(unavailable()),
-        false => Verdict::Drop,
+    if is_normal(type_) || type_ == Type::Chat || type_ == Type::Groupchat {
+        Verdict::Refuse(unavailable())
+    } else {
+        Verdict::Drop
     }
 }
 

@@ -296,12 +296,11 @@ impl Router {
                 continue;
             };
             let unavailable;
-            let stanza = match available {
-                true => &*presence.stanza,
-                false => {
-                    unavailable = unavailable_from(&session.jid);
-                    &unavailable
-                }
+            let stanza = if available {
+                &*presence.stanza
+            } else {
+                unavailable = unavailable_from(&session.jid);
+                &unavailable
             };
             let showing = PresenceBroadcast {
                 stanza,
@@ -349,9 +348,12 @@ impl Router {
                 .filter_map(|s| Some(s.presence()?.stanza.as_ref().clone()))
                 .collect();
         }
-        let is_shown = |session: &Session| match subscribed {
-            true => session.is_available(),
-            false => session.has_directed(prober) || session.has_directed(&prober.to_bare()),
+        let is_shown = |session: &Session| {
+            if subscribed {
+                session.is_available()
+            } else {
+                session.has_directed(prober) || session.has_directed(&prober.to_bare())
+            }
         };
         let named = sessions
             .iter()

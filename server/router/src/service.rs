@@ -166,12 +166,13 @@ impl Router {
             }
             Err(_) => return Err(retry_later_error()),
         };
-        match self.shows_id(owner.role.archived) {
-            true => Ok((
+        if self.shows_id(owner.role.archived) {
+            Ok((
                 self.with_stanza_id(&stanza, &to.bare(), owner.account, id),
                 Some(id),
-            )),
-            false => Ok((stanza, Some(id))),
+            ))
+        } else {
+            Ok((stanza, Some(id)))
         }
     }
 

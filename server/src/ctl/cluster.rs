@@ -25,9 +25,10 @@ pub fn certificate(
 ) -> Result<ExitCode, Failure> {
     let lines = create_files(arguments)
         .map_err(|why| Failure::Refused(Refusal::new(Code::Unavailable, why)))?;
-    match as_json {
-        true => json::done(out, path, &json!({ "message": lines.join("\n") })),
-        false => lines.iter().try_for_each(|line| writeln!(out, "{line}")),
+    if as_json {
+        json::done(out, path, &json!({ "message": lines.join("\n") }))
+    } else {
+        lines.iter().try_for_each(|line| writeln!(out, "{line}"))
     }
     .map_err(Failure::Output)?;
     Ok(ExitCode::SUCCESS)

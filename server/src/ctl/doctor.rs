@@ -34,16 +34,17 @@ pub fn run(
         }
         asked => asked?,
     };
-    match as_json {
-        true => json::done(
+    if as_json {
+        json::done(
             out,
             path,
             &serde_json::to_value(&report).unwrap_or_default(),
-        ),
-        false => report
+        )
+    } else {
+        report
             .lines()
             .iter()
-            .try_for_each(|line| writeln!(out, "{line}")),
+            .try_for_each(|line| writeln!(out, "{line}"))
     }
     .map_err(Failure::Output)?;
     Ok(if report.failed > 0 {

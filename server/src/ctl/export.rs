@@ -57,9 +57,10 @@ pub fn export(
         }
     })?;
     let message = format!("The data of {user} was exported to {}", file.display());
-    let told = match json {
-        true => json::done(out, path, &json!({ "filename": file, "message": message })),
-        false => writeln!(out, "{message}"),
+    let told = if json {
+        json::done(out, path, &json!({ "filename": file, "message": message }))
+    } else {
+        writeln!(out, "{message}")
     };
     told.map_err(Failure::Output)?;
     Ok(ExitCode::SUCCESS)

@@ -116,21 +116,21 @@ fn finish(
     path: &Path,
     out: &mut impl Write,
 ) -> Result<ExitCode, Failure> {
-    let status = match imported.refused.is_empty() {
-        true => "Completed",
-        false => "Completed with errors",
+    let status = if imported.refused.is_empty() {
+        "Completed"
+    } else {
+        "Completed with errors"
     };
-    let printed = match json {
-        true => {
-            let refused = serde_json::to_value(&imported.refused).unwrap_or_default();
-            let mut result =
-                json!({ "status": status, "created": imported.created, "refused": refused });
-            if !imported.without_keys.is_empty() {
-                result["withoutKeys"] = json!(imported.without_keys);
-            }
-            json::done(out, path, &result)
+    let printed = if json {
+        let refused = serde_json::to_value(&imported.refused).unwrap_or_default();
+        let mut result =
+            json!({ "status": status, "created": imported.created, "refused": refused });
+        if !imported.without_keys.is_empty() {
+            result["withoutKeys"] = json!(imported.without_keys);
         }
-        false => writeln!(
+        json::done(out, path, &result)
+    } else {
+        writeln!(
             out,
             "{}",
             counted(
@@ -138,7 +138,7 @@ fn finish(
                 "account was created",
                 "accounts were created"
             )
-        ),
+        )
     };
     printed
         .and_then(|()| out.flush())
@@ -182,9 +182,10 @@ fn read(file: &FilePath) -> Result<AccountList, Failure> {
     if is_stdin && io::stdin().is_terminal() {
         eprintln!("Enter lines of user,domain,password or jid,password, then press Ctrl-D:");
     }
-    let read = match is_stdin {
-        true => io::stdin().lock().read_to_end(&mut bytes).map(drop),
-        false => std::fs::read(file).map(|text| bytes = text),
+    let read = if is_stdin {
+        io::stdin().lock().read_to_end(&mut bytes).map(drop)
+    } else {
+        std::fs::read(file).map(|text| bytes = text)
     };
     read.map_err(|error| Failure::Usage(format!("failed to read {}: {error}", file.display())))?;
     accounts::normalize_account_list(&bytes).map_err(|error| Failure::Usage(error.to_string()))

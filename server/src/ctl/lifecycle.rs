@@ -35,9 +35,10 @@ pub fn started(
         let left = until.saturating_duration_since(Instant::now());
         let failure = match status(socket, left.max(POLL_INTERVAL)) {
             Ok((status, value)) if status.ready => {
-                let printed = match json {
-                    true => json::done(out, path, &value),
-                    false => writeln!(out, "The server {} is ready", status.node),
+                let printed = if json {
+                    json::done(out, path, &value)
+                } else {
+                    writeln!(out, "The server {} is ready", status.node)
                 };
                 return printed.map(|()| ExitCode::SUCCESS).map_err(Failure::Output);
             }
@@ -81,9 +82,10 @@ pub fn stop(
             Value::from("The server has stopped")
         }
     };
-    let printed = match json {
-        true => json::done(out, path, &message),
-        false => writeln!(out, "{}", message.as_str().unwrap_or_default()),
+    let printed = if json {
+        json::done(out, path, &message)
+    } else {
+        writeln!(out, "{}", message.as_str().unwrap_or_default())
     };
     printed.map(|()| ExitCode::SUCCESS).map_err(Failure::Output)
 }
@@ -100,12 +102,11 @@ pub fn drain_and_stop(
     let drained = request(&mut connection, command)?;
     connection.until_closed();
     until_gone(socket)?;
-    let printed = match json {
-        true => json::done(out, path, &drained),
-        false => {
-            let message = drained["message"].as_str().unwrap_or_default();
-            writeln!(out, "{message}\nThe server has stopped")
-        }
+    let printed = if json {
+        json::done(out, path, &drained)
+    } else {
+        let message = drained["message"].as_str().unwrap_or_default();
+        writeln!(out, "{message}\nThe server has stopped")
     };
     printed.map(|()| ExitCode::SUCCESS).map_err(Failure::Output)
 }

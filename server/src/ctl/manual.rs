@@ -160,12 +160,12 @@ fn sections(sections: &[Section]) -> Roff {
     for (heading, entries) in sections {
         page.control("SH", [*heading]);
         for (term, meaning) in *entries {
-            match meaning.is_empty() {
-                true => page.text([roman(*term)]),
-                false => page
-                    .control("TP", [])
+            if meaning.is_empty() {
+                page.text([roman(*term)])
+            } else {
+                page.control("TP", [])
                     .text([bold(*term)])
-                    .text([roman(*meaning)]),
+                    .text([roman(*meaning)])
             };
         }
     }
@@ -197,9 +197,10 @@ fn configuration() -> Roff {
                 }
             }
             setting => {
-                match setting.unwrap_or(line).starts_with('[') {
-                    true => page.control("SS", [line]),
-                    false => page.control("TP", []).text([bold(line)]),
+                if setting.unwrap_or(line).starts_with('[') {
+                    page.control("SS", [line])
+                } else {
+                    page.control("TP", []).text([bold(line)])
                 };
                 page.text([roman(sentences.join(" "))]);
                 sentences.clear();

@@ -282,9 +282,10 @@ fn run_command(
     loop {
         match connection.next()? {
             Line::Item(item) => {
-                match json {
-                    true => json::item(out, &path, items, &item),
-                    false => print::item(out, &command, &item),
+                if json {
+                    json::item(out, &path, items, &item)
+                } else {
+                    print::item(out, &command, &item)
                 }
                 .map_err(Failure::Output)?;
                 items += 1;
@@ -364,9 +365,10 @@ impl Failure {
     /// Converts a refusal. After list items have been printed, a second JSON document must not be
     /// started.
     fn refused(refusal: Refusal, behind_items: bool) -> Failure {
-        match behind_items {
-            false => Failure::Refused(refusal),
-            true => Failure::Interrupted(refusal.message),
+        if behind_items {
+            Failure::Interrupted(refusal.message)
+        } else {
+            Failure::Refused(refusal)
         }
     }
 }

@@ -25,9 +25,10 @@ pub fn fill(command: &mut Command) -> Result<(), Failure> {
     };
     if password.is_none() {
         let stdin = io::stdin();
-        *password = Some(match from_stdin || !stdin.is_terminal() {
-            true => read(stdin.lock())?,
-            false => prompt_for_password(is_new)?,
+        *password = Some(if from_stdin || !stdin.is_terminal() {
+            read(stdin.lock())?
+        } else {
+            prompt_for_password(is_new)?
         });
     }
     Ok(())

@@ -7,9 +7,10 @@ pub fn escape(text: &str) -> String {
     let mut escaped = String::with_capacity(text.len());
     for char in text.chars() {
         let reorders = matches!(char, '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
-        match (char.is_control() && char != '\n') || reorders {
-            true => escaped += &format!("\\u{:04x}", u32::from(char)),
-            false => escaped.push(char),
+        if (char.is_control() && char != '\n') || reorders {
+            escaped += &format!("\\u{:04x}", u32::from(char))
+        } else {
+            escaped.push(char)
         }
     }
     escaped

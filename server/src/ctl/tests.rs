@@ -7,9 +7,10 @@ fn commands() -> Vec<String> {
     fn below(command: &clap::Command, before: &str, all: &mut Vec<String>) {
         for command in command.get_subcommands() {
             let name = format!("{before}{}", command.get_name());
-            match command.has_subcommands() {
-                true => below(command, &format!("{name} "), all),
-                false => all.push(name),
+            if command.has_subcommands() {
+                below(command, &format!("{name} "), all)
+            } else {
+                all.push(name)
             }
         }
     }

@@ -54,13 +54,12 @@ fn changed_settings(config: &Config) -> String {
         .into_iter()
         .map(line)
         .collect();
-    match lines.is_empty() {
-        true => {
-            "All settings have their defaults (`meerkat --check | cat` prints them).\n".to_owned()
-        }
-        false => format!(
+    if lines.is_empty() {
+        "All settings have their defaults (`meerkat --check | cat` prints them).\n".to_owned()
+    } else {
+        format!(
             "Settings that differ from the defaults (`meerkat --check | cat` prints all):\n{}",
             lines.concat()
-        ),
+        )
     }
 }

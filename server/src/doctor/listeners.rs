@@ -217,11 +217,12 @@ async fn metrics(address: SocketAddr) -> io::Result<String> {
         "\r\n\r\n",
     )
     .await?;
-    match ready.starts_with("HTTP/1.1 200") {
-        true => Ok("metrics, ready".to_owned()),
-        false => Err(io::Error::other(
+    if ready.starts_with("HTTP/1.1 200") {
+        Ok("metrics, ready".to_owned())
+    } else {
+        Err(io::Error::other(
             "the server is not ready: run `meerkatctl status` for the reason",
-        )),
+        ))
     }
 }
 
@@ -266,12 +267,15 @@ fn of_configuration(config: &Config) -> Vec<Finding> {
         )
     });
     // If a default port is in use, the server starts without that listener.
-    let lenient = |(finding, is_default): (Finding, bool)| match is_default {
-        true => Finding {
-            level: finding.level.min(Level::Warning),
-            ..finding
-        },
-        false => finding,
+    let lenient = |(finding, is_default): (Finding, bool)| {
+        if is_default {
+            Finding {
+                level: finding.level.min(Level::Warning),
+                ..finding
+            }
+        } else {
+            finding
+        }
     };
     needed
         .chain(metrics.chain(s2s).chain(components).map(lenient))

@@ -114,13 +114,14 @@ fn memory() -> Option<Finding> {
     let free = bytes("MemAvailable:")?;
     let all = bytes("MemTotal:")?;
     let seen = format!("{} of {} MB are free", free / MEGABYTE, all / MEGABYTE);
-    Some(match free < MEMORY_WARNING {
-        false => Finding::ok("memory", seen),
-        true => Finding::warning(
+    Some(if free < MEMORY_WARNING {
+        Finding::warning(
             "memory",
             seen,
             "an idle session uses about 3 to 11 KB: add memory, or lower limits.connections",
-        ),
+        )
+    } else {
+        Finding::ok("memory", seen)
     })
 }
 

@@ -33,9 +33,10 @@ pub fn running_db_nodes(others: &[&str], own: &str) -> String {
 /// Formats an atom, with quotes only if Erlang requires them.
 fn atom(name: &str) -> String {
     let plain = |char: char| char.is_ascii_alphanumeric() || matches!(char, '_' | '@');
-    match name.starts_with(|char: char| char.is_ascii_lowercase()) && name.chars().all(plain) {
-        true => name.to_owned(),
-        false => format!("'{}'", name.replace('\\', "\\\\").replace('\'', "\\'")),
+    if name.starts_with(|char: char| char.is_ascii_lowercase()) && name.chars().all(plain) {
+        name.to_owned()
+    } else {
+        format!("'{}'", name.replace('\\', "\\\\").replace('\'', "\\'"))
     }
 }
 

@@ -163,16 +163,17 @@ impl ClusterNode {
         if !force {
             return Err(would_remove(self.name.as_str(), &self.directory, &others));
         }
-        match self
+        if self
             .replace_cluster_identity(&cluster.identity)
             .await
             .map_err(unavailable)?
         {
-            true => Ok(()),
-            false => Err(ActionError::Refused(
+            Ok(())
+        } else {
+            Err(ActionError::Refused(
                 "another node has already re-created the cluster: this node will join it"
                     .to_owned(),
-            )),
+            ))
         }
     }
 

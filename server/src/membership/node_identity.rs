@@ -65,11 +65,12 @@ pub fn decide_identity(
     // A lost log must not be re-created under the same id, because the entries that it acknowledged
     // would be lost.
     let is_lost = marker.state == JoinState::Member && !has_log;
-    match marker.name != name || is_lost {
-        true => NodeIdentity::New {
+    if marker.name != name || is_lost {
+        NodeIdentity::New {
             before: Some(marker.id),
-        },
-        false => NodeIdentity::Known(marker.clone()),
+        }
+    } else {
+        NodeIdentity::Known(marker.clone())
     }
 }
 

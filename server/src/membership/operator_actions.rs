@@ -136,20 +136,22 @@ impl Membership {
             .await
             .map_err(|error| ActionError::Unavailable(error.to_string()))?;
         rows.retain(|row| row.state == NodeState::Member && row.name != self.name.as_str());
-        let places: Vec<String> = match rows.iter().any(|row| row.name == with.as_str()) {
-            true => rows.into_iter().map(|row| row.address).collect(),
-            false => vec![meerkat_config::address(with.host(), port)],
+        let places: Vec<String> = if rows.iter().any(|row| row.name == with.as_str()) {
+            rows.into_iter().map(|row| row.address).collect()
+        } else {
+            vec![meerkat_config::address(with.host(), port)]
         };
-        match join_all(places.iter().map(|place| accepts_connections(place)))
+        if join_all(places.iter().map(|place| accepts_connections(place)))
             .await
             .contains(&true)
         {
-            true => Ok(()),
-            false => Err(ActionError::Refused(format!(
+            Ok(())
+        } else {
+            Err(ActionError::Refused(format!(
                 "{with} is not responding at {}, so {} was left unchanged; check the name, or start that node first",
                 places.join(", "),
                 self.name
-            ))),
+            )))
         }
     }
 
@@ -331,9 +333,10 @@ impl Membership {
 
 impl ClusterNode {
     async fn forget(&self, id: NodeId) -> Result<(), ActionError> {
-        let address = match id == self.id {
-            true => self.part.address.clone(),
-            false => String::new(),
+        let address = if id == self.id {
+            self.part.address.clone()
+        } else {
+            String::new()
         };
         let noted = self
             .store

@@ -135,12 +135,13 @@ fn held_up_by(status: &ClusterStatus) -> Vec<String> {
 /// Describes a node that blocks the upgrade, and how to resolve that.
 fn describe_blocker(node: &NodeStatus, version: u8) -> String {
     let name = &node.peer.name;
-    match node.is_up {
-        true => format!("{name}, which reads no later version than {version}: upgrade that node"),
-        false => format!(
+    if node.is_up {
+        format!("{name}, which reads no later version than {version}: upgrade that node")
+    } else {
+        format!(
             "{name}, which is down and is not known to read a later version than {version}: upgrade that \
              node, or remove it with `meerkatctl cluster remove {name}`"
-        ),
+        )
     }
 }
 

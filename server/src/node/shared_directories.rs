@@ -248,9 +248,10 @@ impl Peers {
             );
             return Finding::failed(kind.check(), seen, advice);
         }
-        let mut seen = match self.sharing.is_empty() {
-            true => format!("{directory} is not used by any other known node"),
-            false => format!("{directory} is shared with {}", self.sharing.join(", ")),
+        let mut seen = if self.sharing.is_empty() {
+            format!("{directory} is not used by any other known node")
+        } else {
+            format!("{directory} is shared with {}", self.sharing.join(", "))
         };
         if !self.unknown.is_empty() {
             let unknown = self.unknown.join(", ");

@@ -212,12 +212,13 @@ pub async fn probe(blobs: &dyn BlobStore) -> Result<ProbeTimings, StoreError> {
     let get = begun.elapsed();
     // Remove the blob even if the read failed.
     blobs.remove(&name).await?;
-    match read?.as_slice() == PROBE_CONTENT {
-        true => Ok(ProbeTimings { put, get }),
-        false => Err(StoreError::Corrupt(format!(
+    if read?.as_slice() == PROBE_CONTENT {
+        Ok(ProbeTimings { put, get })
+    } else {
+        Err(StoreError::Corrupt(format!(
             "{}: the data read back differs from the data written",
             blobs.location()
-        ))),
+        )))
     }
 }
 

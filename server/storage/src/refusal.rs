@@ -17,11 +17,12 @@ pub const KEY_BYTES: usize = 2_500;
 
 /// Fails with `Conflict` if `key` is longer than [`KEY_BYTES`].
 pub fn check_key(key: &str) -> Result<(), StoreError> {
-    match key.len() > KEY_BYTES {
-        true => Err(StoreError::Conflict(format!(
+    if key.len() > KEY_BYTES {
+        Err(StoreError::Conflict(format!(
             "a key has at most {KEY_BYTES} bytes"
-        ))),
-        false => Ok(()),
+        )))
+    } else {
+        Ok(())
     }
 }
 

@@ -177,12 +177,11 @@ impl Guest {
         let out = wire.outbox.other();
         match frame {
             Frame::Header(_) => {
-                let offer: &[u8] = match user.is_empty() {
-                    true => {
-                        b"<mechanisms xmlns='urn:ietf:params:xml:ns:xmpp-sasl'>\
+                let offer: &[u8] = if user.is_empty() {
+                    b"<mechanisms xmlns='urn:ietf:params:xml:ns:xmpp-sasl'>\
                           <mechanism>PLAIN</mechanism></mechanisms>"
-                    }
-                    false => b"<bind xmlns='urn:ietf:params:xml:ns:xmpp-bind'/>",
+                } else {
+                    b"<bind xmlns='urn:ietf:params:xml:ns:xmpp-bind'/>"
                 };
                 out.extend_from_slice(b"<stream:stream xmlns='jabber:client' ");
                 out.extend_from_slice(

@@ -168,9 +168,10 @@ impl Run {
 
     /// Returns the next element. Skips Stream Management's `<r/>` unless a pattern expects it.
     async fn hear_element(&mut self, name: &str, patterns: &[Node]) -> Result<Node, String> {
-        let heard = match patterns.iter().any(|pattern| pattern.is("r", SM)) {
-            true => self.next(name).await?,
-            false => self.next_but_requests(name).await?,
+        let heard = if patterns.iter().any(|pattern| pattern.is("r", SM)) {
+            self.next(name).await?
+        } else {
+            self.next_but_requests(name).await?
         };
         match heard {
             Some(Heard::Element(node)) => Ok(node),

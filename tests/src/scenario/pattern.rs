@@ -96,12 +96,15 @@ fn value(expected: &str, found: Option<&str>, what: &str, known: &mut Known) -> 
         }
         Wanted::Other(other) if other == found => Err(format!("{what} is '{found}' again")),
         Wanted::Other(_) => Ok(()),
-        Wanted::Date => match is_date(found) {
-            true => Ok(()),
-            false => Err(format!(
-                "{what} is '{found}', which is not an XEP-0082 date"
-            )),
-        },
+        Wanted::Date => {
+            if is_date(found) {
+                Ok(())
+            } else {
+                Err(format!(
+                    "{what} is '{found}', which is not an XEP-0082 date"
+                ))
+            }
+        }
         Wanted::Exactly(expected) if expected == found => Ok(()),
         Wanted::Exactly(expected) => Err(format!("{what} is '{found}', not '{expected}'")),
     }

@@ -337,13 +337,14 @@ fn counts(page: &str, expected: &str) -> Done {
     let missing = expected
         .iter()
         .any(|line| !line.ends_with(" 0") && !got.contains(line));
-    match missing || got.iter().any(|line| !expected.contains(line)) {
-        true => Err(format!(
+    if missing || got.iter().any(|line| !expected.contains(line)) {
+        Err(format!(
             "expected: {}\ngot:      {}",
             expected.join(", "),
             got.join(", ")
-        )),
-        false => Ok(()),
+        ))
+    } else {
+        Ok(())
     }
 }
 

@@ -149,9 +149,10 @@ async fn a_flipped_byte_and_a_missing_file_are_found() {
             ..ArchiveFilter::default()
         };
         let read = try_all(&*other, fixture.romeo, &within, PageEnd::Oldest, 50).await;
-        match damaged {
-            true => assert!(matches!(read, Err(StoreError::Corrupt(_))), "{read:?}"),
-            false => assert!(matches!(read, Err(StoreError::Unavailable(_))), "{read:?}"),
+        if damaged {
+            assert!(matches!(read, Err(StoreError::Corrupt(_))), "{read:?}")
+        } else {
+            assert!(matches!(read, Err(StoreError::Unavailable(_))), "{read:?}")
         }
     }
 }

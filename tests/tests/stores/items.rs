@@ -191,9 +191,10 @@ async fn oversized_keys_are_rejected(fixture: Fixture) {
         };
         let writes = [set(romeo, &key, b"value", 100_000), shared(Bytes::new())];
         for write in writes {
-            match is_taken {
-                true => assert_eq!(fixture.write(write).await, Ok(WriteResult::Done)),
-                false => refused(fixture.write(write).await),
+            if is_taken {
+                assert_eq!(fixture.write(write).await, Ok(WriteResult::Done))
+            } else {
+                refused(fixture.write(write).await)
             }
         }
         let swap = Write::SwapSharedItem {

@@ -45,9 +45,10 @@ impl Drop for LegacyAddresses {
 
 impl Rules {
     pub fn unicode(self) -> Unicode {
-        match self == Rules::Stored || LEGACY.load(Ordering::Relaxed) == 0 {
-            true => Unicode::Current,
-            false => Unicode::V6_3,
+        if self == Rules::Stored || LEGACY.load(Ordering::Relaxed) == 0 {
+            Unicode::Current
+        } else {
+            Unicode::V6_3
         }
     }
 

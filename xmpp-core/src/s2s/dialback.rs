@@ -82,9 +82,10 @@ impl Secret {
 
     /// Checks in constant time whether this secret generated `key` for the pair and stream ID.
     pub fn verify(&self, pair: &Pair, id: &str, key: &str) -> Verdict {
-        match bool::from(self.key(pair, id).as_bytes().ct_eq(key.as_bytes())) {
-            true => Verdict::Valid,
-            false => Verdict::Invalid,
+        if bool::from(self.key(pair, id).as_bytes().ct_eq(key.as_bytes())) {
+            Verdict::Valid
+        } else {
+            Verdict::Invalid
         }
     }
 }

@@ -193,13 +193,10 @@ fn too_many(text: &'static str) -> StreamError {
 /// Returns the error for input that cannot begin a stream. RFC 3920 and RFC 6120 name the condition
 /// differently.
 fn no_stream(rfc3920_name: bool) -> &'static [u8] {
-    match rfc3920_name {
-        true => {
-            b"<stream:error><xml-not-well-formed xmlns='urn:ietf:params:xml:ns:xmpp-streams'/></stream:error>"
-        }
-        false => {
-            b"<stream:error><not-well-formed xmlns='urn:ietf:params:xml:ns:xmpp-streams'/></stream:error>"
-        }
+    if rfc3920_name {
+        b"<stream:error><xml-not-well-formed xmlns='urn:ietf:params:xml:ns:xmpp-streams'/></stream:error>"
+    } else {
+        b"<stream:error><not-well-formed xmlns='urn:ietf:params:xml:ns:xmpp-streams'/></stream:error>"
     }
 }
 

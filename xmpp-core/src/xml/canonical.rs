@@ -126,9 +126,10 @@ impl<'o> Canonical<'o> {
 
     fn value(&mut self, value: &str, plain: bool) {
         self.out.extend_from_slice(b"='");
-        match plain {
-            true => self.out.extend_from_slice(value.as_bytes()),
-            false => escape::value(value, self.out),
+        if plain {
+            self.out.extend_from_slice(value.as_bytes())
+        } else {
+            escape::value(value, self.out)
         }
         self.out.push(b'\'');
     }
@@ -138,9 +139,10 @@ impl<'o> Canonical<'o> {
             return;
         }
         self.end_tag();
-        match text.plain {
-            true => self.out.extend_from_slice(text.text.as_bytes()),
-            false => escape::text(&text.text, self.out),
+        if text.plain {
+            self.out.extend_from_slice(text.text.as_bytes())
+        } else {
+            escape::text(&text.text, self.out)
         }
     }
 

@@ -39,9 +39,10 @@ pub fn frame<'a>(
     let Some(Token::Start(start)) = tokens.next()? else {
         return Err(StreamError::not_well_formed("no element"));
     };
-    let kind = match tokens.scope.uri(start.namespace) == content {
-        true => kind_of(start.name),
-        false => None,
+    let kind = if tokens.scope.uri(start.namespace) == content {
+        kind_of(start.name)
+    } else {
+        None
     };
     let has_normalized_resource = kind == Some(Kind::Presence)
         && raw_to(&tokens.attributes).is_some_and(has_unprepared_resource);
@@ -117,9 +118,10 @@ pub fn standing_alone(xml: &[u8]) -> Result<&str, StreamError> {
     let text = str::from_utf8(xml)
         .map_err(|error| not_utf8(xml.get(error.valid_up_to()..).unwrap_or_default()))?;
     let text = text.trim_matches(chars::SPACE);
-    match text.starts_with('<') {
-        true => Ok(text),
-        false => Err(StreamError::not_well_formed("no element")),
+    if text.starts_with('<') {
+        Ok(text)
+    } else {
+        Err(StreamError::not_well_formed("no element"))
     }
 }
 

@@ -267,20 +267,22 @@ fn text(raw: &str, outside: bool) -> Result<Text<'_>, StreamError> {
     for character in raw[plain..].chars() {
         legal(character)?;
     }
-    let text = match raw.contains('\r') {
-        true => Cow::Owned(raw.replace("\r\n", "\n").replace('\r', "\n")),
-        false => Cow::Borrowed(raw),
+    let text = if raw.contains('\r') {
+        Cow::Owned(raw.replace("\r\n", "\n").replace('\r', "\n"))
+    } else {
+        Cow::Borrowed(raw)
     };
     Ok(Text { text, plain: false })
 }
 
 /// Returns the character if XML allows it, and an error otherwise.
 pub fn legal(character: char) -> Result<char, StreamError> {
-    match chars::is_char(character) {
-        true => Ok(character),
-        false => Err(StreamError::not_well_formed(
+    if chars::is_char(character) {
+        Ok(character)
+    } else {
+        Err(StreamError::not_well_formed(
             "a character that XML does not allow",
-        )),
+        ))
     }
 }
 
@@ -295,11 +297,12 @@ pub fn reference(name: &str) -> Result<char, StreamError> {
         _ => {}
     }
     let Some(number) = name.strip_prefix('#') else {
-        return match name.split(':').all(chars::is_name) {
-            true => Err(StreamError::restricted_xml(
+        return if name.split(':').all(chars::is_name) {
+            Err(StreamError::restricted_xml(
                 "only predefined entities are allowed",
-            )),
-            false => Err(StreamError::not_well_formed("an invalid reference")),
+            ))
+        } else {
+            Err(StreamError::not_well_formed("an invalid reference"))
         };
     };
     let (digits, radix) = match number.strip_prefix('x') {

@@ -34,10 +34,7 @@ proptest! {
                 }
             }
         }
-        let limits = match small {
-            true => Limits { stanza_bytes: 60, header_bytes: 100, elements: 5, depth: 3, attributes: 3 },
-            false => Limits::default(),
-        };
+        let limits = if small { Limits { stanza_bytes: 60, header_bytes: 100, elements: 5, depth: 3, attributes: 3 } } else { Limits::default() };
         let whole = frames(limits, std::iter::once(&*stream));
         prop_assert_eq!(&frames(limits, stream.chunks(1)), &whole, "byte by byte");
         let mut rest = &*stream;

@@ -337,12 +337,13 @@ impl Server {
         let secret = self.accounts.entry(key).or_insert_with(|| {
             ScramSecret::derive(hash, "pencil", &[b's'; SALT_BYTES], ITERATIONS).expect("derives")
         });
-        match self.setup.disabled.contains(&account) {
-            true => Lookup::Refused {
+        if self.setup.disabled.contains(&account) {
+            Lookup::Refused {
                 secret: secret.clone(),
                 error: AuthError::AccountDisabled,
-            },
-            false => Lookup::Found(secret.clone()),
+            }
+        } else {
+            Lookup::Found(secret.clone())
         }
     }
 }

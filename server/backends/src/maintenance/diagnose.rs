@@ -173,9 +173,10 @@ fn sqlite_disk(options: &crate::sqlite::Options) -> Option<Finding> {
         options.path.display()
     );
     let advice = "two servers writing to it would corrupt it: put storage.sqlite.path on a local disk, or use PostgreSQL";
-    Some(match is_there {
-        true => Finding::warning("sqlite", seen, advice),
-        false => Finding::failed("sqlite", seen, advice),
+    Some(if is_there {
+        Finding::warning("sqlite", seen, advice)
+    } else {
+        Finding::failed("sqlite", seen, advice)
     })
 }
 

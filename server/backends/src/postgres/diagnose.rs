@@ -91,13 +91,14 @@ async fn run_checks(
         millis(connected),
         millis(read)
     );
-    findings.push(match read > SLOW {
-        false => Finding::ok(CHECK, about),
-        true => Finding::warning(
+    findings.push(if read > SLOW {
+        Finding::warning(
             CHECK,
             about,
             "this latency delays every message: move the database closer, or give it more CPU",
-        ),
+        )
+    } else {
+        Finding::ok(CHECK, about)
     });
     findings.push(replication::examine(connection).await?);
     findings.push(write(connection, options).await?);
@@ -261,13 +262,14 @@ async fn connection_capacity(
     let wanted = options.connections as i64 + 2;
     let seen =
         format!("it allows {most} connections, others use {used}, one node needs up to {wanted}");
-    Ok(match most - used >= wanted {
-        true => Finding::ok(CHECK, seen),
-        false => Finding::warning(
+    Ok(if most - used >= wanted {
+        Finding::ok(CHECK, seen)
+    } else {
+        Finding::warning(
             CHECK,
             seen,
             "raise the database server's max_connections, or lower storage.postgres.connections",
-        ),
+        )
     })
 }
 

@@ -37,16 +37,15 @@ const PUT: &str = "INSERT INTO message_text (id, words)
 /// Enables indexing, or disables it and empties the index. Does nothing if the state already
 /// matches.
 pub async fn set_up(connection: &mut PgConnection, on: bool) -> Result<(), sqlx::Error> {
-    let sql = match on {
-        true => "INSERT INTO text_progress (one, indexed) VALUES (true, -1) ON CONFLICT DO NOTHING",
-        false => {
-            "DO $$ BEGIN
+    let sql = if on {
+        "INSERT INTO text_progress (one, indexed) VALUES (true, -1) ON CONFLICT DO NOTHING"
+    } else {
+        "DO $$ BEGIN
                  IF EXISTS (SELECT FROM text_progress) THEN
                      DELETE FROM text_progress;
                      TRUNCATE message_text;
                  END IF;
              END $$"
-        }
     };
     sqlx::raw_sql(sql).execute(connection).await.map(|_| ())
 }

@@ -89,9 +89,10 @@ impl Postgres {
                 verified.out_of_order +=
                     u64::from(time.saturating_add(MAX_TIME_SKEW as i64) < latest);
                 latest = latest.max(time);
-                match is_alone {
-                    true => alone.push(id),
-                    false => verified.without_entry += u64::from(!has_entry),
+                if is_alone {
+                    alone.push(id)
+                } else {
+                    verified.without_entry += u64::from(!has_entry)
                 }
             }
             if alone.len() >= ALONE {

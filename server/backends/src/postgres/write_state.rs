@@ -146,9 +146,10 @@ impl WriteState {
         for (owner, id) in pairs {
             if let Some(changes) = inner.readings.get_mut(owner) {
                 changes.any += 1;
-                match changes.deleted.len() < MAX_PENDING_ACKS {
-                    true => _ = changes.deleted.insert(*id),
-                    false => changes.is_incomplete = true,
+                if changes.deleted.len() < MAX_PENDING_ACKS {
+                    _ = changes.deleted.insert(*id)
+                } else {
+                    changes.is_incomplete = true
                 }
             }
             let Some(ids) = inner.acks.get_mut(owner) else {

@@ -43,16 +43,17 @@ async fn check_sentinels(options: &Options) -> Option<Finding> {
     {
         problems.push("the Sentinels name different primaries".to_owned());
     }
-    Some(match problems.is_empty() {
-        true => Finding::ok(
+    Some(if problems.is_empty() {
+        Finding::ok(
             CHECK,
             format!("all {} Sentinels name {host}:{port}", views.len()),
-        ),
-        false => Finding::warning(
+        )
+    } else {
+        Finding::warning(
             CHECK,
             problems.join("; "),
             "check the Sentinels and storage.redis.sentinel_url: a failover needs a majority of them",
-        ),
+        )
     })
 }
 

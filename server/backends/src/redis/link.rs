@@ -52,9 +52,10 @@ impl Link {
             let (host, port) = address;
             let connected = async {
                 let first = connect(&options.url, options.ca.as_deref(), host, *port).await?;
-                let mut link = match options.cluster {
-                    true => Link::cluster(options, address, first).await?,
-                    false => Link::standalone(options, address, first).await?,
+                let mut link = if options.cluster {
+                    Link::cluster(options, address, first).await?
+                } else {
+                    Link::standalone(options, address, first).await?
                 };
                 for server in &mut link.servers {
                     for script in scripts {
@@ -182,14 +183,15 @@ pub async fn connect(
     port: u16,
 ) -> Result<MultiplexedConnection, RedisError> {
     let host = host.to_owned();
-    let address = match url.tls {
-        true => ConnectionAddr::TcpTls {
+    let address = if url.tls {
+        ConnectionAddr::TcpTls {
             host,
             port,
             insecure: false,
             tls_params: None,
-        },
-        false => ConnectionAddr::Tcp(host, port),
+        }
+    } else {
+        ConnectionAddr::Tcp(host, port)
     };
     let mut settings = RedisConnectionInfo::default().set_db(url.database.into());
     if let Some(user) = &url.user {

@@ -211,9 +211,10 @@ fn escaped(segment: &str) -> String {
     let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b"-._~".contains(&byte);
     let mut escaped = String::new();
     for byte in segment.bytes() {
-        match is_plain(byte) {
-            true => escaped.push(byte.into()),
-            false => escaped.push_str(&format!("%{}", hex::encode_upper([byte]))),
+        if is_plain(byte) {
+            escaped.push(byte.into())
+        } else {
+            escaped.push_str(&format!("%{}", hex::encode_upper([byte])))
         }
     }
     escaped

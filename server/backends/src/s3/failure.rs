@@ -106,9 +106,10 @@ impl ErrorContext {
     }
 
     fn unreachable(&self, doing: &str, why: &str) -> StoreError {
-        let help = match why.contains("certificate") || why.contains("UnknownIssuer") {
-            true => "set storage.s3.ca to the CA of its certificate",
-            false => "check storage.s3.endpoint and that the service is running",
+        let help = if why.contains("certificate") || why.contains("UnknownIssuer") {
+            "set storage.s3.ca to the CA of its certificate"
+        } else {
+            "check storage.s3.endpoint and that the service is running"
         };
         self.unavailable(doing, &format!("it cannot be reached: {why}; {help}"))
     }

@@ -177,11 +177,10 @@ fn is_dead(dead: &[Range], id: u64) -> bool {
 }
 
 fn matches_entry(owner: &Owner, (account, _, sent, peer, ..): &Entry, statement: &str) -> bool {
-    let of_role = match statement == ARCHIVED {
-        true => {
-            owner.role.archived && owner.role.sent == (*sent != 0) && owner.peer.0 as i64 == *peer
-        }
-        false => owner.role.waits,
+    let of_role = if statement == ARCHIVED {
+        owner.role.archived && owner.role.sent == (*sent != 0) && owner.peer.0 as i64 == *peer
+    } else {
+        owner.role.waits
     };
     owner.account.0 as i64 == *account && of_role
 }

@@ -21,9 +21,10 @@ pub fn outbound(account: &AccountInfo, routed: &RoutedStanza, router: &Router) -
     let error = StanzaError::not_acceptable().with_type(ErrorType::Cancel);
     if account.is_on_block_list(to) {
         // XEP-0191 section 3.3.
-        return match is_answerable(stanza) {
-            true => Verdict::Refuse(error.with_extra(Element::new("blocked", ns::BLOCKING_ERRORS))),
-            false => Verdict::Drop,
+        return if is_answerable(stanza) {
+            Verdict::Refuse(error.with_extra(Element::new("blocked", ns::BLOCKING_ERRORS)))
+        } else {
+            Verdict::Drop
         };
     }
     // A session that has hidden its presence must still be able to leave the rooms that it had

@@ -402,9 +402,12 @@ impl Conversations<'_> {
                 .store
                 .archived(archive, &filter, PageEnd::Newest, limit)
                 .await?;
-            let event = |saved| match archive == self.account.number {
-                true => self.chat_event(saved).map(|(_, event)| event),
-                false => self.room_event(saved, archive),
+            let event = |saved| {
+                if archive == self.account.number {
+                    self.chat_event(saved).map(|(_, event)| event)
+                } else {
+                    self.room_event(saved, archive)
+                }
             };
             events.splice(..0, page.iter().filter_map(event));
             let is_whole = page.len() < limit;

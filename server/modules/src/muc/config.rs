@@ -332,11 +332,9 @@ pub fn var(name: &str) -> String {
 }
 
 pub fn check_length(what: &str, text: String, most: usize) -> Result<String, StanzaError> {
-    match text.len() <= most {
-        true => Ok(text),
-        false => {
-            Err(StanzaError::not_acceptable()
-                .with_text(format!("{what} must not exceed {most} bytes")))
-        }
+    if text.len() <= most {
+        Ok(text)
+    } else {
+        Err(StanzaError::not_acceptable().with_text(format!("{what} must not exceed {most} bytes")))
     }
 }

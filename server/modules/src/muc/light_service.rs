@@ -212,19 +212,20 @@ async fn block(owner: AccountNumber, query: &Element, router: &Router) -> Outcom
         .map(|(key, is_denied)| {
             let collection = BLOCKED.to_owned();
             let key = key.clone();
-            match is_denied {
-                true => Write::SetItem {
+            if *is_denied {
+                Write::SetItem {
                     owner,
                     collection,
                     key,
                     value: Bytes::new(),
                     limit_bytes: BLOCKED_BYTES,
-                },
-                false => Write::RemoveItem {
+                }
+            } else {
+                Write::RemoveItem {
                     owner,
                     collection,
                     key,
-                },
+                }
             }
         })
         .collect();

@@ -18,9 +18,10 @@ pub fn key(name: &str) -> String {
         .flat_map(char::to_lowercase)
         .filter(|letter| !is_invisible(*letter))
     {
-        match letter.is_ascii() {
-            true => folded.push(letter),
-            false => folded.push_str(&letter_skeleton(letter)),
+        if letter.is_ascii() {
+            folded.push(letter)
+        } else {
+            folded.push_str(&letter_skeleton(letter))
         }
     }
     folded.split_whitespace().collect::<Vec<_>>().join(" ")

@@ -73,12 +73,13 @@ impl OnReceived for Offline {
         let entries = router.cluster.find(&jid);
         let addressed =
             |entry: &cluster::Entry| routed.stanza.to.as_ref().is_some_and(|to| *to == entry.jid);
-        match entries
+        if entries
             .iter()
             .any(|e| e.presence == Presence::Willing || addressed(e))
         {
-            true => Answer::Now(Verdict::Pass),
-            false => Answer::later(self.reserve_slot(number, routed, router)),
+            Answer::Now(Verdict::Pass)
+        } else {
+            Answer::later(self.reserve_slot(number, routed, router))
         }
     }
 }

@@ -283,9 +283,10 @@ async fn directed_presence_is_tracked_until_session_ends() {
             seen(&mut tybalt).await,
             ["unavailable romeo@example.com/orchard"]
         );
-        match before {
-            true => romeo.send("<presence type='unavailable'/>").await,
-            false => meerkat_router::Handled::Now,
+        if before {
+            romeo.send("<presence type='unavailable'/>").await
+        } else {
+            meerkat_router::Handled::Now
         };
         romeo.received().await;
         romeo.end().await;

@@ -212,9 +212,10 @@ impl NodeConfig {
     }
 
     pub fn with(mut self, field: Field, value: &str) -> NodeConfig {
-        match value == field.definition().1 {
-            true => self.fields.remove(field.as_str()),
-            false => self.fields.insert(field.to_string(), value.to_owned()),
+        if value == field.definition().1 {
+            self.fields.remove(field.as_str())
+        } else {
+            self.fields.insert(field.to_string(), value.to_owned())
         };
         self
     }

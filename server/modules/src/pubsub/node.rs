@@ -101,13 +101,14 @@ impl Node {
 
     /// Returns a JID's affiliation. An account is the owner of its PEP nodes.
     pub fn affiliation_of(&self, jid: &BareJid) -> Affiliation {
-        match *jid == self.at.service {
-            true => Affiliation::Owner,
-            false => match self.affiliations.get(jid) {
+        if *jid == self.at.service {
+            Affiliation::Owner
+        } else {
+            match self.affiliations.get(jid) {
                 Some(affiliation) => *affiliation,
                 None if self.bans_other_spelling_of(jid) => Affiliation::Outcast,
                 None => Affiliation::None,
-            },
+            }
         }
     }
 
@@ -222,9 +223,10 @@ impl Node {
     /// Returns how many items the node stores. A non-persistent node still stores the last item if
     /// it must send it (XEP-0060 section 6.5.5).
     pub(super) fn max_items(&self) -> u64 {
-        match self.config.is_set(Field::PersistItems) {
-            true => self.config.number(Field::MaxItems),
-            false => (self.config.text(Field::SendLast) != NEVER).into(),
+        if self.config.is_set(Field::PersistItems) {
+            self.config.number(Field::MaxItems)
+        } else {
+            (self.config.text(Field::SendLast) != NEVER).into()
         }
     }
 

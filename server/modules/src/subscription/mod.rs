@@ -75,9 +75,10 @@ impl OnSession for SubscriptionModule {
         router: &'a Arc<Router>,
     ) -> Answer<'a, ()> {
         let info = session.info.load();
-        match info.as_deref().is_some_and(|info| info.requests > 0) {
-            true => Answer::later(deliver_pending_requests(session, router)),
-            false => Answer::Now(()),
+        if info.as_deref().is_some_and(|info| info.requests > 0) {
+            Answer::later(deliver_pending_requests(session, router))
+        } else {
+            Answer::Now(())
         }
     }
 }

@@ -97,17 +97,14 @@ impl Upload {
     async fn slot(&self, iq: &Iq<'_>, domain: &str, router: &Router) -> IqResult {
         let (owner, terms) = self.owner(&iq.from.bare(), domain, router).await?;
         let request = request::read(&iq.query)?;
-        let slot = match request::is_for_profile(&iq.query) {
-            true => {
-                self.uploads
-                    .grant_profile(owner, domain, request, terms)
-                    .await
-            }
-            false => {
-                self.uploads
-                    .grant_with_limits(owner, domain, request, terms)
-                    .await
-            }
+        let slot = if request::is_for_profile(&iq.query) {
+            self.uploads
+                .grant_profile(owner, domain, request, terms)
+                .await
+        } else {
+            self.uploads
+                .grant_with_limits(owner, domain, request, terms)
+                .await
         };
         let slot = slot.map_err(|error| refusal(&error, router))?;
         let slot = match iq
@@ -154,14 +151,15 @@ impl Upload {
                 },
             ));
         }
-        let account = match requester.domain() == domain {
-            true => router
+        let account = if requester.domain() == domain {
+            router
                 .accounts
                 .find(requester)
                 .get()
                 .await
-                .map_err(|error| stanza_error(&error))?,
-            false => None,
+                .map_err(|error| stanza_error(&error))?
+        } else {
+            None
         };
         let account =
             account.ok_or_else(|| forbidden("Only accounts of this domain may upload files"))?;

@@ -62,9 +62,10 @@ impl MemorySocket {
         // Register the waker before checking, so that no wakeup is missed.
         *self.incoming.reader.lock() = Some(context.waker().clone());
         let bytes = self.incoming.bytes.lock();
-        match bytes.0.is_empty() && !bytes.1 {
-            true => Poll::Pending,
-            false => Poll::Ready(Ok(())),
+        if bytes.0.is_empty() && !bytes.1 {
+            Poll::Pending
+        } else {
+            Poll::Ready(Ok(()))
         }
     }
 

@@ -162,9 +162,10 @@ impl PeerCertificate {
             .zip(ServerName::try_from(&*domain).ok());
         let has_dns_name =
             named.is_some_and(|(parsed, name)| verify_server_name(&parsed, &name).is_ok());
-        match has_dns_name || self.xmpp_names.iter().any(|name| *name == domain) {
-            true => Ok(()),
-            false => Err(TrustError::NameMismatch(printable(&self.names.join(", ")))),
+        if has_dns_name || self.xmpp_names.iter().any(|name| *name == domain) {
+            Ok(())
+        } else {
+            Err(TrustError::NameMismatch(printable(&self.names.join(", "))))
         }
     }
 }

@@ -84,9 +84,10 @@ impl Contacts {
             changed.chunks(longest).map(Arc::from),
         );
         let contacts = Contacts(slices.into());
-        match contacts.0.len() > SPARSE && contacts.count() < contacts.0.len() * SPARSE {
-            true => Contacts::new(contacts.iter().cloned().collect()),
-            false => contacts,
+        if contacts.0.len() > SPARSE && contacts.count() < contacts.0.len() * SPARSE {
+            Contacts::new(contacts.iter().cloned().collect())
+        } else {
+            contacts
         }
     }
 
@@ -134,9 +135,10 @@ mod tests {
             // The set grows in the first half and shrinks in the second.
             let stays = (chance >> 50) % 4 < if step < 3_000 { 3 } else { 1 };
             contacts = contacts.with(&one.jid, stays.then(|| one.clone()));
-            match stays {
-                true => _ = expected.insert(one.jid.clone(), one.clone()),
-                false => _ = expected.remove(&one.jid),
+            if stays {
+                _ = expected.insert(one.jid.clone(), one.clone())
+            } else {
+                _ = expected.remove(&one.jid)
             }
             assert_eq!(contacts.find(&one.jid), expected.get(&one.jid));
             assert!(

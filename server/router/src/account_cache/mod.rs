@@ -229,13 +229,14 @@ impl Accounts {
     fn replace(&self, jid: &BareJid, known: &Arc<AccountInfo>, now: AccountInfo) {
         self.changes_of(jid).fetch_add(1, Ordering::SeqCst);
         if let Some(entry) = self.shard(jid).lock().get_mut(jid) {
-            match entry
+            if entry
                 .info
                 .as_ref()
                 .is_some_and(|info| Arc::ptr_eq(info, known))
             {
-                true => entry.info = Some(Arc::new(now)),
-                false => entry.is_stale = true,
+                entry.info = Some(Arc::new(now))
+            } else {
+                entry.is_stale = true
             }
         }
     }

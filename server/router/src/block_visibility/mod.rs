@@ -70,13 +70,13 @@ impl Router {
         {
             let remote = contact.jid.jid();
             if !self.is_served(remote.domain()) && before.blocks(&remote) != after.blocks(&remote) {
-                let presences = match after.blocks(&remote) {
-                    true => self
-                        .available_resources(&after.jid)
+                let presences = if after.blocks(&remote) {
+                    self.available_resources(&after.jid)
                         .iter()
                         .map(unavailable_from)
-                        .collect(),
-                    false => self.presences(&after.jid.jid(), &remote, true).await,
+                        .collect()
+                } else {
+                    self.presences(&after.jid.jid(), &remote, true).await
                 };
                 for presence in presences {
                     self.notify_remote(presence.with_to(remote.clone()));

@@ -44,9 +44,10 @@ impl Pace {
 
     /// Records the result of a delay: `others` is whether more messages arrived during it.
     pub fn waited(&mut self, others: bool) {
-        (self.next_skips, self.left) = match others {
-            true => (1, 0),
-            false => ((self.next_skips * 2).min(MAX_SKIPS), self.next_skips),
+        (self.next_skips, self.left) = if others {
+            (1, 0)
+        } else {
+            ((self.next_skips * 2).min(MAX_SKIPS), self.next_skips)
         };
     }
 

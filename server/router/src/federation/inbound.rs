@@ -278,9 +278,10 @@ impl State {
     }
 
     fn is_turn_of(&self, place: &StreamPosition, is_barrier: bool) -> bool {
-        match is_barrier {
-            true => self.handled == place.number || !self.deferred.is_empty() || self.is_abandoned,
-            false => self.active[place.lane] == 0,
+        if is_barrier {
+            self.handled == place.number || !self.deferred.is_empty() || self.is_abandoned
+        } else {
+            self.active[place.lane] == 0
         }
     }
 }

@@ -133,14 +133,13 @@ impl Router {
         delivery: &Arc<Delivery>,
     ) -> Result<(), StanzaError> {
         let chosen;
-        let address = match address.is_full() {
-            true => address,
-            false => {
-                chosen = self
-                    .instance_for(address, delivery)
-                    .ok_or_else(component_unavailable_error)?;
-                &chosen
-            }
+        let address = if address.is_full() {
+            address
+        } else {
+            chosen = self
+                .instance_for(address, delivery)
+                .ok_or_else(component_unavailable_error)?;
+            &chosen
         };
         if let Some(put) = self
             .routes
@@ -150,21 +149,22 @@ impl Router {
             return put;
         }
         let node = self.node_of_route(address);
-        let is_taken = match node == self.node {
-            true => match self
+        let is_taken = if node == self.node {
+            match self
                 .open_route(address)
                 .and_then(|route| self.put_into(&route, delivery))
             {
                 Some(put) => return put,
                 None => false,
-            },
-            false => self.send_or_queue(
+            }
+        } else {
+            self.send_or_queue(
                 node,
                 &PeerMessage::Routed {
                     address: address.clone(),
                     delivery: delivery.clone(),
                 },
-            ),
+            )
         };
         if is_taken {
             Ok(())

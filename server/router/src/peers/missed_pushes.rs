@@ -41,9 +41,10 @@ impl MissedPushes {
     pub fn check_later(&self, account: &BareJid) {
         let at = Instant::now() + GRACE;
         let mut state = self.state.lock();
-        match state.due.len() < MAX_PENDING {
-            true => state.due.push_back((at, account.clone())),
-            false => state.all_due = Some(at),
+        if state.due.len() < MAX_PENDING {
+            state.due.push_back((at, account.clone()))
+        } else {
+            state.all_due = Some(at)
         }
         drop(state);
         self.begun.notify_one();

@@ -25,11 +25,11 @@ pub struct DueChecks {
 
 impl DueChecks {
     pub fn add(&mut self, jid: &Jid) {
-        match self.of_address.len() < MAX_PENDING {
-            true => self
-                .of_address
-                .push_back((Instant::now() + GRACE, jid.clone())),
-            false => self.add_all(),
+        if self.of_address.len() < MAX_PENDING {
+            self.of_address
+                .push_back((Instant::now() + GRACE, jid.clone()))
+        } else {
+            self.add_all()
         }
     }
 

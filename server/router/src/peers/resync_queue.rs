@@ -67,9 +67,10 @@ impl Router {
         let begins = self.peers.resync_queue.gather(|due| {
             due.all_accounts |=
                 accounts.is_empty() || due.accounts.len() + accounts.len() > ACCOUNTS;
-            match due.all_accounts {
-                true => due.accounts.clear(),
-                false => due.accounts.extend(accounts),
+            if due.all_accounts {
+                due.accounts.clear()
+            } else {
+                due.accounts.extend(accounts)
             }
         });
         self.run_resyncs(begins);

@@ -55,9 +55,10 @@ impl NodeQueue {
 
     fn resync(&mut self, accounts: &[BareJid]) {
         self.resync_all |= accounts.is_empty() || self.resyncs.len() + accounts.len() > ADDRESSES;
-        match self.resync_all {
-            true => self.resyncs.clear(),
-            false => self.resyncs.extend(accounts.iter().cloned()),
+        if self.resync_all {
+            self.resyncs.clear()
+        } else {
+            self.resyncs.extend(accounts.iter().cloned())
         }
     }
 }
@@ -127,9 +128,10 @@ impl RetryQueue {
     /// Queues a backlog read for the account's session on `node`.
     pub fn recheck_backlog(&self, node: NodeId, account: &BareJid) {
         self.change(node, |node_queue| {
-            match node_queue.backlogs.len() < ADDRESSES {
-                true => _ = node_queue.backlogs.insert(account.clone()),
-                false => node_queue.all_backlogs = true,
+            if node_queue.backlogs.len() < ADDRESSES {
+                _ = node_queue.backlogs.insert(account.clone())
+            } else {
+                node_queue.all_backlogs = true
             }
         });
     }

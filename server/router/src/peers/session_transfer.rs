@@ -136,9 +136,10 @@ impl IncomingTransfers {
             .sum::<usize>();
         there.bytes += more;
         *bytes += more;
-        match there.bytes <= FETCHED_BYTES && *bytes <= ALL_FETCHED_BYTES {
-            true => there.deliveries.extend(part),
-            false => drop(coming.remove(session)),
+        if there.bytes <= FETCHED_BYTES && *bytes <= ALL_FETCHED_BYTES {
+            there.deliveries.extend(part)
+        } else {
+            drop(coming.remove(session))
         }
     }
 }
@@ -269,9 +270,10 @@ impl Router {
         }
         // If the link does not accept the snapshot, it exists only on this node, and the session
         // ends.
-        match is_posted && (part.is_empty() || self.send_part(to, &mut part)) {
-            true => PeerReply::Transferred(Box::new(snapshot)),
-            false => PeerReply::Failed,
+        if is_posted && (part.is_empty() || self.send_part(to, &mut part)) {
+            PeerReply::Transferred(Box::new(snapshot))
+        } else {
+            PeerReply::Failed
         }
     }
 

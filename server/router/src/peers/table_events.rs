@@ -57,9 +57,10 @@ impl Events for PeerReceiver {
     fn moved(&self, jid: &Jid, to: SessionId) {
         if let Some(router) = self.router() {
             router.peers.iqs.moved(jid, to.node);
-            match to.node == router.node {
-                true => router.presence_moves_in(jid, to),
-                false => router.peers.presence.set_moved(jid, to.node),
+            if to.node == router.node {
+                router.presence_moves_in(jid, to)
+            } else {
+                router.peers.presence.set_moved(jid, to.node)
             }
         }
     }

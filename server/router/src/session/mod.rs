@@ -309,18 +309,20 @@ impl Session {
 
     /// Sets or clears the flag.
     pub fn set_wants(&self, what: Wants, wanted: bool) {
-        match wanted {
-            true => self.flags.fetch_or(what as u16, Ordering::Relaxed),
-            false => self.flags.fetch_and(!(what as u16), Ordering::Relaxed),
+        if wanted {
+            self.flags.fetch_or(what as u16, Ordering::Relaxed)
+        } else {
+            self.flags.fetch_and(!(what as u16), Ordering::Relaxed)
         };
     }
 
     /// Marks the client's presence change as in progress. Meanwhile no other task writes the
     /// session's presence to the session table.
     pub fn set_changes_presence(&self, changes: bool) {
-        match changes {
-            true => self.flags.fetch_or(CHANGES_PRESENCE, Ordering::SeqCst),
-            false => self.flags.fetch_and(!CHANGES_PRESENCE, Ordering::SeqCst),
+        if changes {
+            self.flags.fetch_or(CHANGES_PRESENCE, Ordering::SeqCst)
+        } else {
+            self.flags.fetch_and(!CHANGES_PRESENCE, Ordering::SeqCst)
         };
     }
 
@@ -444,9 +446,10 @@ impl Session {
         match stanza.type_ {
             Type::None => {
                 let directed = state.directed_from.get_or_insert_default();
-                match directed.len() < DIRECTED_FROM && directed.insert(from.clone()) {
-                    true => DirectedChange::Added,
-                    false => DirectedChange::None,
+                if directed.len() < DIRECTED_FROM && directed.insert(from.clone()) {
+                    DirectedChange::Added
+                } else {
+                    DirectedChange::None
                 }
             }
             Type::Unavailable => {

@@ -190,9 +190,10 @@ impl Session {
         if state.end.is_some() {
             return PutResult::Gone;
         }
-        match delivery.saved.is_some_and(|id| state.was_given(id)) && !delivery.is_requested {
-            true => PutResult::Accepted,
-            false => self.queue(&mut state, delivery),
+        if delivery.saved.is_some_and(|id| state.was_given(id)) && !delivery.is_requested {
+            PutResult::Accepted
+        } else {
+            self.queue(&mut state, delivery)
         }
     }
 

@@ -118,9 +118,10 @@ impl Acme {
 
     /// Returns the response to an HTTP-01 challenge, regardless of which node placed the order.
     pub async fn challenge_answer(&self, token: &str) -> Result<Option<String>, StoreError> {
-        match self.config.load().tls.acme.enabled {
-            true => self.records().challenge(token).await,
-            false => Ok(None),
+        if self.config.load().tls.acme.enabled {
+            self.records().challenge(token).await
+        } else {
+            Ok(None)
         }
     }
 
@@ -294,9 +295,10 @@ impl Acme {
     }
 
     fn wanted(&self, config: &Config) -> Vec<Wanted> {
-        match config.tls.acme.enabled {
-            true => names::wanted(config, |domain| self.tls.has_own_certificate(domain)),
-            false => Vec::new(),
+        if config.tls.acme.enabled {
+            names::wanted(config, |domain| self.tls.has_own_certificate(domain))
+        } else {
+            Vec::new()
         }
     }
 

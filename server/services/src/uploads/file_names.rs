@@ -49,9 +49,10 @@ fn essence_of(text: &str) -> &str {
 /// the slot has any.
 pub fn media_types_match(slot: &str, upload: &str) -> bool {
     let plain = |text: &str| text.to_ascii_lowercase().replace([' ', '"'], "");
-    match slot.contains(';') {
-        true => plain(slot) == plain(upload),
-        false => essence(slot) == essence(upload),
+    if slot.contains(';') {
+        plain(slot) == plain(upload)
+    } else {
+        essence(slot) == essence(upload)
     }
 }
 

@@ -351,12 +351,9 @@ impl Uploads {
         let (blobs, name) = self.backends.of(file)?;
         let content = blobs.read(&name, range).await?;
         content.ok_or_else(|| {
-            let cause = match blobs.kind() == BlobKind::Disk && self.store.is_shared() {
-                true => {
+            let cause = if blobs.kind() == BlobKind::Disk && self.store.is_shared() {
                     "if another node stored it, the nodes do not share this directory (storage.disk.path)"
-                }
-                false => "it was deleted there, or was not restored with the database",
-            };
+                } else { "it was deleted there, or was not restored with the database" };
             StoreError::Unavailable(format!("the upload {name} is missing from {}: {cause}", blobs.location()))
         })
     }

@@ -54,9 +54,10 @@ impl PublicUrl {
         } else {
             ("http", 80)
         };
-        match self.port == usual {
-            true => format!("{scheme}://{host}"),
-            false => format!("{scheme}://{host}:{}", self.port),
+        if self.port == usual {
+            format!("{scheme}://{host}")
+        } else {
+            format!("{scheme}://{host}:{}", self.port)
         }
     }
 }

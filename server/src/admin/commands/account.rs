@@ -270,9 +270,10 @@ async fn check_password(admin: &Admin, arguments: CheckPassword) -> CommandResul
         .directory
         .check_password(&jid, required(&arguments.password)?)
         .await?;
-    let message = match correct {
-        true => format!("This is the password of {jid}"),
-        false => format!("This is not the password of {jid}"),
+    let message = if correct {
+        format!("This is the password of {jid}")
+    } else {
+        format!("This is not the password of {jid}")
     };
     done(PasswordCheck { correct, message })
 }

@@ -96,17 +96,16 @@ async fn move_now(admin: &Admin, arguments: Move) -> CommandResult {
             return Err(Refusal::new(Code::BadRequest, unset));
         }
     };
-    let moved = match arguments.dry_run {
-        true => cold.movable(before).await?,
-        false => {
-            let mut turn = admin.node.job_lease(Job::Cold);
-            let moved = cold.move_before(&mut turn, before, now).await?;
-            moved.ok_or_else(|| {
+    let moved = if arguments.dry_run {
+        cold.movable(before).await?
+    } else {
+        let mut turn = admin.node.job_lease(Job::Cold);
+        let moved = cold.move_before(&mut turn, before, now).await?;
+        moved.ok_or_else(|| {
                 let other =
                     "another node is moving messages or holds the job's lease: run the command on that node";
                 Refusal::new(Code::Busy, other)
             })?
-        }
     };
     let many = |count: u64, one: &str| match count {
         1 => format!("1 {one}"),
@@ -114,9 +113,10 @@ async fn move_now(admin: &Admin, arguments: Move) -> CommandResult {
     };
     let messages = many(moved.messages, "message");
     let files = many(moved.files, "file");
-    let message = match arguments.dry_run {
-        true => format!("{messages} would be moved, in {files}; nothing was moved"),
-        false => format!("{messages} moved, in {files} of {} bytes", moved.bytes),
+    let message = if arguments.dry_run {
+        format!("{messages} would be moved, in {files}; nothing was moved")
+    } else {
+        format!("{messages} moved, in {files} of {} bytes", moved.bytes)
     };
     if !arguments.dry_run {
         tracing::info!(

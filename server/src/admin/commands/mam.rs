@@ -172,11 +172,10 @@ async fn purge(admin: &Admin, arguments: Purge) -> CommandResult {
     } else {
         format!("{messages} messages")
     };
-    let message = match arguments.dry_run {
-        true => {
-            format!("{entries} would be removed from the archives of {of}; nothing was removed")
-        }
-        false => format!("{entries} removed from the archives of {of}"),
+    let message = if arguments.dry_run {
+        format!("{entries} would be removed from the archives of {of}; nothing was removed")
+    } else {
+        format!("{entries} removed from the archives of {of}")
     };
     if !arguments.dry_run {
         tracing::info!(%of, messages, before = format_utc(before), "operator purged archives");
@@ -269,18 +268,20 @@ async fn count(admin: &Admin, arguments: Count, output: &mut Output) -> CommandR
 pub(crate) async fn account(admin: &Admin, user: &str) -> Result<Account, Refusal> {
     let jid = refusals::account(user)?;
     let router = &admin.node.router;
-    let found = match router.has_rooms_at(jid.domain()) {
-        true => router.store.account(&jid).await?,
-        false => admin.node.directory.find(&jid).await?,
+    let found = if router.has_rooms_at(jid.domain()) {
+        router.store.account(&jid).await?
+    } else {
+        admin.node.directory.find(&jid).await?
     };
     found.ok_or_else(|| AccountError::Missing(jid).into())
 }
 
 fn served(admin: &Admin, domain: &str) -> Result<String, Refusal> {
     let domain = domain_name(domain)?;
-    match admin.node.router.is_served(&domain) || admin.node.router.has_rooms_at(&domain) {
-        true => Ok(domain),
-        false => Err(AccountError::NotServed(domain).into()),
+    if admin.node.router.is_served(&domain) || admin.node.router.has_rooms_at(&domain) {
+        Ok(domain)
+    } else {
+        Err(AccountError::NotServed(domain).into())
     }
 }
 

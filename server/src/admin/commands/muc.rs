@@ -488,11 +488,12 @@ async fn list_rooms(admin: &Admin, only: Option<String>, output: &mut Output) ->
 }
 
 fn check_service(admin: &Admin, domain: &str) -> Result<(), Refusal> {
-    match admin.node.router.has_rooms_at(domain) {
-        true => Ok(()),
-        false => Err(Refusal::new(
+    if admin.node.router.has_rooms_at(domain) {
+        Ok(())
+    } else {
+        Err(Refusal::new(
             Code::NotServed,
             format!("this server has no MUC service at {domain}; rooms are at conference.DOMAIN"),
-        )),
+        ))
     }
 }

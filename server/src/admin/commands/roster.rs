@@ -199,14 +199,15 @@ async fn owner(admin: &Admin, user: &str) -> Result<Account, Refusal> {
 fn groups(values: Vec<String>) -> Result<Vec<String>, Refusal> {
     let mut groups: Vec<String> = Vec::new();
     for value in values {
-        let named = match value.trim_start().starts_with('[') {
-            true => serde_json::from_str(&value).map_err(|_| {
+        let named = if value.trim_start().starts_with('[') {
+            serde_json::from_str(&value).map_err(|_| {
                 Refusal::new(
                     Code::BadRequest,
                     format!("{value} is not a JSON list of groups"),
                 )
-            })?,
-            false => vec![value],
+            })?
+        } else {
+            vec![value]
         };
         for group in named {
             if !groups.contains(&group) {

@@ -227,15 +227,16 @@ fn describe(
 async fn remove_one(admin: &Admin, name: &str) -> CommandResult {
     // Accept a URL path too: its first segment is the name.
     let name = name.split('/').next().unwrap_or_default();
-    match admin.node.uploads.remove_file(name).await? {
-        true => done(RemoveResult {
+    if admin.node.uploads.remove_file(name).await? {
+        done(RemoveResult {
             removed: 1,
             message: format!("The file {name} was removed"),
-        }),
-        false => Err(Refusal::new(
+        })
+    } else {
+        Err(Refusal::new(
             Code::NotFound,
             format!("there is no file {name}"),
-        )),
+        ))
     }
 }
 

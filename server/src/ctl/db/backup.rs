@@ -23,15 +23,16 @@ pub async fn save(
 ) -> Result<Outcome, String> {
     let begun = Instant::now();
     require_sqlite(config)?;
-    let (saved, name) = match is_stream(folder) {
-        true => (
+    let (saved, name) = if is_stream(folder) {
+        (
             stream(config, data_dir, files).await,
             "the archive".to_owned(),
-        ),
-        false => (
+        )
+    } else {
+        (
             backup::save(config, data_dir, folder, files).await,
             folder.display().to_string(),
-        ),
+        )
     };
     let message = format!(
         "The backup was written to {name} in {:.1} s",
@@ -68,9 +69,10 @@ pub async fn restore(
 ) -> Result<Outcome, String> {
     require_sqlite(config)?;
     let mut input = BufReader::with_capacity(BUFFER_BYTES, io::stdin());
-    let (source, name) = match is_stream(folder) {
-        true => (Source::Archive(&mut input), "the archive".to_owned()),
-        false => (Source::Directory(folder), folder.display().to_string()),
+    let (source, name) = if is_stream(folder) {
+        (Source::Archive(&mut input), "the archive".to_owned())
+    } else {
+        (Source::Directory(folder), folder.display().to_string())
     };
     let restored = backup::restore(config, data_dir, source, replace)
         .await

@@ -24,14 +24,13 @@ pub fn force_new_cluster(place: &ConfigArgs, force: bool) -> Result<String, Stri
     runtime.map_err(|error| error.to_string())?.block_on(async {
         let opened = meerkat_backends::open(&config, &data_dir, Arc::new(Metrics::default())).await;
         let store = opened.map_err(|error| error.to_string())?;
-        let begun = match store.is_shared() {
-            true => membership::force_new_cluster(&plan, &data_dir, &*store, force).await,
-            false => {
-                return Err(format!(
-                    "{} does not use a shared database, so it has no cluster",
-                    plan.name
-                ));
-            }
+        let begun = if store.is_shared() {
+            membership::force_new_cluster(&plan, &data_dir, &*store, force).await
+        } else {
+            return Err(format!(
+                "{} does not use a shared database, so it has no cluster",
+                plan.name
+            ));
         };
         store.close().await;
         begun.map_err(|error| error.to_string())

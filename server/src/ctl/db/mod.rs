@@ -271,9 +271,10 @@ fn forget_cluster(data_dir: &Path) -> Result<Outcome, String> {
             .or_else(|| permissions::Denied::writing(data_dir));
         permissions::explain(&format!("failed to delete {name}: {error}"), denied)
     })?;
-    let message = match deleted {
-        true => format!("Deleted {name}. At its next start this node joins as a new node."),
-        false => format!("{name} does not exist. This node has no cluster state."),
+    let message = if deleted {
+        format!("Deleted {name}. At its next start this node joins as a new node.")
+    } else {
+        format!("{name} does not exist. This node has no cluster state.")
     };
     let result = serde_json::json!({ "deleted": deleted, "message": message });
     Ok(Outcome {

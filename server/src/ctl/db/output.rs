@@ -22,9 +22,10 @@ pub fn bootstrap_offline(
 ) -> Result<ExitCode, Failure> {
     let refused = |why: String| Failure::Refused(Refusal::new(Code::BadRequest, why));
     let message = db::force_new_cluster(&arguments.place, arguments.force).map_err(refused)?;
-    match as_json {
-        true => json::done(out, path, &message.into()),
-        false => writeln!(out, "{message}"),
+    if as_json {
+        json::done(out, path, &message.into())
+    } else {
+        writeln!(out, "{message}")
     }
     .map_err(Failure::Output)?;
     Ok(ExitCode::SUCCESS)
@@ -121,12 +122,13 @@ pub fn run(
         outcome.lines.iter().for_each(|line| eprintln!("{line}"));
         return Ok(ExitCode::SUCCESS);
     }
-    match as_json {
-        true => json::done(out, path, &outcome.result),
-        false => outcome
+    if as_json {
+        json::done(out, path, &outcome.result)
+    } else {
+        outcome
             .lines
             .iter()
-            .try_for_each(|line| writeln!(out, "{line}")),
+            .try_for_each(|line| writeln!(out, "{line}"))
     }
     .map_err(Failure::Output)?;
     Ok(if outcome.is_failure {

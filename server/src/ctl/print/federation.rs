@@ -84,12 +84,13 @@ fn heading(report: &StreamReport) -> String {
         ("in", Some(host)) => format!("in to {host}"),
         (direction, _) => direction.to_owned(),
     };
-    match node.is_empty() || state == "closed" {
-        true => format!("{domain}  {way}, {state}"),
-        false => format!(
+    if node.is_empty() || state == "closed" {
+        format!("{domain}  {way}, {state}")
+    } else {
+        format!(
             "{domain}  {way}, {state} for {}, on {node}",
             duration(report.seconds)
-        ),
+        )
     }
 }
 

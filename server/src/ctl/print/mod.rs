@@ -427,9 +427,10 @@ fn session(session: SessionEntry) -> String {
     let Some(session) = details else {
         return format!("{user}  on {node}, which does not answer");
     };
-    let address = match session.ip.contains(':') {
-        true => format!("[{}]:{}", session.ip, session.port),
-        false => format!("{}:{}", session.ip, session.port),
+    let address = if session.ip.contains(':') {
+        format!("[{}]:{}", session.ip, session.port)
+    } else {
+        format!("{}:{}", session.ip, session.port)
     };
     let mut parts = vec![address];
     if session.connection == "c2s_tls" {
@@ -441,12 +442,13 @@ fn session(session: SessionEntry) -> String {
         None => "no presence".to_owned(),
     });
     parts.push(format!("for {}", duration(session.uptime)));
-    match session.sleeping {
-        true => parts.push(format!(
+    if session.sleeping {
+        parts.push(format!(
             "waiting to be resumed, silent for {}",
             duration(session.idle)
-        )),
-        false => parts.push(format!("silent for {}", duration(session.idle))),
+        ))
+    } else {
+        parts.push(format!("silent for {}", duration(session.idle)))
     }
     if session.queued > 0 {
         parts.push(format!("{} stanzas queued", session.queued));

@@ -23,13 +23,12 @@ pub fn validate(
         .unwrap_or_default();
     let distrust = examined.and_then(|shown| shown.check(name)).err()?;
     let uses_files = !config.tls.certificates.is_empty();
-    let obtain = match uses_files {
-        true => format!(
-            "obtain a certificate that includes {name}, and list it in [[tls.certificates]]"
-        ),
-        false => format!(
+    let obtain = if uses_files {
+        format!("obtain a certificate that includes {name}, and list it in [[tls.certificates]]")
+    } else {
+        format!(
             "obtain a certificate that includes {name} (docs/configure/tls.md); with ACME, `meerkatctl certificate list` shows why there is none"
-        ),
+        )
     };
     // Check the name first: an untrusted chain would hide a wrong name, which is the worse error.
     if !has_name(chain, name) {

@@ -91,9 +91,10 @@ async fn contact_gets_one_unavailable_presence_from_a_transferred_session() {
             );
             let juliet = moved(&servers, 1, juliet, &id).await;
             assert_eq!(received(&mut romeo).await.len(), 0);
-            match dies {
-                true => servers.kill(1).await,
-                false => juliet.say("</stream:stream>").await,
+            if dies {
+                servers.kill(1).await
+            } else {
+                juliet.say("</stream:stream>").await
             }
             pause(FAILURE_DETECTED).await;
             let told = received(&mut romeo).await;
@@ -128,9 +129,10 @@ async fn transferred_session_gets_unavailable_presence_from_a_directed_presence_
                     .contains("romeo@localhost/orchard")
             );
             let mut juliet = moved(&servers, 1, juliet, &id).await;
-            match dies {
-                true => servers.kill(romeos).await,
-                false => romeo.say("</stream:stream>").await,
+            if dies {
+                servers.kill(romeos).await
+            } else {
+                romeo.say("</stream:stream>").await
             }
             pause(FAILURE_DETECTED).await;
             let told = received(&mut juliet).await;

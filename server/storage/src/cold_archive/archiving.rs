@@ -220,11 +220,12 @@ impl TieredStore {
         self.put(&place, written.bytes.clone()).await?;
         let read = self.fetch(&place, 0, written.bytes.len() as u64).await?;
         let is_same = read.is_some_and(|read| read == written.bytes);
-        match is_same {
-            true => Ok(Some(place)),
-            false => Err(StoreError::Corrupt(format!(
+        if is_same {
+            Ok(Some(place))
+        } else {
+            Err(StoreError::Corrupt(format!(
                 "{place}: the data read back differs from the data written"
-            ))),
+            )))
         }
     }
 

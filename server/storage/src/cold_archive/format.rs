@@ -173,11 +173,12 @@ impl Block {
             zstd::bulk::decompress(bytes, self.uncompressed_len).map_err(|_| garbled.clone())?;
         let unpacked = Bytes::from(unpacked);
         let entries = read_entries(&unpacked).ok_or(garbled.clone())?;
-        match entries.len() as u64 == self.entries
+        if entries.len() as u64 == self.entries
             && entries.first().map(Entry::key) == Some(self.first)
         {
-            true => Ok(entries),
-            false => Err(garbled),
+            Ok(entries)
+        } else {
+            Err(garbled)
         }
     }
 }
@@ -252,9 +253,10 @@ pub fn read(
         .collect::<BTreeSet<_>>()
         .len() as u64;
     let is_ordered = entries.is_sorted_by(|one, next| one.key() < next.key());
-    match is_ordered && index.entries == entries.len() as u64 && index.messages == messages {
-        true => Ok((index, entries)),
-        false => Err(CorruptFile("the index does not match the entries")),
+    if is_ordered && index.entries == entries.len() as u64 && index.messages == messages {
+        Ok((index, entries))
+    } else {
+        Err(CorruptFile("the index does not match the entries"))
     }
 }
 

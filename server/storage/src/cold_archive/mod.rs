@@ -152,11 +152,12 @@ impl TieredStore {
                 })?;
                 bytes.extend_from_slice(&part);
             }
-            match bytes.len() == length {
-                true => Ok(Some(bytes.freeze())),
-                false => Err(StoreError::Corrupt(format!(
+            if bytes.len() == length {
+                Ok(Some(bytes.freeze()))
+            } else {
+                Err(StoreError::Corrupt(format!(
                     "the cold file {name} is truncated"
-                ))),
+                )))
             }
         };
         observe(&self.observer, Operation::ColdRead, fetch).await

@@ -76,9 +76,10 @@ impl Archive for TieredStore {
                     ..filter.clone()
                 };
                 let own = self.store.count_archived(owner, &own, at_most).await?;
-                let files = match own < at_most {
-                    true => self.count(owner, filter, at_most - own).await?,
-                    false => 0,
+                let files = if own < at_most {
+                    self.count(owner, filter, at_most - own).await?
+                } else {
+                    0
                 };
                 // Retry after a concurrent move, whose messages were counted twice or not at all.
                 if self.files()?.cold_high_water_mark().await? == reach {
@@ -168,9 +169,10 @@ impl TieredStore {
             let Some((file, part)) = parts.into_iter().next() else {
                 return Ok(dropped);
             };
-            let left = match file.newest < before {
-                true => None,
-                false => self.remaining_entries(owner, &part, before).await?,
+            let left = if file.newest < before {
+                None
+            } else {
+                self.remaining_entries(owner, &part, before).await?
             };
             let (first, entries) = left.unwrap_or((part.last, 0));
             if left.is_some() && first == part.first {

@@ -121,9 +121,10 @@ impl JobLease {
 
     /// Records that a step is done up to a position. Returns false if another node has the lease.
     pub async fn advance(&mut self, step: &str, position: &str) -> Result<bool, StoreError> {
-        match self.cursor.1.elapsed() >= CURSOR_SAVE_INTERVAL {
-            true => self.store_cursor(format!("{step} {position}")).await,
-            false => Ok(self.acquire().await?.is_some()),
+        if self.cursor.1.elapsed() >= CURSOR_SAVE_INTERVAL {
+            self.store_cursor(format!("{step} {position}")).await
+        } else {
+            Ok(self.acquire().await?.is_some())
         }
     }
 

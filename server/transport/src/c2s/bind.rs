@@ -183,11 +183,12 @@ async fn enforce_session_limit(
         || router
             .end_oldest_hibernating_elsewhere(&account, REPLACE_TIMEOUT)
             .await;
-    match has_room {
-        true => Ok(()),
-        false => Err(StanzaError::new(Condition::ResourceConstraint)
+    if has_room {
+        Ok(())
+    } else {
+        Err(StanzaError::new(Condition::ResourceConstraint)
             .with_type(ErrorType::Wait)
-            .with_text("this account has too many sessions")),
+            .with_text("this account has too many sessions"))
     }
 }
 

@@ -192,13 +192,14 @@ impl Task {
         self.router.metrics.bytes_out(out.0.len());
         let socket = connection.socket;
         let done = tokio::time::timeout(CLOSE_TIMEOUT, socket.write_all(&out.0)).await;
-        match matches!(done, Ok(Ok(()))) {
-            true => written
+        if matches!(done, Ok(Ok(()))) {
+            written
                 .iter()
-                .for_each(|delivery| self.acknowledged_by_client(delivery)),
-            false => written
+                .for_each(|delivery| self.acknowledged_by_client(delivery))
+        } else {
+            written
                 .into_iter()
-                .for_each(|delivery| drop(self.send_queue.push(delivery))),
+                .for_each(|delivery| drop(self.send_queue.push(delivery)))
         }
         socket.close();
     }

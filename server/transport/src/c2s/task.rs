@@ -345,14 +345,15 @@ impl Task {
         out: &mut Vec<u8>,
         written: &mut Vec<Arc<Delivery>>,
     ) {
-        match self
+        if self
             .hibernated
             .is_some_and(|(from, to)| (from..to).contains(&delivery.time))
         {
-            true => self.write_delayed(&delivery, out),
-            false => delivery
+            self.write_delayed(&delivery, out)
+        } else {
+            delivery
                 .addressing
-                .write(&delivery.stanza, &self.session.jid, out),
+                .write(&delivery.stanza, &self.session.jid, out)
         }
         self.session.unqueued(&delivery);
         delivery

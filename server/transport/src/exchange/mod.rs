@@ -362,9 +362,10 @@ impl Exchange {
         let is_reading = self.may_read() && self.paused_until.is_none();
         self.sender
             .tick(&self.router, self.xml.is_blocked, is_reading)?;
-        match std::mem::take(&mut self.had_stanza) {
-            true => self.last_stanza = Instant::now(),
-            false => self.xml.out.shrink_to_fit(),
+        if std::mem::take(&mut self.had_stanza) {
+            self.last_stanza = Instant::now()
+        } else {
+            self.xml.out.shrink_to_fit()
         }
         self.stanza_ticks = if self.xml.scanner.is_idle() {
             0

@@ -101,13 +101,12 @@ impl<S: AsyncRead + Unpin> AsyncRead for TimeoutStream<S> {
     ) -> Poll<io::Result<()>> {
         let outcome = Pin::new(&mut self.stream).poll_read(cx, buf);
         if outcome.is_ready() {
-            match self.is_handling.load(Relaxed) {
-                true => self.head = None,
-                false => {
-                    _ = self
-                        .head
-                        .get_or_insert_with(|| Instant::now() + HEAD_TIMEOUT)
-                }
+            if self.is_handling.load(Relaxed) {
+                self.head = None
+            } else {
+                _ = self
+                    .head
+                    .get_or_insert_with(|| Instant::now() + HEAD_TIMEOUT)
             }
         }
         self.or_idle(cx, outcome)

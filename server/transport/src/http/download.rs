@@ -74,9 +74,10 @@ async fn answer(
         range.end.saturating_sub(1),
         file.size
     );
-    let body = match is_head {
-        true => Body::empty(),
-        false => Body::from_stream(uploads.read(file, range).await?),
+    let body = if is_head {
+        Body::empty()
+    } else {
+        Body::from_stream(uploads.read(file, range).await?)
     };
     let mut answer = with_file_headers(with(status, body), file, &etag, uploads.now());
     set(&mut answer, header::CONTENT_LENGTH, length.to_string());

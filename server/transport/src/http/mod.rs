@@ -112,9 +112,10 @@ impl Http {
         });
         let router = router.merge(acme::router()).with_state(site.clone());
         let redirecting_router = acme::redirecting_router().with_state(site);
-        let router = match config.modules.upload.enabled {
-            true => router.merge(upload::router(uploads)),
-            false => router,
+        let router = if config.modules.upload.enabled {
+            router.merge(upload::router(uploads))
+        } else {
+            router
         };
         let (cut, _) = watch::channel(false);
         Arc::new(Http {

@@ -30,9 +30,10 @@ pub(super) fn router() -> Router<Arc<Site>> {
 }
 
 async fn answer(State(site): State<Arc<Site>>, Path(token): Path<String>) -> Response {
-    let (status, verdict) = match token == site.uploads.probe_token() {
-        true => (StatusCode::OK, SAME),
-        false => (StatusCode::NOT_FOUND, "other"),
+    let (status, verdict) = if token == site.uploads.probe_token() {
+        (StatusCode::OK, SAME)
+    } else {
+        (StatusCode::NOT_FOUND, "other")
     };
     let mut response = empty(status);
     set(&mut response, HeaderName::from_static(HEADER), verdict);

@@ -277,9 +277,10 @@ impl Scanner {
         self.inbox.scan(at - from);
         self.work += (at - from) as u64;
         if mark == Mark::Nothing && !self.inbox.all_is_scanned() {
-            return Err(match open {
-                true => StreamError::exceeded(Exceeded::Bytes),
-                false => StreamError::stanza_too_big("the stream header is too big"),
+            return Err(if open {
+                StreamError::exceeded(Exceeded::Bytes)
+            } else {
+                StreamError::stanza_too_big("the stream header is too big")
             });
         }
         Ok(mark)
@@ -406,9 +407,10 @@ impl Scanner {
         if !tag_name(tag, 0).ends_with("stream") {
             return Ok(());
         }
-        match header::is_header(tag, self.scope.scope(self.content)?)? {
-            true => Err(read::second_header()),
-            false => Ok(()),
+        if header::is_header(tag, self.scope.scope(self.content)?)? {
+            Err(read::second_header())
+        } else {
+            Ok(())
         }
     }
 

@@ -190,9 +190,10 @@ fn each_blob<E>(
 ) -> Result<FileTotals, E> {
     let mut saved = FileTotals::default();
     for place in places {
-        match place.kind == BlobKind::Disk {
-            true => saved.count(save(&disk::path_of(&place.name))?),
-            false => saved.in_s3 += 1,
+        if place.kind == BlobKind::Disk {
+            saved.count(save(&disk::path_of(&place.name))?)
+        } else {
+            saved.in_s3 += 1
         }
     }
     Ok(saved)

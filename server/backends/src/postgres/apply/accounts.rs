@@ -100,9 +100,10 @@ pub async fn swap_secrets(
         .bind(expected)
         .fetch_one(&mut *connection)
         .await?;
-    match has_expected {
-        true => set_secrets(connection, owner, secrets).await,
-        false => Err(StoreError::password_changed(jid).into()),
+    if has_expected {
+        set_secrets(connection, owner, secrets).await
+    } else {
+        Err(StoreError::password_changed(jid).into())
     }
 }
 

@@ -46,9 +46,10 @@ pub async fn unblock(
 ) -> Result<WriteResult, WriteFailure> {
     lock(connection, owner).await?;
     let mut blocked = blocked(connection, named, owner).await?;
-    let removed: Vec<Jid> = match jids.is_empty() {
-        true => blocked.into_iter().collect(),
-        false => jids.iter().filter_map(|jid| blocked.take(jid)).collect(),
+    let removed: Vec<Jid> = if jids.is_empty() {
+        blocked.into_iter().collect()
+    } else {
+        jids.iter().filter_map(|jid| blocked.take(jid)).collect()
     };
     let texts: Vec<&str> = removed.iter().map(Jid::as_str).collect();
     let remove = sqlx::query("DELETE FROM blocked WHERE owner = $1 AND jid = ANY ($2)");

@@ -231,9 +231,10 @@ impl<'a> Parties<'a> {
         };
         self.owners.push((jid.clone(), own.number));
         let is_listed = own.item.as_ref().is_some_and(|item| item.listed);
-        let (listed, requests) = match limits != RosterLimits::NONE && !is_listed {
-            true => counts(self.connection, own.number).await?,
-            false => (0, 0),
+        let (listed, requests) = if limits != RosterLimits::NONE && !is_listed {
+            counts(self.connection, own.number).await?
+        } else {
+            (0, 0)
         };
         Ok(RosterLocation::Local(Side::new(
             own.version,

@@ -239,9 +239,10 @@ impl Primary {
         if self.status.borrow().is_contested {
             return Err(self.contested());
         }
-        match self.target().await?.is_read_only {
-            true => Err(connect::read_only(&self.options.context)),
-            false => Ok(()),
+        if self.target().await?.is_read_only {
+            Err(connect::read_only(&self.options.context))
+        } else {
+            Ok(())
         }
     }
 
@@ -277,13 +278,12 @@ impl Primary {
             .wait_for(|status| status.is_silent || status.is_commit_overdue)
             .await;
         let place = &self.options.context.place;
-        StoreError::Unavailable(match status.is_ok_and(|status| status.is_silent) {
-            true => format!("{place} does not respond"),
-            false => {
-                format!(
-                    "{place} does not complete a commit: check its locks and its synchronous standbys"
-                )
-            }
+        StoreError::Unavailable(if status.is_ok_and(|status| status.is_silent) {
+            format!("{place} does not respond")
+        } else {
+            format!(
+                "{place} does not complete a commit: check its locks and its synchronous standbys"
+            )
         })
     }
 

@@ -44,12 +44,12 @@ impl AnswerIq for PrivacyModule {
                 return Err(StanzaError::bad_request());
             }
             let resource = iq.session.and_then(|session| session.jid.resource());
-            match iq.is_set {
-                true => self
-                    .set(account, resource, Request::read(&iq.query)?, router)
+            if iq.is_set {
+                self.set(account, resource, Request::read(&iq.query)?, router)
                     .await
-                    .map(|()| None),
-                false => get(account, resource, &iq.query).map(Some),
+                    .map(|()| None)
+            } else {
+                get(account, resource, &iq.query).map(Some)
             }
         })
     }

@@ -113,9 +113,10 @@ fn read_rules(list: &Element) -> Result<Vec<Rule>, StanzaError> {
         .map(read_rule)
         .collect::<Result<Vec<_>, _>>()?;
     rules.sort_by_key(|rule| rule.order);
-    match rules.is_sorted_by(|one, next| one.order < next.order) {
-        true => Ok(rules),
-        false => Err(bad("two items have the same order")),
+    if rules.is_sorted_by(|one, next| one.order < next.order) {
+        Ok(rules)
+    } else {
+        Err(bad("two items have the same order"))
     }
 }
 

@@ -115,9 +115,10 @@ impl Retractions {
         };
         until_in_order(routed).await?;
         let to = retraction.to.as_ref().unwrap_or(from).bare();
-        let recipient = match router.is_served(to.domain()) {
-            true => router.accounts.find(&to).get().await?,
-            false => None,
+        let recipient = if router.is_served(to.domain()) {
+            router.accounts.find(&to).get().await?
+        } else {
+            None
         };
         // The stored copy is shared, and a blocked sender must not erase a message that the
         // recipient has reported.

@@ -298,9 +298,10 @@ impl Replica {
             } else if follower.status() != FollowerStatus::Carried {
                 follower.dismiss(occupant, note, &self.view);
                 follower.drain(&self.router);
-                match follower.backlog().queue.is_empty() {
-                    true => _ = self.remove_follower(&seat.jid),
-                    false => self.schedule_catch_up(),
+                if follower.backlog().queue.is_empty() {
+                    _ = self.remove_follower(&seat.jid)
+                } else {
+                    self.schedule_catch_up()
                 }
             }
         }
@@ -383,11 +384,12 @@ impl Replica {
             .filter(|follower| follower.status() == FollowerStatus::In)
         {
             follower.open_gap(before.clone(), true);
-            let found = match self.view.is_light {
-                true => seated.get(&follower.seat.jid.to_bare()),
-                false => seated
+            let found = if self.view.is_light {
+                seated.get(&follower.seat.jid.to_bare())
+            } else {
+                seated
                     .get(&follower.seat.jid)
-                    .filter(|(seat, _)| *seat == follower.seat),
+                    .filter(|(seat, _)| *seat == follower.seat)
             };
             match found {
                 Some((_, own)) => follower.own = own.clone(),

@@ -214,9 +214,10 @@ impl Replica {
             }
             (ToReplica::Detached(token), Some(link)) if link.token == token => self.detach(RETRY),
             (ToReplica::Slice(slice), Some(link)) if link.token == slice.token => {
-                match link.accept(slice.number) {
-                    true => self.apply_all(slice.content),
-                    false => self.detach(RETRY),
+                if link.accept(slice.number) {
+                    self.apply_all(slice.content)
+                } else {
+                    self.detach(RETRY)
                 }
             }
             (ToReplica::Detached(_) | ToReplica::Slice(_), _) => {}
@@ -397,9 +398,10 @@ impl Replica {
     }
 
     fn is_idle(&self) -> bool {
-        let has_followers = match self.view.is_light {
-            true => self.catch_up.has_backlogs || self.rooms.is_partitioned(),
-            false => !self.followers.is_empty(),
+        let has_followers = if self.view.is_light {
+            self.catch_up.has_backlogs || self.rooms.is_partitioned()
+        } else {
+            !self.followers.is_empty()
         };
         self.pending.is_empty()
             && !has_followers

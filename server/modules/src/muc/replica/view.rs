@@ -128,11 +128,12 @@ impl ReplicaView {
     /// use, so it is cached only in large rooms, only in the form that most recipients get, and
     /// only until the next `trim`.
     pub fn presence_for_others(&self, occupant: &Occupant, sees_real_jids: bool) -> Arc<Delivery> {
-        match self.visible.len() >= PRESENCE_CACHE_MIN_OCCUPANTS
+        if self.visible.len() >= PRESENCE_CACHE_MIN_OCCUPANTS
             && sees_real_jids == self.is_non_anonymous()
         {
-            true => occupant.cached_presence_for_others(sees_real_jids),
-            false => occupant.presence_for_others(sees_real_jids),
+            occupant.cached_presence_for_others(sees_real_jids)
+        } else {
+            occupant.presence_for_others(sees_real_jids)
         }
     }
 

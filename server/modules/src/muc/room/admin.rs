@@ -257,9 +257,10 @@ impl Room {
                 );
             }
         }
-        match had_owner && owners.is_empty() {
-            true => Err(StanzaError::conflict().with_text("a room must have at least one owner")),
-            false => Ok(()),
+        if had_owner && owners.is_empty() {
+            Err(StanzaError::conflict().with_text("a room must have at least one owner"))
+        } else {
+            Ok(())
         }
     }
 

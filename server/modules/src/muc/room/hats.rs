@@ -118,14 +118,14 @@ impl Room {
     fn hat_table(&self, with_wearers: bool) -> Element {
         let columns =
             &["hats#uri", "hats#title", "hats#hue", "hats#jid"][..3 + usize::from(with_wearers)];
-        let rows: Vec<(&String, &str)> = match with_wearers {
-            true => self
-                .members
+        let rows: Vec<(&String, &str)> = if with_wearers {
+            self.members
                 .iter()
                 .flat_map(|(jid, member)| member.hats.iter().map(|uri| (uri, jid.as_str())))
                 .take(ROWS)
-                .collect(),
-            false => self.record.hats.keys().map(|uri| (uri, "")).collect(),
+                .collect()
+        } else {
+            self.record.hats.keys().map(|uri| (uri, "")).collect()
         };
         let row = |(uri, wearer): (&String, &str)| {
             let hat = self.record.hats.get(uri)?;

@@ -139,13 +139,13 @@ impl Room {
     /// Returns the membership that an invitation grants, if the invitee needs one to join.
     fn membership_for(&self, invitee: &Jid) -> MemberChanges {
         let invitee = invitee.bare();
-        match self.record.config.members_only && self.affiliation_of(&invitee) == Affiliation::None
-        {
-            true => vec![(
+        if self.record.config.members_only && self.affiliation_of(&invitee) == Affiliation::None {
+            vec![(
                 invitee.clone(),
                 self.member_as(&invitee, Affiliation::Member),
-            )],
-            false => Vec::new(),
+            )]
+        } else {
+            Vec::new()
         }
     }
 

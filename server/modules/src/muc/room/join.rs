@@ -190,10 +190,11 @@ impl Room {
             .get(&key)
             .map(|occupant| occupant.account())
             .or_else(|| self.reserved.get(&key).cloned());
-        match holder.is_none_or(|holder| holder == *account) {
-            true => Ok(()),
-            false => Err(StanzaError::conflict()
-                .with_text("this nick, or one that looks like it, belongs to another user")),
+        if holder.is_none_or(|holder| holder == *account) {
+            Ok(())
+        } else {
+            Err(StanzaError::conflict()
+                .with_text("this nick, or one that looks like it, belongs to another user"))
         }
     }
 

@@ -182,9 +182,10 @@ impl Room {
             }
             (Kind::Message, _) => {
                 self.check_exists(actor)?;
-                match to.is_full() {
-                    true => self.private_message(actor, stanza, to, request).await?,
-                    false => self.message(actor, stanza, request).await?,
+                if to.is_full() {
+                    self.private_message(actor, stanza, to, request).await?
+                } else {
+                    self.message(actor, stanza, request).await?
                 }
             }
         }
@@ -348,12 +349,13 @@ impl Room {
     /// Checks that the room exists for the actor. A locked room is visible only to its owners
     /// (section 7.2.10).
     fn check_exists(&self, actor: &Actor) -> Result<(), StanzaError> {
-        match self.exists()
+        if self.exists()
             && (self.record.locked_until == 0 || actor.affiliation == Affiliation::Owner)
         {
-            true => Ok(()),
-            false => Err(StanzaError::item_not_found()
-                .with_text(format!("the room {} does not exist", self.jid))),
+            Ok(())
+        } else {
+            Err(StanzaError::item_not_found()
+                .with_text(format!("the room {} does not exist", self.jid)))
         }
     }
 

@@ -225,11 +225,11 @@ impl Room {
     }
 
     pub(super) fn update_presence(&mut self, session: &Jid, presence: &Stanza) {
-        match !self.postponed.contains_key(session)
-            && self.presence_rate.take(session, PRESENCE_BURST)
+        if !self.postponed.contains_key(session) && self.presence_rate.take(session, PRESENCE_BURST)
         {
-            true => self.apply_presence(session, presence),
-            false => _ = self.postponed.insert(session.clone(), presence.clone()),
+            self.apply_presence(session, presence)
+        } else {
+            _ = self.postponed.insert(session.clone(), presence.clone())
         }
     }
 

@@ -170,10 +170,10 @@ impl Room {
             Err(conflict @ StoreError::Conflict(_)) => {
                 let secrets = store.secrets(&self.jid).await.map_err(store_unavailable)?;
                 return Err(
-                    match secrets.is_some_and(|secrets| !secrets.by_hash.is_empty()) {
-                        true => StanzaError::not_allowed()
-                            .with_text("this JID belongs to a user account"),
-                        false => self.handle_store_error(conflict),
+                    if secrets.is_some_and(|secrets| !secrets.by_hash.is_empty()) {
+                        StanzaError::not_allowed().with_text("this JID belongs to a user account")
+                    } else {
+                        self.handle_store_error(conflict)
                     },
                 );
             }

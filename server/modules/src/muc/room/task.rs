@@ -137,9 +137,10 @@ impl Room {
                 if request.may_have_taken_effect() && !waiting.contains(&origin) {
                     waiting.push(origin);
                 }
-                match waiting.contains(&origin) {
-                    true => self.requests.push_back((origin, request)),
-                    false => self.answer(origin, Err(store_unavailable(()))),
+                if waiting.contains(&origin) {
+                    self.requests.push_back((origin, request))
+                } else {
+                    self.answer(origin, Err(store_unavailable(())))
                 }
             }
             if !self.requests.is_empty() {

@@ -205,10 +205,11 @@ impl Request {
 }
 
 pub(super) fn entries_of(list: &Element) -> Result<impl Iterator<Item = &Element>, StanzaError> {
-    match list.elements().count() <= ENTRIES {
-        true => Ok(list.elements()),
-        false => Err(StanzaError::not_acceptable()
-            .with_text(format!("a request may change at most {ENTRIES} entries"))),
+    if list.elements().count() <= ENTRIES {
+        Ok(list.elements())
+    } else {
+        Err(StanzaError::not_acceptable()
+            .with_text(format!("a request may change at most {ENTRIES} entries")))
     }
 }
 

@@ -227,14 +227,13 @@ impl Request {
     }
 
     fn check_all_own(&self, items: &[PubsubItem]) -> Result<(), StanzaError> {
-        match items
+        if items
             .iter()
             .all(|item| item.publisher == self.from.bare_str())
         {
-            true => Ok(()),
-            false => {
-                Err(StanzaError::forbidden().with_text("the item belongs to another publisher"))
-            }
+            Ok(())
+        } else {
+            Err(StanzaError::forbidden().with_text("the item belongs to another publisher"))
         }
     }
 }

@@ -122,9 +122,10 @@ impl Request {
             error(Condition::UnexpectedRequest, "not-subscribed").with_type(ErrorType::Cancel)
         })?;
         // Subscription IDs are never assigned, so any `subid` is invalid.
-        match action.attribute("subid").is_some_and(|id| !id.is_empty()) {
-            true => Err(error(Condition::NotAcceptable, "invalid-subid")),
-            false => Ok((node, jid, state)),
+        if action.attribute("subid").is_some_and(|id| !id.is_empty()) {
+            Err(error(Condition::NotAcceptable, "invalid-subid"))
+        } else {
+            Ok((node, jid, state))
         }
     }
 

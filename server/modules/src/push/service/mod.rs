@@ -286,9 +286,10 @@ async fn mute_unlisted(
 }
 
 fn check_bytes(bytes: usize, limit: usize) -> Result<(), StanzaError> {
-    match bytes <= limit {
-        true => Ok(()),
-        false => Err(StanzaError::not_acceptable()
-            .with_text(format!("a registration must not exceed {limit} bytes"))),
+    if bytes <= limit {
+        Ok(())
+    } else {
+        Err(StanzaError::not_acceptable()
+            .with_text(format!("a registration must not exceed {limit} bytes")))
     }
 }

@@ -142,9 +142,10 @@ async fn missed_pushes_are_sent_when_a_link_recovers() {
     for fails_by_queue in [true, false] {
         let from = NodeId(2);
         let to = NodeId(3);
-        match fails_by_queue {
-            true => cluster.network.fill(from, to, true),
-            false => cluster.network.cut_one_way(from, to),
+        if fails_by_queue {
+            cluster.network.fill(from, to, true)
+        } else {
+            cluster.network.cut_one_way(from, to)
         }
         set(&romeo, "<item jid='nurse@example.com'/>").await;
         block(&romeo, "block", "paris@example.com").await;

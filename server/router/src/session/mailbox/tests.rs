@@ -36,15 +36,12 @@ async fn waiting_put_completes_when_half_is_free_or_the_session_ends() {
         });
         settle().await;
         assert!(!waiting.is_finished());
-        let expected = match ends {
-            true => {
-                session.end(End::Closed);
-                PutResult::Gone
-            }
-            false => {
-                session.unqueued(&session.take().expect("a stanza"));
-                PutResult::Accepted
-            }
+        let expected = if ends {
+            session.end(End::Closed);
+            PutResult::Gone
+        } else {
+            session.unqueued(&session.take().expect("a stanza"));
+            PutResult::Accepted
         };
         let put = tokio::time::timeout(Duration::from_secs(1), waiting).await;
         assert_eq!(

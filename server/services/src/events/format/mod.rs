@@ -153,9 +153,10 @@ impl EventFormatter {
     }
 
     fn archived(&self, told: &MessageFields, owner: &Owner, account: &str, id: &str) -> Event {
-        let (direction, with) = match owner.role.sent {
-            true => ("sent", bare(told.to)),
-            false => ("received", bare(told.from)),
+        let (direction, with) = if owner.role.sent {
+            ("sent", bare(told.to))
+        } else {
+            ("received", bare(told.from))
         };
         self.with_stanza(
             Topic::MessageArchived,

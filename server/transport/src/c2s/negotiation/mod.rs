@@ -130,10 +130,7 @@ impl Negotiator {
         let mut until = until;
         let ended = loop {
             tokio::select! {
-                is_over = self.negotiate() => match is_over {
-                    true => break true,
-                    false => until = self.settings.unauthenticated_until(),
-                },
+                is_over = self.negotiate() => if is_over { break true; } else { until = self.settings.unauthenticated_until() },
                 _ = tokio::time::sleep_until(until) => {
                     self.c2s.router.metrics.limit_reached(Limit::UnauthenticatedSeconds);
                     self.negotiation.handle_timeout();

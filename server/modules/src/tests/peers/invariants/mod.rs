@@ -173,14 +173,13 @@ impl Simulation {
             player.name,
             if leaves { "unavailable" } else { "available" }
         ));
-        match leaves {
-            true => {
-                player.client.send("<presence type='unavailable'/>").await;
-                player.is_available = false;
-                player.read().await;
-                player.seen.clear();
-            }
-            false => player.send_presence(&mut self.next).await,
+        if leaves {
+            player.client.send("<presence type='unavailable'/>").await;
+            player.is_available = false;
+            player.read().await;
+            player.seen.clear();
+        } else {
+            player.send_presence(&mut self.next).await
         }
     }
 
