@@ -30,10 +30,10 @@ COPY server/storage/Cargo.toml server/storage/
 COPY server/telemetry/Cargo.toml server/telemetry/
 COPY server/transport/Cargo.toml server/transport/
 COPY tests/Cargo.toml tests/
-COPY tests/load/Cargo.toml tests/load/
+COPY tests/perf/load/Cargo.toml tests/perf/load/
 # Compile the dependencies against empty workspace crates, so that this layer changes only with Cargo's files.
-RUN for package in xmpp-core cluster server server/*/ tests tests/load; do \
-      mkdir -p $package/src && touch $package/src/lib.rs && sed -i '/^\[\[/,/^$/d' $package/Cargo.toml || exit; \
+RUN for package in xmpp-core cluster server server/*/ tests tests/perf/load; do \
+      mkdir -p $package/src && touch $package/src/lib.rs && sed -i '/^\[\[/,/^$/d; /^path = /d' $package/Cargo.toml || exit; \
     done && mkdir server/src/bin && echo 'fn main() {}' >server/src/bin/meerkat.rs
 ARG FEATURES=full
 ENV CARGO_PROFILE_DIST_DEBUG=false CARGO_PROFILE_DIST_STRIP=symbols

@@ -1,4 +1,4 @@
-"""The records that commit 6676382 did not have. `tests/tests/compat/app_data.rs` checks their effect."""
+"""The records that commit 6676382 did not have. `tests/compat/app_data.rs` checks their effect."""
 import re
 
 from client import Component

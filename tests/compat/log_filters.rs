@@ -8,7 +8,7 @@ use meerkat_telemetry::logging::TargetFilter;
 use meerkat_tests::files::files_below;
 use tracing_subscriber::filter::LevelFilter;
 
-const RECORDED: &str = include_str!("../../compat/log-targets.txt");
+const RECORDED: &str = include_str!("log-targets.txt");
 
 #[test]
 fn each_recorded_target_selects_its_module() {

@@ -10,9 +10,9 @@ mod replies;
 mod then;
 mod unfinished_upgrade;
 
-#[path = "../meerkatctl/client.rs"]
+#[path = "../integration/meerkatctl/client.rs"]
 #[allow(dead_code, reason = "shared with another test suite")]
 mod client;
-#[path = "../meerkatctl/server.rs"]
+#[path = "../integration/meerkatctl/server.rs"]
 #[allow(dead_code, reason = "shared with another test suite")]
 mod server;

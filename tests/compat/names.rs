@@ -125,7 +125,7 @@ fn configuration_keys_are_still_accepted() {
 #[test]
 fn events_keep_their_fields() {
     let now: Value =
-        serde_json::from_str(include_str!("../../../priv/events.schema.json")).expect("JSON");
+        serde_json::from_str(include_str!("../../priv/events.schema.json")).expect("JSON");
     for version in versions() {
         let then: Value =
             serde_json::from_str(&text(&version, "events.schema.json")).expect("JSON");

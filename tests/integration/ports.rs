@@ -30,7 +30,7 @@ fn rust_and_python_respect_each_others_reservations() {
     let mut python = Command::new("python3");
     python
         .args(["-B", "-c", script])
-        .current_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("shared"));
+        .current_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("support/python"));
     let mut python = python
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())

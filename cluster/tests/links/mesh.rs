@@ -16,7 +16,7 @@ use tokio::runtime::Handle;
 use tokio::sync::watch;
 use tokio::time::Instant;
 
-#[path = "../../../tests/src/ports.rs"]
+#[path = "../../../tests/support/rust/ports.rs"]
 mod ports;
 
 /// A generous timeout, because the machine may be busy with a build.

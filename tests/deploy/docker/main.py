@@ -14,7 +14,7 @@ from harness.lab import Lab
 
 
 def main():
-    arguments = argparse.ArgumentParser(prog="tests/docker/run")
+    arguments = argparse.ArgumentParser(prog="tests/deploy/docker/run")
     arguments.add_argument("--list", action="store_true", help="what there is")
     arguments.add_argument("--short", action="store_true", help="only what the short form of the tests has")
     arguments.add_argument("checks", nargs="*", metavar="CHECK")

@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
 """Runs docs/install/debian.md as written, on a clean Debian in a network with its own DNS and ACME CA.
 
-    tests/guides/install.py [SCENARIO...]
+    tests/deploy/guides/install.py [SCENARIO...]
 
-Needs root, the tools of `tests/packaging/run all`, and unbound, prosody, nginx, iptables, go-sendxmpp and zbar-tools.
+Needs root, the tools of `tests/deploy/packaging/run all`, and unbound, prosody, nginx, iptables, go-sendxmpp and zbar-tools.
 
     MEERKAT_BIN       the server, with meerkatctl beside it (default: target/debug/meerkat)
     MEERKAT_RELEASE   a directory with the Debian package and the archive (default: packaging/release makes them from MEERKAT_BIN)
@@ -13,7 +13,7 @@ import subprocess
 import sys
 from pathlib import Path
 
-TESTS = Path(__file__).resolve().parents[1]
+TESTS = Path(__file__).resolve().parents[2]
 
 
 def installed(name):
@@ -25,7 +25,8 @@ def main():
     target = Path(os.environ.get("CARGO_TARGET_DIR", TESTS.parent / "target"))
     os.environ["MEERKAT_BIN"] = os.path.abspath(os.environ.get("MEERKAT_BIN", target / "debug/meerkat"))
     os.environ["MEERKAT_TESTS_PEBBLE"] = installed("pebble")
-    os.environ["PYTHONPATH"] = os.pathsep.join(str(TESTS / name) for name in ("guides", "shared", "federation"))
+    folders = ("deploy/guides", "support/python", "interop/network")
+    os.environ["PYTHONPATH"] = os.pathsep.join(str(TESTS / name) for name in folders)
     python = f"{installed('python')}/bin/python"
     os.execv(python, [python, "-B", "-m", "installation", *sys.argv[1:]])
 

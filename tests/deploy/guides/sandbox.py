@@ -8,14 +8,14 @@ import tempfile
 import time
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[2]
+ROOT = Path(__file__).resolve().parents[3]
 SERVER = Path(os.environ.get("MEERKAT_BIN", ROOT / "target/debug/meerkat")).resolve()
 TIMEOUT_SECONDS = 120
 ENVIRONMENT = {"PATH": "/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "LANG": "C.UTF-8"}
 OVERLAID = ["/etc", "/usr/bin", "/usr/local/bin", "/var/lib", "/var/backups", "/var/log"]
 WORK_VARIABLE = "GUIDE_SANDBOX"
 
-sys.path.insert(0, str(ROOT / "tests/shared"))
+sys.path.insert(0, str(ROOT / "tests/support/python"))
 from guide import Guide  # noqa: E402
 
 

@@ -12,9 +12,9 @@ from pathlib import Path
 
 import yaml
 
-ROOT = Path(__file__).resolve().parents[2]
+ROOT = Path(__file__).resolve().parents[3]
 CHART = ROOT / "helm/meerkat"
-OLDER_CHART = ROOT / "tests/helm/released/meerkat-6676382.tgz"
+OLDER_CHART = ROOT / "tests/deploy/helm/released/meerkat-6676382.tgz"
 HELM = os.environ["MEERKAT_TESTS_HELM"]
 # Else they would be drawn anew for each rendering.
 FIXED = ["--set", "nodeCookie=for-nodes", "--set", "rdbms.password=for-postgres"]

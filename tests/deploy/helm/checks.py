@@ -12,7 +12,7 @@ from chart import CHART, FIXED, ROOT, Refused, decoded, helm, pods, render, with
 from pod_security import violations
 
 # Everything that adds objects, or parts of them.
-ALL = ["--values", str(ROOT / "tests/helm/everything.yaml")]
+ALL = ["--values", str(ROOT / "tests/deploy/helm/everything.yaml")]
 # Credentials that the chart does not hold.
 CLOUD = ["--set", "postgresql.existingSecret=mine,s3.bucket=uploads,kafka.brokers={one:9092},kafka.tls=true,kafka.clientCertSecret=mine",
          "--set", "kafka.sasl=OAUTHBEARER,kafka.username=romeo,kafka.existingSecret=mine,kafka.oauth.tokenUrl=https://login.example.com"]
@@ -44,7 +44,7 @@ def documents_are_current():
     """README and schema are those of values.yaml"""
     for file, text in ((documents.README, documents.readme()), (documents.SCHEMA, documents.schema())):
         if file.read_text() != text:
-            yield f"{file.relative_to(ROOT)} is not that of values.yaml: `tests/helm/run --write` makes it anew"
+            yield f"{file.relative_to(ROOT)} is not that of values.yaml: `tests/deploy/helm/run --write` makes it anew"
 
 
 @test
@@ -52,7 +52,7 @@ def copies_are_current():
     """what the chart has copies of is the same there"""
     for copy, original in documents.copies():
         if not original.exists() or copy.read_bytes() != original.read_bytes():
-            yield f"{copy.relative_to(ROOT)} is not {original.relative_to(ROOT)}: `tests/helm/run --write` copies it"
+            yield f"{copy.relative_to(ROOT)} is not {original.relative_to(ROOT)}: `tests/deploy/helm/run --write` copies it"
 
 
 @test
@@ -76,7 +76,7 @@ def version():
 
 @test
 def values_change_what_they_should():
-    """what each value changes is what tests/helm/effects says"""
+    """what each value changes is what tests/deploy/helm/effects says"""
     cases = [(file, case) for file in effects.files() for case in effects.read(file)[1]]
     for (file, case), found in zip(cases, effects.effects([case for _, case in cases])):
         if found != case.expected:
@@ -84,7 +84,7 @@ def values_change_what_they_should():
     commands = "\n".join(case.command for _, case in cases if not case.expected.startswith(("(nothing)", "Error")))
     for value in documents.values():
         if not value.is_section and not re.search(rf"\b{re.escape(value.path)}\b", commands):
-            yield f"{value.path}: no case in tests/helm/effects shows what it changes"
+            yield f"{value.path}: no case in tests/deploy/helm/effects shows what it changes"
 
 
 @test

@@ -1,7 +1,7 @@
 """What a value changes: the difference between two manifests, as lines for people; and the files that keep them.
 
 A file has commands, each a line that begins with `$ ` and has arguments for Helm, and after each what it changes, or why Helm
-refuses it. `tests/helm/run --write` fills in what is behind a command.
+refuses it. `tests/deploy/helm/run --write` fills in what is behind a command.
 """
 import shlex
 from concurrent.futures import ThreadPoolExecutor
@@ -11,7 +11,7 @@ from chart import FIXED, ROOT, Refused, decoded, render
 
 # The whole of the default manifest, with which the others are compared.
 DEFAULTS = "--set replicaCount=1"
-FOLDER = ROOT / "tests/helm/effects"
+FOLDER = ROOT / "tests/deploy/helm/effects"
 COMPONENT = "app.kubernetes.io/component"
 
 

@@ -1,4 +1,4 @@
-"""Tests of the chart: `tests/helm/run [--list] [--write] [TEST...]`."""
+"""Tests of the chart: `tests/deploy/helm/run [--list] [--write] [TEST...]`."""
 import sys
 import time
 import traceback
@@ -18,7 +18,7 @@ def main(arguments):
         print("\n".join(f"{name:34}{test.__doc__}" for name, test in tests.items()))
         return 0
     if unknown := set(arguments) - tests.keys():
-        print(f"tests/helm/run: there is no test {', '.join(sorted(unknown))}; --list names them", file=sys.stderr)
+        print(f"tests/deploy/helm/run: there is no test {', '.join(sorted(unknown))}; --list names them", file=sys.stderr)
         return 2
     chosen = {name: test for name, test in tests.items() if not arguments or name in arguments}
     failed = sum(not passes(name, test) for name, test in chosen.items())

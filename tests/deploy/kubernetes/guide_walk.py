@@ -22,7 +22,7 @@ from guide import Guide
 from observations import is_cluster, pods, until
 from operations import HELMS, say
 
-ROOT = Path(__file__).parents[2]
+ROOT = Path(__file__).parents[3]
 DOMAIN = "example.com"
 NOBODY = 65534
 VALUES = ["Amazon EKS", "Google GKE", "Azure AKS", "Ingress", "External services", "S3 with an IAM role",

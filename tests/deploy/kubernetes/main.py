@@ -15,7 +15,7 @@ MACHINES = ["machine-1", "machine-2", "machine-3"]
 
 
 def main():
-    parser = argparse.ArgumentParser(prog="tests/kubernetes/run", description=__doc__)
+    parser = argparse.ArgumentParser(prog="tests/deploy/kubernetes/run", description=__doc__)
     parser.add_argument("steps", nargs="*", metavar="STEP", help="only these, after `install` if they need it")
     parser.add_argument("--list", action="store_true", help="print the steps")
     chosen = parser.parse_args()

@@ -1,5 +1,5 @@
 """The network of the rehearsal: a namespace for each pod, all on one bridge. The rehearsal itself has a namespace of its own
-(`tests/kubernetes/run`), so nothing of it is seen outside, and all of it goes with the last process."""
+(`tests/deploy/kubernetes/run`), so nothing of it is seen outside, and all of it goes with the last process."""
 import itertools
 import subprocess
 

@@ -5,9 +5,9 @@ from pathlib import Path
 from observations import until
 from operations import HELMS
 
-ROOT = Path(__file__).parents[2]
+ROOT = Path(__file__).parents[3]
 CHART = str(ROOT / "helm/meerkat")
-OLDER_CHART = str(ROOT / "tests/helm/released/meerkat-6676382.tgz")
+OLDER_CHART = str(ROOT / "tests/deploy/helm/released/meerkat-6676382.tgz")
 
 
 class Release:

@@ -1,5 +1,5 @@
-# What fires each alert, and what does not: `promtool test rules tests/monitoring/rules.test.yml`.
-rule_files: [../../docker/monitoring/rules/meerkat.yml, ../../docker/monitoring/rules/host.yml]
+# What fires each alert, and what does not: `promtool test rules tests/deploy/monitoring/rules.test.yml`.
+rule_files: [../../../docker/monitoring/rules/meerkat.yml, ../../../docker/monitoring/rules/host.yml]
 evaluation_interval: 1m
 
 tests:

@@ -1,5 +1,5 @@
 # What fires the alerts that compare with yesterday and last week. The days are long, so rules are seldom evaluated.
-rule_files: [../../docker/monitoring/rules/meerkat.yml]
+rule_files: [../../../docker/monitoring/rules/meerkat.yml]
 evaluation_interval: 15m
 
 tests:

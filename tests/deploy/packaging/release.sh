@@ -1,4 +1,4 @@
-# The long part of tests/packaging/run, which sources this: a release of the tests' programs, and its Debian package from
+# The long part of tests/deploy/packaging/run, which sources this: a release of the tests' programs, and its Debian package from
 # installation to purge, as an administrator goes through it.
 # shellcheck shell=bash disable=SC2154
 
@@ -159,7 +159,7 @@ takes_project_url() {
     ! MEERKAT_PROJECT_URL=code.example.org packaging/release --into "$work/linked" chart
 }
 
-# tests/helm installs from this index.
+# tests/deploy/helm installs from this index.
 makes_chart_index() {
   local helm
   helm=$(tests/install helm) || return

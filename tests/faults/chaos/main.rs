@@ -1,6 +1,6 @@
 //! Chaos test of a cluster of server processes, each in its own network namespace. It injects each
 //! fault under load, and then accounts for every acknowledged message. Start it with
-//! `tests/chaos/run`.
+//! `tests/faults/chaos/run`.
 //!
 //! `chaos BINARY [--nodes 3] [--seconds 60] [--keep FOLDER] [FAULT ...]`, or
 //! `chaos BINARY --released BINARY [--nodes 3] ... upgrade`, where all nodes start on the released

@@ -1,6 +1,6 @@
 //! A private network with one namespace per node, all on one bridge, that can be partitioned.
 //!
-//! The program runs in its own namespace too (`tests/chaos/run`), so the host's network is
+//! The program runs in its own namespace too (`tests/faults/chaos/run`), so the host's network is
 //! unaffected.
 
 use std::process::Command;

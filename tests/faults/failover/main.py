@@ -24,7 +24,7 @@ LONG = [
 
 
 def main():
-    parser = argparse.ArgumentParser(prog="tests/failover/run")
+    parser = argparse.ArgumentParser(prog="tests/faults/failover/run")
     parser.add_argument("--long", action="store_true", help="run every case")
     parser.add_argument("--jobs", type=int, default=2, metavar="N", help="cases that run at the same time (default: 2)")
     parser.add_argument("--keep", type=Path, metavar="FOLDER", help="keep the logs in this directory")

@@ -18,7 +18,7 @@ def run(command):
 
 
 def create_bridge():
-    assert os.getppid() == 1, "a case must be started through tests/failover/isolate"
+    assert os.getppid() == 1, "a case must be started through tests/faults/failover/isolate"
     SCRATCH.mkdir(mode=0o755)
     run("ip link add hosts type bridge")
     run(f"ip address add {DRIVER}/24 dev hosts")

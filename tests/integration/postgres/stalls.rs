@@ -77,7 +77,7 @@ async fn a_silent_primary_fails_the_health_check_and_its_replacement_is_used_at_
     create(&pair.proxied, "juliet@example.com")
         .await
         .expect("the pool has dropped its connections too");
-    // Less than the statement timeout. `tests/failover` checks the tighter target.
+    // Less than the statement timeout. `tests/faults/failover` checks the tighter target.
     assert!(
         replaced.elapsed() < Duration::from_secs(7),
         "{:?}",

@@ -137,7 +137,7 @@ fn names(citation: &str) -> Vec<String> {
 /// Returns the name and text of each file with one of these extensions. Lines are joined, without
 /// comment markers.
 fn texts(endings: &[&str]) -> Vec<(String, String)> {
-    let own = "tests/tests/repo/citations.rs";
+    let own = "tests/integration/repo/citations.rs";
     let mut texts = Vec::new();
     for file in files() {
         let name = file
@@ -166,8 +166,9 @@ fn texts(endings: &[&str]) -> Vec<(String, String)> {
 
 /// Returns all files except build output, downloads, and files written by other releases.
 fn files() -> Vec<PathBuf> {
-    let left_out = ["target", ".git", "node_modules", "tests/compat"];
+    let left_out = ["target", ".git", "node_modules"];
+    let releases = root().join("tests/compat");
     files_below(root(), &|folder| {
-        left_out.iter().any(|name| folder.ends_with(name))
+        left_out.iter().any(|name| folder.ends_with(name)) || folder.parent() == Some(&releases)
     })
 }

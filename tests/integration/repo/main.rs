@@ -4,6 +4,7 @@
 mod citations;
 mod hook_order;
 mod layers;
+mod targets;
 mod xeps;
 
 use std::fs;

@@ -20,7 +20,7 @@ OVERALL_SECONDS = 900
 
 
 def main():
-    arguments = argparse.ArgumentParser(prog="tests/interop/run")
+    arguments = argparse.ArgumentParser(prog="tests/interop/clients/run")
     arguments.add_argument("--list", action="store_true", help="what there is")
     arguments.add_argument("--keep", action="store_true", help="keep the server's folder: its log, its database")
     arguments.add_argument("checks", nargs="*", metavar="CHECK")

@@ -1,5 +1,5 @@
 //! `route COUNT` routes COUNT chat messages between two sessions in this process, so that callgrind
-//! can count instructions. See tests/callgrind.
+//! can count instructions. See tests/perf/callgrind.
 
 use std::io::ErrorKind;
 use std::net::SocketAddr;

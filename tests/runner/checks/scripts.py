@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
 """Lints the scripts of the repository: ruff for Python, shellcheck for shell, and mypy for Python outside tests/.
 
-    tests/checks/scripts.py [ROOT]
+    tests/runner/checks/scripts.py [ROOT]
 
-The files named in tests/checks/lint-exempt.txt are skipped. The check needs no git history.
+The files named in tests/runner/checks/lint-exempt.txt are skipped. The check needs no git history.
 """
 import os
 import re
@@ -12,7 +12,7 @@ import sys
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
-EXEMPT = "tests/checks/lint-exempt.txt"
+EXEMPT = "tests/runner/checks/lint-exempt.txt"
 SUFFIXES = {".py": "python", ".pyi": "python", ".sh": "shell", ".bash": "shell"}
 SHEBANGS = {"python": re.compile(rb"#!.*[/ ]python[0-9.]*(\s|$)"), "shell": re.compile(rb"#!.*[/ ](ba|da|k)?sh(\s|$)")}
 # An imported module may be exempt, or a package that the linters' environment does not have.
@@ -21,7 +21,7 @@ MYPY_OPTIONS = ["--strict", "--allow-untyped-calls", "--follow-imports=silent", 
 
 
 def main():
-    root = Path(sys.argv[1]).resolve() if sys.argv[1:] else HERE.parents[1]
+    root = Path(sys.argv[1]).resolve() if sys.argv[1:] else HERE.parents[2]
     names, exempt = list_files(root), read_exempt(root)
     stale = sorted(exempt - names)
     for name in stale:
@@ -71,7 +71,7 @@ def linter_commands(python, shell):
 def linters():
     """Returns the virtual environment with the pinned linters, and installs it if necessary."""
     installed = os.environ.get("MEERKAT_TESTS_LINTERS")
-    return Path(installed or subprocess.check_output([HERE.parent / "install", "linters"], text=True).strip())
+    return Path(installed or subprocess.check_output([HERE.parents[1] / "install", "linters"], text=True).strip())
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-"""Tests tests/shared/ports.py, and the port ranges that tests/run gives to its jobs."""
+"""Tests tests/support/python/ports.py, and the port ranges that tests/run gives to its jobs."""
 import contextlib
 import io
 import os
@@ -11,8 +11,8 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from unittest import mock
 
-TESTS = Path(__file__).resolve().parents[1]
-sys.path += [str(TESTS / "shared"), str(TESTS / "suite")]
+TESTS = Path(__file__).resolve().parents[2]
+sys.path += [str(TESTS / "support/python"), str(TESTS / "runner/suite")]
 import ports  # noqa: E402
 from schedule import Job, Schedule  # noqa: E402
 
@@ -36,7 +36,7 @@ class Reservations(unittest.TestCase):
     def test_threads_and_processes_get_distinct_ports(self):
         with contextlib.ExitStack() as stack:
             holders = [
-                stack.enter_context(subprocess.Popen([sys.executable, "-B", "-c", HOLDER], cwd=TESTS / "shared",
+                stack.enter_context(subprocess.Popen([sys.executable, "-B", "-c", HOLDER], cwd=TESTS / "support/python",
                                                      stdin=subprocess.PIPE, stdout=subprocess.PIPE))
                 for _ in range(3)
             ]

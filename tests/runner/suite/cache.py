@@ -7,7 +7,7 @@ import subprocess
 import time
 from pathlib import Path
 
-CHECKOUT = Path(__file__).resolve().parents[2]
+CHECKOUT = Path(__file__).resolve().parents[3]
 DAY = 86_400
 # What a compiler leaves of versions that nobody builds any more grows without end.
 LARGEST_TARGET = 20 << 30

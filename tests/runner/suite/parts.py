@@ -25,7 +25,7 @@ PARTS = {
     "docker": "the image and the compose stack under a real Docker daemon (needs root)",
     "guides": "the commands of the README and of the install and backup guides, as written (needs root)",
     "helm": "the chart in a real control plane of Kubernetes, as an operator uses it (needs root)",
-    "count": "instructions per routed message, against the numbers kept in tests/callgrind",
+    "count": "instructions per routed message, against the numbers kept in tests/perf/callgrind",
     "storms": "the simulation of many nodes, a hundred seeds of each test",
     "fuzz": "each fuzz target for a minute",
 }
@@ -44,7 +44,7 @@ LONGEST = {
     "interop": 0.5, "kafka": 0.5, "cluster": 0.5, "outages": 0.5, "stores": 1, "postgres": 1, "scenarios": 1,
     "helm": 1, "docker-guides": 1, "guides": 1, "federation": 1.5, "failover": 1, "chaos": 1, **{f"upgrade-{commit}": 1 for commit in RELEASES},
     "meerkatctl": 1, "cold": 1, "count": 1, "redis": 1,
-    "docker": 0.5, "uploads": 0.5, "timely": 0.5, "monitoring": 0.5, "links": 0.5, "examined": 0.5,
+    "docker": 0.5, "uploads": 0.5, "timely": 0.5, "monitoring": 0.5, "links": 0.5, "diagnostics": 0.5,
 }
 # Rust tests that only the long form runs, by program. Each takes 20 seconds or more.
 SLOW_TESTS = {
@@ -151,9 +151,9 @@ def lint(source):
     install(source, "linters")
     return [
         Job("format", ["cargo", "fmt", "--all", "--check"], folder=source),
-        Job("dependencies", ["python3", "-B", "tests/checks/dependencies.py"], folder=source),
-        Job("scripts", ["python3", "-B", "tests/checks/scripts.py"], folder=source),
-        Job("harness", ["python3", "-B", "-m", "unittest", "discover", "--start-directory", "tests/checks"], folder=source),
+        Job("dependencies", ["python3", "-B", "tests/runner/checks/dependencies.py"], folder=source),
+        Job("scripts", ["python3", "-B", "tests/runner/checks/scripts.py"], folder=source),
+        Job("harness", ["python3", "-B", "-m", "unittest", "discover", "--start-directory", "tests/runner/checks"], folder=source),
     ]
 
 
@@ -174,7 +174,7 @@ def unit(_source, programs, _binaries, is_long):
 
 
 def interop(source, _programs, _binaries, _is_long):
-    return [job("interop", ["tests/interop/run"], folder=source, uses_standard_ports=True)]
+    return [job("interop", ["tests/interop/clients/run"], folder=source, uses_standard_ports=True)]
 
 
 def kill(_source, _programs, binaries, is_long):
@@ -196,14 +196,14 @@ def upgrade(source, _programs, binaries, _is_long):
 
 
 def federation(source, _programs, _binaries, is_long):
-    command = ["tests/federation/run", *["--long"] * is_long]
+    command = ["tests/interop/network/run", *["--long"] * is_long]
     return [job("federation", command, folder=source, limit=3600)] if has_networks("federation") else []
 
 
 def failover(source, _programs, _binaries, is_long):
     if not has_networks("failover"):
         return []
-    return [job("failover", ["tests/failover/run", *["--long"] * is_long], folder=source, limit=3600, tells=r"^\| [a-z].*")]
+    return [job("failover", ["tests/faults/failover/run", *["--long"] * is_long], folder=source, limit=3600, tells=r"^\| [a-z].*")]
 
 
 def has_networks(name):
@@ -217,40 +217,40 @@ def has_networks(name):
 def in_networks(name, arguments, seconds, source, binaries):
     if not has_networks(name):
         return []
-    return [job(name, ["tests/chaos/run", *arguments], folder=source, limit=3600, tells=r"^(?:\| [a-z]|chaos: upgrade from ).*",
+    return [job(name, ["tests/faults/chaos/run", *arguments], folder=source, limit=3600, tells=r"^(?:\| [a-z]|chaos: upgrade from ).*",
                 environment={"MEERKAT_CHAOS": str(binaries["chaos"]), "SECONDS_EACH": str(seconds)})]
 
 
 def packaging(source, _programs, _binaries, is_long):
-    return [job("packaging", ["tests/packaging/run", *["all"] * is_long], folder=source, limit=3600)]
+    return [job("packaging", ["tests/deploy/packaging/run", *["all"] * is_long], folder=source, limit=3600)]
 
 
 def monitoring(source, _programs, binaries, _is_long):
-    return [job("monitoring", ["tests/monitoring/run", binaries["meerkat"]], folder=source)]
+    return [job("monitoring", ["tests/deploy/monitoring/run", binaries["meerkat"]], folder=source)]
 
 
 def chart(source, _programs, _binaries, _is_long):
-    return [job("chart", ["tests/helm/run"], folder=source)]
+    return [job("chart", ["tests/deploy/helm/run"], folder=source)]
 
 
 def docker(source, _programs, _binaries, is_long):
-    image = job("docker", ["tests/docker/run", *["--short"] * (not is_long)], folder=source, limit=3600)
-    as_written = job("docker-guides", ["tests/docker/guides"], folder=source, limit=3600)
+    image = job("docker", ["tests/deploy/docker/run", *["--short"] * (not is_long)], folder=source, limit=3600)
+    as_written = job("docker-guides", ["tests/deploy/docker/guides"], folder=source, limit=3600)
     return [image, as_written] if is_long else [image]
 
 
 def guides(source, _programs, _binaries, _is_long):
-    return [job("guides", ["tests/guides/run"], folder=source, limit=3600)] if has_networks("guides") else []
+    return [job("guides", ["tests/deploy/guides/run"], folder=source, limit=3600)] if has_networks("guides") else []
 
 
 def helm(source, _programs, _binaries, _is_long):
-    return [job("helm", ["tests/kubernetes/run"], folder=source, limit=3600, tells=r"^\S+ +(?:passed|failed) .*")]
+    return [job("helm", ["tests/deploy/kubernetes/run"], folder=source, limit=3600, tells=r"^\S+ +(?:passed|failed) .*")]
 
 
 def count(source, _programs, binaries, is_long):
     more = {"folder": source, "limit": 3600, "tells": "^callgrind: .*"}
-    tested = job("count", ["tests/callgrind/run", "dev", binaries["route"]], **more)
-    return [tested, Job("count/dist", ["tests/callgrind/run", "dist"], 2, **more)] if is_long else [tested]
+    tested = job("count", ["tests/perf/callgrind/run", "dev", binaries["route"]], **more)
+    return [tested, Job("count/dist", ["tests/perf/callgrind/run", "dist"], 2, **more)] if is_long else [tested]
 
 
 def storms(_source, programs, _binaries, _is_long):

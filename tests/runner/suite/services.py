@@ -1,5 +1,5 @@
 """One server of each kind for the whole run. All test programs share them, each test with a database, a topic or a bucket of
-its own (tests/src/shared.rs); only tests that stop a server start one themselves."""
+its own (tests/support/rust/shared.rs); only tests that stop a server start one themselves."""
 import contextlib
 import os
 import shutil
@@ -11,7 +11,7 @@ from ports import free_port
 
 POSTGRES = "/usr/lib/postgresql/15/bin"
 LARGEST_DATABASES = 8 << 30
-# As tests/src has them.
+# As tests/support/rust has them.
 KAFKA_USER, REDIS_PASSWORD, S3_KEYS = ("meerkat", "secret-of-kafka"), "secret", ("meerkat", "not-so-secret")
 
 
@@ -19,7 +19,7 @@ class Services:
     """They end when this process does, however it ends."""
 
     def __init__(self, source):
-        self._scripts, self._started = source / "tests/services", []
+        self._scripts, self._started = source / "tests/runner/services", []
         self._folder = tempfile.TemporaryDirectory(prefix="meerkat-services-")
         self.folder = Path(self._folder.name)
 

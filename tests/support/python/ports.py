@@ -1,4 +1,4 @@
-"""Ports for the servers that tests start. tests/src/ports.rs implements the same protocol for Rust, and explains it."""
+"""Ports for the servers that tests start. tests/support/rust/ports.rs implements the same protocol for Rust, and explains it."""
 import errno
 import os
 import socket

@@ -13,7 +13,7 @@ use crate::postgres::{PostgresServer, keeper};
 const PROGRAM: &str = "/usr/sbin/pgbouncer";
 
 /// The script that supervises PgBouncer and executes commands.
-const KEEPER: &str = include_str!("../services/pgbouncer.sh");
+const KEEPER: &str = include_str!("../../runner/services/pgbouncer.sh");
 
 pub struct PgBouncer {
     port: u16,

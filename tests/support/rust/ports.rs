@@ -1,4 +1,4 @@
-//! Ports for the servers that tests start. `tests/shared/ports.py` implements the same protocol for
+//! Ports for the servers that tests start. `tests/support/python/ports.py` implements the same protocol for
 //! Python.
 //!
 //! A server that keeps its socket can bind port 0. Use [`free_port`] when the port must be known

@@ -22,7 +22,7 @@ use crate::shared;
 const PROGRAMS: &str = "/usr/lib/postgresql/15/bin";
 
 /// The script that supervises the server and executes commands.
-const KEEPER: &str = include_str!("../services/postgres.sh");
+const KEEPER: &str = include_str!("../../runner/services/postgres.sh");
 
 pub struct PostgresServer {
     port: u16,

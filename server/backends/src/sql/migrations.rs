@@ -16,7 +16,7 @@
 //!   that runs in batches.
 //!
 //! Then add an entry to `STEPS` in each backend's `schema.rs`, and regenerate `priv/` with
-//! `MEERKAT_WRITE_SCHEMA=1` (`tests/tests/postgres/schema.rs`).
+//! `MEERKAT_WRITE_SCHEMA=1` (`tests/integration/postgres/schema.rs`).
 
 use meerkat_storage::{SchemaStatus, StoreError};
 

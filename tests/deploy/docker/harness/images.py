@@ -7,7 +7,7 @@ from pathlib import Path
 
 from .docker import docker
 
-REPOSITORY = Path(__file__).resolve().parents[3]
+REPOSITORY = Path(__file__).resolve().parents[4]
 # A run beside this one may have other binaries.
 MEERKAT = f"meerkat:test-{os.getpid()}"
 POSTGRES = "postgres:15"
@@ -49,7 +49,7 @@ def remove_meerkat():
 def postgres():
     """Where the official image was pulled, it is taken."""
     if not docker("image", "ls", "--quiet", POSTGRES):
-        _build("--tag", POSTGRES, REPOSITORY / "tests/docker/images/postgres")
+        _build("--tag", POSTGRES, REPOSITORY / "tests/deploy/docker/images/postgres")
     return POSTGRES
 
 

@@ -1,4 +1,4 @@
-"""The internet of a guide test: a name server and an ACME CA (Pebble), in the namespace of `tests/docker/isolated`."""
+"""The internet of a guide test: a name server and an ACME CA (Pebble), in the namespace of `tests/deploy/docker/isolated`."""
 import os
 import socket
 import subprocess

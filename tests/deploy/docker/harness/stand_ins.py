@@ -7,7 +7,7 @@ from pathlib import Path
 from . import images
 from .docker import docker
 
-# The directory in tests/docker/images for each image. The names are not read from the stack: before you change one here, check in
+# The directory in tests/deploy/docker/images for each image. The names are not read from the stack: before you change one here, check in
 # its maker's repository that the tag is published, and that the stand-in still has its command, variables, user and tools.
 DIRECTORIES = {
     "postgres:15": "postgres",
@@ -28,7 +28,7 @@ INSTALLED = {"kafka": ("libraries", "kafka"), "silo": ("silo", "minio")}
 def build_all():
     for image, directory in DIRECTORIES.items():
         with tempfile.TemporaryDirectory(prefix="meerkat-stand-in-") as context:
-            shutil.copytree(images.REPOSITORY / "tests/docker/images" / directory, context, dirs_exist_ok=True)
+            shutil.copytree(images.REPOSITORY / "tests/deploy/docker/images" / directory, context, dirs_exist_ok=True)
             if directory in INSTALLED:
                 name, item = INSTALLED[directory]
                 subprocess.run(["cp", "-r", images.installed(item), Path(context) / name], check=True)

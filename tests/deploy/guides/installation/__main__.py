@@ -31,7 +31,7 @@ def main():
     with tempfile.TemporaryDirectory(prefix="meerkat-install-guide-") as name:
         work = Path(name)
         release = Path(os.environ.get("MEERKAT_RELEASE") or make_release(work))
-        subprocess.check_call([CHECKOUT / "tests/packaging/make-root", work / "root", *PACKAGES])
+        subprocess.check_call([CHECKOUT / "tests/deploy/packaging/make-root", work / "root", *PACKAGES])
         command = [sys.executable, "-B", "-m", "installation.scenarios", work / "root", release.resolve(), *sys.argv[1:]]
         # Clients trust the CAs that the test puts here later. A directory is searched at each handshake; a file is read once.
         (work / "trusted").mkdir()

@@ -16,7 +16,7 @@ from .paths import CHECKOUT
 ADDRESS = "203.0.113.7"
 GATEWAY = "203.0.113.1"
 USER = "alice"
-BOOT = CHECKOUT / "tests/packaging/boot"
+BOOT = CHECKOUT / "tests/deploy/packaging/boot"
 COMMAND_SECONDS = 240
 ESCAPE = re.compile(r"\x1b(\[[0-9;?]*[A-Za-z]|[78])")
 

@@ -1,7 +1,7 @@
 """Places in the checkout."""
 from pathlib import Path
 
-CHECKOUT = Path(__file__).resolve().parents[3]
+CHECKOUT = Path(__file__).resolve().parents[4]
 PAGE = CHECKOUT / "docs/install/debian.md"
 # The section whose last block makes the release under test.
 BUILD = "Build the package"

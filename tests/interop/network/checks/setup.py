@@ -1,4 +1,4 @@
-"""`meerkatctl setup` without a terminal and without a service manager. tests/guides has the package and the container."""
+"""`meerkatctl setup` without a terminal and without a service manager. tests/deploy/guides has the package and the container."""
 import asyncio
 import json
 import os
@@ -15,7 +15,7 @@ from checks import long
 from pebble import Pebble
 from servers import BINARY
 
-PACKAGED = Path(__file__).resolve().parents[3] / "packaging/meerkat.toml"
+PACKAGED = Path(__file__).resolve().parents[4] / "packaging/meerkat.toml"
 
 
 class Machine:

@@ -10,7 +10,7 @@ from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
 POSTGRES = Path("/usr/lib/postgresql/15/bin")
-CHECKOUT = HERE.parents[2]
+CHECKOUT = HERE.parents[3]
 CONFIGURATIONS = {"prosody": "prosody.cfg.lua", "ejabberd": "ejabberd.yml", "meerkat": "meerkat.toml"}
 START_SECONDS = 60
 STOP_SECONDS = 30

@@ -22,7 +22,7 @@ const PASSWORD: &str = "secret";
 const PATIENCE: Duration = Duration::from_secs(30);
 
 /// The script that runs the server until the script's stdin closes.
-const KEEPER: &str = include_str!("../../services/redis.sh");
+const KEEPER: &str = include_str!("../../../runner/services/redis.sh");
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Kind {
