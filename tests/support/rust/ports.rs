@@ -1,5 +1,5 @@
-//! Ports for the servers that tests start. `tests/support/python/ports.py` implements the same protocol for
-//! Python.
+//! Ports for the servers that tests start. `tests/support/python/ports.py` implements the same
+//! protocol for Python.
 //!
 //! A server that keeps its socket can bind port 0. Use [`free_port`] when the port must be known
 //! before the server starts, must survive a restart, or must stay closed.

@@ -7,8 +7,9 @@ from pathlib import Path
 from . import images
 from .docker import docker
 
-# The directory in tests/deploy/docker/images for each image. The names are not read from the stack: before you change one here, check in
-# its maker's repository that the tag is published, and that the stand-in still has its command, variables, user and tools.
+# The directory in tests/deploy/docker/images for each image. The names are not read from the stack: before you change one here,
+# check in its maker's repository that the tag is published, and that the stand-in still has its command, variables, user and
+# tools.
 DIRECTORIES = {
     "postgres:15": "postgres",
     "redis:7": "redis",
