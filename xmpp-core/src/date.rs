@@ -2,7 +2,9 @@
 //!
 //! A time is a number of milliseconds since 1970-01-01T00:00:00Z. Earlier times are not supported.
 
-const MILLIS_PER_DAY: u64 = 86_400_000;
+use time::format_description::well_known::Rfc3339;
+use time::{OffsetDateTime, UtcDateTime};
+
 /// The first millisecond of the year 10000, which does not fit in four digits.
 const END: u64 = 253_402_300_800_000;
 
@@ -10,44 +12,28 @@ const END: u64 = 253_402_300_800_000;
 /// last millisecond.
 pub fn format_utc(millis_since_epoch: u64) -> String {
     let millis = millis_since_epoch.min(END - 1);
-    let (year, month, day) = date_of(millis / MILLIS_PER_DAY);
-    let rest = millis % MILLIS_PER_DAY;
-    let seconds = rest / 1000;
-    let fraction = rest % 1000;
-    let hour = seconds / 3600;
-    let minute = seconds / 60 % 60;
-    let second = seconds % 60;
+    let time = UtcDateTime::from_unix_timestamp((millis / 1000) as i64).unwrap_or(UtcDateTime::MAX);
+    let (year, month, day) = time.to_calendar_date();
+    // Formatted manually: every saved message and event has a timestamp, and the formatter of
+    // `time` is slower.
     let mut text = String::with_capacity(24);
-    // Formatted manually: every saved message and event has a timestamp, and `format!` is ten times
-    // slower.
-    let parts = [
-        (year, 4, '-'),
-        (month, 2, '-'),
-        (day, 2, 'T'),
-        (hour, 2, ':'),
-        (minute, 2, ':'),
-        (second, 2, '.'),
-    ];
-    for (number, digits, behind) in parts {
-        push_digits(&mut text, number, digits);
-        text.push(behind);
-    }
-    push_digits(&mut text, fraction, 3);
-    text.push('Z');
+    push_field::<4>(&mut text, year as u16, '-');
+    push_field::<2>(&mut text, u8::from(month).into(), '-');
+    push_field::<2>(&mut text, day.into(), 'T');
+    push_field::<2>(&mut text, time.hour().into(), ':');
+    push_field::<2>(&mut text, time.minute().into(), ':');
+    push_field::<2>(&mut text, time.second().into(), '.');
+    push_field::<3>(&mut text, (millis % 1000) as u16, 'Z');
     text
 }
 
-/// Appends the last `digits` decimal digits of `number`, at most four.
-fn push_digits(text: &mut String, number: u64, digits: usize) {
-    let all = [
-        number / 1000 % 10,
-        number / 100 % 10,
-        number / 10 % 10,
-        number % 10,
-    ];
-    all.iter()
-        .skip(4 - digits)
-        .for_each(|digit| text.push(char::from(b'0' + *digit as u8)));
+/// Appends the last `DIGITS` decimal digits of `number`, and then `suffix`.
+fn push_field<const DIGITS: u32>(text: &mut String, number: u16, suffix: char) {
+    for place in (0..DIGITS).rev() {
+        let digit = number / 10_u16.pow(place) % 10;
+        text.push(char::from(b'0' + digit as u8));
+    }
+    text.push(suffix);
 }
 
 /// Parses a DateTime (XEP-0082 section 3.2).
@@ -55,123 +41,31 @@ fn push_digits(text: &mut String, number: u64, digits: usize) {
 /// The fraction is optional, may have any length and is truncated to milliseconds. The zone is `Z`
 /// or an offset such as `-06:00`. Returns `None` for other formats and for times before 1970.
 pub fn parse_utc(text: &str) -> Option<u64> {
-    let bytes = text.as_bytes();
-    let fixed = bytes.get(..19)?;
-    let separators = [(4, b'-'), (7, b'-'), (10, b'T'), (13, b':'), (16, b':')];
-    if separators
-        .iter()
-        .any(|&(at, byte)| fixed.get(at) != Some(&byte))
-    {
+    // RFC 3339 also allows other separators and a lower-case `z`; XEP-0082 does not.
+    if text.get(10..11) != Some("T") || text.ends_with('z') {
         return None;
     }
-    let year = digits(bytes.get(..4)?)?;
-    let month = digits(bytes.get(5..7)?)?;
-    let day = digits(bytes.get(8..10)?)?;
-    let hour = digits(bytes.get(11..13)?)?;
-    let minute = digits(bytes.get(14..16)?)?;
-    let second = digits(bytes.get(17..19)?)?;
-    // A leap second is written as 60; it counts as the first second of the next minute.
-    if hour > 23 || minute > 59 || second > 60 {
-        return None;
-    }
-    let (millis, zone) = fraction(bytes.get(19..)?)?;
-    let local = days_until(year, month, day)? * MILLIS_PER_DAY as i64
-        + ((hour * 3600 + minute * 60 + second) * 1000 + millis) as i64;
-    u64::try_from(local - offset_millis(zone)?).ok()
+    let (minute, rest) = text.split_at_checked("2026-11-21T11:50:".len())?;
+    let millis = match rest.strip_prefix("60") {
+        // A leap second counts as the first second of the next minute. `time` would accept it only
+        // at the end of a month, and would drop its fraction.
+        Some(rest) => parse_rfc3339(&format!("{minute}59{rest}"))? + 1000,
+        None => parse_rfc3339(text)?,
+    };
+    u64::try_from(millis).ok()
 }
 
-/// Splits `.123456Z` into milliseconds and the zone.
-fn fraction(bytes: &[u8]) -> Option<(u64, &[u8])> {
-    let Some(behind_dot) = bytes.strip_prefix(b".") else {
-        return Some((0, bytes));
-    };
-    let length = behind_dot
-        .iter()
-        .take_while(|byte| byte.is_ascii_digit())
-        .count();
-    if length == 0 {
-        return None;
-    }
-    let (written, zone) = behind_dot.split_at(length);
-    let millis = (0..3).fold(0, |sum, at| {
-        sum * 10 + written.get(at).map_or(0, |digit| u64::from(digit - b'0'))
-    });
-    Some((millis, zone))
-}
-
-/// Returns the zone's offset from UTC in milliseconds, positive east of Greenwich.
-fn offset_millis(zone: &[u8]) -> Option<i64> {
-    let (sign, rest) = match zone {
-        b"Z" => return Some(0),
-        [b'+', rest @ ..] => (1, rest),
-        [b'-', rest @ ..] => (-1, rest),
-        _ => return None,
-    };
-    if rest.len() != 5 || rest.get(2) != Some(&b':') {
-        return None;
-    }
-    let hours = digits(rest.get(..2)?)?;
-    let minutes = digits(rest.get(3..)?)?;
-    (hours <= 23 && minutes <= 59).then_some(sign * (hours * 60 + minutes) as i64 * 60_000)
-}
-
-fn digits(bytes: &[u8]) -> Option<u64> {
-    bytes.iter().try_fold(0, |sum, byte| {
-        byte.is_ascii_digit()
-            .then(|| sum * 10 + u64::from(byte - b'0'))
-    })
-}
-
-/// Returns the days from 1970-01-01 to a date of the proleptic Gregorian calendar. The calculation
-/// starts years in March, so that the leap day is the last day of its year.
-fn days_until(year: u64, month: u64, day: u64) -> Option<i64> {
-    let leap = year.is_multiple_of(4) && (!year.is_multiple_of(100) || year.is_multiple_of(400));
-    let length = match month {
-        2 => 28 + u64::from(leap),
-        4 | 6 | 9 | 11 => 30,
-        1..=12 => 31,
-        _ => return None,
-    };
-    if day == 0 || day > length {
-        return None;
-    }
-    let year = year as i64;
-    let month = month as i64;
-    let (year, month) = if month <= 2 {
-        (year - 1, month + 9)
-    } else {
-        (year, month - 3)
-    };
-    let era = year.div_euclid(400);
-    let year_of_era = year.rem_euclid(400);
-    let day_of_year = (153 * month + 2) / 5 + day as i64 - 1;
-    Some(
-        era * 146_097 + year_of_era * 365 + year_of_era / 4 - year_of_era / 100 + day_of_year
-            - 719_468,
-    )
-}
-
-/// Returns the year, month and day that is `days` days after 1970-01-01.
-fn date_of(days: u64) -> (u64, u64, u64) {
-    let days = days + 719_468;
-    let era = days / 146_097;
-    let day_of_era = days % 146_097;
-    let year_of_era =
-        (day_of_era - day_of_era / 1460 + day_of_era / 36_524 - day_of_era / 146_096) / 365;
-    let day_of_year = day_of_era - (365 * year_of_era + year_of_era / 4 - year_of_era / 100);
-    let month = (5 * day_of_year + 2) / 153;
-    let day = day_of_year - (153 * month + 2) / 5 + 1;
-    let (month, next) = if month < 10 {
-        (month + 3, 0)
-    } else {
-        (month - 9, 1)
-    };
-    (era * 400 + year_of_era + next, month, day)
+/// Returns the milliseconds since 1970, which are negative for earlier times.
+fn parse_rfc3339(text: &str) -> Option<i64> {
+    let time = OffsetDateTime::parse(text, &Rfc3339).ok()?;
+    Some(time.unix_timestamp() * 1000 + i64::from(time.millisecond()))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    const MILLIS_PER_DAY: u64 = 86_400_000;
 
     #[test]
     fn known_times() {
@@ -205,10 +99,19 @@ mod tests {
         );
         assert_eq!(parse_utc("1970-01-01T01:00:00.5+01:00"), Some(500));
         assert_eq!(parse_utc("1970-01-01T00:00:00.0019999Z"), Some(1));
+        assert_eq!(parse_utc("1969-12-31T23:59:59.9999Z"), None);
+        assert_eq!(parse_utc("1969-12-31T23:30:00-00:30"), Some(0));
+        assert_eq!(parse_utc("9999-12-31T23:00:00-01:00"), Some(END));
+    }
+
+    #[test]
+    fn leap_second_counts_as_the_next_second() {
         assert_eq!(
             parse_utc("2016-12-31T23:59:60Z"),
             parse_utc("2017-01-01T00:00:00Z")
         );
+        assert_eq!(parse_utc("1970-01-01T00:00:60.25Z"), Some(60_250));
+        assert_eq!(parse_utc("1969-12-31T23:59:60Z"), Some(0));
     }
 
     #[test]
@@ -219,6 +122,9 @@ mod tests {
             "2002-09-10",
             "2002-09-10T23:08:25",
             "2002-09-10 23:08:25Z",
+            "2002-09-10t23:08:25Z",
+            "2002-09-10T23:08:25z",
+            "+2002-09-10T23:08:25Z",
             "2002-13-10T23:08:25Z",
             "2002-02-29T23:08:25Z",
             "2002-09-10T24:08:25Z",
