@@ -1,6 +1,8 @@
 //! The TLVs that follow the addresses in version 2. All except the checksum are ignored
 //! (section 2.2.4).
 
+use crc::{CRC_32_ISCSI, Crc};
+
 use super::ProxyError;
 
 const TYPE_CRC32C: u8 = 0x03;
@@ -16,13 +18,9 @@ pub fn verify(header: &[u8], values: &[u8]) -> Result<(), ProxyError> {
             .ok_or(ProxyError::Malformed)?;
         if *kind == TYPE_CRC32C {
             let claimed: [u8; 4] = value.try_into().map_err(|_| ProxyError::Malformed)?;
-            let at = header.len() - after.len();
             // The checksum is computed with its own field set to zero.
-            let whole = header.iter().enumerate().map(|(index, byte)| match index {
-                index if (at..at + claimed.len()).contains(&index) => 0,
-                _ => *byte,
-            });
-            if crc32c(whole) != u32::from_be_bytes(claimed) {
+            let before = &header[..header.len() - after.len()];
+            if crc32c(&[before, &[0; 4], next]) != u32::from_be_bytes(claimed) {
                 return Err(ProxyError::Checksum);
             }
         }
@@ -35,18 +33,14 @@ pub fn verify(header: &[u8], values: &[u8]) -> Result<(), ProxyError> {
     }
 }
 
-/// Computes CRC-32C (RFC 9260 appendix A) bit by bit, since a header is short and occurs once per
-/// connection.
-fn crc32c(bytes: impl Iterator<Item = u8>) -> u32 {
-    const POLYNOMIAL: u32 = 0x82F6_3B78;
-    let step = |crc: u32, _| {
-        if crc & 1 == 1 {
-            crc >> 1 ^ POLYNOMIAL
-        } else {
-            crc >> 1
-        }
-    };
-    !bytes.fold(!0, |crc, byte| (0..8).fold(crc ^ u32::from(byte), step))
+/// Computes CRC-32C (RFC 9260 appendix A) of the concatenated parts.
+fn crc32c(parts: &[&[u8]]) -> u32 {
+    static CRC32C: Crc<u32> = Crc::<u32>::new(&CRC_32_ISCSI);
+    let mut digest = CRC32C.digest();
+    for part in parts {
+        digest.update(part);
+    }
+    digest.finalize()
 }
 
 #[cfg(test)]
@@ -55,10 +49,10 @@ mod tests {
 
     #[test]
     fn the_checksum_is_crc32c() {
-        assert_eq!(crc32c(b"123456789".iter().copied()), 0xE306_9283);
+        assert_eq!(crc32c(&[b"1234", b"56789"]), 0xE306_9283);
         // RFC 3720 appendix B.4.
-        assert_eq!(crc32c([0; 32].into_iter()), 0x8A91_36AA);
-        assert_eq!(crc32c([0xFF; 32].into_iter()), 0x62A8_AB43);
-        assert_eq!(crc32c(0..32), 0x46DD_794E);
+        assert_eq!(crc32c(&[&[0; 32]]), 0x8A91_36AA);
+        assert_eq!(crc32c(&[&[0xFF; 32]]), 0x62A8_AB43);
+        assert_eq!(crc32c(&[&Vec::from_iter(0..32)]), 0x46DD_794E);
     }
 }
