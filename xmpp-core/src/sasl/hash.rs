@@ -88,7 +88,7 @@ impl ScramHash {
         iterations: u32,
     ) -> Vec<Vec<u8>> {
         #[cfg(target_arch = "x86_64")]
-        if inputs.len() > 1
+        if inputs.len() >= lanes::MIN_BATCH
             && let Some(salted) = lanes::salted_passwords(self, inputs, iterations)
         {
             return salted;

@@ -1,5 +1,5 @@
-//! Batched PBKDF2 with AVX2. Each password uses one SIMD lane, which takes a quarter of the time of
-//! sequential derivation.
+//! Batched PBKDF2 with AVX2, for importing accounts. Each password uses one SIMD lane, which is
+//! faster than calling `pbkdf2` for each, even on a CPU with SHA extensions.
 //!
 //! The rounds are those of FIPS 180-4, sections 6.1.2, 6.2.2 and 6.4.2.
 
@@ -7,6 +7,10 @@ use std::arch::x86_64::*;
 use std::array::from_fn;
 
 use super::ScramHash;
+
+/// The smallest batch for which this module is used. An empty lane costs as much as a full one, so
+/// `pbkdf2` is faster for a few passwords.
+pub const MIN_BATCH: usize = 5;
 
 /// Computes `Hi(str, salt, i)` (RFC 5802 section 2.2) for each password and salt. Returns `None` if
 /// the CPU lacks AVX2.

@@ -75,8 +75,8 @@ impl ScramSecret {
         )
     }
 
-    /// Like [`ScramSecret::derive_prepared`], for a batch of passwords and salts. Faster than
-    /// deriving them one by one.
+    /// Like [`ScramSecret::derive_prepared`], for a batch of passwords and salts. For five or more,
+    /// this is faster than deriving them one by one if the CPU has AVX2.
     pub fn derive_all(
         hash: ScramHash,
         passwords: &[(&PreparedPassword, &[u8])],
