@@ -1,4 +1,6 @@
 //! A minimal JSON writer. Events are numerous, and each is a flat object whose strings are copied.
+//!
+//! `serde_json` is not used because it escapes strings byte by byte, which is slower for stanzas.
 
 /// A JSON object under construction.
 pub struct Object {

@@ -1,4 +1,7 @@
 //! A CSV parser (RFC 4180) that tracks the line on which each row starts.
+//!
+//! The `csv` crate is not used because it never reports a quoting error: an unclosed quote would
+//! silently turn the rest of the file into one password.
 
 use super::RowError;
 
