@@ -44,7 +44,7 @@ async fn main() {
         let member = Arc::new(Member::start(parts).await.expect("a node starts"));
         network.attach(NodeId(id), &member.answers());
         if id == 1 {
-            member.bootstrap().await.expect("a new cluster");
+            member.create_cluster().await.expect("a new cluster");
         } else {
             assert!(member.join(NodeId(1), Duration::from_secs(10)).await);
         }

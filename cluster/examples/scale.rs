@@ -41,7 +41,7 @@ fn main() {
         .expect("a runtime");
     let leader = start(&of_leader, &network, 1);
     of_leader
-        .block_on(async { leader.bootstrap().await })
+        .block_on(async { leader.create_cluster().await })
         .expect("a new cluster");
     let others: Vec<Arc<Member>> = (2..=NODES)
         .map(|id| start(&of_others, &network, id))

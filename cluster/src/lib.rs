@@ -31,7 +31,9 @@ pub use member::{
 };
 pub use messages::{MessageReceiver, MessageSender};
 pub use owner_node::{CANDIDATES, RESERVED_DOMAIN, is_claim, rendezvous};
-pub use raft::{LogError, MemoryDisk, NodeAddress, StartError, force_new_cluster, last_log};
+pub use raft::{
+    BootstrapError, LogError, MemoryDisk, NodeAddress, StartError, force_new_cluster, last_log,
+};
 pub use settings::{BadSetting, Settings};
 pub use single::SingleNode;
 pub use stall::Stall;

@@ -30,34 +30,18 @@ pub const FIRST: u8 = 1;
 pub const READS: u8 = 3;
 
 /// The input is not valid in the version that it declares.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+#[error("malformed bytes")]
 pub struct Malformed;
-
-impl std::fmt::Display for Malformed {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.write_str("malformed bytes")
-    }
-}
-
-impl std::error::Error for Malformed {}
 
 /// Data has this unsupported, later version: a newer release wrote it, and the node was then
 /// downgraded.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+#[error(
+    "written in cluster version {0}, but this node supports only up to {READS}: start the newer \
+     release here again"
+)]
 pub struct TooNew(pub u8);
-
-impl std::fmt::Display for TooNew {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        let TooNew(version) = self;
-        write!(
-            f,
-            "written in cluster version {version}, but this node supports only up to {READS}: start the newer \
-             release here again"
-        )
-    }
-}
-
-impl std::error::Error for TooNew {}
 
 impl From<Malformed> for std::io::Error {
     fn from(error: Malformed) -> std::io::Error {

@@ -4,7 +4,6 @@
 //! The lock is on the directory itself. On a file system without locks, only the control socket
 //! check applies.
 
-use std::fmt;
 use std::fs::{File, TryLockError};
 use std::path::{Path, PathBuf};
 
@@ -14,7 +13,8 @@ pub struct DataLock {
     _directory: Option<File>,
 }
 
-#[derive(Debug)]
+#[derive(Debug, thiserror::Error)]
+#[error("a server is starting or running in {0}: stop it, or wait until it has started")]
 pub struct InUse(PathBuf);
 
 impl DataLock {
@@ -38,15 +38,3 @@ impl DataLock {
         }
     }
 }
-
-impl fmt::Display for InUse {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(
-            f,
-            "a server is starting or running in {}: stop it, or wait until it has started",
-            self.0.display()
-        )
-    }
-}
-
-impl std::error::Error for InUse {}

@@ -127,7 +127,7 @@ impl StreamCondition {
 }
 
 /// An error that closes a stream.
-#[derive(Debug, Clone, PartialEq)]
+#[derive(Debug, Clone, PartialEq, thiserror::Error)]
 pub struct StreamError {
     /// The defined condition.
     pub condition: StreamCondition,
@@ -296,8 +296,6 @@ impl fmt::Display for StreamError {
         }
     }
 }
-
-impl std::error::Error for StreamError {}
 
 #[cfg(test)]
 mod tests {

@@ -24,11 +24,13 @@ pub struct Pair {
 }
 
 /// The reason why a certificate could not be created.
-#[derive(Debug)]
+#[derive(Debug, thiserror::Error)]
 pub enum MakeError {
     /// The host part of the node name is not a valid DNS name or IP address.
+    #[error("the node name has no host that is valid in a certificate")]
     Name,
     /// The CA's certificate or key could not be parsed, or signing failed.
+    #[error("failed to sign with the cluster CA: {0}")]
     Authority(String),
 }
 
@@ -107,19 +109,6 @@ fn set_validity(parameters: &mut CertificateParams, now: Duration, valid: Durati
     parameters.not_before = epoch + now.saturating_sub(CLOCK_SKEW_ALLOWANCE);
     parameters.not_after = epoch + now + valid;
 }
-
-impl std::fmt::Display for MakeError {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        match self {
-            MakeError::Name => {
-                f.write_str("the node name has no host that is valid in a certificate")
-            }
-            MakeError::Authority(why) => write!(f, "failed to sign with the cluster CA: {why}"),
-        }
-    }
-}
-
-impl std::error::Error for MakeError {}
 
 impl From<rcgen::Error> for MakeError {
     fn from(error: rcgen::Error) -> MakeError {

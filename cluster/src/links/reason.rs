@@ -1,31 +1,40 @@
 //! Reasons why a link cannot be established, as a wire code for the peer and as text for operators.
 
-use std::fmt;
-
 /// The reason why either side refused a connection. The wire codes must never change.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, thiserror::Error)]
 pub enum Reason {
     /// The nodes have different cookies.
+    #[error("the cookies differ")]
     OtherCookie,
     /// The node belongs to another cluster.
+    #[error("the node belongs to another cluster")]
     OtherCluster,
     /// The node's id belongs to a node with a different name.
+    #[error("the node id belongs to a node with a different name")]
     TakenId,
     /// One node writes a cluster version that the other does not support.
+    #[error("the cluster version was raised, and the older node does not support it")]
     NoCommonVersion,
     /// The node was removed from the cluster.
+    #[error("the node was removed from the cluster")]
     Removed,
     /// The node's address is public, and the cookie is the well-known default.
+    #[error("public addresses are not allowed with the default cookie")]
     NotPrivate,
     /// The node sent a malformed handshake message.
+    #[error("malformed handshake message")]
     Malformed,
     /// The node is starting or stopping; retry later.
+    #[error("the node is not ready yet")]
     NotReady,
     /// A different node than the intended one listens at the address.
+    #[error("a different node listens at this address")]
     OtherNode,
     /// One node's certificate is not trusted by the other node's CA.
+    #[error("the certificate is not from the cluster's CA")]
     OtherAuthority,
     /// The node's certificate was issued for another node.
+    #[error("the certificate is for another node")]
     OtherName,
 }
 
@@ -92,76 +101,34 @@ impl Reason {
     }
 }
 
-impl fmt::Display for Reason {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            Reason::OtherCookie => "the cookies differ",
-            Reason::OtherCluster => "the node belongs to another cluster",
-            Reason::TakenId => "the node id belongs to a node with a different name",
-            Reason::NoCommonVersion => {
-                "the cluster version was raised, and the older node does not support it"
-            }
-            Reason::Removed => "the node was removed from the cluster",
-            Reason::NotPrivate => "public addresses are not allowed with the default cookie",
-            Reason::Malformed => "malformed handshake message",
-            Reason::NotReady => "the node is not ready yet",
-            Reason::OtherNode => "a different node listens at this address",
-            Reason::OtherAuthority => "the certificate is not from the cluster's CA",
-            Reason::OtherName => "the certificate is for another node",
-        })
-    }
-}
-
 /// The reason why [`Links::start`](super::Links::start) failed.
-#[derive(Debug)]
+#[derive(Debug, thiserror::Error)]
 pub enum LinksError {
     /// The port is in use, or the address is not local to this machine.
+    #[error("failed to open the cluster port: {0}")]
     Listen(std::io::Error),
     /// The cookie is empty.
+    #[error("the cluster's cookie is empty")]
     NoCookie,
     /// The CA certificate, the node certificate or the key is invalid.
+    #[error("the cluster's certificate cannot be used: {0}")]
     Certificate(String),
     /// The node name is empty or too long, or contains whitespace or control characters.
+    #[error("the node's name must have 1 to 255 printable characters")]
     Name,
 }
 
-impl fmt::Display for LinksError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            LinksError::Listen(error) => write!(f, "failed to open the cluster port: {error}"),
-            LinksError::NoCookie => f.write_str("the cluster's cookie is empty"),
-            LinksError::Certificate(why) => {
-                write!(f, "the cluster's certificate cannot be used: {why}")
-            }
-            LinksError::Name => {
-                f.write_str("the node's name must have 1 to 255 printable characters")
-            }
-        }
-    }
-}
-
-impl std::error::Error for LinksError {}
-
 /// The reason why a connection attempt failed.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ConnectError {
     /// One node rejected the other. Except for [`Reason::NotReady`], retrying will not help until
     /// the cause is fixed.
+    #[error("refused: {0}")]
     Refused(Reason),
     /// The connection failed or timed out, or the peer is not a cluster node.
+    #[error("unreachable: {0}")]
     Unreachable(String),
 }
-
-impl fmt::Display for ConnectError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            ConnectError::Refused(reason) => write!(f, "refused: {reason}"),
-            ConnectError::Unreachable(why) => write!(f, "unreachable: {why}"),
-        }
-    }
-}
-
-impl std::error::Error for ConnectError {}
 
 impl From<std::io::Error> for ConnectError {
     fn from(error: std::io::Error) -> ConnectError {

@@ -26,9 +26,9 @@ use crate::envelope::{LeaderReply, LeaderRequest};
 use crate::raft::{RaftNode, RaftParts};
 use crate::transport::{Answers, Transport};
 use crate::{
-    AccountSessions, Boot, Cluster, ClusterError, Command, Disk, EncodedMessage, Entry, Fut,
-    LostSession, MessageSender, NodeAddress, NodeId, Opened, Presence, Reply, SessionId,
-    SessionTable, Settings, StartError, WillingChange, stall,
+    AccountSessions, Boot, BootstrapError, Cluster, ClusterError, Command, Disk, EncodedMessage,
+    Entry, Fut, LostSession, MessageSender, NodeAddress, NodeId, Opened, Presence, Reply,
+    SessionId, SessionTable, Settings, StartError, WillingChange, stall,
 };
 use log_observer::LogObserver;
 use proposer::{Overflow, PendingCommand, Proposer};
@@ -214,11 +214,21 @@ impl Member {
 
     /// Creates a cluster with this node as its only member, at the newest version it supports. The
     /// caller must ensure that only one node ever does this.
-    pub fn bootstrap(&self) -> Fut<'_, Result<(), String>> {
+    pub fn create_cluster(&self) -> Fut<'_, Result<(), BootstrapError>> {
         Box::pin(async {
             self.inner.raft.bootstrap(self.inner.peer.clone()).await?;
             upgrade::begin(&self.inner).await;
             Ok(())
+        })
+    }
+
+    /// Like [`Member::create_cluster`], but returns the error as text.
+    #[deprecated(note = "use `create_cluster`, which returns a `BootstrapError`")]
+    pub fn bootstrap(&self) -> Fut<'_, Result<(), String>> {
+        Box::pin(async {
+            self.create_cluster()
+                .await
+                .map_err(|error| error.to_string())
         })
     }
 

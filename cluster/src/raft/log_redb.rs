@@ -29,7 +29,8 @@ const JOBS_MAX: usize = 1024;
 const TAIL_MAX_BYTES: usize = 16 * 1024 * 1024;
 
 /// A failure to open the Raft log.
-#[derive(Debug)]
+#[derive(Debug, thiserror::Error)]
+#[error("failed to open the Raft log {path}: {reason}")]
 pub struct LogError {
     /// The file or directory that could not be opened.
     pub path: PathBuf,
@@ -443,16 +444,3 @@ fn write(database: &Database, jobs: &[Job], committed: Option<LogId>) -> Result<
 fn closed() -> io::Error {
     io::Error::other("the log is closed")
 }
-
-impl std::fmt::Display for LogError {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(
-            f,
-            "failed to open the Raft log {}: {}",
-            self.path.display(),
-            self.reason
-        )
-    }
-}
-
-impl std::error::Error for LogError {}

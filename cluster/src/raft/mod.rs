@@ -24,8 +24,8 @@ use openraft::rt::deterministic_rng::DeterministicRng;
 pub use force_new_cluster::force_new_cluster;
 pub use log_redb::{LogError, RedbLog};
 pub(crate) use machine::ApplyObserver;
+pub use node::{BootstrapError, StartError, last_log};
 pub(crate) use node::{ProposeError, RaftNode, RaftParts, RaftStatus};
-pub use node::{StartError, last_log};
 pub use snapshots::MemoryDisk;
 
 /// A node's name and network address.

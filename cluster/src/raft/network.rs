@@ -58,11 +58,14 @@ impl RaftNetworkFactory<Types> for RaftNetwork {
 }
 
 /// The reason why an RPC got no usable response.
-#[derive(Debug)]
+#[derive(Debug, thiserror::Error)]
 enum LinkError {
+    #[error("{0}")]
     Transport(TransportError),
+    #[error("malformed response")]
     Malformed,
     /// The peer responded with a failure, or with the wrong type of response.
+    #[error("the peer failed to handle the request")]
     Failed,
 }
 
@@ -189,18 +192,6 @@ impl RaftNetworkV2<Types> for RaftConnection {
         Some(Backoff::new(std::iter::repeat(Duration::from_millis(200))))
     }
 }
-
-impl std::fmt::Display for LinkError {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        match self {
-            LinkError::Transport(error) => write!(f, "{error}"),
-            LinkError::Malformed => f.write_str("malformed response"),
-            LinkError::Failed => f.write_str("the peer failed to handle the request"),
-        }
-    }
-}
-
-impl std::error::Error for LinkError {}
 
 impl From<LinkError> for RPCError<Types> {
     fn from(error: LinkError) -> RPCError<Types> {

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use openraft::errors::{ClientWriteError, RaftError};
+use openraft::errors::{ClientWriteError, InitializeError, RaftError};
 use openraft::storage::RaftLogStorage;
 use openraft::{ChangeMembers, Config, SnapshotPolicy};
 use parking_lot::Mutex;
@@ -27,16 +27,32 @@ use crate::{BadSetting, Disk, NodeId, SessionTable, Settings, envelope};
 pub(super) type Raft = openraft::Raft<Types, Machine>;
 type WriteError = RaftError<Types, ClientWriteError<Types>>;
 
+/// The reason why a cluster could not be created. The Raft library's errors are boxed, so that its
+/// types are not part of this crate's interface.
+#[derive(Debug, thiserror::Error)]
+pub enum BootstrapError {
+    /// The node already has a Raft log or has voted.
+    #[error(transparent)]
+    AlreadyInitialized(Box<dyn std::error::Error + Send + Sync>),
+    /// Raft has stopped, or failed to write its log.
+    #[error(transparent)]
+    Raft(Box<dyn std::error::Error + Send + Sync>),
+}
+
 /// The reason why a node failed to start.
-#[derive(Debug)]
+#[derive(Debug, thiserror::Error)]
 pub enum StartError {
     /// A setting is out of range.
+    #[error("cluster: {}", (.0).0)]
     Setting(BadSetting),
     /// The log could not be opened. The error names the file.
+    #[error("{0}")]
     Log(LogError),
     /// The snapshot could not be read, or written by `force_new_cluster`. The error names the file.
+    #[error("failed to read or write the Raft snapshot: {0}")]
     Snapshot(io::Error),
     /// Raft failed to initialize.
+    #[error("failed to start Raft: {0}")]
     Raft(String),
 }
 
@@ -146,12 +162,17 @@ impl RaftNode {
     }
 
     /// Initializes a cluster with this node as its only member. Call at most once per cluster.
-    pub async fn bootstrap(&self, peer: NodeAddress) -> Result<(), String> {
+    pub async fn bootstrap(&self, peer: NodeAddress) -> Result<(), BootstrapError> {
         let members = BTreeMap::from([(*self.raft.node_id(), peer)]);
         self.raft
             .initialize(members)
             .await
-            .map_err(|error| error.to_string())
+            .map_err(|error| match error {
+                RaftError::APIError(InitializeError::NotAllowed(_)) => {
+                    BootstrapError::AlreadyInitialized(error.into())
+                }
+                _ => BootstrapError::Raft(error.into()),
+            })
     }
 
     pub async fn is_initialized(&self) -> bool {
@@ -358,18 +379,3 @@ fn tokio_instant(at: &openraft::alias::SerdeInstantOf<Types>) -> Instant {
     use openraft::Instant as _;
     Instant::now() - at.elapsed()
 }
-
-impl std::fmt::Display for StartError {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        match self {
-            StartError::Setting(BadSetting(words)) => write!(f, "cluster: {words}"),
-            StartError::Log(error) => write!(f, "{error}"),
-            StartError::Snapshot(error) => {
-                write!(f, "failed to read or write the Raft snapshot: {error}")
-            }
-            StartError::Raft(error) => write!(f, "failed to start Raft: {error}"),
-        }
-    }
-}
-
-impl std::error::Error for StartError {}

@@ -30,13 +30,16 @@ const BLOCK_BYTES: usize = 64 * 1024;
 const BLOCK_MAX_BYTES: usize = 16 * 1024 * 1024;
 
 /// The reason why a snapshot of the session table could not be restored.
-#[derive(Debug)]
+#[derive(Debug, thiserror::Error)]
 pub enum SnapshotError {
     /// Reading the snapshot failed.
+    #[error("{0}")]
     Io(io::Error),
     /// The data is not a snapshot, or is corrupt.
+    #[error("the session snapshot is invalid or corrupt")]
     Damaged,
     /// The snapshot was written in a version that this release does not support.
+    #[error("{0}")]
     TooNew(TooNew),
 }
 
@@ -328,18 +331,6 @@ fn read_account(reader: &mut Reader) -> Result<Vec<Entry>, Malformed> {
     }
     Ok(entries)
 }
-
-impl std::fmt::Display for SnapshotError {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        match self {
-            SnapshotError::Io(error) => write!(f, "{error}"),
-            SnapshotError::Damaged => f.write_str("the session snapshot is invalid or corrupt"),
-            SnapshotError::TooNew(too_new) => write!(f, "{too_new}"),
-        }
-    }
-}
-
-impl std::error::Error for SnapshotError {}
 
 impl From<io::Error> for SnapshotError {
     fn from(error: io::Error) -> SnapshotError {

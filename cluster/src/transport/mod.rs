@@ -17,11 +17,13 @@ pub use memory_messages::MemoryMessageSender;
 use crate::{Fut, NodeAddress, NodeId};
 
 /// The reason why a request got no response.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum TransportError {
     /// No response arrived in time. The peer may or may not have executed the request.
+    #[error("request timed out")]
     TimedOut,
     /// The request was not sent, because there is no link to the peer.
+    #[error("no link")]
     Unreachable,
 }
 
@@ -48,14 +50,3 @@ pub trait Answers: Send + Sync + 'static {
     /// Handles a request from the node `from`, and returns the response.
     fn answer(self: Arc<Self>, from: NodeId, request: Bytes) -> Fut<'static, Bytes>;
 }
-
-impl std::fmt::Display for TransportError {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.write_str(match self {
-            TransportError::TimedOut => "request timed out",
-            TransportError::Unreachable => "no link",
-        })
-    }
-}
-
-impl std::error::Error for TransportError {}

@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use cluster::{Cluster, ClusterError, NodeId, Presence, Role, Settings};
+use cluster::{BootstrapError, Cluster, ClusterError, NodeId, Presence, Role, Settings};
 use futures_util::FutureExt;
 use tokio::time::sleep;
 
@@ -21,6 +21,22 @@ fn are_members(sim: &Sim, ids: &[u32], voters: usize) -> bool {
             && votes == voters
             && nodes.iter().all(|n| n.is_up)
     })
+}
+
+#[test]
+fn cluster_cannot_be_created_twice() {
+    for_seeds(1, 1, |sim| async move {
+        let member = sim.member(1);
+        let error = member.create_cluster().await.unwrap_err();
+        assert!(
+            matches!(error, BootstrapError::AlreadyInitialized(_)),
+            "{error}"
+        );
+        #[expect(deprecated, reason = "the former interface must keep working")]
+        let again: Result<(), String> = member.bootstrap().await;
+        assert!(again.is_err());
+        sim
+    });
 }
 
 #[test]

@@ -216,7 +216,7 @@ impl Sim {
         for id in 1..=count {
             self.start(id).await;
         }
-        self.member(1).bootstrap().await.unwrap();
+        self.member(1).create_cluster().await.unwrap();
         for id in 2..=count {
             assert!(
                 self.member(id)

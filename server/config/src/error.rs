@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 /// All errors of a configuration: those of the file in line order, then those of environment
 /// variables.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub struct ConfigErrors(pub Vec<ConfigError>);
 
 impl ConfigErrors {
@@ -25,8 +25,6 @@ impl ConfigErrors {
     }
 }
 
-impl std::error::Error for ConfigErrors {}
-
 impl fmt::Display for ConfigErrors {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         for (index, problem) in self.0.iter().enumerate() {
@@ -40,7 +38,7 @@ impl fmt::Display for ConfigErrors {
 }
 
 /// A configuration error with its location.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub struct ConfigError {
     /// The source location of the value.
     pub origin: Origin,
@@ -82,9 +80,10 @@ pub enum Origin {
 }
 
 /// The kind of a configuration error.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ConfigErrorKind {
     /// The configuration file, or the file that a variable names, cannot be read.
+    #[error("cannot read {file}: {reason}")]
     Unreadable {
         /// The path of the file.
         file: String,
@@ -92,26 +91,31 @@ pub enum ConfigErrorKind {
         reason: String,
     },
     /// The text is not valid TOML.
+    #[error("not TOML: {reason}")]
     Syntax {
         /// The parser's message.
         reason: String,
     },
     /// The key does not exist.
+    #[error("unknown key; the nearest known key is {nearest}")]
     UnknownKey {
         /// The most similar known key.
         nearest: String,
     },
     /// The setting selects a backend that this binary was built without.
+    #[error("this binary was built without it; build with `--features {feature}`")]
     NotCompiled {
         /// The Cargo feature that provides the backend.
         feature: &'static str,
     },
     /// An optional key is unset, but another setting requires it.
+    #[error("is needed for {by}")]
     RequiredBy {
         /// The setting that requires the key.
         by: &'static str,
     },
     /// The value has the wrong type.
+    #[error("must be {wanted}, not {found}")]
     WrongType {
         /// A description of the expected type.
         wanted: String,
@@ -119,11 +123,13 @@ pub enum ConfigErrorKind {
         found: &'static str,
     },
     /// The value has the right type, but is invalid.
+    #[error("must be {wanted}")]
     Malformed {
         /// A description of the valid values.
         wanted: &'static str,
     },
     /// A number is out of range.
+    #[error("must be from {min} to {max}, not {found}")]
     OutOfRange {
         /// The value as written.
         found: String,
@@ -133,6 +139,9 @@ pub enum ConfigErrorKind {
         max: u64,
     },
     /// A string is not one of the allowed values.
+    #[error(
+        "\"{found}\" is not one of \"{}\"; the nearest is \"{nearest}\"", .words.join("\", \"")
+    )]
     UnknownWord {
         /// The value as written.
         found: String,
@@ -142,10 +151,13 @@ pub enum ConfigErrorKind {
         nearest: &'static str,
     },
     /// A required key of a table is missing.
+    #[error("is required but not set")]
     Missing,
     /// A list or string must not be empty.
+    #[error("must not be empty")]
     Empty,
     /// A value that must be unique occurs twice.
+    #[error("\"{what}\" is given twice, first at {first}")]
     Duplicate {
         /// The duplicate value.
         what: String,
@@ -153,6 +165,7 @@ pub enum ConfigErrorKind {
         first: String,
     },
     /// Two listeners use the same port.
+    #[error("port {port} is given twice, first at {first}")]
     DuplicatePort {
         /// The port.
         port: u16,
@@ -160,6 +173,7 @@ pub enum ConfigErrorKind {
         first: String,
     },
     /// A domain is not in `general.hosts`.
+    #[error("\"{host}\" is not one of general.hosts; the nearest is \"{nearest}\"")]
     UnknownHost {
         /// The domain as written.
         host: String,
@@ -167,6 +181,7 @@ pub enum ConfigErrorKind {
         nearest: String,
     },
     /// A limit is lower than another limit that it must accommodate.
+    #[error("must not be less than {other}, which is {value}")]
     LessThan {
         /// The key of the other limit.
         other: &'static str,
@@ -174,6 +189,7 @@ pub enum ConfigErrorKind {
         value: u64,
     },
     /// A number exceeds another limit.
+    #[error("must not be more than {other}, which is {value}")]
     MoreThan {
         /// A description of the other limit.
         other: &'static str,
@@ -181,91 +197,24 @@ pub enum ConfigErrorKind {
         value: u64,
     },
     /// An index is past the end of a list.
+    #[error("the list has {entries} entries, counted from 0")]
     NoSuchEntry {
         /// The length of the list.
         entries: usize,
     },
     /// A variable and its `_FILE` form are both set.
+    #[error("{other} is set too; set only one of them")]
     BothForms {
         /// The name of the variable without `_FILE`.
         other: String,
     },
     /// A service that is not local has a default or well-known password.
+    #[error(
+        "has a well-known password for a service that is not local: change the password; \
+         general.environment = \"development\" allows it"
+    )]
     WellKnownPassword,
     /// The variable's text is not UTF-8.
+    #[error("is not UTF-8")]
     NotUnicode,
-}
-
-impl fmt::Display for ConfigErrorKind {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            ConfigErrorKind::Unreadable { file, reason } => {
-                write!(f, "cannot read {file}: {reason}")
-            }
-            ConfigErrorKind::Syntax { reason } => write!(f, "not TOML: {reason}"),
-            ConfigErrorKind::UnknownKey { nearest } => {
-                write!(f, "unknown key; the nearest known key is {nearest}")
-            }
-            ConfigErrorKind::NotCompiled { feature } => {
-                write!(
-                    f,
-                    "this binary was built without it; build with `--features {feature}`"
-                )
-            }
-            ConfigErrorKind::RequiredBy { by } => write!(f, "is needed for {by}"),
-            ConfigErrorKind::WrongType { wanted, found } => {
-                write!(f, "must be {wanted}, not {found}")
-            }
-            ConfigErrorKind::Malformed { wanted } => write!(f, "must be {wanted}"),
-            ConfigErrorKind::OutOfRange {
-                found,
-                min: least,
-                max: most,
-            } => {
-                write!(f, "must be from {least} to {most}, not {found}")
-            }
-            ConfigErrorKind::UnknownWord {
-                found,
-                words,
-                nearest,
-            } => {
-                write!(
-                    f,
-                    "\"{found}\" is not one of \"{}\"; the nearest is \"{nearest}\"",
-                    words.join("\", \"")
-                )
-            }
-            ConfigErrorKind::Missing => f.write_str("is required but not set"),
-            ConfigErrorKind::Empty => f.write_str("must not be empty"),
-            ConfigErrorKind::Duplicate { what, first } => {
-                write!(f, "\"{what}\" is given twice, first at {first}")
-            }
-            ConfigErrorKind::DuplicatePort { port, first } => {
-                write!(f, "port {port} is given twice, first at {first}")
-            }
-            ConfigErrorKind::UnknownHost { host, nearest } => {
-                write!(
-                    f,
-                    "\"{host}\" is not one of general.hosts; the nearest is \"{nearest}\""
-                )
-            }
-            ConfigErrorKind::LessThan { other, value } => {
-                write!(f, "must not be less than {other}, which is {value}")
-            }
-            ConfigErrorKind::MoreThan { other, value } => {
-                write!(f, "must not be more than {other}, which is {value}")
-            }
-            ConfigErrorKind::NoSuchEntry { entries } => {
-                write!(f, "the list has {entries} entries, counted from 0")
-            }
-            ConfigErrorKind::BothForms { other } => {
-                write!(f, "{other} is set too; set only one of them")
-            }
-            ConfigErrorKind::WellKnownPassword => f.write_str(
-                "has a well-known password for a service that is not local: change the password; \
-                 general.environment = \"development\" allows it",
-            ),
-            ConfigErrorKind::NotUnicode => f.write_str("is not UTF-8"),
-        }
-    }
 }

@@ -1,7 +1,7 @@
 //! Checks that the files named in the configuration are readable.
 
+use std::io;
 use std::path::{Path, PathBuf};
-use std::{fmt, io};
 
 use rustix::fs::{Access, access};
 
@@ -18,7 +18,8 @@ const CREATED: [&str; 4] = [
 ];
 
 /// A configured file that this process cannot read.
-#[derive(Debug)]
+#[derive(Debug, thiserror::Error)]
+#[error("{key}: cannot read {path}: {error}")]
 pub struct UnreadableFile {
     key: String,
     path: PathBuf,
@@ -64,17 +65,5 @@ fn check(path: &Path, may_be_directory: bool) -> io::Result<()> {
         Err(io::ErrorKind::IsADirectory.into())
     } else {
         Ok(())
-    }
-}
-
-impl fmt::Display for UnreadableFile {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(
-            f,
-            "{}: cannot read {}: {}",
-            self.key,
-            self.path.display(),
-            self.error
-        )
     }
 }

@@ -28,10 +28,10 @@ pub fn run(
     out: &mut impl Write,
 ) -> Result<ExitCode, Failure> {
     let report = match request_report(socket) {
-        Err(Failure::NoServer { error, .. }) if is_absent(&error) => {
-            doctor::check_offline(place)
-                .map_err(|why| Failure::Refused(Refusal::new(Code::Unavailable, why)))?
-        }
+        Err(Failure::NoServer { error, .. }) if is_absent(&error) => doctor::check_offline(place)
+            .map_err(|error| {
+            Failure::Refused(Refusal::new(Code::Unavailable, error.to_string()))
+        })?,
         asked => asked?,
     };
     if as_json {

@@ -21,7 +21,6 @@ use crate::admin::socket::ControlSocket;
 use crate::admin::{self, Admin};
 use crate::banner;
 use crate::data_lock::DataLock;
-use crate::membership::OpenError;
 use crate::node::{Node, StartError};
 
 /// An XMPP server that saves every message before delivering it. Without arguments, it serves
@@ -117,7 +116,7 @@ pub fn main() -> ExitCode {
         Err(error) => {
             eprintln!("meerkat: {}", permissions::explain(&error, denied));
             match error.downcast_ref::<StartError>() {
-                Some(StartError::Cluster(OpenError::Refused(_))) => REFUSED.into(),
+                Some(StartError::Cluster(error)) if error.is_refusal() => REFUSED.into(),
                 _ => ExitCode::FAILURE,
             }
         }

@@ -15,20 +15,16 @@ const CHECK: &str = "cluster";
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
 
 pub async fn examine(config: &Config, data_dir: &Path) -> Vec<Finding> {
-    let plan =
-        membership::read_environment(&meerkat_config::environment(), data_dir).and_then(|around| {
-            membership::plan(&around, &config.cluster).map_err(|error| error.to_string())
-        });
     let Plan {
         name,
         cluster: part,
         ..
-    } = match plan {
+    } = match membership::read_plan(&config.cluster, data_dir) {
         Ok(plan) => plan,
-        Err(why) => {
+        Err(error) => {
             return vec![Finding::failed(
                 CHECK,
-                why,
+                error.to_string(),
                 "correct this setting: the server cannot start with it",
             )];
         }

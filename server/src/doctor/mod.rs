@@ -80,14 +80,14 @@ pub async fn check_running_server(
     Report::new(findings)
 }
 
-/// Runs the checks in `meerkatctl`, when no server is running.
-pub fn check_offline(place: &ConfigArgs) -> Result<Report, String> {
+/// Runs the checks in `meerkatctl`, when no server is running. Fails only if the async runtime
+/// cannot be started.
+pub fn check_offline(place: &ConfigArgs) -> std::io::Result<Report> {
     // Install the process-wide default TLS provider.
     let _ = rustls::crypto::aws_lc_rs::default_provider().install_default();
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_all()
-        .build();
-    let runtime = runtime.map_err(|error| error.to_string())?;
+        .build()?;
     let (config, mut findings) = settings::of_file(place);
     if let Some(config) = config {
         let data_dir: PathBuf = place.data_dir(&config);

@@ -41,7 +41,7 @@ pub async fn examine(config: &Config, listening: &Listening) -> Vec<Finding> {
     }
     let trust = match TrustStore::new(config.s2s.ca.as_deref()) {
         Ok(trust) => trust,
-        Err(why) => return vec![Finding::failed("s2s", why, "correct s2s.ca")],
+        Err(error) => return vec![Finding::failed("s2s", error.to_string(), "correct s2s.ca")],
     };
     for ((address, tls), settings) in listening.s2s.iter().zip(config.listen.s2s.iter()) {
         let check = format!("s2s {address}");

@@ -7,15 +7,22 @@ use meerkat_base::text_encoding;
 use meerkat_config::NodeName;
 
 use super::cluster_directory::ClusterDirectory;
+use super::error::{CookieFileError, OpenError};
 use super::hosts_file;
-use super::plan::{HostEnvironment, VARIABLES};
+use super::plan::{HostEnvironment, Plan, VARIABLES, plan};
+
+/// Decides how this node starts, from the configuration and this machine's variables and files.
+pub fn read_plan(config: &meerkat_config::Cluster, data_dir: &Path) -> Result<Plan, OpenError> {
+    let environment = read_environment(&meerkat_config::environment(), data_dir)?;
+    Ok(plan(&environment, config)?)
+}
 
 /// Reads the cluster settings from this machine's variables and files. `CLUSTER_COOKIE_FILE` is the
 /// path of a file that contains the cookie.
-pub fn read_environment(
+fn read_environment(
     environment: &[(OsString, OsString)],
     data_dir: &Path,
-) -> Result<HostEnvironment, String> {
+) -> Result<HostEnvironment, CookieFileError> {
     read_environment_with(
         environment,
         ClusterDirectory::of(data_dir).join_target().ok().flatten(),
@@ -27,7 +34,7 @@ pub fn read_environment(
 pub(super) fn read_environment_with(
     environment: &[(OsString, OsString)],
     with: Option<NodeName>,
-) -> Result<HostEnvironment, String> {
+) -> Result<HostEnvironment, CookieFileError> {
     let text = |name: &str| {
         let found = environment
             .iter()
@@ -43,7 +50,7 @@ pub(super) fn read_environment_with(
         .collect();
     if let Some(file) = text("CLUSTER_COOKIE_FILE") {
         let cookie = text_encoding::read_value(Path::new(&file))
-            .map_err(|error| format!("CLUSTER_COOKIE_FILE: failed to read {file}: {error}"))?;
+            .map_err(|source| CookieFileError { file, source })?;
         variables.push(("CLUSTER_COOKIE".to_owned(), cookie));
     }
     // The container's variables override an earlier `cluster join`.

@@ -21,7 +21,7 @@ use meerkat_storage::{ClusterRow, NodeRow, NodeState, Store, StoreError};
 use super::cluster_directory::{ClusterDirectory, JoinState, NodeFile};
 use super::opening::{accepts_connections, random_identity};
 use super::plan::Role;
-use super::{ActionError, ClusterMode, ClusterNode, JoinProgress, Membership, OpenError, Plan};
+use super::{ActionError, ClusterNode, Membership, OpenError, Plan};
 
 /// Time for a removed node to notice its removal. Nodes poll the database every few seconds.
 const REMOVAL_NOTICE_DELAY: Duration = Duration::from_secs(10);
@@ -34,36 +34,19 @@ impl Membership {
     /// Records that this node must re-create the cluster, which it does at its next start. `led` is
     /// the name of a node that is in contact with a leader, if there is one.
     pub async fn force_new_cluster(&self, force: bool, led: Option<&str>) -> Done {
-        let inner = match &self.kind {
-            ClusterMode::In(inner) => inner,
-            ClusterMode::Alone => {
-                return Err(ActionError::Refused(format!(
-                    "{} is a single node, not a member of a cluster",
-                    self.name
-                )));
-            }
-            ClusterMode::Out(out) => return Err(ActionError::Refused(out.why.clone())),
-        };
-        if let JoinProgress::Out(why) | JoinProgress::Refused(why) | JoinProgress::Dead(why) =
-            &*inner.progress.borrow()
-        {
-            return Err(ActionError::Refused(why.clone()));
-        }
+        let inner = self.inner()?;
         let status = inner.member.status();
         let leads = status
             .leader
             .map(|leader| super::status_report::name_of(&status, leader));
         if status.has_quorum {
             let leader = leads.unwrap_or_default();
-            return Err(ActionError::Refused(format!(
-                "the cluster has quorum and {leader} is its leader, so it need not be re-created; `meerkatctl cluster \
-                 remove` removes nodes that will not come back"
-            )));
+            return Err(ActionError::HasQuorum { leader });
         }
         if let Some(led) = led {
-            return Err(ActionError::Refused(format!(
-                "{led} is in contact with a leader: the cluster is running, and this node is partitioned from it"
-            )));
+            return Err(ActionError::Partitioned {
+                witness: led.to_owned(),
+            });
         }
         if inner.has_log().await {
             record_forced_cluster(&inner.directory, self.name.as_str(), &*inner.store, force)
@@ -139,13 +122,10 @@ impl ClusterNode {
     /// Re-creates the cluster at an operator's request, although the database lists members that
     /// will not return.
     async fn force_replace_cluster(&self, force: bool) -> Result<(), ActionError> {
-        let unavailable = |error: StoreError| ActionError::Unavailable(error.to_string());
-        let Some(cluster) = self.store.cluster().await.map_err(unavailable)? else {
-            return Err(ActionError::Refused(
-                "there is no cluster yet: the primary node creates it".to_owned(),
-            ));
+        let Some(cluster) = self.store.cluster().await? else {
+            return Err(ActionError::NoCluster);
         };
-        let rows = self.store.nodes().await.map_err(unavailable)?;
+        let rows = self.store.nodes().await?;
         let is_other = |row: &&NodeRow| row.id != self.id.0 && row.state == NodeState::Member;
         let others: Vec<&NodeRow> = rows.iter().filter(is_other).collect();
         for other in &others {
@@ -154,26 +134,16 @@ impl ClusterNode {
                 Err(error) => matches!(error, ConnectError::Refused(_)),
             };
             if is_there {
-                return Err(ActionError::Refused(format!(
-                    "{} is responding and still has its disk: re-create the cluster on that node instead",
-                    other.name
-                )));
+                return Err(ActionError::OtherHasDisk(other.name.clone()));
             }
         }
         if !force {
             return Err(would_remove(self.name.as_str(), &self.directory, &others));
         }
-        if self
-            .replace_cluster_identity(&cluster.identity)
-            .await
-            .map_err(unavailable)?
-        {
+        if self.replace_cluster_identity(&cluster.identity).await? {
             Ok(())
         } else {
-            Err(ActionError::Refused(
-                "another node has already re-created the cluster: this node will join it"
-                    .to_owned(),
-            ))
+            Err(ActionError::AlreadyRecreated)
         }
     }
 
@@ -199,31 +169,23 @@ pub async fn force_new_cluster(
 ) -> Done {
     let name = &plan.name;
     let Some(part) = &plan.cluster else {
-        return Err(ActionError::Refused(format!(
-            "{name} is a single node, not a member of a cluster"
-        )));
+        return Err(ActionError::SingleNode(name.clone()));
     };
     let place = ClusterDirectory::of(data_dir);
-    let others = store
-        .nodes()
-        .await
-        .map_err(|error| ActionError::Unavailable(error.to_string()))?;
+    let others = store.nodes().await?;
     for other in others
         .iter()
         .filter(|row| row.state == NodeState::Member && row.name != name.as_str())
     {
         if accepts_connections(&other.address).await {
-            return Err(ActionError::Refused(format!(
-                "{} is responding at {}, and a stopped server cannot check whether it has a leader: start this server and run the command \
-                 again, or stop that node",
-                other.name, other.address
-            )));
+            return Err(ActionError::OtherResponds {
+                name: other.name.clone(),
+                address: other.address.clone(),
+            });
         }
     }
     record_forced_cluster(&place, name.as_str(), store, force).await?;
-    finish_forced_cluster(&place, &part.address, store)
-        .await
-        .map_err(|error| ActionError::Unavailable(error.to_string()))?;
+    finish_forced_cluster(&place, &part.address, store).await?;
     Ok(format!(
         "{name} has re-created the cluster as its only member: start it, then let the other nodes join"
     ))
@@ -236,41 +198,28 @@ async fn record_forced_cluster(
     store: &dyn Store,
     force: bool,
 ) -> Result<(), ActionError> {
-    let unavailable = |error: String| ActionError::Unavailable(error);
-    let failed =
-        |error: std::io::Error| unavailable(format!("{}: {error}", place.path().display()));
+    let failed = |error| ActionError::directory(place, error);
     let marker = place.read().map_err(failed)?;
     let marker = marker.filter(|marker| marker.state == JoinState::Member && marker.name == name);
     let Some(marker) = marker.filter(|marker| place.log(marker.id).join("raft.redb").exists())
     else {
-        return Err(ActionError::Refused(format!(
-            "{} has no Raft log of {name}: re-create the cluster on a node that still has its disk; if there is none, start this \
-             server and run the command again",
-            place.path().display()
-        )));
+        return Err(ActionError::NoLog {
+            name: name.to_owned(),
+            directory: place.path().into(),
+        });
     };
-    let cluster = store
-        .cluster()
-        .await
-        .map_err(|error| unavailable(error.to_string()))?;
+    let cluster = store.cluster().await?;
     if cluster.is_none_or(|row| row.identity != marker.identity) {
-        return Err(ActionError::Refused(format!(
-            "the database belongs to a different cluster than {}, perhaps one that another node has re-created: to join it, run `meerkatctl cluster \
-             join` on the running server, or start the server without that directory",
-            place.path().display()
-        )));
+        return Err(ActionError::OtherDatabase {
+            directory: place.path().into(),
+        });
     }
-    let rows = store
-        .nodes()
-        .await
-        .map_err(|error| unavailable(error.to_string()))?;
+    let rows = store.nodes().await?;
     if rows
         .iter()
         .any(|row| row.id == marker.id && row.state == NodeState::Removed)
     {
-        return Err(ActionError::Refused(format!(
-            "{name} was removed from the cluster"
-        )));
+        return Err(ActionError::Removed(name.to_owned()));
     }
     if !force {
         let is_other = |row: &&NodeRow| row.id != marker.id && row.state == NodeState::Member;
@@ -287,18 +236,11 @@ async fn record_forced_cluster(
 
 /// Returns the warning that is shown without `--force`.
 fn would_remove(name: &str, place: &ClusterDirectory, others: &[&NodeRow]) -> ActionError {
-    let names: Vec<&str> = others.iter().map(|row| row.name.as_str()).collect();
-    ActionError::Refused(format!(
-        "{name} would become the only node of the cluster, and these nodes would be removed permanently and must rejoin with empty \
-         disks ({}): {}; accounts and messages remain in the database, but sessions are closed; only if their disks are \
-         lost, run the command again with --force",
-        place.path().display(),
-        if names.is_empty() {
-            "none".to_owned()
-        } else {
-            names.join(", ")
-        }
-    ))
+    ActionError::NeedsForce {
+        name: name.to_owned(),
+        directory: place.path().into(),
+        others: others.iter().map(|row| row.name.clone()).collect(),
+    }
 }
 
 /// Completes a recorded re-creation of the cluster, if there is one. Must be called before the Raft
@@ -308,7 +250,7 @@ pub(super) async fn finish_forced_cluster(
     address: &str,
     store: &dyn Store,
 ) -> Result<(), OpenError> {
-    let failed = |error: std::io::Error| OpenError::place(place, &error);
+    let failed = |error| OpenError::directory(place, error);
     let Some(identity) = place.forced_cluster().map_err(failed)? else {
         return Ok(());
     };
@@ -328,14 +270,11 @@ pub(super) async fn finish_forced_cluster(
             name: marker.name.clone(),
             address: address.to_owned(),
         };
-        let begun = cluster::force_new_cluster(disk, id, peer).await;
-        if !begun.map_err(|error| OpenError::Cluster(error.to_string()))? {
-            let log = place.log(marker.id);
-            return Err(OpenError::Cluster(format!(
-                "{} has no data to re-create the cluster from: remove {}, and join as a new node",
-                log.display(),
-                place.path().display()
-            )));
+        if !cluster::force_new_cluster(disk, id, peer).await? {
+            return Err(OpenError::EmptyLog {
+                log: place.log(marker.id),
+                directory: place.path().into(),
+            });
         }
         place
             .write(&NodeFile {

@@ -160,7 +160,7 @@ async fn bootstrap(inner: &ClusterNode, identity: &str) -> Result<JoinAttempt, S
     inner.first_term.get_or_init(|| inner.member.status().term);
     let member = inner.member.clone();
     let begun = inner.thread.run(async move {
-        let is_begun = member.is_in_cluster().await || member.bootstrap().await.is_ok();
+        let is_begun = member.is_in_cluster().await || member.create_cluster().await.is_ok();
         is_begun && member.is_up_within(JOIN_TIMEOUT).await
     });
     if begun.await != Some(true) {

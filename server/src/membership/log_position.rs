@@ -85,9 +85,7 @@ pub async fn has_whole_log(
     let Some(recorded) = recorded else {
         return Ok(true);
     };
-    let last = cluster::last_log(folder)
-        .await
-        .map_err(|error| OpenError::Cluster(error.to_string()))?;
+    let last = cluster::last_log(folder).await?;
     if last < recorded {
         tracing::warn!(
             id,

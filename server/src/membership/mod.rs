@@ -14,6 +14,7 @@
 mod cluster_directory;
 mod environment;
 mod erlang;
+mod error;
 mod force_new_cluster;
 mod hosts_file;
 mod joining;
@@ -34,20 +35,20 @@ use std::sync::{Arc, OnceLock};
 use cluster::links::Links;
 use cluster::{Cluster, Member, NodeId};
 use meerkat_config::NodeName;
-use meerkat_storage::{Store, StoreError};
+use meerkat_storage::Store;
 use meerkat_telemetry::health::Condition;
 use parking_lot::Mutex;
 use tokio::sync::watch;
 
 pub(crate) use cluster_directory::ClusterDirectory;
 use cluster_directory::NodeFile;
-pub use environment::read_environment;
+pub use environment::read_plan;
 pub use erlang::running_db_nodes;
+pub use error::{ActionError, ActionErrorKind, OpenError};
 pub use force_new_cluster::force_new_cluster;
 pub use hosts_file::lookup;
 pub use opening::MembershipParts;
-pub use operator_actions::ActionError;
-pub use plan::{ClusterPlan, Credentials, PeerNode, Plan, Role, plan};
+pub use plan::{ClusterPlan, Credentials, PeerNode, Plan, Role};
 use raft_thread::RaftThread;
 pub use status_report::{ClusterReport, MemberReport, NodeReport, SessionReport};
 
@@ -123,17 +124,6 @@ impl JoinProgress {
                 | JoinProgress::Stopped
         )
     }
-}
-
-/// An error that prevents a node from starting.
-#[derive(Debug)]
-pub enum OpenError {
-    /// The node cannot be a member of this cluster, and a restart will not change that.
-    Refused(String),
-    /// The node's identity could not be read from the database.
-    Store(StoreError),
-    /// The cluster port, Raft log, files or settings are unusable.
-    Cluster(String),
 }
 
 impl Membership {
@@ -234,29 +224,3 @@ fn print_startup_line(line: &str) {
     // Keep running even if standard output is closed.
     let _ = writeln!(std::io::stdout(), "{line}");
 }
-
-impl From<StoreError> for OpenError {
-    fn from(error: StoreError) -> OpenError {
-        OpenError::Store(error)
-    }
-}
-
-impl OpenError {
-    fn place(place: &ClusterDirectory, error: &std::io::Error) -> OpenError {
-        OpenError::Cluster(format!(
-            "failed to access {}: {error}",
-            place.path().display()
-        ))
-    }
-}
-
-impl std::fmt::Display for OpenError {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        match self {
-            OpenError::Refused(why) | OpenError::Cluster(why) => f.write_str(why),
-            OpenError::Store(error) => error.fmt(f),
-        }
-    }
-}
-
-impl std::error::Error for OpenError {}

@@ -20,6 +20,7 @@ use tokio::runtime::Handle;
 use tokio::sync::watch;
 
 use super::cluster_directory::{ClusterDirectory, JoinState, NodeFile};
+use super::error::UnsharedStore;
 use super::node_identity::{NodeIdentity, decide_identity};
 use super::plan::{ClusterPlan, Credentials, Plan, Role};
 use super::raft_thread::RaftThread;
@@ -51,7 +52,9 @@ impl Membership {
         let part = opening.plan.cluster.clone();
         let place = ClusterDirectory::of(opening.data_dir);
         let opened = Membership::open_planned(opening).await;
-        if let (Err(OpenError::Refused(_)), Some(part)) = (&opened, part) {
+        if let (Err(error), Some(part)) = (&opened, part)
+            && error.is_refusal()
+        {
             print_startup_line(&format!(
                 "Failed clustering {name} with {}",
                 join_target_name(&part)
@@ -149,10 +152,10 @@ fn without_database(plan: &Plan, part: &ClusterPlan) -> Result<Arc<Membership>, 
         Role::Primary => true,
     };
     if !is_first {
-        return Err(OpenError::Refused(unshared_store_error(
-            name,
-            &join_target_name(part),
-        )));
+        return Err(OpenError::UnsharedStore(UnsharedStore {
+            name: name.clone(),
+            with: join_target_name(part),
+        }));
     }
     print_startup_line(&format!("Meerkat cluster primary node {name}"));
     print_startup_line(&format!("Clustered {name} with {name}"));
@@ -161,15 +164,6 @@ fn without_database(plan: &Plan, part: &ClusterPlan) -> Result<Arc<Membership>, 
          and storage.postgres.url on all nodes (`meerkatctl db copy` copies the data from SQLite)"
     );
     Ok(Membership::alone(name.clone()))
-}
-
-/// Returns the error for a node that cannot join because its store is not shared.
-pub(super) fn unshared_store_error(name: &meerkat_config::NodeName, with: &str) -> String {
-    format!(
-        "{name} cannot join {with}: storage.main is not a shared store, so each node would keep its \
-         own accounts and messages; set storage.main = \"postgres\" and storage.postgres.url on all nodes \
-         (`meerkatctl db copy` copies the data from SQLite)"
-    )
 }
 
 enum ResolvedIdentity {
@@ -190,7 +184,7 @@ async fn identify(
     super::force_new_cluster::finish_forced_cluster(place, &part.address, &**store).await?;
     let marker = place
         .read()
-        .map_err(|error| OpenError::place(place, &error))?;
+        .map_err(|error| OpenError::directory(place, error))?;
     let cluster = store.cluster().await?;
     let nodes = store.nodes().await?;
     let has_log = match &marker {
@@ -207,11 +201,9 @@ async fn identify(
         NodeIdentity::Known(marker) => return Ok(ResolvedIdentity::In(marker)),
         NodeIdentity::Removed(id) => return Ok(ResolvedIdentity::Out(id)),
         NodeIdentity::OtherCluster => {
-            return Err(OpenError::Refused(format!(
-                "{} belongs to a different cluster than the database: check storage.postgres.url, or run `meerkatctl db \
-                 forgetCluster` to join the database's cluster as a new node",
-                place.path().display()
-            )));
+            return Err(OpenError::OtherCluster {
+                directory: place.path().into(),
+            });
         }
         NodeIdentity::New { before } => before,
     };
@@ -228,17 +220,17 @@ async fn identify(
     if let Some(twin) = of_name
         && accepts_connections(&twin.address).await
     {
-        return Err(OpenError::Refused(format!(
-            "another node named {name} is running at {}: node names must be unique (cluster.node, NODE_NAME)",
-            twin.address
-        )));
+        return Err(OpenError::DuplicateName {
+            name: name.clone(),
+            address: twin.address.clone(),
+        });
     }
     if let Some(before) = before {
         store.update_node(before, "", NodeState::Removed).await?;
     }
     place
         .clear_logs(None)
-        .map_err(|error| OpenError::place(place, &error))?;
+        .map_err(|error| OpenError::directory(place, error))?;
     let id = store.register_node(name.as_str(), &part.address).await?;
     let identity = cluster.map(|row| row.identity).unwrap_or_default();
     Ok(ResolvedIdentity::In(NodeFile {
@@ -286,8 +278,7 @@ async fn open(
     } = opening;
     let id = NodeId(marker.id);
     let incarnation = micros();
-    let thread = RaftThread::start()
-        .map_err(|error| OpenError::Cluster(format!("failed to start the Raft thread: {error}")))?;
+    let thread = RaftThread::start().map_err(OpenError::SpawnThread)?;
     let known = (!marker.identity.is_empty()).then(|| Bytes::from(marker.identity.clone()));
     let table = Arc::new(SessionTable::default());
     let links = Links::start(LinksParts {
@@ -305,11 +296,9 @@ async fn open(
         only_private_peers: part.is_cookie_well_known,
         known_addresses: super::hosts_file::known_addresses,
     })
-    .map_err(|error| {
-        OpenError::Cluster(format!(
-            "cluster.listen ({}): {error}",
-            config.cluster.listen
-        ))
+    .map_err(|source| OpenError::Links {
+        listen: config.cluster.listen,
+        source,
     })?;
     let mut seed = [0; 8];
     random_bytes(&mut seed);
@@ -329,13 +318,7 @@ async fn open(
         events: on_server_runtime(events.clone()),
     };
     let started = thread.run(Member::start(parts)).await;
-    let member = match started {
-        Some(Ok(member)) => Arc::new(member),
-        Some(Err(error)) => return Err(OpenError::Cluster(error.to_string())),
-        None => {
-            return Err(OpenError::Cluster("the Raft thread has exited".to_owned()));
-        }
-    };
+    let member = Arc::new(started.ok_or(OpenError::ThreadExited)??);
     links.attach(member.answers(), receives.clone());
     let first_term = OnceLock::new();
     if marker.state != JoinState::Joining {
@@ -360,10 +343,12 @@ async fn open(
 }
 
 fn proof(proof: &Credentials) -> Result<links::Proof, OpenError> {
-    let read = |file: &Path, key: &str, content| {
+    let read = |file: &Path, key: &'static str, content| {
         let text = pem::read_clean(file, content).map(String::into_bytes);
-        text.map_err(|fault| {
-            OpenError::Cluster(format!("cluster.{key}: {} {fault}", file.display()))
+        text.map_err(|source| OpenError::Certificate {
+            key,
+            file: file.into(),
+            source,
         })
     };
     match proof {

@@ -9,24 +9,14 @@ use meerkat_config::NodeName;
 use meerkat_storage::{NodeState, Store};
 
 use super::environment::read_environment_with;
-use super::opening::{accepts_connections, unshared_store_error};
+use super::error::UnsharedStore;
+use super::opening::accepts_connections;
 use super::plan::{self, Plan, PlanError};
 use super::status_report::matches_name_or_id;
-use super::{ClusterMode, ClusterNode, JoinProgress, Membership};
+use super::{ActionError, ClusterMode, ClusterNode, JoinProgress, Membership};
 
 /// Timeout for a membership change.
 const CHANGE_TIMEOUT: Duration = Duration::from_secs(20);
-
-/// The error of a cluster operation, with a message for the operator.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum ActionError {
-    /// There is no such node.
-    NotFound(String),
-    /// The operation is invalid for this node or in its current state.
-    Refused(String),
-    /// The cluster or the database is currently unavailable.
-    Unavailable(String),
-}
 
 type Done = Result<String, ActionError>;
 
@@ -47,13 +37,13 @@ impl Membership {
         with: &NodeName,
     ) -> Result<JoinOutcome, ActionError> {
         if *with == self.name {
-            return Err(ActionError::Refused(format!("{with} is this node")));
+            return Err(ActionError::JoinSelf(with.clone()));
         }
         if !store.is_shared() {
-            return Err(ActionError::Refused(unshared_store_error(
-                &self.name,
-                with.as_str(),
-            )));
+            return Err(ActionError::UnsharedStore(UnsharedStore {
+                name: self.name.clone(),
+                with: with.to_string(),
+            }));
         }
         if let ClusterMode::In(inner) = &self.kind
             && !inner.progress.borrow().is_over()
@@ -71,10 +61,10 @@ impl Membership {
                 });
             }
             if !status.nodes.is_empty() {
-                return Err(ActionError::Refused(format!(
-                    "{} is in a cluster that {with} is not a member of: a database can have only one cluster",
-                    self.name
-                )));
+                return Err(ActionError::InOtherCluster {
+                    name: self.name.clone(),
+                    with: with.clone(),
+                });
             }
         }
         self.would_join(config, with)?;
@@ -90,9 +80,7 @@ impl Membership {
         let cleared = if is_out { place.clear() } else { Ok(()) };
         cleared
             .and_then(|()| place.set_join_target(Some(with)))
-            .map_err(|error| {
-                ActionError::Unavailable(format!("{}: {error}", place.path().display()))
-            })?;
+            .map_err(|error| ActionError::directory(&place, error))?;
         let message = format!("{} is restarting to join {with}", self.name);
         Ok(JoinOutcome {
             message,
@@ -106,20 +94,15 @@ impl Membership {
         config: &meerkat_config::Cluster,
         with: &NodeName,
     ) -> Result<(), ActionError> {
-        let around = read_environment_with(&meerkat_config::environment(), Some(with.clone()))
-            .map_err(ActionError::Refused)?;
+        let around = read_environment_with(&meerkat_config::environment(), Some(with.clone()))?;
         match plan::plan(&around, config) {
-            Ok(Plan { cluster: Some(part), .. }) if part.role != plan::Role::NeverJoins => Ok(()),
-            Ok(_) => Err(ActionError::Refused(format!(
-                "joining is disabled by the environment of {}: start it without JOIN_CLUSTER=false",
-                self.name
-            ))),
-            Err(PlanError::NoCredentials { .. }) => Err(ActionError::Refused(
-                "the nodes have no credentials to authenticate each other: set cluster.cookie (or CLUSTER_COOKIE) to \
-                 the same secret on each of them"
-                    .to_owned(),
-            )),
-            Err(error) => Err(ActionError::Refused(error.to_string())),
+            Ok(Plan {
+                cluster: Some(part),
+                ..
+            }) if part.role != plan::Role::NeverJoins => Ok(()),
+            Ok(_) => Err(ActionError::JoinDisabled(self.name.clone())),
+            Err(PlanError::NoCredentials { .. }) => Err(ActionError::NoCredentials),
+            Err(error) => Err(ActionError::Plan(error)),
         }
     }
 
@@ -131,10 +114,7 @@ impl Membership {
         with: &NodeName,
         port: u16,
     ) -> Result<(), ActionError> {
-        let mut rows = store
-            .nodes()
-            .await
-            .map_err(|error| ActionError::Unavailable(error.to_string()))?;
+        let mut rows = store.nodes().await?;
         rows.retain(|row| row.state == NodeState::Member && row.name != self.name.as_str());
         let places: Vec<String> = if rows.iter().any(|row| row.name == with.as_str()) {
             rows.into_iter().map(|row| row.address).collect()
@@ -147,11 +127,11 @@ impl Membership {
         {
             Ok(())
         } else {
-            Err(ActionError::Refused(format!(
-                "{with} is not responding at {}, so {} was left unchanged; check the name, or start that node first",
-                places.join(", "),
-                self.name
-            )))
+            Err(ActionError::TargetUnreachable {
+                name: self.name.clone(),
+                with: with.clone(),
+                addresses: places,
+            })
         }
     }
 
@@ -167,10 +147,7 @@ impl Membership {
             .count()
             == 0
         {
-            return Err(ActionError::Refused(format!(
-                "{} is the only node of its cluster",
-                self.name
-            )));
+            return Err(ActionError::OnlyNode(self.name.clone()));
         }
         let member = inner.member.clone();
         let id = inner.id;
@@ -182,7 +159,7 @@ impl Membership {
         // The id may be retired although the rest of the removal timed out. The leader then
         // completes it, based on the database.
         if !is_whole && !inner.member.is_removed() {
-            return Err(no_quorum());
+            return Err(ActionError::NoQuorum);
         }
         inner.forget(id).await?;
         let place = &inner.directory;
@@ -204,23 +181,17 @@ impl Membership {
             .nodes
             .iter()
             .find(|other| matches_name_or_id(other, node));
-        let found = found.ok_or_else(|| {
-            ActionError::NotFound(format!("there is no node {node} in the cluster"))
-        })?;
+        let found = found.ok_or_else(|| ActionError::UnknownNode(node.to_owned()))?;
         let id = found.node;
         let name = found.peer.name.clone();
         if id == inner.id {
-            return Err(ActionError::Refused(format!(
-                "{name} is this node: use `meerkatctl cluster leave` to remove it"
-            )));
+            return Err(ActionError::RemoveSelf(name));
         }
         if found.is_up && !force {
-            return Err(ActionError::Refused(format!(
-                "{name} is up: run `meerkatctl cluster leave` on that node, or use --force to remove it from here"
-            )));
+            return Err(ActionError::NodeIsUp(name));
         }
         if !status.has_quorum {
-            return Err(no_quorum());
+            return Err(ActionError::NoQuorum);
         }
         // Update the database first: a node that is down learns of its removal there, and no member
         // admits it again.
@@ -232,10 +203,7 @@ impl Membership {
             .await
             != Some(true)
         {
-            return Err(ActionError::Unavailable(format!(
-                "{name} is marked as removed in the database and has stopped serving clients; it will disappear from the list when the \
-                 cluster has quorum again"
-            )));
+            return Err(ActionError::RemovalPending(name));
         }
         inner.links.removed(id);
         Ok(format!("{name} was removed from the cluster"))
@@ -246,7 +214,7 @@ impl Membership {
     pub async fn transfer_leader(&self, to: Option<&str>, there: &[NodeId]) -> Done {
         let inner = self.inner()?;
         let status = inner.member.status();
-        let leader = status.leader.ok_or_else(no_quorum)?;
+        let leader = status.leader.ok_or(ActionError::NoQuorum)?;
         let found = match to {
             Some(to) => status
                 .nodes
@@ -254,16 +222,12 @@ impl Membership {
                 .find(|node| matches_name_or_id(node, to)),
             None => next_leader(&status, there),
         };
-        let found = found.ok_or_else(|| {
-            ActionError::NotFound("no suitable node is available to become the leader".to_owned())
-        })?;
+        let found = found.ok_or(ActionError::NoCandidate)?;
         let member = inner.member.clone();
         let id = found.node;
         let name = &found.peer.name;
         if id != leader && !there.contains(&id) {
-            return Err(ActionError::Refused(format!(
-                "{name} cannot become the leader: it is not responding, or is drained"
-            )));
+            return Err(ActionError::CandidateUnavailable(name.clone()));
         }
         if inner
             .thread
@@ -271,9 +235,7 @@ impl Membership {
             .await
             != Some(true)
         {
-            return Err(ActionError::Unavailable(format!(
-                "failed to transfer leadership to {name}"
-            )));
+            return Err(ActionError::TransferFailed(name.clone()));
         }
         Ok(format!("{name} is the leader"))
     }
@@ -318,15 +280,12 @@ impl Membership {
         match &self.kind {
             ClusterMode::In(inner) => match &*inner.progress.borrow() {
                 JoinProgress::Out(why) | JoinProgress::Refused(why) | JoinProgress::Dead(why) => {
-                    Err(ActionError::Refused(why.clone()))
+                    Err(ActionError::NotMember(why.clone()))
                 }
                 _ => Ok(inner),
             },
-            ClusterMode::Alone => Err(ActionError::Refused(format!(
-                "{} is a single node, not a member of a cluster",
-                self.name
-            ))),
-            ClusterMode::Out(out) => Err(ActionError::Refused(out.why.clone())),
+            ClusterMode::Alone => Err(ActionError::SingleNode(self.name.clone())),
+            ClusterMode::Out(out) => Err(ActionError::NotMember(out.why.clone())),
         }
     }
 }
@@ -338,13 +297,10 @@ impl ClusterNode {
         } else {
             String::new()
         };
-        let noted = self
-            .store
+        self.store
             .update_node(id.0, &address, NodeState::Removed)
-            .await;
-        noted
-            .map(drop)
-            .map_err(|error| ActionError::Unavailable(error.to_string()))
+            .await?;
+        Ok(())
     }
 }
 
@@ -358,19 +314,3 @@ fn next_leader<'a>(status: &'a ClusterStatus, there: &[NodeId]) -> Option<&'a No
         .filter(|node| there.contains(&node.node))
         .min_by_key(|node| node.role == Role::Learner)
 }
-
-fn no_quorum() -> ActionError {
-    ActionError::Unavailable("the cluster has no quorum: no permanent change was made".to_owned())
-}
-
-impl std::fmt::Display for ActionError {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        match self {
-            ActionError::NotFound(why)
-            | ActionError::Refused(why)
-            | ActionError::Unavailable(why) => f.write_str(why),
-        }
-    }
-}
-
-impl std::error::Error for ActionError {}

@@ -86,20 +86,13 @@ impl Membership {
             }
             Err(UpgradeError::KeptBy(nodes)) => {
                 let version = inner.member.status().version;
-                let why: Vec<String> = nodes
+                let blockers = nodes
                     .iter()
                     .map(|node| describe_blocker(node, version))
                     .collect();
-                Err(ActionError::Refused(format!(
-                    "the cluster version remains {version}: the upgrade is waiting for {}",
-                    why.join("; and for ")
-                )))
+                Err(ActionError::UpgradeBlocked { version, blockers })
             }
-            Err(UpgradeError::NotNow) => Err(ActionError::Unavailable(
-                "no quorum was reached in time, or a node was joining: check `meerkatctl \
-                 cluster status`, and try again"
-                    .to_owned(),
-            )),
+            Err(UpgradeError::NotNow) => Err(ActionError::UpgradeTimedOut),
         }
     }
 

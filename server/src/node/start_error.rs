@@ -3,8 +3,9 @@
 use std::net::SocketAddr;
 use std::path::PathBuf;
 
+use meerkat_modules::push::gateway::GatewayError;
 use meerkat_net::http_client::HttpError;
-use meerkat_net::tls::CertificateError;
+use meerkat_net::tls::{CaFileError, CertificateError};
 use meerkat_storage::StoreError;
 
 use crate::membership::OpenError;
@@ -30,7 +31,9 @@ pub enum StartError {
     /// The HTTP client for the trace collector could not be created from `tracing.ca`.
     Tracing(HttpError),
     /// The CA certificates for federation (`s2s.ca`) could not be loaded.
-    Authorities(String),
+    Authorities(CaFileError),
+    /// The push gateway could not be created.
+    PushGateway(GatewayError),
     /// The node cannot take part in its cluster.
     Cluster(OpenError),
     /// TLS certificates could not be loaded.
@@ -59,6 +62,7 @@ impl std::fmt::Display for StartError {
             StartError::Events(error) | StartError::Setting(error) => f.write_str(error),
             StartError::Tracing(error) => write!(f, "tracing.ca: {error}"),
             StartError::Authorities(why) => write!(f, "s2s.ca: {why}"),
+            StartError::PushGateway(error) => error.fmt(f),
             StartError::Cluster(error) => error.fmt(f),
             StartError::Certificates(errors) => {
                 let lines: Vec<String> = errors.iter().map(|error| error.to_string()).collect();

@@ -24,7 +24,7 @@ use meerkat_telemetry::metrics::Metrics;
 use sha2::{Digest, Sha256};
 
 use super::StartError;
-use crate::membership::{self, OpenError};
+use crate::membership;
 
 /// The optional cache that nodes share in addition to the store.
 pub(super) struct SharedCache {
@@ -82,10 +82,7 @@ impl SharedCache {
 
 /// Determines this node's name and cluster settings from the configuration and the environment.
 pub(super) fn plan(config: &Config, data_dir: &Path) -> Result<membership::Plan, StartError> {
-    let refused = |why: String| StartError::Cluster(OpenError::Cluster(why));
-    let around =
-        membership::read_environment(&meerkat_config::environment(), data_dir).map_err(refused)?;
-    membership::plan(&around, &config.cluster).map_err(|error| refused(error.to_string()))
+    membership::read_plan(&config.cluster, data_dir).map_err(StartError::Cluster)
 }
 
 pub(super) fn domains(config: &Config) -> Domains {
@@ -249,8 +246,8 @@ pub(super) async fn push(
         .shared_secret("push.vapid", webpush::new_key())
         .await
         .map_err(StartError::Store)?;
-    let gateway =
-        Gateway::new(&live.load().modules.push, &key, router.clock).map_err(StartError::Setting)?;
+    let gateway = Gateway::new(&live.load().modules.push, &key, router.clock)
+        .map_err(StartError::PushGateway)?;
     Ok(Arc::new(Push::new(live.clone(), gateway)))
 }
 

@@ -60,7 +60,7 @@ impl TestCluster {
         let receives: Arc<dyn MessageReceiver> = arrivals.clone();
         self.network.receive(id, &receives);
         let is_in = match self.members.first() {
-            None => member.bootstrap().await.is_ok(),
+            None => member.create_cluster().await.is_ok(),
             Some(first) => member.join(first.this_node().0, PATIENCE).await,
         };
         if !is_in || !member.is_up_within(PATIENCE).await {

@@ -47,19 +47,25 @@ pub struct Jid {
 pub struct BareJid(Jid);
 
 /// The reason why a JID is invalid.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum JidError {
     /// The domain is missing.
+    #[error("the domain is missing")]
     NoDomain,
     /// The part before `@` or after `/` is empty.
+    #[error("a part before '@' or after '/' is empty")]
     EmptyPart,
     /// A part is longer than 1023 bytes (RFC 7622 section 3).
+    #[error("a part is longer than 1023 bytes")]
     TooLong,
     /// The local part has a character that UsernameCaseMapped or RFC 7622 section 3.3.1 excludes.
+    #[error("the part before '@' has a character that is not allowed there")]
     BadLocal,
     /// The domain is neither an IDNA name nor an IP address.
+    #[error("the domain is neither a host name nor an IP address")]
     BadDomain,
     /// The resource (or password) has a character that OpaqueString excludes.
+    #[error("the part after '/' has a character that is not allowed there")]
     BadResource,
 }
 
@@ -364,21 +370,6 @@ impl From<BareJid> for Jid {
         bare.0
     }
 }
-
-impl fmt::Display for JidError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            JidError::NoDomain => "the domain is missing",
-            JidError::EmptyPart => "a part before '@' or after '/' is empty",
-            JidError::TooLong => "a part is longer than 1023 bytes",
-            JidError::BadLocal => "the part before '@' has a character that is not allowed there",
-            JidError::BadDomain => "the domain is neither a host name nor an IP address",
-            JidError::BadResource => "the part after '/' has a character that is not allowed there",
-        })
-    }
-}
-
-impl std::error::Error for JidError {}
 
 #[cfg(test)]
 mod tests;

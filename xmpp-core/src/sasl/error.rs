@@ -1,7 +1,5 @@
 //! Authentication errors: the conditions sent to the client, and the more detailed internal causes.
 
-use std::fmt;
-
 /// The conditions of RFC 6120 section 6.5.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum SaslFailure {
@@ -49,44 +47,61 @@ impl SaslFailure {
 }
 
 /// The cause of a failed exchange. It is more detailed than [`SaslFailure`]: several causes are
-/// deliberately indistinguishable to the client.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
+/// deliberately indistinguishable to the client. Its message is short, for logs and metric labels.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, thiserror::Error)]
 pub enum AuthError {
     /// The client sent `<abort/>`, or another `<auth/>` before the exchange finished.
+    #[error("aborted")]
     Aborted,
     /// `<auth/>` names no mechanism, or one that this stream does not offer.
+    #[error("invalid mechanism")]
     InvalidMechanism,
     /// The mechanism is enabled, but requires TLS.
+    #[error("encryption required")]
     EncryptionRequired,
     /// The content of the element is not base64 (RFC 6120 section 6.3.5).
+    #[error("bad encoding")]
     BadEncoding,
     /// The message violates the mechanism's syntax, is too long, or is out of sequence.
+    #[error("malformed")]
     Malformed,
     /// SCRAM's `m=`, or another unknown mandatory extension (RFC 5802 section 5.1).
+    #[error("unknown mandatory extension")]
     UnknownExtension,
     /// The stream does not support the channel binding type. Clients without XEP-0440 cause this,
     /// so it does not count as a failed login.
+    #[error("unsupported channel binding")]
     UnsupportedBinding,
     /// The client sent `y` (it saw no `-PLUS`) although `-PLUS` was offered, so the offer was
     /// tampered with (RFC 5802 section 6).
+    #[error("channel binding was removed from the offer")]
     Downgrade,
     /// `c=` does not match the GS2 header and the channel binding data (RFC 5802 section 6).
+    #[error("channel binding does not match")]
     BindingMismatch,
     /// The nonce does not belong to this exchange, which indicates a replay.
+    #[error("nonce does not match")]
     NonceMismatch,
     /// The username is not a valid localpart (RFC 7622 section 3.3).
+    #[error("bad username")]
     BadUsername,
     /// The authorization identity is malformed or names another user (RFC 6120 section 6.3.8).
+    #[error("invalid authorization identity")]
     InvalidAuthzid,
     /// There is no such account, or it has no secret for this mechanism.
+    #[error("unknown account")]
     UnknownAccount,
     /// The password or the proof made from it is wrong.
+    #[error("wrong password")]
     WrongPassword,
     /// The credentials are correct, but the account is disabled.
+    #[error("account disabled")]
     AccountDisabled,
     /// The credentials are correct, but have expired.
+    #[error("credentials expired")]
     CredentialsExpired,
     /// The authentication backend could not check the credentials.
+    #[error("credentials unavailable")]
     Unavailable,
 }
 
@@ -136,30 +151,5 @@ impl AuthError {
             | AuthError::CredentialsExpired
             | AuthError::Unavailable => false,
         }
-    }
-}
-
-/// A short description for logs and metric labels.
-impl fmt::Display for AuthError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            AuthError::Aborted => "aborted",
-            AuthError::InvalidMechanism => "invalid mechanism",
-            AuthError::EncryptionRequired => "encryption required",
-            AuthError::BadEncoding => "bad encoding",
-            AuthError::Malformed => "malformed",
-            AuthError::UnknownExtension => "unknown mandatory extension",
-            AuthError::UnsupportedBinding => "unsupported channel binding",
-            AuthError::Downgrade => "channel binding was removed from the offer",
-            AuthError::BindingMismatch => "channel binding does not match",
-            AuthError::NonceMismatch => "nonce does not match",
-            AuthError::BadUsername => "bad username",
-            AuthError::InvalidAuthzid => "invalid authorization identity",
-            AuthError::UnknownAccount => "unknown account",
-            AuthError::WrongPassword => "wrong password",
-            AuthError::AccountDisabled => "account disabled",
-            AuthError::CredentialsExpired => "credentials expired",
-            AuthError::Unavailable => "credentials unavailable",
-        })
     }
 }

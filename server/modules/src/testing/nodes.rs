@@ -84,7 +84,7 @@ impl TestCluster {
         for id in 1..=count {
             let (member, arrivals) = cluster.member(NodeId(id)).await;
             match cluster.members.first() {
-                None => member.bootstrap().await.expect("a cluster of one"),
+                None => member.create_cluster().await.expect("a cluster of one"),
                 Some(first) => {
                     let by = first.this_node().0;
                     assert!(member.join(by, Duration::from_secs(10)).await, "{id} joins");

@@ -8,11 +8,11 @@ mod proxy;
 mod tests;
 mod verifier;
 
+use std::io;
 use std::net::SocketAddr;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
-use std::{fmt, io};
 
 use axum::body::Body;
 use base64::Engine;
@@ -28,6 +28,7 @@ use meerkat_base::percent;
 use rustls::ClientConfig;
 
 use crate::dns::is_public;
+use crate::tls::CaFileError;
 use connector::Connector;
 use verifier::PinningVerifier;
 
@@ -61,20 +62,19 @@ pub enum AddressPolicy {
 }
 
 /// The failure of an HTTP request, or of creating a client.
-#[derive(Debug)]
+#[derive(Debug, thiserror::Error)]
 pub enum HttpError {
     /// The CA file cannot be used.
-    CaFile {
-        /// The path of the file.
-        file: PathBuf,
-        /// The cause.
-        why: String,
-    },
+    #[error(transparent)]
+    CaFile(#[from] CaFileError),
     /// Connecting failed, or the connection was lost.
+    #[error("{0}")]
     Transport(String),
     /// The response was not complete within this time.
+    #[error("no answer within {} s", .0.as_secs())]
     Timeout(Duration),
     /// The response status is not 2xx.
+    #[error("HTTP status {0}")]
     Status(StatusCode),
 }
 
@@ -230,13 +230,12 @@ pub fn tls_config(authorities: Option<&Path>) -> Result<ClientConfig, HttpError>
             .with_root_certificates(crate::tls::system_roots())
             .with_no_client_auth());
     };
-    let unusable = |why: String| HttpError::CaFile {
-        file: file.into(),
-        why,
-    };
-    let roots = crate::tls::read_roots(file).map_err(unusable)?;
+    let roots = crate::tls::read_roots(file)?;
     let verifier =
-        PinningVerifier::new(roots, provider).map_err(|error| unusable(error.to_string()))?;
+        PinningVerifier::new(roots, provider).map_err(|source| CaFileError::Verifier {
+            file: file.into(),
+            source,
+        })?;
     Ok(tls
         .dangerous()
         .with_custom_certificate_verifier(Arc::new(verifier))
@@ -263,16 +262,3 @@ fn transport(error: impl std::error::Error) -> HttpError {
     let cause = std::iter::successors(error.source(), |cause| cause.source()).last();
     HttpError::Transport(cause.map_or_else(|| error.to_string(), ToString::to_string))
 }
-
-impl fmt::Display for HttpError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            HttpError::CaFile { file, why } => write!(f, "{}: {why}", file.display()),
-            HttpError::Transport(why) => f.write_str(why),
-            HttpError::Timeout(limit) => write!(f, "no answer within {} s", limit.as_secs()),
-            HttpError::Status(status) => write!(f, "HTTP status {status}"),
-        }
-    }
-}
-
-impl std::error::Error for HttpError {}

@@ -4,6 +4,9 @@
 //! Only configured proxies are trusted, and they must send the header. From any other peer, a
 //! header is ordinary data and fails as an invalid stream.
 //!
+//! The `proxy-header` crate is not used because it accepts malformed ports and wrong checksums, and
+//! rejects LOCAL headers whose family must be ignored.
+//!
 //! | version 1 | meaning |
 //! |---|---|
 //! | `PROXY TCP4 192.0.2.1 192.0.2.2 40000 5222\r\n` | source, destination, their ports; or `TCP6` |
@@ -22,9 +25,9 @@ mod checksum;
 #[cfg(test)]
 mod tests;
 
+use std::io;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 use std::time::Duration;
-use std::{fmt, io};
 
 use meerkat_config::Network;
 use tokio::io::AsyncReadExt;
@@ -46,43 +49,32 @@ const REST_MAX_BYTES: usize = 4096;
 const BEGIN_BYTES: usize = SIGNATURE_V2.len();
 
 /// The reason for rejecting a connection from a trusted proxy.
-#[derive(Debug)]
+#[derive(Debug, thiserror::Error)]
 pub enum ProxyError {
     /// The header did not arrive in time.
+    #[error("timed out waiting for the PROXY header")]
     TimedOut,
     /// The proxy closed the connection before the header was complete.
+    #[error("the connection was closed before the PROXY header was complete")]
     Closed,
     /// The connection failed.
+    #[error("the connection failed before the PROXY header: {0}")]
     Io(io::Error),
     /// The connection did not start with a header.
+    #[error("a trusted proxy connected without a PROXY header")]
     Missing,
     /// The header exceeds the maximum length.
+    #[error("the PROXY header is too long")]
     TooLong,
     /// The version, command, family or protocol is unknown, or does not describe a TCP connection.
+    #[error("the PROXY header does not describe a TCP connection")]
     Unsupported,
     /// The header violates the protocol.
+    #[error("the PROXY header is malformed")]
     Malformed,
     /// The checksum does not match the header.
+    #[error("the PROXY header has a wrong checksum")]
     Checksum,
-}
-
-impl std::error::Error for ProxyError {}
-
-impl fmt::Display for ProxyError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            ProxyError::TimedOut => "timed out waiting for the PROXY header",
-            ProxyError::Closed => "the connection was closed before the PROXY header was complete",
-            ProxyError::Io(error) => {
-                return write!(f, "the connection failed before the PROXY header: {error}");
-            }
-            ProxyError::Missing => "a trusted proxy connected without a PROXY header",
-            ProxyError::TooLong => "the PROXY header is too long",
-            ProxyError::Unsupported => "the PROXY header does not describe a TCP connection",
-            ProxyError::Malformed => "the PROXY header is malformed",
-            ProxyError::Checksum => "the PROXY header has a wrong checksum",
-        })
-    }
 }
 
 impl From<io::Error> for ProxyError {

@@ -1,11 +1,12 @@
 //! Certificate and handshake errors.
 
+use std::io;
 use std::path::PathBuf;
-use std::{fmt, io};
 
 /// A certificate or key that cannot be used. Its text names the configuration key, the file and the
 /// reason.
-#[derive(Debug)]
+#[derive(Debug, thiserror::Error)]
+#[error("{key}: {file} {kind}")]
 pub struct CertificateError {
     /// The full configuration key, such as `tls.certificates[0].key`.
     pub key: String,
@@ -15,26 +16,23 @@ pub struct CertificateError {
     pub kind: CertificateErrorKind,
 }
 
-impl std::error::Error for CertificateError {}
-
-impl fmt::Display for CertificateError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}: {} {}", self.key, self.file.display(), self.kind)
-    }
-}
-
 /// The cause of a certificate error. Its text completes a sentence that starts with the file name.
-#[derive(Debug)]
+#[derive(Debug, thiserror::Error)]
 pub enum CertificateErrorKind {
     /// The file does not exist or cannot be read.
+    #[error("cannot be read: {0}")]
     Unreadable(io::Error),
     /// The self-signed certificate cannot be written.
+    #[error("cannot be written: {0}")]
     Unwritable(io::Error),
     /// The file is larger than this many bytes.
+    #[error("is larger than {0} bytes")]
     TooLarge(u64),
     /// The file is DER or PKCS #12 instead of PEM.
+    #[error("is binary (DER or PKCS #12); convert it to PEM with openssl")]
     Binary,
     /// A PEM section contains certificates in an unsupported format.
+    #[error("has an unsupported {label} section at line {line}; convert it with `{converter}`")]
     Unsupported {
         /// The section's label, such as `PKCS7`.
         label: String,
@@ -44,25 +42,34 @@ pub enum CertificateErrorKind {
         converter: &'static str,
     },
     /// The key belongs to the certificate at this position of the chain, counted from 1.
+    #[error("has the server's certificate at position {0}; put it first, before its chain")]
     WrongOrder(usize),
     /// A PEM section is truncated or corrupt.
+    #[error("is not PEM: {0}")]
     NotPem(String),
     /// The file contains no PEM certificate.
+    #[error("holds no certificate in PEM")]
     NoCertificate,
     /// The file contains no PEM private key.
+    #[error("holds no private key in PEM")]
     NoKey,
     /// The key is protected by a passphrase.
+    #[error("holds a key with a passphrase; remove the passphrase")]
     EncryptedKey,
     /// The certificate's DER encoding is invalid.
+    #[error("holds a certificate that cannot be used: {0}")]
     BadCertificate(String),
     /// The key is corrupt, or its type is not supported for TLS.
+    #[error("holds a private key that cannot be used: {0}")]
     BadKey(String),
     /// The key is valid, but does not match the certificate.
+    #[error("holds a key that does not belong to the certificate in {certificate}")]
     KeyMismatch {
         /// The certificate's file.
         certificate: PathBuf,
     },
     /// The certificate would replace the only one of a served domain, without covering that domain.
+    #[error("is for {}, and would leave {domain} without a certificate", .names.join(", "))]
     DropsDomain {
         /// The served domain.
         domain: String,
@@ -70,74 +77,56 @@ pub enum CertificateErrorKind {
         names: Vec<String>,
     },
     /// Generating a self-signed certificate for the served domains failed.
+    #[error("cannot be generated: {0}")]
     NotSigned(String),
 }
 
-impl fmt::Display for CertificateErrorKind {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        use CertificateErrorKind::*;
-        match self {
-            Unreadable(error) => write!(f, "cannot be read: {error}"),
-            Unwritable(error) => write!(f, "cannot be written: {error}"),
-            TooLarge(limit) => write!(f, "is larger than {limit} bytes"),
-            Binary => write!(
-                f,
-                "is binary (DER or PKCS #12); convert it to PEM with openssl"
-            ),
-            Unsupported {
-                label,
-                line,
-                converter,
-            } => {
-                write!(
-                    f,
-                    "has an unsupported {label} section at line {line}; convert it with `{converter}`"
-                )
-            }
-            WrongOrder(position) => {
-                write!(
-                    f,
-                    "has the server's certificate at position {position}; put it first, before its chain"
-                )
-            }
-            NotPem(reason) => write!(f, "is not PEM: {reason}"),
-            NoCertificate => write!(f, "holds no certificate in PEM"),
-            NoKey => write!(f, "holds no private key in PEM"),
-            EncryptedKey => write!(f, "holds a key with a passphrase; remove the passphrase"),
-            BadCertificate(reason) => {
-                write!(f, "holds a certificate that cannot be used: {reason}")
-            }
-            BadKey(reason) => write!(f, "holds a private key that cannot be used: {reason}"),
-            KeyMismatch { certificate } => {
-                write!(
-                    f,
-                    "holds a key that does not belong to the certificate in {}",
-                    certificate.display()
-                )
-            }
-            DropsDomain { domain, names } => {
-                write!(
-                    f,
-                    "is for {}, and would leave {domain} without a certificate",
-                    names.join(", ")
-                )
-            }
-            NotSigned(reason) => write!(f, "cannot be generated: {reason}"),
-        }
-    }
+/// The reason why a file of trusted CA certificates cannot be used.
+#[derive(Debug, thiserror::Error)]
+pub enum CaFileError {
+    /// The file cannot be read, or contains no certificates in PEM.
+    #[error("{file}: it {source}")]
+    Pem {
+        /// The path of the file.
+        file: PathBuf,
+        /// The cause.
+        source: CertificateErrorKind,
+    },
+    /// A certificate is not a valid trust anchor.
+    #[error("{file}: its certificate {position} cannot be used: {source}")]
+    Certificate {
+        /// The path of the file.
+        file: PathBuf,
+        /// The position of the certificate in the file, counted from 1.
+        position: usize,
+        /// The cause.
+        source: rustls::Error,
+    },
+    /// No certificate verifier can be built from the certificates.
+    #[error("{file}: {source}")]
+    Verifier {
+        /// The path of the file.
+        file: PathBuf,
+        /// The cause.
+        source: rustls::client::VerifierBuilderError,
+    },
 }
 
 /// The reason why a TLS handshake failed.
-#[derive(Debug)]
+#[derive(Debug, thiserror::Error)]
 pub enum AcceptError {
     /// The handshake timed out.
+    #[error("the TLS handshake timed out")]
     TimedOut,
     /// The client closed the connection during the handshake.
+    #[error("the client closed the connection during the TLS handshake")]
     Closed,
     /// The TCP connection failed.
+    #[error("the connection failed during the TLS handshake: {0}")]
     Io(io::Error),
     /// The data was not TLS, or the two sides have no parameters in common. An alert was sent to
     /// the client.
+    #[error("the TLS handshake failed: {0}")]
     Refused(rustls::Error),
 }
 
@@ -149,24 +138,6 @@ impl AcceptError {
             AcceptError::Closed => "closed",
             AcceptError::Io(_) => "io",
             AcceptError::Refused(_) => "refused",
-        }
-    }
-}
-
-impl std::error::Error for AcceptError {}
-
-impl fmt::Display for AcceptError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            AcceptError::TimedOut => write!(f, "the TLS handshake timed out"),
-            AcceptError::Closed => write!(
-                f,
-                "the client closed the connection during the TLS handshake"
-            ),
-            AcceptError::Io(error) => {
-                write!(f, "the connection failed during the TLS handshake: {error}")
-            }
-            AcceptError::Refused(error) => write!(f, "the TLS handshake failed: {error}"),
         }
     }
 }

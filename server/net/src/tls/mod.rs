@@ -31,7 +31,7 @@ use tokio::sync::Notify;
 pub use accept::Accepted;
 pub use any_certificate::AnyCertificate;
 pub use diagnose::{diagnose_certificates, system_roots};
-pub use error::{AcceptError, CertificateError, CertificateErrorKind};
+pub use error::{AcceptError, CaFileError, CertificateError, CertificateErrorKind};
 use selection::{CertificateSelector, IdentityBuilder};
 pub use selection::{ascii, is_public_name};
 pub use trust::{PeerCertificate, TrustError, TrustStore, is_pinned, read_roots};

@@ -1,7 +1,6 @@
 //! Validates a remote server's certificate for a domain (RFC 6120 section 13.7.2, RFC 6125), and
 //! explains failures.
 
-use std::fmt;
 use std::path::Path;
 use std::sync::{Arc, OnceLock};
 
@@ -16,7 +15,7 @@ use xmpp_core::date::format_utc;
 use xmpp_core::stream_error::printable;
 
 use super::certificate::names;
-use super::{ascii, pem, system_roots};
+use super::{CaFileError, ascii, pem, system_roots};
 
 /// The CAs that are trusted for remote servers.
 pub struct TrustStore(OnceLock<Arc<RootCertStore>>);
@@ -37,33 +36,39 @@ pub struct PeerCertificate {
     pub description: String,
 }
 
-/// The reason why a peer's certificate is not trusted.
-#[derive(Debug, Clone, PartialEq, Eq)]
+/// The reason why a peer's certificate is not trusted. The text completes a sentence that starts
+/// with "its certificate".
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum TrustError {
     /// The peer presented no certificate.
+    #[error("was not presented")]
     Missing,
     /// The certificate expired at this Unix time.
+    #[error("expired on {}", day(*.0))]
     Expired(i64),
     /// The certificate becomes valid at this Unix time.
+    #[error("is not valid before {}", day(*.0))]
     NotYetValid(i64),
     /// The certificate is self-signed and is not a trust anchor.
+    #[error("is self-signed")]
     SelfSigned,
     /// The chain does not lead to a trusted CA. Contains the issuer's name.
+    #[error("is from an untrusted CA ({0})")]
     UnknownAuthority(String),
     /// The certificate does not cover the domain. Contains the names that it covers.
+    #[error("{}", describe_mismatch(.0))]
     NameMismatch(String),
     /// Parsing or validation failed for this other reason.
+    #[error("is not valid ({0})")]
     Invalid(String),
 }
 
 impl TrustStore {
     /// Trusts the CAs of a PEM file, or else the system's, which are loaded on first use.
-    pub fn new(authorities: Option<&Path>) -> Result<TrustStore, String> {
-        let roots = authorities
-            .map(|file| read_roots(file).map_err(|why| format!("{}: {why}", file.display())));
+    pub fn new(authorities: Option<&Path>) -> Result<TrustStore, CaFileError> {
+        let roots = authorities.map(read_roots).transpose()?;
         Ok(TrustStore(
             roots
-                .transpose()?
                 .map(|roots| Arc::new(roots).into())
                 .unwrap_or_default(),
         ))
@@ -211,26 +216,6 @@ fn day(seconds: i64) -> String {
         .collect()
 }
 
-/// The text completes a sentence that starts with "its certificate".
-impl fmt::Display for TrustError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            TrustError::Missing => f.write_str("was not presented"),
-            TrustError::Expired(time) => write!(f, "expired on {}", day(*time)),
-            TrustError::NotYetValid(time) => write!(f, "is not valid before {}", day(*time)),
-            TrustError::SelfSigned => f.write_str("is self-signed"),
-            TrustError::UnknownAuthority(issuer) => {
-                write!(f, "is from an untrusted CA ({issuer})")
-            }
-            TrustError::NameMismatch(names) if names.is_empty() => {
-                f.write_str("has no subject alternative name")
-            }
-            TrustError::NameMismatch(names) => write!(f, "is for another name ({names})"),
-            TrustError::Invalid(why) => write!(f, "is not valid ({why})"),
-        }
-    }
-}
-
 /// Whether the certificate has the subject and public key of a trust anchor. webpki rejects such a
 /// certificate if it is marked as a CA, as `openssl req -x509` does. The handshake proves that the
 /// peer holds the private key, with which it could issue itself any certificate, unless the trust
@@ -244,14 +229,29 @@ pub fn is_pinned(roots: &RootCertStore, certificate: &CertificateDer<'_>) -> boo
             .any(|anchor| anchor.name_constraints.is_none() && roots.roots.contains(anchor))
 }
 
-/// Reads the CA certificates of a PEM file. The error message does not include the path.
-pub fn read_roots(file: &Path) -> Result<RootCertStore, String> {
+fn describe_mismatch(names: &str) -> String {
+    if names.is_empty() {
+        "has no subject alternative name".to_owned()
+    } else {
+        format!("is for another name ({names})")
+    }
+}
+
+/// Reads the CA certificates of a PEM file.
+pub fn read_roots(file: &Path) -> Result<RootCertStore, CaFileError> {
     let mut roots = RootCertStore::empty();
-    let certificates = pem::read_certificates(file).map_err(|fault| format!("it {fault}"))?;
+    let certificates = pem::read_certificates(file).map_err(|source| CaFileError::Pem {
+        file: file.into(),
+        source,
+    })?;
     for (certificate, position) in certificates.into_iter().zip(1..) {
         roots
             .add(certificate)
-            .map_err(|error| format!("its certificate {position} cannot be used: {error}"))?;
+            .map_err(|source| CaFileError::Certificate {
+                file: file.into(),
+                position,
+                source,
+            })?;
     }
     Ok(roots)
 }

@@ -1,7 +1,6 @@
 //! Runs password hashing, which takes milliseconds per password, on blocking threads with limited
 //! concurrency.
 
-use std::fmt;
 use std::panic::resume_unwind;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -17,16 +16,9 @@ pub struct HashingPool {
 }
 
 /// The error returned when the hashing queue is full.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+#[error("the password hashing queue is full")]
 pub struct HashingQueueFull;
-
-impl std::error::Error for HashingQueueFull {}
-
-impl fmt::Display for HashingQueueFull {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("the password hashing queue is full")
-    }
-}
 
 impl HashingPool {
     /// Creates a limiter that runs up to `threads` jobs concurrently and queues up to `queue` more.

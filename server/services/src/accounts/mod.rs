@@ -43,23 +43,31 @@ pub struct AccountManager {
 }
 
 /// The reason why an account operation failed. The `Display` output is meant for the operator.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum AccountError {
     /// The JID is invalid or has no localpart.
+    #[error("{0:?} is not the address of an account")]
     InvalidJid(String),
     /// This server does not serve the domain.
+    #[error("this server does not serve the domain {0}")]
     NotServed(String),
     /// The password is empty or contains a disallowed character (RFC 8265 section 4.2).
+    #[error("a password must be non-empty and must not contain control characters")]
     BadPassword,
     /// The account already exists.
+    #[error("the account {0} exists already")]
     Exists(BareJid),
     /// The account does not exist.
+    #[error("there is no account {0}")]
     Missing(BareJid),
     /// An external authentication backend manages the domain's passwords.
+    #[error("the passwords of {0} are managed by an external backend and cannot be set here")]
     ExternallyManaged(String),
     /// The password hashing queue is full.
+    #[error("the password hashing queue is full; try again")]
     Busy,
     /// The store or the authentication backend failed.
+    #[error(transparent)]
     Store(StoreError),
 }
 
@@ -444,31 +452,3 @@ fn end_sessions(router: &Arc<Router>, jid: &BareJid, end: End) {
         }
     }
 }
-
-impl std::fmt::Display for AccountError {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        match self {
-            AccountError::InvalidJid(text) => {
-                write!(f, "{text:?} is not the address of an account")
-            }
-            AccountError::NotServed(domain) => {
-                write!(f, "this server does not serve the domain {domain}")
-            }
-            AccountError::BadPassword => {
-                f.write_str("a password must be non-empty and must not contain control characters")
-            }
-            AccountError::Exists(jid) => write!(f, "the account {jid} exists already"),
-            AccountError::Missing(jid) => write!(f, "there is no account {jid}"),
-            AccountError::ExternallyManaged(domain) => {
-                write!(
-                    f,
-                    "the passwords of {domain} are managed by an external backend and cannot be set here"
-                )
-            }
-            AccountError::Busy => f.write_str("the password hashing queue is full; try again"),
-            AccountError::Store(error) => error.fmt(f),
-        }
-    }
-}
-
-impl std::error::Error for AccountError {}

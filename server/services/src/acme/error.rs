@@ -1,8 +1,8 @@
 //! Errors of certificate orders.
 
 use std::collections::BTreeMap;
+use std::io;
 use std::path::PathBuf;
-use std::{fmt, io};
 
 use instant_acme::Problem;
 use meerkat_net::http_client::HttpError;
@@ -14,13 +14,19 @@ const PROBLEM_PREFIX: &str = "urn:ietf:params:acme:error:";
 const MAX_DETAIL_CHARS: usize = 500;
 
 /// The reason why a certificate was not issued or cannot be loaded.
-#[derive(Debug)]
+#[derive(Debug, thiserror::Error)]
 pub enum AcmeError {
     /// ACME is disabled, or the domain does not get its certificate from it.
+    #[error(
+        "{0} does not get its certificate by ACME: tls.acme is disabled, the domain is not served \
+         or not public, or it has a certificate from a file"
+    )]
     NotManaged(String),
     /// The server runs in a cluster, and `tls.seal_key` is not set.
+    #[error("ACME in a cluster needs tls.seal_key: set it to one long random text on all nodes")]
     NoSealKey,
     /// The file with the generated seal key cannot be read or created.
+    #[error("failed to read or create {file}: {error}; or set tls.seal_key")]
     SealFile {
         /// The path of the file.
         file: PathBuf,
@@ -28,25 +34,38 @@ pub enum AcmeError {
         error: io::Error,
     },
     /// The stored private key was sealed with another `tls.seal_key`.
+    #[error(
+        "the private key was sealed with another tls.seal_key: restore that setting, or replace \
+         the key with `meerkatctl certificate renew DOMAIN --new-key`"
+    )]
     WrongSealKey,
     /// The domain has no A or AAAA record, so HTTP-01 cannot succeed.
+    #[error("{0} has no A or AAAA record")]
     Unresolved(String),
     /// These names were refused or failed validation, each with the reason.
+    #[error("validation failed for {}", list_reasons(.0))]
     Rejected(BTreeMap<String, String>),
     /// The CA refused a request.
+    #[error("the CA refused: {}", describe(.0.r#type.as_deref(), .0.detail.as_deref()))]
     Refused(Problem),
     /// The CA is unreachable, or its response is not valid ACME.
+    #[error("the request to the CA failed: {0}")]
     Transport(String),
     /// The named operation timed out.
+    #[error("timed out waiting for {0}")]
     Timeout(&'static str),
     /// Generating or sealing a key, or creating a signing request, failed.
+    #[error("failed to create a key or a signing request: {0}")]
     Crypto(String),
     /// The issued chain cannot be used.
+    #[error("the issued certificate cannot be used: {0}")]
     BadCertificate(String),
     /// The node that placed the order stopped.
+    #[error("the previous order was interrupted")]
     Interrupted,
     /// The store failed.
-    Store(StoreError),
+    #[error(transparent)]
+    Store(#[from] StoreError),
 }
 
 impl AcmeError {
@@ -75,44 +94,6 @@ pub(super) fn describe(kind: Option<&str>, detail: Option<&str>) -> String {
     )
 }
 
-impl fmt::Display for AcmeError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            AcmeError::NotManaged(domain) => write!(
-                f,
-                "{domain} does not get its certificate by ACME: tls.acme is disabled, the domain is not served or not \
-                 public, or it has a certificate from a file"
-            ),
-            AcmeError::NoSealKey => {
-                f.write_str("ACME in a cluster needs tls.seal_key: set it to one long random text on all nodes")
-            }
-            AcmeError::SealFile { file, error } => {
-                write!(f, "failed to read or create {}: {error}; or set tls.seal_key", file.display())
-            }
-            AcmeError::WrongSealKey => f.write_str(
-                "the private key was sealed with another tls.seal_key: restore that setting, or replace the key with \
-                 `meerkatctl certificate renew DOMAIN --new-key`",
-            ),
-            AcmeError::Unresolved(name) => write!(f, "{name} has no A or AAAA record"),
-            AcmeError::Rejected(names) => {
-                let reasons: Vec<_> = names.iter().map(|(name, reason)| format!("{name}: {reason}")).collect();
-                write!(f, "validation failed for {}", reasons.join("; "))
-            }
-            AcmeError::Refused(problem) => {
-                write!(f, "the CA refused: {}", describe(problem.r#type.as_deref(), problem.detail.as_deref()))
-            }
-            AcmeError::Transport(why) => write!(f, "the request to the CA failed: {why}"),
-            AcmeError::Timeout(what) => write!(f, "timed out waiting for {what}"),
-            AcmeError::Crypto(why) => write!(f, "failed to create a key or a signing request: {why}"),
-            AcmeError::BadCertificate(why) => write!(f, "the issued certificate cannot be used: {why}"),
-            AcmeError::Interrupted => f.write_str("the previous order was interrupted"),
-            AcmeError::Store(error) => error.fmt(f),
-        }
-    }
-}
-
-impl std::error::Error for AcmeError {}
-
 impl From<instant_acme::Error> for AcmeError {
     fn from(error: instant_acme::Error) -> AcmeError {
         match error {
@@ -138,8 +119,10 @@ impl From<rcgen::Error> for AcmeError {
     }
 }
 
-impl From<StoreError> for AcmeError {
-    fn from(error: StoreError) -> AcmeError {
-        AcmeError::Store(error)
-    }
+fn list_reasons(rejected: &BTreeMap<String, String>) -> String {
+    let reasons: Vec<_> = rejected
+        .iter()
+        .map(|(name, reason)| format!("{name}: {reason}"))
+        .collect();
+    reasons.join("; ")
 }

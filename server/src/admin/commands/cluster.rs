@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use crate::admin::socket::protocol::{Code, Refusal};
 use crate::admin::{Admin, CommandResult, done};
 use crate::ctl::db::ConfigArgs;
-use crate::membership::{ActionError, NodeReport};
+use crate::membership::{ActionError, ActionErrorKind, NodeReport};
 use crate::node::Drained;
 
 #[derive(Serialize, Deserialize, clap::Subcommand)]
@@ -346,10 +346,10 @@ fn log_outcome(outcome: Result<String, ActionError>) -> CommandResult {
 }
 
 fn to_refusal(error: ActionError) -> Refusal {
-    let code = match &error {
-        ActionError::NotFound(_) => Code::NotFound,
-        ActionError::Refused(_) => Code::BadRequest,
-        ActionError::Unavailable(_) => Code::Unavailable,
+    let code = match error.kind() {
+        ActionErrorKind::NotFound => Code::NotFound,
+        ActionErrorKind::Refused => Code::BadRequest,
+        ActionErrorKind::Unavailable => Code::Unavailable,
     };
     Refusal::new(code, error.to_string())
 }

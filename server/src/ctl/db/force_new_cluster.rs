@@ -16,8 +16,8 @@ pub fn force_new_cluster(place: &ConfigArgs, force: bool) -> Result<String, Stri
     let (mut config, data_dir) = place.read()?;
     let _exclusive = DataLock::for_offline_command(&data_dir).map_err(|error| error.to_string())?;
     config.resolve_paths(data_dir.clone(), sqlite_has_data);
-    let around = membership::read_environment(&meerkat_config::environment(), &data_dir)?;
-    let plan = membership::plan(&around, &config.cluster).map_err(|error| error.to_string())?;
+    let plan =
+        membership::read_plan(&config.cluster, &data_dir).map_err(|error| error.to_string())?;
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_all()
         .build();

@@ -95,17 +95,23 @@ pub enum Credentials {
 }
 
 /// Invalid cluster settings, with which the node cannot start.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum PlanError {
     /// An environment variable has an invalid value.
+    #[error("{name}: must be {wanted}, not {found:?}")]
     Variable {
         name: &'static str,
         found: String,
         wanted: &'static str,
     },
     /// The name and host do not form a valid node name.
+    #[error("{0:?} is not a valid node name: check NODE_NAME, NODE_HOST and the host name")]
     Name(String),
     /// The setting `by` requires a cluster, but no cookie or certificates are configured.
+    #[error(
+        "{by} requires a cluster, but the nodes have no credentials to authenticate each other: \
+         set CLUSTER_COOKIE (or cluster.cookie) to the same secret on each of them"
+    )]
     NoCredentials { by: &'static str },
 }
 
@@ -372,35 +378,6 @@ impl HostEnvironment {
         }
     }
 }
-
-impl std::fmt::Display for PlanError {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        match self {
-            PlanError::Variable {
-                name,
-                found,
-                wanted,
-            } => {
-                write!(f, "{name}: must be {wanted}, not {found:?}")
-            }
-            PlanError::Name(name) => {
-                write!(
-                    f,
-                    "{name:?} is not a valid node name: check NODE_NAME, NODE_HOST and the host name"
-                )
-            }
-            PlanError::NoCredentials { by } => {
-                write!(
-                    f,
-                    "{by} requires a cluster, but the nodes have no credentials to authenticate each other: set "
-                )?;
-                f.write_str("CLUSTER_COOKIE (or cluster.cookie) to the same secret on each of them")
-            }
-        }
-    }
-}
-
-impl std::error::Error for PlanError {}
 
 #[cfg(test)]
 mod tests;

@@ -86,7 +86,7 @@ impl Servers {
             let receives: Arc<dyn MessageReceiver> = arrivals.clone();
             network.receive(id, &receives);
             match members.first() {
-                None => member.bootstrap().await.expect("a cluster of one"),
+                None => member.create_cluster().await.expect("a cluster of one"),
                 Some(_) => assert!(member.join(NodeId(1), Duration::from_secs(10)).await),
             }
             assert!(member.is_up_within(Duration::from_secs(10)).await);

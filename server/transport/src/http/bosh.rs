@@ -27,8 +27,8 @@ pub async fn answer(
 ) -> Response {
     let client = match caller.xmpp_client(&headers, &site.config.load()) {
         Ok(client) => client,
-        Err(why) => {
-            let mut refusal = plain_text(StatusCode::FORBIDDEN, why);
+        Err(error) => {
+            let mut refusal = plain_text(StatusCode::FORBIDDEN, error.to_string());
             refusal
                 .headers_mut()
                 .remove(header::ACCESS_CONTROL_ALLOW_ORIGIN);

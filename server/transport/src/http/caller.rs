@@ -25,6 +25,15 @@ pub struct Caller {
     pub upgraded: Mutex<Option<WebClient>>,
 }
 
+/// The reason why a client may not use XMPP over HTTP. The message is the body of the response.
+#[derive(Debug, thiserror::Error)]
+pub enum AccessError {
+    #[error("This server accepts XMPP only over HTTPS")]
+    TlsRequired,
+    #[error("This origin is not allowed to connect")]
+    OriginNotAllowed,
+}
+
 impl Caller {
     pub fn is_proxy(&self) -> bool {
         self.trusts(self.peer.address.ip())
@@ -79,11 +88,11 @@ impl Caller {
         &self,
         headers: &HeaderMap,
         config: &Config,
-    ) -> Result<WebClient, &'static str> {
+    ) -> Result<WebClient, AccessError> {
         let settings = &config.modules.websocket;
         let peer = self.client(headers);
         if settings.require_tls && peer.tls.is_none() {
-            return Err("This server accepts XMPP only over HTTPS");
+            return Err(AccessError::TlsRequired);
         }
         let plain_host = self.host(headers).filter(|_| peer.tls.is_none());
         let local_origin =
@@ -103,7 +112,7 @@ impl Caller {
         if is_own || is_listed {
             Ok(client)
         } else {
-            Err("This origin is not allowed to connect")
+            Err(AccessError::OriginNotAllowed)
         }
     }
 

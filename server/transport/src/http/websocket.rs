@@ -55,7 +55,7 @@ pub async fn upgrade(
     };
     let client = match caller.xmpp_client(&headers, &site.config.load()) {
         Ok(client) => client,
-        Err(why) => return plain_text(StatusCode::FORBIDDEN, why),
+        Err(error) => return plain_text(StatusCode::FORBIDDEN, error.to_string()),
     };
     let Some(permit) = site.c2s.admit(&client.peer) else {
         return plain_text(StatusCode::SERVICE_UNAVAILABLE, "Too many connections");

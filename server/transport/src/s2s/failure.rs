@@ -12,25 +12,52 @@ use xmpp_core::s2s::dialback::Verdict;
 use xmpp_core::s2s::outgoing;
 use xmpp_core::{Jid, StanzaError, StreamCondition};
 
-#[derive(Debug, Clone, PartialEq)]
+#[derive(Debug, Clone, PartialEq, thiserror::Error)]
 pub enum ConnectError {
+    #[error("it is refused by this server's policy")]
     Policy,
     /// The cluster has no quorum, so this node cannot claim the route.
+    #[error("this server's cluster has no quorum")]
     NoQuorum,
+    #[error("the DNS lookup failed ({0})")]
     Dns(String),
+    #[error("there is no such domain in DNS")]
     NoSuchDomain,
+    #[error("its DNS records declare that it has no XMPP server")]
     NotOffered,
     /// The target of an SRV record has no address.
+    #[error("its server {0} has no address in DNS")]
     NoAddress(String),
+    #[error("its DNS records lead to a private address or a system port")]
     PrivateAddress,
+    #[error("failed to connect to {0} ({1})")]
     Connect(SocketAddr, ErrorKind),
+    #[error("the connection timed out")]
     Timeout,
+    #[error("it does not support TLS")]
     NoTls,
+    #[error("the TLS handshake failed ({0})")]
     Handshake(String),
+    #[error("its certificate {0}")]
     Certificate(TrustError),
+    #[error("it refuses this server's certificate ({0})")]
     External(String),
+    #[error(fmt = fmt_dialback)]
     Dialback(Verdict),
+    #[error("{0}")]
     Stream(Box<StreamEnd>),
+}
+
+fn fmt_dialback(verdict: &Verdict, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+    let Verdict::Error(condition, text) = verdict else {
+        return f.write_str("it rejected this server's dialback key as invalid");
+    };
+    let why = if text.is_empty() {
+        condition.as_str()
+    } else {
+        text
+    };
+    write!(f, "it could not verify this server by dialback ({why})")
 }
 
 impl ConnectError {
@@ -102,46 +129,6 @@ impl From<outgoing::Failure> for ConnectError {
             outgoing::Failure::NoTls => ConnectError::NoTls,
             outgoing::Failure::External(why) => ConnectError::External(why),
             outgoing::Failure::Dialback(verdict) => ConnectError::Dialback(verdict),
-        }
-    }
-}
-
-impl fmt::Display for ConnectError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            ConnectError::Policy => f.write_str("it is refused by this server's policy"),
-            ConnectError::NoQuorum => f.write_str("this server's cluster has no quorum"),
-            ConnectError::Dns(why) => write!(f, "the DNS lookup failed ({why})"),
-            ConnectError::NoSuchDomain => f.write_str("there is no such domain in DNS"),
-            ConnectError::NotOffered => {
-                f.write_str("its DNS records declare that it has no XMPP server")
-            }
-            ConnectError::NoAddress(host) => write!(f, "its server {host} has no address in DNS"),
-            ConnectError::PrivateAddress => {
-                f.write_str("its DNS records lead to a private address or a system port")
-            }
-            ConnectError::Connect(address, kind) => {
-                write!(f, "failed to connect to {address} ({kind})")
-            }
-            ConnectError::Timeout => f.write_str("the connection timed out"),
-            ConnectError::NoTls => f.write_str("it does not support TLS"),
-            ConnectError::Handshake(why) => write!(f, "the TLS handshake failed ({why})"),
-            ConnectError::Certificate(distrust) => write!(f, "its certificate {distrust}"),
-            ConnectError::External(why) => {
-                write!(f, "it refuses this server's certificate ({why})")
-            }
-            ConnectError::Dialback(Verdict::Error(condition, text)) => {
-                let why = if text.is_empty() {
-                    condition.as_str()
-                } else {
-                    text
-                };
-                write!(f, "it could not verify this server by dialback ({why})")
-            }
-            ConnectError::Dialback(_) => {
-                f.write_str("it rejected this server's dialback key as invalid")
-            }
-            ConnectError::Stream(end) => end.fmt(f),
         }
     }
 }

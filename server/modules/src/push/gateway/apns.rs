@@ -7,7 +7,7 @@ use meerkat_base::percent;
 use parking_lot::Mutex;
 use serde_json::json;
 
-use super::{Outcome, Priority, Sender, Summary, TOKEN_SECONDS, failed, pkcs8};
+use super::{KeyFileError, Outcome, Priority, Sender, Summary, TOKEN_SECONDS, failed, pkcs8};
 
 pub struct Apns {
     settings: meerkat_config::Apns,
@@ -17,13 +17,13 @@ pub struct Apns {
 }
 
 impl Apns {
-    pub(super) fn new(settings: &meerkat_config::Apns, pem: &str) -> Result<Apns, String> {
+    pub(super) fn new(settings: &meerkat_config::Apns, pem: &str) -> Result<Apns, KeyFileError> {
         let apns = Apns {
             settings: settings.clone(),
             key: EncodingKey::from_ec_der(pkcs8(pem)?.secret_pkcs8_der()),
             token: Mutex::default(),
         };
-        apns.token(0).map_err(|_| "not a P-256 key")?;
+        apns.token(0).map_err(|_| KeyFileError::NotP256)?;
         Ok(apns)
     }
 

@@ -13,7 +13,9 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 use tokio::sync::Mutex;
 
-use super::{Outcome, Priority, Sender, Summary, TOKEN_SECONDS, WakeUp, failed, pkcs8};
+use super::{
+    KeyFileError, Outcome, Priority, Sender, Summary, TOKEN_SECONDS, WakeUp, failed, pkcs8,
+};
 
 /// Delay before a failed token request is retried.
 const TOKEN_RETRY_SECONDS: u64 = 4;
@@ -38,11 +40,10 @@ struct ServiceAccount {
 }
 
 impl Fcm {
-    pub(super) fn new(settings: &meerkat_config::Fcm, json: &str) -> Result<Fcm, String> {
-        let account: ServiceAccount = serde_json::from_str(json)
-            .map_err(|error| format!("not a valid service account file: {error}"))?;
+    pub(super) fn new(settings: &meerkat_config::Fcm, json: &str) -> Result<Fcm, KeyFileError> {
+        let account: ServiceAccount = serde_json::from_str(json)?;
         let key = RsaKeyPair::from_pkcs8(pkcs8(&account.private_key)?.secret_pkcs8_der())
-            .map_err(|_| "private_key is not an RSA key")?;
+            .map_err(|_| KeyFileError::NotRsa)?;
         let base = settings
             .url
             .as_ref()

@@ -2,6 +2,7 @@
 //! operator's keys also APNs and FCM.
 
 mod apns;
+mod error;
 mod fcm;
 mod retry_after;
 pub mod webpush;
@@ -21,6 +22,7 @@ use tokio::sync::Semaphore;
 
 use super::send::{Outcome, Summary};
 use super::summary::Priority;
+pub use error::{GatewayError, KeyFileError, SubscriptionError};
 
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(10);
 /// Retry delays that Google requires: the minimum, and the delay after status 429 without
@@ -67,7 +69,7 @@ impl Gateway {
         settings: &meerkat_config::Push,
         vapid_key: &[u8],
         clock: Clock,
-    ) -> Result<Gateway, String> {
+    ) -> Result<Gateway, GatewayError> {
         let reach = if settings.private_addresses {
             AddressPolicy::Any
         } else {
@@ -143,13 +145,12 @@ impl Sender {
         reach: AddressPolicy,
         authorities: Option<&Path>,
         clock: Clock,
-    ) -> Result<Sender, String> {
+    ) -> Result<Sender, GatewayError> {
         let client = match authorities {
-            Some(_) => Some(
-                new_client(reach, authorities, REQUEST_TIMEOUT)
-                    .map_err(|error| format!("modules.push.ca: {error}"))?,
-            )
-            .into(),
+            Some(_) => {
+                Some(new_client(reach, authorities, REQUEST_TIMEOUT).map_err(GatewayError::Ca)?)
+                    .into()
+            }
             None => OnceLock::new(),
         };
         Ok(Sender {
@@ -220,26 +221,25 @@ fn failed(why: impl ToString) -> Outcome {
 }
 
 fn from_file<T>(
-    key: &str,
+    key: &'static str,
     file: &Path,
-    read: impl FnOnce(&str) -> Result<T, String>,
-) -> Result<T, String> {
-    let bytes = std::fs::read(file).map_err(|error| error.to_string());
-    let text = bytes.and_then(|bytes| {
-        meerkat_base::text_encoding::decode(&bytes)
-            .map_err(|line| format!("line {line} is not UTF-8"))
-    });
-    text.and_then(|text| read(&text))
-        .map_err(|why| format!("modules.push.{key}: {}: {why}", file.display()))
+    parse: impl FnOnce(&str) -> Result<T, KeyFileError>,
+) -> Result<T, GatewayError> {
+    let parsed = read_text(file).and_then(|text| parse(&text));
+    parsed.map_err(|source| GatewayError::KeyFile {
+        key,
+        file: file.into(),
+        source,
+    })
 }
 
-fn pkcs8(pem: &str) -> Result<PrivatePkcs8KeyDer<'static>, String> {
-    match meerkat_net::tls::pem::private_key(pem.as_bytes())
-        .map_err(|fault| format!("it {fault}"))?
-    {
+fn read_text(file: &Path) -> Result<String, KeyFileError> {
+    meerkat_base::text_encoding::decode(&std::fs::read(file)?).map_err(KeyFileError::Encoding)
+}
+
+fn pkcs8(pem: &str) -> Result<PrivatePkcs8KeyDer<'static>, KeyFileError> {
+    match meerkat_net::tls::pem::private_key(pem.as_bytes())? {
         rustls_pki_types::PrivateKeyDer::Pkcs8(key) => Ok(key),
-        _ => Err(
-            "the key is not PKCS #8; convert it with `openssl pkcs8 -topk8 -nocrypt`".to_owned(),
-        ),
+        _ => Err(KeyFileError::NotPkcs8),
     }
 }

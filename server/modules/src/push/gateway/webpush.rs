@@ -15,12 +15,11 @@ use meerkat_net::dns::is_public;
 use meerkat_net::http_client::AddressPolicy;
 use serde_json::json;
 
-use super::{Outcome, REQUEST_TIMEOUT, Sender, Summary, failed};
+use super::{GatewayError, Outcome, REQUEST_TIMEOUT, Sender, SubscriptionError, Summary, failed};
 
 const RECORD_BYTES: u32 = 4_096;
 /// Validity of a VAPID token. It must not exceed 24 hours by the push service's clock.
 const SIGNED_SECONDS: u64 = 43_200;
-const PRIVATE: &str = "the endpoint has no public address";
 
 /// Encrypts, signs and sends WebPush messages.
 pub struct WebPush {
@@ -39,9 +38,8 @@ pub fn new_key() -> Vec<u8> {
 }
 
 impl WebPush {
-    pub(super) fn new(key: &[u8], reach: AddressPolicy) -> Result<WebPush, String> {
-        let pair = EcdsaKeyPair::from_pkcs8(&ES256, key)
-            .map_err(|error| format!("the stored WebPush key is invalid: {error}"))?;
+    pub(super) fn new(key: &[u8], reach: AddressPolicy) -> Result<WebPush, GatewayError> {
+        let pair = EcdsaKeyPair::from_pkcs8(&ES256, key).map_err(GatewayError::VapidKey)?;
         Ok(WebPush {
             key: EncodingKey::from_ec_der(key),
             public_key: URL_SAFE_NO_PAD.encode(pair.public_key()),
@@ -49,24 +47,30 @@ impl WebPush {
         })
     }
 
-    /// Validates a subscription, and returns an error message for the client. A host name that does
-    /// not resolve is accepted, because it may resolve later.
-    pub async fn check(&self, url: &str, p256dh: &str, auth: &str) -> Result<(), &'static str> {
+    /// Validates a subscription. A host name that does not resolve is accepted, because it may
+    /// resolve later.
+    pub async fn check(
+        &self,
+        url: &str,
+        p256dh: &str,
+        auth: &str,
+    ) -> Result<(), SubscriptionError> {
         let url = self.endpoint(url)?;
-        encrypt(b"", p256dh, auth)
-            .ok_or("p256dh must be a P-256 point and auth must be 16 bytes, both in base64url")?;
+        encrypt(b"", p256dh, auth).ok_or(SubscriptionError::BadKeys)?;
         match tokio::time::timeout(
             REQUEST_TIMEOUT,
             self.reach.addresses(url.host().unwrap_or_default()),
         )
         .await
         {
-            Ok(Err(error)) if error.kind() == ErrorKind::PermissionDenied => Err(PRIVATE),
+            Ok(Err(error)) if error.kind() == ErrorKind::PermissionDenied => {
+                Err(SubscriptionError::PrivateAddress)
+            }
             _ => Ok(()),
         }
     }
 
-    fn endpoint(&self, url: &str) -> Result<Uri, &'static str> {
+    fn endpoint(&self, url: &str) -> Result<Uri, SubscriptionError> {
         let is_https = |url: &Uri| {
             url.scheme_str() == Some("https")
                 && url
@@ -77,7 +81,7 @@ impl WebPush {
             .parse()
             .ok()
             .filter(is_https)
-            .ok_or("the endpoint must be a URL that begins with https://")?;
+            .ok_or(SubscriptionError::NotHttps)?;
         match url
             .host()
             .unwrap_or_default()
@@ -85,12 +89,12 @@ impl WebPush {
             .parse()
         {
             _ if self.reach == AddressPolicy::Any => Ok(url),
-            Ok(address) if !is_public(address) => Err(PRIVATE),
+            Ok(address) if !is_public(address) => Err(SubscriptionError::PrivateAddress),
             _ if url
                 .port_u16()
                 .is_some_and(|port| port < 1024 && port != 443) =>
             {
-                Err("the endpoint's port is reserved for another protocol")
+                Err(SubscriptionError::ReservedPort)
             }
             _ => Ok(url),
         }

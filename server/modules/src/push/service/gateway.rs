@@ -140,7 +140,9 @@ impl Commands for GatewayService {
                         .web
                         .check(&device, &p256dh, &auth)
                         .await
-                        .map_err(|why| StanzaError::not_acceptable().with_text(why))?;
+                        .map_err(|error| {
+                            StanzaError::not_acceptable().with_text(error.to_string())
+                        })?;
                     Endpoint::Web {
                         url: device.clone(),
                         p256dh,

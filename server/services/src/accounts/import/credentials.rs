@@ -20,13 +20,23 @@ const ITERATIONS: RangeInclusive<u32> = 4_096..=10_000_000;
 const SALT_MAX_BYTES: usize = 1024;
 
 /// The reason why credentials are unusable. The error never contains the credentials.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum CredentialsError {
     /// The format is unknown or the data is malformed.
+    #[error(
+        "the SCRAM credentials are malformed or in an unknown format; expected \
+         SCRAM-SHA-256$ROUNDS:SALT$STOREDKEY:SERVERKEY"
+    )]
     Malformed,
     /// The iteration count is too low to be safe or too high to verify.
+    #[error(
+        "the SCRAM iteration count must be between {} and {}",
+        ITERATIONS.start(),
+        ITERATIONS.end()
+    )]
     Iterations,
     /// None of the credentials uses a hash function that this server supports.
+    #[error("the SCRAM credentials must use SHA-1, SHA-256 or SHA-512")]
     UnsupportedHash,
 }
 
@@ -169,28 +179,6 @@ fn secret(
         Ok(Some(secret))
     } else {
         Err(CredentialsError::Malformed)
-    }
-}
-
-impl std::fmt::Display for CredentialsError {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        match self {
-            CredentialsError::Malformed => f.write_str(
-                "the SCRAM credentials are malformed or in an unknown format; expected \
-                 SCRAM-SHA-256$ROUNDS:SALT$STOREDKEY:SERVERKEY",
-            ),
-            CredentialsError::Iterations => {
-                write!(
-                    f,
-                    "the SCRAM iteration count must be between {} and {}",
-                    ITERATIONS.start(),
-                    ITERATIONS.end()
-                )
-            }
-            CredentialsError::UnsupportedHash => {
-                f.write_str("the SCRAM credentials must use SHA-1, SHA-256 or SHA-512")
-            }
-        }
     }
 }
 

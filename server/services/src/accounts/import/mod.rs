@@ -44,16 +44,29 @@ pub struct RejectedRow {
 }
 
 /// The reason why a row was rejected.
-#[derive(Debug, PartialEq, Eq)]
+#[derive(Debug, PartialEq, Eq, thiserror::Error)]
 pub enum RowError {
     /// The row has the wrong number of fields. The value is the number found.
+    #[error("a row is jid,password or user,domain,password; this one has {0} fields")]
     Fields(usize),
     /// A quoted field is unterminated, or text follows its closing quote.
+    #[error("a quoted field must end with a quote, followed by a comma or a line break")]
     Quotes,
     /// The SCRAM credentials are unusable.
+    #[error(transparent)]
     Keys(CredentialsError),
     /// The account could not be created.
+    #[error(fmt = fmt_redacted)]
     Account(AccountError),
+}
+
+/// Formats an account error without the row's value: a misplaced column may contain a password.
+fn fmt_redacted(error: &AccountError, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+    match error {
+        AccountError::InvalidJid(_) => f.write_str("the JID is invalid"),
+        AccountError::NotServed(_) => f.write_str("this server does not serve its domain"),
+        error => write!(f, "{error}"),
+    }
 }
 
 /// One chunk of an account list, as produced by `ListParts`.
@@ -306,29 +319,6 @@ impl ImportReport {
                 }
                 Err(why) => self.refused.push(RejectedRow { line, reason: why }),
             }
-        }
-    }
-}
-
-impl std::fmt::Display for RowError {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        match self {
-            RowError::Fields(count) => {
-                write!(
-                    f,
-                    "a row is jid,password or user,domain,password; this one has {count} fields"
-                )
-            }
-            RowError::Quotes => f.write_str(
-                "a quoted field must end with a quote, followed by a comma or a line break",
-            ),
-            RowError::Keys(error) => error.fmt(f),
-            // Do not echo the value: a misplaced column may contain a password.
-            RowError::Account(AccountError::InvalidJid(_)) => f.write_str("the JID is invalid"),
-            RowError::Account(AccountError::NotServed(_)) => {
-                f.write_str("this server does not serve its domain")
-            }
-            RowError::Account(error) => error.fmt(f),
         }
     }
 }

@@ -12,11 +12,16 @@ const SEPARATORS: [char; 3] = [',', ';', '\t'];
 
 /// The reason why a whole file was rejected. The error never contains a cell, which might be a
 /// password.
-#[derive(Debug, PartialEq, Eq)]
+#[derive(Debug, PartialEq, Eq, thiserror::Error)]
 pub enum TableError {
     /// This line has an unknown encoding.
+    #[error("line {0} is not UTF-8; nothing was imported")]
     Encoding(usize),
     /// The first row, on this line, is neither an account nor a header.
+    #[error(
+        "line {0} is neither an account nor a recognized header; nothing was imported: a row is \
+         jid,password or user,domain,password, or a header row can specify another order"
+    )]
     Columns(usize),
 }
 
@@ -359,21 +364,6 @@ fn quoted(field: &str) -> String {
         format!("\"{}\"", field.replace('"', "\"\""))
     } else {
         field.to_owned()
-    }
-}
-
-impl std::fmt::Display for TableError {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        match self {
-            TableError::Encoding(line) => {
-                write!(f, "line {line} is not UTF-8; nothing was imported")
-            }
-            TableError::Columns(line) => write!(
-                f,
-                "line {line} is neither an account nor a recognized header; nothing was imported: a row is \
-                 jid,password or user,domain,password, or a header row can specify another order"
-            ),
-        }
     }
 }
 
