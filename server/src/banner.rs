@@ -9,8 +9,8 @@ use std::path::{Path, PathBuf};
 use meerkat_config::{Config, HttpTls, TlsMode};
 use meerkat_net::tls::Source;
 
-use crate::admin::SOCKET_NAME;
 use crate::node::{Listening, Node};
+use crate::paths::SOCKET_NAME;
 
 /// Returns the banner text, including its final line break.
 pub fn welcome(node: &Node, listening: &Listening, socket: &Path) -> String {

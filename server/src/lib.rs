@@ -8,4 +8,5 @@ mod data_lock;
 mod doctor;
 mod membership;
 pub mod node;
+mod paths;
 mod setup;

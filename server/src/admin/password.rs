@@ -6,17 +6,20 @@ use std::str::FromStr;
 
 use serde::{Deserialize, Serialize};
 
-use super::socket::protocol::{Code, Refusal};
+use super::{Code, Refusal};
 
+/// A password, which `Debug` does not show.
 #[derive(Clone, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct Password(String);
 
 impl Password {
+    /// Wraps a password.
     pub fn new(text: String) -> Password {
         Password(text)
     }
 
+    /// Returns the password in plain text.
     pub fn as_str(&self) -> &str {
         &self.0
     }

@@ -1,7 +1,5 @@
 //! Configuration reload, for both `meerkatctl server reload` and SIGHUP.
 
-use std::sync::Arc;
-
 use meerkat_backends::maintenance::status::sqlite_has_data;
 use meerkat_config::{Applies, Change, ConfigErrors};
 
@@ -11,7 +9,7 @@ use super::commands::server::{ChangedSetting, ReloadResult};
 impl Admin {
     /// Reloads the configuration, applies the changes that need no restart, and logs each change.
     /// If the configuration has any error, nothing is applied.
-    pub async fn reload(self: &Arc<Admin>) -> Result<ReloadResult, ConfigErrors> {
+    pub async fn reload(&self) -> Result<ReloadResult, ConfigErrors> {
         let admin = self.clone();
         // Reloading reads files.
         let reloaded = tokio::task::spawn_blocking(move || admin.reload_now()).await;

@@ -6,14 +6,17 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use serde::Serialize;
+use serde::de::DeserializeOwned;
+use serde_json::Value;
 
-use super::failure::Failure;
-use crate::admin::Command;
+use super::failure::{Failure, ResponseError, UsageError};
+use crate::admin::AdminCommand;
 use crate::admin::socket::protocol::{Line, MAX_LINE_BYTES, VERSION};
 
 /// Maximum length of a response line.
 const MAX_ANSWER_BYTES: u64 = 64 << 20;
 
+/// A connection to the control socket.
 pub struct Connection {
     socket: PathBuf,
     stream: BufReader<UnixStream>,
@@ -22,10 +25,11 @@ pub struct Connection {
 #[derive(Serialize)]
 struct Request<'a> {
     version: u32,
-    command: &'a Command,
+    command: &'a AdminCommand,
 }
 
 impl Connection {
+    /// Connects to a server.
     pub fn open(socket: &Path) -> Result<Connection, Failure> {
         let stream = UnixStream::connect(socket).map_err(|error| Failure::NoServer {
             socket: socket.to_owned(),
@@ -38,15 +42,24 @@ impl Connection {
     }
 
     /// Sets the timeout for reading a line.
-    pub fn set_timeout(&self, patience: Duration) {
+    pub fn set_timeout(&self, timeout: Duration) {
         // This fails only for a zero timeout.
-        let _ = self.stream.get_ref().set_read_timeout(Some(patience));
+        let _ = self.stream.get_ref().set_read_timeout(Some(timeout));
     }
 
-    pub fn send(&mut self, command: &Command) -> Result<(), Failure> {
-        let request = encode(command).ok_or_else(|| {
-            Failure::Usage(format!("a command must be at most {MAX_LINE_BYTES} bytes"))
-        })?;
+    /// Sends a command that has a single result, and returns that result.
+    pub fn request(&mut self, command: &AdminCommand) -> Result<Value, Failure> {
+        self.send(command)?;
+        match self.next()? {
+            Line::Done(result) => Ok(result),
+            Line::Refused(refusal) => Err(Failure::Refused(refusal)),
+            Line::Item(_) | Line::End(_) => Err(ResponseError::Unexpected.into()),
+        }
+    }
+
+    /// Sends a command. [`Self::next`] reads its response.
+    pub fn send(&mut self, command: &AdminCommand) -> Result<(), Failure> {
+        let request = encode(command).ok_or(UsageError::TooLong)?;
         match self.stream.get_mut().write_all(&request) {
             Ok(()) => Ok(()),
             // The server may have sent an error before closing the connection. The next read
@@ -70,11 +83,8 @@ impl Connection {
             .take(MAX_ANSWER_BYTES)
             .read_until(b'\n', &mut line);
         match read {
-            Ok(_) if line.ends_with(b"\n") => serde_json::from_slice(&line).map_err(|_| {
-                Failure::NoResponse(
-                    "failed to parse the server's response: the server and meerkatctl are different versions".to_owned(),
-                )
-            }),
+            Ok(_) if line.ends_with(b"\n") => serde_json::from_slice(&line)
+                .map_err(|_| ResponseError::Unreadable("response").into()),
             Ok(_) => Err(self.io_failure(io::ErrorKind::UnexpectedEof.into())),
             Err(error) => Err(self.io_failure(error)),
         }
@@ -87,18 +97,26 @@ impl Connection {
     }
 
     fn io_failure(&self, error: io::Error) -> Failure {
-        let socket = self.socket.display();
+        let socket = self.socket.clone();
         Failure::NoResponse(match error.kind() {
             io::ErrorKind::UnexpectedEof | io::ErrorKind::ConnectionReset => {
-                format!("the server on {socket} closed the connection without responding")
+                ResponseError::Closed { socket }
             }
-            _ => format!("the server on {socket} is not responding: {error}"),
+            _ => ResponseError::Io {
+                socket,
+                source: error,
+            },
         })
     }
 }
 
+/// Converts a result to its type. `name` describes the result in an error.
+pub fn decode<R: DeserializeOwned>(result: &Value, name: &'static str) -> Result<R, Failure> {
+    R::deserialize(result).map_err(|_| ResponseError::Unreadable(name).into())
+}
+
 /// Encodes a request, with its line break. Returns `None` if it exceeds `MAX_LINE_BYTES`.
-pub fn encode(command: &Command) -> Option<Vec<u8>> {
+pub fn encode(command: &AdminCommand) -> Option<Vec<u8>> {
     let mut request = serde_json::to_vec(&Request {
         version: VERSION,
         command,

@@ -2,29 +2,26 @@
 //! the configuration and the environment.
 
 use std::io::{self, Write};
-use std::path::Path as FilePath;
+use std::path::Path;
 use std::process::ExitCode;
 use std::time::Duration;
 
-use serde::Deserialize;
-
-use super::connection::Connection;
+use super::connection::{Connection, decode};
 use super::failure::{self, Failure};
-use super::json::{self, Path};
-use crate::admin::Command;
+use super::json::{self, ResultPath};
 use crate::admin::commands::server::ServerCommand;
-use crate::admin::socket::protocol::{Code, Line, Refusal};
-use crate::ctl::db::ConfigArgs;
+use crate::admin::{AdminCommand, Code, Refusal};
 use crate::doctor::{self, Report};
+use crate::paths::ConfigArgs;
 
 /// Long enough for the checks to finish when the database, a name server and a port all hang.
 const TIMEOUT: Duration = Duration::from_secs(90);
 
 pub fn run(
     place: &ConfigArgs,
-    socket: &FilePath,
+    socket: &Path,
     as_json: bool,
-    path: &Path,
+    path: &ResultPath,
     out: &mut impl Write,
 ) -> Result<ExitCode, Failure> {
     let report = match request_report(socket) {
@@ -41,10 +38,7 @@ pub fn run(
             &serde_json::to_value(&report).unwrap_or_default(),
         )
     } else {
-        report
-            .lines()
-            .iter()
-            .try_for_each(|line| writeln!(out, "{line}"))
+        writeln!(out, "{report}")
     }
     .map_err(Failure::Output)?;
     Ok(if report.failed > 0 {
@@ -61,17 +55,9 @@ fn is_absent(error: &io::Error) -> bool {
     )
 }
 
-fn request_report(socket: &FilePath) -> Result<Report, Failure> {
+fn request_report(socket: &Path) -> Result<Report, Failure> {
     let mut connection = Connection::open(socket)?;
     connection.set_timeout(TIMEOUT);
-    connection.send(&Command::Server(ServerCommand::Doctor {}))?;
-    match connection.next()? {
-        Line::Done(value) => Report::deserialize(&value).map_err(|_| {
-            Failure::NoResponse("failed to parse the server's findings: the server and meerkatctl are different versions".to_owned())
-        }),
-        Line::Refused(refusal) => Err(Failure::Refused(refusal)),
-        Line::Item(_) | Line::End(_) => Err(Failure::NoResponse(
-            "unexpected response from the server".to_owned(),
-        )),
-    }
+    let report = connection.request(&AdminCommand::Server(ServerCommand::Doctor {}))?;
+    decode(&report, "findings")
 }

@@ -4,38 +4,38 @@
 use std::fs::{File, OpenOptions};
 use std::io::{self, BufWriter, Write};
 use std::os::unix::fs::OpenOptionsExt;
-use std::path::Path as FilePath;
+use std::path::Path;
 use std::process::ExitCode;
 
 use serde::Deserialize;
 use serde_json::{Value, json};
 
 use super::connection::Connection;
-use super::failure::Failure;
-use super::json::{self, Path};
-use crate::admin::Command;
+use super::failure::{Failure, ResponseError, UsageError};
+use super::json::{self, ResultPath};
+use crate::admin::AdminCommand;
 use crate::admin::commands::account::{AccountCommand, ExportData};
 use crate::admin::commands::export::ExportItem;
 use crate::admin::socket::protocol::Line;
 
 pub fn export(
     arguments: ExportData,
-    socket: &FilePath,
+    socket: &Path,
     json: bool,
-    path: &Path,
+    path: &ResultPath,
     out: &mut impl Write,
 ) -> Result<ExitCode, Failure> {
     let mut connection = Connection::open(socket)?;
     let file = arguments.filename.clone();
     let user = arguments.user.clone();
-    let command = Command::Account(AccountCommand::ExportData(arguments));
+    let command = AdminCommand::Account(AccountCommand::ExportData(arguments));
     connection.send(&command)?;
     // Read the first line before creating the file, so that a rejected request leaves no file.
     let first = connection.next()?;
     if let Line::Refused(refusal) = first {
         return Err(Failure::Refused(refusal));
     }
-    if file == FilePath::new("-") {
+    if file == Path::new("-") {
         let mut document = Document::new(&mut *out, if json { path.open() } else { String::new() });
         document.read(&mut connection, first)?;
         writeln!(out, "{}", if json { "}}}" } else { "" }).map_err(Failure::Output)?;
@@ -57,23 +57,28 @@ pub fn export(
         }
     })?;
     let message = format!("The data of {user} was exported to {}", file.display());
-    let told = if json {
+    let printed = if json {
         json::done(out, path, &json!({ "filename": file, "message": message }))
     } else {
         writeln!(out, "{message}")
     };
-    told.map_err(Failure::Output)?;
+    printed.map_err(Failure::Output)?;
     Ok(ExitCode::SUCCESS)
 }
 
 /// Creates a file that only its owner can read. Fails if the file exists.
-fn create(file: &FilePath) -> Result<File, Failure> {
+fn create(file: &Path) -> Result<File, Failure> {
     let created = OpenOptions::new()
         .write(true)
         .create_new(true)
         .mode(0o600)
         .open(file);
-    created.map_err(|error| Failure::Usage(format!("failed to create {}: {error}", file.display())))
+    created.map_err(|source| {
+        Failure::Usage(UsageError::Create {
+            file: file.to_owned(),
+            source,
+        })
+    })
 }
 
 /// `{"account":{...},"roster":[...],...}`
@@ -104,8 +109,8 @@ impl<W: Write> Document<W> {
             match line {
                 Line::Item(item) => self.take(&item)?,
                 Line::End(_) => return self.end().map_err(Failure::Output),
-                Line::Refused(refusal) => return Err(Failure::Interrupted(refusal.message)),
-                Line::Done(_) => return Err(unexpected_response()),
+                Line::Refused(refusal) => return Err(Failure::Interrupted(refusal)),
+                Line::Done(_) => return Err(ResponseError::Unexpected.into()),
             }
             line = connection.next()?;
         }
@@ -113,7 +118,7 @@ impl<W: Write> Document<W> {
 
     fn take(&mut self, item: &Value) -> Result<(), Failure> {
         let ExportItem { part, value } =
-            ExportItem::deserialize(item).map_err(|_| unexpected_response())?;
+            ExportItem::deserialize(item).map_err(|_| ResponseError::Unexpected)?;
         if self.part.as_ref() != Some(&part) {
             self.begin(part).map_err(Failure::Output)?;
         }
@@ -159,8 +164,4 @@ impl<W: Write> Document<W> {
         self.close()?;
         write!(self.out, "}}")
     }
-}
-
-fn unexpected_response() -> Failure {
-    Failure::NoResponse("unexpected response from the server".to_owned())
 }

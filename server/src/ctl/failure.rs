@@ -1,28 +1,98 @@
 //! The errors of `meerkatctl` and their exit codes.
 
 use std::io;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
-use crate::admin::socket::protocol::Refusal;
+use meerkat_services::accounts::TableError;
 
+use crate::admin::Refusal;
+use crate::admin::socket::protocol::MAX_LINE_BYTES;
+use crate::setup::SetupError;
+
+/// The exit code of a command that failed, or whose result is negative.
 pub const REFUSED: u8 = 1;
 const WRONG_USAGE: u8 = 2;
 const NO_SERVER: u8 = 3;
 
+/// The reason why `meerkatctl` fails. Each variant has one exit code.
+#[derive(Debug, thiserror::Error)]
 pub enum Failure {
     /// The server rejected the command.
+    #[error(transparent)]
     Refused(Refusal),
     /// A list was interrupted, so the printed output is incomplete.
-    Interrupted(String),
+    #[error("the list is incomplete: {0}")]
+    Interrupted(#[source] Refusal),
     /// The command line or standard input is invalid.
-    Usage(String),
+    #[error(transparent)]
+    Usage(#[from] UsageError),
     /// The connection to the control socket failed.
-    NoServer { socket: PathBuf, error: io::Error },
+    #[error("{}", explain_connect_error(.socket, .error))]
+    NoServer {
+        socket: PathBuf,
+        #[source]
+        error: io::Error,
+    },
     /// The server did not respond, or its response could not be parsed.
-    NoResponse(String),
+    #[error(transparent)]
+    NoResponse(#[from] ResponseError),
     /// Writing the output failed.
-    Output(io::Error),
+    #[error("failed to print the response: {0}")]
+    Output(#[source] io::Error),
+}
+
+/// An error in the command line, or in the input that it names.
+#[derive(Debug, thiserror::Error)]
+pub enum UsageError {
+    #[error("a command must be at most {MAX_LINE_BYTES} bytes")]
+    TooLong,
+    #[error("failed to read {file}: {source}")]
+    Read { file: PathBuf, source: io::Error },
+    #[error("failed to create {file}: {source}")]
+    Create { file: PathBuf, source: io::Error },
+    #[error("failed to read a password from standard input: {0}")]
+    PasswordInput(#[source] io::Error),
+    #[error("failed to read a password from standard input: it is not valid UTF-8")]
+    PasswordEncoding,
+    #[error(
+        "failed to read a password from standard input: it is empty; provide the password there or with --password"
+    )]
+    EmptyPassword,
+    #[error("failed to prompt for the password: {0}")]
+    PasswordPrompt(#[source] io::Error),
+    #[error("the passwords do not match")]
+    PasswordMismatch,
+    #[error(
+        "--json cannot be combined with `db backup -`, which writes the archive to standard output"
+    )]
+    ArchiveWithJson,
+    #[error(
+        "refusing to write an archive to a terminal: redirect standard output, and omit -t from docker or kubectl"
+    )]
+    ArchiveToTerminal,
+    #[error(
+        "refusing to read an archive from a terminal: redirect standard input, and use -i without -t for docker or kubectl"
+    )]
+    ArchiveFromTerminal,
+    #[error(transparent)]
+    AccountList(TableError),
+    #[error(transparent)]
+    Setup(SetupError),
+}
+
+/// The reason why there is no usable response from a server that accepted the connection.
+#[derive(Debug, thiserror::Error)]
+pub enum ResponseError {
+    #[error("the server on {socket} closed the connection without responding")]
+    Closed { socket: PathBuf },
+    #[error("the server on {socket} is not responding: {source}")]
+    Io { socket: PathBuf, source: io::Error },
+    /// The field names what was expected, such as `status`.
+    #[error("failed to parse the server's {0}: the server and meerkatctl are different versions")]
+    Unreadable(&'static str),
+    #[error("unexpected response from the server")]
+    Unexpected,
 }
 
 impl Failure {
@@ -34,31 +104,8 @@ impl Failure {
             // The reader closed the pipe, as `head` does. That is not an error.
             return ExitCode::SUCCESS;
         }
-        eprintln!("{}", self.message());
+        eprintln!("{self}");
         self.exit_code().into()
-    }
-
-    pub fn message(&self) -> String {
-        match self {
-            Failure::Refused(refusal) => refusal.message.clone(),
-            Failure::Interrupted(why) => format!("the list is incomplete: {why}"),
-            Failure::Usage(what) => what.clone(),
-            Failure::NoServer { socket, error } => match error.kind() {
-                io::ErrorKind::PermissionDenied => {
-                    format!(
-                        "permission denied on {}: run meerkatctl as the user that owns this socket",
-                        socket.display()
-                    )
-                }
-                io::ErrorKind::NotFound | io::ErrorKind::ConnectionRefused => format!(
-                    "no server is listening on {}: start one, or specify another socket with --socket",
-                    socket.display()
-                ),
-                _ => format!("failed to connect to {}: {error}", socket.display()),
-            },
-            Failure::NoResponse(what) => what.clone(),
-            Failure::Output(error) => format!("failed to print the response: {error}"),
-        }
     }
 
     /// Returns the error code for JSON output, in the same form as the server's codes.
@@ -81,5 +128,20 @@ impl Failure {
             Failure::Usage(_) => WRONG_USAGE,
             Failure::NoServer { .. } | Failure::NoResponse(_) => NO_SERVER,
         }
+    }
+}
+
+fn explain_connect_error(socket: &Path, error: &io::Error) -> String {
+    let socket = socket.display();
+    match error.kind() {
+        io::ErrorKind::PermissionDenied => {
+            format!(
+                "permission denied on {socket}: run meerkatctl as the user that owns this socket"
+            )
+        }
+        io::ErrorKind::NotFound | io::ErrorKind::ConnectionRefused => format!(
+            "no server is listening on {socket}: start one, or specify another socket with --socket"
+        ),
+        _ => format!("failed to connect to {socket}: {error}"),
     }
 }

@@ -3,21 +3,19 @@
 
 use std::io::{self, IsTerminal, Read, Write};
 use std::ops::RangeInclusive;
-use std::path::Path as FilePath;
+use std::path::Path;
 use std::process::ExitCode;
 use std::time::{Duration, Instant};
 
 use meerkat_services::accounts::{self, AccountList, ListParts};
-use serde::Deserialize;
 use serde_json::json;
 
-use super::connection::{Connection, encode};
-use super::failure::{Failure, REFUSED};
-use super::json::{self, Path};
+use super::connection::{Connection, decode, encode};
+use super::failure::{Failure, REFUSED, UsageError};
+use super::json::{self, ResultPath};
 use super::progress_bar::Bar;
-use crate::admin::Command;
+use crate::admin::AdminCommand;
 use crate::admin::commands::account::{AccountCommand, ImportResult, ImportUsers, RefusedRow};
-use crate::admin::socket::protocol::Line;
 
 /// Limits of the batch size. A batch should take about a second: short enough for the progress bar
 /// to move, and long enough to keep all of the server's CPUs busy.
@@ -26,10 +24,10 @@ const FIRST_PART_BYTES: usize = 4 * 1024;
 const AMBIGUOUS_PASSWORD: &str = "the password begins or ends with white space; remove it, or put the password in double quotes to keep it";
 
 pub fn import(
-    file: &FilePath,
-    socket: &FilePath,
+    file: &Path,
+    socket: &Path,
     json: bool,
-    path: &Path,
+    path: &ResultPath,
     out: &mut impl Write,
 ) -> Result<ExitCode, Failure> {
     let AccountList {
@@ -53,7 +51,7 @@ pub fn import(
             first_line,
             has_keys,
         };
-        let command = Command::Account(AccountCommand::ImportUsers(arguments));
+        let command = AdminCommand::Account(AccountCommand::ImportUsers(arguments));
         if encode(&command).is_none() {
             let message = "this row is too long".to_owned();
             imported.refused.push(RefusedRow {
@@ -113,7 +111,7 @@ impl ImportResult {
 fn finish(
     imported: &ImportResult,
     json: bool,
-    path: &Path,
+    path: &ResultPath,
     out: &mut impl Write,
 ) -> Result<ExitCode, Failure> {
     let status = if imported.refused.is_empty() {
@@ -130,15 +128,7 @@ fn finish(
         }
         json::done(out, path, &result)
     } else {
-        writeln!(
-            out,
-            "{}",
-            counted(
-                imported.created,
-                "account was created",
-                "accounts were created"
-            )
-        )
+        writeln!(out, "{imported}")
     };
     printed
         .and_then(|()| out.flush())
@@ -166,19 +156,13 @@ fn finish(
     Ok(REFUSED.into())
 }
 
-fn send(connection: &mut Connection, command: &Command) -> Result<ImportResult, Failure> {
-    connection.send(command)?;
-    let other = || Failure::NoResponse("unexpected response from the server".to_owned());
-    match connection.next()? {
-        Line::Done(value) => ImportResult::deserialize(&value).map_err(|_| other()),
-        Line::Refused(refusal) => Err(Failure::Refused(refusal)),
-        Line::Item(_) | Line::End(_) => Err(other()),
-    }
+fn send(connection: &mut Connection, command: &AdminCommand) -> Result<ImportResult, Failure> {
+    decode(&connection.request(command)?, "response")
 }
 
-fn read(file: &FilePath) -> Result<AccountList, Failure> {
+fn read(file: &Path) -> Result<AccountList, Failure> {
     let mut bytes = Vec::new();
-    let is_stdin = file == FilePath::new("-");
+    let is_stdin = file == Path::new("-");
     if is_stdin && io::stdin().is_terminal() {
         eprintln!("Enter lines of user,domain,password or jid,password, then press Ctrl-D:");
     }
@@ -187,8 +171,11 @@ fn read(file: &FilePath) -> Result<AccountList, Failure> {
     } else {
         std::fs::read(file).map(|text| bytes = text)
     };
-    read.map_err(|error| Failure::Usage(format!("failed to read {}: {error}", file.display())))?;
-    accounts::normalize_account_list(&bytes).map_err(|error| Failure::Usage(error.to_string()))
+    read.map_err(|source| UsageError::Read {
+        file: file.to_owned(),
+        source,
+    })?;
+    Ok(accounts::normalize_account_list(&bytes).map_err(UsageError::AccountList)?)
 }
 
 fn counted(count: usize, one: &str, many: &str) -> String {

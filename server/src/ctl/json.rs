@@ -8,47 +8,50 @@ use serde_json::{Value, json};
 
 use super::failure::Failure;
 use super::terminal::escape;
-use crate::admin::Command;
+use crate::admin::AdminCommand;
 
 /// A command's category and name.
-pub struct Path {
+pub struct ResultPath {
     category: String,
     name: String,
 }
 
-impl Path {
-    pub fn new(category: &str, name: &str) -> Path {
-        Path {
+impl ResultPath {
+    /// Names a command.
+    pub fn new(category: &str, name: &str) -> ResultPath {
+        ResultPath {
             category: category.to_owned(),
             name: name.to_owned(),
         }
     }
 
+    /// Returns the start of the document, up to the result.
     pub fn open(&self) -> String {
         format!(r#"{{"data":{{"{}":{{"{}":"#, self.category, self.name)
     }
 }
 
 /// Returns a command's category and name, which are the keys of its serialized request.
-pub fn path(command: &Command) -> Path {
+pub fn path(command: &AdminCommand) -> ResultPath {
     fn key(value: &Value) -> Option<(&String, &Value)> {
         value.as_object()?.iter().next()
     }
     let value = serde_json::to_value(command).unwrap_or_default();
     let names = key(&value).and_then(|(category, inside)| Some((category, key(inside)?.0)));
     names.map_or_else(
-        || Path::new("", ""),
-        |(category, name)| Path::new(category, name),
+        || ResultPath::new("", ""),
+        |(category, name)| ResultPath::new(category, name),
     )
 }
 
-pub fn done(out: &mut impl Write, path: &Path, result: &Value) -> io::Result<()> {
+/// Prints a single result.
+pub fn done(out: &mut impl Write, path: &ResultPath, result: &Value) -> io::Result<()> {
     let result = escape(&result.to_string());
     writeln!(out, "{}{result}}}}}}}", path.open())
 }
 
 /// Prints the next item of a list. `before` is the number of items already printed.
-pub fn item(out: &mut impl Write, path: &Path, before: u64, item: &Value) -> io::Result<()> {
+pub fn item(out: &mut impl Write, path: &ResultPath, before: u64, item: &Value) -> io::Result<()> {
     let item = escape(&item.to_string());
     match before {
         0 => write!(out, "{}[{item}", path.open()),
@@ -56,20 +59,22 @@ pub fn item(out: &mut impl Write, path: &Path, before: u64, item: &Value) -> io:
     }
 }
 
-pub fn end(out: &mut impl Write, path: &Path, items: u64) -> io::Result<()> {
+/// Ends a list of `items` items.
+pub fn end(out: &mut impl Write, path: &ResultPath, items: u64) -> io::Result<()> {
     match items {
         0 => done(out, path, &json!([])),
         _ => writeln!(out, "]}}}}}}"),
     }
 }
 
-pub fn failure(out: &mut impl Write, path: &Path, failure: &Failure) -> io::Result<()> {
+/// Prints the error of a command.
+pub fn failure(out: &mut impl Write, path: &ResultPath, failure: &Failure) -> io::Result<()> {
     match failure {
         // Part of a list has been printed, so an error object would not be valid JSON.
         Failure::Interrupted(_) | Failure::Output(_) => writeln!(out),
         _ => {
             let error = json!({
-                "message": failure.message(),
+                "message": failure.to_string(),
                 "path": [path.category, path.name],
                 "extensions": { "code": failure.error_code() },
             });

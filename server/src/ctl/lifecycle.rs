@@ -1,20 +1,19 @@
 //! `started` and `stop`: commands that wait for the server to change its state.
 
 use std::io::Write;
-use std::path::Path as FilePath;
+use std::path::Path;
 use std::process::ExitCode;
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
-use serde::Deserialize;
 use serde_json::Value;
 
-use super::connection::Connection;
+use super::connection::{Connection, decode};
 use super::failure::Failure;
-use super::json::{self, Path};
-use crate::admin::Command;
+use super::json::{self, ResultPath};
+use crate::admin::commands::cluster::DrainedNode;
 use crate::admin::commands::server::{ServerCommand, Status};
-use crate::admin::socket::protocol::{Code, Line, Refusal};
+use crate::admin::{AdminCommand, Code, Refusal};
 
 /// Interval at which a starting or stopping server is polled.
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
@@ -23,10 +22,10 @@ const EXIT_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Waits until the server is ready.
 pub fn started(
-    socket: &FilePath,
+    socket: &Path,
     seconds: u64,
     json: bool,
-    path: &Path,
+    path: &ResultPath,
     out: &mut impl Write,
 ) -> Result<ExitCode, Failure> {
     let until = Instant::now() + Duration::from_secs(seconds);
@@ -51,7 +50,7 @@ pub fn started(
         // The last poll may time out at the deadline. The server's previous response is more
         // informative.
         let failure = match (last, failure) {
-            (Some(said @ Failure::Refused(_)), Failure::NoResponse(_)) => said,
+            (Some(previous @ Failure::Refused(_)), Failure::NoResponse(_)) => previous,
             (_, failure) => failure,
         };
         if until <= Instant::now() {
@@ -64,24 +63,19 @@ pub fn started(
 
 /// Requests a stop and, unless `no_wait` is set, waits until the server has stopped.
 pub fn stop(
-    socket: &FilePath,
+    socket: &Path,
     no_wait: bool,
     json: bool,
-    path: &Path,
+    path: &ResultPath,
     out: &mut impl Write,
 ) -> Result<ExitCode, Failure> {
     let mut connection = Connection::open(socket)?;
-    let message = match (
-        server_request(&mut connection, ServerCommand::Stop {})?,
-        no_wait,
-    ) {
-        (message, true) => message,
-        (_, false) => {
-            connection.until_closed();
-            until_gone(socket)?;
-            Value::from("The server has stopped")
-        }
-    };
+    let mut message = connection.request(&AdminCommand::Server(ServerCommand::Stop {}))?;
+    if !no_wait {
+        connection.until_closed();
+        until_gone(socket)?;
+        message = Value::from("The server has stopped");
+    }
     let printed = if json {
         json::done(out, path, &message)
     } else {
@@ -92,26 +86,26 @@ pub fn stop(
 
 /// Drains and stops the server. The server responds when the drain is complete, and then stops.
 pub fn drain_and_stop(
-    command: &Command,
-    socket: &FilePath,
+    command: &AdminCommand,
+    socket: &Path,
     json: bool,
-    path: &Path,
+    path: &ResultPath,
     out: &mut impl Write,
 ) -> Result<ExitCode, Failure> {
     let mut connection = Connection::open(socket)?;
-    let drained = request(&mut connection, command)?;
+    let drained = connection.request(command)?;
     connection.until_closed();
     until_gone(socket)?;
     let printed = if json {
         json::done(out, path, &drained)
     } else {
-        let message = drained["message"].as_str().unwrap_or_default();
-        writeln!(out, "{message}\nThe server has stopped")
+        let drained: DrainedNode = decode(&drained, "response")?;
+        writeln!(out, "{drained}\nThe server has stopped")
     };
     printed.map(|()| ExitCode::SUCCESS).map_err(Failure::Output)
 }
 
-fn until_gone(socket: &FilePath) -> Result<(), Failure> {
+fn until_gone(socket: &Path) -> Result<(), Failure> {
     let until = Instant::now() + EXIT_TIMEOUT;
     while Connection::open(socket).is_ok() {
         if until <= Instant::now() {
@@ -123,32 +117,13 @@ fn until_gone(socket: &FilePath) -> Result<(), Failure> {
     Ok(())
 }
 
-pub fn status(socket: &FilePath, patience: Duration) -> Result<(Status, Value), Failure> {
+/// Returns the status of the server, both typed and as the server sent it.
+pub fn status(socket: &Path, timeout: Duration) -> Result<(Status, Value), Failure> {
     let mut connection = Connection::open(socket)?;
-    connection.set_timeout(patience);
-    let value = server_request(&mut connection, ServerCommand::Status {})?;
-    let status = Status::deserialize(&value).map_err(|_| {
-        Failure::NoResponse(
-            "failed to parse the server's status: the server and meerkatctl are different versions"
-                .to_owned(),
-        )
-    })?;
+    connection.set_timeout(timeout);
+    let value = connection.request(&AdminCommand::Server(ServerCommand::Status {}))?;
+    let status = decode(&value, "status")?;
     Ok((status, value))
-}
-
-fn server_request(connection: &mut Connection, command: ServerCommand) -> Result<Value, Failure> {
-    request(connection, &Command::Server(command))
-}
-
-pub fn request(connection: &mut Connection, command: &Command) -> Result<Value, Failure> {
-    connection.send(command)?;
-    match connection.next()? {
-        Line::Done(value) => Ok(value),
-        Line::Refused(refusal) => Err(Failure::Refused(refusal)),
-        Line::Item(_) | Line::End(_) => Err(Failure::NoResponse(
-            "unexpected response from the server".to_owned(),
-        )),
-    }
 }
 
 #[cfg(test)]
@@ -157,6 +132,7 @@ mod tests {
     use std::os::unix::net::UnixListener;
 
     use super::*;
+    use crate::admin::socket::protocol::Line;
 
     #[test]
     fn started_reports_the_previous_error_if_the_last_poll_times_out() {
@@ -176,10 +152,10 @@ mod tests {
                 kept.push(stream);
             }
         });
-        let path = Path::new("server", "started");
+        let path = ResultPath::new("server", "started");
         let failure = started(&socket, 1, false, &path, &mut Vec::new())
             .err()
             .unwrap();
-        assert_eq!(failure.message(), "it has left the cluster");
+        assert_eq!(failure.to_string(), "it has left the cluster");
     }
 }

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use meerkat_config::Config;
 
-use crate::admin::SOCKET_NAME;
+use crate::paths::SOCKET_NAME;
 
 /// Returns the socket in the data directory that a server started here would use. If it does not
 /// exist, returns the first socket found in the default data directories.

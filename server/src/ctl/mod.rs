@@ -20,23 +20,24 @@ mod setup;
 mod terminal;
 
 use std::io::{self, Write};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand, ValueEnum};
 use clap_complete::Shell;
-use serde_json::Value;
 
-use crate::admin::Command;
+use crate::admin::AdminCommand;
 use crate::admin::commands::account::AccountCommand;
-use crate::admin::commands::cluster::{ClusterCommand, Join, Leave, Remove};
+use crate::admin::commands::cluster::{ClusterCommand, Join, Leave, RemoveNode};
 use crate::admin::commands::server::ServerCommand;
-use crate::admin::socket::protocol::{Line, Refusal};
+use crate::admin::socket::protocol::Line;
+use crate::paths::ConfigArgs;
 use connection::Connection;
-use db::{ConfigArgs, DatabaseCommand};
+use db::DatabaseCommand;
 use failure::Failure;
-use json::Path;
+use json::ResultPath;
 use manual::ManualPage;
+use print::Presentation;
 
 /// Administer the Meerkat server on this machine.
 #[derive(Parser)]
@@ -68,7 +69,7 @@ enum Task {
     /// administrator
     Setup(Box<crate::setup::Options>),
     #[command(flatten)]
-    Ask(Command),
+    Admin(AdminCommand),
     /// The database, without a running server: status, migrate, check, copy, backup, restore
     #[command(subcommand)]
     Db(DatabaseCommand),
@@ -83,7 +84,7 @@ enum Task {
     LeaveCluster(Leave),
     /// Alias of `cluster remove --force`
     #[command(name = "remove_from_cluster")]
-    RemoveFromCluster(Remove),
+    RemoveFromCluster(RemoveNode),
     /// Wait until the server is ready and has joined its cluster
     Started {
         /// The maximum time to wait
@@ -170,7 +171,7 @@ pub fn main() -> ExitCode {
 
 fn perform(
     task: Task,
-    socket: &std::path::Path,
+    socket: &Path,
     json: bool,
     out: &mut impl Write,
 ) -> Result<ExitCode, Failure> {
@@ -178,7 +179,12 @@ fn perform(
     match task {
         Task::Started { timeout } => lifecycle::started(socket, timeout, json, &path, out),
         Task::Stop { no_wait } => lifecycle::stop(socket, no_wait, json, &path, out),
-        Task::Status => run_command(Command::Server(ServerCommand::Status {}), socket, json, out),
+        Task::Status => run_command(
+            AdminCommand::Server(ServerCommand::Status {}),
+            socket,
+            json,
+            out,
+        ),
         Task::Version => {
             if !json {
                 writeln!(out, "meerkatctl {}", env!("CARGO_PKG_VERSION"))
@@ -186,59 +192,61 @@ fn perform(
                 out.flush().map_err(Failure::Output)?;
             }
             run_command(
-                Command::Server(ServerCommand::Version {}),
+                AdminCommand::Server(ServerCommand::Version {}),
                 socket,
                 json,
                 out,
             )
         }
-        Task::Ask(Command::Account(AccountCommand::ImportUsers(arguments))) => {
+        Task::Admin(AdminCommand::Account(AccountCommand::ImportUsers(arguments))) => {
             import::import(&arguments.filename, socket, json, &path, out)
         }
-        Task::Ask(Command::Account(AccountCommand::ExportData(arguments))) => {
+        Task::Admin(AdminCommand::Account(AccountCommand::ExportData(arguments))) => {
             export::export(arguments, socket, json, &path, out)
         }
-        Task::Ask(Command::Server(ServerCommand::Stop {})) => {
+        Task::Admin(AdminCommand::Server(ServerCommand::Stop {})) => {
             lifecycle::stop(socket, false, json, &path, out)
         }
-        Task::Ask(Command::Server(ServerCommand::Doctor {})) => {
+        Task::Admin(AdminCommand::Server(ServerCommand::Doctor {})) => {
             doctor::run(&ConfigArgs::default(), socket, json, &path, out)
         }
-        Task::Ask(Command::Cluster(ClusterCommand::Drain(arguments))) if arguments.stop => {
-            let command = Command::Cluster(ClusterCommand::Drain(arguments));
+        Task::Admin(AdminCommand::Cluster(ClusterCommand::Drain(arguments))) if arguments.stop => {
+            let command = AdminCommand::Cluster(ClusterCommand::Drain(arguments));
             lifecycle::drain_and_stop(&command, socket, json, &path, out)
         }
-        Task::Ask(Command::Cluster(ClusterCommand::Drain(arguments))) if arguments.kubernetes => {
+        Task::Admin(AdminCommand::Cluster(ClusterCommand::Drain(arguments)))
+            if arguments.kubernetes =>
+        {
             kubernetes::before_stop(socket, json, out)
         }
-        Task::Ask(Command::Cluster(ClusterCommand::Bootstrap(arguments)))
+        Task::Admin(AdminCommand::Cluster(ClusterCommand::Bootstrap(arguments)))
             if Connection::open(socket).is_err() =>
         {
             db::output::bootstrap_offline(&arguments, json, &path, out)
         }
-        Task::Ask(Command::Cluster(ClusterCommand::Certificate(arguments))) => {
+        Task::Admin(AdminCommand::Cluster(ClusterCommand::Certificate(arguments))) => {
             cluster::certificate(&arguments, json, &path, out)
         }
-        Task::Ask(command) => run_command(command, socket, json, out),
+        Task::Admin(command) => run_command(command, socket, json, out),
         Task::JoinCluster(arguments) => run_command(
-            Command::Cluster(ClusterCommand::Join(arguments)),
+            AdminCommand::Cluster(ClusterCommand::Join(arguments)),
             socket,
             json,
             out,
         ),
         Task::LeaveCluster(arguments) => run_command(
-            Command::Cluster(ClusterCommand::Leave(arguments)),
+            AdminCommand::Cluster(ClusterCommand::Leave(arguments)),
             socket,
             json,
             out,
         ),
         Task::RemoveFromCluster(arguments) => {
-            let remove = Remove {
+            let remove = RemoveNode {
                 force: true,
                 ..arguments
             };
             run_command(
-                Command::Cluster(ClusterCommand::Remove(remove)),
+                AdminCommand::Cluster(ClusterCommand::Remove(remove)),
                 socket,
                 json,
                 out,
@@ -268,8 +276,8 @@ fn perform(
 
 /// Sends one command, and prints its response as it arrives.
 fn run_command(
-    mut command: Command,
-    socket: &std::path::Path,
+    mut command: AdminCommand,
+    socket: &Path,
     json: bool,
     out: &mut impl Write,
 ) -> Result<ExitCode, Failure> {
@@ -278,6 +286,8 @@ fn run_command(
     password::fill(&mut command)?;
     let path = json::path(&command);
     connection.send(&command)?;
+    // JSON output is the response itself, so it keeps the fields that only a newer server knows.
+    let present = print::presenter(command);
     let mut items = 0u64;
     loop {
         match connection.next()? {
@@ -285,7 +295,8 @@ fn run_command(
                 if json {
                     json::item(out, &path, items, &item)
                 } else {
-                    print::item(out, &command, &item)
+                    let text = present(&item).text.unwrap_or_default();
+                    writeln!(out, "{}", terminal::escape(&text))
                 }
                 .map_err(Failure::Output)?;
                 items += 1;
@@ -296,33 +307,23 @@ fn run_command(
                 }
                 return Ok(ExitCode::SUCCESS);
             }
-            Line::Done(result) => return finish(&command, &path, result, json, out),
-            Line::Refused(refusal) => return Err(Failure::refused(refusal, items > 0)),
-        }
-    }
-}
-
-fn finish(
-    command: &Command,
-    path: &Path,
-    result: Value,
-    json: bool,
-    out: &mut impl Write,
-) -> Result<ExitCode, Failure> {
-    let no = print::failure_reason(command, &result);
-    match json {
-        true => json::done(out, path, &result).map_err(Failure::Output)?,
-        false if no.is_none() || print::prints_result_on_failure(command) => {
-            print::done(out, command, &result).map_err(Failure::Output)?;
-        }
-        false => {}
-    }
-    match no {
-        None => Ok(ExitCode::SUCCESS),
-        Some(reason) => {
-            out.flush().map_err(Failure::Output)?;
-            eprintln!("{reason}");
-            Ok(failure::REFUSED.into())
+            Line::Done(result) => {
+                let Presentation { text, failure } = present(&result);
+                if json {
+                    json::done(out, &path, &result).map_err(Failure::Output)?;
+                } else if let Some(text) = text {
+                    writeln!(out, "{text}").map_err(Failure::Output)?;
+                }
+                let Some(reason) = failure else {
+                    return Ok(ExitCode::SUCCESS);
+                };
+                out.flush().map_err(Failure::Output)?;
+                eprintln!("{reason}");
+                return Ok(failure::REFUSED.into());
+            }
+            // After list items have been printed, a second JSON document must not be started.
+            Line::Refused(refusal) if items > 0 => return Err(Failure::Interrupted(refusal)),
+            Line::Refused(refusal) => return Err(Failure::Refused(refusal)),
         }
     }
 }
@@ -334,7 +335,7 @@ impl Task {
             Task::Db(command) => command.place().socket(),
             Task::Doctor(place) => place.socket(),
             Task::Setup(options) => options.place.socket(),
-            Task::Ask(Command::Cluster(ClusterCommand::Bootstrap(arguments))) => {
+            Task::Admin(AdminCommand::Cluster(ClusterCommand::Bootstrap(arguments))) => {
                 arguments.place.socket()
             }
             _ => None,
@@ -342,33 +343,21 @@ impl Task {
     }
 
     /// Returns the path of the result in the JSON output.
-    fn path(&self) -> Path {
+    fn path(&self) -> ResultPath {
         match self {
-            Task::Ask(command) => json::path(command),
-            Task::Db(command) => Path::new("db", command.name()),
-            Task::Doctor(_) => Path::new("server", "doctor"),
-            Task::Setup(_) => Path::new("server", "setup"),
-            Task::JoinCluster(_) => Path::new("cluster", "join"),
-            Task::LeaveCluster(_) => Path::new("cluster", "leave"),
-            Task::RemoveFromCluster(_) => Path::new("cluster", "remove"),
-            Task::Started { .. } => Path::new("server", "started"),
-            Task::Status => Path::new("server", "status"),
-            Task::Stop { .. } => Path::new("server", "stop"),
-            Task::Version => Path::new("server", "version"),
-            Task::Completions { .. } => Path::new("server", "completions"),
-            Task::Manual { .. } => Path::new("server", "manual"),
-        }
-    }
-}
-
-impl Failure {
-    /// Converts a refusal. After list items have been printed, a second JSON document must not be
-    /// started.
-    fn refused(refusal: Refusal, behind_items: bool) -> Failure {
-        if behind_items {
-            Failure::Interrupted(refusal.message)
-        } else {
-            Failure::Refused(refusal)
+            Task::Admin(command) => json::path(command),
+            Task::Db(command) => ResultPath::new("db", command.name()),
+            Task::Doctor(_) => ResultPath::new("server", "doctor"),
+            Task::Setup(_) => ResultPath::new("server", "setup"),
+            Task::JoinCluster(_) => ResultPath::new("cluster", "join"),
+            Task::LeaveCluster(_) => ResultPath::new("cluster", "leave"),
+            Task::RemoveFromCluster(_) => ResultPath::new("cluster", "remove"),
+            Task::Started { .. } => ResultPath::new("server", "started"),
+            Task::Status => ResultPath::new("server", "status"),
+            Task::Stop { .. } => ResultPath::new("server", "stop"),
+            Task::Version => ResultPath::new("server", "version"),
+            Task::Completions { .. } => ResultPath::new("server", "completions"),
+            Task::Manual { .. } => ResultPath::new("server", "manual"),
         }
     }
 }

@@ -4,8 +4,8 @@ use std::io::{self, BufRead, IsTerminal};
 
 use meerkat_base::text_encoding::decode;
 
-use super::failure::Failure;
-use crate::admin::Command;
+use super::failure::UsageError;
+use crate::admin::AdminCommand;
 use crate::admin::commands::account::AccountCommand;
 use crate::admin::password::Password;
 
@@ -13,8 +13,8 @@ use crate::admin::password::Password;
 const MAX_LINE_BYTES: u64 = 64 * 1024;
 
 /// Adds the password to a command that needs one and has none.
-pub fn fill(command: &mut Command) -> Result<(), Failure> {
-    let Command::Account(command) = command else {
+pub fn fill(command: &mut AdminCommand) -> Result<(), UsageError> {
+    let AdminCommand::Account(command) = command else {
         return Ok(());
     };
     let (password, from_stdin, is_new) = match command {
@@ -35,37 +35,23 @@ pub fn fill(command: &mut Command) -> Result<(), Failure> {
 }
 
 /// Reads a password from the first line of the input.
-fn read(input: impl BufRead) -> Result<Password, Failure> {
+fn read(input: impl BufRead) -> Result<Password, UsageError> {
     let mut bytes = Vec::new();
     let read = input.take(MAX_LINE_BYTES).read_until(b'\n', &mut bytes);
-    let failed = |why: &str| {
-        Failure::Usage(format!(
-            "failed to read a password from standard input{why}"
-        ))
-    };
-    match read {
-        Err(error) => Err(failed(&format!(": {error}"))),
-        Ok(_) => {
-            let text = decode(&bytes).map_err(|_| failed(": it is not valid UTF-8"))?;
-            match text.trim_end_matches(['\n', '\r']) {
-                "" => Err(failed(
-                    ": it is empty; provide the password there or with --password",
-                )),
-                password => Ok(Password::new(password.to_owned())),
-            }
-        }
+    read.map_err(UsageError::PasswordInput)?;
+    let text = decode(&bytes).map_err(|_| UsageError::PasswordEncoding)?;
+    match text.trim_end_matches(['\n', '\r']) {
+        "" => Err(UsageError::EmptyPassword),
+        password => Ok(Password::new(password.to_owned())),
     }
 }
 
 /// Prompts for a password. A new password must be typed twice, because the input is not echoed.
-fn prompt_for_password(is_new: bool) -> Result<Password, Failure> {
-    let prompt = |text| {
-        rpassword::prompt_password(text)
-            .map_err(|error| Failure::Usage(format!("failed to prompt for the password: {error}")))
-    };
+fn prompt_for_password(is_new: bool) -> Result<Password, UsageError> {
+    let prompt = |text| rpassword::prompt_password(text).map_err(UsageError::PasswordPrompt);
     let password = prompt("Password: ")?;
     if is_new && prompt("Retype password: ")? != password {
-        return Err(Failure::Usage("the passwords do not match".to_owned()));
+        return Err(UsageError::PasswordMismatch);
     }
     Ok(Password::new(password))
 }

@@ -5,6 +5,7 @@ use std::time::{Duration, Instant};
 
 const WIDTH: usize = 30;
 
+/// A progress bar with an estimate of the remaining time.
 pub struct Bar {
     all: usize,
     done: usize,
@@ -28,7 +29,7 @@ impl Bar {
         // Also erase the remainder of a longer previous line.
         eprint!(
             "\r{}\x1b[K",
-            line((self.done, self.all), self.began.elapsed(), what)
+            line(self.done, self.all, self.began.elapsed(), what)
         );
     }
 }
@@ -40,7 +41,7 @@ impl Drop for Bar {
     }
 }
 
-fn line((done, all): (usize, usize), elapsed: Duration, what: &str) -> String {
+fn line(done: usize, all: usize, elapsed: Duration, what: &str) -> String {
     let done = done.min(all);
     let all = all.max(1);
     let full = WIDTH * done / all;
@@ -67,7 +68,7 @@ mod tests {
 
     #[test]
     fn bar_shows_progress_and_remaining_time() {
-        let at = |done, seconds| line((done, 400), Duration::from_secs(seconds), "7 accounts");
+        let at = |done, seconds| line(done, 400, Duration::from_secs(seconds), "7 accounts");
         assert_eq!(at(0, 5), format!("[{}]   0 %  7 accounts", " ".repeat(30)));
         assert_eq!(
             at(100, 0),
@@ -94,7 +95,7 @@ mod tests {
             format!("[{}] 100 %  7 accounts", "#".repeat(30))
         );
         assert_eq!(
-            line((0, 0), Duration::ZERO, ""),
+            line(0, 0, Duration::ZERO, ""),
             format!("[{}]   0 %  ", " ".repeat(30))
         );
     }

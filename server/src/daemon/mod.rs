@@ -17,11 +17,12 @@ use meerkat_net::open_files;
 use meerkat_telemetry::logging::{self, Logging};
 use tokio::signal::unix::{SignalKind, signal};
 
+use crate::admin::Admin;
 use crate::admin::socket::ControlSocket;
-use crate::admin::{self, Admin};
 use crate::banner;
 use crate::data_lock::DataLock;
 use crate::node::{Node, StartError};
+use crate::paths::SOCKET_NAME;
 
 /// An XMPP server that saves every message before delivering it. Without arguments, it serves
 /// `localhost`.
@@ -204,7 +205,7 @@ async fn serve(
         _ = terminate.recv() => return Ok(ExitReason::Stopped),
         _ = interrupt.recv() => return Ok(ExitReason::Stopped),
     };
-    let socket = ControlSocket::bind(&data_dir.join(admin::SOCKET_NAME))?;
+    let socket = ControlSocket::bind(&data_dir.join(SOCKET_NAME))?;
     let listening = node.listen()?;
     // Keep running even if standard output is closed.
     let _ = write!(
@@ -219,7 +220,7 @@ async fn serve(
         arguments.config.clone(),
         arguments.data.clone(),
     );
-    let commands = tokio::spawn(admin.clone().serve(socket));
+    let commands = tokio::spawn(socket.serve(admin.clone()));
     let mut ended = ExitReason::Stopped;
     loop {
         tokio::select! {

@@ -19,6 +19,7 @@ mod s2s;
 mod settings;
 mod tracing;
 
+use std::fmt;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
@@ -30,8 +31,8 @@ use meerkat_config::Config;
 use meerkat_net::tls;
 use serde::{Deserialize, Serialize};
 
-use crate::ctl::db::ConfigArgs;
 use crate::node::{Listening, Node};
+use crate::paths::ConfigArgs;
 
 /// Overall timeout for checking one service, in addition to the service's own timeouts.
 const SERVICE_TIMEOUT: Duration = Duration::from_secs(30);
@@ -177,16 +178,16 @@ impl Report {
             findings,
         }
     }
+}
 
-    /// Formats the report as text.
-    pub fn lines(&self) -> Vec<String> {
+impl fmt::Display for Report {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let width = self
             .findings
             .iter()
             .map(|finding| finding.check.chars().count())
             .max()
             .unwrap_or(0);
-        let mut lines = Vec::new();
         for Finding {
             check,
             level,
@@ -199,18 +200,16 @@ impl Report {
                 Level::Warning => "warning",
                 Level::Failed => "FAILED",
             };
-            lines.push(format!("{level:<8} {check:<width$}  {seen}"));
-            lines.extend(
-                advice
-                    .iter()
-                    .map(|advice| format!("{:<8} {:<width$}  -> {advice}", "", "")),
-            );
+            writeln!(f, "{level:<8} {check:<width$}  {seen}")?;
+            if let Some(advice) = advice {
+                writeln!(f, "{:<8} {:<width$}  -> {advice}", "", "")?;
+            }
         }
-        lines.push(format!(
+        write!(
+            f,
             "{} ok, {} with a warning, {} failed",
             self.ok, self.warnings, self.failed
-        ));
-        lines
+        )
     }
 }
 

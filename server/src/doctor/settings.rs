@@ -7,7 +7,7 @@ use meerkat_base::finding::Finding;
 use meerkat_config::Config;
 
 use super::read;
-use crate::ctl::db::ConfigArgs;
+use crate::paths::ConfigArgs;
 
 const CHECK: &str = "configuration";
 

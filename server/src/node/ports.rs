@@ -11,7 +11,7 @@ use meerkat_transport::listener::Listener;
 use super::{Node, StartError};
 
 /// The addresses that a node's listeners are bound to.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub struct Listening {
     /// The client listeners, each with its TLS mode.
     pub c2s: Vec<(SocketAddr, meerkat_config::TlsMode)>,

@@ -12,7 +12,7 @@ mod records;
 use std::net::IpAddr;
 use std::path::PathBuf;
 
-use crate::ctl::db::ConfigArgs;
+use crate::paths::ConfigArgs;
 pub use addresses::Addresses;
 pub use error::SetupError;
 pub use network::Network;

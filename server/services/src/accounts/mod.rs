@@ -25,7 +25,7 @@ use xmpp_core::sasl::{BadPassword, PreparedPassword, ScramSecret};
 use hashing::{HashingPool, HashingQueueFull};
 use import::ImportThreads;
 pub use import::rows::ListParts;
-pub use import::table::{AccountList, normalize_account_list};
+pub use import::table::{AccountList, TableError, normalize_account_list};
 pub use import::{ImportReport, ListPart, RejectedRow, RowError};
 use secrets::KeyPolicy;
 

@@ -15,11 +15,13 @@ use serde_json::Value;
 use xmpp_core::forms::{self, Submitted};
 use xmpp_core::{Element, StanzaError, ns};
 
-use super::socket::connection::Output;
-use super::socket::protocol::{Code, Refusal};
-use super::{Admin, Command};
+use super::{Admin, AdminCommand, Code, Completion, Output, Refusal};
 
 const FORM_TYPE: &str = "urn:meerkat:ctl";
+/// A list is truncated at this size, because it is returned in one stanza.
+const MAX_LIST_BYTES: usize = 128 * 1024;
+/// The allowance for the markup around each item of a list.
+const ITEM_OVERHEAD_BYTES: usize = 10;
 /// The categories and individual commands that are offered. None of them stops a server, changes a
 /// cluster or reads a file. A new category is not offered until it is listed here.
 const OFFERED: &str = "session roster muc pubsub stanza s2s device invite events upload \
@@ -29,7 +31,7 @@ const OFFERED: &str = "session roster muc pubsub stanza s2s device invite events
     domain#disable cluster#list cluster#status cluster#sessions";
 
 static TOOL: LazyLock<clap::Command> =
-    LazyLock::new(|| Command::augment_subcommands(clap::Command::new("meerkatctl")));
+    LazyLock::new(|| AdminCommand::augment_subcommands(clap::Command::new("meerkatctl")));
 /// Each offered command: its node (`CATEGORY#COMMAND`), its display name and its clap definition.
 static ALL: LazyLock<Vec<(String, String, &clap::Command)>> = LazyLock::new(|| {
     let mut all = Vec::new();
@@ -53,6 +55,7 @@ static ALL: LazyLock<Vec<(String, String, &clap::Command)>> = LazyLock::new(|| {
     all
 });
 
+/// The ad-hoc commands of administrators.
 pub struct OperatorCommands(pub Weak<Admin>);
 
 impl Commands for OperatorCommands {
@@ -145,7 +148,7 @@ pub(super) async fn run(
     let command = TOOL
         .clone()
         .try_get_matches_from(words)
-        .and_then(|matches| Command::from_arg_matches(&matches))
+        .and_then(|matches| AdminCommand::from_arg_matches(&matches))
         .map_err(|error| {
             let text = error
                 .to_string()
@@ -157,16 +160,15 @@ pub(super) async fn run(
                 .with_text(text)
                 .with_extra(Element::new("bad-payload", ns::COMMANDS))
         })?;
-    let (mut output, note) = (Output::in_memory(), |type_, text: &str| {
+    let note = |type_, text: &str| {
         Element::new("note", ns::COMMANDS)
             .attr("type", type_)
             .text(text)
-    });
-    match (
-        Box::pin(command.run(admin, &mut output)).await,
-        output.into_items(),
-    ) {
-        (Ok(Some(result)), _) => Ok((
+    };
+    let mut list = CollectedList::default();
+    let outcome = admin.run(command, &mut list).await;
+    match (outcome, list.items) {
+        (Ok(Completion::Single(result)), _) => Ok((
             vec![result.clone()],
             result["message"]
                 .as_str()
@@ -174,9 +176,30 @@ pub(super) async fn run(
                 .into_iter()
                 .collect(),
         )),
-        (Ok(None), items) => Ok((items, Vec::new())),
+        (Ok(Completion::List), items) => Ok((items, Vec::new())),
         (Err(refusal), items) if items.is_empty() => Err(stanza_error(refusal)),
         (Err(refusal), items) => Ok((items, vec![note("warn", &refusal.message)])),
+    }
+}
+
+/// Collects the items of a list in memory, up to `MAX_LIST_BYTES`.
+#[derive(Default)]
+struct CollectedList {
+    items: Vec<Value>,
+    bytes: usize,
+}
+
+impl Output for CollectedList {
+    fn item(&mut self, item: Value) -> Fut<'_, Result<(), Refusal>> {
+        Box::pin(async move {
+            if self.bytes >= MAX_LIST_BYTES {
+                let why = "the list is truncated; use meerkatctl to see all of it";
+                return Err(Refusal::new(Code::Limit, why));
+            }
+            self.bytes += item.to_string().len() + ITEM_OVERHEAD_BYTES;
+            self.items.push(item);
+            Ok(())
+        })
     }
 }
 

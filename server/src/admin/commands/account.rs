@@ -1,22 +1,23 @@
 //! `meerkatctl account ...`
 
 use std::collections::BTreeMap;
+use std::fmt;
 use std::path::PathBuf;
-use std::sync::Arc;
 
 use meerkat_services::accounts::ListPart;
 use serde::{Deserialize, Serialize};
 use xmpp_core::BareJid;
 
+use super::args;
 use super::export::export;
+use super::text::display_message;
 use crate::admin::password::{Password, required};
-use crate::admin::socket::connection::Output;
-use crate::admin::socket::protocol::Refusal;
-use crate::admin::{AccountResult, Admin, CommandResult, done, listed, refusals};
+use crate::admin::{Admin, CheckResult, Dispatcher, ItemSender, Refusal};
 
 /// Number of accounts read from the store per query.
 const PAGE: usize = 200;
 
+/// The commands of `meerkatctl account`.
 #[derive(Serialize, Deserialize, clap::Subcommand)]
 #[serde(rename_all = "camelCase")]
 #[command(rename_all = "camelCase")]
@@ -46,6 +47,7 @@ pub enum AccountCommand {
     ExportData(ExportData),
 }
 
+/// Arguments of `registerUser`.
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct RegisterUser {
@@ -65,6 +67,7 @@ pub struct RegisterUser {
     pub password_stdin: bool,
 }
 
+/// Arguments of `changeUserPassword`.
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct ChangeUserPassword {
@@ -85,6 +88,7 @@ pub struct ChangeUserPassword {
     pub password_stdin: bool,
 }
 
+/// Arguments of `checkPassword`.
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct CheckPassword {
@@ -101,6 +105,7 @@ pub struct CheckPassword {
     pub password_stdin: bool,
 }
 
+/// Arguments of `removeUser`, `checkUser` and `unbanUser`.
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct User {
@@ -109,6 +114,7 @@ pub struct User {
     pub user: String,
 }
 
+/// Arguments of `listUsers` and `countUsers`.
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct DomainArgs {
@@ -117,6 +123,7 @@ pub struct DomainArgs {
     pub domain: String,
 }
 
+/// Arguments of `banUser`.
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct BanUser {
@@ -161,16 +168,43 @@ pub struct ExportData {
     pub filename: PathBuf,
 }
 
-#[derive(Serialize)]
+/// The result of a change to one account.
+#[derive(Serialize, Deserialize)]
+struct AccountResult {
+    jid: String,
+    message: String,
+}
+
+display_message!(AccountResult);
+
+/// The result of `checkPassword`.
+#[derive(Serialize, Deserialize)]
 struct PasswordCheck {
     correct: bool,
     message: String,
 }
 
-#[derive(Serialize)]
-struct AccountCheck {
-    exist: bool,
+display_message!(PasswordCheck);
+
+impl CheckResult for PasswordCheck {
+    fn failure(&self) -> Option<String> {
+        (!self.correct).then(|| self.message.clone())
+    }
+}
+
+/// The result of `checkUser`.
+#[derive(Serialize, Deserialize)]
+pub struct AccountCheck {
+    pub exist: bool,
     message: String,
+}
+
+display_message!(AccountCheck);
+
+impl CheckResult for AccountCheck {
+    fn failure(&self) -> Option<String> {
+        (!self.exist).then(|| self.message.clone())
+    }
 }
 
 /// The result of importing one batch.
@@ -188,6 +222,16 @@ pub struct ImportResult {
     pub without_keys: BTreeMap<String, usize>,
 }
 
+impl fmt::Display for ImportResult {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self.created {
+            1 => f.write_str("1 account was created"),
+            created => write!(f, "{created} accounts were created"),
+        }
+    }
+}
+
+/// A row that was not imported, with the reason.
 #[derive(Serialize, Deserialize)]
 pub struct RefusedRow {
     /// Line number in the file, from 1.
@@ -196,45 +240,30 @@ pub struct RefusedRow {
 }
 
 impl AccountCommand {
-    pub(crate) async fn run(self, admin: &Arc<Admin>, output: &mut Output) -> CommandResult {
+    pub(super) fn dispatch<'a, D: Dispatcher<'a>>(self, to: D) -> D::Return {
         match self {
-            AccountCommand::RegisterUser(arguments) => register(admin, arguments).await,
-            AccountCommand::RemoveUser(User { user }) => remove(admin, &user).await,
-            AccountCommand::ChangeUserPassword(arguments) => {
-                change_password(admin, arguments).await
+            Self::RegisterUser(arguments) => to.single(|admin| register(admin, arguments)),
+            Self::RemoveUser(User { user }) => to.single(|admin| remove(admin, user)),
+            Self::ChangeUserPassword(arguments) => {
+                to.single(|admin| change_password(admin, arguments))
             }
-            AccountCommand::CheckPassword(arguments) => check_password(admin, arguments).await,
-            AccountCommand::CheckUser(User { user }) => check(admin, &user).await,
-            AccountCommand::ListUsers(DomainArgs { domain }) => list(admin, &domain, output).await,
-            AccountCommand::CountUsers(DomainArgs { domain }) => {
-                done(admin.node.directory.count(&domain_name(&domain)?).await?)
+            Self::CheckPassword(arguments) => to.check(|admin| check_password(admin, arguments)),
+            Self::CheckUser(User { user }) => to.check(|admin| check(admin, user)),
+            Self::ListUsers(DomainArgs { domain }) => {
+                to.list(|admin, items| list(admin, domain, items))
             }
-            AccountCommand::BanUser(BanUser { user, reason }) => ban(admin, &user, &reason).await,
-            AccountCommand::UnbanUser(User { user }) => unban(admin, &user).await,
-            AccountCommand::ExportData(ExportData { user, .. }) => {
-                export(admin, &user, output).await
-            }
-            AccountCommand::ImportUsers(ImportUsers {
-                csv,
-                first_line,
-                has_keys,
-                ..
-            }) => {
-                import(
-                    admin,
-                    ListPart {
-                        csv: &csv,
-                        first_line,
-                        has_keys,
-                    },
-                )
-                .await
+            Self::CountUsers(DomainArgs { domain }) => to.single(|admin| count(admin, domain)),
+            Self::BanUser(arguments) => to.single(|admin| ban(admin, arguments)),
+            Self::UnbanUser(User { user }) => to.single(|admin| unban(admin, user)),
+            Self::ImportUsers(arguments) => to.single(|admin| import(admin, arguments)),
+            Self::ExportData(ExportData { user, .. }) => {
+                to.list(|admin, items| export(admin, user, items))
             }
         }
     }
 }
 
-async fn register(admin: &Admin, arguments: RegisterUser) -> CommandResult {
+async fn register(admin: &Admin, arguments: RegisterUser) -> Result<AccountResult, Refusal> {
     let name = arguments
         .username
         .unwrap_or_else(|| format!("{:016x}", rand::random::<u64>()));
@@ -247,14 +276,17 @@ async fn register(admin: &Admin, arguments: RegisterUser) -> CommandResult {
     account_result(&jid, format!("The account {jid} was created"))
 }
 
-async fn remove(admin: &Admin, user: &str) -> CommandResult {
-    let jid = refusals::account(user)?;
+async fn remove(admin: &Admin, user: String) -> Result<AccountResult, Refusal> {
+    let jid = args::account(&user)?;
     admin.node.directory.remove(&jid).await?;
     account_result(&jid, format!("The account {jid} was removed"))
 }
 
-async fn change_password(admin: &Admin, arguments: ChangeUserPassword) -> CommandResult {
-    let jid = refusals::account(&arguments.user)?;
+async fn change_password(
+    admin: &Admin,
+    arguments: ChangeUserPassword,
+) -> Result<AccountResult, Refusal> {
+    let jid = args::account(&arguments.user)?;
     admin
         .node
         .directory
@@ -263,8 +295,8 @@ async fn change_password(admin: &Admin, arguments: ChangeUserPassword) -> Comman
     account_result(&jid, format!("The password of {jid} was changed"))
 }
 
-async fn check_password(admin: &Admin, arguments: CheckPassword) -> CommandResult {
-    let jid = refusals::account(&arguments.user)?;
+async fn check_password(admin: &Admin, arguments: CheckPassword) -> Result<PasswordCheck, Refusal> {
+    let jid = args::account(&arguments.user)?;
     let correct = admin
         .node
         .directory
@@ -275,11 +307,11 @@ async fn check_password(admin: &Admin, arguments: CheckPassword) -> CommandResul
     } else {
         format!("This is not the password of {jid}")
     };
-    done(PasswordCheck { correct, message })
+    Ok(PasswordCheck { correct, message })
 }
 
-async fn check(admin: &Admin, user: &str) -> CommandResult {
-    let jid = refusals::account(user)?;
+async fn check(admin: &Admin, user: String) -> Result<AccountCheck, Refusal> {
+    let jid = args::account(&user)?;
     let account = admin.node.directory.find(&jid).await?;
     let message = match &account {
         None => format!("The account {jid} does not exist"),
@@ -288,14 +320,18 @@ async fn check(admin: &Admin, user: &str) -> CommandResult {
             Some(reason) => format!("The account {jid} exists and is banned: {reason}"),
         },
     };
-    done(AccountCheck {
+    Ok(AccountCheck {
         exist: account.is_some(),
         message,
     })
 }
 
-async fn list(admin: &Admin, domain: &str, output: &mut Output) -> CommandResult {
-    let domain = domain_name(domain)?;
+async fn list(
+    admin: &Admin,
+    domain: String,
+    mut items: ItemSender<'_, String>,
+) -> Result<(), Refusal> {
+    let domain = args::domain(&domain)?;
     let mut after: Option<BareJid> = None;
     loop {
         let page = admin
@@ -305,28 +341,37 @@ async fn list(admin: &Admin, domain: &str, output: &mut Output) -> CommandResult
             .await?;
         let is_last = page.len() < PAGE;
         for account in &page {
-            output.item(account.jid.as_str()).await?;
+            items.send(account.jid.to_string()).await?;
         }
         match page.into_iter().next_back() {
             Some(last) if !is_last => after = Some(last.jid),
-            _ => return listed(),
+            _ => return Ok(()),
         }
     }
 }
 
-async fn ban(admin: &Admin, user: &str, reason: &str) -> CommandResult {
-    let jid = refusals::account(user)?;
-    admin.node.directory.ban(&jid, reason).await?;
+async fn count(admin: &Admin, domain: String) -> Result<u64, Refusal> {
+    Ok(admin.node.directory.count(&args::domain(&domain)?).await?)
+}
+
+async fn ban(admin: &Admin, arguments: BanUser) -> Result<AccountResult, Refusal> {
+    let jid = args::account(&arguments.user)?;
+    admin.node.directory.ban(&jid, &arguments.reason).await?;
     account_result(&jid, format!("The account {jid} was banned"))
 }
 
-async fn unban(admin: &Admin, user: &str) -> CommandResult {
-    let jid = refusals::account(user)?;
+async fn unban(admin: &Admin, user: String) -> Result<AccountResult, Refusal> {
+    let jid = args::account(&user)?;
     admin.node.directory.unban(&jid).await?;
     account_result(&jid, format!("The account {jid} is not banned"))
 }
 
-async fn import(admin: &Admin, part: ListPart<'_>) -> CommandResult {
+async fn import(admin: &Admin, arguments: ImportUsers) -> Result<ImportResult, Refusal> {
+    let part = ListPart {
+        csv: &arguments.csv,
+        first_line: arguments.first_line,
+        has_keys: arguments.has_keys,
+    };
     let imported = admin.node.directory.import_part(part).await;
     let refused = imported.refused.into_iter();
     let refused = refused.map(|row| RefusedRow {
@@ -337,27 +382,15 @@ async fn import(admin: &Admin, part: ListPart<'_>) -> CommandResult {
     let without_keys = without_keys
         .map(|(hash, accounts)| (hash.name().to_owned(), accounts))
         .collect();
-    done(ImportResult {
+    Ok(ImportResult {
         created: imported.created,
         refused: refused.collect(),
         without_keys,
     })
 }
 
-/// Parses and normalizes a domain name, so that it compares equal to the domain of a JID.
-pub(crate) fn domain_name(text: &str) -> Result<String, Refusal> {
-    let jid = refusals::address(text)?;
-    if !jid.is_domain() {
-        return Err(Refusal::new(
-            crate::admin::socket::protocol::Code::BadAddress,
-            format!("{text} is not a domain"),
-        ));
-    }
-    Ok(jid.domain().to_owned())
-}
-
-fn account_result(jid: &BareJid, message: String) -> CommandResult {
-    done(AccountResult {
+fn account_result(jid: &BareJid, message: String) -> Result<AccountResult, Refusal> {
+    Ok(AccountResult {
         jid: jid.to_string(),
         message,
     })

@@ -1,16 +1,17 @@
 //! `meerkatctl certificate ...`: the certificates in use, and ACME orders.
 
+use std::fmt;
+
 use meerkat_net::tls::Source;
 use meerkat_services::acme::{AcmeError, OrderStatus, Request};
 use serde::{Deserialize, Serialize};
-use serde_json::json;
 use xmpp_core::date::format_utc;
 
 use super::domain::DomainArg;
-use crate::admin::socket::connection::Output;
-use crate::admin::socket::protocol::{Code, Refusal};
-use crate::admin::{Admin, CommandResult, done, listed};
+use super::text::display_message;
+use crate::admin::{Admin, Code, Dispatcher, ItemSender, Refusal};
 
+/// The commands of `meerkatctl certificate`.
 #[derive(Serialize, Deserialize, clap::Subcommand)]
 #[serde(rename_all = "camelCase")]
 #[command(rename_all = "camelCase")]
@@ -21,6 +22,7 @@ pub enum CertificateCommand {
     Renew(Renew),
 }
 
+/// Arguments of `renew`.
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Renew {
@@ -36,6 +38,7 @@ pub struct Renew {
     pub new_key: bool,
 }
 
+/// An entry of `certificate list`.
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", tag = "source")]
 pub enum CertificateReport {
@@ -46,6 +49,7 @@ pub enum CertificateReport {
     Database(InstalledCertificate),
 }
 
+/// A certificate that ACME does not manage.
 #[derive(Serialize, Deserialize)]
 pub struct InstalledCertificate {
     pub name: String,
@@ -53,29 +57,52 @@ pub struct InstalledCertificate {
     pub expires: String,
 }
 
-impl CertificateCommand {
-    pub(crate) async fn run(self, admin: &Admin, output: &mut Output) -> CommandResult {
-        match self {
-            CertificateCommand::List {} => list(admin, output).await,
-            CertificateCommand::Renew(Renew {
-                domain,
-                if_needed,
-                new_key,
-            }) => {
-                let request = match (new_key, if_needed) {
-                    (true, _) => Request::NewKey,
-                    (false, true) => Request::IfNeeded,
-                    (false, false) => Request::Renewal,
-                };
-                renew(admin, &DomainArg { domain }.parse()?, request).await
+impl fmt::Display for CertificateReport {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let (source, installed) = match self {
+            Self::Acme(status) => {
+                write!(f, "{} (ACME): {}", status.domain, status.summary())?;
+                for (name, reason) in &status.omitted {
+                    write!(f, "\n  it lacks {name}: {reason}")?;
+                }
+                return Ok(());
             }
+            Self::File(installed) => ("file", installed),
+            Self::SelfSigned(installed) => ("self-signed", installed),
+            Self::Database(installed) => ("database", installed),
+        };
+        write!(
+            f,
+            "{} ({source}): for {}, valid until {}",
+            installed.name,
+            installed.names.join(", "),
+            installed.expires
+        )
+    }
+}
+
+/// The result of `certificate renew`.
+#[derive(Serialize, Deserialize)]
+struct RenewResult {
+    #[serde(flatten)]
+    report: CertificateReport,
+    message: String,
+}
+
+display_message!(RenewResult);
+
+impl CertificateCommand {
+    pub(super) fn dispatch<'a, D: Dispatcher<'a>>(self, to: D) -> D::Return {
+        match self {
+            Self::List {} => to.list(list),
+            Self::Renew(arguments) => to.single(|admin| renew(admin, arguments)),
         }
     }
 }
 
-async fn list(admin: &Admin, output: &mut Output) -> CommandResult {
+async fn list(admin: &Admin, mut items: ItemSender<'_, CertificateReport>) -> Result<(), Refusal> {
     for status in admin.node.acme.status().await? {
-        output.item(CertificateReport::Acme(status)).await?;
+        items.send(CertificateReport::Acme(status)).await?;
     }
     for status in admin.node.tls.certificates() {
         let report = match status.source {
@@ -90,57 +117,37 @@ async fn list(admin: &Admin, output: &mut Output) -> CommandResult {
             names: status.names,
             expires,
         };
-        output.item(report(installed)).await?;
+        items.send(report(installed)).await?;
     }
-    listed()
+    Ok(())
 }
 
-async fn renew(admin: &Admin, domain: &str, request: Request) -> CommandResult {
+async fn renew(admin: &Admin, arguments: Renew) -> Result<RenewResult, Refusal> {
+    let domain = DomainArg {
+        domain: arguments.domain,
+    }
+    .parse()?;
+    let request = if arguments.new_key {
+        Request::NewKey
+    } else if arguments.if_needed {
+        Request::IfNeeded
+    } else {
+        Request::Renewal
+    };
     let status = admin
         .node
         .acme
-        .renew(domain, request)
+        .renew(&domain, request)
         .await
         .map_err(|error| match error {
             AcmeError::NotManaged(_) => Refusal::new(Code::NotFound, error.to_string()),
             _ => Refusal::new(Code::Unavailable, error.to_string()),
         })?;
+    let has_failed = status.error.is_some();
     let report = CertificateReport::Acme(status);
-    if matches!(
-        &report,
-        CertificateReport::Acme(OrderStatus { error: Some(_), .. })
-    ) {
-        return Err(Refusal::new(Code::Unavailable, report.text()));
+    let message = report.to_string();
+    if has_failed {
+        return Err(Refusal::new(Code::Unavailable, message));
     }
-    let mut result = json!(report);
-    result["message"] = report.text().into();
-    done(result)
-}
-
-impl CertificateReport {
-    pub fn text(&self) -> String {
-        let (source, installed) = match self {
-            CertificateReport::Acme(status) => {
-                let omitted = status
-                    .omitted
-                    .iter()
-                    .map(|(name, reason)| format!("\n  it lacks {name}: {reason}"));
-                return format!(
-                    "{} (ACME): {}{}",
-                    status.domain,
-                    status.summary(),
-                    omitted.collect::<String>()
-                );
-            }
-            CertificateReport::File(installed) => ("file", installed),
-            CertificateReport::SelfSigned(installed) => ("self-signed", installed),
-            CertificateReport::Database(installed) => ("database", installed),
-        };
-        format!(
-            "{} ({source}): for {}, valid until {}",
-            installed.name,
-            installed.names.join(", "),
-            installed.expires
-        )
-    }
+    Ok(RenewResult { report, message })
 }

@@ -1,18 +1,20 @@
 //! `meerkatctl cluster ...`: cluster status and membership changes. Also `mnesia running_db_nodes`,
 //! for existing scripts.
 
-use std::sync::Arc;
+use std::fmt;
 
 use meerkat_config::NodeName;
 use meerkat_router::peers::Drain;
 use serde::{Deserialize, Serialize};
 
-use crate::admin::socket::protocol::{Code, Refusal};
-use crate::admin::{Admin, CommandResult, done};
-use crate::ctl::db::ConfigArgs;
-use crate::membership::{ActionError, ActionErrorKind, NodeReport};
+use crate::membership::{ActionError, ActionErrorKind, ClusterReport, MemberReport, NodeReport, SessionReport};
 use crate::node::Drained;
+use crate::paths::ConfigArgs;
 
+use super::text::{counted, display_message, row};
+use crate::admin::{Admin, Code, Dispatcher, ItemSender, Refusal};
+
+/// The commands of `meerkatctl cluster`.
 #[derive(Serialize, Deserialize, clap::Subcommand)]
 #[serde(rename_all = "kebab-case")]
 #[command(rename_all = "kebab-case")]
@@ -26,9 +28,9 @@ pub enum ClusterCommand {
     /// Remove this node from the cluster; its clients move to the other nodes
     Leave(Leave),
     /// Remove another node from the cluster
-    Remove(Remove),
+    Remove(RemoveNode),
     /// List all sessions in the cluster and the node that holds each
-    Sessions(Sessions),
+    Sessions(SessionFilter),
     /// Transfer leadership to another node, before stopping this one
     TransferLeader(TransferLeader),
     /// Stop accepting clients, and move connected clients to the other nodes. The node stays in the
@@ -43,9 +45,10 @@ pub enum ClusterCommand {
     /// with most nodes' disks. The other nodes join as new nodes. Also works on a stopped server
     Bootstrap(Bootstrap),
     /// Create a node certificate in a directory, and a CA if there is none. Needs no running server
-    Certificate(Certificate),
+    Certificate(NodeCertificate),
 }
 
+/// Arguments of `join`.
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Join {
@@ -58,6 +61,7 @@ pub struct Join {
     pub force: bool,
 }
 
+/// Arguments of `leave`.
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Leave {
@@ -67,9 +71,10 @@ pub struct Leave {
     pub force: bool,
 }
 
+/// Arguments of `remove`.
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
-pub struct Remove {
+pub struct RemoveNode {
     /// The node's name or id
     #[arg(value_name = "NODE")]
     pub node: String,
@@ -79,15 +84,17 @@ pub struct Remove {
     pub force: bool,
 }
 
+/// Arguments of `sessions`.
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
-pub struct Sessions {
+pub struct SessionFilter {
     /// List only the sessions of this node, given by name or id
     #[arg(long, value_name = "NODE")]
     #[serde(default)]
     pub node: Option<String>,
 }
 
+/// Arguments of `transfer-leader`.
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct TransferLeader {
@@ -97,6 +104,7 @@ pub struct TransferLeader {
     pub node: Option<String>,
 }
 
+/// Arguments of `drain`.
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct DrainNode {
@@ -115,17 +123,7 @@ pub struct DrainNode {
     pub kubernetes: bool,
 }
 
-/// The result of a drain.
-#[derive(Serialize)]
-struct DrainedNode {
-    node: String,
-    sessions: usize,
-    /// Number of sessions that were resumed on other nodes.
-    fetched: usize,
-    left: usize,
-    message: String,
-}
-
+/// Arguments of `bootstrap`.
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Bootstrap {
@@ -138,9 +136,10 @@ pub struct Bootstrap {
     pub place: ConfigArgs,
 }
 
+/// Arguments of `certificate`.
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
-pub struct Certificate {
+pub struct NodeCertificate {
     /// The node's name, such as meerkat@meerkat-0
     #[arg(value_name = "NODE")]
     pub node: String,
@@ -161,82 +160,245 @@ pub enum MnesiaCommand {
     RunningDbNodes {},
 }
 
+/// The result of a drain.
+#[derive(Serialize, Deserialize)]
+pub struct DrainedNode {
+    node: String,
+    sessions: usize,
+    /// Number of sessions that were resumed on other nodes.
+    fetched: usize,
+    left: usize,
+    message: String,
+}
+
+display_message!(DrainedNode);
+
+/// The result of `mnesia running_db_nodes`: an Erlang list and a line break.
+#[derive(Serialize, Deserialize)]
+struct RunningNodes(String);
+
+impl fmt::Display for RunningNodes {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(self.0.trim_end())
+    }
+}
+
+impl fmt::Display for NodeReport {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(
+            f,
+            "{}  {}, {}, {}, version {}, id {}, boot {}",
+            self.node,
+            self.role,
+            self.state,
+            counted(self.sessions, "session"),
+            self.version.as_deref().unwrap_or("unknown"),
+            self.id,
+            self.boot
+        )?;
+        match self.last_contact_ms {
+            _ if self.own => f.write_str(", this node")?,
+            Some(millis) => write!(f, ", last contact {millis} ms ago")?,
+            None => f.write_str(", no contact")?,
+        }
+        if let Some(trouble) = &self.trouble {
+            write!(f, ", {trouble}")?;
+        }
+        Ok(())
+    }
+}
+
+impl fmt::Display for SessionReport {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}  {}, {}", self.user, self.node, self.presence)
+    }
+}
+
+impl fmt::Display for ClusterReport {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}  {}", self.node, summary(self))?;
+        if let Some(reason) = &self.reason {
+            row(f, "reason", reason)?;
+        }
+        if let Some(id) = self.id {
+            row(f, "id", id)?;
+        }
+        if let Some(identity) = &self.identity {
+            row(f, "cluster", identity)?;
+        }
+        if self.id.is_none() {
+            return Ok(());
+        }
+        let quorum = if self.quorum {
+            "yes"
+        } else {
+            "no: logins are unavailable"
+        };
+        row(f, "quorum", quorum)?;
+        if let Some(advice) = &self.advice {
+            row(f, "advice", advice)?;
+        }
+        row(f, "voters", self.voters)?;
+        let term = format!(
+            "{}, {} elections and {} leader changes seen",
+            self.term, self.elections, self.leader_changes
+        );
+        row(f, "term", term)?;
+        let log = format!(
+            "{}, applied {}, snapshot {}",
+            self.log, self.applied, self.snapshot
+        );
+        row(f, "log", log)?;
+        let links = format!(
+            "{} messages queued, {} bytes",
+            self.queued_messages, self.queued_bytes
+        );
+        row(f, "links", links)?;
+        if let Some(version) = self.cluster_version {
+            row(f, "version", versions(version, &self.members))?;
+        }
+        for obstacle in &self.upgrade_waits_for {
+            row(f, "upgrade", format!("waiting for {obstacle}"))?;
+        }
+        Ok(())
+    }
+}
+
+/// Describes the state of the cluster in one line.
+pub(super) fn summary(report: &ClusterReport) -> String {
+    let leader = match &report.leader {
+        Some(leader) => format!("leader {leader}"),
+        None => "no leader".to_owned(),
+    };
+    format!(
+        "{}, {} of {} nodes up, {leader}",
+        report.state, report.nodes_up, report.nodes
+    )
+}
+
+/// Formats the cluster version and the newest version that each member supports, abbreviated if
+/// they are all equal.
+fn versions(version: u8, members: &[MemberReport]) -> String {
+    if members.iter().all(|member| member.reads == version) {
+        return format!("{version}, supported by all members");
+    }
+    let each: Vec<String> = members
+        .iter()
+        .map(|member| format!("{} supports {}", member.node, member.reads))
+        .collect();
+    format!("{version}; {}", each.join(", "))
+}
+
 impl MnesiaCommand {
-    pub(crate) async fn run(self, admin: &Arc<Admin>) -> CommandResult {
+    pub(super) fn dispatch<'a, D: Dispatcher<'a>>(self, to: D) -> D::Return {
         match self {
-            MnesiaCommand::RunningDbNodes {} => done(admin.node.membership.running()),
+            Self::RunningDbNodes {} => to.single(running_nodes),
         }
     }
 }
 
 impl ClusterCommand {
-    pub(crate) async fn run(
-        self,
-        admin: &Arc<Admin>,
-        output: &mut crate::admin::socket::connection::Output,
-    ) -> CommandResult {
-        let membership = &admin.node.membership;
+    pub(super) fn dispatch<'a, D: Dispatcher<'a>>(self, to: D) -> D::Return {
         match self {
-            ClusterCommand::List {} => {
-                for node in list(admin).await {
-                    output.item(&node).await?;
-                }
-                crate::admin::listed()
+            Self::List {} => to.list(list),
+            Self::Status {} => to.single(status),
+            Self::Join(Join { node, .. }) => to.single(|admin| join(admin, node)),
+            Self::Leave(_) => to.single(leave),
+            Self::Remove(arguments) => to.single(|admin| remove(admin, arguments)),
+            Self::Sessions(SessionFilter { node }) => {
+                to.list(|admin, items| sessions(admin, node, items))
             }
-            ClusterCommand::Status {} => done(membership.status().await),
-            ClusterCommand::Join(Join { node, .. }) => join(admin, &node).await,
-            ClusterCommand::Leave(_) => log_outcome(membership.leave().await),
-            ClusterCommand::Remove(Remove { node, force }) => {
-                log_outcome(membership.remove(&node, force).await)
+            Self::TransferLeader(TransferLeader { node }) => {
+                to.single(|admin| transfer_leader(admin, node))
             }
-            ClusterCommand::Sessions(Sessions { node }) => {
-                for session in membership.sessions(node.as_deref()) {
-                    output.item(&session).await?;
-                }
-                crate::admin::listed()
-            }
-            ClusterCommand::TransferLeader(TransferLeader { node }) => log_outcome(
-                membership
-                    .transfer_leader(node.as_deref(), &admin.node.available_nodes().await)
-                    .await,
-            ),
-            ClusterCommand::Drain(DrainNode { leave, .. }) => drain(admin, leave).await,
-            ClusterCommand::Bootstrap(Bootstrap { force, .. }) => bootstrap(admin, force).await,
-            ClusterCommand::Upgrade {} => log_outcome(membership.upgrade().await),
-            ClusterCommand::Snapshot {} => log_outcome(membership.snapshot().await),
-            ClusterCommand::Certificate(_) => Err(Refusal::new(
-                Code::BadRequest,
-                "certificates are created by meerkatctl, not by the server",
-            )),
+            Self::Drain(DrainNode { leave, .. }) => to.single(|admin| drain(admin, leave)),
+            Self::Upgrade {} => to.single(upgrade),
+            Self::Snapshot {} => to.single(snapshot),
+            Self::Bootstrap(Bootstrap { force, .. }) => to.single(|admin| bootstrap(admin, force)),
+            Self::Certificate(_) => to.single(|_| refuse_certificate()),
         }
     }
 }
 
+async fn running_nodes(admin: &Admin) -> Result<RunningNodes, Refusal> {
+    Ok(RunningNodes(admin.node.membership.running()))
+}
+
+async fn status(admin: &Admin) -> Result<ClusterReport, Refusal> {
+    Ok(admin.node.membership.status().await)
+}
+
+async fn leave(admin: &Admin) -> Result<String, Refusal> {
+    log_outcome(admin.node.membership.leave().await)
+}
+
+async fn remove(admin: &Admin, arguments: RemoveNode) -> Result<String, Refusal> {
+    let membership = &admin.node.membership;
+    log_outcome(membership.remove(&arguments.node, arguments.force).await)
+}
+
+async fn sessions(
+    admin: &Admin,
+    node: Option<String>,
+    mut items: ItemSender<'_, SessionReport>,
+) -> Result<(), Refusal> {
+    for session in admin.node.membership.sessions(node.as_deref()) {
+        items.send(session).await?;
+    }
+    Ok(())
+}
+
+async fn transfer_leader(admin: &Admin, node: Option<String>) -> Result<String, Refusal> {
+    let membership = &admin.node.membership;
+    let available = admin.node.available_nodes().await;
+    log_outcome(
+        membership
+            .transfer_leader(node.as_deref(), &available)
+            .await,
+    )
+}
+
+async fn upgrade(admin: &Admin) -> Result<String, Refusal> {
+    log_outcome(admin.node.membership.upgrade().await)
+}
+
+async fn snapshot(admin: &Admin) -> Result<String, Refusal> {
+    log_outcome(admin.node.membership.snapshot().await)
+}
+
+async fn refuse_certificate() -> Result<String, Refusal> {
+    let why = "certificates are created by meerkatctl, not by the server";
+    Err(Refusal::new(Code::BadRequest, why))
+}
+
 /// Lists the nodes. The drain state of each node is queried from that node.
-async fn list(admin: &Admin) -> Vec<NodeReport> {
+async fn list(admin: &Admin, mut items: ItemSender<'_, NodeReport>) -> Result<(), Refusal> {
     let router = &admin.node.router;
     let mut nodes = admin.node.membership.list(router.sessions.len()).await;
     let standings = router.readiness_of_peers().await;
     for node in nodes.iter_mut().filter(|node| node.state == "up") {
-        let said = standings
+        let reply = standings
             .iter()
             .find(|(id, _)| id.0 == node.id)
-            .and_then(|(_, said)| *said);
-        let is = if node.own {
+            .and_then(|(_, reply)| *reply);
+        let drain = if node.own {
             Some(router.peers.drain.get())
         } else {
-            said.map(|standing| standing.drain)
+            reply.map(|standing| standing.drain)
         };
-        match is {
+        match drain {
             Some(Drain::Draining) => node.state = "draining".to_owned(),
             Some(Drain::Drained) => node.state = "drained".to_owned(),
             Some(Drain::No) | None => {}
         }
     }
-    nodes
+    for node in nodes {
+        items.send(node).await?;
+    }
+    Ok(())
 }
 
-async fn drain(admin: &Admin, leaves: bool) -> CommandResult {
+async fn drain(admin: &Admin, leaves: bool) -> Result<DrainedNode, Refusal> {
     let membership = &admin.node.membership;
     let router = &admin.node.router;
     let here = membership.local_report();
@@ -261,14 +423,12 @@ async fn drain(admin: &Admin, leaves: bool) -> CommandResult {
         transferred: fetched,
         left,
     } = drained;
-    let (node, has_left) = (
-        here.node,
-        if leaves {
-            "; the node has left the cluster"
-        } else {
-            ""
-        },
-    );
+    let node = here.node;
+    let has_left = if leaves {
+        "; the node has left the cluster"
+    } else {
+        ""
+    };
     let message = match left {
         0 => format!(
             "{node} was drained of {sessions} sessions; {fetched} resumed on other nodes{has_left}"
@@ -277,7 +437,7 @@ async fn drain(admin: &Admin, leaves: bool) -> CommandResult {
             "{node} was drained of {sessions} sessions; {left} did not close in time{has_left}"
         ),
     };
-    done(DrainedNode {
+    Ok(DrainedNode {
         node,
         sessions,
         fetched,
@@ -286,7 +446,7 @@ async fn drain(admin: &Admin, leaves: bool) -> CommandResult {
     })
 }
 
-async fn bootstrap(admin: &Admin, force: bool) -> CommandResult {
+async fn bootstrap(admin: &Admin, force: bool) -> Result<String, Refusal> {
     let membership = &admin.node.membership;
     let names = membership.names();
     // Lost nodes do not respond. A running node that is only partitioned from this one may still
@@ -297,12 +457,12 @@ async fn bootstrap(admin: &Admin, force: bool) -> CommandResult {
         .readiness_of_peers()
         .await
         .into_iter()
-        .find_map(|(id, said)| {
+        .find_map(|(id, reply)| {
             let name = names
                 .iter()
                 .find(|(node, _)| *node == id)
                 .map(|(_, name)| name.clone());
-            said.filter(|standing| standing.hears_leader).and(name)
+            reply.filter(|standing| standing.hears_leader).and(name)
         });
     let message = membership
         .force_new_cluster(force, led.as_deref())
@@ -310,10 +470,10 @@ async fn bootstrap(admin: &Admin, force: bool) -> CommandResult {
         .map_err(to_refusal)?;
     tracing::warn!(message, "operator forced a new cluster");
     admin.node.request_restart();
-    done(message)
+    Ok(message)
 }
 
-async fn join(admin: &Admin, node: &str) -> CommandResult {
+async fn join(admin: &Admin, node: String) -> Result<String, Refusal> {
     let name: NodeName = node.parse().map_err(|()| {
         Refusal::new(
             Code::BadAddress,
@@ -336,13 +496,13 @@ async fn join(admin: &Admin, node: &str) -> CommandResult {
     if joins.needs_restart {
         admin.node.request_restart();
     }
-    done(joins.message)
+    Ok(joins.message)
 }
 
-fn log_outcome(outcome: Result<String, ActionError>) -> CommandResult {
+fn log_outcome(outcome: Result<String, ActionError>) -> Result<String, Refusal> {
     let message = outcome.map_err(to_refusal)?;
     tracing::info!(message, "operator changed the cluster");
-    done(message)
+    Ok(message)
 }
 
 fn to_refusal(error: ActionError) -> Refusal {

@@ -1,5 +1,6 @@
 //! `meerkatctl mam cold ...`: the cold archive, which keeps old messages in files.
 
+use std::fmt;
 use std::sync::Arc;
 
 use meerkat_base::time::DAY;
@@ -8,10 +9,11 @@ use meerkat_storage::cold_archive::{MoveReport, TieredStore};
 use serde::{Deserialize, Serialize};
 use xmpp_core::date::format_utc;
 
-use super::mam::parse_time;
-use crate::admin::socket::protocol::{Code, Refusal};
-use crate::admin::{Admin, CommandResult, done};
+use super::args;
+use super::text::{counted, display_message};
+use crate::admin::{Admin, CheckResult, Code, Dispatcher, Refusal};
 
+/// The commands of `meerkatctl mam cold`.
 #[derive(Serialize, Deserialize, clap::Subcommand)]
 #[serde(rename_all = "camelCase")]
 #[command(rename_all = "camelCase")]
@@ -23,6 +25,7 @@ pub enum ColdCommand {
     Verify {},
 }
 
+/// Arguments of `move`.
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Move {
@@ -37,7 +40,8 @@ pub struct Move {
     pub dry_run: bool,
 }
 
-#[derive(Serialize)]
+/// The result of `mam cold move`.
+#[derive(Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 struct MoveResult {
     #[serde(flatten)]
@@ -47,24 +51,52 @@ struct MoveResult {
     message: String,
 }
 
+display_message!(MoveResult);
+
 /// The result of `mam cold verify`.
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct ColdVerifyResult {
-    pub files: u64,
-    pub messages: u64,
-    pub entries: u64,
-    pub bytes: u64,
-    pub findings: Vec<String>,
-    pub faults: u64,
-    pub message: String,
+struct ColdVerifyResult {
+    files: u64,
+    messages: u64,
+    entries: u64,
+    bytes: u64,
+    findings: Vec<String>,
+    faults: u64,
+    message: String,
+}
+
+impl fmt::Display for ColdVerifyResult {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(
+            f,
+            "{} files, {} bytes, {} messages, {} entries in archives",
+            self.files, self.bytes, self.messages, self.entries
+        )?;
+        for finding in &self.findings {
+            write!(f, "\n{finding}")?;
+        }
+        // Otherwise the message is the reason for the failure.
+        if self.faults == 0 {
+            write!(f, "\n{}", self.message)?;
+        }
+        Ok(())
+    }
+}
+
+impl CheckResult for ColdVerifyResult {
+    const HAS_DETAILS: bool = true;
+
+    fn failure(&self) -> Option<String> {
+        (self.faults > 0).then(|| self.message.clone())
+    }
 }
 
 impl ColdCommand {
-    pub(crate) async fn run(self, admin: &Arc<Admin>) -> CommandResult {
+    pub(super) fn dispatch<'a, D: Dispatcher<'a>>(self, to: D) -> D::Return {
         match self {
-            ColdCommand::Move(arguments) => move_now(admin, arguments).await,
-            ColdCommand::Verify {} => verify(admin).await,
+            Self::Move(arguments) => to.single(|admin| move_now(admin, arguments)),
+            Self::Verify {} => to.check(verify),
         }
     }
 }
@@ -78,7 +110,7 @@ fn cold(admin: &Admin) -> Result<&Arc<TieredStore>, Refusal> {
         .ok_or_else(|| Refusal::new(Code::Unavailable, unset))
 }
 
-async fn move_now(admin: &Admin, arguments: Move) -> CommandResult {
+async fn move_now(admin: &Admin, arguments: Move) -> Result<MoveResult, Refusal> {
     let cold = cold(admin)?;
     let config = admin.node.config();
     let now = admin.node.router.now();
@@ -89,7 +121,7 @@ async fn move_now(admin: &Admin, arguments: Move) -> CommandResult {
         return Err(Refusal::new(Code::Unavailable, unset));
     }
     let before = match (&arguments.before, settings.after_days.at_most()) {
-        (Some(date), _) => parse_time(date)?,
+        (Some(date), _) => args::time(date)?,
         (None, Some(days)) => now.saturating_sub(days.saturating_mul(DAY)),
         (None, None) => {
             let unset = "modules.mam.cold.after_days is \"none\": specify the time with --before";
@@ -107,12 +139,8 @@ async fn move_now(admin: &Admin, arguments: Move) -> CommandResult {
                 Refusal::new(Code::Busy, other)
             })?
     };
-    let many = |count: u64, one: &str| match count {
-        1 => format!("1 {one}"),
-        _ => format!("{count} {one}s"),
-    };
-    let messages = many(moved.messages, "message");
-    let files = many(moved.files, "file");
+    let messages = counted(moved.messages, "message");
+    let files = counted(moved.files, "file");
     let message = if arguments.dry_run {
         format!("{messages} would be moved, in {files}; nothing was moved")
     } else {
@@ -125,7 +153,7 @@ async fn move_now(admin: &Admin, arguments: Move) -> CommandResult {
             "operator moved messages to the cold archive"
         );
     }
-    done(MoveResult {
+    Ok(MoveResult {
         moved,
         before: format_utc(before),
         dry_run: arguments.dry_run,
@@ -133,20 +161,19 @@ async fn move_now(admin: &Admin, arguments: Move) -> CommandResult {
     })
 }
 
-async fn verify(admin: &Admin) -> CommandResult {
-    let looked = cold(admin)?.verify().await?;
-    let faults = looked.findings.len() as u64;
+async fn verify(admin: &Admin) -> Result<ColdVerifyResult, Refusal> {
+    let report = cold(admin)?.verify().await?;
+    let faults = report.findings.len() as u64;
     let message = match faults {
         0 => "Every file is what the catalogue says".to_owned(),
-        1 => "Found 1 error".to_owned(),
-        _ => format!("Found {faults} errors"),
+        _ => format!("Found {}", counted(faults, "error")),
     };
-    done(ColdVerifyResult {
-        files: looked.files,
-        messages: looked.messages,
-        entries: looked.entries,
-        bytes: looked.bytes,
-        findings: looked.findings,
+    Ok(ColdVerifyResult {
+        files: report.files,
+        messages: report.messages,
+        entries: report.entries,
+        bytes: report.bytes,
+        findings: report.findings,
         faults,
         message,
     })

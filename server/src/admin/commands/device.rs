@@ -1,16 +1,17 @@
 //! `meerkatctl device ...`
 
+use std::fmt;
+
 use meerkat_services::devices::sessions_of;
 use serde::{Deserialize, Serialize};
-use serde_json::json;
 use xmpp_core::date::format_utc;
 
 use super::account::User;
-use super::mam::account;
-use crate::admin::socket::connection::Output;
-use crate::admin::socket::protocol::{Code, Refusal};
-use crate::admin::{Admin, CommandResult, done, listed};
+use super::args;
+use super::text::{attributes, display_message, field, flag};
+use crate::admin::{Admin, Code, Dispatcher, ItemSender, Refusal};
 
+/// The commands of `meerkatctl device`.
 #[derive(Serialize, Deserialize, clap::Subcommand)]
 #[serde(rename_all = "camelCase")]
 pub enum DeviceCommand {
@@ -27,41 +28,91 @@ pub enum DeviceCommand {
     },
 }
 
-impl DeviceCommand {
-    pub(crate) async fn run(self, admin: &Admin, output: &mut Output) -> CommandResult {
-        let (DeviceCommand::List(User { user }) | DeviceCommand::Revoke { user, .. }) = &self;
-        let account = account(admin, user).await?;
-        let devices = &admin.node.c2s.devices;
-        if let DeviceCommand::Revoke { id, .. } = &self {
-            let revoked = devices.revoke(&account.jid, account.number, id).await?;
-            let device = revoked.ok_or_else(|| {
-                Refusal::new(
-                    Code::NotFound,
-                    format!("{} has no device {id}", account.jid),
-                )
-            })?;
-            let advice = if device.password.is_some() {
-                ". It has logged in with the password: change the password to lock it out"
-            } else {
-                ""
-            };
-            return done(
-                json!({ "password": device.password.is_some(), "message": format!("The device {id} was logged out{advice}") }),
-            );
-        }
-        for (id, device) in devices.list(&account.jid, account.number).await? {
-            let listed = json!({
-                "id": id,
-                "software": device.software,
-                "name": device.name,
-                "firstSeen": format_utc(device.first_seen),
-                "lastSeen": format_utc(device.last_seen),
-                "connected": !sessions_of(&admin.node.router, &account.jid, &id).is_empty(),
-                "token": device.has_token(),
-                "password": device.password.is_some(),
-            });
-            output.item(listed).await?;
-        }
-        listed()
+/// An entry of `device list`.
+#[derive(Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct DeviceEntry {
+    id: String,
+    software: String,
+    name: String,
+    first_seen: String,
+    last_seen: String,
+    connected: bool,
+    /// Whether the device has a login token.
+    token: bool,
+    /// Whether the device has logged in with the password.
+    password: bool,
+}
+
+impl fmt::Display for DeviceEntry {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let attributes = attributes([
+            flag("connected", self.connected),
+            field("firstSeen", &self.first_seen),
+            field("lastSeen", &self.last_seen),
+            field("name", &self.name),
+            flag("password", self.password),
+            field("software", &self.software),
+            flag("token", self.token),
+        ]);
+        // Clients choose their device names, which must not be able to forge further lines.
+        f.write_str(&format!("{}  {attributes}", self.id).replace('\n', " "))
     }
+}
+
+/// The result of `device revoke`.
+#[derive(Serialize, Deserialize)]
+struct RevokedDevice {
+    /// Whether the device has logged in with the password, and so can log in again.
+    password: bool,
+    message: String,
+}
+
+display_message!(RevokedDevice);
+
+impl DeviceCommand {
+    pub(super) fn dispatch<'a, D: Dispatcher<'a>>(self, to: D) -> D::Return {
+        match self {
+            Self::List(User { user }) => to.list(|admin, items| list(admin, user, items)),
+            Self::Revoke { user, id } => to.single(|admin| revoke(admin, user, id)),
+        }
+    }
+}
+
+async fn list(
+    admin: &Admin,
+    user: String,
+    mut items: ItemSender<'_, DeviceEntry>,
+) -> Result<(), Refusal> {
+    let account = args::find_account(admin, &user).await?;
+    let devices = &admin.node.c2s.devices;
+    for (id, device) in devices.list(&account.jid, account.number).await? {
+        let entry = DeviceEntry {
+            connected: !sessions_of(&admin.node.router, &account.jid, &id).is_empty(),
+            token: device.has_token(),
+            password: device.password.is_some(),
+            first_seen: format_utc(device.first_seen),
+            last_seen: format_utc(device.last_seen),
+            software: device.software,
+            name: device.name,
+            id,
+        };
+        items.send(entry).await?;
+    }
+    Ok(())
+}
+
+async fn revoke(admin: &Admin, user: String, id: String) -> Result<RevokedDevice, Refusal> {
+    let account = args::find_account(admin, &user).await?;
+    let devices = &admin.node.c2s.devices;
+    let Some(device) = devices.revoke(&account.jid, account.number, &id).await? else {
+        let why = format!("{} has no device {id}", account.jid);
+        return Err(Refusal::new(Code::NotFound, why));
+    };
+    let password = device.password.is_some();
+    let mut message = format!("The device {id} was logged out");
+    if password {
+        message += ". It has logged in with the password: change the password to lock it out";
+    }
+    Ok(RevokedDevice { password, message })
 }

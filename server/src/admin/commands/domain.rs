@@ -1,18 +1,22 @@
 //! `meerkatctl domain ...`: adds and removes hosted domains at run time.
 
+use std::fmt;
+use std::fs::File;
+use std::io::{self, Read};
+
 use meerkat_config::Domain;
 use meerkat_net::tls::pem::{self, PemContent};
 use meerkat_router::federation::WIRE_VERSION;
-use meerkat_services::domains::{self, DomainState, SealedPair, StoredDomain};
+use meerkat_services::domains::{self, DomainState, SealedPair, StoredDomain, StoredDomains};
 use serde::{Deserialize, Serialize};
-use serde_json::json;
 use xmpp_core::date::format_utc;
 
-use crate::admin::socket::connection::Output;
-use crate::admin::socket::protocol::{Code, Refusal};
-use crate::admin::{Admin, CommandResult, done, listed};
 use crate::node::Node;
 
+use super::text::{counted, display_message};
+use crate::admin::{Admin, Code, Dispatcher, ItemSender, Refusal};
+
+/// The commands of `meerkatctl domain`.
 #[derive(Serialize, Deserialize, clap::Subcommand)]
 #[serde(rename_all = "camelCase")]
 #[command(rename_all = "camelCase")]
@@ -31,6 +35,7 @@ pub enum DomainCommand {
     List {},
 }
 
+/// Arguments of `remove`, `enable`, `disable` and `details`.
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct DomainArg {
@@ -38,6 +43,7 @@ pub struct DomainArg {
     pub domain: String,
 }
 
+/// Arguments of `add`.
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Add {
@@ -51,35 +57,81 @@ pub struct Add {
     pub key: Option<String>,
 }
 
+/// The result of `domain details`, and an entry of `domain list`.
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct DomainReport {
-    pub domain: String,
-    pub state: DomainState,
+struct DomainReport {
+    domain: String,
+    state: DomainState,
     /// Whether the domain is in `general.hosts`.
-    pub configured: bool,
-    pub accounts: u64,
-    pub changed: Option<String>,
+    configured: bool,
+    accounts: u64,
+    changed: Option<String>,
     /// A description of the certificate stored with the domain.
-    pub certificate: Option<String>,
+    certificate: Option<String>,
 }
 
-/// Reads a PEM file in `meerkatctl`, so that the server needs no access to the file.
-fn read_pem(file: &str) -> Result<String, String> {
-    use std::io::Read;
-    const MAX_BYTES: usize = 128 * 1024;
-    let mut bytes = Vec::new();
-    let read = std::fs::File::open(file)
-        .and_then(|file| file.take(MAX_BYTES as u64).read_to_end(&mut bytes));
-    match read.map_err(|error| error.to_string())? {
-        MAX_BYTES => Err("the file is too large for a certificate chain or key".to_owned()),
-        _ => meerkat_base::text_encoding::decode(&bytes)
-            .map_err(|_| "the file is not in PEM format".to_owned()),
+impl fmt::Display for DomainReport {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let state = match self.state {
+            DomainState::Enabled => "enabled",
+            DomainState::Disabled => "disabled",
+            DomainState::Removing => "removing",
+        };
+        write!(
+            f,
+            "{}  {state}, {}",
+            self.domain,
+            counted(self.accounts, "account")
+        )?;
+        match &self.changed {
+            Some(time) => write!(f, ", changed {time}")?,
+            None => f.write_str(", in general.hosts")?,
+        }
+        if let Some(certificate) = &self.certificate {
+            write!(f, ", certificate {certificate}")?;
+        }
+        Ok(())
     }
 }
 
+/// The result of a change to a domain.
+#[derive(Serialize, Deserialize)]
+struct DomainChange {
+    domain: String,
+    state: DomainState,
+    message: String,
+}
+
+display_message!(DomainChange);
+
+/// The reason why a file on the command line is unusable.
+#[derive(Debug, thiserror::Error)]
+enum PemFileError {
+    #[error(transparent)]
+    Read(#[from] io::Error),
+    #[error("the file is too large for a certificate chain or key")]
+    TooLarge,
+    #[error("the file is not in PEM format")]
+    NotText,
+}
+
+/// Reads a PEM file in `meerkatctl`, so that the server needs no access to the file.
+fn read_pem(file: &str) -> Result<String, PemFileError> {
+    const MAX_BYTES: usize = 128 * 1024;
+    let mut bytes = Vec::new();
+    if File::open(file)?
+        .take(MAX_BYTES as u64)
+        .read_to_end(&mut bytes)?
+        == MAX_BYTES
+    {
+        return Err(PemFileError::TooLarge);
+    }
+    meerkat_base::text_encoding::decode(&bytes).map_err(|_| PemFileError::NotText)
+}
+
 impl DomainArg {
-    pub(crate) fn parse(&self) -> Result<Domain, Refusal> {
+    pub(super) fn parse(&self) -> Result<Domain, Refusal> {
         self.domain.parse().map_err(|()| {
             Refusal::new(Code::BadAddress, format!("{} is not a domain", self.domain))
         })
@@ -87,82 +139,85 @@ impl DomainArg {
 }
 
 impl DomainCommand {
-    pub(crate) async fn run(self, admin: &Admin, output: &mut Output) -> CommandResult {
-        let node = &*admin.node;
-        let mut stored = domains::read(&*node.router.store).await?;
-        let configured = node.configured();
-        stored.retain(|name, _| {
-            configured
-                .general
-                .hosts
-                .iter()
-                .all(|host| host.as_str() != name)
-        });
-        let (named, state, outcome) = match self {
-            DomainCommand::List {} => {
-                for name in configured
-                    .general
-                    .hosts
-                    .iter()
-                    .map(Domain::as_str)
-                    .chain(stored.keys().map(String::as_str))
-                {
-                    output
-                        .item(report(node, name, stored.get(name)).await?)
-                        .await?;
-                }
-                return listed();
+    pub(super) fn dispatch<'a, D: Dispatcher<'a>>(self, to: D) -> D::Return {
+        match self {
+            Self::Add(arguments) => to.single(|admin| add(admin, arguments)),
+            Self::Remove(named) => {
+                to.single(|admin| set_state(admin, named, DomainState::Removing))
             }
-            DomainCommand::Details(named) => {
-                let name = named.parse()?;
-                return match stored.get(name.as_str()) {
-                    None if !configured.general.hosts.contains(&name) => Err(missing(&name)),
-                    domain => done(report(node, &name, domain).await?),
-                };
+            Self::Enable(named) => to.single(|admin| set_state(admin, named, DomainState::Enabled)),
+            Self::Disable(named) => {
+                to.single(|admin| set_state(admin, named, DomainState::Disabled))
             }
-            DomainCommand::Add(Add {
-                domain,
-                certificate,
-                key,
-            }) => {
-                let name = DomainArg { domain }.parse()?;
-                return add(
-                    node,
-                    &name,
-                    stored.remove(name.as_str()),
-                    certificate.zip(key),
-                )
-                .await;
-            }
-            DomainCommand::Enable(named) => (named, DomainState::Enabled, "is enabled"),
-            DomainCommand::Disable(named) => (named, DomainState::Disabled, "is disabled"),
-            DomainCommand::Remove(named) => (
-                named,
-                DomainState::Removing,
-                "is being removed with its accounts",
-            ),
-        };
-        let name = named.parse()?;
-        match stored.remove(name.as_str()) {
-            None if configured.general.hosts.contains(&name) => Err(Refusal::new(
-                Code::BadRequest,
-                format!("{name} is in general.hosts: change the configuration and restart"),
-            )),
-            None => Err(missing(&name)),
-            Some(domain) if domain.state == DomainState::Removing && state != domain.state => {
-                Err(being_removed(&name))
-            }
-            Some(domain) => store(node, &name, state, domain.certificate, outcome).await,
+            Self::Details(named) => to.single(|admin| details(admin, named)),
+            Self::List {} => to.list(list),
         }
     }
 }
 
-async fn add(
-    node: &Node,
-    name: &Domain,
-    known: Option<StoredDomain>,
-    pem: Option<(String, String)>,
-) -> CommandResult {
+async fn list(admin: &Admin, mut items: ItemSender<'_, DomainReport>) -> Result<(), Refusal> {
+    let node = &*admin.node;
+    let stored = added_domains(node).await?;
+    for host in &node.configured().general.hosts {
+        items.send(report(node, host, None).await?).await?;
+    }
+    for (name, domain) in &stored {
+        items.send(report(node, name, Some(domain)).await?).await?;
+    }
+    Ok(())
+}
+
+async fn details(admin: &Admin, named: DomainArg) -> Result<DomainReport, Refusal> {
+    let node = &*admin.node;
+    let name = named.parse()?;
+    match added_domains(node).await?.get(name.as_str()) {
+        None if !node.configured().general.hosts.contains(&name) => Err(missing(&name)),
+        domain => report(node, &name, domain).await,
+    }
+}
+
+async fn set_state(
+    admin: &Admin,
+    named: DomainArg,
+    state: DomainState,
+) -> Result<DomainChange, Refusal> {
+    let node = &*admin.node;
+    let name = named.parse()?;
+    let outcome = match state {
+        DomainState::Enabled => "is enabled",
+        DomainState::Disabled => "is disabled",
+        DomainState::Removing => "is being removed with its accounts",
+    };
+    match added_domains(node).await?.remove(name.as_str()) {
+        None if node.configured().general.hosts.contains(&name) => Err(Refusal::new(
+            Code::BadRequest,
+            format!("{name} is in general.hosts: change the configuration and restart"),
+        )),
+        None => Err(missing(&name)),
+        Some(domain) if domain.state == DomainState::Removing && state != domain.state => {
+            Err(being_removed(&name))
+        }
+        Some(domain) => store(node, &name, state, domain.certificate, outcome).await,
+    }
+}
+
+/// Reads the domains that were added at run time, except those that are now in `general.hosts`.
+async fn added_domains(node: &Node) -> Result<StoredDomains, Refusal> {
+    let mut stored = domains::read(&*node.router.store).await?;
+    for host in &node.configured().general.hosts {
+        stored.remove(host.as_str());
+    }
+    Ok(stored)
+}
+
+async fn add(admin: &Admin, arguments: Add) -> Result<DomainChange, Refusal> {
+    let node = &*admin.node;
+    let name = &DomainArg {
+        domain: arguments.domain,
+    }
+    .parse()?;
+    let known = added_domains(node).await?.remove(name.as_str());
+    let pem = arguments.certificate.zip(arguments.key);
     let (state, outcome) = match known.map(|known| known.state) {
         Some(DomainState::Removing) => return Err(being_removed(name)),
         Some(state) if pem.is_some() => (state, "has a new certificate"),
@@ -212,7 +267,7 @@ async fn store(
     state: DomainState,
     certificate: Option<SealedPair>,
     outcome: &str,
-) -> CommandResult {
+) -> Result<DomainChange, Refusal> {
     if node.router.cluster.version() < WIRE_VERSION {
         return Err(Refusal::new(
             Code::Unavailable,
@@ -238,7 +293,11 @@ async fn store(
             late.join(", ")
         );
     }
-    done(json!({ "domain": name, "state": state, "message": message }))
+    Ok(DomainChange {
+        domain: name.to_owned(),
+        state,
+        message,
+    })
 }
 
 async fn report(

@@ -1,6 +1,8 @@
 //! `meerkatctl account exportData`: exports all data of an account except its credentials. The data
-//! is sent over the socket in parts, each a list that starts with its name, and `meerkatctl`
-//! assembles them into one document.
+//! is sent in parts, each a list that starts with its name, and the front end assembles
+//! them into one document.
+
+use std::fmt;
 
 use bytes::Bytes;
 use meerkat_modules::pubsub::node::NodeCursor;
@@ -12,10 +14,9 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use xmpp_core::date::format_utc;
 
-use super::mam::account;
-use super::pubsub::{describe, list_items};
-use crate::admin::socket::connection::Output;
-use crate::admin::{Admin, CommandResult, listed};
+use super::args;
+use super::pubsub::{describe, send_items};
+use crate::admin::{Admin, ItemSender, Refusal};
 
 /// Number of messages read from the store per query.
 const PAGE: usize = 50;
@@ -32,12 +33,25 @@ pub struct ExportItem {
     pub value: Option<Value>,
 }
 
-pub(crate) async fn export(admin: &Admin, user: &str, output: &mut Output) -> CommandResult {
-    let account = account(admin, user).await?;
+impl fmt::Display for ExportItem {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match &self.value {
+            Some(value) => write!(f, "  {value}"),
+            None => f.write_str(&self.part),
+        }
+    }
+}
+
+pub(super) async fn export<'a>(
+    admin: &'a Admin,
+    user: String,
+    items: ItemSender<'a, ExportItem>,
+) -> Done {
+    let account = args::find_account(admin, &user).await?;
     let mut export = Export {
         admin,
         account,
-        output,
+        items,
     };
     export.account().await?;
     export.contacts().await?;
@@ -48,21 +62,21 @@ pub(crate) async fn export(admin: &Admin, user: &str, output: &mut Output) -> Co
     export.files().await?;
     export.pubsub().await?;
     tracing::info!(jid = %export.account.jid, "operator exported an account's data");
-    listed()
+    Ok(())
 }
 
 struct Export<'a> {
     admin: &'a Admin,
     account: Account,
-    output: &'a mut Output,
+    items: ItemSender<'a, ExportItem>,
 }
 
-type Done = Result<(), crate::admin::Refusal>;
+type Done = Result<(), Refusal>;
 
 impl Export<'_> {
     async fn begin(&mut self, part: &str) -> Done {
-        self.output
-            .item(ExportItem {
+        self.items
+            .send(ExportItem {
                 part: part.to_owned(),
                 value: None,
             })
@@ -70,8 +84,8 @@ impl Export<'_> {
     }
 
     async fn put(&mut self, part: &str, value: Value) -> Done {
-        self.output
-            .item(ExportItem {
+        self.items
+            .send(ExportItem {
                 part: part.to_owned(),
                 value: Some(value),
             })
@@ -243,16 +257,14 @@ impl Export<'_> {
         self.begin("pubsubNodes").await?;
         let mut nodes = NodeCursor::of(store, filter);
         while let Some(node) = nodes.next().await? {
-            self.put("pubsubNodes", describe(&node)).await?;
+            self.put("pubsubNodes", json!(describe(&node))).await?;
         }
         self.begin("pubsubItems").await?;
         let mut nodes = NodeCursor::of(store, filter);
         while let Some(node) = nodes.next().await? {
-            list_items(self.admin, &node, self.output, |item| {
-                json!(ExportItem {
-                    part: "pubsubItems".into(),
-                    value: Some(item)
-                })
+            send_items(self.admin, &node, &mut self.items, |entry| ExportItem {
+                part: "pubsubItems".to_owned(),
+                value: Some(json!(entry)),
             })
             .await?;
         }

@@ -1,15 +1,16 @@
 //! `meerkatctl invite ...`
 
+use std::fmt;
+
 use meerkat_storage::invites::Invite;
 use serde::{Deserialize, Serialize};
-use serde_json::json;
 use xmpp_core::date::format_utc;
 
-use super::account::domain_name;
-use crate::admin::socket::connection::Output;
-use crate::admin::socket::protocol::{Code, Refusal};
-use crate::admin::{Admin, CommandResult, done, listed, refusals};
+use super::args;
+use super::text::{attributes, display_message, field, flag};
+use crate::admin::{Admin, Code, Dispatcher, ItemSender, Refusal};
 
+/// The commands of `meerkatctl invite`.
 #[derive(Serialize, Deserialize, clap::Subcommand)]
 #[serde(rename_all = "camelCase")]
 pub enum InviteCommand {
@@ -35,53 +36,122 @@ pub enum InviteCommand {
     },
 }
 
+/// The result of `invite create`. Its message has the links, one per line.
+#[derive(Serialize, Deserialize)]
+pub struct NewInvite {
+    pub uri: String,
+    /// The URL of the landing page, if there is an HTTP listener.
+    pub page: Option<String>,
+    pub expires: String,
+    pub message: String,
+}
+
+display_message!(NewInvite);
+
+/// An entry of `invite list`.
+#[derive(Serialize, Deserialize)]
+pub struct InviteEntry {
+    pub id: String,
+    pub domain: String,
+    inviter: Option<String>,
+    pub username: Option<String>,
+    registers: bool,
+    subscribes: bool,
+    expires: String,
+    uses: u32,
+}
+
+impl fmt::Display for InviteEntry {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let attributes = attributes([
+            field("domain", &self.domain),
+            field("expires", &self.expires),
+            field("inviter", self.inviter.as_deref().unwrap_or_default()),
+            flag("registers", self.registers),
+            flag("subscribes", self.subscribes),
+            field("username", self.username.as_deref().unwrap_or_default()),
+            field("uses", &self.uses.to_string()),
+        ]);
+        write!(f, "{}  {attributes}", self.id)
+    }
+}
+
+/// The result of `invite revoke`.
+#[derive(Serialize, Deserialize)]
+struct RevokedInvite {
+    message: String,
+}
+
+display_message!(RevokedInvite);
+
 impl InviteCommand {
-    pub(crate) async fn run(self, admin: &Admin, output: &mut Output) -> CommandResult {
-        let invites = &admin.node.c2s.invites;
+    pub(super) fn dispatch<'a, D: Dispatcher<'a>>(self, to: D) -> D::Return {
         match self {
-            InviteCommand::Create {
+            Self::Create {
                 domain,
                 username,
                 uses,
-            } => {
-                let invite = Invite {
-                    domain: domain_name(&domain)?,
-                    username,
-                    uses,
-                    registers: true,
-                    ..Invite::default()
-                };
-                let link = invites
-                    .create(invite)
-                    .await
-                    .map_err(refusals::of_stanza_error)?;
-                let message = link
-                    .page
-                    .iter()
-                    .chain([&link.uri])
-                    .cloned()
-                    .collect::<Vec<_>>()
-                    .join("\n");
-                done(
-                    json!({ "uri": link.uri, "page": link.page, "expires": format_utc(link.expires), "message": message }),
-                )
-            }
-            InviteCommand::List {} => {
-                for (id, invite) in invites.list().await? {
-                    let mut listed = json!(invite);
-                    (listed["id"], listed["expires"]) =
-                        (id.into(), format_utc(invite.expires).into());
-                    output.item(listed).await?;
-                }
-                listed()
-            }
-            InviteCommand::Revoke { id } => match invites.remove(|known, _| known == id).await? {
-                0 => Err(Refusal::new(
-                    Code::NotFound,
-                    format!("there is no invitation {id}"),
-                )),
-                _ => done(json!({ "message": format!("The invitation {id} was revoked") })),
-            },
+            } => to.single(|admin| create(admin, domain, username, uses)),
+            Self::List {} => to.list(list),
+            Self::Revoke { id } => to.single(|admin| revoke(admin, id)),
         }
     }
+}
+
+async fn create(
+    admin: &Admin,
+    domain: String,
+    username: Option<String>,
+    uses: u32,
+) -> Result<NewInvite, Refusal> {
+    let invite = Invite {
+        domain: args::domain(&domain)?,
+        username,
+        uses,
+        registers: true,
+        ..Invite::default()
+    };
+    let invites = &admin.node.c2s.invites;
+    let link = invites
+        .create(invite)
+        .await
+        .map_err(Refusal::from_service)?;
+    let message = match &link.page {
+        Some(page) => format!("{page}\n{}", link.uri),
+        None => link.uri.clone(),
+    };
+    Ok(NewInvite {
+        uri: link.uri,
+        page: link.page,
+        expires: format_utc(link.expires),
+        message,
+    })
+}
+
+async fn list(admin: &Admin, mut items: ItemSender<'_, InviteEntry>) -> Result<(), Refusal> {
+    for (id, invite) in admin.node.c2s.invites.list().await? {
+        let entry = InviteEntry {
+            id,
+            domain: invite.domain,
+            inviter: invite.inviter.map(|jid| jid.to_string()),
+            username: invite.username,
+            registers: invite.registers,
+            subscribes: invite.subscribes,
+            expires: format_utc(invite.expires),
+            uses: invite.uses,
+        };
+        items.send(entry).await?;
+    }
+    Ok(())
+}
+
+async fn revoke(admin: &Admin, id: String) -> Result<RevokedInvite, Refusal> {
+    let invites = &admin.node.c2s.invites;
+    if invites.remove(|known, _| known == id).await? == 0 {
+        let why = format!("there is no invitation {id}");
+        return Err(Refusal::new(Code::NotFound, why));
+    }
+    Ok(RevokedInvite {
+        message: format!("The invitation {id} was revoked"),
+    })
 }

@@ -1,23 +1,21 @@
 //! `meerkatctl mam ...`: maintenance of MAM archives (XEP-0313).
 
-use std::sync::Arc;
+use std::fmt;
 
 use meerkat_base::time::{DAY, Millis};
 use meerkat_services::accounts::AccountError;
 use meerkat_services::archive::retention;
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
-use meerkat_storage::{
-    Account, AccountNumber, AccountPager, ArchiveCheckReport, Store, StoreError,
-};
+use meerkat_storage::{AccountNumber, AccountPager, ArchiveCheckReport, Store, StoreError};
 use serde::{Deserialize, Serialize};
-use xmpp_core::date::{format_utc, parse_utc};
+use xmpp_core::date::format_utc;
 
-use super::account::domain_name;
+use super::args;
 use super::cold::ColdCommand;
-use crate::admin::socket::connection::Output;
-use crate::admin::socket::protocol::{Code, Refusal};
-use crate::admin::{Admin, CommandResult, done, listed, refusals};
+use super::text::{counted, display_message};
+use crate::admin::{Admin, CheckResult, Code, Dispatcher, ItemSender, Refusal};
 
+/// The commands of `meerkatctl mam`.
 #[derive(Serialize, Deserialize, clap::Subcommand)]
 #[serde(rename_all = "camelCase")]
 #[command(rename_all = "camelCase")]
@@ -35,6 +33,7 @@ pub enum MamCommand {
     Cold(ColdCommand),
 }
 
+/// Arguments of `purge`.
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Purge {
@@ -61,6 +60,7 @@ pub struct Purge {
     pub dry_run: bool,
 }
 
+/// Arguments of `count`.
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Count {
@@ -75,15 +75,26 @@ pub struct Count {
 /// The number of archived messages of an account, or the total of a domain.
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct ArchiveCount {
+struct ArchiveCount {
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub jid: Option<String>,
+    jid: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub domain: Option<String>,
-    pub messages: u64,
+    domain: Option<String>,
+    messages: u64,
 }
 
-#[derive(Serialize)]
+impl fmt::Display for ArchiveCount {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let messages = self.messages;
+        match &self.domain {
+            Some(domain) => write!(f, "{domain}  {messages} in total"),
+            None => write!(f, "{}  {messages}", self.jid.as_deref().unwrap_or_default()),
+        }
+    }
+}
+
+/// The result of `mam purge`.
+#[derive(Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 struct PurgeResult {
     messages: u64,
@@ -92,46 +103,90 @@ struct PurgeResult {
     message: String,
 }
 
+display_message!(PurgeResult);
+
 /// The result of `mam verify`.
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct VerifyResult {
+struct VerifyResult {
     #[serde(flatten)]
-    pub verified: ArchiveCheckReport,
-    pub faults: u64,
-    pub message: String,
+    verified: ArchiveCheckReport,
+    faults: u64,
+    message: String,
+}
+
+impl fmt::Display for VerifyResult {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let report = &self.verified;
+        write!(
+            f,
+            "{} messages, {} entries in archives, {} in offline queues",
+            report.messages, report.archived, report.waiting
+        )?;
+        let findings = [
+            (report.without_message, "entries whose message is missing"),
+            (report.without_entry, "messages that no entry references"),
+            (
+                report.not_named,
+                "entries that their message does not reference",
+            ),
+            (report.unreadable, "messages that cannot be read"),
+            (report.wrong_ids, "ids that do not increase"),
+            (
+                report.out_of_order,
+                "messages out of chronological order (not an error)",
+            ),
+        ];
+        for (count, finding) in findings {
+            if count > 0 {
+                write!(f, "\n  {count} {finding}")?;
+            }
+        }
+        // Otherwise the message is the reason for the failure.
+        if self.faults == 0 {
+            write!(f, "\n{}", self.message)?;
+        }
+        Ok(())
+    }
+}
+
+impl CheckResult for VerifyResult {
+    const HAS_DETAILS: bool = true;
+
+    fn failure(&self) -> Option<String> {
+        (self.faults > 0).then(|| self.message.clone())
+    }
 }
 
 impl MamCommand {
-    pub(crate) async fn run(self, admin: &Arc<Admin>, output: &mut Output) -> CommandResult {
+    pub(super) fn dispatch<'a, D: Dispatcher<'a>>(self, to: D) -> D::Return {
         match self {
-            MamCommand::Verify {} => verify(admin).await,
-            MamCommand::Purge(arguments) => purge(admin, arguments).await,
-            MamCommand::Count(arguments) => count(admin, arguments, output).await,
-            MamCommand::Cold(command) => command.run(admin).await,
+            Self::Verify {} => to.check(verify),
+            Self::Purge(arguments) => to.single(|admin| purge(admin, arguments)),
+            Self::Count(arguments) => to.list(|admin, items| count(admin, arguments, items)),
+            Self::Cold(command) => command.dispatch(to),
         }
     }
 }
 
-async fn verify(admin: &Admin) -> CommandResult {
+async fn verify(admin: &Admin) -> Result<VerifyResult, Refusal> {
     let verified = admin.node.router.store.verify_archives().await?;
     let faults = verified.faults();
     let message = match faults {
         0 => "Every entry has its message, and every message an entry".to_owned(),
-        1 => "Found 1 error".to_owned(),
-        _ => format!("Found {faults} errors"),
+        _ => format!("Found {}", counted(faults, "error")),
     };
-    done(VerifyResult {
+    Ok(VerifyResult {
         verified,
         faults,
         message,
     })
 }
 
-async fn purge(admin: &Admin, arguments: Purge) -> CommandResult {
+async fn purge(admin: &Admin, arguments: Purge) -> Result<PurgeResult, Refusal> {
     let store = &*admin.node.router.store;
     let before = match (&arguments.before, arguments.older_than_days) {
-        (Some(date), _) => parse_time(date)?,
+        (Some(date), _) => args::time(date)?,
         (None, days) => {
             let days = days.ok_or_else(|| {
                 Refusal::new(Code::BadRequest, "a date or a number of days is required")
@@ -145,7 +200,7 @@ async fn purge(admin: &Admin, arguments: Purge) -> CommandResult {
     };
     let (of, messages) = match (&arguments.domain, &arguments.user) {
         (_, Some(user)) => {
-            let account = account(admin, user).await?;
+            let account = args::find_account(admin, user).await?;
             (
                 account.jid.to_string(),
                 purge_one(store, account.number, before, arguments.dry_run).await?,
@@ -167,11 +222,7 @@ async fn purge(admin: &Admin, arguments: Purge) -> CommandResult {
             ));
         }
     };
-    let entries = if messages == 1 {
-        "1 message".to_owned()
-    } else {
-        format!("{messages} messages")
-    };
+    let entries = counted(messages, "message");
     let message = if arguments.dry_run {
         format!("{entries} would be removed from the archives of {of}; nothing was removed")
     } else {
@@ -180,7 +231,7 @@ async fn purge(admin: &Admin, arguments: Purge) -> CommandResult {
     if !arguments.dry_run {
         tracing::info!(%of, messages, before = format_utc(before), "operator purged archives");
     }
-    done(PurgeResult {
+    Ok(PurgeResult {
         messages,
         before: format_utc(before),
         dry_run: arguments.dry_run,
@@ -210,7 +261,11 @@ async fn purge_one(
     store.count_archived(owner, &filter, u64::MAX).await
 }
 
-async fn count(admin: &Admin, arguments: Count, output: &mut Output) -> CommandResult {
+async fn count(
+    admin: &Admin,
+    arguments: Count,
+    mut items: ItemSender<'_, ArchiveCount>,
+) -> Result<(), Refusal> {
     let store = &*admin.node.router.store;
     let of = |owner| async move {
         store
@@ -218,16 +273,16 @@ async fn count(admin: &Admin, arguments: Count, output: &mut Output) -> CommandR
             .await
     };
     if let Some(user) = &arguments.user {
-        let account = account(admin, user).await?;
+        let account = args::find_account(admin, user).await?;
         let messages = of(account.number).await?;
-        output
-            .item(ArchiveCount {
+        items
+            .send(ArchiveCount {
                 jid: Some(account.jid.to_string()),
                 domain: None,
                 messages,
             })
             .await?;
-        return listed();
+        return Ok(());
     }
     let domains = match &arguments.domain {
         Some(domain) => vec![served(admin, domain)?],
@@ -246,52 +301,30 @@ async fn count(admin: &Admin, arguments: Count, output: &mut Output) -> CommandR
         while let Some(account) = accounts.next().await? {
             let messages = of(account.number).await?;
             all += messages;
-            output
-                .item(ArchiveCount {
+            items
+                .send(ArchiveCount {
                     jid: Some(account.jid.to_string()),
                     domain: None,
                     messages,
                 })
                 .await?;
         }
-        output
-            .item(ArchiveCount {
+        items
+            .send(ArchiveCount {
                 jid: None,
                 domain: Some(domain.clone()),
                 messages: all,
             })
             .await?;
     }
-    listed()
-}
-
-pub(crate) async fn account(admin: &Admin, user: &str) -> Result<Account, Refusal> {
-    let jid = refusals::account(user)?;
-    let router = &admin.node.router;
-    let found = if router.has_rooms_at(jid.domain()) {
-        router.store.account(&jid).await?
-    } else {
-        admin.node.directory.find(&jid).await?
-    };
-    found.ok_or_else(|| AccountError::Missing(jid).into())
+    Ok(())
 }
 
 fn served(admin: &Admin, domain: &str) -> Result<String, Refusal> {
-    let domain = domain_name(domain)?;
+    let domain = args::domain(domain)?;
     if admin.node.router.is_served(&domain) || admin.node.router.has_rooms_at(&domain) {
         Ok(domain)
     } else {
         Err(AccountError::NotServed(domain).into())
     }
-}
-
-/// Parses a date or a UTC timestamp.
-pub(crate) fn parse_time(text: &str) -> Result<Millis, Refusal> {
-    let moment = parse_utc(text).or_else(|| parse_utc(&format!("{text}T00:00:00Z")));
-    moment.ok_or_else(|| {
-        let why = format!(
-            "{text} is not a valid time: use the format 2026-01-31 or 2026-01-31T12:00:00Z"
-        );
-        Refusal::new(Code::BadRequest, why)
-    })
 }

@@ -1,6 +1,7 @@
 //! The admin commands, with one file per `meerkatctl` category.
 
 pub mod account;
+mod args;
 pub mod certificate;
 pub mod cluster;
 pub mod cold;
@@ -18,4 +19,108 @@ pub mod s2s;
 pub mod server;
 pub mod session;
 pub mod stanza;
+mod text;
 pub mod upload;
+
+use serde::{Deserialize, Serialize};
+
+use super::Dispatcher;
+
+/// A command with its arguments. It defines both the command line and the request in JSON.
+#[derive(Serialize, Deserialize, clap::Subcommand)]
+#[serde(rename_all = "camelCase")]
+#[command(rename_all = "camelCase")]
+pub enum AdminCommand {
+    /// Accounts: create, change, check, list, ban, remove, import, export
+    #[command(subcommand)]
+    Account(account::AccountCommand),
+    /// Sessions: list, count, kick
+    #[command(subcommand)]
+    Session(session::SessionCommand),
+    /// Devices of an account: list, revoke
+    #[command(subcommand)]
+    Device(device::DeviceCommand),
+    /// Account invitations: create, list, revoke
+    #[command(subcommand)]
+    Invite(invite::InviteCommand),
+    /// Spam and abuse reports from users: list, delete
+    #[command(subcommand)]
+    Report(report::ReportCommand),
+    /// Rosters: list, add and delete contacts
+    #[command(subcommand)]
+    Roster(roster::RosterCommand),
+    /// Message archives (MAM): verify, count, purge
+    #[command(subcommand)]
+    Mam(mam::MamCommand),
+    /// MUC rooms: create, configure, list, invite, kick, destroy
+    #[command(subcommand)]
+    Muc(muc::MucCommand),
+    /// PubSub nodes of accounts and of the service: list, purge, delete
+    #[command(subcommand)]
+    Pubsub(pubsub::PubsubCommand),
+    /// The server: status, log level, configuration
+    #[command(subcommand)]
+    Server(server::ServerCommand),
+    /// Send stanzas on behalf of an account or the server
+    #[command(subcommand)]
+    Stanza(stanza::StanzaCommand),
+    /// Uploaded files: test, list, remove, usage
+    #[command(subcommand)]
+    Upload(upload::UploadCommand),
+    /// Federation and components: list, status, close
+    #[command(subcommand, name = "s2s")]
+    S2s(s2s::S2sCommand),
+    /// Hosted domains: add, remove, enable, disable, details, list
+    #[command(subcommand)]
+    Domain(domain::DomainCommand),
+    /// TLS certificates: list, renew
+    #[command(subcommand)]
+    Certificate(certificate::CertificateCommand),
+    /// The event stream: status
+    #[command(subcommand)]
+    Events(events::EventsCommand),
+    /// The cluster: list, join, leave, remove
+    #[command(subcommand)]
+    Cluster(cluster::ClusterCommand),
+    /// The list of nodes, for mongooseimctl scripts
+    #[command(subcommand)]
+    Mnesia(cluster::MnesiaCommand),
+}
+
+impl AdminCommand {
+    /// Passes the command's handler to a dispatcher.
+    pub fn dispatch<'a, D: Dispatcher<'a>>(self, to: D) -> D::Return {
+        match self {
+            AdminCommand::Account(command) => command.dispatch(to),
+            AdminCommand::Session(command) => command.dispatch(to),
+            AdminCommand::Device(command) => command.dispatch(to),
+            AdminCommand::Invite(command) => command.dispatch(to),
+            AdminCommand::Report(command) => command.dispatch(to),
+            AdminCommand::Roster(command) => command.dispatch(to),
+            AdminCommand::Mam(command) => command.dispatch(to),
+            AdminCommand::Muc(command) => command.dispatch(to),
+            AdminCommand::Pubsub(command) => command.dispatch(to),
+            AdminCommand::Server(command) => command.dispatch(to),
+            AdminCommand::Stanza(command) => command.dispatch(to),
+            AdminCommand::Upload(command) => command.dispatch(to),
+            AdminCommand::S2s(command) => command.dispatch(to),
+            AdminCommand::Domain(command) => command.dispatch(to),
+            AdminCommand::Certificate(command) => command.dispatch(to),
+            AdminCommand::Events(command) => command.dispatch(to),
+            AdminCommand::Cluster(command) => command.dispatch(to),
+            AdminCommand::Mnesia(command) => command.dispatch(to),
+        }
+    }
+
+    /// Returns whether the server stops after this command.
+    pub fn stops_server(&self) -> bool {
+        matches!(
+            self,
+            AdminCommand::Server(server::ServerCommand::Stop {})
+                | AdminCommand::Cluster(cluster::ClusterCommand::Drain(cluster::DrainNode {
+                    stop: true,
+                    ..
+                }))
+        )
+    }
+}

@@ -1,20 +1,22 @@
 //! `meerkatctl muc ...`: MUC rooms, with MongooseIM's command names. Each command sends a stanza to
 //! the room with owner privileges.
 
+use std::collections::BTreeMap;
+use std::fmt;
+
 use meerkat_base::random::random_id;
 use meerkat_config::MUC_LABEL;
 use meerkat_modules::muc::affiliation::{Affiliation, Role};
 use meerkat_modules::muc::record::RoomCursor;
 use serde::{Deserialize, Serialize};
-use serde_json::json;
 use xmpp_core::forms::{self, Submitted};
 use xmpp_core::{BareJid, Element, Stanza, Type, ns};
 
-use super::account::domain_name;
-use crate::admin::socket::connection::Output;
-use crate::admin::socket::protocol::{Code, Refusal};
-use crate::admin::{Admin, CommandResult, done, listed, refusals};
+use super::args;
+use super::text::{attributes, display_message, field, flag, one_line};
+use crate::admin::{Admin, Code, Dispatcher, ItemSender, Refusal};
 
+/// The commands of `meerkatctl muc`.
 #[derive(Serialize, Deserialize, clap::Subcommand)]
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
 #[command(rename_all = "camelCase")]
@@ -121,6 +123,7 @@ pub enum MucCommand {
     },
 }
 
+/// The room that a command names.
 #[derive(Serialize, Deserialize, clap::Args)]
 pub struct Room {
     /// The room's JID, such as hall@conference.example.com
@@ -128,6 +131,7 @@ pub struct Room {
     room: String,
 }
 
+/// The optional reason of a command.
 #[derive(Serialize, Deserialize, clap::Args)]
 pub struct Reason {
     /// The reason, shown to the affected users
@@ -135,133 +139,259 @@ pub struct Reason {
     reason: Option<String>,
 }
 
-/// An entry in a list of rooms, occupants or affiliations.
-#[derive(Default, Serialize, Deserialize)]
-#[serde(default, rename_all = "camelCase")]
-pub struct MucEntry {
-    pub jid: String,
-    #[serde(flatten)]
-    pub fields: serde_json::Map<String, serde_json::Value>,
+/// An entry of `listRooms`.
+#[derive(Serialize, Deserialize)]
+struct RoomEntry {
+    jid: String,
+    title: String,
+    private: bool,
+    persistent: bool,
+    /// The cluster node that owns the room.
+    node: Option<String>,
 }
 
-/// The room that a command applies to.
+impl fmt::Display for RoomEntry {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let attributes = attributes([
+            field("node", self.node.as_deref().unwrap_or_default()),
+            flag("persistent", self.persistent),
+            flag("private", self.private),
+            field("title", &self.title),
+        ]);
+        write!(f, "{}  {}", self.jid, one_line(&attributes))
+    }
+}
+
+/// An entry of `listRoomUsers` or `listRoomAffiliations`.
+#[derive(Serialize, Deserialize)]
+struct RoomUserEntry {
+    jid: String,
+    affiliation: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    nick: Option<String>,
+    /// Only an occupant has a role.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    role: Option<String>,
+}
+
+impl fmt::Display for RoomUserEntry {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let attributes = attributes([
+            field("affiliation", &self.affiliation),
+            field("nick", self.nick.as_deref().unwrap_or_default()),
+            field("role", self.role.as_deref().unwrap_or_default()),
+        ]);
+        write!(f, "{}  {}", self.jid, one_line(&attributes))
+    }
+}
+
+/// The result of `getRoomConfig`. Its message has one `FIELD=VALUE` per line.
+#[derive(Serialize, Deserialize)]
+struct RoomConfigResult {
+    config: BTreeMap<String, String>,
+    message: String,
+}
+
+display_message!(RoomConfigResult);
+
+/// The result of a command that changes a room or sends to it.
+#[derive(Serialize, Deserialize)]
+struct RoomChange {
+    jid: String,
+    message: String,
+}
+
+display_message!(RoomChange);
+
+/// A room whose JID has been validated.
 struct Target<'a> {
     admin: &'a Admin,
     jid: BareJid,
 }
 
+/// A field of a room's configuration form.
+struct ConfigField {
+    /// The variable without its `muc#roomconfig_` prefix.
+    name: String,
+    element: Element,
+    /// The values, separated by commas.
+    values: String,
+}
+
 impl MucCommand {
-    pub(crate) async fn run(self, admin: &Admin, output: &mut Output) -> CommandResult {
-        let item = Element::new("item", ns::MUC_ADMIN);
+    pub(super) fn dispatch<'a, D: Dispatcher<'a>>(self, to: D) -> D::Return {
         match self {
-            MucCommand::ListRooms { muc_domain } => list_rooms(admin, muc_domain, output).await,
-            MucCommand::CreateInstantRoom { room, owner, nick } => {
-                room.find(admin)?.create(&owner, nick).await
+            Self::CreateInstantRoom { room, owner, nick } => {
+                to.single(|admin| create(admin, room, owner, nick))
             }
-            MucCommand::ListRoomUsers(room) => {
-                room.find(admin)?
-                    .list("role", Role::PRESENT.map(Role::as_str).into(), output)
-                    .await
+            Self::DeleteRoom { room, reason } => to.single(|admin| delete(admin, room, reason)),
+            Self::ListRooms { muc_domain } => {
+                to.list(|admin, items| list_rooms(admin, muc_domain, items))
             }
-            MucCommand::ListRoomAffiliations { room, affiliation } => {
-                let wanted = Affiliation::LISTED
-                    .into_iter()
-                    .filter(|one| affiliation.is_none_or(|only| only == *one));
-                room.find(admin)?
-                    .list(
-                        "affiliation",
-                        wanted.map(Affiliation::as_str).collect(),
-                        output,
-                    )
-                    .await
+            Self::ListRoomUsers(room) => to.list(|admin, items| list_occupants(admin, room, items)),
+            Self::ListRoomAffiliations { room, affiliation } => {
+                to.list(|admin, items| list_affiliations(admin, room, affiliation, items))
             }
-            MucCommand::DeleteRoom { room, reason } => {
-                room.find(admin)?
-                    .set(
-                        reason.append_to(Element::new("destroy", ns::MUC_OWNER)),
-                        "destroyed",
-                    )
-                    .await
-            }
-            MucCommand::SetUserAffiliation {
+            Self::SetUserAffiliation {
                 room,
                 user,
                 affiliation,
-            } => {
-                let user = refusals::address(&user)?.bare();
-                let affiliation = affiliation.as_str();
-                let item = item
-                    .attr("jid", user.as_str())
-                    .attr("affiliation", affiliation);
-                room.find(admin)?
-                    .set(item, &format!("{user} has the affiliation {affiliation}"))
-                    .await
+            } => to.single(|admin| set_affiliation(admin, room, user, affiliation)),
+            Self::SetUserRole { room, nick, role } => {
+                to.single(|admin| set_role(admin, room, nick, role))
             }
-            MucCommand::SetUserRole { room, nick, role } => {
-                room.find(admin)?
-                    .set(
-                        item.attr("nick", &nick).attr("role", role.as_str()),
-                        &format!("{nick} has the role {}", role.as_str()),
-                    )
-                    .await
+            Self::KickUser { room, nick, reason } => {
+                to.single(|admin| kick(admin, room, nick, reason))
             }
-            MucCommand::KickUser { room, nick, reason } => {
-                room.find(admin)?
-                    .set(
-                        reason.append_to(item.attr("nick", &nick).attr("role", "none")),
-                        &format!("{nick} was kicked"),
-                    )
-                    .await
-            }
-            MucCommand::InviteUser {
+            Self::InviteUser {
                 room,
                 sender,
                 recipient,
                 reason,
-            } => {
-                let x =
-                    Element::new("x", ns::MUC_USER)
-                        .child(reason.append_to(
-                            Element::new("invite", ns::MUC_USER).attr("to", &recipient),
-                        ));
-                room.find(admin)?
-                    .send(
-                        Some(sender),
-                        Stanza::message(Type::None).with_child(&x),
-                        &format!("{recipient} was invited"),
-                    )
-                    .await
+            } => to.single(|admin| invite(admin, room, sender, recipient, reason)),
+            Self::SendMessageToRoom { room, from, body } => {
+                to.single(|admin| send_message(admin, room, from, body))
             }
-            MucCommand::SendMessageToRoom { room, from, body } => {
-                let message = Stanza::message(Type::Groupchat).with_id(&random_id());
-                room.find(admin)?
-                    .send(
-                        from,
-                        message.with_child(&Element::new("body", ns::CLIENT).text(&body)),
-                        "sent",
-                    )
-                    .await
-            }
-            MucCommand::GetRoomConfig(room) => {
-                let mut fields = room.find(admin)?.config().await?;
-                // Scripts compare this output, so omit the `pubsub` line for rooms without a linked
-                // PubSub node.
-                fields.retain(|(name, _, values)| name != "pubsub" || !values.is_empty());
-                let lines: Vec<_> = fields
-                    .iter()
-                    .map(|(name, _, values)| format!("{name}={values}"))
-                    .collect();
-                let config: serde_json::Map<_, _> = fields
-                    .into_iter()
-                    .map(|(name, _, values)| (name, values.into()))
-                    .collect();
-                done(json!({ "config": config, "message": lines.join("\n") }))
-            }
-            MucCommand::ChangeRoomConfiguration { room, set } => {
-                room.find(admin)?.configure(&set).await
+            Self::GetRoomConfig(room) => to.single(|admin| show_config(admin, room)),
+            Self::ChangeRoomConfiguration { room, set } => {
+                to.single(|admin| configure(admin, room, set))
             }
         }
     }
+}
+
+async fn create(
+    admin: &Admin,
+    room: Room,
+    owner: String,
+    nick: Option<String>,
+) -> Result<RoomChange, Refusal> {
+    room.find(admin)?.create(&owner, nick).await
+}
+
+async fn delete(admin: &Admin, room: Room, reason: Reason) -> Result<RoomChange, Refusal> {
+    let destroy = reason.append_to(Element::new("destroy", ns::MUC_OWNER));
+    room.find(admin)?.set(destroy, "destroyed").await
+}
+
+async fn list_occupants(
+    admin: &Admin,
+    room: Room,
+    items: ItemSender<'_, RoomUserEntry>,
+) -> Result<(), Refusal> {
+    let roles = Role::PRESENT.map(Role::as_str).into();
+    room.find(admin)?.list("role", roles, items).await
+}
+
+async fn list_affiliations(
+    admin: &Admin,
+    room: Room,
+    only: Option<Affiliation>,
+    items: ItemSender<'_, RoomUserEntry>,
+) -> Result<(), Refusal> {
+    let wanted = Affiliation::LISTED
+        .into_iter()
+        .filter(|one| only.is_none_or(|only| only == *one))
+        .map(Affiliation::as_str)
+        .collect();
+    room.find(admin)?.list("affiliation", wanted, items).await
+}
+
+async fn set_affiliation(
+    admin: &Admin,
+    room: Room,
+    user: String,
+    affiliation: Affiliation,
+) -> Result<RoomChange, Refusal> {
+    let user = args::address(&user)?.bare();
+    let affiliation = affiliation.as_str();
+    let item = Element::new("item", ns::MUC_ADMIN)
+        .attr("jid", user.as_str())
+        .attr("affiliation", affiliation);
+    let outcome = format!("{user} has the affiliation {affiliation}");
+    room.find(admin)?.set(item, &outcome).await
+}
+
+async fn set_role(
+    admin: &Admin,
+    room: Room,
+    nick: String,
+    role: Role,
+) -> Result<RoomChange, Refusal> {
+    let item = Element::new("item", ns::MUC_ADMIN)
+        .attr("nick", &nick)
+        .attr("role", role.as_str());
+    let outcome = format!("{nick} has the role {}", role.as_str());
+    room.find(admin)?.set(item, &outcome).await
+}
+
+async fn kick(
+    admin: &Admin,
+    room: Room,
+    nick: String,
+    reason: Reason,
+) -> Result<RoomChange, Refusal> {
+    let item = Element::new("item", ns::MUC_ADMIN)
+        .attr("nick", &nick)
+        .attr("role", "none");
+    let outcome = format!("{nick} was kicked");
+    room.find(admin)?
+        .set(reason.append_to(item), &outcome)
+        .await
+}
+
+async fn invite(
+    admin: &Admin,
+    room: Room,
+    sender: String,
+    recipient: String,
+    reason: Reason,
+) -> Result<RoomChange, Refusal> {
+    let invite = reason.append_to(Element::new("invite", ns::MUC_USER).attr("to", &recipient));
+    let message =
+        Stanza::message(Type::None).with_child(&Element::new("x", ns::MUC_USER).child(invite));
+    let outcome = format!("{recipient} was invited");
+    room.find(admin)?
+        .send(Some(sender), message, &outcome)
+        .await
+}
+
+async fn send_message(
+    admin: &Admin,
+    room: Room,
+    from: Option<String>,
+    body: String,
+) -> Result<RoomChange, Refusal> {
+    let message = Stanza::message(Type::Groupchat)
+        .with_id(&random_id())
+        .with_child(&Element::new("body", ns::CLIENT).text(&body));
+    room.find(admin)?.send(from, message, "sent").await
+}
+
+async fn show_config(admin: &Admin, room: Room) -> Result<RoomConfigResult, Refusal> {
+    let mut fields = room.find(admin)?.config().await?;
+    // Scripts compare this output, so omit the `pubsub` line for rooms without a linked PubSub
+    // node.
+    fields.retain(|field| field.name != "pubsub" || !field.values.is_empty());
+    let lines: Vec<String> = fields
+        .iter()
+        .map(|field| format!("{}={}", field.name, field.values))
+        .collect();
+    Ok(RoomConfigResult {
+        config: fields
+            .into_iter()
+            .map(|field| (field.name, field.values))
+            .collect(),
+        message: lines.join("\n"),
+    })
+}
+
+async fn configure(
+    admin: &Admin,
+    room: Room,
+    settings: Vec<String>,
+) -> Result<RoomChange, Refusal> {
+    room.find(admin)?.configure(&settings).await
 }
 
 impl Room {
@@ -296,11 +426,11 @@ impl Target<'_> {
         stanza: Stanza,
     ) -> Result<Option<Element>, Refusal> {
         let node = &self.admin.node;
-        let from = from.map_or(Ok(self.jid.jid()), |from| refusals::address(&from))?;
+        let from = from.map_or(Ok(self.jid.jid()), |from| args::address(&from))?;
         node.rooms
             .command(&self.jid, from, stanza, &node.router)
             .await
-            .map_err(refusals::of_stanza_error)
+            .map_err(Refusal::from_service)
     }
 
     async fn get(&self, query: Element) -> Result<Element, Refusal> {
@@ -310,7 +440,7 @@ impl Target<'_> {
             .unwrap_or(query))
     }
 
-    async fn set(&self, child: Element, outcome: &str) -> CommandResult {
+    async fn set(&self, child: Element, outcome: &str) -> Result<RoomChange, Refusal> {
         let namespace = if child.ns() == ns::MUC_ADMIN {
             ns::MUC_ADMIN
         } else {
@@ -325,15 +455,23 @@ impl Target<'_> {
         .await
     }
 
-    async fn send(&self, from: Option<String>, stanza: Stanza, outcome: &str) -> CommandResult {
+    async fn send(
+        &self,
+        from: Option<String>,
+        stanza: Stanza,
+        outcome: &str,
+    ) -> Result<RoomChange, Refusal> {
         self.request(from, stanza).await?;
         tracing::info!(room = %self.jid, "operator ran a room command: {outcome}");
-        done(json!({ "jid": self.jid, "message": format!("{}: {outcome}", self.jid) }))
+        Ok(RoomChange {
+            jid: self.jid.to_string(),
+            message: format!("{}: {outcome}", self.jid),
+        })
     }
 
-    async fn create(&self, owner: &str, nick: Option<String>) -> CommandResult {
+    async fn create(&self, owner: &str, nick: Option<String>) -> Result<RoomChange, Refusal> {
         let node = &self.admin.node;
-        let owner = refusals::address(owner)?.bare();
+        let owner = args::address(owner)?.bare();
         if !self.jid.domain().starts_with(MUC_LABEL) {
             return Err(Refusal::new(
                 Code::BadAddress,
@@ -341,17 +479,16 @@ impl Target<'_> {
             ));
         }
         if node.router.is_served(owner.domain()) {
-            super::mam::account(self.admin, owner.as_str()).await?;
+            args::find_account(self.admin, owner.as_str()).await?;
         }
         // An invalid nick must not leave a room behind.
         if let Some(nick) = nick.as_deref().filter(|nick| !nick.is_empty()) {
-            meerkat_modules::muc::nick::address(&self.jid, nick)
-                .map_err(refusals::of_stanza_error)?;
+            meerkat_modules::muc::nick::address(&self.jid, nick).map_err(Refusal::from_service)?;
         }
         node.rooms
             .create(&self.jid, &owner, &node.router)
             .await
-            .map_err(refusals::of_stanza_error)?;
+            .map_err(Refusal::from_service)?;
         let item = Element::new("item", ns::MUC_ADMIN)
             .attr("jid", owner.as_str())
             .attr("affiliation", "owner");
@@ -362,7 +499,12 @@ impl Target<'_> {
         .await
     }
 
-    async fn list(&self, attribute: &str, values: Vec<&str>, output: &mut Output) -> CommandResult {
+    async fn list(
+        &self,
+        attribute: &str,
+        values: Vec<&str>,
+        mut items: ItemSender<'_, RoomUserEntry>,
+    ) -> Result<(), Refusal> {
         for value in values {
             let mut after = Some(String::new());
             while let Some(last) = after {
@@ -379,53 +521,47 @@ impl Target<'_> {
                     .find("set", ns::RSM)
                     .and_then(|set| set.find("last", ns::RSM))
                     .map(Element::content);
-                let items: Vec<_> = page
+                let entries: Vec<RoomUserEntry> = page
                     .elements()
                     .filter(|item| item.name() == "item")
+                    .map(describe_user)
                     .collect();
-                for item in items {
-                    let fields: serde_json::Map<_, _> = item
-                        .attributes()
-                        .map(|(name, text)| (name.to_owned(), text.into()))
-                        .collect();
-                    output.item(fields).await?;
+                for entry in entries {
+                    items.send(entry).await?;
                 }
             }
         }
-        listed()
+        Ok(())
     }
 
-    /// Returns each configuration field with its short name and its comma-separated values.
-    async fn config(&self) -> Result<Vec<(String, Element, String)>, Refusal> {
+    async fn config(&self) -> Result<Vec<ConfigField>, Refusal> {
         let query = self.get(Element::new("query", ns::MUC_OWNER)).await?;
         let Some(form) = Submitted::within(&query) else {
             return Ok(Vec::new());
         };
         let named = |field: &Element| {
             let var = field.attribute("var")?;
-            Some((
-                var.strip_prefix("muc#")?
+            Some(ConfigField {
+                name: var
+                    .strip_prefix("muc#")?
                     .trim_start_matches("roomconfig_")
                     .to_owned(),
-                field.clone(),
-                form.values(var)?.join(","),
-            ))
+                element: field.clone(),
+                values: form.values(var)?.join(","),
+            })
         };
         Ok(form.0.elements().filter_map(named).collect())
     }
 
-    async fn configure(&self, settings: &[String]) -> CommandResult {
+    async fn configure(&self, settings: &[String]) -> Result<RoomChange, Refusal> {
         let fields = self.config().await?;
         let mut form = Element::new("x", ns::DATA_FORMS).attr("type", "submit");
         for setting in settings {
             let found = setting.split_once('=').and_then(|(name, text)| {
-                Some((
-                    &fields
-                        .iter()
-                        .find(|field| field.0.eq_ignore_ascii_case(name))?
-                        .1,
-                    text,
-                ))
+                let field = fields
+                    .iter()
+                    .find(|field| field.name.eq_ignore_ascii_case(name))?;
+                Some((&field.element, text))
             });
             let (field, text) = found.ok_or_else(|| {
                 Refusal::new(
@@ -457,11 +593,15 @@ impl Target<'_> {
     }
 }
 
-async fn list_rooms(admin: &Admin, only: Option<String>, output: &mut Output) -> CommandResult {
+async fn list_rooms(
+    admin: &Admin,
+    only: Option<String>,
+    mut items: ItemSender<'_, RoomEntry>,
+) -> Result<(), Refusal> {
     let router = &admin.node.router;
     let config = admin.node.config();
     let names = admin.node.membership.names();
-    let domains: Vec<String> = match only.as_deref().map(domain_name).transpose()? {
+    let domains: Vec<String> = match only.as_deref().map(args::domain).transpose()? {
         Some(domain) => check_service(admin, &domain).map(|()| vec![domain])?,
         None => config
             .general
@@ -480,11 +620,28 @@ async fn list_rooms(admin: &Admin, only: Option<String>, output: &mut Output) ->
             let config = &record.config;
             let title = record.fields.get("roomname").unwrap_or(&record.config.name);
             if record.destroyed.is_none() {
-                output.item(json!({ "jid": jid, "title": title, "private": !config.public, "persistent": config.persistent, "node": node })).await?;
+                let entry = RoomEntry {
+                    jid: jid.to_string(),
+                    title: title.to_owned(),
+                    private: !config.public,
+                    persistent: config.persistent,
+                    node: node.cloned(),
+                };
+                items.send(entry).await?;
             }
         }
     }
-    listed()
+    Ok(())
+}
+
+fn describe_user(item: &Element) -> RoomUserEntry {
+    let attribute = |name| item.attribute(name).map(str::to_owned);
+    RoomUserEntry {
+        jid: attribute("jid").unwrap_or_default(),
+        affiliation: attribute("affiliation").unwrap_or_default(),
+        nick: attribute("nick"),
+        role: attribute("role"),
+    }
 }
 
 fn check_service(admin: &Admin, domain: &str) -> Result<(), Refusal> {

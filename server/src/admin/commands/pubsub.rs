@@ -1,82 +1,149 @@
 //! `meerkatctl pubsub ...`: the PubSub nodes of an account or a service.
 
+use std::collections::BTreeMap;
+use std::fmt;
+
 use meerkat_config::PUBSUB_LABEL;
 use meerkat_modules::pubsub::Request;
 use meerkat_modules::pubsub::node::{Node, NodeCursor};
 use meerkat_storage::pubsub::{ItemFilter, NodeFilter};
 use serde::{Deserialize, Serialize};
-use serde_json::{Map, Value, json};
 use xmpp_core::date::format_utc;
 use xmpp_core::{BareJid, Element, ns};
 
-use super::mam::account;
-use crate::admin::socket::connection::Output;
-use crate::admin::socket::protocol::{Code, Refusal};
-use crate::admin::{Admin, CommandResult, done, listed, refusals};
+use super::args;
+use super::text::{display_message, one_line};
+use crate::admin::{Admin, Code, Dispatcher, ItemSender, Refusal, ResultType};
 
 /// Number of items read from the store per query.
 const PAGE: u64 = 50;
 
+/// The commands of `meerkatctl pubsub`.
 #[derive(Serialize, Deserialize, clap::Subcommand)]
 #[serde(rename_all = "camelCase")]
 pub enum PubsubCommand {
     /// List PubSub nodes with their access model and size
-    Nodes(Service),
+    Nodes(ServiceArg),
     /// List the items of a node, oldest first
-    Items(NodeName),
+    Items(NodeArgs),
     /// Delete a node with its items and subscriptions
-    Delete(NodeName),
+    Delete(NodeArgs),
     /// Delete all items of a node
-    Purge(NodeName),
+    Purge(NodeArgs),
 }
 
+/// Arguments of `nodes`.
 #[derive(Serialize, Deserialize, clap::Args)]
-pub struct Service {
+pub struct ServiceArg {
     /// An account, or pubsub.DOMAIN
     #[arg(value_name = "JID")]
     service: String,
 }
 
+/// Arguments of `items`, `delete` and `purge`.
 #[derive(Serialize, Deserialize, clap::Args)]
-pub struct NodeName {
+pub struct NodeArgs {
     #[command(flatten)]
     #[serde(flatten)]
-    service: Service,
+    service: ServiceArg,
     /// The name of the node
     #[arg(id = "name", value_name = "NODE")]
     node: String,
 }
 
+/// An entry of `pubsub nodes`.
+#[derive(Serialize, Deserialize)]
+pub(super) struct PubsubNodeEntry {
+    service: String,
+    node: String,
+    items: u64,
+    subscribers: u64,
+    bytes: u64,
+    config: BTreeMap<String, String>,
+    affiliations: BTreeMap<String, String>,
+}
+
+impl fmt::Display for PubsubNodeEntry {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let access_model = self.config.get("access_model").map_or("", String::as_str);
+        write!(
+            f,
+            "{}  {}, items {}, subscribers {}, bytes {}",
+            one_line(&self.node),
+            one_line(access_model),
+            self.items,
+            self.subscribers,
+            self.bytes
+        )
+    }
+}
+
+/// An entry of `pubsub items`.
+#[derive(Serialize, Deserialize)]
+pub(super) struct PubsubItemEntry {
+    service: String,
+    node: String,
+    id: String,
+    published: String,
+    publisher: String,
+    payload: String,
+}
+
+impl fmt::Display for PubsubItemEntry {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let columns = [&self.id, &self.published, &self.publisher, &self.payload];
+        f.write_str(&columns.map(|text| one_line(text)).join("  "))
+    }
+}
+
+/// The result of `pubsub delete` and `pubsub purge`.
+#[derive(Serialize, Deserialize)]
+struct NodeChange {
+    message: String,
+}
+
+display_message!(NodeChange);
+
 impl PubsubCommand {
-    pub(crate) async fn run(self, admin: &Admin, output: &mut Output) -> CommandResult {
+    pub(super) fn dispatch<'a, D: Dispatcher<'a>>(self, to: D) -> D::Return {
         match self {
-            PubsubCommand::Nodes(service) => {
-                let service = service.find(admin).await?;
-                let mut nodes =
-                    NodeCursor::of(&*admin.node.router.store, NodeFilter::OfService(&service));
-                while let Some(node) = nodes.next().await? {
-                    if node.exists() {
-                        output.item(describe(&node)).await?;
-                    }
-                }
-                listed()
-            }
-            PubsubCommand::Items(name) => {
-                list_items(admin, &name.find(admin).await?, output, |item| item)
-                    .await
-                    .and_then(|()| listed())
-            }
-            PubsubCommand::Delete(name) => name.request_as_owner(admin, "delete").await,
-            PubsubCommand::Purge(name) => name.request_as_owner(admin, "purge").await,
+            Self::Nodes(service) => to.list(|admin, items| list_nodes(admin, service, items)),
+            Self::Items(name) => to.list(|admin, items| list_items(admin, name, items)),
+            Self::Delete(name) => to.single(|admin| name.request_as_owner(admin, "delete")),
+            Self::Purge(name) => to.single(|admin| name.request_as_owner(admin, "purge")),
         }
     }
 }
 
-impl Service {
+async fn list_nodes(
+    admin: &Admin,
+    service: ServiceArg,
+    mut items: ItemSender<'_, PubsubNodeEntry>,
+) -> Result<(), Refusal> {
+    let service = service.find(admin).await?;
+    let mut nodes = NodeCursor::of(&*admin.node.router.store, NodeFilter::OfService(&service));
+    while let Some(node) = nodes.next().await? {
+        if node.exists() {
+            items.send(describe(&node)).await?;
+        }
+    }
+    Ok(())
+}
+
+async fn list_items(
+    admin: &Admin,
+    name: NodeArgs,
+    mut items: ItemSender<'_, PubsubItemEntry>,
+) -> Result<(), Refusal> {
+    let node = name.find(admin).await?;
+    send_items(admin, &node, &mut items, |entry| entry).await
+}
+
+impl ServiceArg {
     async fn find(&self, admin: &Admin) -> Result<BareJid, Refusal> {
-        let jid = refusals::address(&self.service)?.bare();
+        let jid = args::address(&self.service)?.bare();
         match jid.domain().split_once('.') {
-            _ if !jid.is_domain() => Ok(account(admin, &self.service).await?.jid),
+            _ if !jid.is_domain() => Ok(args::find_account(admin, &self.service).await?.jid),
             Some((PUBSUB_LABEL, host)) if admin.node.router.is_served(host) => Ok(jid),
             _ => Err(Refusal::new(
                 Code::BadAddress,
@@ -86,7 +153,7 @@ impl Service {
     }
 }
 
-impl NodeName {
+impl NodeArgs {
     async fn find(&self, admin: &Admin) -> Result<Node, Refusal> {
         let service = self.service.find(admin).await?;
         let node = Node::find(&*admin.node.router.store, &service, &self.node)
@@ -101,7 +168,7 @@ impl NodeName {
     }
 
     /// Performs the request as the node's owner, so that subscribers are notified.
-    async fn request_as_owner(&self, admin: &Admin, verb: &str) -> CommandResult {
+    async fn request_as_owner(self, admin: &Admin, verb: &str) -> Result<NodeChange, Refusal> {
         let at = self.find(admin).await?.at;
         let router = &admin.node.router;
         let mut request = Request::new(
@@ -114,30 +181,39 @@ impl NodeName {
             .child(Element::new(verb, ns::PUBSUB_OWNER).attr("node", &at.name));
         Box::pin(request.answer(&query, true))
             .await
-            .map_err(refusals::of_stanza_error)?;
+            .map_err(Refusal::from_service)?;
         request.send_notifications().await;
         tracing::info!(service = %at.service, node = at.name, "operator {verb}d a PubSub node");
-        done(json!({ "message": format!("The node {} of {} was {verb}d", at.name, at.service) }))
+        Ok(NodeChange {
+            message: format!("The node {} of {} was {verb}d", at.name, at.service),
+        })
     }
 }
 
-pub(crate) fn describe(node: &Node) -> Value {
-    json!({
-        "service": node.at.service,
-        "node": node.at.name,
-        "items": node.counters.items,
-        "subscribers": node.counters.subscribers,
-        "bytes": node.counters.bytes,
-        "config": node.options().map(|(name, value)| (name.into(), value.into())).collect::<Map<_, _>>(),
-        "affiliations": node.all_affiliations().map(|(jid, its)| (jid.to_string(), its.as_str().into())).collect::<Map<_, _>>(),
-    })
+pub(super) fn describe(node: &Node) -> PubsubNodeEntry {
+    PubsubNodeEntry {
+        service: node.at.service.to_string(),
+        node: node.at.name.clone(),
+        items: node.counters.items,
+        subscribers: node.counters.subscribers,
+        bytes: node.counters.bytes,
+        config: node
+            .options()
+            .map(|(name, value)| (name.to_owned(), value.to_owned()))
+            .collect(),
+        affiliations: node
+            .all_affiliations()
+            .map(|(jid, affiliation)| (jid.to_string(), affiliation.as_str().to_owned()))
+            .collect(),
+    }
 }
 
-pub(crate) async fn list_items(
+/// Sends all items of a node, each converted by `wrap`.
+pub(super) async fn send_items<R: ResultType + Send>(
     admin: &Admin,
     node: &Node,
-    output: &mut Output,
-    wrap: fn(Value) -> Value,
+    items: &mut ItemSender<'_, R>,
+    wrap: fn(PubsubItemEntry) -> R,
 ) -> Result<(), Refusal> {
     let mut filter = ItemFilter {
         limit: PAGE,
@@ -150,15 +226,15 @@ pub(crate) async fn list_items(
         };
         filter.after = last.sequence;
         for item in page {
-            let item = json!({
-                "service": node.at.service,
-                "node": node.at.name,
-                "id": item.id,
-                "published": format_utc(item.published),
-                "publisher": item.publisher,
-                "payload": String::from_utf8_lossy(&item.payload),
-            });
-            output.item(wrap(item)).await?;
+            let entry = PubsubItemEntry {
+                service: node.at.service.to_string(),
+                node: node.at.name.clone(),
+                id: item.id,
+                published: format_utc(item.published),
+                publisher: item.publisher,
+                payload: String::from_utf8_lossy(&item.payload).into_owned(),
+            };
+            items.send(wrap(entry)).await?;
         }
     }
 }

@@ -1,16 +1,19 @@
 //! `meerkatctl report ...`
 
+use std::fmt;
+
 use meerkat_router::account_cache::reports;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use xmpp_core::date::format_utc;
 
-use crate::admin::socket::connection::Output;
-use crate::admin::socket::protocol::{Code, Refusal};
-use crate::admin::{Admin, CommandResult, done, listed, refusals};
+use super::args;
+use super::text::display_message;
+use crate::admin::{Admin, Code, Dispatcher, ItemSender, Refusal};
 
 const MAX_LISTED: u32 = 10_000;
 
+/// The commands of `meerkatctl report`.
 #[derive(Serialize, Deserialize, clap::Subcommand)]
 #[serde(rename_all = "camelCase")]
 pub enum ReportCommand {
@@ -31,37 +34,85 @@ pub enum ReportCommand {
     },
 }
 
+/// An entry of `report list`.
+#[derive(Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct ReportEntry {
+    time: String,
+    reporter: String,
+    jid: String,
+    reason: String,
+    text: String,
+    stanza_ids: Vec<String>,
+}
+
+impl fmt::Display for ReportEntry {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}  {} reported {}", self.time, self.reporter, self.jid)?;
+        // The reporter's text is quoted, so that it cannot forge further fields or reports.
+        if !self.reason.is_empty() {
+            write!(f, ", reason {}", json!(self.reason))?;
+        }
+        if !self.text.is_empty() {
+            write!(f, ", text {}", json!(self.text))?;
+        }
+        if !self.stanza_ids.is_empty() {
+            write!(f, ", stanza IDs {}", json!(self.stanza_ids))?;
+        }
+        Ok(())
+    }
+}
+
+/// The result of `report delete`.
+#[derive(Serialize, Deserialize)]
+struct DeletedReports {
+    deleted: usize,
+    message: String,
+}
+
+display_message!(DeletedReports);
+
 impl ReportCommand {
-    pub(crate) async fn run(self, admin: &Admin, output: &mut Output) -> CommandResult {
-        let store = &*admin.node.router.store;
+    pub(super) fn dispatch<'a, D: Dispatcher<'a>>(self, to: D) -> D::Return {
         match self {
-            ReportCommand::List { jid, limit } => {
-                let about = jid.as_deref().map(refusals::address).transpose()?;
-                let limit = limit.min(MAX_LISTED) as usize;
-                for (reporter, report) in reports::newest(store, about.as_ref(), limit).await? {
-                    let item = json!({
-                        "time": format_utc(report.time),
-                        "reporter": reporter.as_str(),
-                        "jid": report.jid.as_str(),
-                        "reason": report.reason,
-                        "text": report.text,
-                        "stanzaIds": report.stanza_ids,
-                    });
-                    output.item(item).await?;
-                }
-                listed()
-            }
-            ReportCommand::Delete { jid } => {
-                match reports::delete(store, &refusals::address(&jid)?).await? {
-                    0 => Err(Refusal::new(
-                        Code::NotFound,
-                        format!("there is no report about {jid}"),
-                    )),
-                    count => done(
-                        json!({ "deleted": count, "message": format!("Reports deleted: {count}") }),
-                    ),
-                }
-            }
+            Self::List { jid, limit } => to.list(|admin, items| list(admin, jid, limit, items)),
+            Self::Delete { jid } => to.single(|admin| delete(admin, jid)),
         }
     }
+}
+
+async fn list(
+    admin: &Admin,
+    jid: Option<String>,
+    limit: u32,
+    mut items: ItemSender<'_, ReportEntry>,
+) -> Result<(), Refusal> {
+    let store = &*admin.node.router.store;
+    let about = jid.as_deref().map(args::address).transpose()?;
+    let limit = limit.min(MAX_LISTED) as usize;
+    for (reporter, report) in reports::newest(store, about.as_ref(), limit).await? {
+        let entry = ReportEntry {
+            time: format_utc(report.time),
+            reporter: reporter.to_string(),
+            jid: report.jid.to_string(),
+            reason: report.reason,
+            text: report.text,
+            stanza_ids: report.stanza_ids,
+        };
+        items.send(entry).await?;
+    }
+    Ok(())
+}
+
+async fn delete(admin: &Admin, jid: String) -> Result<DeletedReports, Refusal> {
+    let store = &*admin.node.router.store;
+    let deleted = reports::delete(store, &args::address(&jid)?).await?;
+    if deleted == 0 {
+        let why = format!("there is no report about {jid}");
+        return Err(Refusal::new(Code::NotFound, why));
+    }
+    Ok(DeletedReports {
+        deleted,
+        message: format!("Reports deleted: {deleted}"),
+    })
 }

@@ -1,40 +1,33 @@
 //! `meerkatctl roster ...`: an account's roster (RFC 6121 section 2). Every change is pushed to the
 //! account's sessions.
 
-use std::sync::Arc;
+use std::fmt;
 
 use clap::ValueEnum;
-use meerkat_config::Limits;
 use meerkat_services::accounts::AccountError;
 use meerkat_storage::{Account, RosterItem, StoreError, Subscription, Write};
 use meerkat_telemetry::limit::Bound;
 use serde::{Deserialize, Serialize};
 use xmpp_core::BareJid;
 
-use crate::admin::socket::connection::Output;
-use crate::admin::socket::protocol::{Code, Refusal};
-use crate::admin::{Admin, CommandResult, done, listed, refusals};
+use super::account::User;
+use super::args;
+use crate::admin::{Admin, Code, Dispatcher, ItemSender, Refusal};
 
+/// The commands of `meerkatctl roster`.
 #[derive(Serialize, Deserialize, clap::Subcommand)]
 #[serde(rename_all = "camelCase")]
 #[command(rename_all = "camelCase")]
 pub enum RosterCommand {
     /// List an account's contacts
-    ListContacts(Owner),
+    ListContacts(User),
     /// Add a contact to an account's roster, or update the name and groups of an existing contact
     AddContact(AddContact),
     /// Delete a contact from an account's roster, and cancel its subscriptions
     DeleteContact(DeleteContact),
 }
 
-#[derive(Serialize, Deserialize, clap::Args)]
-#[serde(rename_all = "camelCase", deny_unknown_fields)]
-pub struct Owner {
-    /// The account's JID
-    #[arg(long, value_name = "JID")]
-    pub user: String,
-}
-
+/// Arguments of `addContact`.
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct AddContact {
@@ -56,6 +49,7 @@ pub struct AddContact {
     pub subscription: Option<SubscriptionState>,
 }
 
+/// Arguments of `deleteContact`.
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct DeleteContact {
@@ -95,43 +89,70 @@ pub enum Ask {
 
 /// An entry of `listContacts`.
 #[derive(Serialize, Deserialize)]
-pub struct Contact {
-    pub jid: String,
-    pub name: String,
-    pub groups: Vec<String>,
-    pub subscription: SubscriptionState,
-    pub ask: Ask,
+struct ContactEntry {
+    jid: String,
+    name: String,
+    groups: Vec<String>,
+    subscription: SubscriptionState,
+    ask: Ask,
+}
+
+impl fmt::Display for ContactEntry {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let subscription = match self.subscription {
+            SubscriptionState::None => "none",
+            SubscriptionState::To => "to",
+            SubscriptionState::From => "from",
+            SubscriptionState::Both => "both",
+        };
+        write!(f, "{}  subscription {subscription}", self.jid)?;
+        f.write_str(match self.ask {
+            Ask::None => "",
+            Ask::In => ", incoming request pending",
+            Ask::Out => ", outgoing request pending",
+            Ask::Both => ", incoming and outgoing requests pending",
+        })?;
+        if !self.name.is_empty() {
+            write!(f, ", name {:?}", self.name)?;
+        }
+        if !self.groups.is_empty() {
+            f.write_str(", groups")?;
+        }
+        self.groups
+            .iter()
+            .try_for_each(|group| write!(f, " {group:?}"))
+    }
 }
 
 impl RosterCommand {
-    pub(crate) async fn run(self, admin: &Arc<Admin>, output: &mut Output) -> CommandResult {
+    pub(super) fn dispatch<'a, D: Dispatcher<'a>>(self, to: D) -> D::Return {
         match self {
-            RosterCommand::ListContacts(Owner { user }) => list(admin, &user, output).await,
-            RosterCommand::AddContact(arguments) => add(admin, arguments).await,
-            RosterCommand::DeleteContact(arguments) => delete(admin, arguments).await,
+            Self::ListContacts(User { user }) => to.list(|admin, items| list(admin, user, items)),
+            Self::AddContact(arguments) => to.single(|admin| add(admin, arguments)),
+            Self::DeleteContact(arguments) => to.single(|admin| delete(admin, arguments)),
         }
     }
 }
 
-async fn list(admin: &Admin, user: &str, output: &mut Output) -> CommandResult {
-    let owner = owner(admin, user).await?;
-    let mut items = admin.node.router.store.roster(owner.number).await?.items;
-    items.sort_by(|one, other| one.contact.cmp(&other.contact));
-    for item in &items {
-        output.item(describe(item)).await?;
+async fn list(
+    admin: &Admin,
+    user: String,
+    mut items: ItemSender<'_, ContactEntry>,
+) -> Result<(), Refusal> {
+    let owner = owner(admin, &user).await?;
+    let mut roster = admin.node.router.store.roster(owner.number).await?.items;
+    roster.sort_by(|one, other| one.contact.cmp(&other.contact));
+    for item in &roster {
+        items.send(describe(item)).await?;
     }
-    listed()
+    Ok(())
 }
 
-async fn add(admin: &Admin, arguments: AddContact) -> CommandResult {
-    let contact = refusals::contact(&arguments.contact)?;
+async fn add(admin: &Admin, arguments: AddContact) -> Result<String, Refusal> {
+    let contact = args::contact(&arguments.contact)?;
     let limits = &admin.node.config().limits;
     let groups = groups(arguments.groups)?;
-    let refused = |bound| admin.node.metrics.limit_reached(bound);
-    check(&arguments.name, &groups, limits).map_err(|(bound, refusal)| {
-        bound.into_iter().for_each(refused);
-        refusal
-    })?;
+    check_limits(admin, &arguments.name, &groups)?;
     let account = owner(admin, &arguments.user).await?;
     if account.jid == contact {
         return Err(Refusal::new(
@@ -141,7 +162,7 @@ async fn add(admin: &Admin, arguments: AddContact) -> CommandResult {
     }
     let owner = account.number;
     let limit = limits.roster_items;
-    let done_so = format!("{contact} is in the roster of {}", account.jid);
+    let message = format!("{contact} is in the roster of {}", account.jid);
     let write = match arguments.subscription {
         None => Write::SetRosterItem {
             owner,
@@ -167,16 +188,16 @@ async fn add(admin: &Admin, arguments: AddContact) -> CommandResult {
         .change_rosters(&[account.jid], write)
         .await;
     if matches!(changed, Err(StoreError::Full(_))) {
-        refused(Bound::RosterItems);
+        admin.node.metrics.limit_reached(Bound::RosterItems);
     }
     changed?;
-    done(done_so)
+    Ok(message)
 }
 
-async fn delete(admin: &Admin, arguments: DeleteContact) -> CommandResult {
-    let contact = refusals::contact(&arguments.contact)?;
+async fn delete(admin: &Admin, arguments: DeleteContact) -> Result<String, Refusal> {
+    let contact = args::contact(&arguments.contact)?;
     let owner = owner(admin, &arguments.user).await?.jid;
-    let done_so = format!("{contact} is no longer in the roster of {owner}");
+    let message = format!("{contact} is no longer in the roster of {owner}");
     let contact_is_local = admin.node.router.is_served(contact.domain());
     let accounts = [owner.clone(), contact.clone()];
     let write = Write::RemoveRosterItem {
@@ -185,11 +206,11 @@ async fn delete(admin: &Admin, arguments: DeleteContact) -> CommandResult {
         contact_is_local,
     };
     admin.node.router.change_rosters(&accounts, write).await?;
-    done(done_so)
+    Ok(message)
 }
 
 async fn owner(admin: &Admin, user: &str) -> Result<Account, Refusal> {
-    let jid: BareJid = refusals::account(user)?;
+    let jid: BareJid = args::account(user)?;
     let account = admin.node.directory.find(&jid).await?;
     account.ok_or_else(|| AccountError::Missing(jid).into())
 }
@@ -219,12 +240,16 @@ fn groups(values: Vec<String>) -> Result<Vec<String>, Refusal> {
 }
 
 /// Applies the same limits as for a client's roster set (RFC 6121 section 2.3.3).
-fn check(name: &str, groups: &[String], limits: &Limits) -> Result<(), (Option<Bound>, Refusal)> {
-    let too_much = |bound, what: String| Err((Some(bound), Refusal::new(Code::Limit, what)));
+fn check_limits(admin: &Admin, name: &str, groups: &[String]) -> Result<(), Refusal> {
+    let limits = &admin.node.config().limits;
+    let too_much = |limit, why: String| {
+        admin.node.metrics.limit_reached(limit);
+        Err(Refusal::new(Code::Limit, why))
+    };
     if groups.iter().any(String::is_empty) {
-        return Err((
-            None,
-            Refusal::new(Code::BadRequest, "a group name must not be empty"),
+        return Err(Refusal::new(
+            Code::BadRequest,
+            "a group name must not be empty",
         ));
     }
     let longest = groups
@@ -248,8 +273,8 @@ fn check(name: &str, groups: &[String], limits: &Limits) -> Result<(), (Option<B
     Ok(())
 }
 
-fn describe(item: &RosterItem) -> Contact {
-    Contact {
+fn describe(item: &RosterItem) -> ContactEntry {
+    ContactEntry {
         jid: item.contact.to_string(),
         name: item.name.clone(),
         groups: item.groups.clone(),

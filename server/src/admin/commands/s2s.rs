@@ -1,16 +1,18 @@
 //! `meerkatctl s2s ...`: the routes and streams of all nodes.
 
-pub use meerkat_transport::s2s::StreamReport;
+use std::fmt;
+
+use meerkat_transport::s2s::StreamReport;
 use serde::{Deserialize, Serialize};
-use serde_json::json;
 use xmpp_core::Jid;
 
-use super::domain::DomainArg;
-use crate::admin::socket::connection::Output;
-use crate::admin::socket::protocol::{Code, Refusal};
-use crate::admin::{Admin, CommandResult, done, listed};
 use crate::node::NodeCommand;
 
+use super::domain::DomainArg;
+use super::text::{attributes, display_message, duration};
+use crate::admin::{Admin, Code, Dispatcher, ItemSender, Refusal};
+
+/// The commands of `meerkatctl s2s`.
 #[derive(Serialize, Deserialize, clap::Subcommand)]
 #[serde(rename_all = "camelCase")]
 #[command(rename_all = "camelCase")]
@@ -25,18 +27,128 @@ pub enum S2sCommand {
     Close(DomainArg),
 }
 
-impl S2sCommand {
-    pub(crate) async fn run(self, admin: &Admin, output: &mut Output) -> CommandResult {
-        let reports = match self {
-            S2sCommand::List {} => reports(admin, None).await,
-            S2sCommand::Status(named) => status(admin, named.parse()?.jid()).await?,
-            S2sCommand::Close(named) => return close(admin, named.parse()?.jid()).await,
-        };
-        for report in reports {
-            output.item(report).await?;
-        }
-        listed()
+/// An entry of `s2s list`, whose text is one line.
+#[derive(Serialize, Deserialize)]
+struct StreamSummary(StreamReport);
+
+impl fmt::Display for StreamSummary {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let report = &self.0;
+        let queued = report.waiting.filter(|count| *count > 0);
+        f.write_str(&attributes([
+            heading(report),
+            report.tls.clone(),
+            report.authentication.clone(),
+            queued.map(|count| format!("{count} queued")),
+            report.error.clone(),
+        ]))
     }
+}
+
+/// An entry of `s2s status`, whose text has one line per field.
+#[derive(Serialize, Deserialize)]
+struct StreamDetails(StreamReport);
+
+impl fmt::Display for StreamDetails {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let report = &self.0;
+        let attempts = report.attempts.map(|failed| match report.next_try_seconds {
+            Some(seconds) => format!("{failed} failed, next in {}", duration(seconds)),
+            None => format!("{failed} failed, one in progress"),
+        });
+        let tls = report.tls.as_ref().zip(report.cipher.as_ref());
+        let tls = tls.map(|(version, cipher)| format!("{version}, {cipher}"));
+        let directions = if report.bidirectional {
+            "both directions"
+        } else {
+            "one direction"
+        };
+        let opened_by = report
+            .opened_by
+            .as_ref()
+            .zip(report.authentication.as_ref());
+        let opened_by =
+            opened_by.map(|(side, proof)| format!("{side} with {proof}, for {directions}"));
+        let queued = report.waiting.zip(report.unsaved);
+        let queued = queued.map(|(saved, unsaved)| format!("{saved} saved, {unsaved} unsaved"));
+        let rows = [
+            ("error", &report.error),
+            ("attempts", &attempts),
+            ("address", &report.address),
+            ("TLS", &tls),
+            ("certificate", &report.certificate),
+            ("verified by", &report.verified_by),
+            ("opened by", &opened_by),
+            ("confirmed by", &report.confirmed_by),
+            ("queued", &queued),
+        ];
+        f.write_str(&heading(report).unwrap_or_default())?;
+        for (label, value) in rows {
+            if let Some(value) = value {
+                write!(f, "\n  {label:<14}{value}")?;
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Names a stream and its state. Returns `None` for the entry of a node that did not respond.
+fn heading(report: &StreamReport) -> Option<String> {
+    let StreamReport {
+        domain,
+        state,
+        node,
+        ..
+    } = report;
+    let direction = match (report.direction.as_str(), &report.host) {
+        ("", _) => return None,
+        ("out", Some(host)) => format!("out from {host}"),
+        ("in", Some(host)) => format!("in to {host}"),
+        (direction, _) => direction.to_owned(),
+    };
+    let mut heading = format!("{domain}  {direction}, {state}");
+    if !node.is_empty() && state != "closed" {
+        heading += &format!(" for {}, on {node}", duration(report.seconds));
+    }
+    Some(heading)
+}
+
+/// The result of `s2s close`.
+#[derive(Serialize, Deserialize)]
+struct ClosedStreams {
+    domain: String,
+    closed: usize,
+    message: String,
+}
+
+display_message!(ClosedStreams);
+
+impl S2sCommand {
+    pub(super) fn dispatch<'a, D: Dispatcher<'a>>(self, to: D) -> D::Return {
+        match self {
+            Self::List {} => to.list(list),
+            Self::Status(named) => to.list(|admin, items| status(admin, named, items)),
+            Self::Close(named) => to.single(|admin| close(admin, named)),
+        }
+    }
+}
+
+async fn list(admin: &Admin, mut items: ItemSender<'_, StreamSummary>) -> Result<(), Refusal> {
+    for report in reports(admin, None).await {
+        items.send(StreamSummary(report)).await?;
+    }
+    Ok(())
+}
+
+async fn status(
+    admin: &Admin,
+    named: DomainArg,
+    mut items: ItemSender<'_, StreamDetails>,
+) -> Result<(), Refusal> {
+    for report in domain_reports(admin, named.parse()?.jid()).await? {
+        items.send(StreamDetails(report)).await?;
+    }
+    Ok(())
 }
 
 async fn reports(admin: &Admin, only: Option<Jid>) -> Vec<StreamReport> {
@@ -92,7 +204,7 @@ async fn reports(admin: &Admin, only: Option<Jid>) -> Vec<StreamReport> {
     all
 }
 
-async fn status(admin: &Admin, domain: Jid) -> Result<Vec<StreamReport>, Refusal> {
+async fn domain_reports(admin: &Admin, domain: Jid) -> Result<Vec<StreamReport>, Refusal> {
     let reports = reports(admin, Some(domain.clone())).await;
     let router = &admin.node.router;
     if !reports.is_empty() {
@@ -116,7 +228,8 @@ async fn status(admin: &Admin, domain: Jid) -> Result<Vec<StreamReport>, Refusal
     }
 }
 
-async fn close(admin: &Admin, domain: Jid) -> CommandResult {
+async fn close(admin: &Admin, named: DomainArg) -> Result<ClosedStreams, Refusal> {
+    let domain = named.parse()?.jid();
     let mut closed = 0;
     for (node, streams) in admin
         .node
@@ -131,7 +244,9 @@ async fn close(admin: &Admin, domain: Jid) -> CommandResult {
         })?;
     }
     tracing::info!(%domain, closed, "operator closed federation streams");
-    done(
-        json!({ "domain": domain, "closed": closed, "message": format!("Streams with {domain} closed: {closed}") }),
-    )
+    Ok(ClosedStreams {
+        domain: domain.to_string(),
+        closed,
+        message: format!("Streams with {domain} closed: {closed}"),
+    })
 }

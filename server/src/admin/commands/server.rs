@@ -1,17 +1,22 @@
 //! `meerkatctl server ...`, and `status`, `version` and `stop`, which need no category.
 
+use std::fmt;
+use std::net::SocketAddr;
 use std::path::PathBuf;
-use std::sync::Arc;
 
-use meerkat_config::LogLevel;
+use meerkat_config::{HttpTls, LogLevel};
 use meerkat_storage::Finish;
 use serde::{Deserialize, Serialize};
 
-use crate::admin::socket::protocol::{Code, Refusal};
-use crate::admin::{Admin, CommandResult, done};
 use crate::doctor;
 use crate::membership::ClusterReport;
 
+use super::cluster;
+use super::text::{duration, row};
+use crate::admin::{Admin, CheckResult, Code, Dispatcher, Refusal};
+use crate::banner::{describe_address, describe_tls, local_address, url};
+
+/// The commands of `meerkatctl server`.
 #[derive(Serialize, Deserialize, clap::Subcommand)]
 #[serde(rename_all = "camelCase")]
 #[command(rename_all = "camelCase")]
@@ -38,6 +43,7 @@ pub enum ServerCommand {
     Stop {},
 }
 
+/// Arguments of `setLoglevel`.
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct SetLoglevel {
@@ -47,6 +53,7 @@ pub struct SetLoglevel {
     pub level: LogLevel,
 }
 
+/// The result of `status`. Earlier releases omit the fields that have a default.
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Status {
@@ -63,11 +70,11 @@ pub struct Status {
     /// The file that a restart would read; it need not exist.
     #[serde(default)]
     pub config_file: Option<String>,
-    pub clients: Vec<Listener>,
+    pub clients: Vec<ListenerStatus>,
     #[serde(default)]
-    pub http: Vec<Listener>,
+    pub http: Vec<ListenerStatus>,
     #[serde(default)]
-    pub servers: Vec<Listener>,
+    pub servers: Vec<ListenerStatus>,
     #[serde(default)]
     pub components: Vec<String>,
     pub metrics: Vec<String>,
@@ -81,16 +88,91 @@ pub struct Status {
     pub cluster: Option<ClusterReport>,
 }
 
+/// A listener and its TLS mode.
 #[derive(Serialize, Deserialize)]
-pub struct Listener {
+pub struct ListenerStatus {
     pub address: String,
     /// A value of `listen.c2s.tls` or `listen.http.tls`.
     pub tls: String,
 }
 
+impl fmt::Display for Status {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(
+            f,
+            "{}, version {}, process {}, up {}",
+            self.message,
+            self.version,
+            self.pid,
+            duration(self.uptime)
+        )?;
+        row(f, "serves", self.hosts.join(", "))?;
+        for (label, listeners) in [("clients", &self.clients), ("servers", &self.servers)] {
+            for listener in listeners {
+                let address = format_address(&listener.address, describe_address);
+                let tls = listener
+                    .tls
+                    .parse()
+                    .map(describe_tls)
+                    .unwrap_or(&listener.tls);
+                row(f, label, format!("{address} ({tls})"))?;
+            }
+        }
+        for address in &self.components {
+            row(f, "component", format_address(address, describe_address))?;
+        }
+        for listener in &self.http {
+            let tls = listener.tls.parse().unwrap_or(HttpTls::None);
+            let url = format_address(&listener.address, |address| url(address, tls));
+            row(f, "HTTP", url)?;
+        }
+        for address in &self.metrics {
+            let address = format_address(address, local_address);
+            row(f, "metrics", format!("http://{address}/metrics"))?;
+        }
+        if let Some(report) = &self.cluster
+            && report.state != "alone"
+        {
+            row(f, "cluster", cluster::summary(report))?;
+        }
+        row(f, "data", &self.data_dir)?;
+        row(f, "sessions", self.sessions)?;
+        row(f, "ready", if self.ready { "yes" } else { "no" })?;
+        for condition in &self.conditions {
+            if !condition.ends_with(": good") {
+                row(f, "", condition)?;
+            }
+        }
+        Ok(())
+    }
+}
+
+fn format_address(text: &str, format: impl FnOnce(&SocketAddr) -> String) -> String {
+    text.parse()
+        .map_or_else(|_| text.to_owned(), |address| format(&address))
+}
+
+/// The result of `version`.
 #[derive(Serialize, Deserialize)]
-pub struct Version {
-    pub version: String,
+struct VersionResult {
+    version: String,
+}
+
+impl fmt::Display for VersionResult {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "meerkat {}", self.version)
+    }
+}
+
+/// The result of `getLoglevel`. JSON has MongooseIM's name for the level, and the text has the
+/// configuration's.
+#[derive(Serialize, Deserialize)]
+struct CurrentLevel(#[serde(with = "as_word")] LogLevel);
+
+impl fmt::Display for CurrentLevel {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}", self.0)
+    }
 }
 
 /// The result of a reload.
@@ -105,6 +187,7 @@ pub struct ReloadResult {
     pub refused: Vec<String>,
 }
 
+/// A setting that a reload found changed.
 #[derive(Serialize, Deserialize)]
 pub struct ChangedSetting {
     /// The key, such as `general.log_level`.
@@ -114,60 +197,118 @@ pub struct ChangedSetting {
     pub new: Option<String>,
 }
 
+impl fmt::Display for ReloadResult {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let groups = [
+            ("Applied:", &self.applied),
+            ("Applied to new connections:", &self.new_connections),
+            ("Needs a restart:", &self.need_restart),
+        ];
+        let mut lines = Vec::new();
+        for (title, changes) in groups {
+            if !changes.is_empty() {
+                lines.push(title.to_owned());
+                lines.extend(changes.iter().map(|change| format!("  {change}")));
+            }
+        }
+        if lines.is_empty() {
+            return f.write_str("The configuration was reloaded; nothing has changed");
+        }
+        f.write_str(&lines.join("\n"))
+    }
+}
+
+impl fmt::Display for ChangedSetting {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let old = self.old.as_deref().unwrap_or("(unset)");
+        let new = self.new.as_deref().unwrap_or("(unset)");
+        write!(f, "{}: {old} -> {new}", self.key)
+    }
+}
+
+impl CheckResult for ReloadResult {
+    const HAS_DETAILS: bool = true;
+
+    fn failure(&self) -> Option<String> {
+        (!self.refused.is_empty()).then(|| self.refused.join("\n"))
+    }
+}
+
 impl ServerCommand {
-    pub(crate) async fn run(self, admin: &Arc<Admin>) -> CommandResult {
+    pub(super) fn dispatch<'a, D: Dispatcher<'a>>(self, to: D) -> D::Return {
         match self {
-            ServerCommand::Status {} => done(status(admin)),
-            ServerCommand::Version {} => done(Version {
-                version: env!("CARGO_PKG_VERSION").to_owned(),
-            }),
-            ServerCommand::GetLoglevel {} => done(level_name(admin.logging.level())),
-            ServerCommand::SetLoglevel(SetLoglevel { level }) => {
-                admin.logging.set_level(level);
-                tracing::info!(%level, "operator set the log level");
-                done(format!("The log level is {level}"))
+            Self::Status {} => to.single(status),
+            Self::Version {} => to.single(|_| version()),
+            Self::GetLoglevel {} => to.single(log_level),
+            Self::SetLoglevel(SetLoglevel { level }) => {
+                to.single(|admin| set_log_level(admin, level))
             }
-            ServerCommand::Reload {} => match admin.reload().await {
-                Ok(reloaded) => done(reloaded),
-                Err(problems) => Err(Refusal::new(Code::BadConfiguration, problems.to_string())),
-            },
-            ServerCommand::Doctor {} => {
-                let config = admin.config_option.as_deref();
-                let data = admin.data_option.as_deref();
-                done(
-                    doctor::check_running_server(&admin.node, &admin.listening, config, data).await,
-                )
-            }
-            ServerCommand::FinishUpgrade {} => {
-                let schema = admin.node.router.store.finish_schema(Finish::Now).await;
-                let schema =
-                    schema.map_err(|error| Refusal::new(Code::Unavailable, error.to_string()))?;
-                done(format!("The schema is {schema}"))
-            }
-            ServerCommand::Flush {} => {
-                let flushed = admin.node.router.store.flush().await;
-                flushed.map_err(|error| Refusal::new(Code::Unavailable, error.to_string()))?;
-                done("All pending changes were written to the database")
-            }
-            ServerCommand::Restart {} => {
-                let file = config_file(admin);
-                let loaded = meerkat_config::load(
-                    Some(file.as_path()).filter(|file| file.exists()),
-                    &meerkat_config::environment(),
-                );
-                loaded.map_err(|problems| {
-                    Refusal::new(Code::BadConfiguration, problems.to_string())
-                })?;
-                admin.node.request_restart();
-                done("The server is restarting")
-            }
-            // The connection handler stops the node after it has sent this reply.
-            ServerCommand::Stop {} => done("The server is stopping"),
+            Self::Reload {} => to.check(reload),
+            Self::Doctor {} => to.single(diagnose),
+            Self::FinishUpgrade {} => to.single(finish_upgrade),
+            Self::Flush {} => to.single(flush),
+            Self::Restart {} => to.single(restart),
+            Self::Stop {} => to.single(|_| stop()),
         }
     }
 }
 
-fn status(admin: &Admin) -> Status {
+async fn version() -> Result<VersionResult, Refusal> {
+    Ok(VersionResult {
+        version: env!("CARGO_PKG_VERSION").to_owned(),
+    })
+}
+
+async fn log_level(admin: &Admin) -> Result<CurrentLevel, Refusal> {
+    Ok(CurrentLevel(admin.logging.level()))
+}
+
+async fn set_log_level(admin: &Admin, level: LogLevel) -> Result<String, Refusal> {
+    admin.logging.set_level(level);
+    tracing::info!(%level, "operator set the log level");
+    Ok(format!("The log level is {level}"))
+}
+
+async fn reload(admin: &Admin) -> Result<ReloadResult, Refusal> {
+    let reloaded = admin.reload().await;
+    reloaded.map_err(|problems| Refusal::new(Code::BadConfiguration, problems.to_string()))
+}
+
+async fn diagnose(admin: &Admin) -> Result<doctor::Report, Refusal> {
+    let config = admin.config_option.as_deref();
+    let data = admin.data_option.as_deref();
+    Ok(doctor::check_running_server(&admin.node, &admin.listening, config, data).await)
+}
+
+async fn finish_upgrade(admin: &Admin) -> Result<String, Refusal> {
+    let schema = admin.node.router.store.finish_schema(Finish::Now).await;
+    let schema = schema.map_err(|error| Refusal::new(Code::Unavailable, error.to_string()))?;
+    Ok(format!("The schema is {schema}"))
+}
+
+async fn flush(admin: &Admin) -> Result<String, Refusal> {
+    let flushed = admin.node.router.store.flush().await;
+    flushed.map_err(|error| Refusal::new(Code::Unavailable, error.to_string()))?;
+    Ok("All pending changes were written to the database".to_owned())
+}
+
+async fn restart(admin: &Admin) -> Result<String, Refusal> {
+    let file = config_file(admin);
+    let loaded = meerkat_config::load(
+        Some(file.as_path()).filter(|file| file.exists()),
+        &meerkat_config::environment(),
+    );
+    loaded.map_err(|problems| Refusal::new(Code::BadConfiguration, problems.to_string()))?;
+    admin.node.request_restart();
+    Ok("The server is restarting".to_owned())
+}
+
+/// The front end stops the node after it has sent this result: see `stops_server`.
+async fn stop() -> Result<String, Refusal> {
+    Ok("The server is stopping".to_owned())
+}
+
+async fn status(admin: &Admin) -> Result<Status, Refusal> {
     let node = &admin.node;
     let stopping = node.is_stopping();
     let name = node.membership.name.to_string();
@@ -179,7 +320,7 @@ fn status(admin: &Admin) -> Status {
     let clients = admin.listening.c2s.iter();
     let http = admin.listening.http.iter();
     let data_dir = std::path::absolute(&node.data_dir).unwrap_or_else(|_| node.data_dir.clone());
-    Status {
+    Ok(Status {
         status_code: if stopping { "STOPPING" } else { "RUNNING" }.to_owned(),
         message: format!("The server {name} {state}"),
         version: env!("CARGO_PKG_VERSION").to_owned(),
@@ -196,13 +337,13 @@ fn status(admin: &Admin) -> Status {
         data_dir: data_dir.display().to_string(),
         config_file: Some(config_file(admin).display().to_string()),
         clients: clients
-            .map(|(address, tls)| Listener {
+            .map(|(address, tls)| ListenerStatus {
                 address: address.to_string(),
                 tls: tls.to_string(),
             })
             .collect(),
         http: http
-            .map(|(address, tls)| Listener {
+            .map(|(address, tls)| ListenerStatus {
                 address: address.to_string(),
                 tls: tls.to_string(),
             })
@@ -211,7 +352,7 @@ fn status(admin: &Admin) -> Status {
             .listening
             .s2s
             .iter()
-            .map(|(address, tls)| Listener {
+            .map(|(address, tls)| ListenerStatus {
                 address: address.to_string(),
                 tls: tls.to_string(),
             })
@@ -232,7 +373,7 @@ fn status(admin: &Admin) -> Status {
         ready: node.health.is_ready(),
         conditions: node.health.report().lines().map(str::to_owned).collect(),
         cluster: Some(node.membership.local_report()),
-    }
+    })
 }
 
 fn config_file(admin: &Admin) -> PathBuf {
@@ -255,9 +396,13 @@ fn level_name(level: LogLevel) -> &'static str {
     }
 }
 
+#[derive(Debug, thiserror::Error)]
+#[error("valid levels are none, error, warning, info, debug and all")]
+struct UnknownLevel;
+
 /// Parses a level name of the configuration or of MongooseIM. A MongooseIM level without an
 /// equivalent maps to the next less severe level.
-pub fn parse_level(text: &str) -> Result<LogLevel, String> {
+fn parse_level(text: &str) -> Result<LogLevel, UnknownLevel> {
     let level = match text.to_ascii_lowercase().as_str() {
         "none" => LogLevel::None,
         "emergency" | "alert" | "critical" | "error" => LogLevel::Error,
@@ -265,7 +410,7 @@ pub fn parse_level(text: &str) -> Result<LogLevel, String> {
         "notice" | "info" => LogLevel::Info,
         "debug" => LogLevel::Debug,
         "all" | "trace" => LogLevel::Trace,
-        _ => return Err("valid levels are none, error, warning, info, debug and all".to_owned()),
+        _ => return Err(UnknownLevel),
     };
     Ok(level)
 }

@@ -1,5 +1,6 @@
 //! `meerkatctl session ...`: the sessions of all nodes.
 
+use std::fmt;
 use std::sync::Arc;
 
 use cluster::{NodeId, SessionId};
@@ -12,14 +13,14 @@ use meerkat_services::accounts::AccountError;
 use serde::{Deserialize, Serialize};
 use xmpp_core::Jid;
 
-use super::account::domain_name;
-use crate::admin::socket::connection::Output;
-use crate::admin::socket::protocol::{Code, Refusal};
-use crate::admin::{Admin, CommandResult, done, listed, refusals};
+use super::args;
+use super::text::{display_message, duration};
+use crate::admin::{Admin, CheckResult, Code, Dispatcher, ItemSender, Refusal};
 
 /// Maximum length of the reason for a kick.
 const MAX_REASON_BYTES: usize = 1024;
 
+/// The commands of `meerkatctl session`.
 #[derive(Serialize, Deserialize, clap::Subcommand)]
 #[serde(rename_all = "camelCase")]
 #[command(rename_all = "camelCase")]
@@ -34,6 +35,7 @@ pub enum SessionCommand {
     KickUserSession(KickSession),
 }
 
+/// Arguments of `listSessions` and `countSessions`.
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct DomainFilter {
@@ -42,6 +44,7 @@ pub struct DomainFilter {
     pub domain: Option<String>,
 }
 
+/// Arguments of `kickUser`.
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Kick {
@@ -53,6 +56,7 @@ pub struct Kick {
     pub reason: Option<String>,
 }
 
+/// Arguments of `kickUserSession`.
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct KickSession {
@@ -67,58 +71,121 @@ pub struct KickSession {
 /// An entry of `listSessions`.
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct SessionEntry {
-    pub user: String,
-    pub node: String,
+struct SessionEntry {
+    user: String,
+    node: String,
     /// Whether the session is on the node that ran the command.
-    pub own: bool,
+    own: bool,
     /// Details from the session's node; `None` if that node did not respond.
     #[serde(flatten)]
-    pub details: Option<Details>,
+    details: Option<Details>,
 }
 
+/// The fields of an entry that only the session's own node knows.
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Details {
+struct Details {
     /// `c2s`, or `c2s_tls` for an encrypted connection.
-    pub connection: String,
-    pub ip: String,
-    pub port: u16,
+    connection: String,
+    ip: String,
+    port: u16,
     /// The presence priority; `None` before initial presence and after unavailable presence.
-    pub priority: Option<i8>,
+    priority: Option<i8>,
     /// Seconds since resource binding.
-    pub uptime: u64,
+    uptime: u64,
     /// Seconds since the client last sent data.
-    pub idle: u64,
-    pub mechanism: String,
+    idle: u64,
+    mechanism: String,
     /// Whether the session is hibernating: disconnected, but resumable (XEP-0198).
-    pub sleeping: bool,
+    sleeping: bool,
     /// Number of stanzas queued for the client.
-    pub queued: u64,
+    queued: u64,
 }
 
-#[derive(Serialize)]
-struct Kicked {
+impl fmt::Display for SessionEntry {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let SessionEntry { user, node, .. } = self;
+        match &self.details {
+            None => write!(f, "{user}  on {node}, which did not respond"),
+            Some(details) if self.own => write!(f, "{user}  {details}"),
+            Some(details) => write!(f, "{user}  {details}, on {node}"),
+        }
+    }
+}
+
+impl fmt::Display for Details {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if self.ip.contains(':') {
+            write!(f, "[{}]:{}", self.ip, self.port)?;
+        } else {
+            write!(f, "{}:{}", self.ip, self.port)?;
+        }
+        if self.connection == "c2s_tls" {
+            f.write_str(", TLS")?;
+        }
+        write!(f, ", {}", self.mechanism)?;
+        match self.priority {
+            Some(priority) => write!(f, ", priority {priority}")?,
+            None => f.write_str(", no presence")?,
+        }
+        write!(f, ", for {}", duration(self.uptime))?;
+        if self.sleeping {
+            f.write_str(", hibernating")?;
+        }
+        write!(f, ", idle for {}", duration(self.idle))?;
+        if self.queued > 0 {
+            write!(f, ", {} stanzas queued", self.queued)?;
+        }
+        Ok(())
+    }
+}
+
+/// The result of `kickUserSession`.
+#[derive(Serialize, Deserialize)]
+struct KickedSession {
     jid: String,
+    /// False if the session's node did not respond.
     kicked: bool,
     message: String,
 }
 
+display_message!(KickedSession);
+
+impl CheckResult for KickedSession {
+    fn failure(&self) -> Option<String> {
+        (!self.kicked).then(|| self.message.clone())
+    }
+}
+
+/// The result of `kickUser`.
+#[derive(Serialize, Deserialize)]
+struct KickedSessions(Vec<KickedSession>);
+
+impl fmt::Display for KickedSessions {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let lines: Vec<String> = self.0.iter().map(ToString::to_string).collect();
+        f.write_str(&lines.join("\n"))
+    }
+}
+
+impl CheckResult for KickedSessions {
+    const HAS_DETAILS: bool = true;
+
+    fn failure(&self) -> Option<String> {
+        let reasons: Vec<String> = self.0.iter().filter_map(KickedSession::failure).collect();
+        (!reasons.is_empty()).then(|| reasons.join("\n"))
+    }
+}
+
 impl SessionCommand {
-    pub(crate) async fn run(self, admin: &Arc<Admin>, output: &mut Output) -> CommandResult {
+    pub(super) fn dispatch<'a, D: Dispatcher<'a>>(self, to: D) -> D::Return {
         match self {
-            SessionCommand::ListSessions(DomainFilter { domain }) => {
-                list(admin, domain, output).await
+            Self::ListSessions(DomainFilter { domain }) => {
+                to.list(|admin, items| list(admin, domain, items))
             }
-            SessionCommand::CountSessions(DomainFilter { domain }) => {
-                done(sessions(admin, domain)?.len())
-            }
-            SessionCommand::KickUser(Kick { user, reason }) => {
-                kick_user(admin, &user, reason).await
-            }
-            SessionCommand::KickUserSession(KickSession { user, reason }) => {
-                kick_session(admin, &user, reason).await
-            }
+            Self::CountSessions(DomainFilter { domain }) => to.single(|admin| count(admin, domain)),
+            Self::KickUser(arguments) => to.check(|admin| kick_user(admin, arguments)),
+            Self::KickUserSession(arguments) => to.check(|admin| kick_session(admin, arguments)),
         }
     }
 }
@@ -132,7 +199,7 @@ struct SessionRef {
 
 fn sessions(admin: &Admin, domain: Option<String>) -> Result<Vec<SessionRef>, Refusal> {
     let router = &admin.node.router;
-    let domain = domain.map(|domain| domain_name(&domain)).transpose()?;
+    let domain = domain.map(|domain| args::domain(&domain)).transpose()?;
     if let Some(domain) = domain.as_deref().filter(|domain| !router.is_served(domain)) {
         return Err(AccountError::NotServed(domain.to_owned()).into());
     }
@@ -160,7 +227,11 @@ fn sessions(admin: &Admin, domain: Option<String>) -> Result<Vec<SessionRef>, Re
 
 /// Lists the sessions. Details of remote sessions are fetched from their nodes in batches. If a
 /// node does not respond, only the data from the session table is shown.
-async fn list(admin: &Admin, domain: Option<String>, output: &mut Output) -> CommandResult {
+async fn list(
+    admin: &Admin,
+    domain: Option<String>,
+    mut items: ItemSender<'_, SessionEntry>,
+) -> Result<(), Refusal> {
     let router = &admin.node.router;
     let names = admin.node.membership.names();
     let mut describing = RemoteDetails::default();
@@ -183,10 +254,14 @@ async fn list(admin: &Admin, domain: Option<String>, output: &mut Output) -> Com
                 own: found.here.is_some(),
                 details: known.map(details),
             };
-            output.item(listed).await?;
+            items.send(listed).await?;
         }
     }
-    listed()
+    Ok(())
+}
+
+async fn count(admin: &Admin, domain: Option<String>) -> Result<usize, Refusal> {
+    Ok(sessions(admin, domain)?.len())
 }
 
 fn details(known: SessionDetails) -> Details {
@@ -208,9 +283,9 @@ fn name(names: &[(NodeId, String)], node: NodeId) -> String {
     known.map_or_else(|| format!("node {}", node.0), |(_, name)| name.clone())
 }
 
-async fn kick_user(admin: &Admin, user: &str, reason: Option<String>) -> CommandResult {
-    let jid = refusals::account(user)?;
-    let reason = validate_reason(reason)?;
+async fn kick_user(admin: &Admin, arguments: Kick) -> Result<KickedSessions, Refusal> {
+    let jid = args::account(&arguments.user)?;
+    let reason = validate_reason(arguments.reason)?;
     let entries = admin.node.router.cluster.find(&jid);
     if entries.is_empty() {
         if admin.node.directory.find(&jid).await?.is_none() {
@@ -224,12 +299,12 @@ async fn kick_user(admin: &Admin, user: &str, reason: Option<String>) -> Command
     let kicks = entries
         .iter()
         .map(|entry| kick(admin, entry, reason.as_deref()));
-    done(join_all(kicks).await)
+    Ok(KickedSessions(join_all(kicks).await))
 }
 
-async fn kick_session(admin: &Admin, user: &str, reason: Option<String>) -> CommandResult {
-    let jid = refusals::session(user)?;
-    let reason = validate_reason(reason)?;
+async fn kick_session(admin: &Admin, arguments: KickSession) -> Result<KickedSession, Refusal> {
+    let jid = args::session(&arguments.user)?;
+    let reason = validate_reason(arguments.reason)?;
     let entries = admin.node.router.cluster.find(&jid.bare());
     let Some(entry) = entries.iter().find(|entry| entry.jid == jid) else {
         return Err(Refusal::new(
@@ -237,7 +312,7 @@ async fn kick_session(admin: &Admin, user: &str, reason: Option<String>) -> Comm
             format!("there is no session {jid}"),
         ));
     };
-    done(kick(admin, entry, reason.as_deref()).await)
+    Ok(kick(admin, entry, reason.as_deref()).await)
 }
 
 /// Checks that a reason is short enough for the final stream error.
@@ -252,7 +327,7 @@ fn validate_reason(reason: Option<String>) -> Result<Option<String>, Refusal> {
 }
 
 /// Closes a session on any node, and waits until it is gone.
-async fn kick(admin: &Admin, entry: &cluster::Entry, reason: Option<&str>) -> Kicked {
+async fn kick(admin: &Admin, entry: &cluster::Entry, reason: Option<&str>) -> KickedSession {
     let jid = &entry.jid;
     tracing::info!(%jid, node = entry.session.node.0, reason, "closing a session at an operator's request");
     let ended = admin.node.router.kick(entry.session, reason).await;
@@ -264,7 +339,7 @@ async fn kick(admin: &Admin, entry: &cluster::Entry, reason: Option<&str>) -> Ki
             format!("{node} did not respond, so the session {jid} may still be open")
         }
     };
-    Kicked {
+    KickedSession {
         jid: jid.to_string(),
         kicked: ended != KickResult::Unknown,
         message,

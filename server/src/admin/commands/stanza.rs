@@ -1,16 +1,17 @@
 //! `meerkatctl stanza ...`: sends stanzas on behalf of an account or a domain, through the normal
 //! routing path.
 
-use std::sync::Arc;
+use std::fmt;
 
 use meerkat_services::accounts::AccountError;
 use meerkat_telemetry::limit::Bound;
 use serde::{Deserialize, Serialize};
 use xmpp_core::{Element, Jid, Kind, Stanza, Type, ns};
 
-use crate::admin::socket::protocol::{Code, Refusal};
-use crate::admin::{Admin, CommandResult, done, refusals};
+use super::args;
+use crate::admin::{Admin, Code, Dispatcher, Refusal};
 
+/// The commands of `meerkatctl stanza`.
 #[derive(Serialize, Deserialize, clap::Subcommand)]
 #[serde(rename_all = "camelCase")]
 #[command(rename_all = "camelCase")]
@@ -21,6 +22,7 @@ pub enum StanzaCommand {
     SendStanza(SendStanza),
 }
 
+/// Arguments of `sendMessage`.
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct SendMessage {
@@ -35,6 +37,7 @@ pub struct SendMessage {
     pub body: String,
 }
 
+/// Arguments of `sendStanza`.
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct SendStanza {
@@ -44,7 +47,8 @@ pub struct SendStanza {
     pub stanza: String,
 }
 
-#[derive(Serialize)]
+/// The result of both commands.
+#[derive(Serialize, Deserialize)]
 struct SendResult {
     /// The stanza's `id`.
     id: Option<String>,
@@ -53,37 +57,51 @@ struct SendResult {
     answer: Option<String>,
 }
 
-impl StanzaCommand {
-    pub(crate) async fn run(self, admin: &Arc<Admin>) -> CommandResult {
-        let stanza = match self {
-            StanzaCommand::SendMessage(SendMessage { from, to, body }) => {
-                let from = refusals::address(&from)?;
-                let to = refusals::address(&to)?;
-                let body = Element::new("body", ns::CLIENT).text(&body);
-                let message = Stanza::message(Type::Chat)
-                    .with_from(from)
-                    .with_to(to)
-                    .with_child(&body);
-                let mut xml = Vec::new();
-                message.write(&mut xml);
-                // The body may contain characters that are invalid in XML.
-                read(&xml, admin)?
-            }
-            StanzaCommand::SendStanza(SendStanza { stanza }) => {
-                read(stanza.trim().as_bytes(), admin)?
-            }
-        };
-        let stanza = with_id(stanza);
-        check_sender(admin, stanza.from.as_ref()).await?;
-        check_recipient(admin, &stanza).await?;
-        let id = stanza.id.as_deref().map(str::to_owned);
-        if stanza.kind == Kind::Iq && matches!(stanza.type_, Type::Get | Type::Set) {
-            let answer = Some(send_iq_request(admin, stanza).await?);
-            return done(SendResult { id, answer });
+impl fmt::Display for SendResult {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match (&self.answer, &self.id) {
+            (Some(answer), _) => f.write_str(answer),
+            (None, Some(id)) => write!(f, "Sent, with id {id}"),
+            (None, None) => f.write_str("Sent"),
         }
-        admin.node.router.submit_as_operator(stanza).await?;
-        done(SendResult { id, answer: None })
     }
+}
+
+impl StanzaCommand {
+    pub(super) fn dispatch<'a, D: Dispatcher<'a>>(self, to: D) -> D::Return {
+        match self {
+            Self::SendMessage(arguments) => to.single(|admin| send_message(admin, arguments)),
+            Self::SendStanza(SendStanza { stanza }) => to.single(|admin| send_xml(admin, stanza)),
+        }
+    }
+}
+
+async fn send_message(admin: &Admin, arguments: SendMessage) -> Result<SendResult, Refusal> {
+    let message = Stanza::message(Type::Chat)
+        .with_from(args::address(&arguments.from)?)
+        .with_to(args::address(&arguments.to)?)
+        .with_child(&Element::new("body", ns::CLIENT).text(&arguments.body));
+    let mut xml = Vec::new();
+    message.write(&mut xml);
+    // The body may contain characters that are invalid in XML.
+    send(admin, read(&xml, admin)?).await
+}
+
+async fn send_xml(admin: &Admin, xml: String) -> Result<SendResult, Refusal> {
+    send(admin, read(xml.trim().as_bytes(), admin)?).await
+}
+
+async fn send(admin: &Admin, stanza: Stanza) -> Result<SendResult, Refusal> {
+    let stanza = with_id(stanza);
+    check_sender(admin, stanza.from.as_ref()).await?;
+    check_recipient(admin, &stanza).await?;
+    let id = stanza.id.as_deref().map(str::to_owned);
+    if stanza.kind == Kind::Iq && matches!(stanza.type_, Type::Get | Type::Set) {
+        let answer = Some(send_iq_request(admin, stanza).await?);
+        return Ok(SendResult { id, answer });
+    }
+    admin.node.router.submit_as_operator(stanza).await?;
+    Ok(SendResult { id, answer: None })
 }
 
 /// Sends an IQ request to a client and returns the response. The server's own IQ handlers only

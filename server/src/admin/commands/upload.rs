@@ -1,7 +1,7 @@
 //! `meerkatctl upload ...`: files of HTTP File Upload (XEP-0363).
 
 use std::collections::HashMap;
-use std::sync::Arc;
+use std::fmt;
 
 use meerkat_base::finding::Level;
 use meerkat_services::accounts::AccountError;
@@ -11,14 +11,16 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::BareJid;
 use xmpp_core::date::format_utc;
 
-use crate::admin::socket::connection::Output;
-use crate::admin::socket::protocol::{Code, Refusal};
-use crate::admin::{Admin, CommandResult, done, listed, refusals};
 use crate::node::shared_directories::SharedDirectory;
+
+use super::args;
+use super::text::display_message;
+use crate::admin::{Admin, Code, Dispatcher, ItemSender, Refusal};
 
 /// Number of rows read from the store per query.
 const PAGE: usize = 200;
 
+/// The commands of `meerkatctl upload`.
 #[derive(Serialize, Deserialize, clap::Subcommand)]
 #[serde(rename_all = "camelCase")]
 #[command(rename_all = "camelCase")]
@@ -28,11 +30,12 @@ pub enum UploadCommand {
     /// List the uploaded files of one account or of all accounts
     List(UserFilter),
     /// Delete one file, or all files of an account
-    Remove(Remove),
+    Remove(RemoveFiles),
     /// Show the storage used by one account or by all accounts
     Usage(UserFilter),
 }
 
+/// Arguments of `list` and `usage`.
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct UserFilter {
@@ -41,10 +44,11 @@ pub struct UserFilter {
     pub user: Option<String>,
 }
 
+/// Arguments of `remove`.
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 #[group(required = true, multiple = false)]
-pub struct Remove {
+pub struct RemoveFiles {
     /// The file's name as shown by `upload list`: the part of its URL after /upload/
     #[arg(long, value_name = "NAME")]
     pub name: Option<String>,
@@ -56,65 +60,91 @@ pub struct Remove {
 /// An entry of `upload list`.
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct UploadEntry {
-    pub name: String,
+struct UploadEntry {
+    name: String,
     /// `None` if the account was deleted.
-    pub user: Option<String>,
-    pub file: String,
+    user: Option<String>,
+    file: String,
     /// In bytes.
-    pub size: u64,
-    pub content_type: Option<String>,
-    pub created: String,
-    pub expires: Option<String>,
+    size: u64,
+    content_type: Option<String>,
+    created: String,
+    expires: Option<String>,
     /// False while the slot is reserved but the file has not been uploaded.
-    pub stored: bool,
-    pub url: Option<String>,
+    stored: bool,
+    url: Option<String>,
 }
 
+impl fmt::Display for UploadEntry {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let user = self.user.as_deref().unwrap_or("account deleted");
+        write!(
+            f,
+            "{}  {user}, {:?}, {} bytes",
+            self.name, self.file, self.size
+        )?;
+        if let Some(content_type) = &self.content_type {
+            write!(f, ", {content_type}")?;
+        }
+        write!(f, ", created {}", self.created)?;
+        if let Some(expires) = &self.expires {
+            write!(f, ", expires {expires}")?;
+        }
+        if !self.stored {
+            f.write_str(", not uploaded yet")?;
+        }
+        Ok(())
+    }
+}
+
+/// The result of `upload usage`.
 #[derive(Serialize, Deserialize)]
-pub struct Usage {
-    pub files: u64,
-    pub bytes: u64,
+struct UsageResult {
+    files: u64,
+    bytes: u64,
 }
 
+impl fmt::Display for UsageResult {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} files, {} bytes", self.files, self.bytes)
+    }
+}
+
+/// The result of `upload remove`.
 #[derive(Serialize, Deserialize)]
-pub struct RemoveResult {
-    pub removed: u64,
-    pub message: String,
+struct RemoveResult {
+    removed: u64,
+    message: String,
 }
 
+display_message!(RemoveResult);
+
+/// The result of `upload test`.
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct UploadTestResult {
+struct UploadTestResult {
     /// The storage location that was tested.
-    pub place: String,
+    place: String,
     /// Duration of the write, in milliseconds. `get` is the duration of the read.
-    pub put: f64,
-    pub get: f64,
-    pub message: String,
+    put: f64,
+    get: f64,
+    message: String,
 }
 
+display_message!(UploadTestResult);
+
 impl UploadCommand {
-    pub(crate) async fn run(self, admin: &Arc<Admin>, output: &mut Output) -> CommandResult {
+    pub(super) fn dispatch<'a, D: Dispatcher<'a>>(self, to: D) -> D::Return {
         match self {
-            UploadCommand::Test {} => test(admin).await,
-            UploadCommand::List(UserFilter { user }) => list(admin, user, output).await,
-            UploadCommand::Remove(Remove {
-                name: Some(name), ..
-            }) => remove_one(admin, &name).await,
-            UploadCommand::Remove(Remove {
-                user: Some(user), ..
-            }) => remove_all(admin, &user).await,
-            UploadCommand::Remove(_) => Err(Refusal::new(
-                Code::BadRequest,
-                "a file name or an account is required",
-            )),
-            UploadCommand::Usage(UserFilter { user }) => usage(admin, user).await,
+            Self::Test {} => to.single(test),
+            Self::List(UserFilter { user }) => to.list(|admin, items| list(admin, user, items)),
+            Self::Remove(arguments) => to.single(|admin| remove(admin, arguments)),
+            Self::Usage(UserFilter { user }) => to.single(|admin| usage(admin, user)),
         }
     }
 }
 
-async fn test(admin: &Admin) -> CommandResult {
+async fn test(admin: &Admin) -> Result<UploadTestResult, Refusal> {
     let blobs = admin.node.uploads.backends.main();
     let tried = probe(blobs).await?;
     let millis = |time: std::time::Duration| (time.as_secs_f64() * 1e5).round() / 1e2;
@@ -146,7 +176,7 @@ async fn test(admin: &Admin) -> CommandResult {
             found.advice.as_deref().unwrap_or_default(),
         ]);
     }
-    done(UploadTestResult {
+    Ok(UploadTestResult {
         place,
         put,
         get,
@@ -154,7 +184,11 @@ async fn test(admin: &Admin) -> CommandResult {
     })
 }
 
-async fn list(admin: &Admin, user: Option<String>, output: &mut Output) -> CommandResult {
+async fn list(
+    admin: &Admin,
+    user: Option<String>,
+    mut items: ItemSender<'_, UploadEntry>,
+) -> Result<(), Refusal> {
     let store = &admin.node.router.store;
     let owner = owner(admin, user).await?;
     // Rows identify their owner by account number, but the output shows JIDs.
@@ -169,11 +203,11 @@ async fn list(admin: &Admin, user: Option<String>, output: &mut Output) -> Comma
             .files(owner.as_ref().map(|owner| owner.0), &after, PAGE)
             .await?;
         for file in &page {
-            output.item(describe(admin, file, &names)).await?;
+            items.send(describe(admin, file, &names)).await?;
         }
         match page.last() {
             Some(last) if page.len() == PAGE => after = last.name.clone(),
-            _ => return listed(),
+            _ => return Ok(()),
         }
     }
 }
@@ -224,11 +258,22 @@ fn describe(
     }
 }
 
-async fn remove_one(admin: &Admin, name: &str) -> CommandResult {
+async fn remove(admin: &Admin, arguments: RemoveFiles) -> Result<RemoveResult, Refusal> {
+    match (arguments.name, arguments.user) {
+        (Some(name), _) => remove_one(admin, &name).await,
+        (None, Some(user)) => remove_all(admin, &user).await,
+        (None, None) => Err(Refusal::new(
+            Code::BadRequest,
+            "a file name or an account is required",
+        )),
+    }
+}
+
+async fn remove_one(admin: &Admin, name: &str) -> Result<RemoveResult, Refusal> {
     // Accept a URL path too: its first segment is the name.
     let name = name.split('/').next().unwrap_or_default();
     if admin.node.uploads.remove_file(name).await? {
-        done(RemoveResult {
+        Ok(RemoveResult {
             removed: 1,
             message: format!("The file {name} was removed"),
         })
@@ -240,7 +285,7 @@ async fn remove_one(admin: &Admin, name: &str) -> CommandResult {
     }
 }
 
-async fn remove_all(admin: &Admin, user: &str) -> CommandResult {
+async fn remove_all(admin: &Admin, user: &str) -> Result<RemoveResult, Refusal> {
     let Some((number, jid)) = owner(admin, Some(user.to_owned())).await? else {
         return Err(Refusal::new(
             Code::NotFound,
@@ -259,7 +304,7 @@ async fn remove_all(admin: &Admin, user: &str) -> CommandResult {
             removed += u64::from(admin.node.uploads.remove_file(&file.name).await?);
         }
         if page.len() < PAGE {
-            return done(RemoveResult {
+            return Ok(RemoveResult {
                 removed,
                 message: format!("{removed} files of {jid} were removed"),
             });
@@ -267,10 +312,10 @@ async fn remove_all(admin: &Admin, user: &str) -> CommandResult {
     }
 }
 
-async fn usage(admin: &Admin, user: Option<String>) -> CommandResult {
+async fn usage(admin: &Admin, user: Option<String>) -> Result<UsageResult, Refusal> {
     let owner = owner(admin, user).await?.map(|owner| owner.0);
     let usage = admin.node.router.store.file_usage(owner).await?;
-    done(Usage {
+    Ok(UsageResult {
         files: usage.count,
         bytes: usage.bytes,
     })
@@ -281,7 +326,7 @@ async fn owner(
     user: Option<String>,
 ) -> Result<Option<(AccountNumber, BareJid)>, Refusal> {
     let Some(user) = user else { return Ok(None) };
-    let jid = refusals::account(&user)?;
+    let jid = args::account(&user)?;
     let account = admin.node.directory.find(&jid).await?;
     let account = account.ok_or_else(|| Refusal::from(AccountError::Missing(jid)))?;
     Ok(Some((account.number, account.jid)))

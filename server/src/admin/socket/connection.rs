@@ -5,15 +5,15 @@ use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 
-use serde::Serialize;
+use meerkat_base::future::Fut;
 use serde_json::Value;
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::UnixStream;
 use tokio::net::unix::{OwnedReadHalf, OwnedWriteHalf};
 use tokio::time::timeout;
 
-use super::protocol::{Code, Line, MAX_LINE_BYTES, Refusal, Request, VERSION, Versioned};
-use crate::admin::{Admin, CommandResult};
+use super::protocol::{ControlRequest, Line, MAX_LINE_BYTES, VERSION, Versioned};
+use crate::admin::{Admin, Code, Completion, Output, Refusal};
 
 /// Timeout for receiving the next complete request.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(60);
@@ -22,14 +22,12 @@ const REQUEST_TIMEOUT: Duration = Duration::from_secs(60);
 const WRITE_TIMEOUT: Duration = Duration::from_secs(600);
 /// Lines are buffered up to this size before they are written.
 const BUFFER_BYTES: usize = 16 * 1024;
-/// A list that is collected in memory is truncated at this size.
-const IN_MEMORY_BYTES: usize = 128 * 1024;
 
-/// The sink for the response of a running command.
-pub struct Output {
-    /// `None` if the whole response is buffered, to be returned in one stanza.
-    stream: Option<OwnedWriteHalf>,
+/// Writes responses to the socket.
+struct Responder {
+    stream: OwnedWriteHalf,
     buffer: Vec<u8>,
+    /// Number of items in the current response.
     items: u64,
 }
 
@@ -37,7 +35,7 @@ pub struct Output {
 pub async fn serve(admin: Arc<Admin>, stream: UnixStream) -> io::Result<()> {
     let (reading, stream) = stream.into_split();
     let mut reading = BufReader::new(reading);
-    let mut output = Output::new(stream);
+    let mut output = Responder::new(stream);
     let mut line = Vec::new();
     loop {
         let request = match timeout(REQUEST_TIMEOUT, read_line(&mut reading, &mut line)).await {
@@ -50,9 +48,9 @@ pub async fn serve(admin: Arc<Admin>, stream: UnixStream) -> io::Result<()> {
             Ok(Err(error)) => return Err(error),
         };
         match request {
-            Ok(Request { command, .. }) => {
+            Ok(ControlRequest { command, .. }) => {
                 let stops = command.stops_server();
-                let answer = command.run(&admin, &mut output).await;
+                let answer = admin.run(command, &mut output).await;
                 let stops = stops && answer.is_ok();
                 output.finish(answer).await?;
                 if stops || admin.node.is_restart_requested() {
@@ -72,7 +70,7 @@ pub async fn serve(admin: Arc<Admin>, stream: UnixStream) -> io::Result<()> {
 pub async fn refuse(stream: UnixStream) -> io::Result<()> {
     let (_, stream) = stream.into_split();
     let busy = Refusal::new(Code::Busy, "too many concurrent commands; try again");
-    Output::new(stream).finish(Err(busy)).await
+    Responder::new(stream).finish(Err(busy)).await
 }
 
 /// Reads one line. Returns false at the end of the stream, and ignores an unterminated last line.
@@ -87,7 +85,7 @@ async fn read_line(reading: &mut BufReader<OwnedReadHalf>, line: &mut Vec<u8>) -
     }
 }
 
-fn parse(line: &[u8]) -> Result<Request, Refusal> {
+fn parse(line: &[u8]) -> Result<ControlRequest, Refusal> {
     // Serde's message may quote an argument, which may be a password, so report only the position.
     let bad = |error: serde_json::Error| {
         let what = format!(
@@ -106,61 +104,35 @@ fn parse(line: &[u8]) -> Result<Request, Refusal> {
     serde_json::from_slice(line).map_err(bad)
 }
 
-impl Output {
-    fn new(stream: OwnedWriteHalf) -> Output {
-        Output {
-            stream: Some(stream),
-            ..Output::in_memory()
-        }
+impl Output for Responder {
+    fn item(&mut self, item: Value) -> Fut<'_, Result<(), Refusal>> {
+        Box::pin(async move {
+            self.items += 1;
+            self.line(&Line::Item(item));
+            if self.buffer.len() < BUFFER_BYTES {
+                return Ok(());
+            }
+            self.flush().await.map_err(|_| {
+                Refusal::new(Code::Unavailable, "the client stopped reading the response")
+            })
+        })
     }
+}
 
-    pub(crate) fn in_memory() -> Output {
-        Output {
-            stream: None,
+impl Responder {
+    fn new(stream: OwnedWriteHalf) -> Responder {
+        Responder {
+            stream,
             buffer: Vec::new(),
             items: 0,
         }
     }
 
-    pub(crate) fn into_items(self) -> Vec<Value> {
-        let lines = serde_json::Deserializer::from_slice(&self.buffer).into_iter();
-        lines
-            .filter_map(|line| {
-                if let Ok(Line::Item(item)) = line {
-                    Some(item)
-                } else {
-                    None
-                }
-            })
-            .collect()
-    }
-
-    /// Sends one item of a list. Fails if the client has stopped reading, so that the command can
-    /// abort.
-    pub async fn item(&mut self, item: impl Serialize) -> Result<(), Refusal> {
-        let gone = |_| Refusal::new(Code::Unavailable, "the client stopped reading the response");
-        let item = serde_json::to_value(item)
-            .map_err(|error| Refusal::new(Code::Unavailable, error.to_string()))?;
-        if self.stream.is_none() && self.buffer.len() >= IN_MEMORY_BYTES {
-            return Err(Refusal::new(
-                Code::Limit,
-                "the list is truncated; use meerkatctl to see all of it",
-            ));
-        }
-        self.items += 1;
-        self.line(&Line::Item(item));
-        if self.buffer.len() >= BUFFER_BYTES {
-            self.flush().await.map_err(gone)
-        } else {
-            Ok(())
-        }
-    }
-
-    async fn finish(&mut self, answer: CommandResult) -> io::Result<()> {
+    async fn finish(&mut self, answer: Result<Completion, Refusal>) -> io::Result<()> {
         let items = std::mem::take(&mut self.items);
         self.line(&match answer {
-            Ok(Some(result)) => Line::Done(result),
-            Ok(None) => Line::End(items),
+            Ok(Completion::Single(result)) => Line::Done(result),
+            Ok(Completion::List) => Line::End(items),
             Err(refusal) => Line::Refused(refusal),
         });
         self.flush().await
@@ -175,12 +147,9 @@ impl Output {
     }
 
     async fn flush(&mut self) -> io::Result<()> {
-        let Some(stream) = &mut self.stream else {
-            return Ok(());
-        };
         let gathered = std::mem::take(&mut self.buffer);
         for part in gathered.chunks(BUFFER_BYTES) {
-            match timeout(WRITE_TIMEOUT, stream.write_all(part)).await {
+            match timeout(WRITE_TIMEOUT, self.stream.write_all(part)).await {
                 Ok(written) => written?,
                 Err(_) => return Err(io::ErrorKind::TimedOut.into()),
             }

@@ -1,35 +1,51 @@
 //! The control socket: a Unix socket that only its owner can open. Each running server has one.
 
-pub mod connection;
+mod connection;
 pub mod protocol;
 
+use std::io;
 use std::os::unix::fs::{FileTypeExt, MetadataExt, PermissionsExt};
 use std::os::unix::net::UnixStream;
 use std::path::{Path, PathBuf};
-use std::{fmt, io};
+use std::sync::Arc;
+use std::time::Duration;
 
 use socket2::{Domain, SockAddr, Socket, Type};
 use tokio::net::UnixListener;
+use tokio::sync::Semaphore;
+
+use super::Admin;
 
 /// The listen backlog.
 const BACKLOG: i32 = 64;
+/// Maximum number of concurrent control connections. Further connections get a `busy` error.
+const MAX_CONNECTIONS: usize = 32;
 
 /// The listening socket. Dropping it deletes the socket file.
 pub struct ControlSocket {
-    pub listener: UnixListener,
+    listener: UnixListener,
     file: OwnedFile,
 }
 
 /// An error in creating the control socket. Its message explains how to fix it.
-#[derive(Debug)]
+#[derive(Debug, thiserror::Error)]
 pub enum SocketError {
     /// Another server is listening on the path.
+    #[error(
+        "a server is already listening on {0}: stop it, or use --data to give this server another data directory"
+    )]
     InUse(PathBuf),
     /// The path exists and is not a socket.
+    #[error("{0} is the path of the control socket, but another file exists there: move that file")]
     NotASocket(PathBuf),
     /// The path is too long for a Unix socket address.
+    #[error(
+        "{0} is too long for the control socket (107 bytes at most): choose a data directory with a shorter path"
+    )]
     TooLong(PathBuf),
-    Io(PathBuf, io::Error),
+    /// A system call failed.
+    #[error("failed to create the control socket {0}: {1}")]
+    Io(PathBuf, #[source] io::Error),
 }
 
 impl ControlSocket {
@@ -53,8 +69,35 @@ impl ControlSocket {
         })
     }
 
+    /// Returns the path of the socket file.
     pub fn path(&self) -> &Path {
         &self.file.path
+    }
+
+    /// Serves the control socket until the future is dropped.
+    pub async fn serve(self, admin: Arc<Admin>) {
+        let permits = Arc::new(Semaphore::new(MAX_CONNECTIONS));
+        loop {
+            let stream = match self.listener.accept().await {
+                Ok((stream, _)) => stream,
+                Err(error) => {
+                    tracing::warn!(%error, "failed to accept a connection on the control socket");
+                    tokio::time::sleep(Duration::from_secs(1)).await;
+                    continue;
+                }
+            };
+            let admin = admin.clone();
+            let permit = permits.clone().try_acquire_owned();
+            tokio::spawn(async move {
+                let served = match permit {
+                    Ok(_permit) => connection::serve(admin, stream).await,
+                    Err(_) => connection::refuse(stream).await,
+                };
+                if let Err(error) = served {
+                    tracing::debug!(%error, "control socket connection failed");
+                }
+            });
+        }
     }
 }
 
@@ -104,38 +147,6 @@ impl Drop for OwnedFile {
         }
     }
 }
-
-impl fmt::Display for SocketError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            SocketError::InUse(path) => write!(
-                f,
-                "a server is already listening on {}: stop it, or use --data to give this server another data directory",
-                path.display()
-            ),
-            SocketError::NotASocket(path) => write!(
-                f,
-                "{} is the path of the control socket, but another file exists there: move that file",
-                path.display()
-            ),
-            SocketError::TooLong(path) => write!(
-                f,
-                "{} is too long for the control socket (107 bytes at most): choose a data directory with a shorter \
-                 path",
-                path.display()
-            ),
-            SocketError::Io(path, error) => {
-                write!(
-                    f,
-                    "failed to create the control socket {}: {error}",
-                    path.display()
-                )
-            }
-        }
-    }
-}
-
-impl std::error::Error for SocketError {}
 
 #[cfg(test)]
 mod tests {

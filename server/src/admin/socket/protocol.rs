@@ -18,7 +18,7 @@
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::admin::Command;
+use crate::admin::{AdminCommand, Refusal};
 
 /// The protocol version. Increase it for any change that makes `meerkatctl` and a server of
 /// different releases incompatible.
@@ -27,11 +27,12 @@ pub const VERSION: u32 = 1;
 /// Maximum length of a line, including the line break.
 pub const MAX_LINE_BYTES: usize = 1 << 20;
 
+/// One line from the client.
 #[derive(Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Request {
+pub struct ControlRequest {
     pub version: u32,
-    pub command: Command,
+    pub command: AdminCommand,
 }
 
 /// The version field of a request. It is parsed first, because the rest may have another version's
@@ -53,51 +54,4 @@ pub enum Line {
     Done(Value),
     /// The command failed.
     Refused(Refusal),
-}
-
-/// The error of a failed command.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Refusal {
-    pub code: Code,
-    /// A human-readable message, with one line per reason.
-    pub message: String,
-}
-
-/// Error codes, for scripts.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub enum Code {
-    /// The request is invalid or unknown to this server.
-    BadRequest,
-    /// The request uses another protocol version.
-    BadVersion,
-    /// An argument is not a JID, or is the wrong kind of JID.
-    BadAddress,
-    /// An empty password, or one with control characters.
-    BadPassword,
-    /// The stanza is invalid or cannot be sent.
-    BadStanza,
-    /// The configuration has errors.
-    BadConfiguration,
-    /// The domain is not hosted by this server.
-    NotServed,
-    /// The object already exists.
-    Exists,
-    /// The object does not exist.
-    NotFound,
-    /// A limit was reached.
-    Limit,
-    /// The server is busy; a retry may succeed.
-    Busy,
-    /// The server or its store is currently unavailable.
-    Unavailable,
-}
-
-impl Refusal {
-    pub fn new(code: Code, message: impl Into<String>) -> Refusal {
-        Refusal {
-            code,
-            message: message.into(),
-        }
-    }
 }

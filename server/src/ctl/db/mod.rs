@@ -17,9 +17,9 @@ use serde::Serialize;
 use serde_json::Value;
 use xmpp_core::date::format_utc;
 
-use crate::admin::SOCKET_NAME;
 use crate::data_lock::DataLock;
 use crate::membership;
+use crate::paths::ConfigArgs;
 pub use force_new_cluster::force_new_cluster;
 
 #[derive(clap::Subcommand)]
@@ -90,17 +90,6 @@ pub enum CopySource {
 #[derive(Clone, Copy, clap::ValueEnum)]
 pub enum CopyDestination {
     Postgres,
-}
-
-/// The options that locate the configuration and the data directory.
-#[derive(Default, Clone, clap::Args)]
-pub struct ConfigArgs {
-    /// The configuration file [default: the same as the server's]
-    #[arg(long, value_name = "FILE")]
-    config: Option<PathBuf>,
-    /// The data directory [default: the same as the server's]
-    #[arg(long, value_name = "DIR")]
-    data: Option<PathBuf>,
 }
 
 /// The result of a command: as JSON, as text, and whether the exit code reports a failure.
@@ -285,44 +274,13 @@ fn forget_cluster(data_dir: &Path) -> Result<Outcome, String> {
 }
 
 impl ConfigArgs {
-    /// Returns the value of `--config`.
-    pub fn config_option(&self) -> Option<&Path> {
-        self.config.as_deref()
-    }
-
-    /// Returns the value of `--data`.
-    pub fn data_option(&self) -> Option<&Path> {
-        self.data.as_deref()
-    }
-
-    /// Returns the data directory that a server with this configuration would use.
-    pub fn data_dir(&self, config: &Config) -> PathBuf {
-        meerkat_config::data_dir(self.data.as_deref(), &meerkat_config::environment(), config)
-    }
-
-    /// Returns the control socket of a server started with these options, or `None` if neither
-    /// option is given.
-    pub fn socket(&self) -> Option<PathBuf> {
-        let named = self.config.is_some() || self.data.is_some();
-        let environment = meerkat_config::environment();
-        let config = || {
-            let file = meerkat_config::config_file(
-                self.config.as_deref(),
-                self.data.as_deref(),
-                &environment,
-            );
-            meerkat_config::load(file.as_deref(), &environment).unwrap_or_default()
-        };
-        named.then(|| self.data_dir(&config()).join(SOCKET_NAME))
-    }
-
     fn read(&self) -> Result<(Config, PathBuf), String> {
         let environment = meerkat_config::environment();
         let file =
-            meerkat_config::config_file(self.config.as_deref(), self.data.as_deref(), &environment);
+            meerkat_config::config_file(self.config_option(), self.data_option(), &environment);
         let mut config = meerkat_config::load(file.as_deref(), &environment)
             .map_err(|problems| problems.to_string())?;
-        let data_dir = meerkat_config::data_dir(self.data.as_deref(), &environment, &config);
+        let data_dir = meerkat_config::data_dir(self.data_option(), &environment, &config);
         config.storage.choose_main(
             &data_dir,
             meerkat_backends::maintenance::status::sqlite_has_data,

@@ -1,23 +1,23 @@
 //! Runs the database commands and prints their results. Most of them do not contact a server.
 
 use std::io::{self, IsTerminal, Write};
-use std::path::Path as FilePath;
+use std::path::Path;
 use std::process::ExitCode;
 
-use crate::admin::Command;
 use crate::admin::commands::cluster::Bootstrap;
 use crate::admin::commands::server::ServerCommand;
-use crate::admin::socket::protocol::{Code, Line, Refusal};
+use crate::admin::socket::protocol::Line;
+use crate::admin::{AdminCommand, Code, Refusal};
 use crate::ctl::connection::Connection;
 use crate::ctl::db::{self, DatabaseCommand};
-use crate::ctl::failure::{self, Failure};
-use crate::ctl::json::{self, Path};
+use crate::ctl::failure::{self, Failure, UsageError};
+use crate::ctl::json::{self, ResultPath};
 
 /// Runs `cluster bootstrap` for a stopped server.
 pub fn bootstrap_offline(
     arguments: &Bootstrap,
     as_json: bool,
-    path: &Path,
+    path: &ResultPath,
     out: &mut impl Write,
 ) -> Result<ExitCode, Failure> {
     let refused = |why: String| Failure::Refused(Refusal::new(Code::BadRequest, why));
@@ -33,11 +33,11 @@ pub fn bootstrap_offline(
 
 /// Has a running server finish the upgrade, because it holds its SQLite file exclusively. Returns
 /// false if no server is running, in which case the caller finishes it.
-fn finish_by_server(socket: &FilePath) -> Result<bool, Failure> {
+fn finish_by_server(socket: &Path) -> Result<bool, Failure> {
     let Ok(mut connection) = Connection::open(socket) else {
         return Ok(false);
     };
-    connection.send(&Command::Server(ServerCommand::FinishUpgrade {}))?;
+    connection.send(&AdminCommand::Server(ServerCommand::FinishUpgrade {}))?;
     match connection.next()? {
         Line::Refused(Refusal {
             code: Code::BadRequest,
@@ -54,11 +54,11 @@ fn finish_by_server(socket: &FilePath) -> Result<bool, Failure> {
 /// Has a running server flush its acknowledgements, which reach the database with a short delay, so
 /// that the backup includes them. An earlier release lacks this command, so its backup may list the
 /// most recently delivered messages as pending.
-fn flush_server(socket: &FilePath) -> Result<(), Failure> {
+fn flush_server(socket: &Path) -> Result<(), Failure> {
     let Ok(mut connection) = Connection::open(socket) else {
         return Ok(());
     };
-    connection.send(&Command::Server(ServerCommand::Flush {}))?;
+    connection.send(&AdminCommand::Server(ServerCommand::Flush {}))?;
     match connection.next()? {
         Line::Refused(refusal) if refusal.code != Code::BadRequest => {
             Err(Failure::Refused(refusal))
@@ -68,21 +68,20 @@ fn flush_server(socket: &FilePath) -> Result<(), Failure> {
 }
 
 /// A terminal would corrupt an archive, and so would JSON on the same stream.
-fn check_streams(command: &DatabaseCommand, as_json: bool) -> Result<(), Failure> {
-    let why = if command.writes_archive() && as_json {
-        "--json cannot be combined with `db backup -`, which writes the archive to standard output"
+fn check_streams(command: &DatabaseCommand, as_json: bool) -> Result<(), UsageError> {
+    if command.writes_archive() && as_json {
+        Err(UsageError::ArchiveWithJson)
     } else if command.writes_archive() && io::stdout().is_terminal() {
-        "refusing to write an archive to a terminal: redirect standard output, and omit -t from docker or kubectl"
+        Err(UsageError::ArchiveToTerminal)
     } else if command.reads_archive() && io::stdin().is_terminal() {
-        "refusing to read an archive from a terminal: redirect standard input, and use -i without -t for docker or kubectl"
+        Err(UsageError::ArchiveFromTerminal)
     } else {
-        return Ok(());
-    };
-    Err(Failure::Usage(why.to_owned()))
+        Ok(())
+    }
 }
 
 /// Fails if the server is running, because it would keep using its in-memory cluster state.
-fn require_stopped(socket: &FilePath) -> Result<(), Failure> {
+fn require_stopped(socket: &Path) -> Result<(), Failure> {
     match Connection::open(socket) {
         Ok(_) => {
             let why = format!(
@@ -100,9 +99,9 @@ fn require_stopped(socket: &FilePath) -> Result<(), Failure> {
 
 pub fn run(
     mut command: DatabaseCommand,
-    socket: &FilePath,
+    socket: &Path,
     as_json: bool,
-    path: &Path,
+    path: &ResultPath,
     out: &mut impl Write,
 ) -> Result<ExitCode, Failure> {
     let refused = |why: String| Failure::Refused(Refusal::new(Code::Unavailable, why));

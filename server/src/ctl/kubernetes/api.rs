@@ -1,12 +1,13 @@
 //! Queries the Kubernetes API server for whether this pod's StatefulSet will re-create it.
 
-use std::path::Path;
+use std::io;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use bytes::Bytes;
 use hyper::Request;
 use hyper::header::{ACCEPT, AUTHORIZATION};
-use meerkat_net::http_client::HttpClient;
+use meerkat_net::http_client::{HttpClient, HttpError};
 use serde::Deserialize;
 
 /// Timeout for the API request.
@@ -14,22 +15,45 @@ const API_TIMEOUT: Duration = Duration::from_secs(4);
 /// The directory in which Kubernetes mounts a pod's service account credentials.
 const SERVICE_ACCOUNT_DIR: &str = "/var/run/secrets/kubernetes.io/serviceaccount";
 
+/// The reason why the StatefulSet could not be read.
+#[derive(Debug, thiserror::Error)]
+pub enum KubernetesError {
+    #[error("{0} is not a pod of a StatefulSet")]
+    NotAPod(String),
+    #[error("{0} is not set")]
+    MissingVariable(&'static str),
+    #[error("KUBERNETES_SERVICE_PORT: {0:?} is not a valid port")]
+    InvalidPort(String),
+    #[error("{path}: {source}")]
+    File { path: PathBuf, source: io::Error },
+    #[error(transparent)]
+    Runtime(io::Error),
+    #[error(transparent)]
+    Client(HttpError),
+    #[error("{url}: {source}")]
+    Request { url: String, source: HttpError },
+    #[error("{url}: {source}")]
+    Response {
+        url: String,
+        source: serde_json::Error,
+    },
+}
+
 /// Returns whether the StatefulSet will re-create this pod after it terminates. Zero replicas
 /// counts as a temporary stop, after which all pods return: if they all left at once, an arbitrary
 /// one would remain as the only member.
-pub fn will_be_recreated() -> Result<bool, String> {
-    let host =
-        std::fs::read_to_string("/proc/sys/kernel/hostname").map_err(|error| error.to_string())?;
+pub fn will_be_recreated() -> Result<bool, KubernetesError> {
+    let host = read("/proc/sys/kernel/hostname".into())?;
     let host = host.trim();
     let (name, ordinal) = host
         .rsplit_once('-')
         .and_then(|(name, ordinal)| Some((name, ordinal.parse().ok()?)))
-        .ok_or_else(|| format!("{host} is not a pod of a StatefulSet"))?;
+        .ok_or_else(|| KubernetesError::NotAPod(host.to_owned()))?;
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_all()
         .build();
     let found = runtime
-        .map_err(|error| error.to_string())?
+        .map_err(KubernetesError::Runtime)?
         .block_on(stateful_set(name));
     Ok(found?.spec.wants(ordinal))
 }
@@ -59,23 +83,19 @@ impl Spec {
     }
 }
 
-async fn stateful_set(name: &str) -> Result<StatefulSet, String> {
-    let variable = |name: &str| std::env::var(name).map_err(|_| format!("{name} is not set"));
-    let file = |name: &str| {
-        let path = format!("{SERVICE_ACCOUNT_DIR}/{name}");
-        std::fs::read_to_string(&path).map_err(|error| format!("{path}: {error}"))
-    };
+async fn stateful_set(name: &str) -> Result<StatefulSet, KubernetesError> {
+    let variable = |name| std::env::var(name).map_err(|_| KubernetesError::MissingVariable(name));
+    let file = |name: &str| read(Path::new(SERVICE_ACCOUNT_DIR).join(name));
     let server = variable("KUBERNETES_SERVICE_HOST")?;
     let port = variable("KUBERNETES_SERVICE_PORT")?;
     let namespace = file("namespace")?;
     let token = file("token")?;
     let port: u16 = port
         .parse()
-        .map_err(|_| format!("KUBERNETES_SERVICE_PORT: {port:?} is not a valid port"))?;
+        .map_err(|_| KubernetesError::InvalidPort(port.clone()))?;
     let address = meerkat_config::address(&server, port);
     let namespace = namespace.trim();
     let url = format!("https://{address}/apis/apps/v1/namespaces/{namespace}/statefulsets/{name}");
-    let failed = |error: &dyn std::fmt::Display| format!("{url}: {error}");
 
     let client = HttpClient::new(
         Some(&Path::new(SERVICE_ACCOUNT_DIR).join("ca.crt")),
@@ -84,11 +104,16 @@ async fn stateful_set(name: &str) -> Result<StatefulSet, String> {
     let request = Request::get(&url)
         .header(AUTHORIZATION, format!("Bearer {}", token.trim()))
         .header(ACCEPT, "application/json");
-    let body = client
-        .map_err(|error| error.to_string())?
-        .send(request, Bytes::new())
-        .await;
-    serde_json::from_slice(&body.map_err(|error| failed(&error))?).map_err(|error| failed(&error))
+    let client = client.map_err(KubernetesError::Client)?;
+    match client.send(request, Bytes::new()).await {
+        Ok(body) => serde_json::from_slice(&body)
+            .map_err(|source| KubernetesError::Response { url, source }),
+        Err(source) => Err(KubernetesError::Request { url, source }),
+    }
+}
+
+fn read(path: PathBuf) -> Result<String, KubernetesError> {
+    std::fs::read_to_string(&path).map_err(|source| KubernetesError::File { path, source })
 }
 
 #[cfg(test)]

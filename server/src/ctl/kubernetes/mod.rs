@@ -10,7 +10,7 @@ use std::thread::sleep;
 use std::time::{Duration, Instant};
 
 use super::failure::Failure;
-use crate::admin::Command;
+use crate::admin::AdminCommand;
 use crate::admin::commands::cluster::{ClusterCommand, DrainNode};
 use api::will_be_recreated;
 
@@ -33,7 +33,7 @@ pub fn before_stop(socket: &Path, json: bool, out: &mut impl Write) -> Result<Ex
         kubernetes: false,
     };
     match super::run_command(
-        Command::Cluster(ClusterCommand::Drain(drain)),
+        AdminCommand::Cluster(ClusterCommand::Drain(drain)),
         socket,
         json,
         out,

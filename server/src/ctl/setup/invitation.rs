@@ -4,23 +4,23 @@ use std::io::{self, IsTerminal};
 
 use qrcode::render::unicode::Dense1x2;
 use qrcode::{EcLevel, QrCode};
-use serde_json::Value;
+use serde::de::IgnoredAny;
 
 use super::Console;
-use super::server::Server;
-use crate::admin::Command;
-use crate::admin::commands::account::{AccountCommand, User};
-use crate::admin::commands::invite::InviteCommand;
+use super::server::LocalServer;
+use crate::admin::AdminCommand;
+use crate::admin::commands::account::{AccountCheck, AccountCommand, User};
+use crate::admin::commands::invite::{InviteCommand, InviteEntry, NewInvite};
 use crate::ctl::failure::Failure;
 use crate::setup::Plan;
 
 /// Returns the invitation as `invite create` does; `None` if none is needed.
 pub(super) fn invite(
-    server: &Server,
+    server: &LocalServer,
     plan: &Plan,
     shows_it: bool,
     console: &mut Console,
-) -> Result<Option<Value>, Failure> {
+) -> Result<Option<NewInvite>, Failure> {
     let Some(admin) = &plan.admin else {
         console.print_line(&format!(
             "general.admins has no account in {}, so no invitation was created",
@@ -28,44 +28,33 @@ pub(super) fn invite(
         ))?;
         return Ok(None);
     };
-    if server.ask(&Command::Account(AccountCommand::CheckUser(User {
-        user: admin.to_string(),
-    })))?["exist"]
-        == true
-    {
+    let user = admin.to_string();
+    let check = AdminCommand::Account(AccountCommand::CheckUser(User { user }));
+    if server.request::<AccountCheck>(&check)?.exist {
         console.print_line(&format!("The administrator {admin} already has an account"))?;
         return Ok(None);
     }
     let domain = plan.domain.to_string();
     let username = admin.local().unwrap_or_default().to_owned();
     // The server stores only a hash of each token, so an earlier invitation cannot be shown again.
-    for earlier in server.list(&Command::Invite(InviteCommand::List {}))? {
-        if let Some(id) = earlier["id"]
-            .as_str()
-            .filter(|_| earlier["domain"] == domain && earlier["username"] == username)
-        {
-            server.ask(&Command::Invite(InviteCommand::Revoke {
-                id: id.to_owned(),
-            }))?;
+    for earlier in server.list::<InviteEntry>(&AdminCommand::Invite(InviteCommand::List {}))? {
+        if earlier.domain == domain && earlier.username.as_ref() == Some(&username) {
+            let revoke = AdminCommand::Invite(InviteCommand::Revoke { id: earlier.id });
+            server.request::<IgnoredAny>(&revoke)?;
         }
     }
-    let invitation = server.ask(&Command::Invite(InviteCommand::Create {
+    let invitation: NewInvite = server.request(&AdminCommand::Invite(InviteCommand::Create {
         domain,
         username: Some(username),
         uses: 1,
     }))?;
     if shows_it {
-        let text = |key: &str| invitation[key].as_str().unwrap_or_default();
-        let link = if text("page").is_empty() {
-            text("uri")
-        } else {
-            text("page")
-        };
+        let link = invitation.page.as_ref().unwrap_or(&invitation.uri);
         console.print_line(&format!(
             "\nOpen this link or scan the code to create the administrator {admin}.\n\
              It can be used once, until {}. Keep it secret.\n\n  {}\n",
-            text("expires"),
-            text("message").replace('\n', "\n  ")
+            invitation.expires,
+            invitation.message.replace('\n', "\n  ")
         ))?;
         console.write(&qr_code(link, io::stdout().is_terminal()))?;
     }

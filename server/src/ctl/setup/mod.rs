@@ -7,7 +7,7 @@ mod invitation;
 mod server;
 
 use std::io::{self, IsTerminal, Write};
-use std::path::Path as FilePath;
+use std::path::Path;
 use std::process::ExitCode;
 use std::thread::sleep;
 use std::time::{Duration, Instant};
@@ -15,27 +15,27 @@ use std::time::{Duration, Instant};
 use meerkat_services::acme::{OrderStatus, Phase};
 use serde_json::json;
 
-use super::failure::Failure;
-use super::json::{self, Path};
+use super::failure::{Failure, UsageError};
+use super::json::{self, ResultPath};
 use super::terminal::escape;
-use crate::admin::socket::protocol::{Code, Refusal};
+use crate::admin::{Code, Refusal};
 use crate::setup::{self, Addresses, Network, Options, Plan, Record, SetupError};
-use server::Server;
+use server::LocalServer;
 
 const DNS_POLL: Duration = Duration::from_secs(3);
 const CERTIFICATE_POLL: Duration = Duration::from_secs(1);
 
 pub fn run(
     options: &Options,
-    socket: &FilePath,
+    socket: &Path,
     as_json: bool,
-    path: &Path,
+    path: &ResultPath,
     out: &mut impl Write,
 ) -> Result<ExitCode, Failure> {
     // With --json, standard output has only the result.
     let mut errors = io::stderr();
     let mut console = Console(if as_json { &mut errors } else { &mut *out });
-    let server = Server::find(socket)?;
+    let server = LocalServer::find(socket)?;
     let plan = Plan::new(options, server.config_file(options))?;
     let network = Network::new(&plan)?;
     if plan.writes_file() {
@@ -226,7 +226,7 @@ fn await_dns(
 
 /// Returns `None` if the domain's certificate comes from a file.
 fn await_certificate(
-    server: &Server,
+    server: &LocalServer,
     plan: &Plan,
     deadline: Instant,
     console: &mut Console,
@@ -273,7 +273,7 @@ impl From<SetupError> for Failure {
     fn from(error: SetupError) -> Failure {
         let code = match &error {
             SetupError::NotPublic(_) | SetupError::BadAdmin(_) | SetupError::NeedsTerms(_) => {
-                return Failure::Usage(error.to_string());
+                return UsageError::Setup(error).into();
             }
             SetupError::Configuration(_) | SetupError::Overridden(_) => Code::BadConfiguration,
             SetupError::OwnFile { .. } | SetupError::Differs { .. } => Code::Exists,

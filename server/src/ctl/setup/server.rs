@@ -11,16 +11,15 @@ use std::thread::sleep;
 use std::time::{Duration, Instant};
 
 use meerkat_services::acme::OrderStatus;
-use serde::Deserialize;
-use serde_json::Value;
+use serde::de::DeserializeOwned;
 
 use super::Console;
-use crate::admin::Command;
+use crate::admin::AdminCommand;
 use crate::admin::commands::account::{AccountCommand, DomainArgs};
 use crate::admin::commands::certificate::{CertificateCommand, CertificateReport, Renew};
-use crate::admin::commands::server::{ServerCommand, Status};
+use crate::admin::commands::server::{ReloadResult, ServerCommand, Status};
 use crate::admin::socket::protocol::Line;
-use crate::ctl::connection::Connection;
+use crate::ctl::connection::{Connection, decode};
 use crate::ctl::failure::Failure;
 use crate::ctl::lifecycle;
 use crate::setup::{Options, Plan, SetupError};
@@ -33,19 +32,20 @@ const CONTAINER_START: Duration = Duration::from_secs(20);
 const PACKAGE_FILE: &str = "/etc/meerkat/meerkat.toml";
 const UNIT: &str = "meerkat.service";
 
-pub struct Server<'a> {
+/// The server that is being set up, which may not be running yet.
+pub struct LocalServer<'a> {
     socket: &'a Path,
     /// The server's status before setup; `None` if it was not running.
     running: Option<Status>,
 }
 
-impl<'a> Server<'a> {
-    pub fn find(socket: &'a Path) -> Result<Server<'a>, Failure> {
+impl<'a> LocalServer<'a> {
+    pub fn find(socket: &'a Path) -> Result<LocalServer<'a>, Failure> {
         let deadline = Instant::now() + CONTAINER_START;
         loop {
             match lifecycle::status(socket, ANSWER_TIMEOUT) {
                 Ok((status, _)) => {
-                    return Ok(Server {
+                    return Ok(LocalServer {
                         socket,
                         running: Some(status),
                     });
@@ -66,7 +66,7 @@ impl<'a> Server<'a> {
                     sleep(START_POLL)
                 }
                 Err(Failure::NoServer { .. }) => {
-                    return Ok(Server {
+                    return Ok(LocalServer {
                         socket,
                         running: None,
                     });
@@ -126,7 +126,7 @@ impl<'a> Server<'a> {
                 self.report_unserved_accounts(status, plan, console)?;
                 let mut connection = Connection::open(self.socket)?;
                 connection.set_timeout(START_TIMEOUT);
-                lifecycle::request(&mut connection, &Command::Server(ServerCommand::Restart {}))?;
+                connection.request(&AdminCommand::Server(ServerCommand::Restart {}))?;
                 connection.until_closed();
                 "see its log".to_owned()
             }
@@ -165,39 +165,39 @@ impl<'a> Server<'a> {
     }
 
     pub fn certificate(&self, domain: &str) -> Result<Option<OrderStatus>, Failure> {
-        let all = self.list(&Command::Certificate(CertificateCommand::List {}))?;
-        Ok(all
-            .iter()
-            .find_map(|report| match CertificateReport::deserialize(report) {
-                Ok(CertificateReport::Acme(status)) if status.domain == domain => Some(status),
-                _ => None,
-            }))
+        let all = self.list(&AdminCommand::Certificate(CertificateCommand::List {}))?;
+        Ok(all.into_iter().find_map(|report| match report {
+            CertificateReport::Acme(status) if status.domain == domain => Some(status),
+            _ => None,
+        }))
     }
 
     /// Orders the domain's certificate. The result is reported in the certificate's status.
     pub fn order(&self, domain: &str, timeout: Duration) {
-        let renew = Command::Certificate(CertificateCommand::Renew(Renew {
+        let renew = AdminCommand::Certificate(CertificateCommand::Renew(Renew {
             domain: domain.to_owned(),
             if_needed: true,
             new_key: false,
         }));
         if let Ok(mut connection) = Connection::open(self.socket) {
             connection.set_timeout(timeout);
-            let _ = lifecycle::request(&mut connection, &renew);
+            let _ = connection.request(&renew);
         }
     }
 
-    pub fn ask(&self, command: &Command) -> Result<Value, Failure> {
-        lifecycle::request(&mut self.connect()?, command)
+    /// Runs a command that has a single result.
+    pub fn request<R: DeserializeOwned>(&self, command: &AdminCommand) -> Result<R, Failure> {
+        decode(&self.connect()?.request(command)?, "response")
     }
 
-    pub fn list(&self, command: &Command) -> Result<Vec<Value>, Failure> {
+    /// Runs a command that returns a list. Skips items in an unknown format.
+    pub fn list<R: DeserializeOwned>(&self, command: &AdminCommand) -> Result<Vec<R>, Failure> {
         let mut connection = self.connect()?;
         let mut items = Vec::new();
         connection.send(command)?;
         loop {
             match connection.next()? {
-                Line::Item(item) => items.push(item),
+                Line::Item(item) => items.extend(R::deserialize(item).ok()),
                 Line::End(_) | Line::Done(_) => return Ok(items),
                 Line::Refused(refusal) => return Err(Failure::Refused(refusal)),
             }
@@ -211,8 +211,9 @@ impl<'a> Server<'a> {
     }
 
     fn reload_suffices(&self) -> Result<bool, Failure> {
-        let reloaded = self.ask(&Command::Server(ServerCommand::Reload {}))?;
-        Ok(reloaded["needRestart"].as_array().is_none_or(Vec::is_empty))
+        let reloaded: ReloadResult =
+            self.request(&AdminCommand::Server(ServerCommand::Reload {}))?;
+        Ok(reloaded.need_restart.is_empty())
     }
 
     fn report_unserved_accounts(
@@ -223,9 +224,11 @@ impl<'a> Server<'a> {
     ) -> Result<(), Failure> {
         let is_dropped = |host: &&String| *host == "localhost" && plan.config.host(host).is_none();
         for domain in status.hosts.iter().filter(is_dropped) {
-            let count = self.ask(&Command::Account(AccountCommand::CountUsers(DomainArgs {
-                domain: domain.clone(),
-            })))?;
+            let count: u64 = self.request(&AdminCommand::Account(AccountCommand::CountUsers(
+                DomainArgs {
+                    domain: domain.clone(),
+                },
+            )))?;
             if count != 0 {
                 console.print_line(&format!(
                     "The accounts of {domain} ({count}) are kept; add it to general.hosts to use them"

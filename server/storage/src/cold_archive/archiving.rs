@@ -12,7 +12,7 @@
 
 use meerkat_base::time::Millis;
 use rand::random;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 use super::TieredStore;
 use super::format::{self, Entry};
@@ -25,7 +25,7 @@ const PAGE: usize = 500;
 pub const ORPHAN_GRACE_PERIOD: Millis = 60 * 60 * 1000;
 
 /// The totals of a move, or of a dry run.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct MoveReport {
     /// The number of files.

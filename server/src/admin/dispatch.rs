@@ -1,0 +1,141 @@
+//! The interface between commands and their front ends, such as the control socket.
+//!
+//! Each category has one `dispatch` function, which passes the handler of a command to a
+//! [`Dispatcher`]. The handler's signature determines the command's result type. The server's
+//! dispatcher calls the handler. The dispatcher of `meerkatctl` uses only the type, to print the
+//! server's response, so the two cannot disagree.
+
+use std::fmt::Display;
+use std::marker::PhantomData;
+
+use futures_util::{FutureExt, TryFutureExt};
+use meerkat_base::future::Fut;
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+use serde_json::Value;
+
+use super::{Admin, AdminCommand, Code, Refusal};
+
+/// The result of a command, or one item of its list. `Serialize` defines its JSON, and `Display`
+/// its text, without a final line break.
+pub trait ResultType: Serialize + DeserializeOwned + Display + 'static {}
+
+impl<T: Serialize + DeserializeOwned + Display + 'static> ResultType for T {}
+
+/// A result that can be negative although the command ran, such as that of a password check.
+pub trait CheckResult: ResultType {
+    /// Whether the text of a negative result has more information than [`Self::failure`].
+    const HAS_DETAILS: bool = false;
+
+    /// Returns the reason if the result is negative.
+    fn failure(&self) -> Option<String>;
+}
+
+/// Receives the handler of one command.
+pub trait Dispatcher<'a>: Sized {
+    /// The value that `dispatch` returns.
+    type Return;
+
+    /// Receives a handler that returns one result.
+    fn single<R, F>(self, handler: impl FnOnce(&'a Admin) -> F) -> Self::Return
+    where
+        R: ResultType,
+        F: Future<Output = Result<R, Refusal>> + Send + 'a;
+
+    /// Receives a handler that returns one result, which can be negative.
+    fn check<R, F>(self, handler: impl FnOnce(&'a Admin) -> F) -> Self::Return
+    where
+        R: CheckResult,
+        F: Future<Output = Result<R, Refusal>> + Send + 'a,
+    {
+        self.single(handler)
+    }
+
+    /// Receives a handler that sends a list item by item, so that the list can have any length.
+    fn list<R, F>(self, handler: impl FnOnce(&'a Admin, ItemSender<'a, R>) -> F) -> Self::Return
+    where
+        R: ResultType,
+        F: Future<Output = Result<(), Refusal>> + Send + 'a;
+}
+
+/// The front end's destination for the items of a list.
+pub trait Output: Send {
+    /// Takes one item. An error aborts the command.
+    fn item(&mut self, item: Value) -> Fut<'_, Result<(), Refusal>>;
+}
+
+/// A handler's typed view of the [`Output`].
+pub struct ItemSender<'a, R> {
+    output: &'a mut dyn Output,
+    item_type: PhantomData<fn(R)>,
+}
+
+impl<R: ResultType> ItemSender<'_, R> {
+    /// Sends one item. Fails if the front end takes no more items.
+    pub fn send(&mut self, item: R) -> Fut<'_, Result<(), Refusal>> {
+        match to_json(item) {
+            Ok(item) => self.output.item(item),
+            Err(refusal) => Box::pin(std::future::ready(Err(refusal))),
+        }
+    }
+}
+
+/// The outcome of a command that succeeded.
+pub enum Completion {
+    /// The command's only result.
+    Single(Value),
+    /// All items of the list were sent to the [`Output`].
+    List,
+}
+
+impl Admin {
+    /// Runs a command. This is the entry point for all front ends.
+    pub async fn run(
+        &self,
+        command: AdminCommand,
+        output: &mut dyn Output,
+    ) -> Result<Completion, Refusal> {
+        command
+            .dispatch(Runner {
+                admin: self,
+                output,
+            })
+            .await
+    }
+}
+
+/// The dispatcher that calls the handler.
+struct Runner<'a> {
+    admin: &'a Admin,
+    output: &'a mut dyn Output,
+}
+
+impl<'a> Dispatcher<'a> for Runner<'a> {
+    type Return = Fut<'a, Result<Completion, Refusal>>;
+
+    fn single<R, F>(self, handler: impl FnOnce(&'a Admin) -> F) -> Self::Return
+    where
+        R: ResultType,
+        F: Future<Output = Result<R, Refusal>> + Send + 'a,
+    {
+        let running = handler(self.admin);
+        Box::pin(running.map(|result| to_json(result?).map(Completion::Single)))
+    }
+
+    fn list<R, F>(self, handler: impl FnOnce(&'a Admin, ItemSender<'a, R>) -> F) -> Self::Return
+    where
+        R: ResultType,
+        F: Future<Output = Result<(), Refusal>> + Send + 'a,
+    {
+        let items = ItemSender {
+            output: self.output,
+            item_type: PhantomData,
+        };
+        Box::pin(handler(self.admin, items).map_ok(|()| Completion::List))
+    }
+}
+
+/// Converts a result to a `Value`, whose keys are sorted whatever the order of the fields.
+fn to_json(result: impl Serialize) -> Result<Value, Refusal> {
+    serde_json::to_value(result).map_err(|error| Refusal::new(Code::Unavailable, error.to_string()))
+}

@@ -1,0 +1,120 @@
+//! The error of a command, and its conversions from the server's errors.
+
+use meerkat_router::is_in_doubt;
+use meerkat_services::accounts::AccountError;
+use meerkat_storage::StoreError;
+use serde::{Deserialize, Serialize};
+use xmpp_core::{Condition, ErrorType, StanzaError};
+
+/// The error of a failed command.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
+#[error("{message}")]
+pub struct Refusal {
+    pub code: Code,
+    /// A human-readable message, with one line per reason.
+    pub message: String,
+}
+
+/// Error codes, for scripts.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Code {
+    /// The request is invalid or unknown to this server.
+    BadRequest,
+    /// The request uses another protocol version.
+    BadVersion,
+    /// An argument is not a JID, or is the wrong kind of JID.
+    BadAddress,
+    /// An empty password, or one with control characters.
+    BadPassword,
+    /// The stanza is invalid or cannot be sent.
+    BadStanza,
+    /// The configuration has errors.
+    BadConfiguration,
+    /// The domain is not hosted by this server.
+    NotServed,
+    /// The object already exists.
+    Exists,
+    /// The object does not exist.
+    NotFound,
+    /// A limit was reached.
+    Limit,
+    /// The server is busy; a retry may succeed.
+    Busy,
+    /// The server or its store is currently unavailable.
+    Unavailable,
+}
+
+impl Refusal {
+    /// Creates an error with a message for the operator.
+    pub fn new(code: Code, message: impl Into<String>) -> Refusal {
+        Refusal {
+            code,
+            message: message.into(),
+        }
+    }
+
+    /// Converts the stanza error that a MUC room or PubSub node returned for a command.
+    pub(super) fn from_service(error: StanzaError) -> Refusal {
+        let code = match error.condition {
+            _ if error.type_ == ErrorType::Wait => Code::Unavailable,
+            Condition::ItemNotFound => Code::NotFound,
+            Condition::Conflict => Code::Exists,
+            Condition::JidMalformed => Code::BadAddress,
+            _ => Code::BadRequest,
+        };
+        Refusal::new(
+            code,
+            error
+                .text
+                .unwrap_or_else(|| error.condition.as_str().to_owned()),
+        )
+    }
+}
+
+impl From<AccountError> for Refusal {
+    fn from(error: AccountError) -> Refusal {
+        let code = match &error {
+            AccountError::InvalidJid(_) => Code::BadAddress,
+            AccountError::NotServed(_) => Code::NotServed,
+            AccountError::BadPassword => Code::BadPassword,
+            AccountError::Exists(_) => Code::Exists,
+            AccountError::Missing(_) => Code::NotFound,
+            AccountError::ExternallyManaged(_) => Code::Unavailable,
+            AccountError::Busy => Code::Busy,
+            AccountError::Store(error) => return error.clone().into(),
+        };
+        Refusal::new(code, error.to_string())
+    }
+}
+
+impl From<StoreError> for Refusal {
+    fn from(error: StoreError) -> Refusal {
+        match error {
+            // These messages are about an account or a contact, and need not mention the store.
+            StoreError::Conflict(why) => Refusal::new(Code::NotFound, why),
+            StoreError::Full(why) => Refusal::new(Code::Limit, why),
+            StoreError::Unavailable(_) | StoreError::Corrupt(_) | StoreError::InDoubt(_) => {
+                Refusal::new(Code::Unavailable, error.to_string())
+            }
+        }
+    }
+}
+
+impl From<StanzaError> for Refusal {
+    fn from(error: StanzaError) -> Refusal {
+        let (code, outcome) = match error.type_ {
+            _ if is_in_doubt(&error) => (Code::Unavailable, "may have been sent"),
+            ErrorType::Wait => (Code::Unavailable, "was not sent, and can be retried"),
+            _ => (Code::BadStanza, "was rejected"),
+        };
+        let text = error
+            .text
+            .map(|text| format!(", {text}"))
+            .unwrap_or_default();
+        Refusal::new(
+            code,
+            format!("the stanza {outcome}: {}{text}", error.condition.as_str()),
+        )
+    }
+}
