@@ -177,11 +177,7 @@ impl Membership {
     pub async fn remove(&self, node: &str, force: bool) -> Done {
         let inner = self.inner()?;
         let status = inner.member.status();
-        let found = status
-            .nodes
-            .iter()
-            .find(|other| matches_name_or_id(other, node));
-        let found = found.ok_or_else(|| ActionError::UnknownNode(node.to_owned()))?;
+        let found = find_node(&status, node)?;
         let id = found.node;
         let name = found.peer.name.clone();
         if id == inner.id {
@@ -216,13 +212,9 @@ impl Membership {
         let status = inner.member.status();
         let leader = status.leader.ok_or(ActionError::NoQuorum)?;
         let found = match to {
-            Some(to) => status
-                .nodes
-                .iter()
-                .find(|node| matches_name_or_id(node, to)),
-            None => next_leader(&status, there),
+            Some(to) => find_node(&status, to)?,
+            None => next_leader(&status, there).ok_or(ActionError::NoCandidate)?,
         };
-        let found = found.ok_or(ActionError::NoCandidate)?;
         let member = inner.member.clone();
         let id = found.node;
         let name = &found.peer.name;
@@ -313,4 +305,12 @@ fn next_leader<'a>(status: &'a ClusterStatus, there: &[NodeId]) -> Option<&'a No
     others
         .filter(|node| there.contains(&node.node))
         .min_by_key(|node| node.role == Role::Learner)
+}
+
+fn find_node<'a>(status: &'a ClusterStatus, node: &str) -> Result<&'a NodeStatus, ActionError> {
+    let found = status
+        .nodes
+        .iter()
+        .find(|other| matches_name_or_id(other, node));
+    found.ok_or_else(|| ActionError::UnknownNode(node.to_owned()))
 }

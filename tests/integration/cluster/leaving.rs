@@ -103,6 +103,11 @@ fn leader_transfers_leadership_and_leaves() {
     let at = leader(&servers);
     // The third node becomes a voter shortly after it joins.
     until(&servers[at], |server| voters(server) == 3);
+    let unknown = servers[at].ctl(&["cluster", "transfer-leader", "meerkat@unknown"]);
+    assert_eq!(
+        unknown.refused(),
+        "there is no node meerkat@unknown in the cluster"
+    );
     let said = servers[at].ctl(&["cluster", "transfer-leader"]).done();
     assert!(said.ends_with(" is the leader\n"), "{said}");
     assert!(!said.starts_with(&Crowd::name(at as u8)), "{said}");

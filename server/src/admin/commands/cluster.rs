@@ -7,7 +7,9 @@ use meerkat_config::NodeName;
 use meerkat_router::peers::Drain;
 use serde::{Deserialize, Serialize};
 
-use crate::membership::{ActionError, ActionErrorKind, ClusterReport, MemberReport, NodeReport, SessionReport};
+use crate::membership::{
+    ActionError, ActionErrorKind, ClusterReport, MemberReport, NodeReport, SessionReport,
+};
 use crate::node::Drained;
 use crate::paths::ConfigArgs;
 
