@@ -118,6 +118,25 @@ fn message_to_an_offline_user_is_queued() {
 }
 
 #[test]
+fn message_to_a_refused_domain_names_the_policy() {
+    let server = Server::start_with(&[("MEERKAT__S2S__POLICY", "refuse")]);
+    let send = [
+        "stanza",
+        "sendMessage",
+        "--from",
+        "localhost",
+        "--to",
+        "romeo@montague.invalid",
+        "--body",
+        "b",
+    ];
+    assert_eq!(
+        server.ctl(&send).refused(),
+        "federation with montague.invalid is refused by s2s.policy or an [[s2s.remote]] entry"
+    );
+}
+
+#[test]
 fn the_operator_gets_the_error_that_a_client_would() {
     let server = Server::start();
     server.account("juliet");

@@ -6,7 +6,7 @@ use std::fmt;
 use meerkat_services::accounts::AccountError;
 use meerkat_telemetry::limit::Bound;
 use serde::{Deserialize, Serialize};
-use xmpp_core::{Element, Jid, Kind, Stanza, Type, ns};
+use xmpp_core::{Condition, Element, Jid, Kind, Stanza, Type, ns};
 
 use super::args;
 use crate::admin::{Admin, Code, Dispatcher, Refusal};
@@ -188,18 +188,28 @@ async fn check_sender(admin: &Admin, from: Option<&Jid>) -> Result<(), Refusal> 
 /// operator.
 async fn check_recipient(admin: &Admin, stanza: &Stanza) -> Result<(), Refusal> {
     let router = &admin.node.router;
-    let from = stanza.from.as_ref().map_or("", Jid::domain);
-    match &stanza.to {
-        Some(to)
-            if !router.is_served(to.domain()) && router.find_route(from, to.domain()).is_ok() =>
-        {
-            Ok(())
-        }
-        Some(to) => check_account(admin, to).await,
-        None => Err(Refusal::new(
+    let Some(to) = &stanza.to else {
+        return Err(Refusal::new(
             Code::BadStanza,
             "the stanza has no `to` attribute",
-        )),
+        ));
+    };
+    if router.is_served(to.domain()) {
+        return check_account(admin, to).await;
+    }
+    let from = stanza.from.as_ref().map_or("", Jid::domain);
+    match router.find_route(from, to.domain()) {
+        Ok(_) => Ok(()),
+        Err(error)
+            if error.condition == Condition::PolicyViolation && !router.is_ours(to.domain()) =>
+        {
+            let why = format!(
+                "federation with {} is refused by s2s.policy or an [[s2s.remote]] entry",
+                to.domain()
+            );
+            Err(Refusal::new(Code::NotServed, why))
+        }
+        Err(_) => Err(AccountError::NotServed(to.domain().to_owned()).into()),
     }
 }
 
