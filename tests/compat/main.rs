@@ -6,6 +6,7 @@ mod app_data;
 mod kept;
 mod log_filters;
 mod names;
+mod other_servers;
 mod replies;
 mod then;
 mod unfinished_upgrade;

@@ -145,7 +145,7 @@ fn the_cluster_has_the_newest_version(servers: &[Server]) {
     );
     let said = servers[0].ctl(&["cluster", "status"]).done();
     assert!(
-        said.contains(&format!("{READS}, which all members read\n")),
+        said.contains(&format!("{READS}, supported by all members\n")),
         "{said}"
     );
 }

@@ -31,8 +31,7 @@ fn archives_are_counted_verified_and_purged() {
     let server = Server::start_with(&[("MEERKAT__GENERAL__HOSTS", "localhost,capulet.example")]);
     talk(&server);
     let count = ["mam", "count"];
-    let all =
-        "juliet@localhost  4\nromeo@localhost  4\nlocalhost  8 in all\ncapulet.example  0 in all\n";
+    let all = "juliet@localhost  4\nromeo@localhost  4\nlocalhost  8 in total\ncapulet.example  0 in total\n";
     assert_eq!(server.ctl(&count).done(), all);
     let of = |jid: &str, messages: u64| json!({ "jid": jid, "messages": messages });
     let listed = json!([of("juliet@localhost", 4), of("romeo@localhost", 4), { "domain": "localhost", "messages": 8 }]);
@@ -45,7 +44,7 @@ fn archives_are_counted_verified_and_purged() {
     assert_eq!(server.ctl(&juliet).done(), "juliet@localhost  4\n");
 
     let verified = server.ctl(&["mam", "verify"]).done();
-    let expected = "4 messages, 8 entries in archives, 1 waiting\n\
+    let expected = "4 messages, 8 entries in archives, 1 in offline queues\n\
                     Every entry has its message, and every message an entry\n";
     assert_eq!(verified, expected);
     let looked = &server.json(&["mam", "verify"])["mam"]["verify"];
@@ -92,7 +91,7 @@ fn archives_are_counted_verified_and_purged() {
     );
     assert_eq!(purged["before"], "2100-01-01T00:00:00.000Z");
     // Her undelivered message stays in the offline queue.
-    let expected = "1 messages, 0 entries in archives, 1 waiting\n\
+    let expected = "1 messages, 0 entries in archives, 1 in offline queues\n\
                     Every entry has its message, and every message an entry\n";
     assert_eq!(server.ctl(&["mam", "verify"]).done(), expected);
     let mut juliet = Client::login(server.client_port(), "juliet", "balcony");

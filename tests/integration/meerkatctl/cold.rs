@@ -63,9 +63,9 @@ fn old_messages_are_moved_read_and_verified() {
         (&json!(0), &json!("0 messages moved, in 0 files of 0 bytes"))
     );
     // Only Juliet's undelivered message remains in the store, in the offline queue.
-    let left = "1 messages, 0 entries in archives, 1 waiting\nEvery entry has its message, and every message an entry\n";
+    let left = "1 messages, 0 entries in archives, 1 in offline queues\nEvery entry has its message, and every message an entry\n";
     assert_eq!(server.ctl(&["mam", "verify"]).done(), left);
-    let count = "juliet@localhost  4\nromeo@localhost  4\nlocalhost  8 in all\n";
+    let count = "juliet@localhost  4\nromeo@localhost  4\nlocalhost  8 in total\n";
     assert_eq!(server.ctl(&["mam", "count"]).done(), count);
     let verify = ["mam", "cold", "verify"];
     let seen = format!("1 files, {bytes} bytes, 4 messages, 8 entries in archives\n");

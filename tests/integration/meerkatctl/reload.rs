@@ -77,7 +77,7 @@ fn certificates_that_cannot_be_used_are_refused() {
     let said = server.ctl(&RELOAD);
     assert_eq!(said.code, 1);
     assert!(
-        said.out.contains("tls.certificates[0]: (absent) -> "),
+        said.out.contains("tls.certificates[0]: (unset) -> "),
         "{}",
         said.out
     );

@@ -117,11 +117,11 @@ fn pending_subscription_requests_are_listed() {
     };
     assert_eq!(
         list("juliet@localhost"),
-        "romeo@localhost  subscription none, asks for it\n"
+        "romeo@localhost  subscription none, incoming request pending\n"
     );
     assert_eq!(
         list("romeo@localhost"),
-        "juliet@localhost  subscription none, was asked for it\n"
+        "juliet@localhost  subscription none, outgoing request pending\n"
     );
 }
 

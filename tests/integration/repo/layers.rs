@@ -101,6 +101,12 @@ const RULES: &[Rule] = &[
         why: "meerkatctl reaches a running server only through the control socket",
     },
     Rule {
+        layer: "server/src/admin/commands",
+        except: &[],
+        never: &["admin::socket", "admin::ad_hoc", "crate::ctl"],
+        why: "a command must work through every front end",
+    },
+    Rule {
         layer: "server/src/daemon",
         except: &[],
         never: &["crate::ctl"],
