@@ -7,14 +7,13 @@ use meerkat_config::NodeName;
 use meerkat_router::peers::Drain;
 use serde::{Deserialize, Serialize};
 
+use super::text::{counted, display_message, row};
+use crate::admin::{Admin, Code, Dispatcher, ItemSender, Refusal};
 use crate::membership::{
     ActionError, ActionErrorKind, ClusterReport, MemberReport, NodeReport, SessionReport,
 };
 use crate::node::Drained;
 use crate::paths::ConfigArgs;
-
-use super::text::{counted, display_message, row};
-use crate::admin::{Admin, Code, Dispatcher, ItemSender, Refusal};
 
 /// The commands of `meerkatctl cluster`.
 #[derive(Serialize, Deserialize, clap::Subcommand)]

@@ -11,10 +11,9 @@ use meerkat_services::domains::{self, DomainState, SealedPair, StoredDomain, Sto
 use serde::{Deserialize, Serialize};
 use xmpp_core::date::format_utc;
 
-use crate::node::Node;
-
 use super::text::{counted, display_message};
 use crate::admin::{Admin, Code, Dispatcher, ItemSender, Refusal};
+use crate::node::Node;
 
 /// The commands of `meerkatctl domain`.
 #[derive(Serialize, Deserialize, clap::Subcommand)]

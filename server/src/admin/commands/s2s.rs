@@ -6,11 +6,10 @@ use meerkat_transport::s2s::StreamReport;
 use serde::{Deserialize, Serialize};
 use xmpp_core::Jid;
 
-use crate::node::NodeCommand;
-
 use super::domain::DomainArg;
 use super::text::{attributes, display_message, duration};
 use crate::admin::{Admin, Code, Dispatcher, ItemSender, Refusal};
+use crate::node::NodeCommand;
 
 /// The commands of `meerkatctl s2s`.
 #[derive(Serialize, Deserialize, clap::Subcommand)]

@@ -8,13 +8,12 @@ use meerkat_config::{HttpTls, LogLevel};
 use meerkat_storage::Finish;
 use serde::{Deserialize, Serialize};
 
-use crate::doctor;
-use crate::membership::ClusterReport;
-
 use super::cluster;
 use super::text::{duration, row};
 use crate::admin::{Admin, CheckResult, Code, Dispatcher, Refusal};
 use crate::banner::{describe_address, describe_tls, local_address, url};
+use crate::doctor;
+use crate::membership::ClusterReport;
 
 /// The commands of `meerkatctl server`.
 #[derive(Serialize, Deserialize, clap::Subcommand)]

@@ -11,11 +11,10 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::BareJid;
 use xmpp_core::date::format_utc;
 
-use crate::node::shared_directories::SharedDirectory;
-
 use super::args;
 use super::text::display_message;
 use crate::admin::{Admin, Code, Dispatcher, ItemSender, Refusal};
+use crate::node::shared_directories::SharedDirectory;
 
 /// Number of rows read from the store per query.
 const PAGE: usize = 200;
