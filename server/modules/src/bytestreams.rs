@@ -87,7 +87,10 @@ async fn activate(iq: &Iq<'_>, router: &Arc<Router>) -> IqResult {
         hash: hex::encode(Sha1::digest(format!("{sid}{}{target}", iq.from))),
         requester: iq.from.bare(),
     };
-    let results = router.command_all(&command, PEER_REQUEST_TIMEOUT).await;
+    let results = router
+        .peers()
+        .command_all(&command, PEER_REQUEST_TIMEOUT)
+        .await;
     match results
         .into_iter()
         .filter_map(|(_, result)| serde_json::from_str(&result?).ok())

@@ -54,7 +54,7 @@ impl ClientAccess {
                 !sessions_of(router, &account.jid, mark).is_empty(),
             )
         });
-        let sessions = router.cluster.find(&account.jid);
+        let sessions = router.cluster().find(&account.jid);
         let mut nameless = Device::default();
         (nameless.last_seen, nameless.password) = (router.now(), Some(Grant::default()));
         let resources = sessions.iter().filter_map(|entry| entry.jid.resource());
@@ -71,12 +71,13 @@ impl ClientAccess {
     }
 
     async fn revoke(&self, account: &AccountInfo, id: &str, router: &Arc<Router>) -> IqResult {
-        let sessions = router.cluster.find(&account.jid);
+        let sessions = router.cluster().find(&account.jid);
         if let Some(entry) = sessions
             .iter()
             .find(|entry| entry.jid.resource() == id.strip_prefix(SESSION))
         {
             router
+                .peers()
                 .kick(
                     entry.session,
                     Some("this session was closed by another client of the account"),

@@ -54,7 +54,9 @@ impl OnRemote for Delegation {
             let message = Stanza::message(Type::None)
                 .with_from(host.jid())
                 .with_to(component.name.jid());
-            router.answer_remote(Some(instance), message.with_child(&delegation));
+            router
+                .federation()
+                .answer(Some(instance), message.with_child(&delegation));
         }
     }
 
@@ -256,7 +258,8 @@ fn forward(request: Stanza, host: Jid, manager: Jid, router: &Arc<Router>) -> Op
             .with_to(manager)
     };
     router
-        .send_remote(&Arc::new(Delivery::new(outer, router.now())))
+        .federation()
+        .send(&Arc::new(Delivery::new(outer, router.now())))
         .ok()?;
     let router = router.clone();
     let request = Stanza {

@@ -155,7 +155,7 @@ fn items(iq: &Iq<'_>, node: Option<&str>, router: &Router) -> Result<Element, St
         return Err(StanzaError::item_not_found());
     }
     // Section 4.1: list available resources only. A resource without presence stays hidden.
-    let sessions = router.cluster.find(&account.jid);
+    let sessions = router.cluster().find(&account.jid);
     let available = sessions
         .iter()
         .filter(|entry| entry.presence != cluster::Presence::None);

@@ -56,7 +56,7 @@ impl OnReceived for ExternalAccounts {
         };
         Answer::later(async move {
             let looked_up = self.0.look_up(&to).await;
-            match (router.accounts.find(&to).get().await, looked_up) {
+            match (router.accounts().find(&to).get().await, looked_up) {
                 (Err(_), _) | (Ok(None), Err(_)) => Verdict::Refuse(
                     retry_later_error().with_text("the authentication backend is unavailable"),
                 ),

@@ -78,14 +78,14 @@ async fn account_activity(account: &AccountInfo, router: &Router) -> IqResult {
     // Section 3: the account is connected. Only available sessions count: a session without
     // presence must stay hidden from contacts.
     if router
-        .cluster
+        .cluster()
         .find(&account.jid)
         .iter()
         .any(|entry| entry.presence != Presence::None)
     {
         return Ok(Some(last(0, "")));
     }
-    match router.store.last_logout(account.number).await {
+    match router.store().last_logout(account.number).await {
         Ok(Some((time, status))) => Ok(Some(last(
             router.now().saturating_sub(time) / 1000,
             &status,
@@ -187,7 +187,7 @@ impl OnSession for LastActivity {
         router: &'a Arc<Router>,
     ) -> Answer<'a, ()> {
         let status = self.statuses.lock().remove(&session.id).unwrap_or_default();
-        if !router.cluster.find(&session.jid.bare()).is_empty() {
+        if !router.cluster().find(&session.jid.bare()).is_empty() {
             return Answer::Now(());
         }
         let write = Write::SetLastLogout {
@@ -197,7 +197,7 @@ impl OnSession for LastActivity {
         };
         Answer::later(async move {
             // The account may have been deleted, and there is no client to report the error to.
-            if let Err(error) = router.store.write(write).await {
+            if let Err(error) = router.store().write(write).await {
                 tracing::debug!(jid = %session.jid, %error, "failed to store the last logout time");
             }
         })
@@ -296,11 +296,11 @@ mod tests {
         let orchard = server.bind("romeo@example.com/orchard").await;
         let street = server.bind("romeo@example.com/street").await;
         orchard.end().await;
-        assert_eq!(server.router.store.last_logout(number).await, Ok(None));
+        assert_eq!(server.router.store().last_logout(number).await, Ok(None));
         let now = server.router.now();
         street.end().await;
         assert_eq!(
-            server.router.store.last_logout(number).await,
+            server.router.store().last_logout(number).await,
             Ok(Some((now, String::new())))
         );
     }

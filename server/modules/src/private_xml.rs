@@ -72,13 +72,13 @@ impl PrivateXml {
             .values()
             .any(|element| element.xml.len() > limit_bytes)
         {
-            router.metrics.limit_reached(Bound::PrivateBytes);
+            router.metrics().limit_reached(Bound::PrivateBytes);
             return Err(limit_error(format!(
                 "a private element is limited to {limit_bytes} bytes"
             )));
         }
         let stored = router
-            .store
+            .store()
             .items(owner, COLLECTION)
             .await
             .map_err(|error| stanza_error(&error))?;
@@ -95,7 +95,7 @@ impl PrivateXml {
             )));
         }
         if stored.len() + elements.iter().filter(is_new).count() > limit_elements {
-            router.metrics.limit_reached(Bound::PrivateElements);
+            router.metrics().limit_reached(Bound::PrivateElements);
             return Err(limit_error(format!(
                 "an account can have at most {limit_elements} private elements"
             )));
@@ -120,12 +120,12 @@ impl PrivateXml {
             let limit_bytes = (limit_bytes * limit_elements) as u64;
             let write = element.write(owner, key, limit_bytes);
             router
-                .store
+                .store()
                 .write(write)
                 .await
                 .map_err(|error| match error {
                     StoreError::Full(why) => {
-                        router.metrics.limit_reached(Bound::PrivateBytes);
+                        router.metrics().limit_reached(Bound::PrivateBytes);
                         limit_error(why)
                     }
                     error => stanza_error(&error),
@@ -143,7 +143,7 @@ async fn read(owner: AccountNumber, query: &Element, router: &Router) -> IqResul
     };
     let key = key_of(wanted)?;
     let stored = router
-        .store
+        .store()
         .item(owner, COLLECTION, &key)
         .await
         .map_err(|error| stanza_error(&error))?;

@@ -164,7 +164,7 @@ fn send_iq(
         };
         reply
             .into_iter()
-            .for_each(|reply| router.answer_remote(instance.as_ref(), reply));
+            .for_each(|reply| router.federation().answer(instance.as_ref(), reply));
     });
     Ok(())
 }
@@ -206,7 +206,9 @@ impl OnRemote for Privilege {
             let message = Stanza::message(Type::None)
                 .with_from(host.jid())
                 .with_to(component.name.jid());
-            router.answer_remote(Some(instance), message.with_child(&privilege));
+            router
+                .federation()
+                .answer(Some(instance), message.with_child(&privilege));
         }
     }
 
@@ -220,7 +222,7 @@ impl OnRemote for Privilege {
             .component(name.as_str())
             .filter(|c| c.privileges.presence != PresenceAccess::None);
         let Some(component) = component else { return };
-        let mut sessions = router.sessions.all();
+        let mut sessions = router.sessions().all();
         sessions.retain(|session| {
             config
                 .hosts_of(component)
@@ -241,7 +243,7 @@ impl OnRemote for Privilege {
     }
 
     /// Forwards the presence of a roster contact to privileged components (section 7.4).
-    fn on_presence(&self, session: &Session, presence: &Stanza, router: &Router) {
+    fn on_presence(&self, session: &Session, presence: &Stanza, router: &Arc<Router>) {
         let info = session.info.load();
         let is_contact = |from: &Jid| {
             info.as_ref()
@@ -260,7 +262,7 @@ impl OnRemote for Privilege {
     }
 
     /// Forwards a roster push to privileged components (section 4.4).
-    fn on_roster_push(&self, owner: &BareJid, query: &dyn Fn() -> Payload, router: &Router) {
+    fn on_roster_push(&self, owner: &BareJid, query: &dyn Fn() -> Payload, router: &Arc<Router>) {
         let push = || {
             let id = format!("push-{:x}", rand::random::<u64>());
             Stanza {
@@ -283,13 +285,15 @@ fn send_session_presence(
     session: &Session,
     component: &Jid,
     access: PresenceAccess,
-    router: &Router,
+    router: &Arc<Router>,
 ) {
     let _turn = session.presence_lock.lock();
     let (Some(presence), Some(own)) = (session.presence(), session.info.load_full()) else {
         return;
     };
-    router.notify_remote(Stanza::clone(&presence.stanza).with_to(component.clone()));
+    router
+        .federation()
+        .notify(Stanza::clone(&presence.stanza).with_to(component.clone()));
     if access == PresenceAccess::Roster {
         let seen = own
             .contacts()
@@ -342,7 +346,7 @@ impl OnSession for Privilege {
             .map(|gone| &gone.entry)
             .filter(|entry| entry.presence != Presence::None);
         for entry in
-            shown.filter(|entry| router.cluster.owner_node(&entry.jid.bare()) == router.node())
+            shown.filter(|entry| router.cluster().owner_node(&entry.jid.bare()) == router.node())
         {
             if router.available_on(&entry.jid).is_none() {
                 self.forward_presence(&unavailable_from(&entry.jid), None, router);
@@ -359,7 +363,7 @@ impl Privilege {
         &self,
         presence: &Stanza,
         own: Option<&meerkat_router::account_cache::AccountInfo>,
-        router: &Router,
+        router: &Arc<Router>,
     ) {
         let config = self.live.load();
         for component in config
@@ -383,7 +387,9 @@ impl Privilege {
                         contact.subscription.from() && is_managed(contact.jid.domain())
                     }))
             {
-                router.notify_remote(presence.clone().with_to(component.name.jid()));
+                router
+                    .federation()
+                    .notify(presence.clone().with_to(component.name.jid()));
             }
         }
     }
@@ -393,7 +399,7 @@ impl Privilege {
         host: &str,
         is_granted: impl Fn(&Privileges) -> bool,
         stanza: impl Fn() -> Stanza,
-        router: &Router,
+        router: &Arc<Router>,
     ) {
         for component in self
             .live
@@ -401,7 +407,9 @@ impl Privilege {
             .components_of(host)
             .filter(|component| is_granted(&component.privileges))
         {
-            router.notify_remote(stanza().with_to(component.name.jid()));
+            router
+                .federation()
+                .notify(stanza().with_to(component.name.jid()));
         }
     }
 }

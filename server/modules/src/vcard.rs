@@ -108,10 +108,10 @@ impl Vcard {
             value,
             limit_bytes,
         };
-        match router.store.write(write).await {
+        match router.store().write(write).await {
             Ok(_) => Ok(None),
             Err(StoreError::Full(why)) => {
-                router.metrics.limit_reached(Bound::VcardBytes);
+                router.metrics().limit_reached(Bound::VcardBytes);
                 Err(StanzaError::not_acceptable().with_text(why))
             }
             Err(error) => Err(stanza_error(&error)),
@@ -120,7 +120,7 @@ impl Vcard {
 }
 
 async fn read(account: &AccountInfo, router: &Router, absent: IqResult) -> IqResult {
-    let stored = router.store.item(account.number, COLLECTION, KEY).await;
+    let stored = router.store().item(account.number, COLLECTION, KEY).await;
     let Some(stored) = stored.map_err(|error| stanza_error(&error))? else {
         return absent;
     };

@@ -10,14 +10,16 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use cluster::Presence;
 use meerkat_storage::subscription::{Effect, RosterDelta, SubscriptionType};
-use meerkat_storage::{InDoubtCommit, RosterItem, RosterVersion, StoreError, Write, WriteResult};
+use meerkat_storage::{
+    AccountNumber, InDoubtCommit, RosterItem, RosterVersion, StoreError, Write, WriteResult,
+};
 use meerkat_telemetry::limit::Bound;
 use xmpp_core::{BareJid, Element, Payload, Stanza, Type, ns};
 
 use crate::Router;
 use crate::account_cache::AccountInfo;
 use crate::account_locks::{AccountGuard, AccountLocks};
-use crate::peers::{Audience, MissedPushes, PeerMessage, PushTransition};
+use crate::peers::{Audience, PeerMessage, PushTransition};
 use crate::session::{Delivery, PushResult, Session, Wants};
 
 /// State that orders account changes and their notifications.
@@ -29,8 +31,6 @@ pub struct AccountChanges {
     refresh_locks: AccountLocks,
     /// Counter for the IDs of pushes.
     pushes: AtomicU64,
-    /// Accounts whose local sessions may have missed a push.
-    pub(crate) missed_pushes: Arc<MissedPushes>,
 }
 
 impl Router {
@@ -71,7 +71,7 @@ impl Router {
             for account in accounts {
                 // If it was committed, the sessions get it as a missed push.
                 self.refresh_sessions(account).await;
-                self.push_later(account);
+                self.peers().push_later(account);
             }
         }
         let written = written?;
@@ -190,14 +190,14 @@ impl Router {
 
     /// Reloads an account and updates its sessions, after a change that this node's cache may have
     /// missed.
-    pub async fn refresh_account(&self, account: &BareJid) {
+    pub async fn refresh_account(self: &Arc<Self>, account: &BareJid) {
         self.accounts.invalidate(account);
         self.refresh_sessions(account).await;
     }
 
     /// Updates an account's sessions after a `Change` has ended. The cache is then correct, and
     /// usually has the account.
-    async fn refresh_sessions(&self, account: &BareJid) {
+    async fn refresh_sessions(self: &Arc<Self>, account: &BareJid) {
         // Serialized, so that a concurrent refresh cannot overwrite newer data with older data.
         let _renewal = self
             .account_changes
@@ -215,7 +215,7 @@ impl Router {
     }
 
     /// Loads the current account data into a newly bound session.
-    pub async fn refresh_session(&self, session: &Session) {
+    pub async fn refresh_session(self: &Arc<Self>, session: &Session) {
         let account = session.jid.bare();
         let _turn = self.lock_accounts(std::slice::from_ref(&account)).await;
         let _renewal = self
@@ -229,21 +229,21 @@ impl Router {
 
     /// Returns the current account. Returns `None` if it was removed or the store fails, so that no
     /// presence is disclosed by mistake.
-    async fn current_info(&self, account: &BareJid) -> Option<Arc<AccountInfo>> {
+    async fn current_info(self: &Arc<Self>, account: &BareJid) -> Option<Arc<AccountInfo>> {
         self.accounts
             .find(account)
             .get()
             .await
             .unwrap_or_else(|error| {
                 tracing::warn!(%account, %error, "failed to reload a changed account");
-                self.account_changes.missed_pushes.check_later(account);
+                self.peers().push_later(account);
                 None
             })
     }
 
     /// Sends a roster push, with a separate ID, to each of the owner's interested sessions
     /// (RFC 6121 section 2.1.6). Replies are not awaited.
-    fn push(&self, owner: &BareJid, item: &Element, version: RosterVersion) {
+    fn push(self: &Arc<Self>, owner: &BareJid, item: &Element, version: RosterVersion) {
         self.modules().remote.iter().for_each(|(_, hook)| {
             hook.on_roster_push(owner, &|| push_payload(item, version), self)
         });
@@ -257,9 +257,9 @@ impl Router {
     }
 
     /// Sends a roster or block list push to the account's interested sessions on all nodes.
-    pub fn push_to_all(&self, owner: &BareJid, step: PushTransition, payload: &Payload) {
-        for node in self.nodes_of(owner) {
-            self.send_or_queue(
+    pub fn push_to_all(self: &Arc<Self>, owner: &BareJid, step: PushTransition, payload: &Payload) {
+        for node in self.peers().nodes_of(owner) {
+            self.peers().send_or_queue(
                 node,
                 &PeerMessage::Push {
                     owner: owner.clone(),
@@ -272,7 +272,12 @@ impl Router {
     }
 
     /// Sends a push to the account's interested sessions on this node.
-    pub(crate) fn push_to_local(&self, owner: &BareJid, step: PushTransition, payload: &Payload) {
+    pub(crate) fn push_to_local(
+        self: &Arc<Self>,
+        owner: &BareJid,
+        step: PushTransition,
+        payload: &Payload,
+    ) {
         for session in self.sessions_of(owner) {
             let push = || self.build_push(&session, payload.clone());
             let pushed = match step {
@@ -280,7 +285,7 @@ impl Router {
                 PushTransition::Blocks { from, to } => session.push_blocks(from, to, push),
             };
             if pushed == PushResult::Missed {
-                self.account_changes.missed_pushes.check_later(owner);
+                self.peers().push_later(owner);
             }
         }
     }
@@ -324,7 +329,7 @@ impl Router {
             return;
         }
         if is_remote {
-            return Box::pin(self.send_subscription(stanza, to.jid())).await;
+            return Box::pin(self.federation().send_subscription(stanza, to.jid())).await;
         }
         let delivery = Arc::new(Delivery::new(stanza, self.now()));
         let is_blocked = |session: &Session| {
@@ -334,7 +339,7 @@ impl Router {
                 .as_deref()
                 .is_none_or(|info| info.blocks(&from.jid()))
         };
-        let _fence = self.peers.fence.hold();
+        let _fence = self.peers().hold_fence();
         let entries = self.cluster.find(to);
         match verb {
             SubscriptionType::Subscribe => {
@@ -354,6 +359,39 @@ impl Router {
                 self.put_everywhere(&mut entries.iter(), &delivery, is_for, Audience::Interested);
             }
         }
+    }
+
+    /// Returns the number of an internal account, creating the account if it does not exist.
+    pub async fn reserved_account(&self, jid: &BareJid) -> Result<AccountNumber, StoreError> {
+        let mut account = self.accounts.find(jid).get().await?;
+        if account.is_none() {
+            let create = Write::CreateAccount {
+                jid: jid.clone(),
+                secrets: Vec::new(),
+                time: self.now(),
+                roster_epoch: 0,
+            };
+            match Box::pin(self.change_reserved(jid, create)).await {
+                Ok(()) | Err(StoreError::Conflict(_)) => self.accounts.invalidate(jid),
+                Err(error) => return Err(error),
+            }
+            account = self.accounts.find(jid).get().await?;
+        }
+        let account = account.filter(|account| !account.banned);
+        account
+            .map(|account| account.number)
+            .ok_or_else(|| StoreError::Unavailable(format!("{jid} is being removed")))
+    }
+
+    pub(crate) async fn change_reserved(
+        &self,
+        jid: &BareJid,
+        write: Write,
+    ) -> Result<(), StoreError> {
+        let change = self.accounts.begin(std::slice::from_ref(jid)).await;
+        let written = self.store.write(write).await;
+        change.end(&written, &[]).await;
+        written.map(drop)
     }
 }
 

@@ -5,13 +5,14 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use ahash::HashSet;
+use cluster::SessionId;
 use meerkat_storage::{AccountNumber, MessageId, StoreError, StoredMessage};
 use xmpp_core::{BareJid, Element, Stanza, date, ns};
 
-use crate::Router;
 use crate::account_cache::privacy::Traffic;
-use crate::peers::{PeerReply, PeerRequest};
+use crate::peers::{PeerMessage, PeerReply, PeerRequest};
 use crate::session::{Delivery, PutResult, Session};
+use crate::{Router, SessionLocation};
 
 /// Messages read from the store per page.
 const PAGE: usize = 64;
@@ -38,7 +39,7 @@ impl OfflineCursor {
     pub async fn open(
         account: BareJid,
         owner: AccountNumber,
-        router: &Router,
+        router: &Arc<Router>,
     ) -> Result<OfflineCursor, StoreError> {
         let left = router.store.count_queued(owner).await? as usize;
         let held_elsewhere = router.unacknowledged_elsewhere(&account).await;
@@ -176,12 +177,13 @@ impl Router {
     /// Returns the messages that the account's sessions on other nodes have not acknowledged
     /// (delivery: first-willing-session). A node that does not reply in time may be down, so its
     /// messages are delivered again rather than lost.
-    async fn unacknowledged_elsewhere(&self, account: &BareJid) -> HashSet<MessageId> {
-        let nodes = self.nodes_of(account);
+    async fn unacknowledged_elsewhere(self: &Arc<Self>, account: &BareJid) -> HashSet<MessageId> {
+        let nodes = self.peers().nodes_of(account);
         if nodes.is_empty() {
             return HashSet::default();
         }
         let told = self
+            .peers()
             .request_from_all(
                 &nodes,
                 &PeerRequest::Unacknowledged {
@@ -215,6 +217,32 @@ impl Router {
         };
         add_delay(&mut stanza, session.jid.domain(), waiting.time);
         Some(stanza)
+    }
+
+    /// Has the account's backlog delivered to its first session that is available with non-negative
+    /// priority, on any node, and returns that session. A stale session table may name one that has
+    /// ended, so the account is also watched for the next such session.
+    pub(crate) fn send_backlog_of(self: &Arc<Self>, account: &BareJid) -> Option<SessionId> {
+        self.cluster.watch(account);
+        let first = self.first_willing(account)?;
+        self.send_backlog_to(first);
+        Some(first)
+    }
+
+    /// Has the backlog delivered to this session, on any node.
+    pub fn send_backlog_to(self: &Arc<Self>, session: SessionId) {
+        match self.locate(session) {
+            SessionLocation::Local(session) => self.deliver_backlog(&session),
+            SessionLocation::Remote(session) => {
+                _ = self.peers().send_or_queue(
+                    session.node,
+                    &PeerMessage::SendBacklog {
+                        session: session.number,
+                    },
+                )
+            }
+            SessionLocation::Gone => {}
+        }
     }
 }
 

@@ -9,19 +9,19 @@ use meerkat_storage::{AccountNumber, MessageId};
 use smallvec::SmallVec;
 use xmpp_core::{BareJid, Jid, Kind, Stanza};
 
-use crate::Router;
 use crate::hooks::{Delivered, DeliveredSession, RecipientSide, RoutedStanza, SenderSide};
 use crate::message::{Targets, targets};
-use crate::peers::SessionLocation;
+use crate::peers::{Audience, PeerMessage, RemoteSessions};
 use crate::session::{Delivery, PutResult, Session};
 use crate::session_end::first_willing;
+use crate::{Router, SessionLocation};
 
 type DeliveredSessions = SmallVec<[DeliveredSession; 4]>;
 
 impl Router {
     /// Delivers a message that is saved or that needs no save.
     pub(crate) fn deliver(self: &Arc<Self>, routed: &RoutedStanza, to: &Jid) {
-        let _fence = self.peers.fence.hold();
+        let _fence = self.peers().hold_fence();
         // A message stored only in the sender's archive counts as unsaved for its recipient.
         let saved = routed.recipient_owner().zip(routed.saved);
         let stanza = match (saved, &routed.recipient) {
@@ -137,7 +137,7 @@ impl Router {
             delivered_to: &given,
             ..Delivered::new(&delivery.stanza, delivery.time)
         };
-        let unreached = self.send_to_peers(&delivered);
+        let unreached = self.peers().send_message(&delivered);
         if !unreached.is_empty() {
             reached.extend(
                 given
@@ -220,7 +220,7 @@ impl Router {
     /// Calls the *delivered* hooks on this node and on the other nodes concerned.
     fn call_delivered_hooks(self: &Arc<Self>, delivered: Delivered<'_>) {
         // Carbons are best effort, so a link that does not accept them is ignored.
-        self.send_to_peers(&delivered);
+        self.peers().send_message(&delivered);
         self.modules()
             .delivered
             .iter()
@@ -251,5 +251,43 @@ impl Router {
             .payload
             .push_raw(&self.stanza_ids.element(by, owner, id));
         stanza
+    }
+
+    /// Puts a stanza into the mailboxes of these sessions, on any node. Local sessions are filtered
+    /// by `is_for`; other nodes filter theirs by `only`.
+    pub(crate) fn put_everywhere(
+        self: &Arc<Self>,
+        entries: &mut dyn Iterator<Item = &Entry>,
+        delivery: &Arc<Delivery>,
+        is_for: impl Fn(&Session) -> bool,
+        only: Audience,
+    ) {
+        let is_denied = |session: &Session| {
+            only != Audience::All && session.privacy_list_denies(&delivery.stanza)
+        };
+        let mut elsewhere = RemoteSessions::default();
+        for entry in entries {
+            match self.locate(entry.session) {
+                SessionLocation::Local(session) if is_for(&session) && !is_denied(&session) => {
+                    if delivery.stanza.kind == Kind::Presence {
+                        self.record_presence(&session, &delivery.stanza, self.node);
+                    }
+                    session.put(delivery.clone());
+                }
+                SessionLocation::Remote(session) => elsewhere.add(session),
+                SessionLocation::Local(_) | SessionLocation::Gone => {}
+            }
+        }
+        for (node, to) in elsewhere {
+            self.peers().send_or_queue(
+                node,
+                &PeerMessage::Stanza {
+                    stanza: delivery.stanza.clone(),
+                    time: delivery.time,
+                    to,
+                    audience: only,
+                },
+            );
+        }
     }
 }

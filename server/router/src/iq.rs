@@ -3,16 +3,15 @@
 
 use std::sync::Arc;
 
-use cluster::SessionId;
 use meerkat_base::future::Fut;
 use parking_lot::Mutex;
 use xmpp_core::{Condition, Jid, Payload, Stanza, StanzaError, Type};
 
 use crate::hooks::{Iq, IqResult, RoutedStanza, Sender, Target, Verdict};
 use crate::message::unavailable;
-use crate::peers::{Audience, PeerMessage, SessionLocation};
+use crate::peers::Audience;
 use crate::session::{Delivery, PutResult, Session};
-use crate::{Handled, Router};
+use crate::{Handled, Router, SessionLocation};
 
 impl Router {
     pub(crate) async fn iq(self: &Arc<Self>, routed: RoutedStanza, to: Jid) -> Handled {
@@ -59,7 +58,7 @@ impl Router {
                         let reply = Delivery::new(reply, self.now()).traced(routed.span.context());
                         session.put_waiting(Arc::new(reply)).await;
                     }
-                    Sender::Remote(_) => self.answer_remote(routed.instance(), reply),
+                    Sender::Remote(_) => self.federation().answer(routed.instance(), reply),
                     Sender::Server | Sender::Operator(_) => _ = self.take_answer(&reply),
                 }
             }
@@ -75,7 +74,7 @@ impl Router {
         to: &Jid,
         is_request: bool,
     ) -> Handled {
-        let _fence = self.peers.fence.hold();
+        let _fence = self.peers().hold_fence();
         let audience = if is_request {
             self.iq_audience(&routed, to)
         } else {
@@ -87,45 +86,13 @@ impl Router {
                 put_iq(&routed, &session, audience)
             }
             (Some(audience), SessionLocation::Remote(session)) => {
-                self.send_iq(&routed, session, audience, is_request)
+                self.peers().send_iq(&routed, session, audience, is_request)
             }
         };
         if is_answered || !is_request {
             return Handled::Now;
         }
         self.apply_verdict(&routed, Verdict::Refuse(unavailable()))
-    }
-
-    /// Sends an IQ to a session on another node. Returns `false` if the caller must answer it with
-    /// an error.
-    fn send_iq(
-        &self,
-        routed: &RoutedStanza,
-        to: SessionId,
-        audience: Audience,
-        is_request: bool,
-    ) -> bool {
-        let stanza = &routed.stanza;
-        let time = routed.time;
-        let numbers = vec![to.number];
-        let message = PeerMessage::Stanza {
-            stanza: stanza.clone(),
-            time,
-            to: numbers,
-            audience,
-        };
-        // The reply to a remote requester does not pass through this node, so a missing reply
-        // cannot be detected here.
-        if !is_request || self.is_from_remote(stanza) {
-            return self.send_or_queue(to.node, &message);
-        }
-        // Too many IQs are already being tracked.
-        if !self.peers.iqs.sent(to.node, stanza) {
-            return false;
-        }
-        // If the node has failed in the meantime, the IQ may already have been answered with an
-        // error.
-        self.send_or_queue(to.node, &message) || !self.peers.iqs.give_up(stanza)
     }
 
     /// Returns which sessions the sender may query. With `strict_iq` (RFC 6121 section 8.5.3.1), a

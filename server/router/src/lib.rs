@@ -5,6 +5,9 @@
 //! `message.rs`, `iq.rs` and `presence.rs` handle each kind of stanza after the *received* hooks,
 //! `commit/mod.rs` saves it, and `deliver.rs` delivers it. The router calls hooks, and depends on
 //! no module.
+//!
+//! The methods of [`Router`] are this pipeline. [`Router::peers`] leads to the other nodes of the
+//! cluster, and [`Router::federation`] to remote servers and components.
 
 pub mod account_cache;
 pub mod federation;
@@ -18,9 +21,11 @@ mod before_login;
 mod block_visibility;
 mod commit;
 mod deliver;
+mod domains;
 pub mod forwarded;
 mod in_doubt;
 mod iq;
+mod lookup;
 mod message;
 pub mod peers;
 mod presence;
@@ -35,14 +40,12 @@ pub mod storable;
 
 use std::sync::{Arc, OnceLock};
 
-use ahash::{HashMap, HashSet};
 use arc_swap::ArcSwap;
 use cluster::{Cluster, NodeId};
 use meerkat_base::time::{Clock, Millis};
 use meerkat_storage::{Store, StoreError};
 use meerkat_telemetry::metrics::Metrics;
 use meerkat_telemetry::traces::Tracer;
-use smallvec::SmallVec;
 use tokio::sync::{mpsc, watch};
 use tokio::time::Instant;
 use xmpp_core::{BareJid, Condition, ErrorType, Jid, Kind, Stanza, StanzaError, Type};
@@ -51,11 +54,13 @@ use account_cache::Accounts;
 use account_changes::AccountChanges;
 use commit::PendingStanza;
 use commit::pacing::Pace;
-use federation::Routes;
+pub use domains::{Domain, Domains, Save};
+use federation::{Federation, Routes};
 use hooks::registry::ModuleRegistry;
 use hooks::{RoutedStanza, Sender, Verdict};
 pub use in_doubt::{RETRY_MAX_AGE, in_doubt, is_in_doubt, retry_fingerprint};
-use peers::{PeerInvalidation, PeerState};
+pub use lookup::SessionLocation;
+use peers::{PeerInvalidation, PeerState, Peers};
 pub use server_iqs::ExpectedAnswer;
 use server_iqs::ServerIqs;
 pub use service::Undecided;
@@ -66,29 +71,29 @@ pub use stanza_id::StanzaIds;
 /// `server/src/node/mod.rs`.
 pub struct Router {
     /// The database.
-    pub store: Arc<dyn Store>,
+    store: Arc<dyn Store>,
     /// The session table, and the links to other nodes.
-    pub cluster: Arc<dyn Cluster>,
+    cluster: Arc<dyn Cluster>,
     /// The sessions of this node.
-    pub sessions: Sessions,
+    sessions: Sessions,
     /// The account cache.
-    pub accounts: Accounts,
+    accounts: Accounts,
     /// The source of wall-clock time.
-    pub clock: Clock,
+    clock: Clock,
     /// The node's metrics.
-    pub metrics: Arc<Metrics>,
+    metrics: Arc<Metrics>,
     /// Creates the tracing spans of stanzas.
-    pub tracer: Tracer,
+    tracer: Tracer,
     /// The served domains and their routing settings. Replaced on reload.
-    pub domains: ArcSwap<Domains>,
+    domains: ArcSwap<Domains>,
     /// Encodes and decodes the opaque stanza IDs of saved messages.
-    pub stanza_ids: StanzaIds,
+    stanza_ids: StanzaIds,
     /// IQs sent by the server itself that await a reply.
     server_iqs: Arc<ServerIqs>,
     /// The routes to remote servers and components.
-    pub routes: Routes,
+    routes: Routes,
     /// State about other nodes, and operations in flight between them and this node.
-    pub peers: PeerState,
+    peers: PeerState,
     /// This node's ID.
     node: NodeId,
     account_changes: AccountChanges,
@@ -99,44 +104,6 @@ pub struct Router {
     committing: tokio::sync::Mutex<()>,
     /// Whether the node has verified that it uses the cluster's database, or does not need to.
     is_database_agreed: watch::Sender<bool>,
-}
-
-/// The served domains, by name.
-#[derive(Debug, Default)]
-pub struct Domains {
-    /// The name of the default domain.
-    pub default: String,
-    /// The enabled domains and their settings.
-    pub by_name: HashMap<String, Domain>,
-    /// The domains of this server that are disabled.
-    pub disabled: HashSet<String>,
-}
-
-impl Domains {
-    /// Returns whether the domain belongs to this server but is disabled.
-    pub fn is_disabled(&self, domain: &str) -> bool {
-        self.disabled.contains(domain)
-    }
-}
-
-/// The routing settings of a served domain.
-#[derive(Debug, Clone)]
-pub struct Domain {
-    /// When messages to this domain are saved.
-    pub save: Save,
-    /// Accept IQs to a full JID only from entities that may see its presence (allowed by RFC 6121
-    /// section 8.5.3.1). Off by default, because it breaks file transfer and commands between
-    /// strangers.
-    pub strict_iq: bool,
-}
-
-/// When a message that is eligible for the offline queue is saved (delivery: save-mode).
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Save {
-    /// Before it is delivered.
-    Always,
-    /// Only if no session takes it.
-    UnlessDelivered,
 }
 
 /// The state of a submitted stanza.
@@ -187,9 +154,7 @@ impl Router {
         router.accounts.set_peers(PeerInvalidation::of(&router));
         let pace = Pace::new(router.store.commit_interval());
         tokio::spawn(commit::run(Arc::downgrade(&router), pending, pace));
-        tokio::spawn(peers::retry_queue::run(Arc::downgrade(&router)));
-        tokio::spawn(peers::presence_checks::run(Arc::downgrade(&router)));
-        tokio::spawn(peers::missed_pushes::run(Arc::downgrade(&router)));
+        router.peers().spawn_tasks();
         router
     }
 
@@ -200,24 +165,6 @@ impl Router {
         }
     }
 
-    /// Returns the address and name of each service and component of a served domain.
-    pub fn services(&self, domain: &str) -> Vec<(String, Option<&'static str>)> {
-        let services = self.modules().services.iter();
-        let mut services: Vec<_> = services
-            .map(|(label, service)| (format!("{label}.{domain}"), Some(service.name)))
-            .collect();
-        // Omit a service whose address is itself a served domain or a component.
-        services.retain(|(address, _)| self.service(address).is_some());
-        let config = self.routes.config.load();
-        services.extend(
-            config
-                .components_of(domain)
-                .map(|component| (component.name.to_string(), None)),
-        );
-        services.sort_unstable();
-        services
-    }
-
     /// Returns the module registry. Panics if `set_modules` has not been called.
     pub fn modules(&self) -> &ModuleRegistry {
         self.modules
@@ -225,14 +172,80 @@ impl Router {
             .expect("modules are installed before the node accepts connections")
     }
 
+    /// Returns this node's ID.
+    pub fn node(&self) -> NodeId {
+        self.node
+    }
+
+    /// Returns the part of the router that deals with the other nodes of the cluster.
+    #[inline]
+    pub fn peers(self: &Arc<Self>) -> Peers<'_> {
+        Peers::of(self)
+    }
+
+    /// Returns the part of the router that deals with remote servers and components.
+    #[inline]
+    pub fn federation(self: &Arc<Self>) -> Federation<'_> {
+        Federation::of(self)
+    }
+
+    /// Returns the database.
+    #[inline]
+    pub fn store(&self) -> &dyn Store {
+        &*self.store
+    }
+
+    /// Returns a handle to the database that may outlive the router.
+    #[inline]
+    pub fn shared_store(&self) -> Arc<dyn Store> {
+        self.store.clone()
+    }
+
+    /// Returns the session table, and the links to other nodes.
+    #[inline]
+    pub fn cluster(&self) -> &dyn Cluster {
+        &*self.cluster
+    }
+
+    /// Returns the sessions of this node.
+    #[inline]
+    pub fn sessions(&self) -> &Sessions {
+        &self.sessions
+    }
+
+    /// Returns the account cache.
+    #[inline]
+    pub fn accounts(&self) -> &Accounts {
+        &self.accounts
+    }
+
+    /// Returns the node's metrics.
+    #[inline]
+    pub fn metrics(&self) -> &Arc<Metrics> {
+        &self.metrics
+    }
+
+    /// Returns the tracer, which creates the spans of stanzas.
+    #[inline]
+    pub fn tracer(&self) -> &Tracer {
+        &self.tracer
+    }
+
+    /// Returns the codec for the stanza IDs of saved messages.
+    #[inline]
+    pub fn stanza_ids(&self) -> &StanzaIds {
+        &self.stanza_ids
+    }
+
+    /// Returns the source of wall-clock time.
+    #[inline]
+    pub fn clock(&self) -> Clock {
+        self.clock
+    }
+
     /// Returns the current time, in milliseconds since the Unix epoch.
     pub fn now(&self) -> Millis {
         self.clock.now()
-    }
-
-    /// Returns whether this server hosts accounts for the domain. Excludes services and components.
-    pub fn is_served(&self, domain: &str) -> bool {
-        self.domains.load().by_name.contains_key(domain)
     }
 
     /// Routes a stanza from a client. Its `from` must already be the session's full JID.
@@ -338,7 +351,7 @@ impl Router {
         if !self.is_served(to.domain()) {
             return match self.service(to.domain()) {
                 Some((service, _)) => Box::pin(self.to_service(service, routed, to)).await,
-                None => self.to_remote(routed, to).await,
+                None => self.federation().route_stanza(routed, to).await,
             };
         }
         if to.local().is_some() {
@@ -388,7 +401,7 @@ impl Router {
             Sender::Operator(refuses) => _ = refuses.try_send(error.clone()),
             Sender::Session(session) if is_in_doubt(error) => self.abandon_session(session),
             Sender::Remote(receipt) if is_in_doubt(error) => receipt.abandon(),
-            Sender::Remote(receipt) => self.refuse_remote(receipt, stanza, error),
+            Sender::Remote(receipt) => self.federation().refuse(receipt, stanza, error),
             Sender::Server => {
                 _ = stanza
                     .error_reply(error)
@@ -405,53 +418,6 @@ impl Router {
         }
         Handled::Now
     }
-
-    /// Returns this node's ID.
-    pub fn node(&self) -> NodeId {
-        self.node
-    }
-
-    /// Returns the account's sessions on this node.
-    pub fn sessions_of(&self, account: &BareJid) -> SmallVec<[Arc<Session>; 4]> {
-        let entries = self.cluster.find(account);
-        entries
-            .iter()
-            .filter_map(|e| self.sessions.find(e.session))
-            .collect()
-    }
-
-    /// Returns the node on which the session table has an available session with this full JID.
-    pub fn available_on(&self, jid: &Jid) -> Option<NodeId> {
-        let entries = self.cluster.find(&jid.bare());
-        let shown = entries
-            .iter()
-            .find(|e| e.jid == *jid && e.presence != cluster::Presence::None);
-        shown.map(|entry| entry.session.node)
-    }
-
-    /// Returns whether a session on another node is now available under this session's JID, and
-    /// records that it is.
-    pub fn record_if_available_elsewhere(&self, session: &Session) -> bool {
-        match self
-            .available_on(&session.jid)
-            .filter(|node| *node != self.node)
-        {
-            // Local sessions get no unavailable presence for this session, so they must get it when
-            // that one ends.
-            Some(node) => {
-                self.peers.presence.set_node(&session.jid, node);
-                true
-            }
-            None => self.peers.presence.is_available(&session.jid),
-        }
-    }
-
-    /// Returns the session with this full JID, if it is on this node.
-    pub fn session_at(&self, jid: &Jid) -> Option<Arc<Session>> {
-        let entries = self.cluster.find(&jid.bare());
-        let entry = entries.iter().find(|e| e.jid == *jid)?;
-        self.sessions.find(entry.session)
-    }
 }
 
 /// Routes a stanza, and waits until it is saved, forwarded or rejected.
@@ -463,7 +429,7 @@ async fn until_handled<F: Future<Output = Handled>>(
     refusal.recv().await.map_or(Ok(()), Err)
 }
 
-/// Returns the temporary error (type `retry_later_error`) that a sender gets when the store fails
+/// Returns the temporary error (type `wait`) that a sender gets when the store fails
 /// (delivery: saved-first).
 pub fn retry_later_error() -> StanzaError {
     StanzaError::new(Condition::ResourceConstraint).with_type(ErrorType::Wait)

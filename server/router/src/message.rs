@@ -55,7 +55,7 @@ impl Router {
 
     /// Delivers a message that need not be saved first. Otherwise returns what to do with it.
     fn deliver_or_decide(self: &Arc<Self>, routed: RoutedStanza, to: &Jid) -> Next {
-        let _fence = self.peers.fence.hold();
+        let _fence = self.peers().hold_fence();
         let entries = self.cluster.find(&to.bare());
         match targets(&routed.stanza, to, &entries) {
             Targets::Refuse => {

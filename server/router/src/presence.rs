@@ -4,13 +4,13 @@
 
 use std::sync::Arc;
 
-use cluster::{Entry, Presence};
+use cluster::{Entry, NodeId, Presence};
 use xmpp_core::{BareJid, Jid, Kind, Stanza, Type};
 
 use crate::hooks::{RoutedStanza, Sender};
-use crate::peers::{Audience, PeerMessage, SessionLocation};
-use crate::session::Delivery;
-use crate::{Handled, Router};
+use crate::peers::{Audience, PeerMessage};
+use crate::session::{Delivery, Session};
+use crate::{Handled, Router, SessionLocation};
 
 impl Router {
     pub(crate) fn presence(self: &Arc<Self>, routed: RoutedStanza, to: Jid) -> Handled {
@@ -31,7 +31,7 @@ impl Router {
                 // Section 8.5.3: deliver to that session, even before its initial presence. If
                 // there is none, drop silently.
                 let delivery = Arc::new(Delivery::new(routed.stanza, routed.time));
-                let _fence = self.peers.fence.hold();
+                let _fence = self.peers().hold_fence();
                 let entries = self.cluster.find(&to.bare());
                 let mut addressed = entries.iter().filter(|entry| entry.jid == to);
                 self.put_everywhere(&mut addressed, &delivery, |_| true, Audience::NotBlocking);
@@ -48,8 +48,8 @@ impl Router {
 
     /// Removes `to` from the session's recipients of directed presence, so that it gets no
     /// unavailable presence when the session ends.
-    pub fn forget_directed(&self, session: &Jid, to: &Jid) {
-        let _fence = self.peers.fence.hold();
+    pub fn forget_directed(self: &Arc<Self>, session: &Jid, to: &Jid) {
+        let _fence = self.peers().hold_fence();
         match self.locate_jid(session) {
             SessionLocation::Local(session) => _ = session.set_directed(to, false, 0),
             SessionLocation::Remote(there) => {
@@ -57,7 +57,7 @@ impl Router {
                     session: there.number,
                     to: to.clone(),
                 };
-                self.send_or_queue(there.node, &peer_message);
+                self.peers().send_or_queue(there.node, &peer_message);
             }
             SessionLocation::Gone => {}
         }
@@ -65,8 +65,8 @@ impl Router {
 
     /// Delivers presence to every available session of an account, including those with negative
     /// priority. `to` is left unchanged (RFC 6121 section 8.5.2.1.2).
-    pub fn to_available(&self, account: &BareJid, stanza: Stanza) {
-        let _fence = self.peers.fence.hold();
+    pub fn to_available(self: &Arc<Self>, account: &BareJid, stanza: Stanza) {
+        let _fence = self.peers().hold_fence();
         let entries = self.cluster.find(account);
         // The answer to a probe can arrive before this node's table shows that the prober is
         // available. So presence goes to all sessions of other nodes, and their own node checks
@@ -81,5 +81,24 @@ impl Router {
         }
         let delivery = Arc::new(Delivery::new(stanza, self.now()));
         self.put_everywhere(&mut available, &delivery, |_| true, Audience::NotBlocking);
+    }
+
+    /// Records that a session receives presence other than a local broadcast, from a sender on
+    /// `node`.
+    pub(crate) fn record_presence(
+        self: &Arc<Self>,
+        session: &Session,
+        stanza: &Stanza,
+        node: NodeId,
+    ) {
+        if self.is_from_remote(stanza) {
+            self.modules()
+                .remote
+                .iter()
+                .for_each(|(_, hook)| hook.on_presence(session, stanza, self));
+        } else if node != self.node || !self.peers().is_alone() {
+            // Needed by the session's next node if the session is transferred.
+            self.peers().record_directed(session, stanza, node);
+        }
     }
 }

@@ -12,13 +12,11 @@ use meerkat_base::time::Millis;
 use smallvec::SmallVec;
 use xmpp_core::{BareJid, Jid, Stanza, Type};
 
-use crate::Router;
 use crate::account_cache::AccountInfo;
 use crate::account_cache::privacy::Traffic;
-use crate::peers::{
-    PEER_REQUEST_TIMEOUT, PeerMessage, PeerReply, PeerRequest, RemoteSessions, SessionLocation,
-};
+use crate::peers::{PEER_REQUEST_TIMEOUT, PeerMessage, PeerReply, PeerRequest, RemoteSessions};
 use crate::session::{Delivery, PutResult, Session};
+use crate::{Router, SessionLocation};
 
 /// Contacts per request for presence from another node.
 const CONTACTS_PER_REQUEST: usize = 64;
@@ -39,8 +37,8 @@ pub struct PresenceBroadcast<'a> {
 impl PresenceBroadcast<'_> {
     /// Sends the presence to an account's available sessions, including those with negative
     /// priority, addressed to its bare JID (RFC 6121 sections 4.2.3, 4.4.3, 4.5.3).
-    pub fn to_account(&self, to: &BareJid, router: &Router) {
-        let _fence = router.peers.fence.hold();
+    pub fn to_account(&self, to: &BareJid, router: &Arc<Router>) {
+        let _fence = router.peers().hold_fence();
         let mut elsewhere = RemoteSessions::default();
         self.to_local_account(to, router, &mut elsewhere);
         self.to_others(elsewhere, router);
@@ -61,9 +59,9 @@ impl PresenceBroadcast<'_> {
     }
 
     /// Sends the presence to a contact on a remote server or a component.
-    pub fn to_remote(&self, to: &BareJid, router: &Router) {
+    pub fn to_remote(&self, to: &BareJid, router: &Arc<Router>) {
         if self.is_visible_to(&to.jid()) {
-            router.notify_remote(Stanza {
+            router.federation().notify(Stanza {
                 to: Some(to.jid()),
                 ..self.stanza.clone()
             });
@@ -72,7 +70,7 @@ impl PresenceBroadcast<'_> {
 
     /// Sends the presence to the account's local sessions, or by its route if it is remote.
     /// Sessions on other nodes are added to `elsewhere`.
-    fn to_local_account(&self, to: &BareJid, router: &Router, elsewhere: &mut RemoteSessions) {
+    fn to_local_account(&self, to: &BareJid, router: &Arc<Router>, elsewhere: &mut RemoteSessions) {
         if to.domain() != self.from.domain() && !router.is_served(to.domain()) {
             return self.to_remote(to, router);
         }
@@ -90,8 +88,7 @@ impl PresenceBroadcast<'_> {
                     // presence twice.
                     if self.stanza.type_ == Type::Unavailable {
                         router
-                            .peers
-                            .presence
+                            .peers()
                             .record_directed(&session, self.stanza, router.node);
                     }
                 }
@@ -104,22 +101,22 @@ impl PresenceBroadcast<'_> {
     }
 
     /// Sends one peer message per node, for a subset of the sender's viewers.
-    fn to_others(&self, elsewhere: RemoteSessions, router: &Router) {
+    fn to_others(&self, elsewhere: RemoteSessions, router: &Arc<Router>) {
         self.post(elsewhere, false, router);
     }
 
     /// Sends one peer message per node, for all of the sender's viewers.
-    fn all_to_others(&self, elsewhere: RemoteSessions, router: &Router) {
+    fn all_to_others(&self, elsewhere: RemoteSessions, router: &Arc<Router>) {
         self.post(elsewhere, self.stanza.type_ == Type::Unavailable, router);
     }
 
-    fn post(&self, elsewhere: RemoteSessions, is_end: bool, router: &Router) {
+    fn post(&self, elsewhere: RemoteSessions, is_end: bool, router: &Arc<Router>) {
         for (node, to) in elsewhere {
             let stanza = Stanza {
                 to: None,
                 ..self.stanza.clone()
             };
-            router.send_or_queue(
+            router.peers().send_or_queue(
                 node,
                 &PeerMessage::Presence {
                     stanza,
@@ -132,8 +129,8 @@ impl PresenceBroadcast<'_> {
     }
 
     /// Sends the presence to those of these sessions that are available.
-    pub fn to_sessions(&self, sessions: &[SessionId], router: &Router) {
-        let _fence = router.peers.fence.hold();
+    pub fn to_sessions(&self, sessions: &[SessionId], router: &Arc<Router>) {
+        let _fence = router.peers().hold_fence();
         let mut elsewhere = RemoteSessions::default();
         for session in sessions {
             match router.locate(*session) {
@@ -177,11 +174,16 @@ impl PresenceBroadcast<'_> {
 impl Router {
     /// Broadcasts a session's presence to the account's subscribers and its own available sessions
     /// (RFC 6121 sections 4.2.2, 4.4.2, 4.5.2).
-    pub fn broadcast(&self, stanza: &Stanza, session: &Session, info: Option<&AccountInfo>) {
+    pub fn broadcast(
+        self: &Arc<Self>,
+        stanza: &Stanza,
+        session: &Session,
+        info: Option<&AccountInfo>,
+    ) {
         if stanza.type_ != Type::Unavailable {
-            self.peers.presence.set_local(&session.jid);
+            self.peers().record_available_here(&session.jid);
         }
-        let _fence = self.peers.fence.hold();
+        let _fence = self.peers().hold_fence();
         let showing = PresenceBroadcast {
             stanza,
             from: &session.jid,
@@ -202,12 +204,12 @@ impl Router {
 
     /// Like `broadcast`, but only to other nodes and remote servers.
     pub(crate) fn broadcast_to_peers(
-        &self,
+        self: &Arc<Self>,
         stanza: &Stanza,
         session: &Session,
         info: &AccountInfo,
     ) {
-        let _fence = self.peers.fence.hold();
+        let _fence = self.peers().hold_fence();
         let showing = PresenceBroadcast {
             stanza,
             from: &session.jid,
@@ -267,15 +269,21 @@ impl Router {
 
     /// Sends the current presence of each session of `from` to `to` (RFC 6121 section 3.1.5), or
     /// unavailable presence if `available` is false (section 3.2.2).
-    pub async fn send_account_presence(&self, from: &BareJid, to: &BareJid, available: bool) {
-        let nodes = self.nodes_of(from);
+    pub(crate) async fn send_account_presence(
+        self: &Arc<Self>,
+        from: &BareJid,
+        to: &BareJid,
+        available: bool,
+    ) {
+        let nodes = self.peers().nodes_of(from);
         if !nodes.is_empty() {
             let ask = PeerRequest::ShowPresence {
                 from: from.clone(),
                 to: to.clone(),
                 available,
             };
-            self.request_from_all(&nodes, &ask, PEER_REQUEST_TIMEOUT)
+            self.peers()
+                .request_from_all(&nodes, &ask, PEER_REQUEST_TIMEOUT)
                 .await;
         }
         self.send_local_account_presence(from, to, available).await;
@@ -283,7 +291,7 @@ impl Router {
 
     /// Like `send_account_presence`, for the sessions of `from` on this node.
     pub(crate) async fn send_local_account_presence(
-        &self,
+        self: &Arc<Self>,
         from: &BareJid,
         to: &BareJid,
         available: bool,
@@ -315,9 +323,14 @@ impl Router {
     /// Returns the reply to a probe (RFC 6121 sections 4.3.2 and 4.6.6). For a bare JID, this is
     /// the full presence of each resource. For a full JID it is only empty available presence,
     /// which a recipient of directed presence also gets.
-    pub async fn presences(&self, to: &Jid, prober: &Jid, subscribed: bool) -> Vec<Stanza> {
+    pub async fn presences(
+        self: &Arc<Self>,
+        to: &Jid,
+        prober: &Jid,
+        subscribed: bool,
+    ) -> Vec<Stanza> {
         let mut presences = self.local_presences(to, prober, subscribed);
-        let nodes = self.nodes_of(&to.bare());
+        let nodes = self.peers().nodes_of(&to.bare());
         if !nodes.is_empty() {
             let ask = PeerRequest::Presences {
                 to: to.clone(),
@@ -325,6 +338,7 @@ impl Router {
                 subscribed,
             };
             let told = self
+                .peers()
                 .request_from_all(&nodes, &ask, PEER_REQUEST_TIMEOUT)
                 .await;
             presences.extend(told.into_iter().flat_map(|told| match told {
@@ -366,7 +380,7 @@ impl Router {
     /// Probes the contacts for a session that has become available (RFC 6121 section 4.3), and
     /// delivers the presence that it may see. Waits for space in its mailbox.
     pub async fn probe_contacts(
-        &self,
+        self: &Arc<Self>,
         contacts: &[BareJid],
         viewer: &Session,
         viewer_info: &AccountInfo,
@@ -384,9 +398,9 @@ impl Router {
     }
 
     /// Sends a presence probe to a contact's server (RFC 6121 section 4.3.1).
-    pub fn probe(&self, own: &AccountInfo, contact: &BareJid) {
+    pub fn probe(self: &Arc<Self>, own: &AccountInfo, contact: &BareJid) {
         if !own.blocks(&contact.jid()) {
-            self.notify_remote(
+            self.federation().notify(
                 Stanza::presence(Type::Probe)
                     .with_from(own.jid.jid())
                     .with_to(contact.jid()),
@@ -396,13 +410,13 @@ impl Router {
 
     /// Like `probe_contacts`, for the contacts' sessions on other nodes.
     pub(crate) async fn probe_contacts_on_peers(
-        &self,
+        self: &Arc<Self>,
         contacts: &[BareJid],
         viewer: &Session,
     ) -> PutResult {
         let mut elsewhere: SmallVec<[(NodeId, Vec<BareJid>); 2]> = SmallVec::new();
         for contact in contacts {
-            for node in self.nodes_of(contact) {
+            for node in self.peers().nodes_of(contact) {
                 let at = elsewhere
                     .iter()
                     .position(|(known, _)| *known == node)
@@ -428,7 +442,9 @@ impl Router {
                     jid,
                     contacts: contacts.to_vec(),
                 };
-                self.request_from(node, ask, PEER_REQUEST_TIMEOUT).await;
+                self.peers()
+                    .request_from(node, ask, PEER_REQUEST_TIMEOUT)
+                    .await;
             }
         }
         PutResult::Accepted

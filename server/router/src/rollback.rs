@@ -7,7 +7,6 @@ use futures_util::future::try_join_all;
 use meerkat_storage::StoreError;
 
 use crate::Router;
-use crate::federation::Signal;
 use crate::session::{End, Session};
 
 /// Sessions whose accounts are loaded concurrently.
@@ -20,24 +19,12 @@ impl Router {
         self.accounts.invalidate_all();
         for sessions in self.sessions.all().chunks(BATCH_SIZE) {
             try_join_all(sessions.iter().map(|session| self.reload_session(session))).await?;
-            self.send_missed_pushes(sessions);
+            self.peers().send_missed_pushes(sessions);
         }
-        for route in self.routes.all() {
-            let Some(known) = route.account.get() else {
-                continue;
-            };
-            let account = self.store.account(&route.address.bare()).await?;
-            let is_same = account.is_some_and(|account| account.number == *known);
-            route.signal(if is_same {
-                Signal::Recheck
-            } else {
-                Signal::End
-            });
-        }
-        Ok(())
+        self.federation().reload_after_rollback().await
     }
 
-    async fn reload_session(&self, session: &Session) -> Result<(), StoreError> {
+    async fn reload_session(self: &Arc<Self>, session: &Session) -> Result<(), StoreError> {
         match self.accounts.find(&session.jid.bare()).get().await? {
             Some(_) => self.refresh_session(session).await,
             None if session.end(End::Removed) => {

@@ -139,7 +139,7 @@ impl Router {
 
     /// Passes the reply to an `expect_answer` request to the node that awaits it. Returns `false`
     /// for any other stanza.
-    pub(crate) fn take_answer(&self, stanza: &Stanza) -> bool {
+    pub(crate) fn take_answer(self: &Arc<Self>, stanza: &Stanza) -> bool {
         if stanza.kind != Kind::Iq || !matches!(stanza.type_, Type::Result | Type::Error) {
             return false;
         }
@@ -153,7 +153,7 @@ impl Router {
                 self.server_iqs.answer(stanza)
             }
             Some(node) => {
-                _ = self.send_or_queue(
+                _ = self.peers().send_or_queue(
                     node,
                     &PeerMessage::IqAnswer {
                         stanza: stanza.clone(),

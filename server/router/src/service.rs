@@ -2,18 +2,14 @@
 
 use std::sync::Arc;
 
-use bytes::Bytes;
-use cluster::{EncodedMessage, NodeId};
 use meerkat_storage::in_doubt::Outcome;
 use meerkat_storage::{MessageId, StoreError};
 use xmpp_core::{Jid, Kind, Stanza, StanzaError};
 
 use crate::commit::PendingStanza;
-use crate::federation::WIRE_VERSION;
 use crate::hooks::registry::Service;
 use crate::hooks::{RoutedStanza, Sender, Verdict};
 use crate::message::unavailable;
-use crate::peers::PeerMessage;
 use crate::session::Session;
 use crate::{Handled, Router, in_doubt, retry_later_error, until_handled};
 
@@ -174,21 +170,5 @@ impl Router {
         } else {
             Ok((stanza, Some(id)))
         }
-    }
-
-    /// Sends a message to the MUC service on another node. Returns `false` if the link does not
-    /// accept it. Rooms buffer their own messages, so the retry queue is not used.
-    pub fn send_to_rooms(&self, node: NodeId, message: Bytes) -> bool {
-        self.send_once(node, PeerMessage::Rooms(message))
-    }
-
-    /// Like [`Router::send_to_rooms`], for PubSub. Lost events are recovered by reading the store.
-    pub fn send_to_pubsub(&self, node: NodeId, message: Bytes) -> bool {
-        self.cluster.version() >= WIRE_VERSION && self.send_once(node, PeerMessage::Pubsub(message))
-    }
-
-    fn send_once(&self, node: NodeId, message: PeerMessage) -> bool {
-        let bytes = message.encode(self.cluster.version(), self.cluster.this_node().1.0);
-        self.cluster.send(node, EncodedMessage(bytes)).is_ok()
     }
 }

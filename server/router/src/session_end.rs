@@ -6,14 +6,16 @@ use std::time::Duration;
 
 use cluster::{ClusterError, Entry, Presence, SessionId};
 use meerkat_storage::Owner;
-use xmpp_core::{BareJid, Stanza, StanzaError};
+use xmpp_core::{BareJid, Jid, Kind, Stanza, StanzaError, Type, ns};
 
-use crate::Router;
 use crate::backlog::add_delay;
 use crate::commit::PendingStanza;
 use crate::hooks::{RoutedStanza, Sender};
-use crate::peers::{PeerRequest, SessionLocation};
+use crate::message::unavailable;
+use crate::peers::PeerRequest;
 use crate::session::{Delivery, End, Session};
+use crate::storable::is_queued;
+use crate::{Router, SessionLocation};
 
 impl Router {
     /// Removes an ended session and calls its hooks. `left` has the stanzas that its client did not
@@ -78,7 +80,7 @@ impl Router {
                     why,
                     reason: None,
                 };
-                self.request_from(session.node, ask, limit).await;
+                self.peers().request_from(session.node, ask, limit).await;
             }
             SessionLocation::Gone => {}
         }
@@ -106,7 +108,7 @@ impl Router {
 
     /// Saves a message that no session took under `unless-delivered`. It then goes to the offline
     /// queue, or to another session of the account.
-    pub(crate) async fn save_undelivered(self: &Arc<Self>, account: &BareJid, delivery: &Delivery) {
+    async fn save_undelivered(self: &Arc<Self>, account: &BareJid, delivery: &Delivery) {
         let Ok(Some(recipient)) = self.accounts.find(account).get().await else {
             return;
         };
@@ -136,6 +138,42 @@ impl Router {
             self.metrics.stanza_error(error.condition);
             Box::pin(self.send(reply)).await;
         }
+    }
+
+    /// Saves, bounces or drops an unsaved stanza that none of the recipient's sessions took
+    /// (delivery: session-end).
+    pub(crate) async fn save_or_bounce(self: &Arc<Self>, recipient: &BareJid, delivery: &Delivery) {
+        let stanza = &delivery.stanza;
+        match (stanza.kind, stanza.type_) {
+            (Kind::Iq, Type::Get | Type::Set) => self.bounce(stanza, &unavailable()).await,
+            (Kind::Message, Type::None | Type::Normal | Type::Chat) if is_queued(stanza) => {
+                self.save_undelivered(recipient, delivery).await;
+            }
+            (Kind::Message, Type::None | Type::Normal | Type::Chat)
+                if stanza.payload.has("body", ns::CLIENT) =>
+            {
+                self.bounce(stanza, &unavailable()).await;
+            }
+            _ => {}
+        }
+    }
+
+    /// Ends the account's local session that has hibernated longest, other than `but`. Returns
+    /// `false` if none is hibernating.
+    pub async fn end_oldest_hibernating(
+        self: &Arc<Self>,
+        account: &BareJid,
+        but: Option<&Jid>,
+        limit: Duration,
+    ) -> bool {
+        let sessions = self.sessions_of(account).into_iter();
+        let sleeping =
+            sessions.filter(|s| s.control.is_hibernating() && but.is_none_or(|but| s.jid != *but));
+        let Some(oldest) = sleeping.min_by_key(|session| session.last_activity()) else {
+            return false;
+        };
+        self.end_session(oldest.id, End::Lost, limit).await;
+        true
     }
 }
 

@@ -94,7 +94,7 @@ pub async fn write(
             key,
         },
     };
-    router.store.write(write).await.map(drop)
+    router.store().write(write).await.map(drop)
 }
 
 fn account() -> BareJid {

@@ -54,7 +54,7 @@ impl Invites {
     ) -> Invites {
         Invites {
             router: Arc::downgrade(router),
-            store: router.store.clone(),
+            store: router.shared_store(),
             config,
             uploads,
             open_until: AtomicU64::new(0),
@@ -87,6 +87,7 @@ impl Invites {
         .map_err(failed)?;
         if invite.registers {
             router
+                .peers()
                 .command_all(&NodeCommand::ReadInvites, ANNOUNCE_TIMEOUT)
                 .await;
         }
@@ -251,7 +252,7 @@ impl Invites {
             .ok()?
             .filter(|invite| invite.subscribes && invite.inviter.as_ref() == Some(&inviter))?;
         router
-            .accounts
+            .accounts()
             .find(&inviter)
             .get()
             .await

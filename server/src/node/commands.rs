@@ -21,7 +21,7 @@ impl CommandHandler for Node {
                 NodeCommand::ReportStreams(domain) => json!(self.s2s.report(domain.as_ref()).await),
                 NodeCommand::CloseStreams(domain) => json!(self.s2s.close(&domain).await),
                 NodeCommand::ReadDomains => json!(self.read_domains().await.is_ok()),
-                NodeCommand::ReadInvites => json!(self.c2s.invites.list().await.is_ok()),
+                NodeCommand::ReadInvites => json!(self.invites.list().await.is_ok()),
                 NodeCommand::ReadCertificates => json!(self.acme.load().await.is_ok()),
                 NodeCommand::BoshRequest {
                     from,
@@ -53,7 +53,11 @@ impl Node {
         &self,
         command: NodeCommand,
     ) -> Vec<(String, Option<T>)> {
-        let results = self.router.command_all(&command, COMMAND_TIMEOUT).await;
+        let results = self
+            .router
+            .peers()
+            .command_all(&command, COMMAND_TIMEOUT)
+            .await;
         let names = self.membership.names();
         let name = |node| {
             names

@@ -43,10 +43,10 @@ impl Node {
         // Fail the readiness check first, so that load balancers stop sending clients.
         self.listeners_condition
             .bad("this node is drained: clients should connect to other nodes");
-        self.router.peers.drain.set(Drain::Draining);
+        self.router.peers().set_drain(Drain::Draining);
         self.closing.send_replace(true);
         let limit = Duration::from_secs(self.config.load().general.drain_seconds.into());
-        let sessions = self.router.sessions.all();
+        let sessions = self.router.sessions().all();
         tracing::info!(sessions = sessions.len(), "draining this node");
         let ended = async {
             self.drain(&sessions, limit).await;
@@ -55,7 +55,7 @@ impl Node {
         let is_in_time = tokio::time::timeout(limit, ended).await.is_ok();
         self.end_all();
         self.drain_routes().await;
-        self.router.peers.drain.set(Drain::Drained);
+        self.router.peers().set_drain(Drain::Drained);
         let fetched = sessions
             .iter()
             .filter(|session| session.transfers_to().is_some())
@@ -63,7 +63,7 @@ impl Node {
         let left = if is_in_time {
             0
         } else {
-            self.router.sessions.len()
+            self.router.sessions().len()
         };
         tracing::info!(fetched, left, "finished draining this node");
         Drained {
@@ -78,7 +78,7 @@ impl Node {
     pub(super) async fn drain(&self, sessions: &[Arc<Session>], limit: Duration) {
         let until = Instant::now() + limit.saturating_sub(RESERVED_FOR_CLOSING);
         // Without a leader, no other node could resume the sessions.
-        if !self.router.is_alone() && self.router.cluster.hears_leader() {
+        if !self.router.peers().is_alone() && self.router.cluster().hears_leader() {
             if self.membership.leads() {
                 self.membership
                     .give_up_leadership(&self.available_nodes().await)
@@ -119,7 +119,7 @@ impl Node {
     /// Hands the routes over to other nodes. Call this after closing the sessions, whose final
     /// presence must still be sent.
     pub(super) async fn drain_routes(&self) {
-        let cluster = &self.router.cluster;
+        let cluster = self.router.cluster();
         let candidate = self.candidate();
         let resigned = cluster.close(&candidate, self.candidacy);
         // Without quorum, the command is applied later, or the node is declared down.
@@ -143,7 +143,7 @@ impl Node {
     /// Closes the remaining sessions: those that did not close in time, and those that were logging
     /// in when the ports closed.
     pub(super) fn end_all(&self) -> Vec<Arc<Session>> {
-        let left = self.router.sessions.all();
+        let left = self.router.sessions().all();
         left.iter()
             .for_each(|session| _ = session.end(End::Shutdown));
         left
@@ -152,10 +152,10 @@ impl Node {
     /// Returns the nodes that respond and accept clients, which are the candidates for leadership.
     pub async fn available_nodes(&self) -> Vec<NodeId> {
         let own = (
-            self.router.cluster.this_node().0,
-            Some(self.router.peers.drain.get()),
+            self.router.cluster().this_node().0,
+            Some(self.router.peers().drain()),
         );
-        let others = self.router.readiness_of_peers().await.into_iter();
+        let others = self.router.peers().readiness_of_others().await.into_iter();
         let said = others.map(|(node, standing)| (node, standing.map(|standing| standing.drain)));
         let stays = |(node, drain)| (drain == Some(Drain::No)).then_some(node);
         said.chain([own]).filter_map(stays).collect()

@@ -60,7 +60,7 @@ impl Node {
 
     /// Keeps the `store` condition of `/readyz` up to date.
     pub(super) async fn watch_store(self: Arc<Self>) {
-        let store = &*self.router.store;
+        let store = self.router.store();
         while !self.is_stopping() {
             let changed = store.failover().map(Failover::health_changed);
             let health = store.health().await;
@@ -88,7 +88,7 @@ impl Node {
     async fn reload_from_database(self: &Arc<Self>) -> Result<(), StoreError> {
         self.router.reload_after_rollback().await?;
         self.read_domains().await?;
-        self.c2s.invites.list().await.map(drop)
+        self.invites.list().await.map(drop)
     }
 }
 
@@ -118,7 +118,7 @@ async fn agree_on_database(router: Weak<Router>, stopping: watch::Receiver<bool>
     let started = Instant::now();
     let mut last_connected = Instant::now();
     while let Some(router) = router.upgrade().filter(|_| !*stopping.borrow()) {
-        let (cluster, Some(failover)) = (&router.cluster, router.store.failover()) else {
+        let (cluster, Some(failover)) = (router.cluster(), router.store().failover()) else {
             return;
         };
         let claims = cluster.find(&DATABASE);
@@ -181,7 +181,7 @@ fn is_contested(own: Lineage, statements: Vec<Statement>) -> bool {
 /// Claims the statement, and then withdraws this node's other claims. Returns whether the table has
 /// the claim.
 async fn announce(router: &Router, own: &mut Option<Announcement>, statement: Statement) -> bool {
-    let cluster = &router.cluster;
+    let cluster = router.cluster();
     own.take_if(|own| own.statement != statement);
     let own = own.get_or_insert_with(|| {
         let session = cluster.next_session();

@@ -23,7 +23,7 @@ const CLAIM_RETRY_DELAY: Duration = Duration::from_millis(250);
 impl Node {
     /// Returns a handle to this node's lease on a job. The lease is not acquired yet.
     pub fn job_lease(&self, job: Job) -> JobLease {
-        JobLease::new(self.router.store.clone(), job, self.holder.clone())
+        JobLease::new(self.router.shared_store(), job, self.holder.clone())
     }
 
     /// Starts the job that moves old messages to the cold archive.
@@ -53,7 +53,7 @@ impl Node {
     /// Finishes the database upgrade once no server of an earlier release has been seen for long
     /// enough (docs/operate/upgrade.md). In a cluster, the first node to check does it.
     pub(super) async fn finish_upgrade(self: Arc<Self>) {
-        let store = self.router.store.clone();
+        let store = self.router.shared_store();
         while tokio::time::timeout(UPGRADE_CHECK_INTERVAL, self.until_stop_requested())
             .await
             .is_err()
@@ -75,7 +75,7 @@ impl Node {
     pub(super) async fn close_sessions_on_removal(self: Arc<Self>) {
         self.membership.until_out().await;
         self.router
-            .sessions
+            .sessions()
             .all()
             .iter()
             .for_each(|session| _ = session.end(End::Shutdown));
@@ -85,7 +85,7 @@ impl Node {
     /// Registers as a candidate for owner node, and maintains the routes assigned to this node,
     /// until it drains.
     pub(super) async fn own_routes(self: Arc<Self>) {
-        let cluster = &self.router.cluster;
+        let cluster = self.router.cluster();
         let candidate = self.candidate();
         let mut closing = self.closing.subscribe();
         let work = async {
@@ -99,7 +99,7 @@ impl Node {
                 tokio::time::sleep(CLAIM_RETRY_DELAY).await;
             }
             tokio::join!(
-                self.router.clone().sweep_routes(),
+                self.router.federation().sweep_routes(),
                 self.components.clone().expire()
             );
         };
@@ -118,7 +118,7 @@ impl Node {
 
     pub(super) async fn keep_expiry_clock(self: Arc<Self>) {
         while !self.is_stopping() {
-            if let Err(error) = self.expiry.save(&*self.router.store).await {
+            if let Err(error) = self.expiry.save(self.router.store()).await {
                 tracing::debug!(%error, "failed to record the expiry clock");
             }
             tokio::time::sleep(EXPIRY_CLOCK_INTERVAL).await;

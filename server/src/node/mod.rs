@@ -39,6 +39,7 @@ use meerkat_router::{Router, StanzaIds};
 use meerkat_services::accounts::AccountManager;
 use meerkat_services::acme::{Acme, SealKeys};
 use meerkat_services::bytestreams::Proxy;
+use meerkat_services::devices::Devices;
 use meerkat_services::events::Events;
 use meerkat_services::invites::Invites;
 use meerkat_services::uploads::{PublicUrl, Uploads};
@@ -84,6 +85,10 @@ pub struct Node {
     components: Arc<Components>,
     /// Account management: creation, authentication and removal.
     pub directory: Arc<AccountManager>,
+    /// The devices of accounts, and their tokens.
+    pub devices: Arc<Devices>,
+    /// The invitations to register.
+    pub invites: Arc<Invites>,
     /// The MUC rooms (XEP-0045).
     pub rooms: Arc<Rooms>,
     /// The PubSub (XEP-0060) and PEP (XEP-0163) service.
@@ -260,9 +265,9 @@ impl Node {
         let cold = cold(&config, data_dir, &store, &metrics).await?;
         let store = cold.clone().map_or(store, |cold| cold);
         // These keys are shared by all nodes, and persist across restarts.
-        let ticket_key = shared_key::<32>(&store, "tls.tickets").await?;
-        let fake_key = shared_key::<32>(&store, "auth.fake_salts").await?;
-        let stanza_id_key = shared_key::<16>(&store, "router.stanza_ids").await?;
+        let ticket_key = shared_key::<32>(&*store, "tls.tickets").await?;
+        let fake_key = shared_key::<32>(&*store, "auth.fake_salts").await?;
+        let stanza_id_key = shared_key::<16>(&*store, "router.stanza_ids").await?;
 
         let cache = SharedCache::open(&config, &store, &metrics).await?;
         let accounts = cache
@@ -283,7 +288,7 @@ impl Node {
                 accounts,
             ),
         );
-        router.routes.config.store(config.clone());
+        router.federation().set_config(config.clone());
         let live = Arc::new(ArcSwap::new(config.clone()));
         let directory = directory(&router, &live)?;
         let expiry = Arc::new(
@@ -302,7 +307,7 @@ impl Node {
         let rooms = Rooms::start(
             &router,
             live.clone(),
-            &shared_key::<32>(&store, "muc.occupant_ids").await?,
+            &shared_key::<32>(&*store, "muc.occupant_ids").await?,
         );
         let pubsub = Pubsub::start(&router, live.clone());
         let parts = ModuleDependencies {
@@ -342,7 +347,11 @@ impl Node {
             router.clone(),
             tls.clone(),
             admission,
-            (directory.clone(), parts.devices, parts.invites),
+            (
+                directory.clone(),
+                parts.devices.clone(),
+                parts.invites.clone(),
+            ),
             config.clone(),
             fake_key,
             closes,
@@ -359,18 +368,20 @@ impl Node {
             router.clone(),
             tls.clone(),
             trust,
-            &shared_key::<32>(&store, "s2s.dialback").await?,
+            &shared_key::<32>(&*store, "s2s.dialback").await?,
         );
-        let socks5 = Arc::new(Socks5::new(parts.proxy, &config, router.metrics.clone()));
+        let socks5 = Arc::new(Socks5::new(parts.proxy, &config, router.metrics().clone()));
         store_is_well.good();
         let node = Node {
-            candidacy: router.cluster.next_session(),
+            candidacy: router.cluster().next_session(),
             components: Components::new(router.clone()),
             membership,
             router,
             c2s,
             s2s,
             directory,
+            devices: parts.devices,
+            invites: parts.invites,
             rooms,
             pubsub,
             push: parts.push,
@@ -404,15 +415,13 @@ impl Node {
             listeners_condition: listens,
         };
         let node = Arc::new(node);
-        let _ = node
-            .router
-            .peers
-            .commands
-            .set(Arc::<Node>::downgrade(&node));
+        node.router
+            .peers()
+            .set_command_handler(Arc::<Node>::downgrade(&node));
         node.router.set_database_agreed(generation.is_none());
         node.read_domains().await.map_err(StartError::Store)?;
         node.acme.load().await.map_err(StartError::Store)?;
-        node.c2s.invites.list().await.map_err(StartError::Store)?;
+        node.invites.list().await.map_err(StartError::Store)?;
         // Start this after the last read. If the cluster rejects this node's database, further
         // reads fail, and the node would exit instead of reporting why it is not ready.
         node.follow_failovers(generation);
@@ -496,11 +505,11 @@ impl Node {
     async fn stop_now(&self) {
         self.request_stop();
         self.listeners_condition.bad("the server is stopping");
-        self.router.peers.drain.set(Drain::Draining);
+        self.router.peers().set_drain(Drain::Draining);
         let drain = Duration::from_secs(self.config.load().general.drain_seconds.into());
-        let sessions = self.router.sessions.all();
+        let sessions = self.router.sessions().all();
         tracing::info!(sessions = sessions.len(), "the server is stopping");
-        if self.router.is_alone() {
+        if self.router.peers().is_alone() {
             self.rooms.shut_down(&self.router).await;
         }
         let ended = async {
@@ -508,7 +517,7 @@ impl Node {
             self.uploads.wait_until_idle().await;
         };
         if tokio::time::timeout(drain, ended).await.is_err() {
-            let left = self.router.sessions.len();
+            let left = self.router.sessions().len();
             let uploads = self.uploads.in_progress();
             tracing::warn!(
                 left,
@@ -537,8 +546,8 @@ impl Node {
             events.stop().await;
         }
         self.membership.stop().await;
-        self.router.store.close().await;
-        self.router.tracer.stop().await;
+        self.router.store().close().await;
+        self.router.tracer().stop().await;
     }
 
     /// Waits until every client, including those that were still logging in, has read its stream
@@ -564,7 +573,7 @@ impl Node {
             .set(self.c2s.admission.connections() as i64);
         let length = |queue, items: usize| self.metrics.queue_length.of(queue).set(items as i64);
         length(Queue::Commits, self.router.commit_queue_len());
-        length(Queue::StoreWrites, self.router.store.queued_writes());
+        length(Queue::StoreWrites, self.router.store().queued_writes());
         length(Queue::Hashing, self.c2s.passwords.waiting());
         self.metrics.cluster.set(self.membership.metrics_reading());
     }

@@ -53,7 +53,7 @@ impl Node {
     /// Reads the domains from the store, and applies any changes.
     pub async fn read_domains(self: &Arc<Self>) -> Result<(), StoreError> {
         let _turn = self.reading_domains.lock().await;
-        let stored = stored::read(&*self.router.store).await?;
+        let stored = stored::read(self.router.store()).await?;
         let configured = self.configured();
         if stored == self.sources.lock().stored {
             return Ok(());
@@ -87,7 +87,7 @@ impl Node {
     /// Closes the rooms of the domains that `stays` rejects. Occupants from other domains keep
     /// their sessions, and would otherwise appear to remain in the rooms.
     async fn close_rooms_except(&self, stays: impl Fn(&str) -> bool) {
-        let mut closing: Vec<String> = self.router.domains.load().by_name.keys().cloned().collect();
+        let mut closing: Vec<String> = self.router.domains().by_name.keys().cloned().collect();
         closing.retain(|domain| !stays(domain));
         if closing.is_empty() {
             return;
@@ -95,13 +95,13 @@ impl Node {
         let had_rooms = self.rooms.close_hosts(&closing, &self.router).await;
         // Federation streams need time to send the presence. In a cluster they may also carry
         // presence from another node's rooms.
-        if had_rooms || !self.router.is_alone() {
+        if had_rooms || !self.router.peers().is_alone() {
             tokio::time::sleep(FINAL_PRESENCE_TIMEOUT).await;
         }
     }
 
     async fn end_sessions_except(&self, stays: impl Fn(&str) -> bool) {
-        let mut sessions = self.router.sessions.all();
+        let mut sessions = self.router.sessions().all();
         sessions.retain(|session| !stays(session.jid.domain()) && session.end(End::HostGone));
         let ended = async {
             for session in &sessions {
@@ -142,9 +142,9 @@ impl Node {
         served.disabled.extend(disabled);
         self.tls.set_stored(identities);
         let refused = self.tls.reload(&config.tls, &with_files);
-        self.router.domains.store(Arc::new(served));
-        self.router.routes.config.store(config.clone());
-        self.router.tracer.reload(&config.tracing);
+        self.router.set_domains(served);
+        self.router.federation().set_config(config.clone());
+        self.router.tracer().reload(&config.tracing);
         // Store the configuration before the streams query the modules for their features.
         self.config.store(config.clone());
         self.acme.settings_changed();
@@ -183,7 +183,7 @@ impl Node {
         loop {
             let _ = tokio::time::timeout(READ_EVERY, self.domains_changed.notified()).await;
             // A notification about an invitation may have been missed too.
-            let _ = self.c2s.invites.list().await;
+            let _ = self.invites.list().await;
             if let Err(error) = self.remove_domains().await {
                 tracing::debug!(%error, "failed to reload or remove stored domains");
             }
@@ -200,13 +200,13 @@ impl Node {
         }) {
             // Require a leader: a partitioned node considers itself the owner indefinitely, and the
             // domain may have been added again.
-            let owner = |domain: Domain| router.cluster.owner_node(&domain.jid().bare());
+            let owner = |domain: Domain| router.cluster().owner_node(&domain.jid().bare());
             let is_mine = || {
                 name.parse().map(owner) == Ok(router.node())
-                    && router.cluster.hears_leader()
+                    && router.cluster().hears_leader()
                     && !router.is_served(name)
             };
-            let mut accounts = AccountPager::new(&*router.store, name);
+            let mut accounts = AccountPager::new(router.store(), name);
             while is_mine() {
                 let Some(account) = accounts.next().await.map_err(failed)? else {
                     self.rooms
@@ -217,8 +217,7 @@ impl Node {
                         .remove_all_of(name, router)
                         .await
                         .map_err(failed)?;
-                    self.c2s
-                        .invites
+                    self.invites
                         .remove(|_, invite| invite.domain == *name)
                         .await
                         .map_err(failed)?;

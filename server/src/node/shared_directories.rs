@@ -175,7 +175,7 @@ impl Node {
     async fn published(&self, id: u32, kind: SharedDirectory) -> Result<Option<u64>, StoreError> {
         let item = self
             .router
-            .store
+            .store()
             .shared_item(COLLECTION, &kind.item(id))
             .await?;
         Ok(item.and_then(|item| u64::from_str_radix(str::from_utf8(&item).ok()?, 16).ok()))
@@ -198,7 +198,7 @@ impl Node {
         let collection = COLLECTION.to_owned();
         let key = kind.item(id);
         self.router
-            .store
+            .store()
             .write(Write::SetSharedItem {
                 collection,
                 key,
@@ -210,7 +210,7 @@ impl Node {
     }
 
     async fn removed_nodes(&self) -> Result<Vec<u32>, StoreError> {
-        let nodes = self.router.store.nodes().await?.into_iter();
+        let nodes = self.router.store().nodes().await?.into_iter();
         Ok(nodes
             .filter(|row| row.state == NodeState::Removed)
             .map(|row| row.id)

@@ -41,7 +41,7 @@ impl SharedCache {
         if config.storage.redis.url.is_none() {
             return Ok(None);
         }
-        let secret = shared_key::<32>(store, "cache.keys").await?;
+        let secret = shared_key::<32>(&**store, "cache.keys").await?;
         // Derive a key prefix, because servers with other databases may use the same Redis.
         let name = Sha256::digest(secret);
         let name: String = name
@@ -163,7 +163,7 @@ pub(super) async fn uploads(
     directory: &AccountManager,
     metrics: &Arc<Metrics>,
 ) -> Result<Arc<Uploads>, StartError> {
-    let key = shared_key::<32>(store, "uploads.slots").await?;
+    let key = shared_key::<32>(&**store, "uploads.slots").await?;
     let mut blobs = meerkat_backends::open_blobs(&live.load(), data_dir, metrics.clone())
         .map_err(StartError::Store)?;
     let main = blobs.remove(0);
@@ -185,7 +185,7 @@ pub(super) fn directory(
 ) -> Result<Arc<AccountManager>, StartError> {
     let config = live.load();
     if config.uses_auth_backend(meerkat_config::DirectoryKind::Anonymous) {
-        let _ = router.accounts.guests.set(live.clone());
+        let _ = router.accounts().guests.set(live.clone());
     }
     let passwords = HashingPool::new(
         config.auth.hashing_threads as usize,
@@ -227,7 +227,7 @@ pub(super) async fn devices(
             })?
         }
     };
-    let stored = shared_key::<32>(&router.store, "auth.devices").await?;
+    let stored = shared_key::<32>(router.store(), "auth.devices").await?;
     Ok(Arc::new(Devices::new(
         router,
         directory.clone(),
@@ -242,18 +242,18 @@ pub(super) async fn push(
     live: &Arc<ArcSwap<Config>>,
 ) -> Result<Arc<Push>, StartError> {
     let key = router
-        .store
+        .store()
         .shared_secret("push.vapid", webpush::new_key())
         .await
         .map_err(StartError::Store)?;
-    let gateway = Gateway::new(&live.load().modules.push, &key, router.clock)
+    let gateway = Gateway::new(&live.load().modules.push, &key, router.clock())
         .map_err(StartError::PushGateway)?;
     Ok(Arc::new(Push::new(live.clone(), gateway)))
 }
 
 /// Returns a random key that is generated at the first start and then kept in the store.
 pub(super) async fn shared_key<const N: usize>(
-    store: &Arc<dyn Store>,
+    store: &dyn Store,
     name: &str,
 ) -> Result<[u8; N], StartError> {
     let mut proposed = vec![0; N];

@@ -48,7 +48,7 @@ impl Components {
     /// Creates the service, with the limits of the router's current configuration.
     pub fn new(router: Arc<Router>) -> Arc<Components> {
         Arc::new(Components {
-            admission: Admission::new(&router.routes.config.load()),
+            admission: Admission::new(&router.federation().config()),
             router,
         })
     }
@@ -56,7 +56,7 @@ impl Components {
     /// Authenticates an accepted connection, and exchanges stanzas on it until it closes.
     pub async fn serve(self: Arc<Self>, arrival: AcceptedConnection) {
         let Some((stream, address, _permit)) =
-            arrival.admit(&self.admission, &self.router.metrics).await
+            arrival.admit(&self.admission, self.router.metrics()).await
         else {
             return;
         };
@@ -80,7 +80,7 @@ impl Components {
             Err(end) => {
                 if let Some(error) = end.sent() {
                     tracing::info!(%address, "component rejected: {error}");
-                    self.router.metrics.stream_error(error);
+                    self.router.metrics().stream_error(error);
                 }
                 if !xml.scanner.header_seen() {
                     component::write_header(None, &id, &mut xml.out);
@@ -118,7 +118,7 @@ impl Components {
         let handshake = xml.negotiate().await?;
         let account = known.name.jid().bare();
         if let Err(bound) = self.admission.may_log_in(address, &account).await {
-            self.router.metrics.limit_reached(bound);
+            self.router.metrics().limit_reached(bound);
             return Err(StreamEnd::fault(
                 StreamCondition::PolicyViolation,
                 "too many failed handshakes",
@@ -140,12 +140,12 @@ impl Components {
         let router = &self.router;
         let not_now =
             |why: &'static str| StreamEnd::fault(StreamCondition::ResourceConstraint, why);
-        if router.cluster.version() < WIRE_VERSION {
+        if router.cluster().version() < WIRE_VERSION {
             return Err(not_now("this server is being upgraded"));
         }
-        let session = router.cluster.next_session();
+        let session = router.cluster().next_session();
         let address = instance_address(&component.name, router.now(), session);
-        let route = address.and_then(|address| router.routes.add_instance(address, session));
+        let route = address.and_then(|address| router.federation().add_instance(address, session));
         let route = route.ok_or(StreamError::new(StreamCondition::SystemShutdown))?;
         // Run the hooks before anything else can be queued, so that the component learns its
         // privileges first.
@@ -155,13 +155,13 @@ impl Components {
             .iter()
             .for_each(|(_, hook)| hook.on_component(component, &route.address, router));
         if router
-            .cluster
+            .cluster()
             .claim(&route.address, session, Presence::Willing)
             .await
             != Ok(true)
         {
             route.queue(|queue| queue.remove_live(|_| true));
-            router.end_route(&route).await;
+            router.federation().end_route(&route).await;
             return Err(not_now("this server's cluster has no quorum"));
         }
         Ok(route)
@@ -196,7 +196,9 @@ impl Components {
             one_by_one: 0,
             detached,
         });
-        router.announce_route(route, RouteEvent::Opened);
+        router
+            .federation()
+            .announce_route(route, RouteEvent::Opened);
         let control = exchange.control.clone();
         let Err(end) = tokio::select! {
             biased;
@@ -216,15 +218,19 @@ impl Components {
             if !has_answered && end == StreamEnd::Received(None) {
                 unconfirmed
                     .drain(..)
-                    .for_each(|delivery| router.confirm(route, &delivery));
+                    .for_each(|delivery| router.federation().confirm(route, &delivery));
             }
             router
+                .federation()
                 .detach_route(route, unconfirmed, &component_unavailable_error())
                 .await;
         }
         // The other connections read their shares of these from the store.
         route.queue(|queue| queue.remove_live(|delivery| delivery.saved.is_some()));
-        tokio::join!(router.end_route(route), exchange.xml.disconnect());
+        tokio::join!(
+            router.federation().end_route(route),
+            exchange.xml.disconnect()
+        );
     }
 
     /// Reads and routes stanzas until the stream ends. `host` is the sender of errors for stanzas
@@ -306,7 +312,7 @@ impl Components {
     ) -> Infallible {
         let instances = || -> Vec<SessionId> {
             self.router
-                .cluster
+                .cluster()
                 .find(&route.address.bare())
                 .iter()
                 .map(|entry| entry.session)
@@ -357,10 +363,10 @@ impl Components {
             if let Some((condition, text)) = end.filter(|_| !control.is_closing()) {
                 control.close(Some(StreamError::new(condition).with_text(text)));
             }
-            self.router.fill_route(route).await;
+            self.router.federation().fill_route(route).await;
             if is_flowing == route.queue(|queue| queue.is_backlogged()) {
                 is_flowing = !is_flowing;
-                self.router.set_flowing(route, is_flowing);
+                self.router.federation().set_flowing(route, is_flowing);
             }
             if !route.queue(|queue| queue.wants_page()) {
                 let _ = timeout(CHECK_INTERVAL, route.changed.notified()).await;
@@ -383,7 +389,7 @@ impl Components {
 
     async fn expire_for(&self, component: &Component) -> Result<(), StoreError> {
         let router = &self.router;
-        let cluster = &self.router.cluster;
+        let cluster = self.router.cluster();
         let is_due = |account: &_| {
             cluster.find(account).is_empty()
                 && cluster.owner_node(account) == router.node()
@@ -392,19 +398,20 @@ impl Components {
         let Some(account) = component_account(&component.name).filter(is_due) else {
             return Ok(());
         };
-        let Some(account) = router.accounts.find(&account).get().await? else {
+        let Some(account) = router.accounts().find(&account).get().await? else {
             return Ok(());
         };
         let until = router
             .now()
             .saturating_sub(u64::from(component.wait_seconds) * 1000);
         router
+            .federation()
             .expire(account.number, until, &component_unavailable_error())
             .await
             .map(drop)
     }
 
     fn config(&self) -> Arc<Config> {
-        self.router.routes.config.load_full()
+        self.router.federation().config().clone()
     }
 }

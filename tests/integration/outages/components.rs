@@ -88,7 +88,7 @@ async fn from_the_component(fault: Fault) {
 
 async fn until_in_doubt(live: &Live) {
     let reported = async {
-        while live.node.router.metrics.commits_in_doubt.value() == 0 {
+        while live.node.router.metrics().commits_in_doubt.value() == 0 {
             sleep(Duration::from_millis(50)).await;
         }
     };

@@ -84,8 +84,8 @@ impl Live {
         }
     }
 
-    pub fn store(&self) -> &Arc<dyn Store> {
-        &self.node.router.store
+    pub fn store(&self) -> &dyn Store {
+        self.node.router.store()
     }
 
     pub async fn account(&self, name: &str) -> AccountNumber {

@@ -90,7 +90,7 @@ impl Fixture {
     /// Waits until both nodes use the cache.
     pub async fn is_shared(&self) {
         for node in &self.nodes {
-            let shared = node.router.accounts.shared().expect("there is one");
+            let shared = node.router.accounts().shared().expect("there is one");
             let used = async {
                 while !shared.is_used() {
                     tokio::time::sleep(Duration::from_millis(20)).await;

@@ -79,7 +79,7 @@ async fn account_changes_reach_both_nodes_and_deletion_leaves_no_trace() {
     let find = async |node: usize, jid: &xmpp_core::BareJid| {
         fixture.nodes[node]
             .router
-            .accounts
+            .accounts()
             .find(jid)
             .get()
             .await

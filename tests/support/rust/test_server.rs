@@ -169,7 +169,7 @@ impl TestServer {
         let written: WriteResult = self.store.write(write).await.map_err(|e| e.to_string())?;
         self.nodes
             .iter()
-            .for_each(|node| node.router.accounts.invalidate(owner));
+            .for_each(|node| node.router.accounts().invalidate(owner));
         drop(written);
         Ok(())
     }

@@ -71,7 +71,7 @@ fn is_denied_everywhere(
     {
         return denies(None);
     }
-    let entries = router.cluster.find(&account.jid);
+    let entries = router.cluster().find(&account.jid);
     if let Some(addressed) = entries
         .iter()
         .find(|entry| stanza.to.as_ref() == Some(&entry.jid))

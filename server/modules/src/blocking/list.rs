@@ -18,7 +18,7 @@ pub async fn get(account: &AccountInfo, iq: &Iq<'_>, router: &Arc<Router>) -> Iq
     if let Some(session) = iq.session {
         session.begin_list(Wants::Blocklist);
     }
-    let blocked = router.store.blocked(account.number).await;
+    let blocked = router.store().blocked(account.number).await;
     if let Some(session) = iq.session {
         let session = session.clone();
         let router = router.clone();
@@ -61,7 +61,7 @@ async fn push_stored_changes(
     owner: AccountNumber,
     told: BTreeSet<Jid>,
 ) -> Option<BTreeSet<Jid>> {
-    let Ok(now) = router.store.blocked(owner).await else {
+    let Ok(now) = router.store().blocked(owner).await else {
         return Some(told);
     };
     let now: BTreeSet<Jid> = now.into_iter().collect();
@@ -154,7 +154,7 @@ async fn change(
         .await;
     let read = || async {
         router
-            .accounts
+            .accounts()
             .find(&account.jid)
             .get()
             .await
@@ -164,14 +164,14 @@ async fn change(
         return Err(StanzaError::item_not_found());
     };
     let change = router
-        .accounts
+        .accounts()
         .begin(std::slice::from_ref(&account.jid))
         .await;
-    let written = router.store.write(write).await;
+    let written = router.store().write(write).await;
     change.end(&written, &[]).await;
     written.map_err(|error| match error {
         StoreError::Full(why) => {
-            router.metrics.limit_reached(Bound::BlockListItems);
+            router.metrics().limit_reached(Bound::BlockListItems);
             StanzaError::resource_constraint_wait().with_text(why)
         }
         error => stanza_error(&error),
@@ -190,7 +190,7 @@ async fn change(
                 router.push_to_all(&account.jid, step, &Payload::from_element(query));
             }
             // The list also contains a change by another node that this node had missed.
-            false => router.push_later(&account.jid),
+            false => router.peers().push_later(&account.jid),
         }
         // Accounts that have never stored a privacy list get no pushes of that protocol.
         let default = after
@@ -206,7 +206,7 @@ async fn change(
 
 /// Pushes the change that an edit of the default privacy list has made to the block list
 /// (section 5).
-pub fn push_difference(before: &AccountInfo, after: &AccountInfo, router: &Router) {
+pub fn push_difference(before: &AccountInfo, after: &AccountInfo, router: &Arc<Router>) {
     let (old, new): (BTreeSet<&Jid>, BTreeSet<&Jid>) = (
         before.blocked.iter().collect(),
         after.blocked.iter().collect(),
@@ -217,7 +217,7 @@ pub fn push_difference(before: &AccountInfo, after: &AccountInfo, router: &Route
         (true, false) => element("unblock", old.difference(&new).copied()),
         // A `PushTransition` carries one push, and this change needs two. Send them as missed
         // pushes.
-        (false, false) => return router.push_later(&after.jid),
+        (false, false) => return router.peers().push_later(&after.jid),
     };
     let step = PushTransition::Blocks {
         from: before.blocks_digest(),

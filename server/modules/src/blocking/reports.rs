@@ -71,7 +71,7 @@ impl Reports {
         if reports.is_empty() {
             return;
         }
-        if let Err(error) = reports::add(&*router.store, account.number, &reports, limit).await {
+        if let Err(error) = reports::add(router.store(), account.number, &reports, limit).await {
             tracing::warn!(reporter = %account.jid, %error, "failed to store a spam report");
         }
         let Some(left) =

@@ -399,7 +399,7 @@ impl CapsResolver {
                     && matches!(announcer, Announcer::Contact(..)) => {}
             Some(waiting) => _ = waiting.insert(announcer.key(), announcer),
             None if under_way >= most => {
-                router.metrics.limit_reached(Bound::PendingQueries);
+                router.metrics().limit_reached(Bound::PendingQueries);
                 if let Announcer::Session(session) = announcer {
                     self.capabilities.remove_session(session.id);
                     let mut postponed = self.postponed.lock();
@@ -452,7 +452,7 @@ impl CapsResolver {
         announced: &Announcement,
         router: &Router,
     ) -> Option<Arc<ClientFeatures>> {
-        let stored = router.store.shared_item(COLLECTION, &announced.key).await;
+        let stored = router.store().shared_item(COLLECTION, &announced.key).await;
         let stored = stored.inspect_err(
             |error| tracing::debug!(%error, "failed to load stored capabilities; querying the client"),
         );
@@ -495,7 +495,7 @@ impl CapsResolver {
             value: Bytes::from(query.to_xml()),
             limit: self.capabilities.capacity() as u32,
         };
-        if let Err(error) = router.store.write(write).await {
+        if let Err(error) = router.store().write(write).await {
             tracing::debug!(%error, "failed to store verified capabilities; they will be queried again");
         }
         Some(info)

@@ -102,7 +102,7 @@ async fn response_with_wrong_hash_is_discarded() {
     answer(&mut liar, &EXODUS.replace("muc", "mud")).await;
     assert_eq!(knows_muc(&caps, &liar), None);
     assert_eq!(
-        server.router.store.shared_item(COLLECTION, KEY).await,
+        server.router.store().shared_item(COLLECTION, KEY).await,
         Ok(None)
     );
     answer(&mut honest, EXODUS).await;
@@ -215,7 +215,7 @@ async fn presence_triggers_disco_query() {
     assert!(
         server
             .router
-            .store
+            .store()
             .shared_item(COLLECTION, KEY)
             .await
             .expect("reads")

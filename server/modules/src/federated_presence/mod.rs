@@ -71,7 +71,7 @@ impl OnRemote for FederatedPresence {
         }
     }
 
-    fn on_presence(&self, session: &Session, presence: &Stanza, router: &Router) {
+    fn on_presence(&self, session: &Session, presence: &Stanza, router: &Arc<Router>) {
         let Some(from) = presence.from.as_ref() else {
             return;
         };
@@ -170,11 +170,11 @@ impl OnSession for FederatedPresence {
                 let from = &entry.jid;
                 let account = entry.jid.bare();
                 if entry.presence == Presence::None
-                    || router.cluster.owner_node(&account) != router.node()
+                    || router.cluster().owner_node(&account) != router.node()
                 {
                     continue;
                 }
-                let Ok(Some(own)) = router.accounts.find(&account).get().await else {
+                let Ok(Some(own)) = router.accounts().find(&account).get().await else {
                     continue;
                 };
                 if router.available_on(from).is_none() {
@@ -211,14 +211,14 @@ impl FederatedPresence {
     async fn handle_route_event(self, pair: Pair, event: RouteEvent, router: Arc<Router>) {
         let began = Instant::now();
         let ids = self.seen.lock().sessions(&pair);
-        let sessions = || ids.iter().filter_map(|id| router.sessions.find(*id));
+        let sessions = || ids.iter().filter_map(|id| router.sessions().find(*id));
         if event == RouteEvent::Lost {
             return sessions()
                 .for_each(|session| self.send_unavailable(&pair, &session, &router, |_, _| true));
         }
         let mut stanzas = 0;
         for id in &ids {
-            let Some(session) = router.sessions.find(*id) else {
+            let Some(session) = router.sessions().find(*id) else {
                 continue;
             };
             stanzas += self.self_ping_rooms(&pair, &session, &router);
@@ -339,7 +339,7 @@ impl FederatedPresence {
                     if let Some(Condition::RemoteServerNotFound | Condition::RemoteServerTimeout) =
                         error
                     {
-                        router.signal_pair(&pair, Signal::Resync);
+                        router.federation().signal_pair(&pair, Signal::Resync);
                     }
                 });
             }
@@ -349,7 +349,7 @@ impl FederatedPresence {
 
 /// Resends the session's presence to its remote contacts, and probes them. Returns an upper bound
 /// on the number of stanzas sent.
-fn resend_and_probe(pair: &Pair, session: &Session, router: &Router) -> usize {
+fn resend_and_probe(pair: &Pair, session: &Session, router: &Arc<Router>) -> usize {
     let _turn = session.presence_lock.lock();
     let (Some(presence), Some(own)) = (session.presence(), session.info.load_full()) else {
         return 0;

@@ -8,9 +8,10 @@ use crate::testing::{Client, TestServer, settle, text};
 /// Sets up Juliet, who sees two of Romeo's resources, and the route to his server.
 async fn begin() -> (TestServer, Client, Arc<Route>) {
     let server = TestServer::new().await;
-    let _opened = server.router.routes.federate();
+    let _opened = server.router.federation().enable();
     let route = server
         .router
+        .federation()
         .open_route(&route_address("example.com", "far.example").unwrap())
         .unwrap();
     server
@@ -21,7 +22,10 @@ async fn begin() -> (TestServer, Client, Arc<Route>) {
         )
         .await;
     let mut juliet = server.login("juliet@example.com/balcony").await;
-    server.router.announce_route(&route, RouteEvent::Opened);
+    server
+        .router
+        .federation()
+        .announce_route(&route, RouteEvent::Opened);
     for resource in ["phone", "desk"] {
         arrive(
             &server,
@@ -48,7 +52,7 @@ fn arrive(server: &TestServer, xml: &str) {
 
 async fn sent(server: &TestServer, route: &Route) -> Vec<String> {
     settle().await;
-    server.router.fill_route(route).await;
+    server.router.federation().fill_route(route).await;
     std::iter::from_fn(|| route.take())
         .map(|delivery| text(&delivery.stanza))
         .collect()
@@ -57,7 +61,10 @@ async fn sent(server: &TestServer, route: &Route) -> Vec<String> {
 #[tokio::test(start_paused = true)]
 async fn resource_that_ignores_probe_after_reconnect_becomes_unavailable() {
     let (server, mut juliet, route) = begin().await;
-    server.router.announce_route(&route, RouteEvent::Reopened);
+    server
+        .router
+        .federation()
+        .announce_route(&route, RouteEvent::Reopened);
     let shown = "<presence from='juliet@example.com/balcony' to='romeo@far.example'/>";
     let probe = "<presence from='juliet@example.com' to='romeo@far.example' type='probe'/>";
     assert_eq!(sent(&server, &route).await, [shown, probe]);
@@ -75,7 +82,10 @@ async fn idle_domain_is_pinged_and_lost_domain_becomes_unavailable() {
     sleep(IDLE_TIMEOUT + Duration::from_secs(400)).await;
     assert!(sent(&server, &route).await[0].contains("<ping"));
     assert!(route.has_signal(Signal::Resync));
-    server.router.announce_route(&route, RouteEvent::Lost);
+    server
+        .router
+        .federation()
+        .announce_route(&route, RouteEvent::Lost);
     let types: Vec<Type> = juliet
         .stanzas()
         .await

@@ -214,7 +214,7 @@ impl Conversations<'_> {
         summary: Summary,
         is_wanted: impl Fn(&BareJid) -> bool,
     ) -> Result<Vec<Conversation>, StoreError> {
-        let store = &*self.router.store;
+        let store = self.router.store();
         let own = self.account.number;
         let settings: BTreeMap<_, _> = store
             .items(own, CONVERSATION_SETTINGS)
@@ -228,7 +228,7 @@ impl Conversations<'_> {
                 .unwrap_or_default()
         };
         let synchronized = DisplayedMarks::read(store, &self.account.jid).await?;
-        let ids = &self.router.stanza_ids;
+        let ids = self.router.stanza_ids();
         let mut all = Vec::new();
         for (peer, mut activity) in summary.peers {
             if is_wanted(&peer) {
@@ -254,7 +254,7 @@ impl Conversations<'_> {
     /// Updates and returns the summary. Returns `None` if there are more new messages than one
     /// request may read.
     async fn summary(&self) -> Result<Option<Summary>, StoreError> {
-        let store = &self.router.store;
+        let store = self.router.store();
         let own = self.account.number;
         let mut summary: Summary = store
             .item(own, SUMMARY, "")
@@ -399,7 +399,7 @@ impl Conversations<'_> {
         for &limit in pages {
             let page = self
                 .router
-                .store
+                .store()
                 .archived(archive, &filter, PageEnd::Newest, limit)
                 .await?;
             let event = |saved| {
@@ -412,7 +412,7 @@ impl Conversations<'_> {
             events.splice(..0, page.iter().filter_map(event));
             let is_whole = page.len() < limit;
             replay = Replay::of(&events, is_whole, |id| {
-                self.router.stanza_ids.decode(archive, id)
+                self.router.stanza_ids().decode(archive, id)
             });
             filter.before = page.first().map(|oldest| oldest.id);
             let is_past_unread = filter.before <= Some(read_to.max(replay.read_to));
@@ -527,7 +527,7 @@ impl Conversations<'_> {
     ) -> Result<Option<StoredMessage>, StanzaError> {
         let page = self
             .router
-            .store
+            .store()
             .archived(archive, filter, PageEnd::Oldest, 1)
             .await;
         Ok(page.map_err(|error| stanza_error(&error))?.pop())
@@ -553,7 +553,7 @@ impl Conversations<'_> {
         let collection = collection.to_owned();
         let key = key.to_owned();
         self.router
-            .store
+            .store()
             .write(Write::SetItem {
                 owner,
                 collection,

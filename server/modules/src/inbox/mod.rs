@@ -93,7 +93,7 @@ async fn list(iq: &Iq<'_>, conversations: &Conversations<'_>) -> IqResult {
     let entry = |conversation: &Conversation, last: Element| {
         let id = conversations
             .router
-            .stanza_ids
+            .stanza_ids()
             .encode(conversation.archive, conversation.shown);
         let entry = Element::new("entry", INBOX)
             .attr("unread", conversation.unread.to_string())

@@ -43,10 +43,10 @@ impl Mam {
             limit_bytes: LIMIT_BYTES,
         };
         let change = router
-            .accounts
+            .accounts()
             .begin(std::slice::from_ref(&account.jid))
             .await;
-        let written = router.store.write(write).await;
+        let written = router.store().write(write).await;
         change.end(&written, &[]).await;
         written.map_err(|error| match error {
             StoreError::Full(why) => StanzaError::not_acceptable().with_text(why),

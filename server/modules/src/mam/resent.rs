@@ -56,7 +56,7 @@ impl Resent {
         };
         let verdict = move |latest: &mut Latest| match latest.remove(&fingerprint) {
             Some(time) if time >= since => {
-                router.metrics.remote.duplicates.add(1);
+                router.metrics().remote.duplicates.add(1);
                 Verdict::Drop
             }
             _ => Verdict::Pass,
@@ -84,7 +84,7 @@ async fn read(owner: Owner, since: Millis, router: &Router) -> Result<Latest, St
     let mut latest = Latest::default();
     for _ in 0..LATEST / PAGE {
         let page = router
-            .store
+            .store()
             .archived(owner.account, &filter, PageEnd::Newest, PAGE)
             .await?;
         for saved in page.iter().rev() {

@@ -100,7 +100,7 @@ async fn read(owner: AccountNumber, router: &Router) -> Result<HashSet<u64>, Sto
         ..ArchiveFilter::default()
     };
     let latest = router
-        .store
+        .store()
         .archived(owner, &filter, PageEnd::Newest, LATEST)
         .await?;
     let stanzas = latest

@@ -96,7 +96,7 @@ async fn list(
     let needs_all = page.before.is_some() || page.max == 0;
     let has_ended = loop {
         let chunk = router
-            .store
+            .store()
             .rooms(domain, LISTING, &last, CHUNK)
             .await
             .map_err(store_unavailable)?;

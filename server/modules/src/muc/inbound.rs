@@ -123,7 +123,7 @@ impl Rooms {
             )
         };
         if routed.stanza.bytes() > most as usize {
-            router.metrics.limit_reached(Bound::MessageBytes);
+            router.metrics().limit_reached(Bound::MessageBytes);
             let error = StanzaError::policy_violation()
                 .with_text(format!("a message to a room must not exceed {most} bytes"));
             return router.finish(routed, Some(error)).await;
@@ -131,7 +131,7 @@ impl Rooms {
         while let Some(rate) = rate
             && !self.messages.lock().take((&room, &seat.jid), rate as u32)
         {
-            router.metrics.limit_reached(Bound::MessagesPerSecond);
+            router.metrics().limit_reached(Bound::MessagesPerSecond);
             let next = self.messages.lock().window_end;
             tokio::time::sleep_until(next).await;
         }
@@ -175,7 +175,7 @@ impl Rooms {
                 "presence in a room must not exceed {PRESENCE_BYTES} bytes"
             )))
         } else if is_join(stanza) && self.other_rooms_of(&seat, &room) >= most as usize {
-            router.metrics.limit_reached(Bound::RoomsPerSession);
+            router.metrics().limit_reached(Bound::RoomsPerSession);
             Err(temporary_error(&format!(
                 "a session may join at most {most} rooms"
             )))
@@ -200,7 +200,7 @@ impl Rooms {
             }
             // Clients recognize the reply to a join by its `<x/>` (XEP-0045 section 7.2.5).
             (Err(error), _) if stanza.type_ == Type::None => {
-                router.metrics.stanza_error(error.condition);
+                router.metrics().stanza_error(error.condition);
                 stanza
                     .error_reply(&error.with_by(room.jid()))
                     .map(|reply| reply.with_child(&Element::new("x", ns::MUC)))
@@ -209,9 +209,9 @@ impl Rooms {
         };
         match (answer, routed.session()) {
             (Some(answer), Some(session)) => _ = session.put(delivery(answer)),
-            (Some(answer), None) => {
-                router.answer_remote(routed.instance(), answer.with_to(seat.jid))
-            }
+            (Some(answer), None) => router
+                .federation()
+                .answer(routed.instance(), answer.with_to(seat.jid)),
             (None, _) => {}
         }
     }
@@ -343,7 +343,7 @@ fn seat_for_jid(jid: &Jid, router: &Router) -> Seat {
     Seat::new(
         jid.clone(),
         router
-            .cluster
+            .cluster()
             .find(&jid.bare())
             .iter()
             .find(|entry| entry.jid == *jid)
@@ -368,9 +368,11 @@ async fn send_page(
     router: &Arc<Router>,
 ) {
     let Some(session) = routed.session() else {
-        results
-            .iter()
-            .for_each(|result| router.answer_remote(routed.instance(), result.stanza.clone()));
+        results.iter().for_each(|result| {
+            router
+                .federation()
+                .answer(routed.instance(), result.stanza.clone())
+        });
         return router.reply(&routed, Ok(Some(fin))).await;
     };
     match archive::put_results(session, results) {

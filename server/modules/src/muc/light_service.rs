@@ -69,7 +69,7 @@ impl Rooms {
             }
             (BLOCKING, Type::Get) => {
                 let blocked = router
-                    .store
+                    .store()
                     .items(own()?, BLOCKED)
                     .await
                     .map_err(store_unavailable)?;
@@ -122,13 +122,13 @@ pub async fn may_be_added(
     by: &BareJid,
     router: &Router,
 ) -> Result<bool, StoreError> {
-    let Some(account) = router.accounts.find(account).get().await? else {
+    let Some(account) = router.accounts().find(account).get().await? else {
         return Ok(true);
     };
     let keys = [format!("room {room}"), format!("user {by}")];
     Ok(!account.blocks(&by.jid())
         && router
-            .store
+            .store()
             .items(account.number, BLOCKED)
             .await?
             .iter()
@@ -141,7 +141,7 @@ async fn own_rooms(
     page: Page,
     router: &Router,
 ) -> Result<Reply, StoreError> {
-    let rooms = rooms_of(&*router.store, account)
+    let rooms = rooms_of(router.store(), account)
         .await?
         .into_iter()
         .filter(|(_, room, _)| room.domain() == service.domain());
@@ -153,7 +153,7 @@ async fn own_rooms(
     let (rooms, set) = page.select(rooms);
     let mut query = Element::new("query", ns::DISCO_ITEMS);
     for (number, room) in rooms {
-        let Some(record) = router.store.item(number, ROOM, "").await? else {
+        let Some(record) = router.store().item(number, ROOM, "").await? else {
             continue;
         };
         let record: RoomRecord = decode(&record)?;
@@ -188,7 +188,7 @@ async fn block(owner: AccountNumber, query: &Element, router: &Router) -> Outcom
     let (denied, allowed): (Vec<_>, Vec<_>) =
         changes.iter().partition(|(_, is_denied)| **is_denied);
     let stored = router
-        .store
+        .store()
         .items(owner, BLOCKED)
         .await
         .map_err(store_unavailable)?;
@@ -231,7 +231,7 @@ async fn block(owner: AccountNumber, query: &Element, router: &Router) -> Outcom
         .collect();
     for write in writes {
         router
-            .store
+            .store()
             .write(write)
             .await
             .map_err(|error| match error {

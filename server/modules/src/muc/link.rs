@@ -115,7 +115,7 @@ impl<T: EstimateSize> Link<T> {
 
 pub fn boot_of(node: NodeId, router: &Router) -> Option<Boot> {
     router
-        .cluster
+        .cluster()
         .node(node)
         .filter(|record| record.is_up)
         .map(|record| record.boot)

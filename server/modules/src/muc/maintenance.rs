@@ -29,7 +29,7 @@ pub async fn watch_cluster(rooms: Weak<Rooms>, router: Weak<Router>) {
     let mut known = None;
     let mut leader_heard = Instant::now();
     while let Some((rooms, router)) = rooms.upgrade().zip(router.upgrade()) {
-        let cluster = &router.cluster;
+        let cluster = router.cluster();
         let boots: Vec<_> = cluster
             .nodes()
             .iter()
@@ -107,13 +107,13 @@ impl Rooms {
             .flat_map(|host| config.room_domains(host))
             .collect();
         for domain in domains {
-            let mut records = RoomCursor::of(&*router.store, &domain);
+            let mut records = RoomCursor::of(router.store(), &domain);
             while let Some((number, room, _)) = records.next().await? {
-                let is_asleep_here = router.cluster.owner_node(&room) == router.node()
+                let is_asleep_here = router.cluster().owner_node(&room) == router.node()
                     && !self.owned.lock().contains_key(&room);
                 if is_asleep_here
                     && !is_light(&room)
-                    && !router.store.items(number, GUEST).await?.is_empty()
+                    && !router.store().items(number, GUEST).await?.is_empty()
                 {
                     let _ = self
                         .send_request(&room, Seat::new(room.jid(), None), Action::Wake, router)
@@ -162,7 +162,7 @@ impl Rooms {
     ) -> Result<(), StoreError> {
         let mut after = AccountNumber(0);
         loop {
-            let rooms = router.store.affiliations_of(account, after, 64).await?;
+            let rooms = router.store().affiliations_of(account, after, 64).await?;
             let Some((last, ..)) = rooms.last() else {
                 return Ok(());
             };
@@ -190,7 +190,7 @@ impl Rooms {
             .flat_map(|host| config.room_domains(host))
             .collect();
         for domain in domains {
-            let mut records = RoomCursor::of(&*router.store, &domain);
+            let mut records = RoomCursor::of(router.store(), &domain);
             while let Some((_, room, record)) = records.next().await? {
                 if record
                     .destroyed
@@ -211,11 +211,11 @@ impl Rooms {
     pub async fn remove_all_of(&self, host: &str, router: &Router) -> Result<(), StoreError> {
         let domains = self.config.load().room_domains(host);
         for domain in domains {
-            let mut records = RoomCursor::of(&*router.store, &domain);
+            let mut records = RoomCursor::of(router.store(), &domain);
             while let Some((_, room, _)) = records.next().await? {
-                for claimed in router.store.claim_rooms(&[room]).await? {
+                for claimed in router.store().claim_rooms(&[room]).await? {
                     router
-                        .store
+                        .store()
                         .write(Write::Room(RoomWrite::Remove {
                             fence: claimed.fence,
                             jid: claimed.jid,

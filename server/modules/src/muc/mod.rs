@@ -98,7 +98,7 @@ impl Rooms {
             replicas: Mutex::default(),
             followed: Mutex::default(),
             remote: RemoteRooms::new(router),
-            claims: Claims::start(router.store.clone()),
+            claims: Claims::start(router.shared_store()),
             creations: RateLimit::per(Duration::from_secs(86_400)).into(),
             messages: RateLimit::per(Duration::from_secs(1)).into(),
             relays: Arc::new(Semaphore::new(MAX_RELAYED_IQS)),
@@ -137,7 +137,7 @@ impl Rooms {
         let mut replicas = self.replicas.lock();
         let refusal = match () {
             _ if self.is_stopped() => "the server is shutting down",
-            _ if router.cluster.version() < WIRE_VERSION => {
+            _ if router.cluster().version() < WIRE_VERSION => {
                 "rooms are unavailable until the server's upgrade is finished"
             }
             _ if replicas.len() >= MAX_REPLICAS && !replicas.contains_key(room) => {
@@ -200,7 +200,7 @@ impl Rooms {
             return None;
         }
         let is_taken = postcard::to_allocvec(&(room, &message))
-            .is_ok_and(|bytes| router.send_to_rooms(node, bytes.into()));
+            .is_ok_and(|bytes| router.peers().send_to_rooms(node, bytes.into()));
         (!is_taken).then_some(message)
     }
 
@@ -238,7 +238,7 @@ impl Rooms {
             };
             if slice.number > 0
                 || self.is_stopped()
-                || router.cluster.owner_node(room) != router.node()
+                || router.cluster().owner_node(room) != router.node()
             {
                 return Some(ToReplica::Detached(slice.token));
             }
@@ -280,7 +280,7 @@ impl Rooms {
 /// Returns whether the node is up. After a network partition a node may send messages before it
 /// learns that it was declared down. They are not accepted until it is up again.
 fn is_up(node: NodeId, router: &Router) -> bool {
-    router.cluster.nodes().contains(&node)
+    router.cluster().nodes().contains(&node)
 }
 
 fn is_light(room: &BareJid) -> bool {

@@ -108,7 +108,7 @@ impl RemoteRooms {
         }
         updates
             .into_iter()
-            .for_each(|presence| router.notify_remote(presence));
+            .for_each(|presence| router.federation().notify(presence));
     }
 
     pub fn forget(&self, session: &Session) {

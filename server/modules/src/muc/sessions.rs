@@ -32,7 +32,7 @@ impl OnAvatar for Rooms {
 }
 
 impl OnRemote for Rooms {
-    fn on_presence(&self, session: &Session, presence: &Stanza, _: &Router) {
+    fn on_presence(&self, session: &Session, presence: &Stanza, _: &Arc<Router>) {
         self.remote.record(
             session,
             presence,

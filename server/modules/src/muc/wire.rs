@@ -199,7 +199,7 @@ pub enum Reply {
 
 impl Request {
     pub fn new(from: Seat, action: Action, router: &Router) -> Request {
-        let id = router.cluster.next_session();
+        let id = router.cluster().next_session();
         Request {
             id: (id.node.0, id.number),
             from,

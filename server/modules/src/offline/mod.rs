@@ -70,7 +70,7 @@ impl OnReceived for Offline {
         let number = recipient.number;
         let jid = recipient.jid.clone();
         routed.owner(number).role.waits = true;
-        let entries = router.cluster.find(&jid);
+        let entries = router.cluster().find(&jid);
         let addressed =
             |entry: &cluster::Entry| routed.stanza.to.as_ref().is_some_and(|to| *to == entry.jid);
         if entries
@@ -96,7 +96,7 @@ impl Offline {
         let limit = u64::from(self.live.load().limits.offline_messages);
         match self
             .quota
-            .take(owner, limit, || router.store.count_queued(owner))
+            .take(owner, limit, || router.store().count_queued(owner))
             .await
         {
             Ok(Some(place)) => {
@@ -104,7 +104,7 @@ impl Offline {
                 Verdict::Pass
             }
             Ok(None) => {
-                router.metrics.limit_reached(Bound::OfflineMessages);
+                router.metrics().limit_reached(Bound::OfflineMessages);
                 Verdict::Refuse(StanzaError::service_unavailable())
             }
             Err(_) => Verdict::Refuse(retry_later_error()),

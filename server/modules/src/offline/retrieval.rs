@@ -100,7 +100,7 @@ pub async fn answer(iq: &Iq<'_>, router: &Arc<Router>) -> IqResult {
         ("offline", Some("item"), true) => {
             let ids = existing_items(iq, "remove", router).await?;
             ids.into_iter()
-                .for_each(|id| router.store.acknowledged(account.number, id));
+                .for_each(|id| router.store().acknowledged(account.number, id));
             Ok(None)
         }
         ("offline", Some("fetch"), _) => {
@@ -118,11 +118,11 @@ pub async fn answer(iq: &Iq<'_>, router: &Arc<Router>) -> IqResult {
 }
 
 /// Empties the offline queue. The archive keeps the messages.
-async fn purge(account: &AccountInfo, router: &Router) -> Result<(), StoreError> {
+async fn purge(account: &AccountInfo, router: &Arc<Router>) -> Result<(), StoreError> {
     let mut cursor = OfflineCursor::open(account.jid.clone(), account.number, router).await?;
     while let Some(page) = cursor.next_page(router).await? {
         page.iter()
-            .for_each(|saved| router.store.acknowledged(account.number, saved.id));
+            .for_each(|saved| router.store().acknowledged(account.number, saved.id));
     }
     Ok(())
 }
@@ -146,7 +146,7 @@ async fn existing_items(
         })?;
         let id = node
             .split_once('/')
-            .and_then(|(_, id)| router.stanza_ids.decode(retrieval.account.number, id));
+            .and_then(|(_, id)| router.stanza_ids().decode(retrieval.account.number, id));
         ids.insert(id.ok_or_else(not_found)?);
     }
     let mut missing = ids.clone();
@@ -207,7 +207,10 @@ impl Retrieval {
             return None;
         }
         // Section 2.3: clients may sort by the node, so it begins with the time.
-        let id = self.router.stanza_ids.encode(self.account.number, saved.id);
+        let id = self
+            .router
+            .stanza_ids()
+            .encode(self.account.number, saved.id);
         Some(OfflineMessage {
             id: saved.id,
             node: format!("{}/{id}", date::format_utc(saved.time)),

@@ -129,7 +129,7 @@ async fn quota_is_exact_under_concurrent_sends() {
     let refused = |server: &TestServer| {
         server
             .router
-            .metrics
+            .metrics()
             .refusals
             .of(Bound::OfflineMessages)
             .value()

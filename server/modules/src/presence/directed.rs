@@ -1,6 +1,8 @@
 //! Directed presence (RFC 6121 section 4.6): presence to one entity, which also gets unavailable
 //! presence when the session ends.
 
+use std::sync::Arc;
+
 use meerkat_router::Router;
 use meerkat_router::hooks::{RoutedStanza, Verdict};
 use meerkat_router::session::Session;
@@ -16,7 +18,7 @@ pub fn sent(
     stanza: &Stanza,
     to: &Jid,
     limit: usize,
-    router: &Router,
+    router: &Arc<Router>,
 ) -> Verdict {
     if stanza.type_ == Type::Unavailable {
         session.set_directed(to, false, limit);
@@ -30,8 +32,11 @@ pub fn sent(
         && info
             .as_deref()
             .is_some_and(|info| info.shows_presence_to(&to.bare()));
-    let has_way =
-        router.is_ours(to.domain()) || router.find_route(session.jid.domain(), to.domain()).is_ok();
+    let has_way = router.is_ours(to.domain())
+        || router
+            .federation()
+            .find_route(session.jid.domain(), to.domain())
+            .is_ok();
     // MUC rooms track their own sessions, and a hook notifies them when one ends.
     if sees_anyway
         || !has_way
@@ -40,14 +45,14 @@ pub fn sent(
     {
         return Verdict::Pass;
     }
-    router.metrics.limit_reached(Bound::DirectedPresences);
+    router.metrics().limit_reached(Bound::DirectedPresences);
     // An entity that would never get the unavailable presence must not get this one.
     let text = format!("directed presence is limited to {limit} recipients");
     Verdict::Refuse(StanzaError::resource_constraint_wait().with_text(text))
 }
 
 /// Stops tracking an entity that has sent unavailable presence (section 4.6.1).
-pub fn handle_unavailable(routed: &RoutedStanza, router: &Router) {
+pub fn handle_unavailable(routed: &RoutedStanza, router: &Arc<Router>) {
     let (Some(from), Some(to)) = (&routed.stanza.from, &routed.stanza.to) else {
         return;
     };

@@ -167,7 +167,7 @@ async fn reclassify(
         return Ok(false);
     }
     let first = router
-        .cluster
+        .cluster()
         .presence(&session.jid, session.id, is)
         .await?;
     if let Some(next) = first.next_willing {
@@ -178,7 +178,7 @@ async fn reclassify(
 
 /// Stores and broadcasts the session's presence. Returns false if the session has ended: its
 /// unavailable presence has been sent, or is about to be.
-fn broadcast_presence(session: &Session, presence: OwnPresence, router: &Router) -> bool {
+fn broadcast_presence(session: &Session, presence: OwnPresence, router: &Arc<Router>) -> bool {
     let _turn = session.presence_lock.lock();
     if session.ended().is_some() {
         return false;
@@ -192,7 +192,7 @@ fn broadcast_presence(session: &Session, presence: OwnPresence, router: &Router)
 
 /// Sends a newly available session the presence of its contacts and of the account's other
 /// resources (section 4.3.1).
-async fn send_contact_presence(session: &Session, router: &Router) {
+async fn send_contact_presence(session: &Session, router: &Arc<Router>) {
     let Some(info) = session.info.load_full() else {
         return;
     };
@@ -244,7 +244,7 @@ async fn broadcast_unavailable(
         let is_shown = successor
             .as_ref()
             .is_some_and(|successor| successor.is_available())
-            || router.record_if_available_elsewhere(session);
+            || router.peers().record_if_available_elsewhere(session);
         if presence.is_some() && !is_shown {
             router.broadcast(stanza, session, info.as_deref());
         }

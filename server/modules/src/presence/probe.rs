@@ -41,7 +41,7 @@ pub async fn answer(routed: &RoutedStanza, router: &Arc<Router>) -> Verdict {
 
 /// Adds the time of the last logout as a `<delay/>` (section 4.3.2, case 3).
 async fn add_last_logout(gone: &mut Stanza, recipient: &AccountInfo, router: &Router) {
-    let Ok(Some((time, _))) = router.store.last_logout(recipient.number).await else {
+    let Ok(Some((time, _))) = router.store().last_logout(recipient.number).await else {
         return;
     };
     let Ok(domain) = BareJid::new(None, recipient.jid.domain()) else {

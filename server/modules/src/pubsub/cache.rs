@@ -93,7 +93,7 @@ impl Cache {
             return Ok(known);
         }
         let all = router
-            .store
+            .store()
             .pubsub()
             .subscriptions(node.at.number, None)
             .await?;
@@ -110,11 +110,11 @@ impl Cache {
     }
 
     /// Returns an account's cached last items, and whether they are fresh enough to be sent.
-    pub fn last_items(&self, account: &BareJid, router: &Router) -> Option<(LastItems, bool)> {
+    pub fn last_items(&self, account: &BareJid, router: &Arc<Router>) -> Option<(LastItems, bool)> {
         let (items, read) = self.last.lock().items.get(account)?;
         Some((
             items,
-            read.elapsed() < LIFETIME || !router.store.is_shared() && router.is_alone(),
+            read.elapsed() < LIFETIME || !router.store().is_shared() && router.peers().is_alone(),
         ))
     }
 
@@ -128,7 +128,7 @@ impl Cache {
         let began = self.last.lock().events;
         let rows = loop {
             let limit = if accounts.len() > 1 { ROWS } else { usize::MAX };
-            let rows = router.store.pubsub().last_items(accounts, limit).await?;
+            let rows = router.store().pubsub().last_items(accounts, limit).await?;
             if rows.len() < limit {
                 break rows;
             }

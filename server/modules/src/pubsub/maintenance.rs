@@ -60,7 +60,7 @@ impl Pubsub {
     /// Removes a deleted account from other PubSub nodes; its PEP nodes are deleted with its row.
     /// Nodes of the service are kept if they have another owner. The account's bans are kept.
     async fn remove_account(self: &Arc<Self>, jid: &BareJid, router: &Arc<Router>) -> Done {
-        let store = &*router.store;
+        let store = router.store();
         let limits = self.limits();
         let Some(account) = store.account(jid).await? else {
             return Ok(());
@@ -109,7 +109,7 @@ impl Pubsub {
         let Ok(service) = BareJid::new(None, &format!("{PUBSUB_LABEL}.{host}")) else {
             return Ok(());
         };
-        let mut nodes = NodeCursor::of(&*router.store, NodeFilter::OfService(&service));
+        let mut nodes = NodeCursor::of(router.store(), NodeFilter::OfService(&service));
         while let Some(node) = nodes.next().await? {
             self.apply(
                 &node,
@@ -126,15 +126,20 @@ impl Pubsub {
 
     /// Deletes expired items, which have been hidden since they expired.
     pub async fn remove_expired(self: &Arc<Self>, now: Millis, router: &Arc<Router>) -> Done {
-        let mut nodes = NodeCursor::of(&*router.store, NodeFilter::Expiring);
+        let mut nodes = NodeCursor::of(router.store(), NodeFilter::Expiring);
         while let Some(Node { at, .. }) = nodes.next().await? {
-            while let Some(node) = Node::find(&*router.store, &at.service, &at.name).await? {
+            while let Some(node) = Node::find(router.store(), &at.service, &at.name).await? {
                 let oldest = ItemFilter {
                     limit: EXPIRY_BATCH_SIZE,
                     with_payloads: false,
                     ..ItemFilter::all(node.at.number)
                 };
-                let oldest = router.store.pubsub().find_items(oldest).await?.into_iter();
+                let oldest = router
+                    .store()
+                    .pubsub()
+                    .find_items(oldest)
+                    .await?
+                    .into_iter();
                 let retract = oldest
                     .filter(|item| item.published < node.items(now).since)
                     .map(|item| item.id)
@@ -163,7 +168,7 @@ impl Pubsub {
         let mut request = Request::new(
             self,
             at.service.clone(),
-            router.accounts.find(&at.service).get().await?,
+            router.accounts().find(&at.service).get().await?,
             router,
         );
         let failed = |_: StanzaError| {

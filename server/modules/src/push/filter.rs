@@ -169,7 +169,7 @@ impl Filter<'_> {
 
     async fn is_muted_in_inbox(&self, peer: &BareJid) -> Result<bool, StoreError> {
         let all = Collection {
-            store: &*self.router.store,
+            store: self.router.store(),
             owner: self.account.number,
             name: CONVERSATION_SETTINGS,
         };
@@ -182,7 +182,7 @@ impl Filter<'_> {
         if !self.router.has_rooms_at(room.domain()) {
             return Ok(None);
         }
-        let rooms = rooms_of(&*self.router.store, &self.account.jid).await?;
+        let rooms = rooms_of(self.router.store(), &self.account.jid).await?;
         Ok(rooms
             .into_iter()
             .find(|(_, jid, _)| jid == room)
@@ -191,7 +191,7 @@ impl Filter<'_> {
 
     /// Returns the room's bookmark, a `<conference/>` element (XEP-0402).
     async fn bookmark(&self, room: &BareJid) -> Result<Option<Element>, StoreError> {
-        let store = self.router.store.pubsub();
+        let store = self.router.store().pubsub();
         let nodes = store
             .find_nodes(NodeFilter::Named(&self.account.jid, ns::BOOKMARKS), None, 1)
             .await?;

@@ -87,7 +87,7 @@ impl Push {
     pub fn handle_delivered(self: &Arc<Self>, delivered: &Delivered<'_>, router: &Arc<Router>) {
         let stanza = delivered.stanza;
         let sessions = delivered.recipient.sessions;
-        if router.metrics.push.due.value() > 0 {
+        if router.metrics().push.due.value() > 0 {
             self.cancel_if_read(delivered, router);
         }
         let Some((account, original)) = delivered.recipient.with_push.zip(delivered.original)
@@ -98,7 +98,7 @@ impl Push {
         let Some(mut news) = Notification::of(stanza, delivered.saved, delivered.time) else {
             return;
         };
-        let local = |entry: &Entry| router.sessions.find(entry.session);
+        let local = |entry: &Entry| router.sessions().find(entry.session);
         for device in account.push.iter().filter(|device| is_for(device, stanza)) {
             let own = session_of(device, sessions);
             // Only the sessions that received a no-store message will ever see it.
@@ -168,7 +168,7 @@ impl Push {
                 .as_ref()
                 .is_some_and(|own| own.push.is_empty())
         };
-        if !router.sessions.find(id).is_some_and(lacks_push)
+        if !router.sessions().find(id).is_some_and(lacks_push)
             && let Some(read) = ReadProgress::of(stanza)
         {
             self.pending.mark_read(
@@ -195,7 +195,7 @@ impl Push {
             return;
         };
         let Ok(turn) = self.lookups.clone().try_acquire_owned() else {
-            router.metrics.limit_reached(Bound::Due);
+            router.metrics().limit_reached(Bound::Due);
             return self.recovery.after_overflow();
         };
         let push = self.clone();
@@ -203,11 +203,11 @@ impl Push {
         let router = router.clone();
         tokio::spawn(async move {
             for jid in accounts.iter().filter(|jid| router.is_served(jid.domain())) {
-                match router.accounts.find(jid).get().await {
+                match router.accounts().find(jid).get().await {
                     Ok(Some(account)) => {
                         let gets_it = |device: &PushDevice| {
                             !forbids_storing(&message)
-                                || session_of(device, &router.cluster.find(jid)).is_some()
+                                || session_of(device, &router.cluster().find(jid)).is_some()
                         };
                         for device in account
                             .push
@@ -271,14 +271,14 @@ impl Push {
         news: &Notification,
         router: &Arc<Router>,
     ) -> bool {
-        let sessions = router.cluster.find(&account.jid);
+        let sessions = router.cluster().find(&account.jid);
         let grace = match session_of(device, &sessions).map(|entry| entry.session) {
             // The device may be connected at this point, and have received the message and
             // disconnected by the end of a grace period.
             Some(own) if own.node != router.node() => 0,
             Some(own)
                 if router
-                    .sessions
+                    .sessions()
                     .find(own)
                     .is_some_and(|own| own.is_connected()) =>
             {
@@ -310,7 +310,7 @@ impl Push {
         let mut others = sessions
             .iter()
             .filter(|entry| Some(entry.session) != own)
-            .filter_map(|entry| router.sessions.find(entry.session));
+            .filter_map(|entry| router.sessions().find(entry.session));
         let waits = news.priority() < Priority::Call
             && others.any(|other| {
                 other.is_connected() && other.is_available() && !other.control.is_inactive()
@@ -323,7 +323,7 @@ impl Push {
     }
 
     fn is_full(&self, router: &Router) -> bool {
-        router.metrics.push.due.value() >= self.config.load().modules.push.due.into()
+        router.metrics().push.due.value() >= self.config.load().modules.push.due.into()
     }
 
     fn add(

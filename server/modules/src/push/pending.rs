@@ -71,10 +71,10 @@ pub fn add(
     let mut all = push.pending.by_account.lock();
     if find(&mut all, account, registration).is_none() {
         if push.is_full(router) {
-            router.metrics.limit_reached(Bound::Due);
+            router.metrics().limit_reached(Bound::Due);
             return push.recovery.after_overflow();
         }
-        router.metrics.push.due.add(1);
+        router.metrics().push.due.add(1);
         let due = PendingNotification {
             registration,
             ..PendingNotification::default()
@@ -113,7 +113,7 @@ async fn run(
             .pending
             .next(&account, registration, silence, router.now())
         {
-            Next::End => return router.metrics.push.due.add(-1),
+            Next::End => return router.metrics().push.due.add(-1),
             Next::Wait(millis) => {
                 _ = timeout(Duration::from_millis(millis), changed.notified()).await
             }

@@ -57,7 +57,7 @@ impl Push {
                 SETTLE_DELAY
             })
             .await;
-            while !router.cluster.hears_leader() {
+            while !router.cluster().hears_leader() {
                 sleep(SETTLE_DELAY).await;
             }
             while let Err(error) = self.recover_all(is_for_all, until, &router).await {
@@ -76,14 +76,14 @@ impl Push {
     ) -> Result<(), StoreError> {
         let mut after = AccountNumber(0);
         loop {
-            let page = router.store.owners(COLLECTION, after, PAGE).await?;
+            let page = router.store().owners(COLLECTION, after, PAGE).await?;
             let Some((last, _)) = page.last() else {
                 return Ok(());
             };
             after = *last;
             for (owner, jid) in page {
-                if (is_for_all || router.cluster.owner_node(&jid) == router.node())
-                    && router.store.count_queued(owner).await? > 0
+                if (is_for_all || router.cluster().owner_node(&jid) == router.node())
+                    && router.store().count_queued(owner).await? > 0
                 {
                     self.recover_account(&jid, until, router).await?;
                 }
@@ -97,16 +97,16 @@ impl Push {
         until: Millis,
         router: &Arc<Router>,
     ) -> Result<(), StoreError> {
-        let Some(account) = router.accounts.find(jid).get().await? else {
+        let Some(account) = router.accounts().find(jid).get().await? else {
             return Ok(());
         };
-        for registration in PushRecord::read(&*router.store, account.number)
+        for registration in PushRecord::read(router.store(), account.number)
             .await?
             .registrations
         {
             let mut after = registration.woken;
             while !self.pending.has(jid, registration.device.registration) {
-                let page = router.store.waiting(account.number, after, PAGE).await?;
+                let page = router.store().waiting(account.number, after, PAGE).await?;
                 let Some(last) = page.last() else { break };
                 after = last.id;
                 let recent = page

@@ -85,7 +85,7 @@ impl Push {
         given: Option<&Unacknowledged>,
         router: &Arc<Router>,
     ) -> Result<(), RetryAfter> {
-        let Some(account) = router.accounts.find(jid).get().await? else {
+        let Some(account) = router.accounts().find(jid).get().await? else {
             return Ok(());
         };
         let Some(device) = account.push.iter().find(|device| device.registration == id) else {
@@ -93,13 +93,13 @@ impl Push {
         };
         // Do not notify a device that has reconnected, on any node.
         if let Some(session) =
-            session_of(device, &router.cluster.find(jid)).map(|entry| entry.session)
+            session_of(device, &router.cluster().find(jid)).map(|entry| entry.session)
             && given.is_none_or(|silent| silent.session.id != session)
-            && router.is_connected(session).await
+            && router.peers().is_connected(session).await
         {
             return Ok(());
         }
-        let extensions = Extensions::read(&*router.store, account.number, id).await?;
+        let extensions = Extensions::read(router.store(), account.number, id).await?;
         let filter = Filter {
             account: &account,
             extensions: &extensions,
@@ -108,7 +108,7 @@ impl Push {
         let Some((shown, summary)) = self.summarize(&filter, news).await? else {
             return Ok(());
         };
-        let record = PushRecord::read(&*router.store, account.number).await?;
+        let record = PushRecord::read(router.store(), account.number).await?;
         let Some(registration) = record
             .registrations
             .iter()
@@ -165,7 +165,7 @@ impl Push {
             news.topic = Topic::MissedCall;
         }
         let count =
-            (router.store.count_queued(account.number).await? + in_rooms).max(news.messages);
+            (router.store().count_queued(account.number).await? + in_rooms).max(news.messages);
         let content = self.config.load().modules.push.content;
         let priority = news.priority();
         let body = news
@@ -207,7 +207,7 @@ async fn record_outcome(
     registration: &Registration,
     newest: MessageId,
     patience: Millis,
-    router: &Router,
+    router: &Arc<Router>,
 ) -> Result<(), RetryAfter> {
     let jid = &account.jid;
     let service = &registration.service;
@@ -222,7 +222,7 @@ async fn record_outcome(
     } else {
         outcome.result
     };
-    router.metrics.push.notifications.of(result).add(1);
+    router.metrics().push.notifications.of(result).add(1);
     let is_it =
         |known: &Registration| known.device.registration == registration.device.registration;
     let (woken, rejected_since) = match result {
@@ -243,7 +243,7 @@ async fn record_outcome(
         };
         // If this fails, the device may be notified again after a crash, or a dead registration is
         // deleted later.
-        let _ = PushRecord::update(&*router.store, account.number, &update).await;
+        let _ = PushRecord::update(router.store(), account.number, &update).await;
     }
     match result {
         WakeUp::Sent => {}

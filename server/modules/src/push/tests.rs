@@ -38,7 +38,7 @@ async fn disconnected_device_is_notified_despite_stale_session_table() {
         cluster.network.cut_one_way(NodeId(1), NodeId(3));
         phone.end().await;
         assert_eq!(
-            cluster.nodes[2].router.cluster.find(&bare(JULIET)).len(),
+            cluster.nodes[2].router.cluster().find(&bare(JULIET)).len(),
             1,
             "the session table is stale"
         );

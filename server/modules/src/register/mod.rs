@@ -178,7 +178,9 @@ impl Register {
         router: &Router,
     ) -> Result<(), StanzaError> {
         if let Err(error) = self.count_attempt(address, router.now()) {
-            router.metrics.limit_reached(Bound::RegistrationsPerAddress);
+            router
+                .metrics()
+                .limit_reached(Bound::RegistrationsPerAddress);
             return Err(error);
         }
         let created = self.directory.create(jid, password).await;

@@ -119,11 +119,11 @@ async fn read(
     router: &Router,
 ) -> Result<(Option<Element>, RosterDelta), StoreError> {
     if let Some(known) = known.and_then(|known| known.parse().ok())
-        && let Some(changes) = router.store.roster_since(owner, known).await?
+        && let Some(changes) = router.store().roster_since(owner, known).await?
     {
         return Ok((None, RosterDelta::of(changes, known)));
     }
-    let roster = router.store.roster(owner).await?;
+    let roster = router.store().roster(owner).await?;
     let items = roster
         .items
         .iter()
@@ -134,7 +134,12 @@ async fn read(
 }
 
 /// Pushes changes until the client is up to date.
-async fn catch_up(session: &Session, router: &Router, owner: AccountNumber, mut news: RosterDelta) {
+async fn catch_up(
+    session: &Session,
+    router: &Arc<Router>,
+    owner: AccountNumber,
+    mut news: RosterDelta,
+) {
     loop {
         for change in news.changes {
             let (item, version) = match change {
@@ -162,14 +167,14 @@ async fn catch_up(session: &Session, router: &Router, owner: AccountNumber, mut 
 /// Reads the changes since a version. If the read fails, schedules a later push.
 async fn delta_since(
     session: &Session,
-    router: &Router,
+    router: &Arc<Router>,
     owner: AccountNumber,
     told: RosterVersion,
 ) -> RosterDelta {
-    let news = match router.store.roster_since(owner, told).await {
+    let news = match router.store().roster_since(owner, told).await {
         Ok(Some(changes)) => Ok(RosterDelta::of(changes, told)),
         Ok(None) => router
-            .store
+            .store()
             .roster(owner)
             .await
             .map(RosterDelta::from_full_roster),
@@ -177,7 +182,7 @@ async fn delta_since(
     };
     news.unwrap_or_else(|error| {
         tracing::warn!(jid = %session.jid, %error, "failed to load roster changes");
-        router.push_later(&session.jid.bare());
+        router.peers().push_later(&session.jid.bare());
         RosterDelta::of(Vec::new(), told)
     })
 }
@@ -207,7 +212,7 @@ impl RosterDelta {
 
 impl RosterModule {
     async fn set(&self, account: &AccountInfo, iq: &Iq<'_>, router: &Arc<Router>) -> IqResult {
-        let change = parse(&iq.query, &self.live.load().limits, &router.metrics)?;
+        let change = parse(&iq.query, &self.live.load().limits, router.metrics())?;
         let own = account.jid.clone();
         let done = match change {
             Change::Set {
@@ -260,7 +265,7 @@ impl RosterModule {
             Ok(()) => Ok(None),
             Err(StoreError::Conflict(_)) => Err(StanzaError::item_not_found()),
             Err(StoreError::Full(why)) => {
-                router.metrics.limit_reached(Bound::RosterItems);
+                router.metrics().limit_reached(Bound::RosterItems);
                 Err(StanzaError::resource_constraint_wait().with_text(why))
             }
             Err(error) => Err(stanza_error(&error)),

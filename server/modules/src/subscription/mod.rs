@@ -105,8 +105,10 @@ impl SubscriptionModule {
         let to_is_served = router.is_served(to.domain());
         if verb == SubscriptionType::Subscribe && !to_is_served {
             // Section 3.1.2: if there is no route to the remote server, the roster is not changed.
-            let route = router.find_route(from.domain(), to.domain());
-            if let Err(error) = route.and_then(|route| router.count_new_domain(routed, &route)) {
+            let route = router.federation().find_route(from.domain(), to.domain());
+            if let Err(error) =
+                route.and_then(|route| router.federation().count_new_domain(routed, &route))
+            {
                 return Verdict::Refuse(error);
             }
         }
@@ -127,7 +129,7 @@ impl SubscriptionModule {
         };
         // XEP-0191: a stanza from a blocked sender does not affect the recipient.
         let to_is_local = to_is_served
-            && match router.accounts.find(&recipient).get().await {
+            && match router.accounts().find(&recipient).get().await {
                 Ok(account) => !account.is_some_and(|account| account.blocks(&sender.jid())),
                 Err(_) => return Verdict::Refuse(retry_later_error()),
             };
@@ -150,7 +152,7 @@ impl SubscriptionModule {
         match router.change_rosters(&[sender, recipient], write).await {
             Ok(_) => Verdict::Done,
             Err(StoreError::Full(why)) => {
-                router.metrics.limit_reached(Bound::RosterItems);
+                router.metrics().limit_reached(Bound::RosterItems);
                 Verdict::Refuse(StanzaError::resource_constraint_wait().with_text(why))
             }
             Err(error) => Verdict::Refuse(stanza_error(&error)),
@@ -159,7 +161,7 @@ impl SubscriptionModule {
 }
 
 async fn deliver_pending_requests(session: &Session, router: &Router) {
-    let requests = match router.store.subscription_requests(session.account).await {
+    let requests = match router.store().subscription_requests(session.account).await {
         Ok(requests) => requests,
         Err(error) => {
             // They are delivered at the next login.

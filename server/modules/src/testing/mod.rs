@@ -114,7 +114,7 @@ impl TestServer {
             Accounts::new(store.clone(), 1000, None),
         );
         let config = Arc::new(config);
-        router.routes.config.store(config.clone());
+        router.federation().set_config(config.clone());
         let live = Arc::new(ArcSwap::new(config.clone()));
         let directory = Arc::new(AccountManager::new(
             &router,
@@ -130,7 +130,7 @@ impl TestServer {
             directory.removals.clone(),
         );
         let uploads = Arc::new(uploads);
-        let gateway = Gateway::new(&config.modules.push, &webpush::new_key(), router.clock)
+        let gateway = Gateway::new(&config.modules.push, &webpush::new_key(), router.clock())
             .expect("the default push configuration reads no files");
         let parts = ModuleDependencies {
             devices: Arc::new(Devices::new(
@@ -142,7 +142,7 @@ impl TestServer {
             )),
             invites: Arc::new(Invites::new(&router, live.clone(), uploads.clone())),
             push: Arc::new(Push::new(live.clone(), gateway)),
-            proxy: Arc::new(Proxy::new(live.clone(), router.metrics.clone())),
+            proxy: Arc::new(Proxy::new(live.clone(), router.metrics().clone())),
             config,
             live: live.clone(),
             store: store.clone(),
@@ -175,7 +175,11 @@ impl TestServer {
             time: 0,
             roster_epoch: 0xe,
         };
-        let change = self.router.accounts.begin(std::slice::from_ref(&jid)).await;
+        let change = self
+            .router
+            .accounts()
+            .begin(std::slice::from_ref(&jid))
+            .await;
         let written = self.store.write(write).await;
         change.end(&written, &[]).await;
         match written.expect("a store") {
@@ -194,10 +198,10 @@ impl TestServer {
         let account = self
             .account(Jid::parse(jid).expect("valid JID").bare_str())
             .await;
-        let session = session(jid, &*self.router.cluster, account);
-        self.router.sessions.insert(session.clone());
-        let Ok(opened) = self.router.cluster.open(&session.jid, session.id).await else {
-            self.router.sessions.remove(session.id);
+        let session = session(jid, self.router.cluster(), account);
+        self.router.sessions().insert(session.clone());
+        let Ok(opened) = self.router.cluster().open(&session.jid, session.id).await else {
+            self.router.sessions().remove(session.id);
             return None;
         };
         if let Some(old) = opened.replaced {
@@ -277,7 +281,7 @@ impl Client {
             if let Some(id) = delivery.saved
                 && self.session.release(id)
             {
-                self.router.store.acknowledged(self.session.account, id);
+                self.router.store().acknowledged(self.session.account, id);
             }
             stanzas.push(delivery.stanza.clone());
         }

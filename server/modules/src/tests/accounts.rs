@@ -66,7 +66,7 @@ async fn salts_and_roster_epochs_are_unique() {
     for name in ["romeo@example.com", "juliet@example.com"] {
         let secrets = server
             .router
-            .store
+            .store()
             .secrets(&jid(name))
             .await
             .expect("reads")
@@ -93,7 +93,7 @@ async fn salts_and_roster_epochs_are_unique() {
         epochs.push(
             server
                 .router
-                .store
+                .store()
                 .roster(account.number)
                 .await
                 .expect("reads")
@@ -118,7 +118,7 @@ async fn credentials_are_stored_for_the_configured_mechanisms() {
         .expect("account created");
     let secrets = server
         .router
-        .store
+        .store()
         .secrets(&jid("romeo@example.com"))
         .await
         .expect("reads")
@@ -131,7 +131,7 @@ async fn credentials_are_stored_for_the_configured_mechanisms() {
 async fn secrets(server: &TestServer, account: &BareJid) -> Vec<ScramSecret> {
     server
         .router
-        .store
+        .store()
         .secrets(account)
         .await
         .expect("reads")
@@ -202,7 +202,7 @@ async fn missing_credentials_are_derived_when_the_password_is_presented() {
         };
         server
             .router
-            .store
+            .store()
             .write(write)
             .await
             .expect("account created");
@@ -314,7 +314,7 @@ async fn removal_invalidates_the_cache_and_ends_sessions() {
     let romeo = server.bind("romeo@example.com/orchard").await;
     let known = server
         .router
-        .accounts
+        .accounts()
         .find(&jid("romeo@example.com"))
         .get()
         .await;
@@ -328,7 +328,7 @@ async fn removal_invalidates_the_cache_and_ends_sessions() {
     assert_eq!(romeo.session.ended(), Some(End::Removed));
     let known = server
         .router
-        .accounts
+        .accounts()
         .find(&jid("romeo@example.com"))
         .get()
         .await;

@@ -3,7 +3,6 @@ use std::time::Duration;
 
 use meerkat_base::time::DAY;
 use meerkat_router::Router;
-use meerkat_router::federation::route_address;
 use meerkat_router::federation::*;
 use meerkat_router::hooks::{Answer, OnReceived, RoutedStanza, Verdict};
 use meerkat_storage::Users;
@@ -93,7 +92,7 @@ async fn a_busy_room_does_not_end_a_session_that_reads_its_backlog() {
 async fn sweep_opens_routes_with_queued_stanzas_and_removes_unused_accounts() {
     let server = TestServer::new().await;
     let router = &server.router;
-    let mut opened = server.router.routes.federate();
+    let mut opened = server.router.federation().enable();
     let [unused, used] =
         ["old.example", "far.example"].map(|theirs| route_address("example.com", theirs).unwrap());
     for address in [&unused, &used] {
@@ -109,9 +108,10 @@ async fn sweep_opens_routes_with_queued_stanzas_and_removes_unused_accounts() {
         .send("<message to='a@far.example'><body>a</body></message>")
         .await;
     opened.recv().await.unwrap();
-    router.routes.by_address.write().clear();
+    router.federation().forget_routes();
 
-    let _ = tokio::time::timeout(Duration::from_secs(200), router.clone().sweep_routes()).await;
+    let _ =
+        tokio::time::timeout(Duration::from_secs(200), router.federation().sweep_routes()).await;
     assert_eq!(opened.try_recv().unwrap().address, used);
     assert!(
         server
@@ -134,7 +134,7 @@ async fn sweep_opens_routes_with_queued_stanzas_and_removes_unused_accounts() {
 #[tokio::test(start_paused = true)]
 async fn federation_fails_with_an_explanation_until_the_cluster_is_upgraded() {
     let cluster = TestCluster::with_max_version(2, WIRE_VERSION - 1).await;
-    let _opened = cluster.nodes[0].router.routes.federate();
+    let _opened = cluster.nodes[0].router.federation().enable();
     let mut juliet = cluster.login(0, "juliet@example.com/a").await;
     juliet
         .send("<message to='a@far.example'><body>a</body></message>")

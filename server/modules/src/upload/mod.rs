@@ -153,7 +153,7 @@ impl Upload {
         }
         let account = if requester.domain() == domain {
             router
-                .accounts
+                .accounts()
                 .find(requester)
                 .get()
                 .await
@@ -185,7 +185,7 @@ fn refusal(error: &SlotError, router: &Router) -> StanzaError {
     let bad = |text: &str| StanzaError::bad_request().with_text(text);
     match error {
         SlotError::TooLarge { max_bytes: most } => {
-            router.metrics.limit_reached(Bound::MaxFileBytes);
+            router.metrics().limit_reached(Bound::MaxFileBytes);
             let most = most.to_string();
             let size = Element::new("max-file-size", ns::UPLOAD).text(&most);
             StanzaError::not_acceptable()
@@ -200,7 +200,7 @@ fn refusal(error: &SlotError, router: &Router) -> StanzaError {
         }
         SlotError::BadMediaType => bad("Invalid content-type"),
         SlotError::Quota { by_count, retry } => {
-            router.metrics.limit_reached(if *by_count {
+            router.metrics().limit_reached(if *by_count {
                 Bound::FilesPerDay
             } else {
                 Bound::BytesPerDay

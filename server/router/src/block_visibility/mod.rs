@@ -46,19 +46,20 @@ impl Router {
         if before.privacy.is_none() && after.privacy.is_none() {
             self.compare_block_lists(before, after, &mut sight).await;
         }
-        let nodes = self.nodes_of(&after.jid);
-        self.request_from_all(
-            &nodes,
-            &PeerRequest::ChangeVisibility(sight.clone()),
-            PEER_REQUEST_TIMEOUT,
-        )
-        .await;
+        let nodes = self.peers().nodes_of(&after.jid);
+        self.peers()
+            .request_from_all(
+                &nodes,
+                &PeerRequest::ChangeVisibility(sight.clone()),
+                PEER_REQUEST_TIMEOUT,
+            )
+            .await;
         self.apply_visibility(&sight, after).await;
     }
 
     /// Notifies the contacts on other servers, and adds the others to `sight`.
     async fn compare_block_lists(
-        &self,
+        self: &Arc<Self>,
         before: &AccountInfo,
         after: &AccountInfo,
         sight: &mut VisibilityChange,
@@ -79,7 +80,7 @@ impl Router {
                     self.presences(&after.jid.jid(), &remote, true).await
                 };
                 for presence in presences {
-                    self.notify_remote(presence.with_to(remote.clone()));
+                    self.federation().notify(presence.with_to(remote.clone()));
                 }
             }
             for entry in self.cluster.find(&contact.jid).iter() {

@@ -42,8 +42,8 @@ impl Rules<'_> {
 
 impl Router {
     /// Sends an IQ set from an account to all of its sessions, on all nodes.
-    pub fn push_to_connected(&self, account: &BareJid, payload: &Payload) {
-        let _fence = self.peers.fence.hold();
+    pub fn push_to_connected(self: &Arc<Self>, account: &BareJid, payload: &Payload) {
+        let _fence = self.peers().hold_fence();
         for entry in self.cluster.find(account).iter() {
             let iq = Stanza::iq(Type::Set, &random_id())
                 .with_from(account.jid())
@@ -61,7 +61,7 @@ impl Router {
 
     /// Adjusts a session's outgoing and incoming presence, if its rules have changed since the last
     /// call.
-    pub async fn apply_privacy_change(&self, session: &Session) {
+    pub async fn apply_privacy_change(self: &Arc<Self>, session: &Session) {
         let Some(after) = session.info.load_full() else {
             return;
         };
@@ -79,7 +79,7 @@ impl Router {
         }
     }
 
-    fn adjust_outgoing_presence(&self, session: &Session, rules: &Rules<'_>) {
+    fn adjust_outgoing_presence(self: &Arc<Self>, session: &Session, rules: &Rules<'_>) {
         let _turn = session.presence_lock.lock();
         let Some(presence) = session.presence() else {
             return;
@@ -118,7 +118,7 @@ impl Router {
         }
     }
 
-    async fn adjust_incoming_presence(&self, session: &Session, rules: &Rules<'_>) {
+    async fn adjust_incoming_presence(self: &Arc<Self>, session: &Session, rules: &Rules<'_>) {
         let mut restored = Vec::new();
         for contact in rules
             .after

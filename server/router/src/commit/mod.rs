@@ -267,7 +267,7 @@ impl Router {
     fn after_save(self: &Arc<Self>, routed: RoutedStanza, behind: AfterSave) {
         match behind {
             AfterSave::Deliver(to) => self.deliver(&routed, &to),
-            AfterSave::Route(address) => self.deliver_to_route(&routed, &address),
+            AfterSave::Route(address) => self.federation().deliver_to_route(&routed, &address),
             AfterSave::Copy => self.copy_undelivered(&routed),
             AfterSave::SenderOnly(verdict) => drop(self.apply_verdict(&routed, verdict)),
         }

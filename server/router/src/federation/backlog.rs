@@ -5,61 +5,28 @@ use std::time::Duration;
 
 use futures_util::future::join_all;
 use meerkat_base::time::Millis;
-use meerkat_storage::{AccountNumber, MessageId, Owner, StoreError, StoredMessage, Write};
-use xmpp_core::{BareJid, ErrorType, Jid, Kind, Stanza, StanzaError, Type, ns};
+use meerkat_storage::{AccountNumber, MessageId, Owner, StoreError, StoredMessage};
+use xmpp_core::{ErrorType, Jid, Kind, Stanza, StanzaError, Type, ns};
 
 use super::queue::{PageRead, Queue};
-use super::{Destination, REMOTE_OCCUPANT_TIMEOUT, Route, Signal};
+use super::{Destination, Federation, REMOTE_OCCUPANT_TIMEOUT, Route, Signal};
 use crate::backlog::add_delay;
 use crate::commit::PendingStanza;
 use crate::hooks::{RoutedStanza, Sender};
 use crate::session::Delivery;
-use crate::{Router, until_handled};
+use crate::until_handled;
 
 /// Stanzas read from the store per page.
 const PAGE: usize = 128;
 /// Delay before a failed read is retried.
 const RETRY_DELAY: Duration = Duration::from_secs(1);
 
-impl Router {
-    /// Returns the number of an internal account, creating the account if it does not exist.
-    pub async fn reserved_account(&self, jid: &BareJid) -> Result<AccountNumber, StoreError> {
-        let mut account = self.accounts.find(jid).get().await?;
-        if account.is_none() {
-            let create = Write::CreateAccount {
-                jid: jid.clone(),
-                secrets: Vec::new(),
-                time: self.now(),
-                roster_epoch: 0,
-            };
-            match Box::pin(self.change_reserved(jid, create)).await {
-                Ok(()) | Err(StoreError::Conflict(_)) => self.accounts.invalidate(jid),
-                Err(error) => return Err(error),
-            }
-            account = self.accounts.find(jid).get().await?;
-        }
-        let account = account.filter(|account| !account.banned);
-        account
-            .map(|account| account.number)
-            .ok_or_else(|| StoreError::Unavailable(format!("{jid} is being removed")))
-    }
-
-    pub(super) async fn change_reserved(
-        &self,
-        jid: &BareJid,
-        write: Write,
-    ) -> Result<(), StoreError> {
-        let change = self.accounts.begin(std::slice::from_ref(jid)).await;
-        let written = self.store.write(write).await;
-        change.end(&written, &[]).await;
-        written.map(drop)
-    }
-
+impl Federation<'_> {
     /// Returns the number of the route's account, or `None` if nothing was ever saved for the
     /// route.
-    pub async fn account_of(&self, route: &Route) -> Result<Option<AccountNumber>, StoreError> {
+    pub async fn account_of(self, route: &Route) -> Result<Option<AccountNumber>, StoreError> {
         if route.account.get().is_none()
-            && let Some(account) = self.store.account(&route.address.bare()).await?
+            && let Some(account) = self.router.store.account(&route.address.bare()).await?
         {
             let _ = route.account.set(account.number);
         }
@@ -68,12 +35,17 @@ impl Router {
 
     /// Loads the next page from the store into a route that is catching up, once it has consumed
     /// the previous page.
-    pub async fn fill_route(&self, route: &Route) {
+    pub async fn fill_route(self, route: &Route) {
         let Some(reading) = route.queue(Queue::begin_read) else {
             return;
         };
         let page = match self.account_of(route).await {
-            Ok(Some(account)) => self.store.waiting(account, reading.after, PAGE).await,
+            Ok(Some(account)) => {
+                self.router
+                    .store
+                    .waiting(account, reading.after, PAGE)
+                    .await
+            }
             other => other.map(|_| Vec::new()),
         };
         match page {
@@ -95,7 +67,7 @@ impl Router {
     }
 
     fn stored_delivery(
-        &self,
+        self,
         route: &Route,
         reading: &PageRead,
         saved: &StoredMessage,
@@ -108,7 +80,7 @@ impl Router {
         // duplicate.
         let from = stanza.from.clone()?;
         add_delay(&mut stanza, from.domain(), saved.time);
-        let trace = self.tracer.context(&stanza, saved.time);
+        let trace = self.router.tracer.context(&stanza, saved.time);
         let delivery = Delivery::saved(stanza, saved.time, Some(saved.id)).traced(trace);
         let is_its_own = matches!(route.destination, Destination::Server(_))
             || self.instance_for(&route.address, &delivery).as_ref() == Some(&route.address);
@@ -117,9 +89,9 @@ impl Router {
 
     /// Removes a saved stanza from the queue, once the peer has confirmed it or it has been
     /// bounced.
-    pub fn confirm(&self, route: &Route, delivery: &Delivery) {
+    pub fn confirm(self, route: &Route, delivery: &Delivery) {
         if let (Some(id), Some(account)) = (delivery.saved, route.account.get()) {
-            self.store.acknowledged(*account, id);
+            self.router.store.acknowledged(*account, id);
             route.queue(|queue| queue.confirm(id));
         }
     }
@@ -128,7 +100,7 @@ impl Router {
     /// replies are sent again, because a duplicate is harmless. A request could be executed twice,
     /// so it is bounced.
     pub async fn detach_route(
-        self: &Arc<Self>,
+        self,
         route: &Route,
         unconfirmed: Vec<Arc<Delivery>>,
         error: &StanzaError,
@@ -152,10 +124,11 @@ impl Router {
     }
 
     /// Bounces a route's unsaved stanzas, and rejects new ones until the route has a stream.
-    pub async fn refuse_unsaved(self: &Arc<Self>, route: &Route, error: &StanzaError) {
+    pub async fn refuse_unsaved(self, route: &Route, error: &StanzaError) {
         for delivery in route.refuse_unsaved(
             error.clone(),
-            self.now()
+            self.router
+                .now()
                 .saturating_sub(REMOTE_OCCUPANT_TIMEOUT.as_millis() as Millis),
         ) {
             if delivery.copy {
@@ -167,19 +140,14 @@ impl Router {
 
     /// Bounces an unsaved stanza. Broadcasts and chat states are dropped silently, and a saved
     /// stanza stays queued.
-    pub(crate) async fn bounce_unsaved(self: &Arc<Self>, delivery: &Delivery, error: &StanzaError) {
+    pub(crate) async fn bounce_unsaved(self, delivery: &Delivery, error: &StanzaError) {
         if delivery.saved.is_none() && !delivery.copy && should_bounce(&delivery.stanza) {
-            self.bounce(&delivery.stanza, error).await;
+            self.router.bounce(&delivery.stanza, error).await;
         }
     }
 
     /// Bounces a stanza that the peer will never accept.
-    pub async fn give_up(
-        self: &Arc<Self>,
-        route: &Route,
-        delivery: &Delivery,
-        error: &StanzaError,
-    ) {
+    pub async fn give_up(self, route: &Route, delivery: &Delivery, error: &StanzaError) {
         match delivery.saved {
             Some(_) if self.bounce_saved(&delivery.stanza, error).await => {
                 self.confirm(route, delivery)
@@ -195,7 +163,7 @@ impl Router {
     /// Each stanza is removed only after its error is saved, so a crash may repeat the error but
     /// never loses it.
     pub async fn expire(
-        self: &Arc<Self>,
+        self,
         account: AccountNumber,
         until: Millis,
         error: &StanzaError,
@@ -205,6 +173,7 @@ impl Router {
         let mut limit = 1;
         loop {
             let page = self
+                .router
                 .store
                 .waiting(account, last, std::mem::replace(&mut limit, PAGE))
                 .await?;
@@ -219,7 +188,7 @@ impl Router {
                 .take_while(|is_told| *is_told)
                 .count();
             for saved in &page[..told] {
-                self.store.acknowledged(account, saved.id);
+                self.router.store.acknowledged(account, saved.id);
                 last = saved.id;
             }
             if page.is_empty() || told < page.len() {
@@ -230,28 +199,46 @@ impl Router {
 
     /// Bounces a saved stanza. The error for a message goes into the sender's offline queue,
     /// because the sender may be offline by now. Returns `false` if the error could not be saved.
-    async fn bounce_saved(self: &Arc<Self>, stanza: &Stanza, error: &StanzaError) -> bool {
+    async fn bounce_saved(self, stanza: &Stanza, error: &StanzaError) -> bool {
         let (Some(reply), Some(sender)) = (stanza.error_reply(error), &stanza.from) else {
             return true;
         };
-        let Ok(account) = self.accounts.find(&sender.bare()).get().await else {
+        let Ok(account) = self.router.accounts.find(&sender.bare()).get().await else {
             return false;
         };
-        self.metrics.remote.bounced.add(1);
+        self.router.metrics.remote.bounced.add(1);
         let Some(account) = account.filter(|_| stanza.kind == Kind::Message) else {
-            self.bounce(stanza, error).await;
+            self.router.bounce(stanza, error).await;
             return true;
         };
-        self.metrics.stanza_error(error.condition);
+        self.router.metrics.stanza_error(error.condition);
         let saved = until_handled(|watcher: Sender| {
-            let mut routed = RoutedStanza::new(reply, watcher, self.now());
+            let mut routed = RoutedStanza::new(reply, watcher, self.router.now());
             routed.owners.push(Owner::queued(account.number));
             routed.recipient = Some(account);
-            self.commit(PendingStanza::new(routed, sender.clone()))
+            self.router
+                .commit(PendingStanza::new(routed, sender.clone()))
         });
         !saved
             .await
             .is_err_and(|refusal| refusal.type_ == ErrorType::Wait)
+    }
+
+    /// Has each route read its queue again, or ends it if the database has lost its account.
+    pub(crate) async fn reload_after_rollback(self) -> Result<(), StoreError> {
+        for route in self.routes() {
+            let Some(known) = route.account.get() else {
+                continue;
+            };
+            let account = self.router.store.account(&route.address.bare()).await?;
+            let is_same = account.is_some_and(|account| account.number == *known);
+            route.signal(if is_same {
+                Signal::Recheck
+            } else {
+                Signal::End
+            });
+        }
+        Ok(())
     }
 }
 

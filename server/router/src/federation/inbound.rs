@@ -249,7 +249,7 @@ impl RemoteInbound {
         } else if came_before {
             router.metrics.remote.duplicates.add(1);
         } else if !(must_wait && receipt.defer(&stanza)) {
-            router.submit_remote(stanza, receipt).await;
+            router.federation().submit(stanza, receipt).await;
         }
     }
 }
@@ -295,7 +295,7 @@ impl Receipt {
     /// Defers the stanza because the store is unavailable: it stays unacknowledged and is routed
     /// again later. Returns `false` if the stream has no stream management, in which case the
     /// sender must get an error.
-    pub(crate) fn defer(&self, stanza: &Stanza) -> bool {
+    pub(super) fn defer(&self, stanza: &Stanza) -> bool {
         let is_managed = self.inbound.state.lock().is_managed;
         *self.deferred.lock() = is_managed.then(|| Box::new(stanza.clone()));
         is_managed
@@ -311,7 +311,7 @@ impl Receipt {
     }
 
     /// Marks the stanza as rejected, so that a retry is not dropped as a duplicate.
-    pub(crate) fn set_refused(&self) {
+    pub(super) fn set_refused(&self) {
         self.is_refused.store(true, Ordering::Relaxed);
     }
 }

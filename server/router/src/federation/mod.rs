@@ -18,7 +18,7 @@ use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use ahash::HashMap;
-use arc_swap::ArcSwap;
+use arc_swap::{ArcSwap, Guard};
 use cluster::{NodeId, Presence, SessionId};
 use futures_util::FutureExt;
 use meerkat_config::Config;
@@ -31,9 +31,8 @@ use crate::peers::PeerMessage;
 use crate::quota::OfflineQuota;
 use crate::session::Delivery;
 use crate::{Router, retry_later_error};
-pub use destination::Destination;
 use destination::choose_instance;
-pub use destination::route_address;
+pub use destination::{Destination, route_address};
 pub use inbound::{Receipt, RemoteInbound};
 use outbound::NewDomains;
 pub use queue::QueueSize;
@@ -52,13 +51,22 @@ const MAX_ROUTES: usize = 65_536;
 /// route's next node reads.
 const ACKS_WRITTEN: Duration = Duration::from_secs(2);
 
+/// The part of a router that deals with remote servers and components: it admits, queues and
+/// bounces the stanzas for them, and opens and ends their routes.
+///
+/// It only borrows the router, so it costs nothing to create or to copy.
+#[derive(Clone, Copy)]
+pub struct Federation<'a> {
+    router: &'a Arc<Router>,
+}
+
 /// The routes on this node, and their shared state.
 #[derive(Default)]
-pub struct Routes {
+pub(crate) struct Routes {
     /// The current configuration. Replaced on reload.
-    pub config: ArcSwap<Config>,
+    config: ArcSwap<Config>,
     /// The open routes, by route address.
-    pub by_address: RwLock<HashMap<Jid, Arc<Route>>>,
+    by_address: RwLock<HashMap<Jid, Arc<Route>>>,
     /// Sends each new server route to the code that spawns its task. Unset if federation is
     /// disabled.
     opener: OnceLock<mpsc::Sender<Arc<Route>>>,
@@ -67,10 +75,12 @@ pub struct Routes {
     /// Triggers a sweep when a node has failed, because the stanzas that it was about to forward
     /// are lost.
     sweep_now: Notify,
-    pub(crate) quota: Arc<OfflineQuota>,
-    pub(crate) new_domains: NewDomains,
+    /// Counts the stanzas queued for each route, against `s2s.waiting_messages`.
+    quota: Arc<OfflineQuota>,
+    /// Enforces `s2s.new_domains_per_hour`.
+    new_domains: NewDomains,
     /// The last logged policy rejection, so that repeated attempts are logged only once.
-    pub(crate) last_refusal: Mutex<Option<String>>,
+    last_refusal: Mutex<Option<String>>,
 }
 
 /// A change in a route's state, announced to the modules on every node.
@@ -85,53 +95,80 @@ pub enum RouteEvent {
 }
 
 impl Routes {
-    /// Enables federation. The caller must claim, serve and end each route that the channel yields.
-    pub fn federate(&self) -> mpsc::Receiver<Arc<Route>> {
+    /// Returns the current configuration, which also lists the components.
+    pub(crate) fn config(&self) -> Guard<Arc<Config>> {
+        self.config.load()
+    }
+}
+
+impl<'a> Federation<'a> {
+    #[inline]
+    pub(crate) fn of(router: &'a Arc<Router>) -> Federation<'a> {
+        Federation { router }
+    }
+
+    fn state(self) -> &'a Routes {
+        &self.router.routes
+    }
+
+    /// Returns the configuration that routes use.
+    pub fn config(self) -> Guard<Arc<Config>> {
+        self.state().config()
+    }
+
+    /// Replaces the configuration that routes use.
+    pub fn set_config(self, config: Arc<Config>) {
+        self.state().config.store(config);
+    }
+
+    /// Enables routes to remote servers. The caller must claim, serve and end each route that the
+    /// channel yields.
+    pub fn enable(self) -> mpsc::Receiver<Arc<Route>> {
         let (opener, opened) = mpsc::channel(MAX_ROUTES);
-        let _ = self.opener.set(opener);
+        let _ = self.state().opener.set(opener);
         opened
     }
 
-    /// Returns whether federation is enabled.
-    pub fn is_federated(&self) -> bool {
-        self.opener.get().is_some()
-    }
-
-    /// Returns the route with this address, if it is open on this node.
-    pub fn find(&self, address: &Jid) -> Option<Arc<Route>> {
-        self.by_address.read().get(address).cloned()
+    /// Returns whether routes to remote servers are enabled.
+    fn is_enabled(self) -> bool {
+        self.state().opener.get().is_some()
     }
 
     /// Returns all routes on this node.
-    pub fn all(&self) -> Vec<Arc<Route>> {
-        self.by_address.read().values().cloned().collect()
+    pub fn routes(self) -> Vec<Arc<Route>> {
+        self.state().by_address.read().values().cloned().collect()
+    }
+
+    /// Returns the route with this address, if it is open on this node.
+    fn local_route(self, address: &Jid) -> Option<Arc<Route>> {
+        self.state().by_address.read().get(address).cloned()
     }
 
     /// Signals all routes on this node to end, and prevents new ones from opening.
-    pub fn close(&self) {
-        self.is_closed.store(true, Ordering::SeqCst);
-        self.all()
+    pub fn close(self) {
+        self.state().is_closed.store(true, Ordering::SeqCst);
+        self.routes()
             .iter()
             .for_each(|route| route.signal(Signal::End));
     }
 
+    /// Drops this node's routes without ending them, as a crash does. For tests.
+    #[doc(hidden)]
+    pub fn forget_routes(self) {
+        self.state().by_address.write().clear();
+    }
+
     /// Adds the route for one connection of a component. Returns `None` if the node is draining.
-    pub fn add_instance(&self, address: Jid, session: SessionId) -> Option<Arc<Route>> {
-        let mut all = self.by_address.write();
-        let route = Route::new(address, session, &self.config.load().s2s)?;
-        (!self.is_closed.load(Ordering::SeqCst))
+    pub fn add_instance(self, address: Jid, session: SessionId) -> Option<Arc<Route>> {
+        let mut all = self.state().by_address.write();
+        let route = Route::new(address, session, &self.config().s2s)?;
+        (!self.state().is_closed.load(Ordering::SeqCst))
             .then(|| all.entry(route.address.clone()).or_insert(route).clone())
     }
-}
 
-impl Router {
     /// Passes a stanza to the route with this address, on any node. A bare address denotes a
     /// component.
-    pub(crate) fn dispatch(
-        &self,
-        address: &Jid,
-        delivery: &Arc<Delivery>,
-    ) -> Result<(), StanzaError> {
+    fn dispatch(self, address: &Jid, delivery: &Arc<Delivery>) -> Result<(), StanzaError> {
         let chosen;
         let address = if address.is_full() {
             address
@@ -142,14 +179,13 @@ impl Router {
             &chosen
         };
         if let Some(put) = self
-            .routes
-            .find(address)
+            .local_route(address)
             .and_then(|route| self.put_into(&route, delivery))
         {
             return put;
         }
         let node = self.node_of_route(address);
-        let is_taken = if node == self.node {
+        let is_taken = if node == self.router.node {
             match self
                 .open_route(address)
                 .and_then(|route| self.put_into(&route, delivery))
@@ -158,7 +194,7 @@ impl Router {
                 None => false,
             }
         } else {
-            self.send_or_queue(
+            self.router.peers().send_or_queue(
                 node,
                 &PeerMessage::Routed {
                     address: address.clone(),
@@ -176,48 +212,46 @@ impl Router {
     /// Accepts a stanza forwarded by another node or by a route that ended. If a session table was
     /// stale, claiming the route resolves the conflict.
     pub(crate) fn receive_routed(
-        &self,
+        self,
         address: &Jid,
         delivery: &Arc<Delivery>,
     ) -> Result<(), StanzaError> {
         let route = self
-            .routes
-            .find(address)
+            .local_route(address)
             .or_else(|| self.open_route(address));
         route
             .and_then(|route| self.put_into(&route, delivery))
-            .unwrap_or_else(|| self.send_remote(delivery))
+            .unwrap_or_else(|| self.send(delivery))
     }
 
     /// Puts a stanza into a route. Returns `None` if the route has ended.
-    fn put_into(&self, route: &Route, delivery: &Arc<Delivery>) -> Option<Result<(), StanzaError>> {
+    fn put_into(self, route: &Route, delivery: &Arc<Delivery>) -> Option<Result<(), StanzaError>> {
         Some(match route.put(delivery) {
             Ok(()) => Ok(()),
             Err(EnqueueError::Ended) => return None,
             Err(EnqueueError::Unreachable(error)) => Err(error),
             Err(EnqueueError::Full(bound)) => {
-                self.metrics.limit_reached(bound);
+                self.router.metrics.limit_reached(bound);
                 Err(retry_later_error().with_text("too many stanzas are queued for that domain"))
             }
         })
     }
 
-    fn instance_for(&self, account: &Jid, delivery: &Delivery) -> Option<Jid> {
+    fn instance_for(self, account: &Jid, delivery: &Delivery) -> Option<Jid> {
         let several = self
-            .routes
-            .config
-            .load()
+            .config()
             .component(delivery.stanza.to.as_ref()?.domain())?
             .several;
-        let instances = self.cluster.find(&account.bare());
+        let instances = self.router.cluster.find(&account.bare());
         choose_instance(&instances, several, &delivery.stanza, delivery.time)
             .map(|entry| entry.jid.clone())
     }
 
     /// Returns the node that has claimed a route, or else the node that should open it. All routes
     /// to one domain open on the same node.
-    fn node_of_route(&self, address: &Jid) -> NodeId {
+    fn node_of_route(self, address: &Jid) -> NodeId {
         match self
+            .router
             .cluster
             .find(&address.bare())
             .iter()
@@ -225,15 +259,17 @@ impl Router {
         {
             Some(entry) => entry.session.node,
             None => match Destination::of(address) {
-                Some(Destination::Server(pair)) => self.cluster.owner_node(&pair.theirs.bare()),
-                _ => self.node,
+                Some(Destination::Server(pair)) => {
+                    self.router.cluster.owner_node(&pair.theirs.bare())
+                }
+                _ => self.router.node,
             },
         }
     }
 
     /// Returns this node's route to a remote server, opening it if necessary.
-    pub fn open_route(&self, address: &Jid) -> Option<Arc<Route>> {
-        let routes = &self.routes;
+    pub fn open_route(self, address: &Jid) -> Option<Arc<Route>> {
+        let routes = self.state();
         let mut all = routes.by_address.write();
         if let Some(route) = all.get(address) {
             return Some(route.clone());
@@ -243,7 +279,7 @@ impl Router {
         }
         let route = Route::new(
             address.clone(),
-            self.cluster.next_session(),
+            self.router.cluster.next_session(),
             &routes.config.load().s2s,
         );
         let route = route.filter(|route| matches!(route.destination, Destination::Server(_)))?;
@@ -254,17 +290,17 @@ impl Router {
     }
 
     /// Sends a signal to the route for this pair of domains, on any node.
-    pub fn signal_pair(&self, pair: &Pair, signal: Signal) {
+    pub fn signal_pair(self, pair: &Pair, signal: Signal) {
         if let Some(address) = route_address(pair.ours.as_str(), pair.theirs.as_str()) {
             self.signal_route(&address, signal);
         }
     }
 
-    pub(crate) fn signal_route(&self, address: &Jid, signal: Signal) {
+    pub(crate) fn signal_route(self, address: &Jid, signal: Signal) {
         match self.node_of_route(address) {
-            node if node == self.node => self.receive_signal(address, signal),
+            node if node == self.router.node => self.receive_signal(address, signal),
             node => {
-                _ = self.send_or_queue(
+                _ = self.router.peers().send_or_queue(
                     node,
                     &PeerMessage::RouteSignal {
                         address: address.clone(),
@@ -275,19 +311,19 @@ impl Router {
         }
     }
 
-    pub(crate) fn receive_signal(&self, address: &Jid, signal: Signal) {
+    pub(crate) fn receive_signal(self, address: &Jid, signal: Signal) {
         let opens = matches!(signal, Signal::Recheck | Signal::Resync);
         let route = if opens {
             self.open_route(address)
         } else {
-            self.routes.find(address)
+            self.local_route(address)
         };
         route.iter().for_each(|route| route.signal(signal));
     }
 
     /// Publishes to all nodes whether the route sends stanzas as they arrive. If not, each new
     /// message is first counted against the queue limit.
-    pub fn set_flowing(&self, route: &Route, is_flowing: bool) {
+    pub fn set_flowing(self, route: &Route, is_flowing: bool) {
         let presence = if is_flowing {
             Presence::Willing
         } else {
@@ -296,58 +332,65 @@ impl Router {
         // Do not await the result: the command is applied regardless, and a route must not stall
         // without a quorum.
         let _ = self
+            .router
             .cluster
             .presence(&route.address, route.session, presence)
             .now_or_never();
     }
 
     /// Announces a route event to the modules on all nodes.
-    pub fn announce_route(self: &Arc<Self>, route: &Route, event: RouteEvent) {
+    pub fn announce_route(self, route: &Route, event: RouteEvent) {
         let message = PeerMessage::RouteEvent {
             address: route.address.clone(),
             event,
         };
         for node in self
+            .router
             .cluster
             .nodes()
             .iter()
-            .filter(|node| **node != self.node)
+            .filter(|node| **node != self.router.node)
         {
-            self.send_or_queue(*node, &message);
+            self.router.peers().send_or_queue(*node, &message);
         }
         self.receive_route_event(&route.address, event);
     }
 
-    pub(crate) fn receive_route_event(self: &Arc<Self>, address: &Jid, event: RouteEvent) {
+    pub(crate) fn receive_route_event(self, address: &Jid, event: RouteEvent) {
         if let Some(destination) = Destination::of(address) {
-            self.modules()
+            self.router
+                .modules()
                 .remote
                 .iter()
-                .for_each(|(_, hook)| hook.on_route(&destination, event, self));
+                .for_each(|(_, hook)| hook.on_route(&destination, event, self.router));
         }
     }
 
     /// Releases the route's claim, and forwards the stanzas that remain in its queue.
-    pub async fn end_route(self: &Arc<Self>, route: &Route) {
+    pub async fn end_route(self, route: &Route) {
         let written = async {
             while route
                 .account
                 .get()
-                .is_some_and(|account| !self.store.unwritten_acks(*account).is_empty())
+                .is_some_and(|account| !self.router.store.unwritten_acks(*account).is_empty())
             {
                 tokio::time::sleep(Duration::from_millis(20)).await;
             }
         };
         let _ = tokio::time::timeout(ACKS_WRITTEN, written).await;
         // Without a quorum the command is applied later.
-        let _ = self.cluster.close(&route.address, route.session).await;
+        let _ = self
+            .router
+            .cluster
+            .close(&route.address, route.session)
+            .await;
         let left = {
-            let mut all = self.routes.by_address.write();
+            let mut all = self.state().by_address.write();
             all.remove(&route.address);
             route.end()
         };
         if let Destination::Component(_) = route.destination {
-            let others = self.cluster.find(&route.address.bare());
+            let others = self.router.cluster.find(&route.address.bare());
             others
                 .iter()
                 .for_each(|other| self.signal_route(&other.jid, Signal::Recheck));
@@ -359,7 +402,7 @@ impl Router {
             self.signal_route(&route.address, signal);
         }
         for delivery in left {
-            if let Err(error) = self.send_remote(&delivery) {
+            if let Err(error) = self.send(&delivery) {
                 self.bounce_unsaved(&delivery, &error).await;
             }
         }

@@ -16,12 +16,12 @@ use parking_lot::Mutex;
 use xmpp_core::{Condition, ErrorType, Jid, Kind, Stanza, StanzaError, Type};
 
 use super::destination::{component_account, route_address};
-use super::{Receipt, WIRE_VERSION, component_unavailable_error};
+use super::{Federation, Receipt, WIRE_VERSION, component_unavailable_error};
 use crate::commit::PendingStanza;
 use crate::hooks::{RoutedStanza, Sender, Verdict};
-use crate::session::{Delivery, Session};
+use crate::session::Delivery;
 use crate::storable::is_queued;
-use crate::{Handled, Router, is_in_doubt, retry_later_error, until_handled};
+use crate::{Handled, is_in_doubt, retry_later_error, until_handled};
 
 const HOUR: Millis = 3_600_000;
 /// Maximum number of accounts that the new-domain rate limit tracks.
@@ -37,22 +37,11 @@ impl Default for NewDomains {
     }
 }
 
-impl Router {
-    /// Returns whether the domain belongs to this server: a served domain, a service or a
-    /// component.
-    pub fn is_ours(&self, domain: &str) -> bool {
-        self.is_served(domain) || self.is_component(domain) || self.service(domain).is_some()
-    }
-
-    /// Returns whether the domain belongs to a configured component, and is not a served domain.
-    pub fn is_component(&self, domain: &str) -> bool {
-        self.routes.config.load().component(domain).is_some() && !self.is_served(domain)
-    }
-
+impl Federation<'_> {
     /// Returns the address of the route from our domain `from` to the non-local domain `to`, or an
     /// error that explains why there is none.
-    pub fn find_route(&self, from: &str, to: &str) -> Result<Jid, StanzaError> {
-        let config = self.routes.config.load();
+    pub fn find_route(self, from: &str, to: &str) -> Result<Jid, StanzaError> {
+        let config = self.config();
         let not_found = |why: &str| {
             StanzaError::remote_server_not_found()
                 .with_text(format!("{to} cannot be reached: {why}"))
@@ -62,19 +51,21 @@ impl Router {
                 .map(Jid::from)
                 .ok_or_else(component_unavailable_error);
         }
-        if !self.routes.is_federated() {
+        if !self.is_enabled() {
             return Err(not_found("federation is disabled on this server"));
         }
         if config.s2s.policy(to) == Policy::Refuse {
             return Err(refused_by_policy(to));
         }
-        if self.cluster.version() < WIRE_VERSION {
+        if self.router.cluster.version() < WIRE_VERSION {
             return Err(not_found(
                 "federation is unavailable until this server's upgrade is finished",
             ));
         }
         // Never relay, and never query DNS for one of this server's own names.
-        if !self.is_ours(from) || self.service(to).is_some() || self.domains.load().is_disabled(to)
+        if !self.router.is_ours(from)
+            || self.router.service(to).is_some()
+            || self.router.domains.load().is_disabled(to)
         {
             return Err(not_found("the domain is not in service"));
         }
@@ -88,28 +79,29 @@ impl Router {
     }
 
     /// Routes a stanza from a remote server or a component. Its stream has validated its addresses.
-    pub(crate) async fn submit_remote(self: &Arc<Self>, stanza: Stanza, receipt: Receipt) {
+    pub(super) async fn submit(self, stanza: Stanza, receipt: Receipt) {
         // A reply that passes from a component to a remote server has an ID chosen by that server.
         let is_for_us = || {
             stanza
                 .to
                 .as_ref()
-                .is_some_and(|to| self.is_ours(to.domain()))
+                .is_some_and(|to| self.router.is_ours(to.domain()))
         };
-        if !(stanza.kind == Kind::Iq && is_for_us() && self.take_answer(&stanza)) {
-            self.receive(self.begin(stanza, Sender::Remote(receipt)))
+        if !(stanza.kind == Kind::Iq && is_for_us() && self.router.take_answer(&stanza)) {
+            self.router
+                .receive(self.router.begin(stanza, Sender::Remote(receipt)))
                 .await;
         }
     }
 
     /// Routes a stanza to a domain that is neither served nor a service.
-    pub(crate) async fn to_remote(self: &Arc<Self>, mut routed: RoutedStanza, to: Jid) -> Handled {
+    pub(crate) async fn route_stanza(self, mut routed: RoutedStanza, to: Jid) -> Handled {
         let address = match self.admit_to_route(&mut routed, &to).await {
             Ok(address) => address,
             Err(error) => {
                 if let (Condition::PolicyViolation, Some(sentence)) = (error.condition, &error.text)
                     && self
-                        .routes
+                        .state()
                         .last_refusal
                         .lock()
                         .replace(sentence.clone())
@@ -119,12 +111,16 @@ impl Router {
                     tracing::info!("{sentence}");
                 }
                 return self
+                    .router
                     .archive_for_sender(routed, Verdict::Refuse(error))
                     .await;
             }
         };
         if !routed.owners.is_empty() || !routed.is_in_order() {
-            return self.commit(PendingStanza::for_route(routed, address)).await;
+            return self
+                .router
+                .commit(PendingStanza::for_route(routed, address))
+                .await;
         }
         self.deliver_to_route(&routed, &address);
         Handled::Now
@@ -132,19 +128,15 @@ impl Router {
 
     /// Checks policy and limits, and returns the route's address. If the stanza is queued durably,
     /// adds the route's account as an owner.
-    async fn admit_to_route(
-        &self,
-        routed: &mut RoutedStanza,
-        to: &Jid,
-    ) -> Result<Jid, StanzaError> {
+    async fn admit_to_route(self, routed: &mut RoutedStanza, to: &Jid) -> Result<Jid, StanzaError> {
         let address = self.find_route(
             routed.stanza.from.as_ref().map_or("", Jid::domain),
             to.domain(),
         )?;
         let account = address.bare();
-        let claims = self.cluster.find(&account);
+        let claims = self.router.cluster.find(&account);
         if claims.is_empty() {
-            match self.routes.config.load().component(to.domain()) {
+            match self.config().component(to.domain()) {
                 Some(component) if component.wait_seconds == 0 => {
                     return Err(component_unavailable_error());
                 }
@@ -156,6 +148,7 @@ impl Router {
             return Ok(address);
         }
         let owner = self
+            .router
             .reserved_account(&account)
             .await
             .map_err(|_| retry_later_error())?;
@@ -164,14 +157,14 @@ impl Router {
                 .iter()
                 .any(|claim| claim.presence != Presence::Willing)
         {
-            let limit = self.routes.config.load().s2s.waiting_messages.into();
+            let limit = self.config().s2s.waiting_messages.into();
             let slot = self
-                .routes
+                .state()
                 .quota
-                .take(owner, limit, || self.store.count_queued(owner))
+                .take(owner, limit, || self.router.store.count_queued(owner))
                 .await;
             let Some(slot) = slot.map_err(|_| retry_later_error())? else {
-                self.metrics.limit_reached(Bound::WaitingMessages);
+                self.router.metrics.limit_reached(Bound::WaitingMessages);
                 return Err(retry_later_error().with_text(format!(
                     "{limit} messages are already queued for {}",
                     to.domain()
@@ -185,16 +178,12 @@ impl Router {
 
     /// Applies the sender's limit on new domains per hour. Each new domain costs DNS queries,
     /// connections and an account.
-    pub fn count_new_domain(
-        &self,
-        routed: &RoutedStanza,
-        address: &Jid,
-    ) -> Result<(), StanzaError> {
-        let limit = self.routes.config.load().s2s.new_domains_per_hour.at_most();
+    pub fn count_new_domain(self, routed: &RoutedStanza, address: &Jid) -> Result<(), StanzaError> {
+        let limit = self.config().s2s.new_domains_per_hour.at_most();
         let (Some(sender), Some(limit)) = (&routed.sender_account, limit) else {
             return Ok(());
         };
-        let mut accounts = self.routes.new_domains.0.lock();
+        let mut accounts = self.state().new_domains.0.lock();
         let (since, routes) =
             accounts.get_or_insert_mut(sender.number, || (routed.time, HashSet::default()));
         if *since + HOUR <= routed.time {
@@ -202,7 +191,7 @@ impl Router {
         }
         let route = routes.hasher().hash_one(address);
         if routes.len() as u64 >= limit && !routes.contains(&route) {
-            self.metrics.limit_reached(Bound::NewDomainsPerHour);
+            self.router.metrics.limit_reached(Bound::NewDomainsPerHour);
             return Err(retry_later_error().with_text(format!(
                 "an account may write to {limit} new domains in an hour"
             )));
@@ -212,30 +201,33 @@ impl Router {
     }
 
     /// Passes a stanza to its route after its save, or in its queue order if it needed none.
-    pub(crate) fn deliver_to_route(self: &Arc<Self>, routed: &RoutedStanza, address: &Jid) {
+    pub(crate) fn deliver_to_route(self, routed: &RoutedStanza, address: &Jid) {
         let saved = routed
             .saved
             .filter(|_| routed.owners.iter().any(|owner| owner.role.waits));
         let delivery = Delivery::saved(routed.stanza.clone(), routed.time, saved)
             .traced(routed.span.context());
         match self.dispatch(address, &Arc::new(delivery)) {
-            Err(error) if saved.is_none() => _ = self.apply_verdict(routed, Verdict::Refuse(error)),
+            Err(error) if saved.is_none() => {
+                _ = self.router.apply_verdict(routed, Verdict::Refuse(error))
+            }
             // If no node accepted a saved stanza, the sweep finds it.
-            _ => self.copy_undelivered(routed),
+            _ => self.router.copy_undelivered(routed),
         }
     }
 
     /// Puts a stanza directly into its route, without calling hooks or saving it.
-    pub fn send_remote(&self, delivery: &Arc<Delivery>) -> Result<(), StanzaError> {
+    pub fn send(self, delivery: &Arc<Delivery>) -> Result<(), StanzaError> {
         let [from, to] = [&delivery.stanza.from, &delivery.stanza.to]
             .map(|jid| jid.as_ref().map_or("", Jid::domain));
         self.dispatch(&self.find_route(from, to)?, delivery)
     }
 
     /// Returns whether the route exists, and has no stream or a large backlog.
-    pub fn is_route_stalled(&self, from: &str, to: &str) -> bool {
+    pub fn is_route_stalled(self, from: &str, to: &str) -> bool {
         self.find_route(from, to).is_ok_and(|address| {
-            self.cluster
+            self.router
+                .cluster
                 .find(&address.bare())
                 .iter()
                 .any(|claim| claim.presence != Presence::Willing)
@@ -243,73 +235,49 @@ impl Router {
     }
 
     /// Sends a broadcast, a probe or a push. Failures are not reported.
-    pub fn notify_remote(&self, stanza: Stanza) {
-        let _ = self.send_remote(&Arc::new(Delivery::copy(stanza, self.now(), None)));
+    pub fn notify(self, stanza: Stanza) {
+        let _ = self.send(&Arc::new(Delivery::copy(stanza, self.router.now(), None)));
     }
 
     /// Sends a subscription stanza to a remote server, and returns when it is saved.
-    pub(crate) async fn send_subscription(self: &Arc<Self>, stanza: Stanza, to: Jid) {
-        let sent =
-            until_handled(|watcher| self.to_remote(self.begin(stanza.clone(), watcher), to)).await;
+    pub(crate) async fn send_subscription(self, stanza: Stanza, to: Jid) {
+        let sent = until_handled(|watcher| {
+            self.route_stanza(self.router.begin(stanza.clone(), watcher), to)
+        })
+        .await;
         if let (Err(error), Type::Subscribe) = (sent, stanza.type_)
             && !is_in_doubt(&error)
         {
             // This cannot deadlock: the caller holds an account lock, but routing an error takes
             // none.
-            self.bounce(&stanza, &error).await;
+            self.router.bounce(&stanza, &error).await;
         }
     }
 
     /// Sends the server's reply to a remote sender. For a component, it goes to the connection that
     /// sent the request.
-    pub fn answer_remote(&self, instance: Option<&Jid>, answer: Stanza) {
+    pub fn answer(self, instance: Option<&Jid>, answer: Stanza) {
         // The reply to a server's ping must not be confirmed by another ping, which would loop
         // forever.
         let copy = answer.kind == Kind::Iq && answer.to.as_ref().is_some_and(Jid::is_domain);
-        let mut answer = Delivery::new(answer, self.now());
+        let mut answer = Delivery::new(answer, self.router.now());
         answer.copy = copy;
         let _ = match instance {
             Some(instance) => self.dispatch(instance, &Arc::new(answer)),
-            None => self.send_remote(&Arc::new(answer)),
+            None => self.send(&Arc::new(answer)),
         };
     }
 
     /// Sends an error to a remote sender, unless the stanza can be deferred until the store
     /// recovers.
-    pub(crate) fn refuse_remote(&self, receipt: &Receipt, stanza: &Stanza, error: &StanzaError) {
+    pub(crate) fn refuse(self, receipt: &Receipt, stanza: &Stanza, error: &StanzaError) {
         if *error == retry_later_error() && receipt.defer(stanza) {
             return;
         }
         receipt.set_refused();
         if let Some(reply) = stanza.error_reply(error) {
-            self.metrics.stanza_error(error.condition);
-            self.answer_remote(receipt.inbound.instance.as_ref(), reply);
-        }
-    }
-
-    pub(crate) fn is_from_remote(&self, stanza: &Stanza) -> bool {
-        stanza
-            .from
-            .as_ref()
-            .is_some_and(|from| !self.is_served(from.domain()))
-    }
-
-    /// Records that a session receives presence other than a local broadcast, from a sender on
-    /// `node`.
-    pub(crate) fn record_presence(
-        &self,
-        session: &Session,
-        stanza: &Stanza,
-        node: cluster::NodeId,
-    ) {
-        if self.is_from_remote(stanza) {
-            self.modules()
-                .remote
-                .iter()
-                .for_each(|(_, hook)| hook.on_presence(session, stanza, self));
-        } else if node != self.node || !self.is_alone() {
-            // Needed by the session's next node if the session is transferred.
-            self.peers.presence.record_directed(session, stanza, node);
+            self.router.metrics.stanza_error(error.condition);
+            self.answer(receipt.inbound.instance.as_ref(), reply);
         }
     }
 }

@@ -1,7 +1,6 @@
 //! A periodic sweep over all route accounts. It finds stanzas that no node is sending, as after a
 //! restart or a node failure, and removes unused accounts.
 
-use std::sync::Arc;
 use std::time::Duration;
 
 use cluster::{LostSession, RESERVED_DOMAIN, SessionId};
@@ -9,8 +8,7 @@ use meerkat_base::time::{DAY, Millis};
 use meerkat_storage::{Account, AccountPager, MessageId, StoreError, Write};
 use xmpp_core::StanzaError;
 
-use super::{Destination, Signal};
-use crate::Router;
+use super::{Destination, Federation, Signal};
 
 const INTERVAL: Duration = Duration::from_secs(60);
 const AFTER_ERROR: Duration = Duration::from_secs(2);
@@ -20,42 +18,41 @@ const UNUSED: Millis = 30 * DAY;
 /// one minute.
 const LAST_SAVES: Millis = 90_000;
 
-impl Router {
+impl Federation<'_> {
     /// Runs the sweep periodically. Never returns.
-    pub async fn sweep_routes(self: Arc<Self>) {
+    pub async fn sweep_routes(self) {
         loop {
             let swept = self
                 .sweep()
                 .await
                 .inspect_err(|error| tracing::debug!(%error, "failed to sweep routes"));
             let pause = if swept.is_ok() { INTERVAL } else { AFTER_ERROR };
-            let _ = tokio::time::timeout(pause, self.routes.sweep_now.notified()).await;
+            let _ = tokio::time::timeout(pause, self.state().sweep_now.notified()).await;
         }
     }
 
     /// Opens those routes of a failed node whose new owner node is this one.
-    pub(crate) fn take_over_routes(&self, gone: &[LostSession]) {
+    pub(crate) fn take_over_routes(self, gone: &[LostSession]) {
         for address in gone
             .iter()
             .map(|gone| &gone.entry.jid)
-            .filter(|address| self.node_of_route(address) == self.node)
+            .filter(|address| self.node_of_route(address) == self.router.node)
         {
             self.receive_signal(address, Signal::Resync);
         }
-        self.routes.sweep_now.notify_one();
+        self.state().sweep_now.notify_one();
     }
 
     /// Ends a route that another node claimed while this node was partitioned.
-    pub(crate) fn lose_route(&self, session: SessionId) {
-        self.routes
-            .all()
+    pub(crate) fn lose_route(self, session: SessionId) {
+        self.routes()
             .iter()
             .filter(|route| route.session == session)
             .for_each(|route| route.signal(Signal::End));
     }
 
-    async fn sweep(self: &Arc<Self>) -> Result<(), StoreError> {
-        let mut accounts = AccountPager::new(&*self.store, RESERVED_DOMAIN);
+    async fn sweep(self) -> Result<(), StoreError> {
+        let mut accounts = AccountPager::new(&*self.router.store, RESERVED_DOMAIN);
         while let Some(account) = accounts.next().await? {
             let Some(destination) = Destination::of(&account.jid.jid()) else {
                 continue;
@@ -63,29 +60,34 @@ impl Router {
             let (far_end, can_be_sent) = match &destination {
                 Destination::Server(pair) => (
                     &pair.theirs,
-                    self.routes.is_federated() && self.is_ours(pair.ours.as_str()),
+                    self.is_enabled() && self.router.is_ours(pair.ours.as_str()),
                 ),
-                Destination::Component(name) => (name, self.is_component(name.as_str())),
+                Destination::Component(name) => (name, self.router.is_component(name.as_str())),
             };
-            if self.cluster.owner_node(&far_end.bare()) != self.node {
+            if self.router.cluster.owner_node(&far_end.bare()) != self.router.node {
                 continue;
             }
             let has_waiting = !self
+                .router
                 .store
                 .waiting(account.number, MessageId(0), 1)
                 .await?
                 .is_empty();
-            let claims = self.cluster.find(&account.jid);
+            let claims = self.router.cluster.find(&account.jid);
             self.retire(&account, has_waiting || !claims.is_empty())
                 .await?;
             match destination {
                 _ if !has_waiting => {}
                 _ if !can_be_sent => {
-                    let wait = u64::from(self.routes.config.load().s2s.wait_hours) * 3_600_000;
+                    let wait = u64::from(self.config().s2s.wait_hours) * 3_600_000;
                     let error = StanzaError::remote_server_not_found()
                         .with_text("this server no longer sends to that domain");
-                    self.expire(account.number, self.now().saturating_sub(wait), &error)
-                        .await?;
+                    self.expire(
+                        account.number,
+                        self.router.now().saturating_sub(wait),
+                        &error,
+                    )
+                    .await?;
                 }
                 Destination::Server(pair) => self.signal_pair(&pair, Signal::Recheck),
                 Destination::Component(_) => claims
@@ -99,9 +101,9 @@ impl Router {
     /// Removes an unused account over two sweeps, so that no message is saved for an account that
     /// is being deleted. The first sweep bans it, with the time as the reason; senders get a
     /// temporary error until the second.
-    async fn retire(&self, account: &Account, is_used: bool) -> Result<(), StoreError> {
+    async fn retire(self, account: &Account, is_used: bool) -> Result<(), StoreError> {
         let jid = account.jid.clone();
-        let now = self.now();
+        let now = self.router.now();
         let write = match account
             .banned
             .as_ref()
@@ -110,7 +112,7 @@ impl Router {
             Some(_) if is_used => Write::SetBan { jid, reason: None },
             Some(since) if since + LAST_SAVES <= now => Write::RemoveAccount { jid },
             None if !is_used && account.created + UNUSED <= now => {
-                match self.store.last_logout(account.number).await? {
+                match self.router.store.last_logout(account.number).await? {
                     Some((reached, _)) if reached + UNUSED > now => return Ok(()),
                     _ => Write::SetBan {
                         jid,
@@ -120,6 +122,6 @@ impl Router {
             }
             _ => return Ok(()),
         };
-        self.change_reserved(&account.jid, write).await
+        self.router.change_reserved(&account.jid, write).await
     }
 }

@@ -443,7 +443,7 @@ pub trait OnRemote: Send + Sync {
     fn on_route(&self, _destination: &Destination, _event: RouteEvent, _router: &Arc<Router>) {}
 
     /// Called when a session on this node receives presence from a domain that is not served.
-    fn on_presence(&self, _session: &Session, _presence: &Stanza, _router: &Router) {}
+    fn on_presence(&self, _session: &Session, _presence: &Stanza, _router: &Arc<Router>) {}
 
     /// Called when presence from an account's remote contact has entered on this node and passed
     /// the *received* hooks.
@@ -468,7 +468,13 @@ pub trait OnRemote: Send + Sync {
     }
 
     /// Called when a roster has changed, on the node that changed it.
-    fn on_roster_push(&self, _owner: &BareJid, _query: &dyn Fn() -> Payload, _router: &Router) {}
+    fn on_roster_push(
+        &self,
+        _owner: &BareJid,
+        _query: &dyn Fn() -> Payload,
+        _router: &Arc<Router>,
+    ) {
+    }
 }
 
 /// The MUC services.

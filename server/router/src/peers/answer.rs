@@ -1,20 +1,18 @@
 //! Handling of requests from other nodes.
 
-use std::sync::Arc;
 use std::time::Duration;
 
 use cluster::SessionId;
 use xmpp_core::{BareJid, Jid};
 
-use super::{PeerMessage, PeerReply, PeerRequest};
-use crate::Router;
+use super::{PeerMessage, PeerReply, PeerRequest, Peers};
 
 /// How long to wait for a session to end. A node that binds a replacement waits less
 /// (delivery: session-end).
 const END_TIMEOUT: Duration = Duration::from_secs(5);
 
-impl Router {
-    pub(super) async fn answer_request(self: &Arc<Self>, ask: PeerRequest) -> PeerReply {
+impl Peers<'_> {
+    pub(super) async fn answer_request(self, ask: PeerRequest) -> PeerReply {
         match ask {
             PeerRequest::InvalidateAccounts { accounts } => {
                 for account in &accounts {
@@ -27,7 +25,8 @@ impl Router {
                 to,
                 available,
             } => {
-                self.send_local_account_presence(&account, &to, available)
+                self.router
+                    .send_local_account_presence(&account, &to, available)
                     .await
             }
             PeerRequest::ShowContacts {
@@ -36,20 +35,20 @@ impl Router {
                 contacts,
             } => self.send_contact_presence_to(viewer, &jid, &contacts).await,
             PeerRequest::ChangeVisibility(sight) => {
-                let Ok(Some(after)) = self.accounts.find(&sight.account).get().await else {
+                let Ok(Some(after)) = self.router.accounts.find(&sight.account).get().await else {
                     return PeerReply::Failed;
                 };
-                Box::pin(self.apply_visibility(&sight, &after)).await;
+                Box::pin(self.router.apply_visibility(&sight, &after)).await;
             }
             PeerRequest::Presences {
                 to,
                 from,
                 subscribed,
             } => {
-                return PeerReply::Stanzas(self.local_presences(&to, &from, subscribed));
+                return PeerReply::Stanzas(self.router.local_presences(&to, &from, subscribed));
             }
             PeerRequest::Unacknowledged { account } => {
-                let sessions = self.sessions_of(&account);
+                let sessions = self.router.sessions_of(&account);
                 return PeerReply::Unacknowledged(
                     sessions
                         .iter()
@@ -67,7 +66,7 @@ impl Router {
                 return Box::pin(self.transfer_session(&sm_id, &account, h, to)).await;
             }
             PeerRequest::IsTransferWanted { session }
-                if !self.peers.transfers.is_wanted(session) =>
+                if !self.state().transfers.is_wanted(session) =>
             {
                 return PeerReply::Failed;
             }
@@ -75,6 +74,7 @@ impl Router {
             PeerRequest::WaitUntilMoved { jid, from } => self.wait_until_moved(&jid, from).await,
             PeerRequest::EndOldestHibernating { account } => {
                 if !self
+                    .router
                     .end_oldest_hibernating(&account, None, END_TIMEOUT)
                     .await
                 {
@@ -86,7 +86,7 @@ impl Router {
                 why,
                 reason,
             } => {
-                if let Some(session) = self.session_numbered(session) {
+                if let Some(session) = self.router.session_numbered(session) {
                     session.end_with(why, reason.as_deref());
                     if tokio::time::timeout(END_TIMEOUT, session.control.until_finished())
                         .await
@@ -97,7 +97,11 @@ impl Router {
                 }
             }
             PeerRequest::Command(command) => {
-                let Some(handler) = self.peers.commands.get().and_then(std::sync::Weak::upgrade)
+                let Some(handler) = self
+                    .state()
+                    .commands
+                    .get()
+                    .and_then(std::sync::Weak::upgrade)
                 else {
                     return PeerReply::Failed;
                 };
@@ -115,16 +119,16 @@ impl Router {
     }
 
     /// Sends the presence of the contacts' local sessions to a viewer on another node.
-    async fn send_contact_presence_to(&self, viewer: SessionId, jid: &Jid, contacts: &[BareJid]) {
-        let Ok(Some(own)) = self.accounts.find(&jid.bare()).get().await else {
+    async fn send_contact_presence_to(self, viewer: SessionId, jid: &Jid, contacts: &[BareJid]) {
+        let Ok(Some(own)) = self.router.accounts.find(&jid.bare()).get().await else {
             return;
         };
         for session in contacts
             .iter()
-            .flat_map(|contact| self.sessions_of(contact))
+            .flat_map(|contact| self.router.sessions_of(contact))
         {
             let _turn = session.presence_lock.lock();
-            let Some(stanza) = self.presence_for_viewer(&session, jid, &own) else {
+            let Some(stanza) = self.router.presence_for_viewer(&session, jid, &own) else {
                 continue;
             };
             // Hold the lock until the presence is on the link, so that newer presence cannot
@@ -134,7 +138,7 @@ impl Router {
                 viewer.node,
                 &PeerMessage::Presence {
                     stanza,
-                    time: self.now(),
+                    time: self.router.now(),
                     to,
                     is_end: false,
                 },

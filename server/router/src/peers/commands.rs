@@ -1,7 +1,7 @@
 //! Commands for the parts of a node above its router. Commands and results are JSON, so a new
 //! command needs no new wire version: a node of an earlier release simply fails it.
 
-use std::sync::Arc;
+use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use cluster::NodeId;
@@ -10,8 +10,7 @@ use meerkat_base::future::Fut;
 use serde::{Deserialize, Serialize};
 use xmpp_core::{BareJid, Jid};
 
-use super::{PeerReply, PeerRequest};
-use crate::Router;
+use super::{PeerReply, PeerRequest, Peers};
 use crate::federation::WIRE_VERSION;
 
 /// A command that one node sends to another, or to itself.
@@ -61,19 +60,23 @@ pub trait CommandHandler: Send + Sync {
     fn handle(self: Arc<Self>, command: String) -> Fut<'static, Option<String>>;
 }
 
-impl Router {
+impl Peers<'_> {
+    /// Sets the handler of the commands that this node receives. Only the first call has an effect.
+    pub fn set_command_handler(self, handler: Weak<dyn CommandHandler>) {
+        let _ = self.state().commands.set(handler);
+    }
+
     /// Runs a command on every node that is up. This node's result comes first.
     pub async fn command_all(
-        self: &Arc<Self>,
+        self,
         command: &NodeCommand,
         limit: Duration,
     ) -> Vec<(NodeId, Option<String>)> {
-        let nodes = self.cluster.nodes();
-        let others = nodes
-            .iter()
-            .copied()
-            .filter(|node| *node != self.node && self.cluster.version() >= WIRE_VERSION);
-        let asked = std::iter::once(self.node)
+        let nodes = self.router.cluster.nodes();
+        let others = nodes.iter().copied().filter(|node| {
+            *node != self.router.node && self.router.cluster.version() >= WIRE_VERSION
+        });
+        let asked = std::iter::once(self.router.node)
             .chain(others)
             .map(|node| async move { (node, self.command(node, command, limit).await) });
         join_all(asked.collect::<Vec<_>>()).await
@@ -81,15 +84,15 @@ impl Router {
 
     /// Runs a command on one node. Returns `None` if it fails or times out.
     pub async fn command(
-        self: &Arc<Self>,
+        self,
         node: NodeId,
         command: &NodeCommand,
         limit: Duration,
     ) -> Option<String> {
         let request = PeerRequest::Command(serde_json::to_string(command).ok()?);
-        let reply = match node == self.node {
+        let reply = match node == self.router.node {
             true => self.answer_request(request).await,
-            false if self.cluster.version() < WIRE_VERSION => return None,
+            false if self.router.cluster.version() < WIRE_VERSION => return None,
             false => self.request_from(node, request, limit).await?,
         };
         if let PeerReply::Command(result) = reply {

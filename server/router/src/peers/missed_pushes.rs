@@ -13,6 +13,7 @@ use tokio::sync::Notify;
 use tokio::time::Instant;
 use xmpp_core::BareJid;
 
+use super::Peers;
 use crate::Router;
 use crate::session::Session;
 
@@ -74,49 +75,55 @@ impl MissedPushes {
     }
 }
 
-impl Router {
+impl Peers<'_> {
     /// Schedules a retry of a push that could not be sent.
-    pub fn push_later(&self, account: &BareJid) {
-        self.account_changes.missed_pushes.check_later(account);
+    pub fn push_later(self, account: &BareJid) {
+        self.state().missed_pushes.check_later(account);
     }
 
     /// Handles an account change made by another node. Its push arrives later, or is lost.
-    pub(super) async fn apply_peer_change(&self, account: &BareJid) {
-        self.refresh_account(account).await;
+    pub(super) async fn apply_peer_change(self, account: &BareJid) {
+        self.router.refresh_account(account).await;
         if self
+            .router
             .sessions_of(account)
             .iter()
             .any(|session| session.has_missed_push())
         {
-            self.account_changes.missed_pushes.check_later(account);
+            self.state().missed_pushes.check_later(account);
         }
     }
 
     /// Reloads accounts whose invalidations were lost, and sends the missed pushes. An empty list
     /// means all accounts.
-    pub(super) async fn resync_accounts(self: &Arc<Self>, accounts: &[BareJid]) {
+    pub(super) async fn resync_accounts(self, accounts: &[BareJid]) {
         for account in accounts {
-            self.refresh_account(account).await;
-            self.send_missed_pushes(&self.sessions_of(account));
+            self.router.refresh_account(account).await;
+            self.send_missed_pushes(&self.router.sessions_of(account));
         }
         if accounts.is_empty() {
-            self.accounts.invalidate_all();
-            for slice in self.sessions.all().chunks(BATCH_SIZE) {
-                join_all(slice.iter().map(|session| self.refresh_session(session))).await;
+            self.router.accounts.invalidate_all();
+            for slice in self.router.sessions.all().chunks(BATCH_SIZE) {
+                join_all(
+                    slice
+                        .iter()
+                        .map(|session| self.router.refresh_session(session)),
+                )
+                .await;
                 self.send_missed_pushes(slice);
             }
         }
     }
 
     /// Sends these sessions the pushes that they have missed.
-    pub(crate) fn send_missed_pushes(self: &Arc<Self>, sessions: &[Arc<Session>]) {
+    pub(crate) fn send_missed_pushes(self, sessions: &[Arc<Session>]) {
         for session in sessions.iter().filter(|session| session.has_missed_push()) {
             if session.is_transferring_in() {
                 // Wait for the previous node to forward its pushes, which are older.
                 self.push_later(&session.jid.bare());
             } else if session.transfers_to().is_none() {
                 // Spawned, because the hooks may wait for mailbox space.
-                let router = self.clone();
+                let router = self.router.clone();
                 let session = session.clone();
                 tokio::spawn(async move {
                     for (_, hook) in &router.modules().session {
@@ -127,18 +134,18 @@ impl Router {
         }
     }
 
-    async fn check_missed_pushes(self: &Arc<Self>) {
-        let sessions = match self.account_changes.missed_pushes.take_due() {
+    async fn check_missed_pushes(self) {
+        let sessions = match self.state().missed_pushes.take_due() {
             Some(accounts) => accounts
                 .iter()
-                .flat_map(|account| self.sessions_of(account))
+                .flat_map(|account| self.router.sessions_of(account))
                 .collect(),
-            None => self.sessions.all(),
+            None => self.router.sessions.all(),
         };
         for slice in sessions.chunks(BATCH_SIZE) {
             // Retry the sessions whose account failed to load.
             let unread = slice.iter().filter(|session| session.info.load().is_none());
-            join_all(unread.map(|session| self.refresh_session(session))).await;
+            join_all(unread.map(|session| self.router.refresh_session(session))).await;
             self.send_missed_pushes(slice);
         }
     }
@@ -150,8 +157,8 @@ pub async fn run(router: Weak<Router>) {
         let Some(strong) = router.upgrade() else {
             return;
         };
-        strong.check_missed_pushes().await;
-        let missed = strong.account_changes.missed_pushes.clone();
+        strong.peers().check_missed_pushes().await;
+        let missed = strong.peers.missed_pushes.clone();
         drop(strong);
         match missed.next_due() {
             // Sleep slightly longer, to batch checks that are due at about the same time.

@@ -15,9 +15,8 @@ use futures_util::future::join_all;
 use parking_lot::Mutex;
 use xmpp_core::{BareJid, Jid};
 
-use super::SessionNumber;
 use super::remote_presence::PendingUnavailable;
-use crate::Router;
+use super::{Peers, SessionNumber};
 use crate::account_cache::AccountInfo;
 use crate::presence_broadcast::{PresenceBroadcast, unavailable_from};
 use crate::session::{Delivery, Session};
@@ -46,12 +45,12 @@ impl ValidBoots {
     }
 }
 
-impl Router {
+impl Peers<'_> {
     /// Records a node failure, and returns the unavailable presence to send. Call it while the Raft
     /// log is applied, so that later presence is ordered after it.
-    pub fn begin_node_down(&self, node: NodeId, gone: &[LostSession]) -> PendingUnavailable {
-        if let Some(seen) = self.cluster.node(node) {
-            self.peers
+    pub fn begin_node_down(self, node: NodeId, gone: &[LostSession]) -> PendingUnavailable {
+        if let Some(seen) = self.router.cluster.node(node) {
+            self.state()
                 .valid_boots
                 .least
                 .lock()
@@ -62,7 +61,7 @@ impl Router {
 
     /// Applies the consequences of a node failure to the local sessions.
     pub async fn handle_node_down(
-        self: Arc<Self>,
+        self,
         node: NodeId,
         gone: Vec<LostSession>,
         ends: PendingUnavailable,
@@ -80,7 +79,7 @@ impl Router {
         let accounts: BTreeSet<BareJid> = gone.iter().map(|gone| gone.entry.jid.bare()).collect();
         for account in accounts
             .iter()
-            .filter(|account| !self.sessions_of(account).is_empty())
+            .filter(|account| !self.router.sessions_of(account).is_empty())
         {
             self.resync_accounts(std::slice::from_ref(account)).await;
         }
@@ -94,8 +93,8 @@ impl Router {
             );
         }
         let hooks = async {
-            for (_, hook) in &self.modules().session {
-                hook.on_node_down(&gone, &self).get().await;
+            for (_, hook) in &self.router.modules().session {
+                hook.on_node_down(&gone, self.router).get().await;
             }
         };
         tokio::join!(hooks, self.recheck_backlogs());
@@ -103,7 +102,7 @@ impl Router {
 
     /// Sends local sessions unavailable presence for these JIDs, except those that are available
     /// again.
-    pub(super) async fn send_unavailable(&self, ends: PendingUnavailable) {
+    pub(super) async fn send_unavailable(self, ends: PendingUnavailable) {
         let PendingUnavailable {
             available: mut shown,
             directed,
@@ -122,21 +121,22 @@ impl Router {
             .await;
             for (jids, info) in slice.iter().zip(infos) {
                 for jid in *jids {
-                    self.peers
-                        .presence
-                        .send_end(jid, self.node, self.available_on(jid), |know| {
-                            self.send_unavailable_locally(jid, info.as_deref(), &told, know)
-                        });
+                    self.state().presence.send_end(
+                        jid,
+                        self.router.node,
+                        self.router.available_on(jid),
+                        |know| self.send_unavailable_locally(jid, info.as_deref(), &told, know),
+                    );
                 }
             }
             tokio::task::yield_now().await;
         }
     }
 
-    async fn load_account_with_retries(&self, jids: &[Jid]) -> Option<Arc<AccountInfo>> {
+    async fn load_account_with_retries(self, jids: &[Jid]) -> Option<Arc<AccountInfo>> {
         let account = jids.first()?.bare();
         for _ in 0..READ_ATTEMPTS {
-            match self.accounts.find(&account).get().await {
+            match self.router.accounts.find(&account).get().await {
                 Ok(info) => return info,
                 Err(_) => tokio::time::sleep(Duration::from_secs(1)).await,
             }
@@ -146,7 +146,7 @@ impl Router {
     }
 
     fn send_unavailable_locally(
-        &self,
+        self,
         jid: &Jid,
         info: Option<&AccountInfo>,
         told: &HashSet<(Jid, u64)>,
@@ -157,7 +157,7 @@ impl Router {
             stanza: &stanza,
             from: jid,
             own: info,
-            time: self.now(),
+            time: self.router.now(),
         };
         let is_for = |session: &Session| {
             let number = session.id.number;
@@ -166,23 +166,23 @@ impl Router {
         let contacts = info.into_iter().flat_map(|info| info.contacts().iter());
         for contact in contacts.filter(|contact| contact.subscription.from()) {
             if jid.bare_str() != contact.jid.as_str() {
-                showing.to_local_sessions(&contact.jid, self, is_for);
+                showing.to_local_sessions(&contact.jid, self.router, is_for);
             }
         }
-        showing.to_local_sessions(&jid.bare(), self, is_for);
+        showing.to_local_sessions(&jid.bare(), self.router, is_for);
     }
 
     /// Sends unavailable presence to the local sessions that had directed presence from these JIDs
     /// (RFC 6121 section 4.6). Returns the pairs of sender and notified session.
-    fn send_directed_unavailable(&self, gone: HashSet<Jid>) -> HashSet<(Jid, u64)> {
+    fn send_directed_unavailable(self, gone: HashSet<Jid>) -> HashSet<(Jid, u64)> {
         let mut told = HashSet::default();
         if gone.is_empty() {
             return told;
         }
-        for session in self.sessions.all() {
+        for session in self.router.sessions.all() {
             for from in session.forget_directed_from(|from| gone.contains(from)) {
                 let stanza = unavailable_from(&from).with_to(session.jid.clone());
-                session.put(Arc::new(Delivery::new(stanza, self.now())));
+                session.put(Arc::new(Delivery::new(stanza, self.router.now())));
                 told.insert((from, session.id.number));
             }
         }
@@ -190,24 +190,26 @@ impl Router {
     }
 
     /// Delivers the backlog to the account's first eligible session, if that is on this node.
-    fn send_backlog_if_local(self: &Arc<Self>, account: &BareJid) {
+    fn send_backlog_if_local(self, account: &BareJid) {
         if let Some(session) = self
+            .router
             .first_willing(account)
-            .and_then(|first| self.sessions.find(first))
+            .and_then(|first| self.router.sessions.find(first))
         {
-            self.deliver_backlog(&session);
+            self.router.deliver_backlog(&session);
         }
     }
 
     /// Delivers the backlog of every account whose first eligible session is on this node, because
     /// the node that saved a message may have failed before announcing it
     /// (delivery: nobody-left-waiting). Runs in batches, since each account costs one query.
-    pub(super) async fn recheck_backlogs(self: &Arc<Self>) {
+    pub(super) async fn recheck_backlogs(self) {
         let mut asked = 0;
-        for session in self.sessions.all() {
-            if session.is_available() && self.first_willing(&session.jid.bare()) == Some(session.id)
+        for session in self.router.sessions.all() {
+            if session.is_available()
+                && self.router.first_willing(&session.jid.bare()) == Some(session.id)
             {
-                self.deliver_backlog(&session);
+                self.router.deliver_backlog(&session);
                 asked += 1;
                 if asked % BATCH_SIZE == 0 {
                     tokio::time::sleep(PAUSE).await;

@@ -7,8 +7,8 @@ use std::time::Duration;
 use cluster::{LostSession, Presence, SessionId};
 use futures_util::future::join_all;
 
-use super::SessionLocation;
-use crate::Router;
+use super::Peers;
+use crate::SessionLocation;
 use crate::session::Session;
 
 /// Sessions processed per batch.
@@ -19,49 +19,52 @@ const PAUSE: Duration = Duration::from_millis(200);
 /// Delay between batches of backlog reads, to limit the load on the store.
 const BATCH_DELAY: Duration = Duration::from_millis(10);
 
-impl Router {
+impl Peers<'_> {
     /// Prepares local sessions that have been removed from the session table. Once they are back in
     /// it they receive live messages immediately, which must be ordered after their backlog.
-    pub(super) fn expect_backlogs(&self, gone: &[LostSession]) {
+    pub(super) fn expect_backlogs(self, gone: &[LostSession]) {
         let willing = gone
             .iter()
             .filter(|gone| gone.entry.presence == Presence::Willing);
-        let sessions = willing.filter_map(|gone| self.sessions.find(gone.entry.session));
+        let sessions = willing.filter_map(|gone| self.router.sessions.find(gone.entry.session));
         sessions.for_each(|session| session.expect_backlog());
     }
 
     /// Delivers the backlog to each account's first eligible session, and releases the live buffers
     /// of the others.
-    async fn deliver_expected_backlogs(self: Arc<Self>, kept: Vec<SessionId>) {
+    async fn deliver_expected_backlogs(self, kept: Vec<SessionId>) {
         for slice in kept.chunks(BATCH_SIZE) {
-            if !self.cluster.nodes().contains(&self.node) {
+            if !self.router.cluster.nodes().contains(&self.router.node) {
                 // Declared down again: the next return does this.
                 return;
             }
             for session in slice
                 .iter()
-                .filter_map(|session| self.sessions.find(*session))
+                .filter_map(|session| self.router.sessions.find(*session))
             {
                 if session.begin_backlog() {
-                    let is_first = self.first_willing(&session.jid.bare()) == Some(session.id);
-                    self.read_or_release_backlog(&session, is_first);
+                    let is_first =
+                        self.router.first_willing(&session.jid.bare()) == Some(session.id);
+                    self.router.read_or_release_backlog(&session, is_first);
                 }
             }
             tokio::time::sleep(BATCH_DELAY).await;
         }
     }
 
-    pub(super) async fn resync_after_return(self: Arc<Self>, kept: Vec<SessionId>) {
+    pub(super) async fn resync_after_return(self, kept: Vec<SessionId>) {
         // This node missed account invalidations.
-        self.accounts.invalidate_all();
+        self.router.accounts.invalidate_all();
         // Spawned, so that messages do not wait for all the presence below.
-        tokio::spawn(self.clone().deliver_expected_backlogs(kept.clone()));
+        let router = self.router.clone();
+        let expected = kept.clone();
+        tokio::spawn(async move { router.peers().deliver_expected_backlogs(expected).await });
         // Some contacts that local sessions see as available have left in the meantime.
         self.check_all().await;
         for slice in kept.chunks(BATCH_SIZE) {
             let sessions = slice
                 .iter()
-                .filter_map(|session| self.sessions.find(*session));
+                .filter_map(|session| self.router.sessions.find(*session));
             let sessions: Vec<Arc<Session>> = sessions.collect();
             join_all(
                 sessions
@@ -76,18 +79,18 @@ impl Router {
         );
         // Messages that this node saved with a stale session table may be pending for sessions that
         // it did not know.
-        let nodes = self.cluster.nodes();
+        let nodes = self.router.cluster.nodes();
         nodes
             .iter()
-            .filter(|node| **node != self.node)
-            .for_each(|node| self.peers.retry_queue.recheck_all_backlogs(*node));
+            .filter(|node| **node != self.router.node)
+            .for_each(|node| self.state().retry_queue.recheck_all_backlogs(*node));
     }
 
     /// Writes a session's actual presence to the session table, after a presence change was applied
     /// there although the client had already received a temporary error.
-    pub(super) async fn repair_table_presence(self: Arc<Self>, session: SessionId) {
+    pub(super) async fn repair_table_presence(self, session: SessionId) {
         for _ in 0..REPAIR_ATTEMPTS {
-            let Some(session) = self.sessions.find(session) else {
+            let Some(session) = self.router.sessions.find(session) else {
                 return;
             };
             // The client is retrying. Its change comes later, and takes precedence.
@@ -99,20 +102,25 @@ impl Router {
                 Some(presence) if presence.priority < 0 => Presence::Present,
                 Some(_) => Presence::Willing,
             };
-            let entries = self.cluster.find(&session.jid.bare());
+            let entries = self.router.cluster.find(&session.jid.bare());
             let Some(entry) = entries.iter().find(|entry| entry.session == session.id) else {
                 return;
             };
             if entry.presence == is {
                 return;
             }
-            if let Ok(first) = self.cluster.presence(&session.jid, session.id, is).await {
+            if let Ok(first) = self
+                .router
+                .cluster
+                .presence(&session.jid, session.id, is)
+                .await
+            {
                 first
                     .next_willing
                     .into_iter()
-                    .for_each(|next| self.send_backlog_to(next));
+                    .for_each(|next| self.router.send_backlog_to(next));
                 if first.first_willing {
-                    self.deliver_backlog(&session);
+                    self.router.deliver_backlog(&session);
                 }
             }
             // The client may have retried in the meantime.
@@ -120,16 +128,16 @@ impl Router {
         }
     }
 
-    async fn resync_presence_of(self: &Arc<Self>, session: &Arc<Session>) {
-        self.refresh_session(session).await;
+    async fn resync_presence_of(self, session: &Arc<Session>) {
+        self.router.refresh_session(session).await;
         // Send the pushes that the session missed.
         self.send_missed_pushes(std::slice::from_ref(session));
         // Recipients of its directed presence on other nodes have already received unavailable
         // presence.
         session.forget_directed(|to| {
             to.is_full()
-                && self.is_served(to.domain())
-                && !matches!(self.locate_jid(to), SessionLocation::Local(_))
+                && self.router.is_served(to.domain())
+                && !matches!(self.router.locate_jid(to), SessionLocation::Local(_))
         });
         let Some(info) = session.info.load_full() else {
             return;
@@ -139,7 +147,8 @@ impl Router {
             let Some(presence) = session.presence().filter(|_| session.ended().is_none()) else {
                 return;
             };
-            self.broadcast_to_peers(&presence.stanza, session, &info);
+            self.router
+                .broadcast_to_peers(&presence.stanza, session, &info);
         }
         let seen = info
             .contacts()
@@ -149,6 +158,6 @@ impl Router {
             .map(|contact| &contact.jid)
             .filter(|contact| **contact != info.jid);
         let seen: Vec<_> = seen.chain([&info.jid]).cloned().collect();
-        self.probe_contacts_on_peers(&seen, session).await;
+        self.router.probe_contacts_on_peers(&seen, session).await;
     }
 }

@@ -9,6 +9,7 @@ use std::time::Duration;
 use tokio::time::Instant;
 use xmpp_core::Jid;
 
+use super::Peers;
 use super::remote_presence::RemotePresence;
 use crate::Router;
 
@@ -63,31 +64,32 @@ impl DueChecks {
     }
 }
 
-impl Router {
+impl Peers<'_> {
     /// Sends unavailable presence for every JID that local sessions see as available but the
     /// session table does not list.
-    pub(super) async fn check_all(&self) {
-        self.peers.presence.set_declared_down(false);
+    pub(super) async fn check_all(self) {
+        self.state().presence.set_declared_down(false);
         self.check_due(true).await;
     }
 
-    async fn check_due(&self, all: bool) {
-        let presence = &self.peers.presence;
+    async fn check_due(self, all: bool) {
+        let presence = &self.state().presence;
         let due = presence.take_due(all);
         if due.is_empty() {
             return;
         }
         // Without a leader the table is stale, and lacks sessions that have connected since.
-        if !all && !self.cluster.hears_leader() {
+        if !all && !self.router.cluster.hears_leader() {
             return due.iter().for_each(|jid| presence.check_later(jid));
         }
         let is_bound = |jid: &Jid| {
-            self.cluster
+            self.router
+                .cluster
                 .find(&jid.bare())
                 .iter()
                 .any(|entry| entry.jid == *jid)
         };
-        self.send_unavailable(presence.check(due, is_bound, |jid| self.available_on(jid)))
+        self.send_unavailable(presence.check(due, is_bound, |jid| self.router.available_on(jid)))
             .await;
     }
 }
@@ -98,7 +100,7 @@ pub async fn run(router: Weak<Router>) {
         let Some(strong) = router.upgrade() else {
             return;
         };
-        strong.check_due(false).await;
+        strong.peers().check_due(false).await;
         let presence: Arc<RemotePresence> = strong.peers.presence.clone();
         drop(strong);
         match presence.next_check() {

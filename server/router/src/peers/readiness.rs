@@ -8,8 +8,7 @@ use cluster::NodeId;
 use cluster::wire::{Malformed, Reader};
 use futures_util::future::join_all;
 
-use super::{PeerReply, PeerRequest};
-use crate::Router;
+use super::{PeerReply, PeerRequest, Peers};
 
 /// Timeout for a node's reply.
 const REPLY_TIMEOUT: Duration = Duration::from_secs(1);
@@ -38,24 +37,25 @@ pub struct Readiness {
 #[derive(Default)]
 pub struct DrainState(AtomicU8);
 
-impl DrainState {
-    /// Sets the drain state.
-    pub fn set(&self, drain: Drain) {
-        self.0.store(byte(drain), Ordering::Relaxed);
+impl Peers<'_> {
+    /// Returns this node's drain state.
+    pub fn drain(self) -> Drain {
+        drain(self.state().drain.0.load(Ordering::Relaxed)).unwrap_or(Drain::No)
     }
 
-    /// Returns the drain state.
-    pub fn get(&self) -> Drain {
-        drain(self.0.load(Ordering::Relaxed)).unwrap_or(Drain::No)
+    /// Sets the drain state that this node reports to the others.
+    pub fn set_drain(self, drain: Drain) {
+        self.state().drain.0.store(byte(drain), Ordering::Relaxed);
     }
-}
 
-impl Router {
     /// Queries the readiness of the other nodes that are up. `None` means that a node did not reply
     /// in time.
-    pub async fn readiness_of_peers(&self) -> Vec<(NodeId, Option<Readiness>)> {
-        let nodes = self.cluster.nodes();
-        let others = nodes.iter().copied().filter(|node| *node != self.node);
+    pub async fn readiness_of_others(self) -> Vec<(NodeId, Option<Readiness>)> {
+        let nodes = self.router.cluster.nodes();
+        let others = nodes
+            .iter()
+            .copied()
+            .filter(|node| *node != self.router.node);
         let asked = others.map(async |node| {
             match self
                 .request_from(node, PeerRequest::Readiness, REPLY_TIMEOUT)
@@ -68,10 +68,10 @@ impl Router {
         join_all(asked).await
     }
 
-    pub(super) fn readiness(&self) -> Readiness {
+    pub(super) fn readiness(self) -> Readiness {
         Readiness {
-            drain: self.peers.drain.get(),
-            hears_leader: self.cluster.hears_leader(),
+            drain: self.drain(),
+            hears_leader: self.router.cluster.hears_leader(),
         }
     }
 }

@@ -2,16 +2,16 @@
 //! this node answers them with an error.
 
 use std::collections::VecDeque;
-use std::sync::Arc;
 use std::time::Duration;
 
 use ahash::HashMap;
-use cluster::NodeId;
+use cluster::{NodeId, SessionId};
 use parking_lot::Mutex;
 use tokio::time::Instant;
 use xmpp_core::{Jid, Stanza};
 
-use crate::Router;
+use super::{Audience, PeerMessage, Peers};
+use crate::hooks::RoutedStanza;
 use crate::message::unavailable;
 
 /// Maximum requests tracked. Further ones are not sent, because they could be left unanswered.
@@ -132,16 +132,48 @@ impl TrackedIqs {
     }
 }
 
-impl Router {
+impl Peers<'_> {
     /// Bounces the pending requests of a failed node: every get and set must have a reply (RFC 6120
     /// section 8.2.3).
-    pub(super) async fn bounce_iqs_to(self: Arc<Self>, node: NodeId) {
-        for (from, to, id) in self.peers.iqs.take_open_at(node) {
+    pub(super) async fn bounce_iqs_to(self, node: NodeId) {
+        for (from, to, id) in self.state().iqs.take_open_at(node) {
             let request = Stanza::iq(xmpp_core::Type::Get, &id)
                 .with_from(from)
                 .with_to(to);
-            self.bounce(&request, &unavailable()).await;
+            self.router.bounce(&request, &unavailable()).await;
         }
+    }
+
+    /// Sends an IQ to a session on another node. Returns `false` if the caller must answer it with
+    /// an error.
+    pub(crate) fn send_iq(
+        self,
+        routed: &RoutedStanza,
+        to: SessionId,
+        audience: Audience,
+        is_request: bool,
+    ) -> bool {
+        let stanza = &routed.stanza;
+        let time = routed.time;
+        let numbers = vec![to.number];
+        let message = PeerMessage::Stanza {
+            stanza: stanza.clone(),
+            time,
+            to: numbers,
+            audience,
+        };
+        // The reply to a remote requester does not pass through this node, so a missing reply
+        // cannot be detected here.
+        if !is_request || self.router.is_from_remote(stanza) {
+            return self.send_or_queue(to.node, &message);
+        }
+        // Too many IQs are already being tracked.
+        if !self.state().iqs.sent(to.node, stanza) {
+            return false;
+        }
+        // If the node has failed in the meantime, the IQ may already have been answered with an
+        // error.
+        self.send_or_queue(to.node, &message) || !self.state().iqs.give_up(stanza)
     }
 }
 

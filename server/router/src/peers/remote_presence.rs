@@ -28,10 +28,9 @@ use tokio::sync::Notify;
 use tokio::time::Instant;
 use xmpp_core::{Jid, Stanza, Type};
 
-use super::SessionNumber;
 use super::directed_presence::DirectedSenders;
 use super::presence_checks::DueChecks;
-use crate::Router;
+use super::{Peers, SessionNumber};
 use crate::session::{DirectedChange, Session};
 
 #[derive(Default)]
@@ -385,11 +384,11 @@ impl Resource {
     }
 }
 
-impl Router {
+impl Peers<'_> {
     /// Handles presence from another node's session, and calls `put` if it must be delivered.
     /// `is_end` means that the session becomes unavailable to all its viewers.
     pub(super) fn apply_presence(
-        &self,
+        self,
         from: NodeId,
         boot: u64,
         stanza: &Stanza,
@@ -399,21 +398,21 @@ impl Router {
         let Some(jid) = stanza.from.as_ref().filter(|jid| jid.is_full()) else {
             return put();
         };
-        if self.peers.valid_boots.is_of_earlier_boot(from, boot) {
+        if self.state().valid_boots.is_of_earlier_boot(from, boot) {
             return;
         }
-        let entries = self.cluster.find(&jid.bare());
+        let entries = self.router.cluster.find(&jid.bare());
         let entry = entries.iter().find(|entry| entry.jid == *jid);
         match stanza.type_ {
             // Reuse the table's JID if there is one, so that it is allocated only once.
-            Type::None => self.peers.presence.set_available(
+            Type::None => self.state().presence.set_available(
                 entry.map_or(jid, |entry| &entry.jid).clone(),
                 from,
                 put,
             ),
             Type::Unavailable if is_end => {
                 let shown = entry.filter(|entry| entry.presence != Presence::None);
-                self.peers.presence.apply_end(
+                self.state().presence.apply_end(
                     jid,
                     from,
                     shown.map(|entry| entry.session.node),
@@ -428,7 +427,7 @@ impl Router {
 
     /// Returns whether directed presence from another node is still current, and must be delivered.
     pub(super) fn is_current_presence(
-        &self,
+        self,
         from: NodeId,
         boot: u64,
         stanza: &Stanza,
@@ -437,18 +436,18 @@ impl Router {
         let Some(jid) = stanza
             .from
             .as_ref()
-            .filter(|jid| jid.is_full() && self.is_served(jid.domain()))
+            .filter(|jid| jid.is_full() && self.router.is_served(jid.domain()))
         else {
             return true;
         };
         match stanza.type_ {
             Type::None | Type::Unavailable
-                if self.peers.valid_boots.is_of_earlier_boot(from, boot) =>
+                if self.state().valid_boots.is_of_earlier_boot(from, boot) =>
             {
                 false
             }
             Type::Unavailable => {
-                let entries = self.cluster.find(&jid.bare());
+                let entries = self.router.cluster.find(&jid.bare());
                 match entries.iter().find(|entry| entry.jid == *jid) {
                     Some(entry) => !is_available_on_other_node(entry, from),
                     // Unavailable presence was already sent on this node, or none is needed. A
@@ -456,10 +455,12 @@ impl Router {
                     // node.
                     None => {
                         let came = |number| {
-                            self.session_numbered(number)
+                            self.router
+                                .session_numbered(number)
                                 .is_some_and(|s| s.was_transferred_in())
                         };
-                        !self.peers.presence.is_sender_unknown(jid) || to.iter().copied().any(came)
+                        !self.state().presence.is_sender_unknown(jid)
+                            || to.iter().copied().any(came)
                     }
                 }
             }
@@ -469,10 +470,44 @@ impl Router {
 
     /// Returns the unavailable presence due for a failed node. Call it while the Raft log is
     /// applied.
-    pub(super) fn ends_of(&self, node: NodeId, gone: &[LostSession]) -> PendingUnavailable {
-        self.peers
+    pub(super) fn ends_of(self, node: NodeId, gone: &[LostSession]) -> PendingUnavailable {
+        self.state()
             .presence
-            .apply_node_down(node, gone, |jid| self.available_on(jid))
+            .apply_node_down(node, gone, |jid| self.router.available_on(jid))
+    }
+
+    /// Returns whether a session on another node is now available under this session's JID, and
+    /// records that it is.
+    pub fn record_if_available_elsewhere(self, session: &Session) -> bool {
+        match self
+            .router
+            .available_on(&session.jid)
+            .filter(|node| *node != self.router.node)
+        {
+            // Local sessions get no unavailable presence for this session, so they must get it when
+            // that one ends.
+            Some(node) => {
+                self.record_available_on(&session.jid, node);
+                true
+            }
+            None => self.state().presence.is_available(&session.jid),
+        }
+    }
+
+    /// Records that local sessions see this JID as available, and that `node` sends its unavailable
+    /// presence.
+    pub fn record_available_on(self, jid: &Jid, node: NodeId) {
+        self.state().presence.set_node(jid, node);
+    }
+
+    /// Records that a local session is available with this JID.
+    pub(crate) fn record_available_here(self, jid: &Jid) {
+        self.state().presence.set_local(jid);
+    }
+
+    /// Records directed presence that a local session receives from a sender on `node`.
+    pub(crate) fn record_directed(self, session: &Session, stanza: &Stanza, node: NodeId) {
+        self.state().presence.record_directed(session, stanza, node);
     }
 }
 

@@ -13,7 +13,7 @@ use parking_lot::Mutex;
 use tokio::sync::oneshot;
 use xmpp_core::BareJid;
 
-use super::{PeerMessage, PeerReply, PeerRequest};
+use super::{PeerMessage, PeerReply, PeerRequest, Peers};
 use crate::Router;
 use crate::account_cache::PeerCaches;
 
@@ -60,16 +60,16 @@ impl PendingRequests {
     }
 }
 
-impl Router {
+impl Peers<'_> {
     /// Sends a request to another node. Returns `None` if it cannot be sent, times out, or the node
     /// fails.
     pub(crate) async fn request_from(
-        &self,
+        self,
         node: NodeId,
         ask: PeerRequest,
         limit: Duration,
     ) -> Option<PeerReply> {
-        let (number, told) = self.peers.requests.begin(node)?;
+        let (number, told) = self.state().requests.begin(node)?;
         let told = match self.send_or_queue(
             node,
             &PeerMessage::Request {
@@ -83,19 +83,20 @@ impl Router {
                 .and_then(Result::ok),
             false => None,
         };
-        self.peers.requests.forget(number);
+        self.state().requests.forget(number);
         told
     }
 
     /// Waits until the other nodes have read everything that this node has sent so far, for at most
     /// one second.
-    pub async fn until_peers_have_read(&self) {
+    pub async fn until_all_have_read(self) {
         let others: Vec<NodeId> = self
+            .router
             .cluster
             .nodes()
             .iter()
             .copied()
-            .filter(|node| *node != self.node)
+            .filter(|node| *node != self.router.node)
             .collect();
         self.request_from_all(
             &others,
@@ -109,7 +110,7 @@ impl Router {
 
     /// Sends a request to several nodes concurrently, and returns the replies that arrive in time.
     pub(crate) async fn request_from_all(
-        &self,
+        self,
         nodes: &[NodeId],
         ask: &PeerRequest,
         limit: Duration,
@@ -132,14 +133,16 @@ impl PeerInvalidation {
 
 impl PeerCaches for PeerInvalidation {
     fn has_peers(&self) -> bool {
-        self.0.upgrade().is_some_and(|router| !router.is_alone())
+        self.0
+            .upgrade()
+            .is_some_and(|router| !router.peers().is_alone())
     }
 
     fn invalidate(&self, accounts: Vec<BareJid>) -> Fut<'static, ()> {
         let Some(router) = self
             .0
             .upgrade()
-            .filter(|router| !router.is_alone() && !accounts.is_empty())
+            .filter(|router| !router.peers().is_alone() && !accounts.is_empty())
         else {
             return Box::pin(std::future::ready(()));
         };
@@ -151,6 +154,7 @@ impl PeerCaches for PeerInvalidation {
                 .filter(|node| *node != router.node)
                 .collect();
             let heard = router
+                .peers()
                 .request_from_all(
                     &others,
                     &PeerRequest::InvalidateAccounts { accounts },

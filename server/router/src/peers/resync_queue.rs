@@ -3,12 +3,11 @@
 //! rejected under load. They are merged, and processed by one task at a time.
 
 use std::collections::BTreeSet;
-use std::sync::Arc;
 
 use parking_lot::Mutex;
 use xmpp_core::BareJid;
 
-use crate::Router;
+use super::Peers;
 
 /// Maximum accounts pending a resync. Beyond this, all accounts are resynced.
 const ACCOUNTS: usize = 65_536;
@@ -56,15 +55,15 @@ impl ResyncQueue {
     }
 }
 
-impl Router {
+impl Peers<'_> {
     /// Schedules a resync of accounts whose invalidations were lost. An empty list means all
     /// accounts.
-    pub(super) fn resync_accounts_later(self: &Arc<Self>, accounts: Vec<BareJid>) {
+    pub(super) fn resync_accounts_later(self, accounts: Vec<BareJid>) {
         // Invalidate immediately, so that later peer messages see no stale data.
         accounts
             .iter()
-            .for_each(|account| self.accounts.invalidate(account));
-        let begins = self.peers.resync_queue.gather(|due| {
+            .for_each(|account| self.router.accounts.invalidate(account));
+        let begins = self.state().resync_queue.gather(|due| {
             due.all_accounts |=
                 accounts.is_empty() || due.accounts.len() + accounts.len() > ACCOUNTS;
             if due.all_accounts {
@@ -77,24 +76,24 @@ impl Router {
     }
 
     /// Schedules a recheck of all backlogs.
-    pub(super) fn recheck_backlogs_later(self: &Arc<Self>) {
+    pub(super) fn recheck_backlogs_later(self) {
         let begins = self
-            .peers
+            .state()
             .resync_queue
             .gather(|due| due.recheck_backlogs = true);
         self.run_resyncs(begins);
     }
 
-    fn run_resyncs(self: &Arc<Self>, begins: bool) {
+    fn run_resyncs(self, begins: bool) {
         if !begins {
             return;
         }
-        let router = self.clone();
+        let router = self.router.clone();
         tokio::spawn(async move {
             while let Some(next) = router.peers.resync_queue.next() {
                 match next {
-                    Next::RecheckBacklogs => router.recheck_backlogs().await,
-                    Next::Resync(accounts) => router.resync_accounts(&accounts).await,
+                    Next::RecheckBacklogs => router.peers().recheck_backlogs().await,
+                    Next::Resync(accounts) => router.peers().resync_accounts(&accounts).await,
                 }
             }
         });

@@ -3,7 +3,7 @@
 //! only the JIDs are stored.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
-use std::sync::{Arc, Weak};
+use std::sync::Weak;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -12,7 +12,7 @@ use parking_lot::Mutex;
 use tokio::sync::Notify;
 use xmpp_core::{BareJid, Jid, Kind, Type};
 
-use super::{PeerMessage, PeerRequest};
+use super::{PeerMessage, PeerRequest, Peers};
 use crate::Router;
 use crate::presence_broadcast::unavailable_from;
 
@@ -202,13 +202,17 @@ impl RetryQueue {
     }
 }
 
-impl Router {
+impl Peers<'_> {
     /// Sends a peer message, or queues it if the link is busy. Returns `false` if it was neither
     /// sent nor queued.
-    pub(crate) fn send_or_queue(&self, to: NodeId, peer_message: &PeerMessage) -> bool {
-        let bytes = peer_message.encode(self.cluster.version(), self.cluster.this_node().1.0);
-        if !self.peers.retry_queue.has_items_for(to)
+    pub(crate) fn send_or_queue(self, to: NodeId, peer_message: &PeerMessage) -> bool {
+        let bytes = peer_message.encode(
+            self.router.cluster.version(),
+            self.router.cluster.this_node().1.0,
+        );
+        if !self.state().retry_queue.has_items_for(to)
             && self
+                .router
                 .cluster
                 .send(to, cluster::EncodedMessage(bytes.clone()))
                 .is_ok()
@@ -216,18 +220,18 @@ impl Router {
             return true;
         }
         // Nothing is queued for a failed node, because its sessions have ended too.
-        self.cluster.nodes().contains(&to)
+        self.router.cluster.nodes().contains(&to)
             && self
-                .peers
+                .state()
                 .retry_queue
                 .queue_message(to, peer_message, bytes)
     }
 
     /// Sends as much of the node's queue as the link accepts. Returns whether the queue is now
     /// empty.
-    async fn drain_retry_queue(self: &Arc<Self>, node: NodeId) -> bool {
-        if !self.cluster.nodes().contains(&node) {
-            let node_queue = self.peers.retry_queue.by_node.lock().remove(&node);
+    async fn drain_retry_queue(self, node: NodeId) -> bool {
+        if !self.router.cluster.nodes().contains(&node) {
+            let node_queue = self.state().retry_queue.by_node.lock().remove(&node);
             let Some(node_queue) = node_queue else {
                 return true;
             };
@@ -239,7 +243,7 @@ impl Router {
             node_queue
                 .backlogs
                 .iter()
-                .for_each(|account| _ = self.send_backlog_of(account));
+                .for_each(|account| _ = self.router.send_backlog_of(account));
             return true;
         }
         loop {
@@ -247,6 +251,7 @@ impl Router {
                 break;
             };
             if self
+                .router
                 .cluster
                 .send(node, cluster::EncodedMessage(bytes))
                 .is_err()
@@ -255,7 +260,7 @@ impl Router {
                 return false;
             }
         }
-        let mut by_node = self.peers.retry_queue.by_node.lock();
+        let mut by_node = self.state().retry_queue.by_node.lock();
         let is_drained = by_node.get(&node).is_none_or(NodeQueue::is_empty);
         if is_drained {
             by_node.remove(&node);
@@ -264,10 +269,10 @@ impl Router {
     }
 
     /// Removes and encodes the next item. Whole peer messages come first, in order.
-    async fn next_item(self: &Arc<Self>, node: NodeId) -> Option<(Bytes, RetryItem)> {
+    async fn next_item(self, node: NodeId) -> Option<(Bytes, RetryItem)> {
         loop {
             let due = {
-                let mut by_node = self.peers.retry_queue.by_node.lock();
+                let mut by_node = self.state().retry_queue.by_node.lock();
                 let node_queue = by_node.get_mut(&node)?;
                 if let Some(bytes) = node_queue.messages.pop_front() {
                     node_queue.bytes -= bytes.len();
@@ -307,38 +312,50 @@ impl Router {
             };
             if let Some(peer_message) = peer_message {
                 return Some((
-                    peer_message.encode(self.cluster.version(), self.cluster.this_node().1.0),
+                    peer_message.encode(
+                        self.router.cluster.version(),
+                        self.router.cluster.this_node().1.0,
+                    ),
                     due,
                 ));
             }
         }
     }
 
-    fn put_back(&self, node: NodeId, due: RetryItem) {
-        self.peers.retry_queue.change(node, |node_queue| match due {
-            RetryItem::Message(bytes) => {
-                node_queue.bytes += bytes.len();
-                node_queue.messages.push_front(bytes);
-            }
-            RetryItem::Presence(jid) => _ = node_queue.presence.insert(jid),
-            RetryItem::Backlog(account) => _ = node_queue.backlogs.insert(account),
-            RetryItem::AllBacklogs => node_queue.all_backlogs = true,
-            RetryItem::Resync(accounts) => node_queue.resync(&accounts),
-        });
+    fn put_back(self, node: NodeId, due: RetryItem) {
+        self.state()
+            .retry_queue
+            .change(node, |node_queue| match due {
+                RetryItem::Message(bytes) => {
+                    node_queue.bytes += bytes.len();
+                    node_queue.messages.push_front(bytes);
+                }
+                RetryItem::Presence(jid) => _ = node_queue.presence.insert(jid),
+                RetryItem::Backlog(account) => _ = node_queue.backlogs.insert(account),
+                RetryItem::AllBacklogs => node_queue.all_backlogs = true,
+                RetryItem::Resync(accounts) => node_queue.resync(&accounts),
+            });
     }
 
     /// Builds a message with a session's current presence, for its viewers on `node`.
-    async fn current_presence(&self, node: NodeId, jid: &Jid) -> Option<PeerMessage> {
-        let entries = self.cluster.find(&jid.bare());
+    async fn current_presence(self, node: NodeId, jid: &Jid) -> Option<PeerMessage> {
+        let entries = self.router.cluster.find(&jid.bare());
         let session = match entries.iter().find(|entry| entry.jid == *jid) {
             // The JID now belongs to a session on another node, which sends its own presence.
-            Some(entry) if entry.session.node != self.node => return None,
-            Some(entry) => self.sessions.find(entry.session),
+            Some(entry) if entry.session.node != self.router.node => return None,
+            Some(entry) => self.router.sessions.find(entry.session),
             None => None,
         };
         let info = match &session {
             Some(session) => session.info.load_full(),
-            None => self.accounts.find(&jid.bare()).get().await.ok().flatten(),
+            None => self
+                .router
+                .accounts
+                .find(&jid.bare())
+                .get()
+                .await
+                .ok()
+                .flatten(),
         };
         let presence = session.as_ref().and_then(|session| session.presence());
         let is_end = presence.is_none();
@@ -346,22 +363,22 @@ impl Router {
             || unavailable_from(jid),
             |presence| presence.stanza.as_ref().clone(),
         );
-        let to = self.viewers_on(node, jid, info.as_deref());
+        let to = self.router.viewers_on(node, jid, info.as_deref());
         (!to.is_empty()).then(|| PeerMessage::Presence {
             stanza: xmpp_core::Stanza { to: None, ..stanza },
-            time: self.now(),
+            time: self.router.now(),
             to,
             is_end,
         })
     }
 
-    fn backlog_message(self: &Arc<Self>, node: NodeId, account: &BareJid) -> Option<PeerMessage> {
-        match self.first_willing(account) {
+    fn backlog_message(self, node: NodeId, account: &BareJid) -> Option<PeerMessage> {
+        match self.router.first_willing(account) {
             Some(first) if first.node == node => Some(PeerMessage::SendBacklog {
                 session: first.number,
             }),
             _ => {
-                self.send_backlog_of(account);
+                self.router.send_backlog_of(account);
                 None
             }
         }
@@ -393,7 +410,7 @@ pub async fn run(router: Weak<Router>) {
             .collect();
         let mut is_drained = true;
         for node in nodes {
-            is_drained &= strong.drain_retry_queue(node).await;
+            is_drained &= strong.peers().drain_retry_queue(node).await;
         }
         if !is_drained {
             drop(strong);

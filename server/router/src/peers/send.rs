@@ -1,25 +1,13 @@
-//! Locates sessions, and selects the nodes that receive a peer message.
+//! Selects the nodes that receive a peer message, and sends it.
 
-use std::sync::Arc;
-
-use cluster::{Entry, NodeId, SessionId};
+use bytes::Bytes;
+use cluster::{EncodedMessage, Entry, NodeId, SessionId};
 use smallvec::SmallVec;
-use xmpp_core::{BareJid, Jid, Kind};
+use xmpp_core::BareJid;
 
-use super::{Audience, PeerMessage, RemoteDelivery};
-use crate::Router;
+use super::{PeerMessage, Peers, RemoteDelivery};
+use crate::federation::WIRE_VERSION;
 use crate::hooks::Delivered;
-use crate::session::{Delivery, Session};
-
-/// The location of a session.
-pub enum SessionLocation {
-    /// On this node.
-    Local(Arc<Session>),
-    /// On another node.
-    Remote(SessionId),
-    /// The session has ended, or never existed.
-    Gone,
-}
 
 /// Sessions on other nodes, grouped by node.
 #[derive(Default)]
@@ -33,11 +21,6 @@ impl RemoteSessions {
             None => self.0.push((session.node, vec![session.number])),
         }
     }
-
-    /// Returns whether no session has been added.
-    pub fn is_empty(&self) -> bool {
-        self.0.is_empty()
-    }
 }
 
 impl IntoIterator for RemoteSessions {
@@ -49,74 +32,17 @@ impl IntoIterator for RemoteSessions {
     }
 }
 
-impl Router {
-    /// Locates a session by its ID. A session on another node is not checked against the session
-    /// table.
-    pub fn locate(&self, session: SessionId) -> SessionLocation {
-        match self.sessions.find(session) {
-            Some(session) => SessionLocation::Local(session),
-            None if session.node == self.node => SessionLocation::Gone,
-            None => SessionLocation::Remote(session),
-        }
-    }
-
-    /// Locates the session with this full JID.
-    pub fn locate_jid(&self, jid: &Jid) -> SessionLocation {
-        let entries = self.cluster.find(&jid.bare());
-        entries
-            .iter()
-            .find(|entry| entry.jid == *jid)
-            .map_or(SessionLocation::Gone, |entry| self.locate(entry.session))
-    }
-
-    /// Puts a stanza into the mailboxes of these sessions, on any node. Local sessions are filtered
-    /// by `is_for`; other nodes filter theirs by `only`.
-    pub(crate) fn put_everywhere(
-        &self,
-        entries: &mut dyn Iterator<Item = &Entry>,
-        delivery: &Arc<Delivery>,
-        is_for: impl Fn(&Session) -> bool,
-        only: Audience,
-    ) {
-        let is_denied = |session: &Session| {
-            only != Audience::All && session.privacy_list_denies(&delivery.stanza)
-        };
-        let mut elsewhere = RemoteSessions::default();
-        for entry in entries {
-            match self.locate(entry.session) {
-                SessionLocation::Local(session) if is_for(&session) && !is_denied(&session) => {
-                    if delivery.stanza.kind == Kind::Presence {
-                        self.record_presence(&session, &delivery.stanza, self.node);
-                    }
-                    session.put(delivery.clone());
-                }
-                SessionLocation::Remote(session) => elsewhere.add(session),
-                SessionLocation::Local(_) | SessionLocation::Gone => {}
-            }
-        }
-        for (node, to) in elsewhere {
-            self.send_or_queue(
-                node,
-                &PeerMessage::Stanza {
-                    stanza: delivery.stanza.clone(),
-                    time: delivery.time,
-                    to,
-                    audience: only,
-                },
-            );
-        }
-    }
-
+impl Peers<'_> {
     /// Returns the other nodes on which an account has sessions.
-    pub fn nodes_of(&self, account: &BareJid) -> SmallVec<[NodeId; 2]> {
+    pub fn nodes_of(self, account: &BareJid) -> SmallVec<[NodeId; 2]> {
         let mut nodes = SmallVec::new();
-        self.add_nodes(&mut nodes, &self.cluster.find(account));
+        self.add_nodes(&mut nodes, &self.router.cluster.find(account));
         nodes
     }
 
-    fn add_nodes(&self, nodes: &mut SmallVec<[NodeId; 2]>, entries: &[Entry]) {
+    fn add_nodes(self, nodes: &mut SmallVec<[NodeId; 2]>, entries: &[Entry]) {
         for entry in entries {
-            if entry.session.node != self.node && !nodes.contains(&entry.session.node) {
+            if entry.session.node != self.router.node && !nodes.contains(&entry.session.node) {
                 nodes.push(entry.session.node);
             }
         }
@@ -124,7 +50,7 @@ impl Router {
 
     /// Sends a message to the other nodes with sessions of its recipient or sender, for delivery or
     /// carbons. Returns the nodes whose links did not accept it.
-    pub(crate) fn send_to_peers(&self, delivered: &Delivered<'_>) -> SmallVec<[NodeId; 2]> {
+    pub(crate) fn send_message(self, delivered: &Delivered<'_>) -> SmallVec<[NodeId; 2]> {
         if self.is_alone() {
             return SmallVec::new();
         }
@@ -154,25 +80,51 @@ impl Router {
                 .map(|given| given.session)
                 .collect(),
         }));
-        let bytes = peer_message.encode(self.cluster.version(), self.cluster.this_node().1.0);
+        let bytes = peer_message.encode(
+            self.router.cluster.version(),
+            self.router.cluster.this_node().1.0,
+        );
         nodes.retain(|node| {
-            self.peers.retry_queue.has_items_for(*node)
-                || self.cluster.send(*node, cluster::EncodedMessage(bytes.clone())).is_err()
+            self.state().retry_queue.has_items_for(*node)
+                || self.router.cluster.send(*node, EncodedMessage(bytes.clone())).is_err()
                 // The node failed after the table lookup, and its link returned its undelivered
                 // messages before this one was added.
-                || !self.cluster.nodes().contains(node)
+                || !self.router.cluster.nodes().contains(node)
         });
         if let (Some(_), Some(recipient)) = (delivered.saved, delivered.recipient.account) {
             nodes
                 .iter()
-                .for_each(|node| self.peers.retry_queue.recheck_backlog(*node, recipient));
+                .for_each(|node| self.state().retry_queue.recheck_backlog(*node, recipient));
         }
         nodes
     }
 
     /// Returns whether no other node is up.
-    pub fn is_alone(&self) -> bool {
+    pub fn is_alone(self) -> bool {
         // The list may lack this node, if it was declared down and has not rejoined yet.
-        self.cluster.nodes().iter().all(|node| *node == self.node)
+        self.router
+            .cluster
+            .nodes()
+            .iter()
+            .all(|node| *node == self.router.node)
+    }
+
+    /// Sends a message to the MUC service on another node. Returns `false` if the link does not
+    /// accept it. Rooms buffer their own messages, so the retry queue is not used.
+    pub fn send_to_rooms(self, node: NodeId, message: Bytes) -> bool {
+        self.send_once(node, PeerMessage::Rooms(message))
+    }
+
+    /// Like [`Peers::send_to_rooms`], for PubSub. Lost events are recovered by reading the store.
+    pub fn send_to_pubsub(self, node: NodeId, message: Bytes) -> bool {
+        self.router.cluster.version() >= WIRE_VERSION
+            && self.send_once(node, PeerMessage::Pubsub(message))
+    }
+
+    /// Sends a message if the link accepts it now. It is never queued.
+    fn send_once(self, node: NodeId, message: PeerMessage) -> bool {
+        let cluster = &self.router.cluster;
+        let bytes = message.encode(cluster.version(), cluster.this_node().1.0);
+        cluster.send(node, EncodedMessage(bytes)).is_ok()
     }
 }

@@ -14,6 +14,8 @@ use std::time::Duration;
 
 use tokio::sync::Mutex;
 
+use super::Peers;
+
 /// Polling interval. The fence is held only for microseconds.
 const POLL_INTERVAL: Duration = Duration::from_millis(1);
 
@@ -29,9 +31,17 @@ pub struct SendFence {
 #[must_use]
 pub struct FenceGuard<'a>(&'a AtomicUsize);
 
+impl<'a> Peers<'a> {
+    /// Holds the fence. Call it before a session lookup, and keep the guard until the stanza is on
+    /// a link or in a mailbox.
+    pub(crate) fn hold_fence(self) -> FenceGuard<'a> {
+        self.state().fence.hold()
+    }
+}
+
 impl SendFence {
     /// Holds the fence. Holds may overlap, even on one thread.
-    pub fn hold(&self) -> FenceGuard<'_> {
+    fn hold(&self) -> FenceGuard<'_> {
         let holders = &self.holders[self.side.load(Ordering::SeqCst)];
         holders.fetch_add(1, Ordering::SeqCst);
         FenceGuard(holders)

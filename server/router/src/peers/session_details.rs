@@ -2,7 +2,6 @@
 //! kicking a session.
 
 use std::net::{IpAddr, SocketAddr};
-use std::sync::Arc;
 use std::time::Duration;
 
 use ahash::{HashMap, HashSet};
@@ -11,8 +10,8 @@ use cluster::{NodeId, SessionId};
 use futures_util::future::join_all;
 use meerkat_base::time::Millis;
 
-use super::{PEER_REQUEST_TIMEOUT, PeerReply, PeerRequest, SessionLocation, SessionNumber};
-use crate::Router;
+use super::{PEER_REQUEST_TIMEOUT, PeerReply, PeerRequest, Peers, SessionNumber};
+use crate::SessionLocation;
 use crate::session::{End, Session};
 
 /// Maximum sessions queried at a time, across all nodes. Keeps a reply within a few hundred
@@ -88,19 +87,19 @@ impl RemoteDetails {
     }
 }
 
-impl Router {
+impl Peers<'_> {
     /// Returns the session table's entries for the other nodes that are up.
-    pub fn sessions_elsewhere(&self) -> Vec<cluster::Entry> {
-        let nodes = self.cluster.nodes();
-        let others = nodes.iter().filter(|node| **node != self.node);
+    pub fn sessions_elsewhere(self) -> Vec<cluster::Entry> {
+        let nodes = self.router.cluster.nodes();
+        let others = nodes.iter().filter(|node| **node != self.router.node);
         others
-            .flat_map(|node| self.cluster.sessions_on(*node))
+            .flat_map(|node| self.router.cluster.sessions_on(*node))
             .collect()
     }
 
     /// Fetches the details of at most `DESCRIBE_BATCH_SIZE` sessions from their nodes, replacing
     /// the previous batch in `described`.
-    pub async fn describe_elsewhere(&self, sessions: &[SessionId], described: &mut RemoteDetails) {
+    pub async fn describe_elsewhere(self, sessions: &[SessionId], described: &mut RemoteDetails) {
         let mut by_node: HashMap<NodeId, Vec<SessionNumber>> = HashMap::default();
         for session in sessions
             .iter()
@@ -143,9 +142,10 @@ impl Router {
     }
 
     /// Returns whether the session has a connection. Returns `false` if its node does not reply.
-    pub async fn is_connected(&self, session: SessionId) -> bool {
-        if session.node == self.node {
+    pub async fn is_connected(self, session: SessionId) -> bool {
+        if session.node == self.router.node {
             return self
+                .router
                 .sessions
                 .find(session)
                 .is_some_and(|session| session.is_connected());
@@ -156,9 +156,9 @@ impl Router {
     }
 
     /// Returns the details of a local session.
-    pub fn describe(&self, session: &Session) -> SessionDetails {
+    pub fn describe(self, session: &Session) -> SessionDetails {
         let peer = session.client.lock().clone();
-        let now = self.now();
+        let now = self.router.now();
         SessionDetails {
             number: session.id.number,
             address: peer.address,
@@ -173,17 +173,17 @@ impl Router {
     }
 
     /// Answers another node's `DescribeSessions` request.
-    pub(super) fn described(&self, sessions: &[SessionNumber]) -> Vec<SessionDetails> {
+    pub(super) fn described(self, sessions: &[SessionNumber]) -> Vec<SessionDetails> {
         let sessions = sessions
             .iter()
             .take(DESCRIBE_BATCH_SIZE)
-            .filter_map(|number| self.session_numbered(*number));
+            .filter_map(|number| self.router.session_numbered(*number));
         sessions.map(|session| self.describe(&session)).collect()
     }
 
     /// Ends a session on any node for an operator, and waits until it has ended.
-    pub async fn kick(self: &Arc<Self>, session: SessionId, reason: Option<&str>) -> KickResult {
-        match self.locate(session) {
+    pub async fn kick(self, session: SessionId, reason: Option<&str>) -> KickResult {
+        match self.router.locate(session) {
             SessionLocation::Local(session) => {
                 session.kick(reason);
                 // After the timeout the session still ends, only later.

@@ -19,11 +19,10 @@ use tokio::time::Instant;
 use xmpp_core::sm::SmId;
 use xmpp_core::{BareJid, Jid};
 
-use super::{PeerMessage, PeerReply, PeerRequest, SessionNumber};
-use crate::Router;
+use super::{PeerMessage, PeerReply, PeerRequest, Peers, SessionNumber};
 use crate::session::control::TransferRequest;
 use crate::session::transfer::SessionSnapshot;
-use crate::session::{Delivery, End, Session};
+use crate::session::{Delivery, Session};
 
 /// Time for the client's in-flight stanzas to be handled; otherwise the session stays. Shorter than
 /// the requesting node's timeout.
@@ -144,31 +143,11 @@ impl IncomingTransfers {
     }
 }
 
-impl Router {
-    /// Returns the local session that a client of this account can resume with this ID.
-    pub fn resumable(&self, account: &BareJid, id: &SmId) -> Option<Arc<Session>> {
-        // A session number is valid only on its original node. A transferred session is found among
-        // its account's sessions, which exclude one whose transfer is still undecided.
-        let numbered = (id.node() == self.node.0)
-            .then(|| self.session_numbered(id.number()))
-            .flatten();
-        // XEP-0198 section 5: only the same account may resume, and the ID is unguessable. Skip a
-        // session that only forwards after a transfer, since the real one may have come back.
-        let is_it = |session: &Arc<Session>| {
-            has_sm_id(session, id)
-                && session.jid.bare() == *account
-                && session.ended().is_none()
-                && session.transfers_to().is_none()
-        };
-        numbered
-            .filter(is_it)
-            .or_else(|| self.sessions_of(account).into_iter().find(is_it))
-    }
-
+impl Peers<'_> {
     /// Requests the session with this ID from the nodes that may have it, to continue as `to`, and
     /// waits for its snapshot and stanzas.
     pub async fn fetch_session(
-        &self,
+        self,
         account: &BareJid,
         sm_id: &str,
         h: u32,
@@ -179,7 +158,7 @@ impl Router {
         if nodes.is_empty() {
             return None;
         }
-        let awaited = self.peers.transfers.begin(to.number)?;
+        let awaited = self.state().transfers.begin(to.number)?;
         let until = Instant::now() + limit;
         let ask = PeerRequest::TransferSession {
             sm_id: sm_id.to_owned(),
@@ -195,10 +174,10 @@ impl Router {
                 Some(PeerReply::Transferred(packed)) => snapshot = Some(packed),
                 // That node's table may be newer than ours. Each node is queried only once.
                 Some(PeerReply::MayBeAt(others)) => {
-                    let up = self.cluster.nodes();
+                    let up = self.router.cluster.nodes();
                     for node in others
                         .into_iter()
-                        .filter(|node| *node != self.node && up.contains(node))
+                        .filter(|node| *node != self.router.node && up.contains(node))
                     {
                         if !nodes.contains(&node) {
                             nodes.push(node);
@@ -221,17 +200,19 @@ impl Router {
     /// Returns the other nodes that may have the session with this ID: those with sessions of the
     /// account, its original node (which the local table may not list yet), and the node to which
     /// it is being transferred from here.
-    fn nodes_with(&self, account: &BareJid, id: &SmId) -> SmallVec<[NodeId; 2]> {
+    fn nodes_with(self, account: &BareJid, id: &SmId) -> SmallVec<[NodeId; 2]> {
         let mut nodes = self.nodes_of(account);
         let leaving = self
+            .router
             .sessions_of(account)
             .into_iter()
-            .filter(|session| has_sm_id(session, id));
+            .filter(|session| session.has_sm_id(id));
         let further = leaving
             .filter_map(|session| session.transfers_to())
             .map(|to| to.node);
-        let up = self.cluster.nodes();
-        let began = Some(NodeId(id.node())).filter(|node| *node != self.node && up.contains(node));
+        let up = self.router.cluster.nodes();
+        let began =
+            Some(NodeId(id.node())).filter(|node| *node != self.router.node && up.contains(node));
         for node in further.chain(began) {
             if !nodes.contains(&node) {
                 nodes.push(node);
@@ -242,7 +223,7 @@ impl Router {
 
     /// Hands a local session over to another node.
     pub(super) async fn transfer_session(
-        &self,
+        self,
         sm_id: &str,
         account: &BareJid,
         h: u32,
@@ -251,7 +232,7 @@ impl Router {
         let Some(id) = SmId::parse(sm_id) else {
             return PeerReply::Failed;
         };
-        let Some(session) = self.resumable(account, &id) else {
+        let Some(session) = self.router.resumable(account, &id) else {
             return PeerReply::MayBeAt(self.nodes_with(account, &id).into_vec());
         };
         let packing = tokio::time::timeout(QUIESCE_TIMEOUT, self.snapshot_session(&session, h, to));
@@ -280,7 +261,7 @@ impl Router {
     /// Takes a snapshot of the session and its stanzas. Returns `None` if the session stays on this
     /// node.
     async fn snapshot_session(
-        &self,
+        self,
         session: &Session,
         h: u32,
         to: SessionId,
@@ -316,7 +297,7 @@ impl Router {
         packing.await.ok()
     }
 
-    fn send_part(&self, to: SessionId, part: &mut Vec<Arc<Delivery>>) -> bool {
+    fn send_part(self, to: SessionId, part: &mut Vec<Arc<Delivery>>) -> bool {
         self.send_or_queue(
             to.node,
             &PeerMessage::TransferPart {
@@ -328,7 +309,7 @@ impl Router {
 
     /// Removes a session that was not taken over in time from the session table. Returns whether it
     /// still belonged to this node.
-    pub async fn close_unless_moved(&self, session: &Session, to: SessionId) -> bool {
+    pub async fn close_unless_moved(self, session: &Session, to: SessionId) -> bool {
         match self.close_with_retries(session).await {
             Ok(()) => true,
             Err(()) => !self.is_at(&session.jid, to),
@@ -337,15 +318,15 @@ impl Router {
 
     /// Removes a session whose takeover was not confirmed in time from the session table. Returns
     /// whether the takeover had been applied.
-    pub async fn close_and_check_arrived(&self, session: &Session) -> bool {
+    pub async fn close_and_check_arrived(self, session: &Session) -> bool {
         self.close_with_retries(session).await.is_ok() || session.was_transferred_in()
     }
 
     /// Removes the session from the table, retrying until there is a quorum. Fails if the table
     /// does not have it.
-    async fn close_with_retries(&self, session: &Session) -> Result<(), ()> {
+    async fn close_with_retries(self, session: &Session) -> Result<(), ()> {
         loop {
-            match self.cluster.close(&session.jid, session.id).await {
+            match self.router.cluster.close(&session.jid, session.id).await {
                 Ok(_) | Err(ClusterError::Stopped) => return Ok(()),
                 Err(ClusterError::Unknown) => return Err(()),
                 Err(ClusterError::NoQuorum) => tokio::time::sleep(RETRY_INTERVAL).await,
@@ -354,8 +335,9 @@ impl Router {
     }
 
     /// Returns whether the session table lists this session under this JID.
-    pub(super) fn is_at(&self, jid: &Jid, session: SessionId) -> bool {
-        self.cluster
+    pub(super) fn is_at(self, jid: &Jid, session: SessionId) -> bool {
+        self.router
+            .cluster
             .find(&jid.bare())
             .iter()
             .any(|entry| entry.session == session && entry.jid == *jid)
@@ -363,12 +345,7 @@ impl Router {
 
     /// Forwards a stanza to a transferred session. If the link does not accept it, the stanza is
     /// rerouted.
-    pub async fn forward_to(
-        self: &Arc<Self>,
-        to: SessionId,
-        account: &BareJid,
-        delivery: Arc<Delivery>,
-    ) {
+    pub async fn forward_to(self, to: SessionId, account: &BareJid, delivery: Arc<Delivery>) {
         let peer_message = PeerMessage::Forwarded {
             session: to.number,
             delivery: delivery.clone(),
@@ -377,20 +354,20 @@ impl Router {
             return;
         }
         match delivery.saved {
-            Some(_) => _ = self.send_backlog_of(account),
+            Some(_) => _ = self.router.send_backlog_of(account),
             None if delivery.copy || delivery.is_acknowledged() => {}
-            None => self.save_or_bounce(account, &delivery).await,
+            None => self.router.save_or_bounce(account, &delivery).await,
         }
     }
 
     /// Waits until every node has learned of the transfer, and the stanzas that it sent here
     /// earlier have arrived. Each node's reply follows those stanzas on its link.
-    pub async fn wait_until_all_know_move(&self, session: &Session) {
-        let nodes = self.cluster.nodes();
+    pub async fn wait_until_all_know_move(self, session: &Session) {
+        let nodes = self.router.cluster.nodes();
         let others: Vec<NodeId> = nodes
             .iter()
             .copied()
-            .filter(|node| *node != self.node)
+            .filter(|node| *node != self.router.node)
             .collect();
         let ask = PeerRequest::WaitUntilMoved {
             jid: session.jid.clone(),
@@ -400,33 +377,33 @@ impl Router {
             .iter()
             .map(|node| self.request_from(*node, ask.clone(), MOVE_PROPAGATION_TIMEOUT));
         // Also wait for local senders that are about to put a stanza into the old mailbox.
-        tokio::join!(join_all(asked), self.peers.fence.pass());
+        tokio::join!(join_all(asked), self.state().fence.pass());
     }
 
     /// Notifies the session's new node that forwarding has finished.
-    pub fn end_forwarding(&self, to: SessionId) {
+    pub fn end_forwarding(self, to: SessionId) {
         self.send_or_queue(to.node, &PeerMessage::ForwardingDone { session: to.number });
     }
 
     /// Waits until this node's session table no longer lists `from` under this JID.
-    pub(super) async fn wait_until_moved(&self, jid: &Jid, from: SessionId) {
+    pub(super) async fn wait_until_moved(self, jid: &Jid, from: SessionId) {
         let until = Instant::now() + MOVE_PROPAGATION_TIMEOUT;
         while self.is_at(jid, from) && Instant::now() < until {
             tokio::time::sleep(POLL_INTERVAL).await;
         }
         // Wait for senders that looked up the old location.
-        self.peers.fence.pass().await;
+        self.state().fence.pass().await;
     }
 
     /// Schedules the end of an incoming transfer, in case the previous node never reports that
     /// forwarding has finished.
-    pub fn finish_transfer_in_time(self: &Arc<Self>, session: &Arc<Session>) {
-        let router = Arc::downgrade(self);
+    pub fn finish_transfer_in_time(self, session: &Arc<Session>) {
+        let router = Arc::downgrade(self.router);
         let session = session.clone();
         tokio::spawn(async move {
             tokio::time::sleep(FORWARDING_TIMEOUT).await;
             if let Some(router) = router.upgrade() {
-                router.finish_transfer_in(&session, true);
+                router.peers().finish_transfer_in(&session, true);
             }
         });
     }
@@ -434,38 +411,20 @@ impl Router {
     /// Completes an incoming transfer. Messages that the session missed in transit are in the
     /// store, so it reads the backlog if it is the first eligible session
     /// (delivery: first-willing-session), or if its previous node timed out.
-    pub(super) fn finish_transfer_in(self: &Arc<Self>, session: &Arc<Session>, is_late: bool) {
+    pub(super) fn finish_transfer_in(self, session: &Arc<Session>, is_late: bool) {
         let is_willing = session
             .presence()
             .is_some_and(|presence| presence.priority >= 0);
-        let looks =
-            is_willing && (is_late || self.first_willing(&session.jid.bare()) == Some(session.id));
+        let looks = is_willing
+            && (is_late || self.router.first_willing(&session.jid.bare()) == Some(session.id));
         if session.finish_transfer_in(looks) && looks {
-            self.read_or_release_backlog(session, true);
+            self.router.read_or_release_backlog(session, true);
         }
-    }
-
-    /// Ends the account's local session that has hibernated longest, other than `but`. Returns
-    /// `false` if none is hibernating.
-    pub async fn end_oldest_hibernating(
-        self: &Arc<Self>,
-        account: &BareJid,
-        but: Option<&Jid>,
-        limit: Duration,
-    ) -> bool {
-        let sessions = self.sessions_of(account).into_iter();
-        let sleeping =
-            sessions.filter(|s| s.control.is_hibernating() && but.is_none_or(|but| s.jid != *but));
-        let Some(oldest) = sleeping.min_by_key(|session| session.last_activity()) else {
-            return false;
-        };
-        self.end_session(oldest.id, End::Lost, limit).await;
-        true
     }
 
     /// Like `end_oldest_hibernating`, but tries the other nodes in turn.
     pub async fn end_oldest_hibernating_elsewhere(
-        &self,
+        self,
         account: &BareJid,
         limit: Duration,
     ) -> bool {
@@ -479,10 +438,6 @@ impl Router {
         }
         false
     }
-}
-
-fn has_sm_id(session: &Session, id: &SmId) -> bool {
-    session.sm_id.get().is_some_and(|known| **known == *id)
 }
 
 #[cfg(test)]

@@ -3,6 +3,7 @@
 use std::sync::{Arc, OnceLock, Weak};
 
 use super::commands::CommandHandler;
+use super::missed_pushes::MissedPushes;
 use super::node_down::ValidBoots;
 use super::readiness::DrainState;
 use super::remote_iqs::RemoteIqs;
@@ -15,25 +16,27 @@ use super::session_transfer::IncomingTransfers;
 
 /// The router's state for communicating with other nodes.
 #[derive(Default)]
-pub struct PeerState {
+pub(crate) struct PeerState {
     /// Whether this node accepts clients.
-    pub drain: DrainState,
+    pub(super) drain: DrainState,
     /// Executes the commands sent to this node.
-    pub commands: OnceLock<Weak<dyn CommandHandler>>,
+    pub(super) commands: OnceLock<Weak<dyn CommandHandler>>,
     /// Requests that await replies.
     pub(super) requests: PendingRequests,
     /// IQ requests sent to other nodes.
-    pub(crate) iqs: RemoteIqs,
+    pub(super) iqs: RemoteIqs,
     /// Messages that links did not accept.
     pub(super) retry_queue: Arc<RetryQueue>,
+    /// Accounts whose local sessions may have missed a push.
+    pub(super) missed_pushes: Arc<MissedPushes>,
     /// Accounts to reload because their changes were missed.
     pub(super) resync_queue: ResyncQueue,
     /// The boots with which presence from other nodes is accepted.
     pub(super) valid_boots: ValidBoots,
     /// Sessions on other nodes that local clients see as available.
-    pub presence: Arc<RemotePresence>,
+    pub(super) presence: Arc<RemotePresence>,
     /// Held from a session lookup until the stanza is on a link.
-    pub(crate) fence: SendFence,
+    pub(super) fence: SendFence,
     /// Sessions being transferred to this node.
     pub(super) transfers: IncomingTransfers,
 }

@@ -4,7 +4,8 @@
 use cluster::{Boot, Entry, Events, LostSession, NodeId, SessionId, WillingChange};
 use xmpp_core::Jid;
 
-use super::{PeerReceiver, SessionLocation};
+use super::PeerReceiver;
+use crate::SessionLocation;
 use crate::session::End;
 
 impl Events for PeerReceiver {
@@ -14,21 +15,21 @@ impl Events for PeerReceiver {
         let Some(router) = self.router() else { return };
         if let SessionLocation::Local(session) = router.locate(session) {
             match session.transfers_to() {
-                Some(to) if router.is_at(&session.jid, to) => {
-                    router.presence_moves_out(&session, to.node);
+                Some(to) if router.peers().is_at(&session.jid, to) => {
+                    router.peers().presence_moves_out(&session, to.node);
                     session.control.signal(&session, |said| said.moved = true);
                 }
                 _ => drop(session.end(End::Replaced)),
             }
         } else {
-            router.lose_route(session);
+            router.federation().lose_route(session);
         }
     }
 
     fn node_down(&self, node: NodeId, gone: &[LostSession]) {
         let Some(router) = self.router() else { return };
         if router.node == node {
-            router.expect_backlogs(gone);
+            router.peers().expect_backlogs(gone);
             // Before this process has joined for the first time, the lost sessions belonged to an
             // earlier process.
             return router
@@ -40,12 +41,13 @@ impl Events for PeerReceiver {
             .iter()
             .cloned()
             .partition(|gone| cluster::is_claim(&gone.entry.jid));
-        router.take_over_routes(&claims);
+        router.federation().take_over_routes(&claims);
         router.peers.requests.node_down(node);
         // Synchronous, so that later presence is ordered after the unavailable presence.
-        let ends = router.begin_node_down(node, &gone);
-        tokio::spawn(router.clone().bounce_iqs_to(node));
-        tokio::spawn(router.handle_node_down(node, gone, ends));
+        let ends = router.peers().begin_node_down(node, &gone);
+        let bouncing = router.clone();
+        tokio::spawn(async move { bouncing.peers().bounce_iqs_to(node).await });
+        tokio::spawn(async move { router.peers().handle_node_down(node, gone, ends).await });
     }
 
     fn unavailable(&self, jid: &Jid) {
@@ -58,7 +60,7 @@ impl Events for PeerReceiver {
         if let Some(router) = self.router() {
             router.peers.iqs.moved(jid, to.node);
             if to.node == router.node {
-                router.presence_moves_in(jid, to)
+                router.peers().presence_moves_in(jid, to)
             } else {
                 router.peers.presence.set_moved(jid, to.node)
             }
@@ -73,7 +75,8 @@ impl Events for PeerReceiver {
 
     fn rejoined(&self, _boot: Boot, kept: &[SessionId]) {
         let Some(router) = self.router() else { return };
-        tokio::spawn(router.resync_after_return(kept.to_vec()));
+        let kept = kept.to_vec();
+        tokio::spawn(async move { router.peers().resync_after_return(kept).await });
     }
 
     fn became_willing(&self, entry: &Entry) {
@@ -96,6 +99,6 @@ impl Events for PeerReceiver {
         if let Some(next) = first.next_willing {
             router.send_backlog_to(next);
         }
-        tokio::spawn(router.repair_table_presence(session));
+        tokio::spawn(async move { router.peers().repair_table_presence(session).await });
     }
 }

@@ -1,8 +1,14 @@
 //! The encoding of version 1 must never change, because other nodes send it.
 
 use bytes::Bytes;
+use cluster::{NodeId, SessionId};
+use meerkat_storage::{AccountNumber, MessageId, RosterVersion};
+use xmpp_core::{BareJid, Payload, Stanza};
 
 use super::*;
+use crate::block_visibility::VisibilityChange;
+use crate::session::transfer::SessionSnapshot;
+use crate::session::{Delivery, End};
 
 #[test]
 fn version_1_encoding_is_stable() {

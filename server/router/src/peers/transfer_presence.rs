@@ -7,14 +7,13 @@ use std::sync::Arc;
 use cluster::{NodeId, Presence, SessionId};
 use xmpp_core::{Jid, Kind, Stanza, Type};
 
-use super::SessionNumber;
-use crate::Router;
+use super::{Peers, SessionNumber};
 use crate::session::{Delivery, Session};
 
-impl Router {
+impl Peers<'_> {
     /// Records the presence that a transferred session saw on its previous node, so that this node
     /// sends the matching unavailable presence. `carried` is the session's queued stanzas.
-    pub fn record_presence_seen_by(&self, session: &Session, carried: &[Arc<Delivery>]) {
+    pub fn record_presence_seen_by(self, session: &Session, carried: &[Arc<Delivery>]) {
         let info = session.info.load_full();
         let Some(info) = info.filter(|_| session.is_available()) else {
             return;
@@ -25,10 +24,10 @@ impl Router {
             .iter()
             .filter(|contact| contact.subscription.to());
         for account in contacts.map(|contact| &contact.jid).chain([&own]) {
-            for entry in self.cluster.find(account).iter() {
+            for entry in self.router.cluster.find(account).iter() {
                 let is_shown = entry.presence != Presence::None && entry.jid != session.jid;
-                if is_shown && entry.session.node != self.node {
-                    self.peers
+                if is_shown && entry.session.node != self.router.node {
+                    self.state()
                         .presence
                         .record_available(&entry.jid, entry.session.node);
                 }
@@ -40,26 +39,26 @@ impl Router {
     }
 
     /// Records a presence stanza that a session brought from its previous node.
-    pub(super) fn record_transferred_presence(&self, session: SessionNumber, stanza: &Stanza) {
+    pub(super) fn record_transferred_presence(self, session: SessionNumber, stanza: &Stanza) {
         let from = stanza
             .from
             .as_ref()
             .filter(|from| stanza.kind == Kind::Presence && from.is_full());
         let Some(from) = from else { return };
-        let there = self.available_on(from);
+        let there = self.router.available_on(from);
         match (stanza.type_, there) {
-            (Type::None, Some(node)) if node != self.node => {
-                self.peers.presence.record_available(from, node)
+            (Type::None, Some(node)) if node != self.router.node => {
+                self.state().presence.record_available(from, node)
             }
-            (Type::Unavailable, _) => self.peers.presence.record_end_known(from, session),
+            (Type::Unavailable, _) => self.state().presence.record_end_known(from, session),
             _ => {}
         }
     }
 
     /// Records the senders of the directed presence that a session received on its previous node.
-    pub fn record_directed_from(&self, session: &Session, directed_from: &[Jid]) {
+    pub fn record_directed_from(self, session: &Session, directed_from: &[Jid]) {
         for from in directed_from {
-            let entries = self.cluster.find(&from.bare());
+            let entries = self.router.cluster.find(&from.bare());
             let node = entries
                 .iter()
                 .find(|entry| entry.jid == *from)
@@ -68,12 +67,15 @@ impl Router {
             // A sender that has ended either notified the previous node, or is checked like any
             // session that the log reports as unavailable.
             match node {
-                Some(node) => self.peers.presence.record_directed(session, &stanza, node),
+                Some(node) => self
+                    .state()
+                    .presence
+                    .record_directed(session, &stanza, node),
                 None => {
-                    self.peers
+                    self.state()
                         .presence
-                        .record_directed(session, &stanza, self.node);
-                    self.peers.presence.check_later(from);
+                        .record_directed(session, &stanza, self.router.node);
+                    self.state().presence.check_later(from);
                 }
             }
         }
@@ -81,9 +83,9 @@ impl Router {
 
     /// Records that a local session has moved to `node`, so local viewers now see a remote session.
     /// Call it while the Raft log is applied.
-    pub(super) fn presence_moves_out(&self, session: &Session, node: NodeId) {
+    pub(super) fn presence_moves_out(self, session: &Session, node: NodeId) {
         if session.is_available() {
-            self.peers.presence.set_node(&session.jid, node);
+            self.state().presence.set_node(&session.jid, node);
         }
         // Senders of directed presence will send their unavailable presence to the new node.
         session.forget_directed_from(|_| true);
@@ -91,24 +93,26 @@ impl Router {
         for to in session.directed() {
             let is_for = |there: &Arc<Session>| to.is_bare() || there.jid == to;
             for there in self
+                .router
                 .sessions_of(&to.bare())
                 .iter()
                 .filter(|there| is_for(there))
             {
-                self.peers.presence.record_directed(there, &shown, node);
+                self.state().presence.record_directed(there, &shown, node);
             }
         }
     }
 
     /// Records that a session has moved to this node, so local viewers now see a local session.
     /// Call it while the Raft log is applied.
-    pub(super) fn presence_moves_in(&self, jid: &Jid, session: SessionId) {
-        self.session_numbered(session.number)
+    pub(super) fn presence_moves_in(self, jid: &Jid, session: SessionId) {
+        self.router
+            .session_numbered(session.number)
             .iter()
             .for_each(|session| session.mark_transferred_in());
-        self.peers.presence.set_local(jid);
-        if self.peers.presence.forget_directed(jid) {
-            for session in self.sessions.all() {
+        self.state().presence.set_local(jid);
+        if self.state().presence.forget_directed(jid) {
+            for session in self.router.sessions.all() {
                 session.forget_directed_from(|from| from == jid);
             }
         }

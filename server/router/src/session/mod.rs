@@ -563,4 +563,9 @@ impl Session {
     pub fn has_unacknowledged(&self, id: MessageId) -> bool {
         self.state.lock().unacknowledged_ids.contains(id)
     }
+
+    /// Returns whether the session can be resumed with this stream management ID.
+    pub(crate) fn has_sm_id(&self, id: &SmId) -> bool {
+        self.sm_id.get().is_some_and(|known| **known == *id)
+    }
 }

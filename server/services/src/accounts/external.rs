@@ -121,7 +121,7 @@ impl AccountManager {
     async fn ensure_row(&self, jid: &BareJid) -> AccountResult {
         if self
             .router()?
-            .accounts
+            .accounts()
             .find(jid)
             .get()
             .await

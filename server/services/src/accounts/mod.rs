@@ -13,7 +13,7 @@ use std::time::Duration;
 use arc_swap::ArcSwap;
 use meerkat_config::Config;
 use meerkat_router::Router;
-use meerkat_router::peers::SessionLocation;
+use meerkat_router::SessionLocation;
 use meerkat_router::session::End;
 use meerkat_storage::{Account, StoreError, Write};
 use meerkat_telemetry::limit::Bound;
@@ -141,7 +141,7 @@ impl AccountManager {
         let password =
             PreparedPassword::new(password).map_err(|BadPassword| AccountError::BadPassword)?;
         let secrets = router
-            .store
+            .store()
             .secrets(jid)
             .await
             .map_err(AccountError::Store)?;
@@ -160,7 +160,7 @@ impl AccountManager {
         };
         // The account cache holds no credentials, so no invalidation is needed.
         match router
-            .store
+            .store()
             .write(Write::SwapSecrets {
                 jid: jid.clone(),
                 expected,
@@ -185,7 +185,7 @@ impl AccountManager {
     ) -> AccountResult {
         let router = self.router()?;
         let stored = router
-            .store
+            .store()
             .secrets(jid)
             .await
             .map_err(AccountError::Store)?
@@ -199,7 +199,7 @@ impl AccountManager {
             secrets,
         };
         router
-            .store
+            .store()
             .write(swap)
             .await
             .map(drop)
@@ -220,7 +220,7 @@ impl AccountManager {
                 .is_some());
         }
         let secrets = router
-            .store
+            .store()
             .secrets(jid)
             .await
             .map_err(AccountError::Store)?;
@@ -236,7 +236,7 @@ impl AccountManager {
     /// Reads an account from the store. Returns `None` if it does not exist.
     pub async fn find(&self, jid: &BareJid) -> Result<Option<Account>, AccountError> {
         self.router()?
-            .store
+            .store()
             .account(jid)
             .await
             .map_err(AccountError::Store)
@@ -314,7 +314,7 @@ impl AccountManager {
         let router = self.router()?;
         served(&router, domain)?;
         router
-            .store
+            .store()
             .accounts(domain, after, limit)
             .await
             .map_err(AccountError::Store)
@@ -325,7 +325,7 @@ impl AccountManager {
         let router = self.router()?;
         served(&router, domain)?;
         router
-            .store
+            .store()
             .count_accounts(domain)
             .await
             .map_err(AccountError::Store)
@@ -347,9 +347,9 @@ impl AccountManager {
     }
 
     /// Applies a write to an account that must exist, and refreshes the account cache.
-    async fn change(&self, router: &Router, jid: &BareJid, write: Write) -> AccountResult {
-        let change = router.accounts.begin(std::slice::from_ref(jid)).await;
-        let written = router.store.write(write).await;
+    async fn change(&self, router: &Arc<Router>, jid: &BareJid, write: Write) -> AccountResult {
+        let change = router.accounts().begin(std::slice::from_ref(jid)).await;
+        let written = router.store().write(write).await;
         change.end(&written, &[]).await;
         written.map_err(|error| missing(jid, error))?;
         router.refresh_account(jid).await;
@@ -384,14 +384,14 @@ impl AccountManager {
             roster_epoch: rand::rng().next_u64(),
         };
         // The cache also records missing accounts, so creation must invalidate it.
-        let change = router.accounts.begin(std::slice::from_ref(jid)).await;
-        let written = router.store.write(write).await;
+        let change = router.accounts().begin(std::slice::from_ref(jid)).await;
+        let written = router.store().write(write).await;
         change.end(&written, &[]).await;
         written.map_err(|error| match error {
             StoreError::Conflict(_) => AccountError::Exists(jid.clone()),
             error => AccountError::Store(error),
         })?;
-        router.metrics.accounts_created.add(1);
+        router.metrics().accounts_created.add(1);
         tracing::info!(%jid, "an account was created");
         Ok(())
     }
@@ -415,7 +415,7 @@ impl AccountManager {
         self.passwords.run(work).await.map_err(|HashingQueueFull| {
             _ = self
                 .router()
-                .map(|router| router.metrics.limit_reached(Bound::HashingQueue));
+                .map(|router| router.metrics().limit_reached(Bound::HashingQueue));
             AccountError::Busy
         })
     }
@@ -438,7 +438,7 @@ fn served(router: &Router, domain: &str) -> AccountResult {
 }
 
 fn end_sessions(router: &Arc<Router>, jid: &BareJid, end: End) {
-    for entry in router.cluster.find(jid).iter() {
+    for entry in router.cluster().find(jid).iter() {
         match router.locate(entry.session) {
             SessionLocation::Local(session) => _ = session.end(end),
             SessionLocation::Remote(_) => {

@@ -37,7 +37,7 @@ impl AccountManager {
     }
 
     fn external_accounts_with_sessions(&self) -> Result<BTreeSet<BareJid>, AccountError> {
-        let sessions = self.router()?.sessions.all();
+        let sessions = self.router()?.sessions().all();
         let accounts = sessions.iter().map(|session| session.jid.bare());
         Ok(accounts
             .filter(|jid| !self.is_internal(jid.domain()))

@@ -257,7 +257,7 @@ impl Acme {
             .map(|(_, record)| record.failures.max(record.error.is_some().into()))
             .max();
         self.router
-            .metrics
+            .metrics()
             .acme_failures
             .set(failures.unwrap_or(0).into());
         let chains: BTreeMap<_, _> = usable
@@ -290,6 +290,7 @@ impl Acme {
 
     async fn announce(&self) {
         self.router
+            .peers()
             .command_all(&NodeCommand::ReadCertificates, ANNOUNCE_TIMEOUT)
             .await;
     }

@@ -268,7 +268,7 @@ impl<'a> Records<'a> {
     }
 
     async fn existing(self, name: &'static str) -> Result<Option<Collection<'a>>, StoreError> {
-        let store = &*self.router.store;
+        let store = self.router.store();
         Ok(store.account(&owner()).await?.map(|account| Collection {
             store,
             owner: account.number,
@@ -278,7 +278,7 @@ impl<'a> Records<'a> {
 
     async fn created(self, name: &'static str) -> Result<Collection<'a>, StoreError> {
         Ok(Collection {
-            store: &*self.router.store,
+            store: self.router.store(),
             owner: self.router.reserved_account(&owner()).await?,
             name,
         })

@@ -120,11 +120,14 @@ pub async fn metadata(source: &ArchiveSource, router: &Router) -> Result<Element
     let mut metadata = Element::new("metadata", ns::MAM);
     for (name, end) in [("start", PageEnd::Oldest), ("end", PageEnd::Newest)] {
         let filter = ArchiveFilter::default();
-        let page = router.store.archived(source.number, &filter, end, 1).await;
+        let page = router
+            .store()
+            .archived(source.number, &filter, end, 1)
+            .await;
         let Some(message) = page.map_err(|error| stanza_error(&error))?.pop() else {
             break;
         };
-        let id = router.stanza_ids.encode(source.number, message.id);
+        let id = router.stanza_ids().encode(source.number, message.id);
         let edge = Element::new(name, ns::MAM).attr("id", id);
         metadata.push(edge.attr("timestamp", date::format_utc(message.time)));
     }

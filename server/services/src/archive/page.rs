@@ -43,7 +43,7 @@ pub async fn query(
     let namespace = query.ns();
     let query = QueryParser {
         source,
-        ids: &router.stanza_ids,
+        ids: router.stanza_ids(),
         full_text: settings.full_text,
     }
     .read(query)?;
@@ -68,7 +68,7 @@ pub async fn query(
     if query.page.end() == PageEnd::Newest {
         found.messages.reverse();
     }
-    let id = |message: &(StoredMessage, Stanza)| router.stanza_ids.encode(owner, message.0.id);
+    let id = |message: &(StoredMessage, Stanza)| router.stanza_ids().encode(owner, message.0.id);
     let edges = found
         .messages
         .first()
@@ -78,7 +78,7 @@ pub async fn query(
     let stopped = found
         .last
         .filter(|_| !found.complete)
-        .map(|id| router.stanza_ids.encode(owner, id));
+        .map(|id| router.stanza_ids().encode(owner, id));
     let edges = edges.or_else(|| stopped.clone().zip(stopped));
     let whole =
         found.complete && query.page.after.is_none() && query.page.before.flatten().is_none();
@@ -107,7 +107,7 @@ async fn all_archived(
         ..ArchiveFilter::default()
     };
     let found = router
-        .store
+        .store()
         .count_archived(owner, &filter, ids.len() as u64)
         .await;
     Ok(found.map_err(|error| stanza_error(&error))? == ids.len() as u64)
@@ -122,7 +122,7 @@ async fn count(
 ) -> Result<Option<u64>, StanzaError> {
     if query.with.is_none() {
         let count = router
-            .store
+            .store()
             .count_archived(source.number, &query.filter, MAX_COUNT)
             .await;
         return count.map(Some).map_err(|error| stanza_error(&error));
@@ -161,7 +161,7 @@ async fn read(
         // Read one extra message to find out whether more follow.
         let limit = CHUNK.min(max + 1 - found.messages.len());
         let page = router
-            .store
+            .store()
             .archived(source.number, &filter, end, limit)
             .await;
         let mut page = page.map_err(|error| stanza_error(&error))?;
@@ -215,7 +215,7 @@ async fn results(
     // delivered again (delivery: first-willing-session).
     let waits = source.room.is_none()
         && router
-            .store
+            .store()
             .count_queued(source.number)
             .await
             .map_or(true, |count| count > 0);
@@ -224,7 +224,7 @@ async fn results(
             .room
             .iter()
             .for_each(|room| (room.strip)(&mut stanza, room.sees_real_jids));
-        let id = router.stanza_ids.encode(source.number, message.id);
+        let id = router.stanza_ids().encode(source.number, message.id);
         let result = Stanza::message(Type::None)
             .with_from(source.jid.jid())
             .with_to(asker.clone());

@@ -90,14 +90,14 @@ impl Devices {
         let proves =
             |nonce: &str| proof.verify(&self.token(account, mark, mechanism.name(), nonce));
         if self.config.load().allows_anonymous(account.domain()) {
-            let answer = proves("").filter(|_| !router.cluster.find(account).is_empty());
+            let answer = proves("").filter(|_| !router.cluster().find(account).is_empty());
             return Ok((
                 Proof::Secret(Grant::default()),
                 answer.ok_or(AuthError::CredentialsExpired)?,
             ));
         }
         let item = router
-            .store
+            .store()
             .login_item(account, COLLECTION, mark)
             .await
             .map_err(|_| AuthError::Unavailable)?;
@@ -143,7 +143,7 @@ impl Devices {
         let config = self.config.load_full();
         let Some(mark) = mark else { return Ok(None) };
         let account = router
-            .accounts
+            .accounts()
             .find(jid)
             .get()
             .await?
@@ -199,7 +199,7 @@ impl Devices {
     ) -> Result<Vec<(String, Device)>, StoreError> {
         let router = self.router()?;
         let secrets = router
-            .store
+            .store()
             .secrets(jid)
             .await?
             .into_iter()
@@ -250,6 +250,7 @@ impl Devices {
         .await?;
         for entry in sessions_of(&router, jid, mark) {
             router
+                .peers()
                 .kick(entry.session, Some("this device's access was revoked"))
                 .await;
         }
@@ -264,7 +265,7 @@ impl Devices {
         after: AccountNumber,
     ) -> Result<Option<AccountNumber>, StoreError> {
         let router = self.router()?;
-        let page = router.store.owners(COLLECTION, after, PAGE).await?;
+        let page = router.store().owners(COLLECTION, after, PAGE).await?;
         for (owner, _) in &page {
             self.evict(collection(&router, *owner), None, now).await?;
         }
@@ -315,7 +316,7 @@ impl Devices {
 /// Returns the sessions of a device on all nodes.
 pub fn sessions_of(router: &Router, account: &BareJid, mark: &str) -> Vec<cluster::Entry> {
     router
-        .cluster
+        .cluster()
         .find(account)
         .iter()
         .filter(|entry| entry.jid.resource().and_then(mark_in) == Some(mark))
@@ -325,7 +326,7 @@ pub fn sessions_of(router: &Router, account: &BareJid, mark: &str) -> Vec<cluste
 
 fn collection(router: &Router, owner: AccountNumber) -> Collection<'_> {
     Collection {
-        store: &*router.store,
+        store: router.store(),
         owner,
         name: COLLECTION,
     }

@@ -1,5 +1,7 @@
 //! Changes of an account's push registrations (XEP-0357).
 
+use std::sync::Arc;
+
 use meerkat_router::Router;
 use meerkat_storage::push::{Extensions, PushRecord};
 use meerkat_storage::{AccountNumber, StoreError, WriteResult};
@@ -8,12 +10,12 @@ use xmpp_core::BareJid;
 
 /// Changes an account's registrations, and refreshes the account cache on all nodes.
 pub async fn change(
-    router: &Router,
+    router: &Arc<Router>,
     jid: &BareJid,
     owner: AccountNumber,
     change: &(dyn Fn(&mut PushRecord) + Sync),
 ) -> Result<(), StoreError> {
-    let begun = router.accounts.begin(std::slice::from_ref(jid)).await;
+    let begun = router.accounts().begin(std::slice::from_ref(jid)).await;
     let removed = Mutex::new(Vec::new());
     let change = |record: &mut PushRecord| {
         let mut ids: Vec<u64> = record
@@ -30,7 +32,7 @@ pub async fn change(
         });
         *removed.lock() = ids;
     };
-    let written = PushRecord::update(&*router.store, owner, &change)
+    let written = PushRecord::update(router.store(), owner, &change)
         .await
         .map(|()| WriteResult::Done);
     begun.end(&written, &[]).await;
@@ -38,7 +40,7 @@ pub async fn change(
     written?;
     for id in removed.into_inner() {
         // An error here is harmless, because extensions without a registration are never read.
-        let _ = Extensions::default().write(&*router.store, owner, id).await;
+        let _ = Extensions::default().write(router.store(), owner, id).await;
     }
     Ok(())
 }

@@ -110,11 +110,12 @@ pub async fn execute(
     let of_domain = vec![format!("--domain={domain}")];
     let online = || -> BTreeSet<Jid> {
         let here = router
-            .sessions
+            .sessions()
             .all()
             .into_iter()
             .map(|session| session.jid.to_bare());
         let elsewhere = router
+            .peers()
             .sessions_elsewhere()
             .into_iter()
             .map(|entry| entry.jid.to_bare());

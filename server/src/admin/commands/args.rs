@@ -70,7 +70,7 @@ pub(super) async fn find_account(admin: &Admin, user: &str) -> Result<Account, R
     let jid = account(user)?;
     let router = &admin.node.router;
     let found = if router.has_rooms_at(jid.domain()) {
-        router.store.account(&jid).await?
+        router.store().account(&jid).await?
     } else {
         admin.node.directory.find(&jid).await?
     };

@@ -375,15 +375,15 @@ async fn refuse_certificate() -> Result<String, Refusal> {
 /// Lists the nodes. The drain state of each node is queried from that node.
 async fn list(admin: &Admin, mut items: ItemSender<'_, NodeReport>) -> Result<(), Refusal> {
     let router = &admin.node.router;
-    let mut nodes = admin.node.membership.list(router.sessions.len()).await;
-    let standings = router.readiness_of_peers().await;
+    let mut nodes = admin.node.membership.list(router.sessions().len()).await;
+    let standings = router.peers().readiness_of_others().await;
     for node in nodes.iter_mut().filter(|node| node.state == "up") {
         let reply = standings
             .iter()
             .find(|(id, _)| id.0 == node.id)
             .and_then(|(_, reply)| *reply);
         let drain = if node.own {
-            Some(router.peers.drain.get())
+            Some(router.peers().drain())
         } else {
             reply.map(|standing| standing.drain)
         };
@@ -403,14 +403,14 @@ async fn drain(admin: &Admin, leaves: bool) -> Result<DrainedNode, Refusal> {
     let membership = &admin.node.membership;
     let router = &admin.node.router;
     let here = membership.local_report();
-    if router.is_alone() {
+    if router.peers().is_alone() {
         let why = format!(
             "cannot drain {}: no other node is up to take over its clients",
             here.node
         );
         return Err(Refusal::new(Code::BadRequest, why));
     }
-    if !router.cluster.hears_leader() {
+    if !router.cluster().hears_leader() {
         let why = "cannot drain without quorum: clients could not log in on any other node";
         return Err(Refusal::new(Code::Unavailable, why));
     }
@@ -455,7 +455,8 @@ async fn bootstrap(admin: &Admin, force: bool) -> Result<String, Refusal> {
     let led = admin
         .node
         .router
-        .readiness_of_peers()
+        .peers()
+        .readiness_of_others()
         .await
         .into_iter()
         .find_map(|(id, reply)| {
@@ -488,7 +489,7 @@ async fn join(admin: &Admin, node: String) -> Result<String, Refusal> {
         .join(
             &running.data_dir,
             &config.cluster,
-            &*running.router.store,
+            running.router.store(),
             &name,
         )
         .await;

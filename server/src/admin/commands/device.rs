@@ -85,7 +85,7 @@ async fn list(
     mut items: ItemSender<'_, DeviceEntry>,
 ) -> Result<(), Refusal> {
     let account = args::find_account(admin, &user).await?;
-    let devices = &admin.node.c2s.devices;
+    let devices = &admin.node.devices;
     for (id, device) in devices.list(&account.jid, account.number).await? {
         let entry = DeviceEntry {
             connected: !sessions_of(&admin.node.router, &account.jid, &id).is_empty(),
@@ -104,7 +104,7 @@ async fn list(
 
 async fn revoke(admin: &Admin, user: String, id: String) -> Result<RevokedDevice, Refusal> {
     let account = args::find_account(admin, &user).await?;
-    let devices = &admin.node.c2s.devices;
+    let devices = &admin.node.devices;
     let Some(device) = devices.revoke(&account.jid, account.number, &id).await? else {
         let why = format!("{} has no device {id}", account.jid);
         return Err(Refusal::new(Code::NotFound, why));

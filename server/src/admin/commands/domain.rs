@@ -202,7 +202,7 @@ async fn set_state(
 
 /// Reads the domains that were added at run time, except those that are now in `general.hosts`.
 async fn added_domains(node: &Node) -> Result<StoredDomains, Refusal> {
-    let mut stored = domains::read(&*node.router.store).await?;
+    let mut stored = domains::read(node.router.store()).await?;
     for host in &node.configured().general.hosts {
         stored.remove(host.as_str());
     }
@@ -267,7 +267,7 @@ async fn store(
     certificate: Option<SealedPair>,
     outcome: &str,
 ) -> Result<DomainChange, Refusal> {
-    if node.router.cluster.version() < WIRE_VERSION {
+    if node.router.cluster().version() < WIRE_VERSION {
         return Err(Refusal::new(
             Code::Unavailable,
             "the cluster upgrade is not finished: see `cluster status`",
@@ -326,7 +326,7 @@ async fn report(
         domain: name.to_owned(),
         state: stored.map_or(DomainState::Enabled, |domain| domain.state),
         configured: stored.is_none(),
-        accounts: node.router.store.count_accounts(name).await?,
+        accounts: node.router.store().count_accounts(name).await?,
         changed: stored.map(|domain| format_utc(domain.changed)),
         certificate,
     })

@@ -98,7 +98,7 @@ impl Export<'_> {
             .admin
             .node
             .router
-            .store
+            .store()
             .last_logout(self.account.number)
             .await?;
         let account = json!({
@@ -112,7 +112,7 @@ impl Export<'_> {
     }
 
     async fn contacts(&mut self) -> Done {
-        let store = &self.admin.node.router.store;
+        let store = self.admin.node.router.store();
         let owner = self.account.number;
         self.begin("roster").await?;
         for item in store.roster(owner).await?.items {
@@ -138,7 +138,7 @@ impl Export<'_> {
     /// Exports private XML, the vCard, preferences, and all other items that modules store for the
     /// account.
     async fn items(&mut self) -> Done {
-        let store = &self.admin.node.router.store;
+        let store = self.admin.node.router.store();
         let owner = self.account.number;
         self.begin("items").await?;
         for collection in store.collections(owner).await? {
@@ -154,7 +154,7 @@ impl Export<'_> {
         self.begin("archive").await?;
         let mut filter = ArchiveFilter::default();
         loop {
-            let store = &self.admin.node.router.store;
+            let store = self.admin.node.router.store();
             let page = store
                 .archived(self.account.number, &filter, PageEnd::Oldest, PAGE)
                 .await?;
@@ -179,7 +179,7 @@ impl Export<'_> {
                 .admin
                 .node
                 .router
-                .store
+                .store()
                 .outbox(after, EVENT_BYTES, EVENT_ROWS)
                 .await?;
             let Some(last) = rows.last() else {
@@ -209,7 +209,7 @@ impl Export<'_> {
                 .admin
                 .node
                 .router
-                .store
+                .store()
                 .waiting(self.account.number, after, PAGE)
                 .await?;
             let Some(last) = page.last() else {
@@ -228,7 +228,7 @@ impl Export<'_> {
         self.begin("files").await?;
         let mut after = String::new();
         loop {
-            let store = &self.admin.node.router.store;
+            let store = self.admin.node.router.store();
             let page = store.files(Some(self.account.number), &after, PAGE).await?;
             let Some(last) = page.last() else {
                 return Ok(());
@@ -252,7 +252,7 @@ impl Export<'_> {
 
     /// Exports the account's PEP nodes, and the nodes that it created on the PubSub service.
     async fn pubsub(&mut self) -> Done {
-        let store = &*self.admin.node.router.store;
+        let store = self.admin.node.router.store();
         let filter = NodeFilter::OfAccount(self.account.number);
         self.begin("pubsubNodes").await?;
         let mut nodes = NodeCursor::of(store, filter);
@@ -281,7 +281,7 @@ impl Export<'_> {
             .admin
             .node
             .router
-            .stanza_ids
+            .stanza_ids()
             .encode(self.account.number, id);
         json!({ "id": id, "time": format_utc(time), "stanza": text(&stanza) })
     }

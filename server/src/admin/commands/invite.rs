@@ -111,7 +111,7 @@ async fn create(
         registers: true,
         ..Invite::default()
     };
-    let invites = &admin.node.c2s.invites;
+    let invites = &admin.node.invites;
     let link = invites
         .create(invite)
         .await
@@ -129,7 +129,7 @@ async fn create(
 }
 
 async fn list(admin: &Admin, mut items: ItemSender<'_, InviteEntry>) -> Result<(), Refusal> {
-    for (id, invite) in admin.node.c2s.invites.list().await? {
+    for (id, invite) in admin.node.invites.list().await? {
         let entry = InviteEntry {
             id,
             domain: invite.domain,
@@ -146,7 +146,7 @@ async fn list(admin: &Admin, mut items: ItemSender<'_, InviteEntry>) -> Result<(
 }
 
 async fn revoke(admin: &Admin, id: String) -> Result<RevokedInvite, Refusal> {
-    let invites = &admin.node.c2s.invites;
+    let invites = &admin.node.invites;
     if invites.remove(|known, _| known == id).await? == 0 {
         let why = format!("there is no invitation {id}");
         return Err(Refusal::new(Code::NotFound, why));

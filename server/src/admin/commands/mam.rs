@@ -170,7 +170,7 @@ impl MamCommand {
 }
 
 async fn verify(admin: &Admin) -> Result<VerifyResult, Refusal> {
-    let verified = admin.node.router.store.verify_archives().await?;
+    let verified = admin.node.router.store().verify_archives().await?;
     let faults = verified.faults();
     let message = match faults {
         0 => "Every entry has its message, and every message an entry".to_owned(),
@@ -184,7 +184,7 @@ async fn verify(admin: &Admin) -> Result<VerifyResult, Refusal> {
 }
 
 async fn purge(admin: &Admin, arguments: Purge) -> Result<PurgeResult, Refusal> {
-    let store = &*admin.node.router.store;
+    let store = admin.node.router.store();
     let before = match (&arguments.before, arguments.older_than_days) {
         (Some(date), _) => args::time(date)?,
         (None, days) => {
@@ -266,7 +266,7 @@ async fn count(
     arguments: Count,
     mut items: ItemSender<'_, ArchiveCount>,
 ) -> Result<(), Refusal> {
-    let store = &*admin.node.router.store;
+    let store = admin.node.router.store();
     let of = |owner| async move {
         store
             .count_archived(owner, &ArchiveFilter::default(), u64::MAX)

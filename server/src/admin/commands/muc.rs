@@ -611,11 +611,11 @@ async fn list_rooms(
             .collect(),
     };
     for domain in domains {
-        let mut records = RoomCursor::of(&*router.store, &domain);
+        let mut records = RoomCursor::of(router.store(), &domain);
         while let Some((_, jid, record)) = records.next().await? {
             let node = names
                 .iter()
-                .find(|(id, _)| *id == router.cluster.owner_node(&jid))
+                .find(|(id, _)| *id == router.cluster().owner_node(&jid))
                 .map(|(_, name)| name);
             let config = &record.config;
             let title = record.fields.get("roomname").unwrap_or(&record.config.name);

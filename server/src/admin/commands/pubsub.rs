@@ -121,7 +121,7 @@ async fn list_nodes(
     mut items: ItemSender<'_, PubsubNodeEntry>,
 ) -> Result<(), Refusal> {
     let service = service.find(admin).await?;
-    let mut nodes = NodeCursor::of(&*admin.node.router.store, NodeFilter::OfService(&service));
+    let mut nodes = NodeCursor::of(admin.node.router.store(), NodeFilter::OfService(&service));
     while let Some(node) = nodes.next().await? {
         if node.exists() {
             items.send(describe(&node)).await?;
@@ -156,7 +156,7 @@ impl ServiceArg {
 impl NodeArgs {
     async fn find(&self, admin: &Admin) -> Result<Node, Refusal> {
         let service = self.service.find(admin).await?;
-        let node = Node::find(&*admin.node.router.store, &service, &self.node)
+        let node = Node::find(admin.node.router.store(), &service, &self.node)
             .await?
             .filter(Node::exists);
         node.ok_or_else(|| {
@@ -174,7 +174,7 @@ impl NodeArgs {
         let mut request = Request::new(
             &admin.node.pubsub,
             at.service.clone(),
-            router.accounts.find(&at.service).get().await?,
+            router.accounts().find(&at.service).get().await?,
             router,
         );
         let query = Element::new("pubsub", ns::PUBSUB_OWNER)
@@ -220,7 +220,13 @@ pub(super) async fn send_items<R: ResultType + Send>(
         ..ItemFilter::all(node.at.number)
     };
     loop {
-        let page = admin.node.router.store.pubsub().find_items(filter).await?;
+        let page = admin
+            .node
+            .router
+            .store()
+            .pubsub()
+            .find_items(filter)
+            .await?;
         let Some(last) = page.last() else {
             return Ok(());
         };

@@ -87,7 +87,7 @@ async fn list(
     limit: u32,
     mut items: ItemSender<'_, ReportEntry>,
 ) -> Result<(), Refusal> {
-    let store = &*admin.node.router.store;
+    let store = admin.node.router.store();
     let about = jid.as_deref().map(args::address).transpose()?;
     let limit = limit.min(MAX_LISTED) as usize;
     for (reporter, report) in reports::newest(store, about.as_ref(), limit).await? {
@@ -105,7 +105,7 @@ async fn list(
 }
 
 async fn delete(admin: &Admin, jid: String) -> Result<DeletedReports, Refusal> {
-    let store = &*admin.node.router.store;
+    let store = admin.node.router.store();
     let deleted = reports::delete(store, &args::address(&jid)?).await?;
     if deleted == 0 {
         let why = format!("there is no report about {jid}");

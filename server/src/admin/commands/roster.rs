@@ -140,7 +140,7 @@ async fn list(
     mut items: ItemSender<'_, ContactEntry>,
 ) -> Result<(), Refusal> {
     let owner = owner(admin, &user).await?;
-    let mut roster = admin.node.router.store.roster(owner.number).await?.items;
+    let mut roster = admin.node.router.store().roster(owner.number).await?.items;
     roster.sort_by(|one, other| one.contact.cmp(&other.contact));
     for item in &roster {
         items.send(describe(item)).await?;

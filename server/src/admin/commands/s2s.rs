@@ -215,7 +215,10 @@ async fn domain_reports(admin: &Admin, domain: Jid) -> Result<Vec<StreamReport>,
             format!("{domain} is a domain of this server"),
         ));
     }
-    match router.find_route(&router.domains.load().default, domain.as_str()) {
+    match router
+        .federation()
+        .find_route(&router.domains().default, domain.as_str())
+    {
         Ok(_) => Err(Refusal::new(
             Code::NotFound,
             format!("there is no stream with {domain}, and none has failed recently"),

@@ -280,13 +280,13 @@ async fn diagnose(admin: &Admin) -> Result<doctor::Report, Refusal> {
 }
 
 async fn finish_upgrade(admin: &Admin) -> Result<String, Refusal> {
-    let schema = admin.node.router.store.finish_schema(Finish::Now).await;
+    let schema = admin.node.router.store().finish_schema(Finish::Now).await;
     let schema = schema.map_err(|error| Refusal::new(Code::Unavailable, error.to_string()))?;
     Ok(format!("The schema is {schema}"))
 }
 
 async fn flush(admin: &Admin) -> Result<String, Refusal> {
-    let flushed = admin.node.router.store.flush().await;
+    let flushed = admin.node.router.store().flush().await;
     flushed.map_err(|error| Refusal::new(Code::Unavailable, error.to_string()))?;
     Ok("All pending changes were written to the database".to_owned())
 }
@@ -368,7 +368,7 @@ async fn status(admin: &Admin) -> Result<Status, Refusal> {
             .iter()
             .map(|address| address.to_string())
             .collect(),
-        sessions: node.router.sessions.len(),
+        sessions: node.router.sessions().len(),
         ready: node.health.is_ready(),
         conditions: node.health.report().lines().map(str::to_owned).collect(),
         cluster: Some(node.membership.local_report()),

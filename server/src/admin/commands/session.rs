@@ -203,13 +203,13 @@ fn sessions(admin: &Admin, domain: Option<String>) -> Result<Vec<SessionRef>, Re
     if let Some(domain) = domain.as_deref().filter(|domain| !router.is_served(domain)) {
         return Err(AccountError::NotServed(domain.to_owned()).into());
     }
-    let here = router.sessions.all().into_iter();
+    let here = router.sessions().all().into_iter();
     let here = here.map(|session| SessionRef {
         jid: session.jid.clone(),
         id: session.id,
         here: Some(session),
     });
-    let elsewhere = router.sessions_elsewhere().into_iter();
+    let elsewhere = router.peers().sessions_elsewhere().into_iter();
     let elsewhere = elsewhere.map(|entry| SessionRef {
         jid: entry.jid,
         id: entry.session,
@@ -238,10 +238,13 @@ async fn list(
     for slice in sessions(admin, domain)?.chunks(DESCRIBE_BATCH_SIZE) {
         let elsewhere = slice.iter().filter(|found| found.here.is_none());
         let elsewhere: Vec<SessionId> = elsewhere.map(|found| found.id).collect();
-        router.describe_elsewhere(&elsewhere, &mut describing).await;
+        router
+            .peers()
+            .describe_elsewhere(&elsewhere, &mut describing)
+            .await;
         for found in slice {
             let known = match &found.here {
-                Some(session) => Some(router.describe(session)),
+                Some(session) => Some(router.peers().describe(session)),
                 None => match describing.of(found.id) {
                     DetailsLookup::Known(known) => Some(known.clone()),
                     DetailsLookup::Gone => continue,
@@ -286,7 +289,7 @@ fn name(names: &[(NodeId, String)], node: NodeId) -> String {
 async fn kick_user(admin: &Admin, arguments: Kick) -> Result<KickedSessions, Refusal> {
     let jid = args::account(&arguments.user)?;
     let reason = validate_reason(arguments.reason)?;
-    let entries = admin.node.router.cluster.find(&jid);
+    let entries = admin.node.router.cluster().find(&jid);
     if entries.is_empty() {
         if admin.node.directory.find(&jid).await?.is_none() {
             return Err(AccountError::Missing(jid).into());
@@ -305,7 +308,7 @@ async fn kick_user(admin: &Admin, arguments: Kick) -> Result<KickedSessions, Ref
 async fn kick_session(admin: &Admin, arguments: KickSession) -> Result<KickedSession, Refusal> {
     let jid = args::session(&arguments.user)?;
     let reason = validate_reason(arguments.reason)?;
-    let entries = admin.node.router.cluster.find(&jid.bare());
+    let entries = admin.node.router.cluster().find(&jid.bare());
     let Some(entry) = entries.iter().find(|entry| entry.jid == jid) else {
         return Err(Refusal::new(
             Code::NotFound,
@@ -330,7 +333,7 @@ fn validate_reason(reason: Option<String>) -> Result<Option<String>, Refusal> {
 async fn kick(admin: &Admin, entry: &cluster::Entry, reason: Option<&str>) -> KickedSession {
     let jid = &entry.jid;
     tracing::info!(%jid, node = entry.session.node.0, reason, "closing a session at an operator's request");
-    let ended = admin.node.router.kick(entry.session, reason).await;
+    let ended = admin.node.router.peers().kick(entry.session, reason).await;
     let message = match ended {
         KickResult::Ended => format!("The session {jid} was closed"),
         KickResult::StillEnding => format!("The session {jid} is still closing"),

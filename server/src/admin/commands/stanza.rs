@@ -198,7 +198,7 @@ async fn check_recipient(admin: &Admin, stanza: &Stanza) -> Result<(), Refusal> 
         return check_account(admin, to).await;
     }
     let from = stanza.from.as_ref().map_or("", Jid::domain);
-    match router.find_route(from, to.domain()) {
+    match router.federation().find_route(from, to.domain()) {
         Ok(_) => Ok(()),
         Err(error)
             if error.condition == Condition::PolicyViolation && !router.is_ours(to.domain()) =>

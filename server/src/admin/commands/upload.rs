@@ -188,7 +188,7 @@ async fn list(
     user: Option<String>,
     mut items: ItemSender<'_, UploadEntry>,
 ) -> Result<(), Refusal> {
-    let store = &admin.node.router.store;
+    let store = admin.node.router.store();
     let owner = owner(admin, user).await?;
     // Rows identify their owner by account number, but the output shows JIDs.
     let mut names: HashMap<AccountNumber, BareJid> = HashMap::new();
@@ -296,7 +296,7 @@ async fn remove_all(admin: &Admin, user: &str) -> Result<RemoveResult, Refusal> 
         let page = admin
             .node
             .router
-            .store
+            .store()
             .files(Some(number), "", PAGE)
             .await?;
         for file in &page {
@@ -313,7 +313,7 @@ async fn remove_all(admin: &Admin, user: &str) -> Result<RemoveResult, Refusal> 
 
 async fn usage(admin: &Admin, user: Option<String>) -> Result<UsageResult, Refusal> {
     let owner = owner(admin, user).await?.map(|owner| owner.0);
-    let usage = admin.node.router.store.file_usage(owner).await?;
+    let usage = admin.node.router.store().file_usage(owner).await?;
     Ok(UsageResult {
         files: usage.count,
         bytes: usage.bytes,

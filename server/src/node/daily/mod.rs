@@ -141,7 +141,7 @@ impl Node {
                     .position(step.name())
                     .and_then(|number| number.parse().ok());
                 let mut after = AccountNumber(resumed.unwrap_or(0));
-                while let Some(last) = self.c2s.devices.remove_expired(now, after).await?
+                while let Some(last) = self.devices.remove_expired(now, after).await?
                     && turn.advance(step.name(), &last.0.to_string()).await?
                 {
                     after = last;
@@ -149,7 +149,6 @@ impl Node {
             }
             Step::Invitations => {
                 _ = self
-                    .c2s
                     .invites
                     .remove(|_, invite| !invite.is_open(now))
                     .await?
@@ -177,7 +176,7 @@ impl Node {
                 before,
                 limit: BATCH,
             };
-            match self.router.store.write(discard).await {
+            match self.router.store().write(discard).await {
                 Ok(WriteResult::Deleted(deleted)) if deleted.rows > 0 => {
                     tracing::warn!(
                         events = deleted.events,

@@ -8,9 +8,9 @@ use super::{
 
 /// Asserts that all nodes agree on Juliet's one session.
 fn assert_agreed(servers: &Servers, when: &str) {
-    let first = servers.nodes[0].router.cluster.find(&bare("juliet"));
+    let first = servers.nodes[0].router.cluster().find(&bare("juliet"));
     for node in &servers.nodes {
-        assert_eq!(node.router.cluster.find(&bare("juliet")), first, "{when}");
+        assert_eq!(node.router.cluster().find(&bare("juliet")), first, "{when}");
     }
     assert_eq!(sessions(servers, &[0, 1, 2]), 1, "{when}");
 }
@@ -103,7 +103,7 @@ async fn transfer_fails_when_the_new_node_cannot_reach_the_leader() {
     send(&romeo, 5..6).await;
     assert_eq!(bodies(juliet.all().await), ["body 5"]);
     assert_agreed(&servers, "healed");
-    assert_eq!(servers.nodes[2].router.sessions.len(), 0);
+    assert_eq!(servers.nodes[2].router.sessions().len(), 0);
 }
 
 /// The transfer is committed, but the new node learns of it only after giving up. The session ends
@@ -125,7 +125,7 @@ async fn session_ends_when_the_new_node_learns_of_the_transfer_too_late() {
         assert!(bodies(phone.all().await).is_empty());
         let client = servers.authenticate(2, "juliet").await;
         let has_it = |node: usize| {
-            let entries = servers.nodes[node].router.cluster.find(&bare("juliet"));
+            let entries = servers.nodes[node].router.cluster().find(&bare("juliet"));
             entries.iter().any(|entry| entry.session.node == NodeId(3))
         };
         let cut = async {
@@ -156,7 +156,7 @@ async fn session_ends_when_the_new_node_learns_of_the_transfer_too_late() {
             .count();
         assert_eq!(ends, 1, "{when}: {got:?}");
         assert_agreed(&servers, &when);
-        assert_eq!(servers.nodes[2].router.sessions.len(), 0, "{when}");
+        assert_eq!(servers.nodes[2].router.sessions().len(), 0, "{when}");
     }
     assert!(heard_too_late > 0);
 }

@@ -38,8 +38,9 @@ async fn abandoned_transfer_ends_the_session_and_queues_its_messages() {
     pause(50).await;
     // Simulate a requesting node that fails after receiving the whole session.
     let router = &servers.nodes[0].router;
-    let to = router.cluster.next_session();
+    let to = router.cluster().next_session();
     let fetched = router
+        .peers()
         .fetch_session(&bare("juliet"), &id, juliet.h, to, Duration::from_secs(5))
         .await;
     let fetched = fetched.expect("the complete session");
@@ -58,7 +59,7 @@ async fn abandoned_transfer_ends_the_session_and_queues_its_messages() {
     pause(6_000).await;
     assert_eq!(romeo.all().await, ["Unavailable juliet@localhost/balcony"]);
     let late = router
-        .cluster
+        .cluster()
         .take_over(&fetched.snapshot.jid, to, fetched.snapshot.from)
         .await;
     assert!(late.is_err(), "too late");
@@ -81,8 +82,10 @@ async fn node_at_its_transfer_limit_rejects_and_the_session_stays() {
     let juliet = bare("juliet");
     let nobodys = SmId::new(2, 1, 77, &mut |bytes| bytes.fill(7)).encode();
     let others = join_all((0..4_096).map(|_| {
-        let to = router.cluster.next_session();
-        router.fetch_session(&juliet, &nobodys, 0, to, Duration::from_secs(2))
+        let to = router.cluster().next_session();
+        router
+            .peers()
+            .fetch_session(&juliet, &nobodys, 0, to, Duration::from_secs(2))
     }));
     let refused = async {
         pause(100).await;

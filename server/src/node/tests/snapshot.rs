@@ -209,7 +209,7 @@ async fn missed_list_changes_are_pushed_after_a_transfer() {
     pause(50).await;
     let mut juliet = juliet;
     received(&mut juliet).await;
-    let store = &servers.nodes[0].router.store;
+    let store = servers.nodes[0].router.store();
     let owner = store
         .account(&bare("juliet"))
         .await
@@ -231,7 +231,7 @@ async fn missed_list_changes_are_pushed_after_a_transfer() {
         })
         .await
         .expect("a store");
-    servers.nodes[1].router.accounts.invalidate_all();
+    servers.nodes[1].router.accounts().invalidate_all();
     let mut juliet = moved(&servers, 1, juliet, &id).await;
     pause(3_000).await;
     let told = received(&mut juliet).await;

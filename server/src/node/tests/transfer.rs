@@ -43,7 +43,7 @@ async fn transfer_to_another_node_and_back_is_invisible_to_contacts() {
         servers
             .nodes
             .iter()
-            .map(|node| node.router.sessions.len())
+            .map(|node| node.router.sessions().len())
             .sum::<usize>(),
         2
     );
@@ -142,7 +142,7 @@ async fn unavailable_status_is_stored_at_logout_after_a_transfer() {
     pause(SETTLED).await;
     juliet.say("</stream:stream>").await;
     pause(100).await;
-    let store = &servers.nodes[0].router.store;
+    let store = servers.nodes[0].router.store();
     let account = store
         .account(&bare("juliet"))
         .await

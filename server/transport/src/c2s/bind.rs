@@ -27,7 +27,7 @@ pub async fn bind(
     peer: ClientConnection,
 ) -> Result<BoundSession, StanzaError> {
     let binding = tokio::spawn(async move {
-        match router.accounts.find(&wanted.bare()).get().await {
+        match router.accounts().find(&wanted.bare()).get().await {
             Ok(Some(account)) => open(&router, &config, &account, wanted, by_server, peer).await,
             // The account was deleted after authentication.
             Ok(None) => Err(StanzaError::new(Condition::NotAllowed)),
@@ -75,7 +75,7 @@ async fn open(
     by_server: bool,
     peer: ClientConnection,
 ) -> Result<BoundSession, StanzaError> {
-    let entries = router.cluster.find(&account.jid);
+    let entries = router.cluster().find(&account.jid);
     let jid = resolve_conflict(wanted, by_server, config.c2s.conflict, &entries)?;
     enforce_session_limit(
         router,
@@ -88,14 +88,14 @@ async fn open(
         config.limits.mailbox_stanzas as usize,
         config.limits.mailbox_bytes as usize,
     );
-    let id = router.cluster.next_session();
+    let id = router.cluster().next_session();
     let session = Session::new(jid, id, account.number, router.now(), peer, bounds);
     // Register locally first, so that every session in the session table can be found here.
-    router.sessions.insert(session.clone());
-    let opened = match router.cluster.open(&session.jid, id).await {
+    router.sessions().insert(session.clone());
+    let opened = match router.cluster().open(&session.jid, id).await {
         Ok(opened) => opened,
         Err(error) => {
-            router.sessions.remove(id);
+            router.sessions().remove(id);
             session.control.finished();
             return Err(refused(error));
         }
@@ -131,7 +131,7 @@ async fn end_without_task(router: &Arc<Router>, session: &Arc<Session>, end: End
 /// only the sessions that were in the session table at the time; any later one will find this
 /// session.
 async fn recheck_account(router: &Router, account: &AccountInfo) -> Result<(), StanzaError> {
-    match router.accounts.find(&account.jid).get().await {
+    match router.accounts().find(&account.jid).get().await {
         Ok(Some(now))
             if now.number == account.number
                 && !now.banned
@@ -174,13 +174,14 @@ async fn enforce_session_limit(
     if entries.iter().filter(|e| e.jid != *jid).count() < limit {
         return Ok(());
     }
-    router.metrics.limit_reached(Limit::SessionsPerAccount);
+    router.metrics().limit_reached(Limit::SessionsPerAccount);
     let account = jid.bare();
     // Try this node's sessions first: finding the oldest in the cluster needs a query to all nodes.
     let has_room = router
         .end_oldest_hibernating(&account, Some(jid), REPLACE_TIMEOUT)
         .await
         || router
+            .peers()
             .end_oldest_hibernating_elsewhere(&account, REPLACE_TIMEOUT)
             .await;
     if has_room {

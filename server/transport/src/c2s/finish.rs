@@ -89,11 +89,13 @@ impl Task {
             // XEP-0199 section 4.1: an unanswered ping means a lost connection. The session may
             // survive it.
             Some(asked) if asked.at.elapsed() >= self.settings.ping_timeout => {
-                self.router.metrics.limit_reached(Bound::PingTimeoutSeconds);
+                self.router
+                    .metrics()
+                    .limit_reached(Bound::PingTimeoutSeconds);
                 // RFC 6120 section 4.9.3.4, in case the client is still reading.
                 if let Some(connection) = &self.connection {
                     let timeout = StreamError::new(StreamCondition::ConnectionTimeout);
-                    self.router.metrics.stream_error(&timeout);
+                    self.router.metrics().stream_error(&timeout);
                     try_end_stream(&connection.socket, StreamCondition::ConnectionTimeout);
                 }
                 self.lose_connection();
@@ -121,7 +123,7 @@ impl Task {
             .with_to(self.session.jid.clone());
         ping.with_child(&Element::new("ping", ns::PING))
             .write(&mut self.due);
-        self.router.metrics.stanza_out(Kind::Iq);
+        self.router.metrics().stanza_out(Kind::Iq);
     }
 
     pub(super) async fn finish(mut self: Box<Self>, end: End) {
@@ -132,10 +134,10 @@ impl Task {
         self.set_hibernating(false);
         match end {
             End::Slow(MailboxLimit::Stanzas) => {
-                self.router.metrics.limit_reached(Bound::MailboxStanzas)
+                self.router.metrics().limit_reached(Bound::MailboxStanzas)
             }
             End::Slow(MailboxLimit::Bytes) => {
-                self.router.metrics.limit_reached(Bound::MailboxBytes)
+                self.router.metrics().limit_reached(Bound::MailboxBytes)
             }
             _ => {}
         }
@@ -151,7 +153,7 @@ impl Task {
         }
         self.router.close_session(&self.session, end, left).await;
         self.router
-            .metrics
+            .metrics()
             .sessions
             .of(SessionState::Connected)
             .add(-1);
@@ -184,12 +186,12 @@ impl Task {
         // after a closed stream.
         if end != End::InDoubt || self.session.sm_id.get().is_none() {
             if let Some(error) = stream_error(end, self.session.end_reason()) {
-                self.router.metrics.stream_error(&error);
+                self.router.metrics().stream_error(&error);
                 out.0.extend_from_slice(&error.to_xml());
             }
             out.0.extend_from_slice(b"</stream:stream>");
         }
-        self.router.metrics.bytes_out(out.0.len());
+        self.router.metrics().bytes_out(out.0.len());
         let socket = connection.socket;
         let done = tokio::time::timeout(CLOSE_TIMEOUT, socket.write_all(&out.0)).await;
         if matches!(done, Ok(Ok(()))) {
@@ -209,7 +211,7 @@ impl Task {
         // See `close_stream` for a commit in doubt.
         let error = stream_error(end, self.session.end_reason()).filter(|_| end != End::InDoubt);
         if let Some(error) = error {
-            self.router.metrics.stream_error(&error);
+            self.router.metrics().stream_error(&error);
             let _ = socket.try_write(&error.to_xml());
         }
     }

@@ -35,7 +35,7 @@ impl Task {
     /// section 6).
     fn handled_too_high(&mut self, too_high: HandledTooHigh) {
         let error = too_high.stream_error();
-        self.router.metrics.stream_error(&error);
+        self.router.metrics().stream_error(&error);
         self.due.extend_from_slice(&error.to_xml());
         self.session.end(End::Failed);
     }
@@ -123,7 +123,7 @@ impl Task {
     pub(super) fn detach(&mut self) {
         if let Some(connection) = &self.connection {
             self.router
-                .metrics
+                .metrics()
                 .stream_error(&StreamError::new(StreamCondition::SystemShutdown));
             try_end_stream(&connection.socket, StreamCondition::SystemShutdown);
             self.lose_connection();
@@ -142,7 +142,7 @@ impl Task {
         if let Some(old) = self.connection.take() {
             // XEP-0198 section 5: the old connection was still half-open.
             self.router
-                .metrics
+                .metrics()
                 .stream_error(&StreamError::new(StreamCondition::Conflict));
             close_with_conflict(&old.socket);
         }
@@ -174,13 +174,13 @@ impl Task {
         let mut again = Vec::new();
         for delivery in unacknowledged.queue.iter() {
             self.write_delayed(delivery, &mut again);
-            self.router.metrics.stanza_out(delivery.stanza.kind);
+            self.router.metrics().stanza_out(delivery.stanza.kind);
         }
         self.due.append(&mut again);
     }
 
     pub(super) fn set_hibernating(&self, sleeping: bool) {
-        let sessions = &self.router.metrics.sessions;
+        let sessions = &self.router.metrics().sessions;
         let change = i64::from(sleeping) - i64::from(self.session.control.is_hibernating());
         sessions.of(SessionState::Resumable).add(change);
         sessions.of(SessionState::Connected).add(-change);

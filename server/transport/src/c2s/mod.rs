@@ -110,11 +110,11 @@ impl C2s {
 
     /// Serves an accepted connection until it is bound or closed.
     pub async fn serve(self: Arc<Self>, arrival: AcceptedConnection, mode: TlsMode) {
-        self.router.metrics.connections_accepted.add(1);
+        self.router.metrics().connections_accepted.add(1);
         let settings = self.settings.load_full();
         let until = settings.unauthenticated_until();
         let Some((stream, peer, permit)) =
-            arrival.admit(&self.admission, &self.router.metrics).await
+            arrival.admit(&self.admission, self.router.metrics()).await
         else {
             return;
         };
@@ -143,7 +143,7 @@ impl C2s {
     }
 
     fn refuse(&self, peer: SocketAddr, bound: Bound) {
-        self.router.metrics.limit_reached(bound);
+        self.router.metrics().limit_reached(bound);
         tracing::debug!(%peer, ?bound, "a connection was refused");
     }
 

@@ -116,9 +116,9 @@ impl Reader {
                 }
             };
             self.session.record_activity(self.router.now());
-            self.router.metrics.bytes_in(read);
+            self.router.metrics().bytes_in(read);
             if let Some(until) = self.bucket.take(read) {
-                self.router.metrics.throttled();
+                self.router.metrics().throttled();
                 tokio::time::sleep_until(until).await;
             }
             // After a stall, keep the checkpoint until the socket is drained: the client may have
@@ -177,7 +177,7 @@ impl Reader {
     }
 
     async fn stanza(&mut self, mut stanza: Stanza) -> Result<(), StreamError> {
-        self.router.metrics.stanza_in(stanza.kind);
+        self.router.metrics().stanza_in(stanza.kind);
         // RFC 6120 section 8.1.2.1: a client may use only its own JID. Converse.js resumes its
         // session after a page reload, but has generated a new resource by then.
         let own = |from: &xmpp_core::Jid| {
@@ -244,23 +244,25 @@ impl Reader {
         let (stanzas, bytes) = self.session.inbound.pending();
         if stanzas >= self.settings.pending_stanzas {
             self.router
-                .metrics
+                .metrics()
                 .limit_reached(Bound::PendingCommitStanzas);
         } else if bytes >= self.settings.pending_bytes {
-            self.router.metrics.limit_reached(Bound::PendingCommitBytes);
+            self.router
+                .metrics()
+                .limit_reached(Bound::PendingCommitBytes);
         }
     }
 
     /// Replies with an error to a stanza that cannot be routed.
     async fn malformed(&mut self, mut malformed: Malformed) -> Result<(), StreamError> {
-        self.router.metrics.stanza_in(malformed.stanza.kind);
+        self.router.metrics().stanza_in(malformed.stanza.kind);
         if malformed.fault == Fault::From {
             return Err(invalid_from());
         }
         self.session.inbound.until_empty().await;
         malformed.stanza.from = Some(self.session.jid.clone());
         if let Some(reply) = malformed.error_reply() {
-            self.router.metrics.stanza_error(malformed.condition);
+            self.router.metrics().stanza_error(malformed.condition);
             self.session
                 .put_waiting(Arc::new(Delivery::new(reply, self.router.now())))
                 .await;
@@ -339,7 +341,7 @@ impl Reader {
     /// Ends the session with a stream error.
     fn fail(&self, error: &StreamError) -> Stop {
         tracing::debug!(jid = %self.session.jid, ?error, "closing client stream with an error");
-        self.router.metrics.stream_error(error);
+        self.router.metrics().stream_error(error);
         self.signal_output(error.to_xml());
         self.session.end(End::Failed);
         Stop::Ended

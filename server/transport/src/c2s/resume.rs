@@ -66,7 +66,7 @@ pub fn enable(router: &Router, session: &Session, wanted: sm::Enable, most: Opti
         .filter(|_| wanted.resume)
         .map(|most| wanted.max.map_or(most, |max| max.min(most)));
     let id = seconds.map(|_| {
-        let boot = router.cluster.this_node().1;
+        let boot = router.cluster().this_node().1;
         let new = || {
             SmId::new(
                 session.id.node.0,

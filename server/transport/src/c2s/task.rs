@@ -144,7 +144,7 @@ impl Task {
     /// is boxed.
     pub async fn run(mut self: Box<Self>) {
         self.router
-            .metrics
+            .metrics()
             .sessions
             .of(SessionState::Connected)
             .add(1);
@@ -291,7 +291,7 @@ impl Task {
         }
         let idle = out.len() < WRITE_BYTES;
         self.request_acknowledgement(idle, out);
-        self.router.metrics.bytes_out(out.len());
+        self.router.metrics().bytes_out(out.len());
         match batch.send(&socket) {
             Err(e) if e.kind() == ErrorKind::WouldBlock => return WriteOutcome::Stalled(batch),
             sent => self.sent(batch, sent.is_ok()),
@@ -360,7 +360,7 @@ impl Task {
             .trace
             .span("deliver")
             .set("xmpp.session", &self.session.jid);
-        self.router.metrics.stanza_out(delivery.stanza.kind);
+        self.router.metrics().stanza_out(delivery.stanza.kind);
         match &mut self.unacknowledged {
             // A stanza gets its sequence number when it is written
             // (delivery: numbered-when-written).
@@ -376,7 +376,7 @@ impl Task {
                     } else {
                         Bound::UnacknowledgedBytes
                     };
-                    self.router.metrics.limit_reached(bound);
+                    self.router.metrics().limit_reached(bound);
                 }
             }
             None if delivery.stanza.kind == Kind::Message => written.push(delivery),
@@ -428,7 +428,7 @@ impl Task {
             let is_full = self.send_queue.len() == self.settings.unacknowledged_stanzas;
             if is_full {
                 self.router
-                    .metrics
+                    .metrics()
                     .limit_reached(Bound::UnacknowledgedStanzas);
             }
             if is_full || (had_room && self.send_queue.bytes() >= half) {
@@ -476,7 +476,7 @@ impl Task {
                 }
                 // BOSH has its own limit, `inactivity_seconds`, which closes the socket.
                 _ = tokio::time::sleep_until(stalled), if !matches!(socket, Socket::Bosh(_)) => {
-                    self.router.metrics.limit_reached(Bound::WriteTimeoutSeconds);
+                    self.router.metrics().limit_reached(Bound::WriteTimeoutSeconds);
                     return false;
                 }
             }
@@ -501,7 +501,7 @@ impl Task {
         if let Some(id) = delivery.saved
             && self.session.release(id)
         {
-            self.router.store.acknowledged(self.session.account, id);
+            self.router.store().acknowledged(self.session.account, id);
         }
     }
 }

@@ -64,8 +64,9 @@ impl TransferIn {
         peer: ClientConnection,
     ) -> Option<TransferIn> {
         let router = &c2s.router;
-        let to = router.cluster.next_session();
+        let to = router.cluster().next_session();
         let fetched = router
+            .peers()
             .fetch_session(account, &resume.previd, resume.h, to, HAND_OVER_TIMEOUT)
             .await?;
         let ReceivedSession {
@@ -95,12 +96,12 @@ impl TransferIn {
         snapshot
             .acknowledged_ids
             .iter()
-            .for_each(|id| router.store.acknowledged(snapshot.account, *id));
+            .for_each(|id| router.store().acknowledged(snapshot.account, *id));
         // Register locally before the session table is updated, and load the account, whose block
         // list filters presence.
-        router.sessions.insert(session.clone());
+        router.sessions().insert(session.clone());
         router.refresh_session(&session).await;
-        router.record_presence_seen_by(&session, &carried);
+        router.peers().record_presence_seen_by(&session, &carried);
         Some(TransferIn {
             c2s,
             settings,
@@ -116,7 +117,7 @@ impl TransferIn {
         let router = self.c2s.router.clone();
         let session = self.session.clone();
         match router
-            .cluster
+            .cluster()
             .take_over(&session.jid, session.id, self.snapshot.from)
             .await
         {
@@ -125,7 +126,7 @@ impl TransferIn {
                 // The claim may still commit. That is too late for the client, so the session then
                 // ends here.
                 tokio::spawn(async move {
-                    if router.close_and_check_arrived(&session).await {
+                    if router.peers().close_and_check_arrived(&session).await {
                         session.end(End::Lost);
                         self.start_session();
                     } else {
@@ -153,7 +154,7 @@ impl TransferIn {
     /// Discards the snapshot. The session is still on its previous node, or has ended.
     fn abandon(self) {
         tracing::debug!(jid = %self.session.jid, "session transfer abandoned");
-        self.c2s.router.sessions.remove(self.session.id);
+        self.c2s.router.sessions().remove(self.session.id);
         self.session.end(End::Lost);
         self.session.control.finished();
     }
@@ -169,7 +170,9 @@ impl TransferIn {
             held_back,
         } = self;
         let router = c2s.router.clone();
-        router.record_directed_from(&session, &snapshot.directed_from);
+        router
+            .peers()
+            .record_directed_from(&session, &snapshot.directed_from);
         let mut task = Task::without_connection(c2s, session.clone(), settings.task.clone());
         let bounds = (
             settings.task.unacknowledged_stanzas,
@@ -192,7 +195,7 @@ impl TransferIn {
         task.hibernated = Some((snapshot.hibernated_from, u64::MAX));
         task.set_hibernating(true);
         tokio::spawn(Box::new(task).run());
-        router.finish_transfer_in_time(&session);
+        router.peers().finish_transfer_in_time(&session);
         for (name, hook) in &router.modules().session {
             let known = snapshot
                 .module_state
@@ -201,14 +204,14 @@ impl TransferIn {
                 .map(|(_, known)| known.as_str());
             hook.on_transfer_in(&session, known, &router);
         }
-        router.push_later(&session.jid.bare());
+        router.peers().push_later(&session.jid.bare());
         tracing::info!(jid = %session.jid, node = snapshot.from.node.0, "session taken over from another node");
     }
 }
 
 /// Returns false if the account was deleted or banned during the transfer.
 async fn is_account_valid(router: &Router, account: &BareJid, number: AccountNumber) -> bool {
-    match router.accounts.find(account).get().await {
+    match router.accounts().find(account).get().await {
         Ok(now) => now.is_some_and(|now| now.number == number && !now.banned),
         // The state is unknown. A deletion or ban closes all sessions in the session table,
         // including this one.

@@ -55,7 +55,7 @@ impl Task {
         if let Some(old) = self.connection.take() {
             // XEP-0198 section 5: the old connection was still half-open.
             self.router
-                .metrics
+                .metrics()
                 .stream_error(&StreamError::new(StreamCondition::Conflict));
             close_with_conflict(&old.socket);
             self.hibernated = Some((self.router.now(), u64::MAX));
@@ -103,7 +103,7 @@ impl Task {
             directed_from: self.session.directed_from(),
             delivered_ids: contents.delivered_ids,
             unacknowledged_ids: contents.unacknowledged_ids,
-            acknowledged_ids: self.router.store.unwritten_acks(self.session.account),
+            acknowledged_ids: self.router.store().unwritten_acks(self.session.account),
             flushing: contents.flushing,
             module_state: self.module_states(),
         };
@@ -127,7 +127,11 @@ impl Task {
         let Some(to) = self.transfer_out.as_ref().map(|leaving| leaving.to) else {
             return false;
         };
-        let is_kept = self.router.close_unless_moved(&self.session, to).await;
+        let is_kept = self
+            .router
+            .peers()
+            .close_unless_moved(&self.session, to)
+            .await;
         self.apply_signals();
         !is_kept
             || self
@@ -143,7 +147,7 @@ impl Task {
         };
         self.set_hibernating(false);
         self.router
-            .metrics
+            .metrics()
             .sessions
             .of(SessionState::Connected)
             .add(-1);
@@ -156,7 +160,7 @@ impl Task {
         let router = self.router.clone();
         let session = self.session.clone();
         {
-            let known = router.wait_until_all_know_move(&session);
+            let known = router.peers().wait_until_all_know_move(&session);
             tokio::pin!(known);
             loop {
                 self.forward_mailbox(leaving.to).await;
@@ -167,7 +171,7 @@ impl Task {
             }
         }
         self.forward_mailbox(leaving.to).await;
-        router.end_forwarding(leaving.to);
+        router.peers().end_forwarding(leaving.to);
         for (_, hook) in &router.modules().session {
             hook.on_ended(&session, &router).get().await;
         }
@@ -178,7 +182,7 @@ impl Task {
         {
             self.forward_mailbox(leaving.to).await;
         }
-        router.sessions.remove(session.id);
+        router.sessions().remove(session.id);
         session.end(End::Lost);
         self.forward_mailbox(leaving.to).await;
         session.control.finished();
@@ -188,7 +192,7 @@ impl Task {
         let account = self.session.jid.bare();
         while let Some(delivery) = self.session.take() {
             self.session.unqueued(&delivery);
-            self.router.forward_to(to, &account, delivery).await;
+            self.router.peers().forward_to(to, &account, delivery).await;
         }
     }
 }

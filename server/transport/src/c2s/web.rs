@@ -58,7 +58,7 @@ impl C2s {
         permit: Option<Permit>,
     ) {
         let WebClient { peer, local_origin } = client;
-        self.router.metrics.connections_accepted.add(1);
+        self.router.metrics().connections_accepted.add(1);
         let settings = self.settings.load_full();
         let until = settings.unauthenticated_until();
         tokio::spawn(

@@ -110,7 +110,7 @@ impl Exchange {
         kind: StreamKind,
         instance: Option<Jid>,
     ) -> Exchange {
-        router.metrics.remote.streams.of(kind).add(1);
+        router.metrics().remote.streams.of(kind).add(1);
         let control = Arc::new(Control::default());
         Exchange {
             xml,
@@ -144,7 +144,7 @@ impl Exchange {
     pub fn submit(&mut self, stanza: Stanza, recent: Option<&Arc<RecentMessages>>) {
         self.had_stanza = true;
         self.sender.had_presence |= is_presence(&stanza);
-        self.router.metrics.remote.received.of(self.kind).add(1);
+        self.router.metrics().remote.received.of(self.kind).add(1);
         self.inbound.submit(&self.router, stanza, recent);
     }
 
@@ -164,15 +164,16 @@ impl Exchange {
             return self.discard();
         };
         self.inbound.skip();
-        self.router.metrics.stanza_error(condition);
+        self.router.metrics().stanza_error(condition);
         self.router
-            .answer_remote(self.inbound.instance.as_ref(), reply);
+            .federation()
+            .answer(self.inbound.instance.as_ref(), reply);
     }
 
     /// Drops and counts a stanza that can be neither routed nor answered.
     pub fn discard(&mut self) {
         self.inbound.skip();
-        self.router.metrics.remote.dropped.of(self.kind).add(1);
+        self.router.metrics().remote.dropped.of(self.kind).add(1);
     }
 
     /// Requests stream management.
@@ -323,7 +324,7 @@ impl Exchange {
             .is_none_or(|closing| closing.since.elapsed() < CLOSE_PHASE_TIMEOUT)
         {
             let stanzas = self.sender.write_stanzas(&self.router, &mut self.xml.out);
-            self.router.metrics.remote.sent.of(self.kind).add(stanzas);
+            self.router.metrics().remote.sent.of(self.kind).add(stanzas);
             self.had_stanza |= stanzas > 0;
         }
         self.sender.write_request(&self.router, &mut self.xml.out);
@@ -347,7 +348,7 @@ impl Exchange {
             .filter(|_| bytes > 0)
             .and_then(|bucket| bucket.lock().take(bytes));
         if self.paused_until.is_some() {
-            self.router.metrics.throttled();
+            self.router.metrics().throttled();
         }
         Ok(bytes)
     }
@@ -451,7 +452,7 @@ impl Exchange {
         self.write_ack();
         end.sent()
             .into_iter()
-            .for_each(|error| self.router.metrics.stream_error(error));
+            .for_each(|error| self.router.metrics().stream_error(error));
         self.xml.write_end(end.sent());
     }
 
@@ -471,7 +472,7 @@ impl Exchange {
         };
         let _ = self.xml.try_flush();
         self.sender.finish(&end, &self.router).await;
-        self.router.metrics.remote.streams.of(self.kind).add(-1);
+        self.router.metrics().remote.streams.of(self.kind).add(-1);
         end
     }
 }

@@ -188,7 +188,9 @@ impl Sender {
             let router = router.clone();
             let route = route.clone();
             let error = StanzaError::policy_violation().with_text(text);
-            tokio::spawn(async move { router.give_up(&route, &delivery, &error).await });
+            tokio::spawn(
+                async move { router.federation().give_up(&route, &delivery, &error).await },
+            );
             return;
         }
         delivery
@@ -283,7 +285,7 @@ impl Sender {
         };
     }
 
-    pub(crate) fn handle_ack(&mut self, h: u32, router: &Router) -> Result<(), StreamEnd> {
+    pub(crate) fn handle_ack(&mut self, h: u32, router: &Arc<Router>) -> Result<(), StreamEnd> {
         let ConfirmationMode::Managed { after } = self.confirm else {
             return Ok(());
         };
@@ -303,7 +305,7 @@ impl Sender {
     }
 
     /// Resolves when the outstanding ping is answered. Stays pending if there is none.
-    pub(crate) async fn ping_answered(&mut self, router: &Router) {
+    pub(crate) async fn ping_answered(&mut self, router: &Arc<Router>) {
         let Some(Request {
             ping: Some(ping),
             up_to,
@@ -321,7 +323,7 @@ impl Sender {
     /// answer may be waiting unread, so requests do not time out.
     pub(crate) fn tick(
         &mut self,
-        router: &Router,
+        router: &Arc<Router>,
         is_blocked: bool,
         is_reading: bool,
     ) -> Result<(), StreamEnd> {
@@ -373,7 +375,7 @@ impl Sender {
         self.written - self.unconfirmed.len() as u64
     }
 
-    fn confirm_up_to(&mut self, number: u64, router: &Router) {
+    fn confirm_up_to(&mut self, number: u64, router: &Arc<Router>) {
         let count = number.saturating_sub(self.confirmed()) as usize;
         for (place, delivery, _) in self.unconfirmed.drain(..count) {
             let attachment = &mut self.attached[place];
@@ -383,12 +385,12 @@ impl Sender {
                 .trace
                 .span("acknowledge")
                 .set("xmpp.session", &attachment.pair.theirs);
-            router.confirm(&attachment.route, &delivery);
+            router.federation().confirm(&attachment.route, &delivery);
         }
     }
 
     /// Returns the unconfirmed stanzas to their routes.
-    pub(crate) async fn finish(&mut self, end: &StreamEnd, router: &Router) {
+    pub(crate) async fn finish(&mut self, end: &StreamEnd, router: &Arc<Router>) {
         // The reply to a ping arrives on another stream, possibly just after this one has ended.
         if self
             .request
@@ -409,7 +411,7 @@ impl Sender {
         }
     }
 
-    pub(crate) fn poll_ping(&mut self, router: &Router) {
+    pub(crate) fn poll_ping(&mut self, router: &Arc<Router>) {
         self.ping_answered(router).now_or_never();
     }
 }

@@ -38,7 +38,7 @@ impl S2s {
                 config.limits.unauthenticated_seconds.into(),
             ));
         let Some((stream, address, permit)) =
-            arrival.admit(&self.admission, &self.router.metrics).await
+            arrival.admit(&self.admission, self.router.metrics()).await
         else {
             return;
         };
@@ -62,7 +62,7 @@ impl S2s {
         tracing::debug!(%address, "failed to negotiate an incoming s2s stream: {end}");
         end.sent()
             .into_iter()
-            .for_each(|error| self.router.metrics.stream_error(error));
+            .for_each(|error| self.router.metrics().stream_error(error));
         incoming.prepare_error(&caller, &mut xml.out);
         xml.write_end(end.sent());
         xml.disconnect().await;
@@ -74,11 +74,11 @@ impl S2s {
         let (router, error) = (&self.router, |condition, text: String| {
             Err(StreamError::new(condition).with_text(text))
         });
-        let is_disabled = |domain| router.domains.load().is_disabled(domain);
+        let is_disabled = |domain| router.domains().is_disabled(domain);
         match theirs {
             _ if is_disabled(ours) => error(HostGone, format!("{ours} is no longer served here")),
             _ if !router.is_ours(ours) => error(HostUnknown, format!("{ours} is not served here")),
-            _ if router.cluster.version() < WIRE_VERSION => {
+            _ if router.cluster().version() < WIRE_VERSION => {
                 error(ResourceConstraint, "this server is being upgraded".into())
             }
             Some(theirs)

@@ -110,7 +110,7 @@ impl S2s {
             self.try_targets(pair, Purpose::Verify { id, key }).await
         };
         if self.verifying.available_permits() == 0 {
-            self.router.metrics.limit_reached(Bound::Connecting);
+            self.router.metrics().limit_reached(Bound::Connecting);
         }
         let (verdict, why) = match timeout(VERIFICATION, ask)
             .await

@@ -61,7 +61,7 @@ pub struct S2s {
 impl S2s {
     /// Creates the federation state. The dialback `secret` must be the same on all nodes.
     pub fn new(router: Arc<Router>, tls: Arc<Tls>, trust: TrustStore, secret: &[u8]) -> Arc<S2s> {
-        let config = router.routes.config.load_full();
+        let config = router.federation().config().clone();
         let turns = || Semaphore::new(config.s2s.connecting as usize);
         Arc::new(S2s {
             router,
@@ -80,7 +80,7 @@ impl S2s {
     /// Enables federation. The returned future spawns a task for each new route.
     pub fn start(self: Arc<Self>) -> impl Future<Output = ()> {
         self.warn_of_unusable_dane();
-        let mut opened = self.router.routes.federate();
+        let mut opened = self.router.federation().enable();
         async move {
             let mut ticks = tokio::time::interval(DEDUP_WINDOW);
             loop {
@@ -105,16 +105,16 @@ impl S2s {
             .iter()
             .for_each(|(_, stream)| stream.control.interrupt());
         self.router
-            .routes
-            .all()
+            .federation()
+            .routes()
             .iter()
             .for_each(|route| route.signal(Signal::Retry));
     }
 
     /// Closes the routes first, and then the streams, which carry their last confirmations.
     pub async fn drain(&self) {
-        self.router.routes.close();
-        while !self.router.routes.all().is_empty() {
+        self.router.federation().close();
+        while !self.router.federation().routes().is_empty() {
             tokio::time::sleep(Duration::from_millis(10)).await;
         }
         let streams = self.domains.streams();
@@ -129,7 +129,7 @@ impl S2s {
     }
 
     fn config(&self) -> Arc<Config> {
-        self.router.routes.config.load_full()
+        self.router.federation().config().clone()
     }
 
     fn dns(&self) -> Result<Arc<Dns>, DnsError> {

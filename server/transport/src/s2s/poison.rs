@@ -46,6 +46,7 @@ impl PoisonSearch {
         {
             let text = format!("{theirs} rejects this stanza: {}", detached.end);
             router
+                .federation()
                 .give_up(
                     route,
                     alone,

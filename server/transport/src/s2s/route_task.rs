@@ -100,7 +100,8 @@ impl RouteTask {
 
     /// Claims the route for this node. Returns false if another node has it.
     async fn claim(&mut self) -> bool {
-        let cluster = self.router.cluster.clone();
+        let router = self.router.clone();
+        let cluster = router.cluster();
         let route = self.route.clone();
         let claim = async {
             loop {
@@ -229,7 +230,7 @@ impl RouteTask {
     }
 
     fn fail(&mut self, failure: ConnectError) {
-        self.router.metrics.remote.connect_failures.add(1);
+        self.router.metrics().remote.connect_failures.add(1);
         self.failure = failure;
         self.s2s.record_failure(&self.pair, &self.failure);
     }
@@ -238,6 +239,7 @@ impl RouteTask {
         outage.is_unreachable = true;
         self.s2s.record_failure(&self.pair, &self.failure);
         self.router
+            .federation()
             .refuse_unsaved(&self.route, &self.failure.to_error(&self.pair.theirs))
             .await;
     }
@@ -251,7 +253,9 @@ impl RouteTask {
             && (outage.since.elapsed() >= LOST || self.failure == ConnectError::Policy)
         {
             outage.is_lost = true;
-            self.router.announce_route(&self.route, RouteEvent::Lost);
+            self.router
+                .federation()
+                .announce_route(&self.route, RouteEvent::Lost);
         }
         let now = self.router.now();
         let settings = &self.s2s.config().s2s;
@@ -267,9 +271,10 @@ impl RouteTask {
             failure if failure.is_not_found() => 0,
             _ => briefly,
         };
-        let expired = match self.router.account_of(&self.route).await {
+        let expired = match self.router.federation().account_of(&self.route).await {
             Ok(Some(account)) => {
                 self.router
+                    .federation()
                     .expire(
                         account,
                         now.saturating_sub(wait),
@@ -292,10 +297,10 @@ impl RouteTask {
             .s2s
             .domains
             .history(&self.pair.theirs, |history| history.reached);
-        let stored = match self.router.account_of(&self.route).await {
+        let stored = match self.router.federation().account_of(&self.route).await {
             Ok(Some(account)) => self
                 .router
-                .store
+                .store()
                 .last_logout(account)
                 .await
                 .map(|last| last.map(|(time, _)| time)),
@@ -315,7 +320,7 @@ impl RouteTask {
             // If this write fails, messages only expire sooner, and their senders get errors.
             let _ = self
                 .router
-                .store
+                .store()
                 .write(Write::SetLastLogout {
                     owner,
                     time,
@@ -328,10 +333,10 @@ impl RouteTask {
     async fn has_pending(&self) -> bool {
         self.route.take_signal(Signal::Recheck);
         self.route.queue(|queue| queue.stanzas() > 0)
-            || match self.router.account_of(&self.route).await {
+            || match self.router.federation().account_of(&self.route).await {
                 Ok(Some(account)) => !self
                     .router
-                    .store
+                    .store()
                     .waiting(account, MessageId(0), 1)
                     .await
                     .is_ok_and(|page| page.is_empty()),
@@ -362,7 +367,7 @@ impl RouteTask {
         } else {
             RouteEvent::Opened
         };
-        self.router.announce_route(&self.route, event);
+        self.router.federation().announce_route(&self.route, event);
         let mut is_flowing = false;
         let mut next_resync = Instant::now() + SHORT_PAUSE;
         loop {
@@ -372,7 +377,7 @@ impl RouteTask {
                 detached = &mut ended => return detached.ok().map(Box::new),
                 () = sleep_until(next_resync), if self.route.has_signal(Signal::Resync) => {
                     self.route.take_signal(Signal::Resync);
-                    self.router.announce_route(&self.route, RouteEvent::Reopened);
+                    self.router.federation().announce_route(&self.route, RouteEvent::Reopened);
                     next_resync = Instant::now() + SHORT_PAUSE;
                 }
                 () = std::future::ready(()), if self.route.queue(|queue| queue.wants_page()) => {}
@@ -387,14 +392,17 @@ impl RouteTask {
             // offline.
             stream.control.close(
                 self.router
+                    .peers()
                     .is_alone()
                     .then(|| StreamError::new(StreamCondition::SystemShutdown)),
             );
         }
-        self.router.fill_route(&self.route).await;
+        self.router.federation().fill_route(&self.route).await;
         if *is_flowing == self.route.queue(|queue| queue.is_backlogged()) {
             *is_flowing = !*is_flowing;
-            self.router.set_flowing(&self.route, *is_flowing);
+            self.router
+                .federation()
+                .set_flowing(&self.route, *is_flowing);
         }
         if self.route.account.get().is_some()
             && self.stored_reached + REACHED_EVERY < self.router.now()
@@ -406,7 +414,7 @@ impl RouteTask {
 
     /// Handles the end of a stream. Returns true if the route needs another.
     async fn after_stream(&mut self, detached: Option<Box<Detached>>, opened: Instant) -> bool {
-        self.router.set_flowing(&self.route, false);
+        self.router.federation().set_flowing(&self.route, false);
         self.route.take_signal(Signal::Retry);
         let Some(mut detached) = detached else {
             self.attempts += u32::from(!std::mem::take(&mut self.may_share));
@@ -434,6 +442,7 @@ impl RouteTask {
         self.broke_at = (!end.is_orderly()).then(Instant::now);
         self.failure = end.into();
         self.router
+            .federation()
             .detach_route(
                 &self.route,
                 unconfirmed,
@@ -452,11 +461,11 @@ impl RouteTask {
         self.route.take_signal(Signal::Recheck);
         if !self.route.has_signal(Signal::End) {
             self.route.take_signal(Signal::Resync);
-        } else if !self.router.is_alone() && self.has_pending().await {
+        } else if !self.router.peers().is_alone() && self.has_pending().await {
             self.route.signal(Signal::Recheck);
         }
         self.s2s.set_state(&self.pair, None);
-        self.router.end_route(&self.route).await;
+        self.router.federation().end_route(&self.route).await;
     }
 }
 

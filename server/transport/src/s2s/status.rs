@@ -87,7 +87,7 @@ impl S2s {
             None => states.remove(pair),
         };
         self.router
-            .metrics
+            .metrics()
             .remote
             .routes_unreachable
             .add(now - is_away(&before));
@@ -126,7 +126,7 @@ impl S2s {
     pub async fn report(&self, only: Option<&Jid>) -> Vec<StreamReport> {
         let is_wanted = |domain: &Jid| only.is_none_or(|only| only == domain);
         let mut reports = Vec::new();
-        for route in self.router.routes.all() {
+        for route in self.router.federation().routes() {
             let report = match &route.destination {
                 Destination::Server(pair) if is_wanted(&pair.theirs) => self.report_route(pair),
                 Destination::Component(name) if is_wanted(name) => Some(StreamReport {
@@ -195,8 +195,8 @@ impl S2s {
     }
 
     async fn count_waiting(&self, route: &Route) -> Option<u64> {
-        match self.router.account_of(route).await.ok()? {
-            Some(account) => self.router.store.count_queued(account).await.ok(),
+        match self.router.federation().account_of(route).await.ok()? {
+            Some(account) => self.router.store().count_queued(account).await.ok(),
             None => Some(0),
         }
     }
@@ -210,7 +210,7 @@ impl S2s {
             .history(domain, |history| history.dialback_until = None);
         self.forget_dns();
         let mut closed = streams.len();
-        for route in self.router.routes.all() {
+        for route in self.router.federation().routes() {
             match &route.destination {
                 Destination::Server(pair) if pair.theirs == *domain => route.signal(Signal::Retry),
                 Destination::Component(name) if name == domain => {

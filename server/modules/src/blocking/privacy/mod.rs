@@ -95,13 +95,13 @@ impl OnSession for PrivacyModule {
 
 impl OnRemote for PrivacyModule {
     /// A contact that moves to another roster group can become hidden or visible.
-    fn on_roster_push(&self, owner: &BareJid, _: &dyn Fn() -> Payload, router: &Router) {
+    fn on_roster_push(&self, owner: &BareJid, _: &dyn Fn() -> Payload, router: &Arc<Router>) {
         if router
             .sessions_of(owner)
             .iter()
             .any(|session| session.has_privacy_change())
         {
-            router.push_later(owner);
+            router.peers().push_later(owner);
         }
     }
 }
@@ -116,7 +116,7 @@ impl PrivacyModule {
     ) -> Result<(), StanzaError> {
         let config = self.live.load_full();
         let edit = |lists: &mut PrivacyLists| {
-            let entries = router.cluster.find(&account.jid);
+            let entries = router.cluster().find(&account.jid);
             let others = entries.iter().filter_map(|entry| entry.jid.resource());
             let others: Vec<&str> = others.filter(|other| Some(*other) != resource).collect();
             lists.active.retain(|owner, _| {
@@ -138,7 +138,7 @@ impl PrivacyModule {
 }
 
 /// Pushes the name of a changed list to all connected resources (section 2.6).
-pub(super) fn push(account: &BareJid, name: &str, router: &Router) {
+pub(super) fn push(account: &BareJid, name: &str, router: &Arc<Router>) {
     router.push_to_connected(account, &Payload::from_element(&xml::list(name, &[])));
 }
 

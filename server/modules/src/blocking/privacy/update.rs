@@ -34,7 +34,7 @@ pub async fn update(
         .await;
     let read = || async {
         router
-            .accounts
+            .accounts()
             .find(&account.jid)
             .get()
             .await
@@ -64,11 +64,11 @@ async fn store(
     let failed = |error: StoreError| stanza_error(&error);
     for _ in 0..ATTEMPTS {
         let expected = router
-            .store
+            .store()
             .item(owner, COLLECTION, KEY)
             .await
             .map_err(failed)?;
-        let blocked = router.store.blocked(owner).await.map_err(failed)?;
+        let blocked = router.store().blocked(owner).await.map_err(failed)?;
         let stored: Option<PrivacyLists> = expected
             .as_deref()
             .map(decode)
@@ -83,14 +83,14 @@ async fn store(
         }
         // Nodes of an older release would not enforce the lists, and would leave them out of the
         // shared cache.
-        if expected.is_none() && !router.store.schema().await.map_err(failed)?.is_finished() {
+        if expected.is_none() && !router.store().schema().await.map_err(failed)?.is_finished() {
             return Err(retry_later_error().with_text(
                 "privacy lists are unavailable until the server's upgrade is finished",
             ));
         }
         let (old, new): (BTreeSet<Jid>, _) = (blocked.into_iter().collect(), after.block_list());
         if new.len() > limit as usize && !new.is_subset(&old) {
-            router.metrics.limit_reached(Bound::BlockListItems);
+            router.metrics().limit_reached(Bound::BlockListItems);
             return Err(retry_later_error()
                 .with_text(format!("the default list can block at most {limit} JIDs")));
         }
@@ -154,10 +154,10 @@ async fn replace_block_list(
 
 async fn write(account: &AccountInfo, write: Write, router: &Router) -> Result<(), StoreError> {
     let change = router
-        .accounts
+        .accounts()
         .begin(std::slice::from_ref(&account.jid))
         .await;
-    let written = router.store.write(write).await;
+    let written = router.store().write(write).await;
     change.end(&written, &[]).await;
     written.map(drop)
 }

@@ -116,7 +116,7 @@ impl Retractions {
         until_in_order(routed).await?;
         let to = retraction.to.as_ref().unwrap_or(from).bare();
         let recipient = if router.is_served(to.domain()) {
-            router.accounts.find(&to).get().await?
+            router.accounts().find(&to).get().await?
         } else {
             None
         };
@@ -150,7 +150,7 @@ impl Retractions {
             let mut bytes = Vec::new();
             remainder.with_child(&retracted).write(&mut bytes);
             router
-                .store
+                .store()
                 .write(Write::Retract {
                     id,
                     tombstone: bytes.into(),

@@ -81,7 +81,7 @@ impl<'a> Search<'a> {
         loop {
             let page = self
                 .router
-                .store
+                .store()
                 .archived(owner, &filter, PageEnd::Newest, limit)
                 .await?;
             page.iter().for_each(|saved| self.add(saved, owner));
@@ -115,7 +115,7 @@ impl<'a> Search<'a> {
     pub async fn read_offline_queue(&mut self, owner: AccountNumber) -> Result<(), StoreError> {
         let mut after = self.original().unwrap_or_default();
         for _ in 0..RECENT_MESSAGES / PAGE {
-            let page = self.router.store.waiting(owner, after, PAGE).await?;
+            let page = self.router.store().waiting(owner, after, PAGE).await?;
             page.iter().for_each(|saved| self.add(saved, owner));
             match page.last() {
                 Some(last) if page.len() == PAGE => after = last.id,
@@ -164,7 +164,7 @@ impl<'a> Search<'a> {
             };
             let page = self
                 .router
-                .store
+                .store()
                 .archived(owner, &filter, PageEnd::Oldest, ids.len())
                 .await?;
             page.iter().for_each(|saved| self.add(saved, owner));

@@ -170,7 +170,7 @@ impl Replica {
             };
             match (&follower.session, direct.saved) {
                 (Some(session), Some(id)) if is_repeated => {
-                    self.router.store.acknowledged(session.account, id)
+                    self.router.store().acknowledged(session.account, id)
                 }
                 _ if is_repeated => {}
                 _ => follower.deliver_direct(&delivery, &self.router),
@@ -441,7 +441,7 @@ impl Replica {
     ) -> Vec<Seat> {
         let account = member.account();
         let router = &self.router;
-        let sessions = router.cluster.find(&account);
+        let sessions = router.cluster().find(&account);
         let available = sessions.iter().filter(|entry| {
             entry.session.node == router.node() && entry.presence != Presence::None
         });
@@ -482,7 +482,7 @@ impl Replica {
             self.rooms.set_followed(id, &self.view.room, true);
             session = self
                 .router
-                .sessions
+                .sessions()
                 .find(id)
                 .filter(|session| session.ended().is_none());
             if session.is_none() {

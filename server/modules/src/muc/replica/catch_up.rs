@@ -125,7 +125,7 @@ impl Replica {
                         FillResult::Some => has_moved |= follower.drain(&self.router),
                         FillResult::NeedsPage(after) => wanted = Some(after),
                         FillResult::TooFarBehind => {
-                            self.router.metrics.limit_reached(Bound::CatchUp);
+                            self.router.metrics().limit_reached(Bound::CatchUp);
                             dropped.push(follower.seat.clone());
                         }
                     }
@@ -201,7 +201,12 @@ async fn read(
         before: Some(MessageId(last.0 + 1)),
         ..ArchiveFilter::default()
     };
-    if router.store.count_archived(room, &filter, most + 1).await? > most {
+    if router
+        .store()
+        .count_archived(room, &filter, most + 1)
+        .await?
+        > most
+    {
         return Ok(Page {
             after,
             last,
@@ -209,7 +214,7 @@ async fn read(
         });
     }
     let saved = router
-        .store
+        .store()
         .archived(room, &filter, PageEnd::Oldest, PAGE)
         .await?;
     let messages = saved

@@ -126,7 +126,7 @@ impl Follower {
         &mut self,
         deliveries: &[Arc<Delivery>],
         view: &ReplicaView,
-        router: &Router,
+        router: &Arc<Router>,
     ) -> bool {
         match &self.backlog {
             Some(backlog) if backlog.gap.is_some() || backlog.status == FollowerStatus::Out => {}
@@ -162,7 +162,7 @@ impl Follower {
         })
     }
 
-    fn enqueue(&mut self, deliveries: &[Arc<Delivery>], router: &Router) {
+    fn enqueue(&mut self, deliveries: &[Arc<Delivery>], router: &Arc<Router>) {
         let rest = if self.backlog.is_none() {
             &deliveries[self.offer(deliveries, router)..]
         } else {
@@ -214,7 +214,7 @@ impl Follower {
     }
 
     /// Delivers as much of the queue as the follower accepts. Returns whether it accepted anything.
-    pub fn drain(&mut self, router: &Router) -> bool {
+    pub fn drain(&mut self, router: &Arc<Router>) -> bool {
         let Some(mut backlog) = self.backlog.take() else {
             return false;
         };
@@ -236,7 +236,7 @@ impl Follower {
     }
 
     /// Offers stanzas in order, and returns how many were accepted.
-    fn offer(&self, deliveries: &[Arc<Delivery>], router: &Router) -> usize {
+    fn offer(&self, deliveries: &[Arc<Delivery>], router: &Arc<Router>) -> usize {
         let Some(session) = &self.session else {
             return self.offer_to_remote_occupant(deliveries, router);
         };
@@ -257,8 +257,15 @@ impl Follower {
             .count()
     }
 
-    fn offer_to_remote_occupant(&self, deliveries: &[Arc<Delivery>], router: &Router) -> usize {
-        if router.is_route_stalled(self.own.address.domain(), self.seat.jid.domain()) {
+    fn offer_to_remote_occupant(
+        &self,
+        deliveries: &[Arc<Delivery>],
+        router: &Arc<Router>,
+    ) -> usize {
+        if router
+            .federation()
+            .is_route_stalled(self.own.address.domain(), self.seat.jid.domain())
+        {
             return 0;
         }
         let is_taken = |shared: &&Arc<Delivery>| {
@@ -267,7 +274,7 @@ impl Follower {
                 router.now(),
             );
             own.addressing = shared.addressing;
-            router.send_remote(&Arc::new(own)).is_ok()
+            router.federation().send(&Arc::new(own)).is_ok()
         };
         deliveries
             .iter()

@@ -159,7 +159,7 @@ impl Replica {
         let now = Instant::now();
         let router = &self.router;
         let is_stale = |link: &Link<Item>| {
-            link.node != router.cluster.owner_node(&self.view.room) || !link.is_intact(router)
+            link.node != router.cluster().owner_node(&self.view.room) || !link.is_intact(router)
         };
         if handle.inbox.take_cluster_change() && self.link.as_ref().is_none_or(is_stale) {
             self.detach(Duration::ZERO);
@@ -256,8 +256,8 @@ impl Replica {
     fn attach(&mut self) {
         let router = &self.router;
         let mut link = Link::new(
-            router.cluster.owner_node(&self.view.room),
-            router.cluster.next_session().number,
+            router.cluster().owner_node(&self.view.room),
+            router.cluster().next_session().number,
             router,
         );
         let mut position = self.view.position();
@@ -380,7 +380,7 @@ impl Replica {
             if self.sent > 0 {
                 self.detach(RETRY);
             }
-            self.router.metrics.rooms.timeouts.add(1);
+            self.router.metrics().rooms.timeouts.add(1);
             self.complete_request(Err(error));
         }
     }

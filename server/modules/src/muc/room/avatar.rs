@@ -23,7 +23,7 @@ impl Room {
     pub(super) async fn vcard(&self) -> Result<Element, StanzaError> {
         let stored = self
             .router
-            .store
+            .store()
             .item(self.number(), COLLECTION, KEY)
             .await
             .map_err(store_unavailable)?;

@@ -126,7 +126,7 @@ impl Room {
     ) -> Result<bool, StanzaError> {
         let page = self
             .router
-            .store
+            .store()
             .archived(self.number(), filter, end, PAGE)
             .await
             .map_err(store_unavailable)?;

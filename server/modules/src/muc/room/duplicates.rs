@@ -85,7 +85,7 @@ impl Room {
                 ..ArchiveFilter::default()
             };
             self.router
-                .store
+                .store()
                 .archived(self.number(), &filter, PageEnd::Newest, limit)
                 .await
         };

@@ -118,12 +118,13 @@ impl Room {
         if !self.router.is_served(to.domain()) {
             return self
                 .router
+                .federation()
                 .find_route(self.jid.domain(), to.domain())
                 .map(drop);
         }
         match self
             .router
-            .accounts
+            .accounts()
             .find(&to.bare())
             .get()
             .await

@@ -235,7 +235,7 @@ impl Room {
         if own.map_or(self.occupants.len() >= most + beyond, |own| {
             own.sessions.len() >= MAX_SESSIONS_PER_NICK
         }) {
-            self.router.metrics.limit_reached(Bound::Occupants);
+            self.router.metrics().limit_reached(Bound::Occupants);
             return Err(StanzaError::service_unavailable()
                 .with_type(ErrorType::Wait)
                 .with_text("the room is full"));
@@ -322,7 +322,7 @@ impl Room {
             let limit = self.record.config.history as usize * HISTORY_READ_FACTOR;
             let Ok(saved) = self
                 .router
-                .store
+                .store()
                 .archived(
                     self.number(),
                     &ArchiveFilter::default(),

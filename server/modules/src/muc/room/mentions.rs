@@ -139,21 +139,21 @@ impl Room {
             .iter()
             .filter(|jid| self.router.is_served(jid.domain()))
         {
-            let Some(account) = self.router.accounts.find(jid).get().await? else {
+            let Some(account) = self.router.accounts().find(jid).get().await? else {
                 continue;
             };
             let mut after = message.mark.saved;
             for _ in 0..QUEUE_PAGES {
                 let page = self
                     .router
-                    .store
+                    .store()
                     .waiting(account.number, after, QUEUE_PAGE)
                     .await?;
                 if let Some(copy) = page
                     .iter()
                     .find(|saved| self.is_forwarded_copy(saved, message))
                 {
-                    self.router.store.acknowledged(account.number, copy.id);
+                    self.router.store().acknowledged(account.number, copy.id);
                     break;
                 }
                 let Some(last) = page.last().filter(|_| page.len() == QUEUE_PAGE) else {
@@ -173,7 +173,7 @@ impl Room {
             notice.and_then(|notice| forwarded::unwrap("mentions", FORWARDED_MENTIONS, &notice));
         let names_it = |id: Element| {
             id.attribute("id")
-                .and_then(|id| self.router.stanza_ids.decode(self.number(), id))
+                .and_then(|id| self.router.stanza_ids().decode(self.number(), id))
                 == Some(message.mark.id())
         };
         copy.is_some_and(|copy| {

@@ -127,7 +127,7 @@ impl Room {
             return Ok(Vec::new());
         };
         self.router
-            .store
+            .store()
             .save_for_room(fence, drafts)
             .await
             .map_err(|error| self.handle_store_error(error))
@@ -182,7 +182,7 @@ impl Room {
 
     /// Assigns a message its position in the log, and sends it to the replicas.
     pub(super) fn append(&mut self, mut message: Message, saved: Option<MessageId>) {
-        self.router.metrics.rooms.messages.add(1);
+        self.router.metrics().rooms.messages.add(1);
         let is_fleeting = |child: ChildRef| {
             matches!(
                 child.ns,

@@ -383,7 +383,7 @@ impl Room {
             return Ok(());
         }
         self.router
-            .metrics
+            .metrics()
             .limit_reached(Bound::InvitationsPerMinute);
         Err(temporary_error(&format!(
             "rate limit exceeded: at most {most} invitations and requests per minute"

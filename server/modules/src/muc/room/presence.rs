@@ -87,7 +87,7 @@ impl Room {
             self.changed_guests
                 .extend(seat.session().is_none().then(|| seat.jid.clone()));
         }
-        self.router.metrics.rooms.occupants.add(
+        self.router.metrics().rooms.occupants.add(
             self.occupants
                 .insert(key, occupant.clone())
                 .is_none()
@@ -111,7 +111,7 @@ impl Room {
         let Some(before) = self.occupants.remove(&nick::key_of(&leaving.address)) else {
             return;
         };
-        self.router.metrics.rooms.occupants.add(-1);
+        self.router.metrics().rooms.occupants.add(-1);
         for seat in leaving.seats() {
             self.seats.remove(&seat.jid);
             self.postponed.remove(&seat.jid);

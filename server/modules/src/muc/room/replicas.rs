@@ -96,7 +96,7 @@ impl Room {
         if self.rooms.is_stopped()
             || self.rooms.reloads() != self.reloads
             || boot_of(own, router) != self.boot
-            || router.cluster.owner_node(&self.jid) != own
+            || router.cluster().owner_node(&self.jid) != own
         {
             self.tenure = Tenure::Ended;
         }

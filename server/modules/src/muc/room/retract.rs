@@ -76,7 +76,7 @@ impl Room {
     ) -> Result<Option<Message>, StanzaError> {
         match naming
             .attribute("id")
-            .and_then(|id| self.router.stanza_ids.decode(self.number(), id))
+            .and_then(|id| self.router.stanza_ids().decode(self.number(), id))
         {
             Some(id) => self.message_with_id(id).await,
             None => Ok(None),
@@ -100,7 +100,7 @@ impl Room {
         };
         let saved = self
             .router
-            .store
+            .store()
             .archived(self.number(), &filter, PageEnd::Oldest, 1)
             .await
             .map_err(store_unavailable)?;

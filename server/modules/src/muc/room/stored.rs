@@ -120,7 +120,7 @@ impl Room {
     fn count_creation(&self, creator: &BareJid) -> Result<(), StanzaError> {
         let most = self.config().modules.muc.rooms_per_day;
         if !self.rooms.creations.lock().take(creator, most) {
-            self.router.metrics.limit_reached(Bound::RoomsPerDay);
+            self.router.metrics().limit_reached(Bound::RoomsPerDay);
             return Err(temporary_error(&format!(
                 "an account may create at most {most} rooms per day"
             )));
@@ -142,7 +142,7 @@ impl Room {
             return Err(StanzaError::jid_malformed()
                 .with_text("the room's name contains a character that is not allowed"));
         }
-        let store = self.router.store.clone();
+        let store = self.router.shared_store();
         let alike = BareJid::new(
             self.jid.local().map(nick::key).as_deref(),
             self.jid.domain(),
@@ -289,7 +289,7 @@ impl Room {
     ) -> Result<(), StanzaError> {
         let write = Write::Room(write(self.fence.ok_or_else(StanzaError::item_not_found)?));
         self.router
-            .store
+            .store()
             .write(write)
             .await
             .map(drop)
@@ -317,7 +317,7 @@ impl Room {
             .count();
         let most = self.config().modules.muc.affiliations;
         if added > 0 && self.members.len() + added > most as usize {
-            self.router.metrics.limit_reached(Bound::Affiliations);
+            self.router.metrics().limit_reached(Bound::Affiliations);
             return Err(StanzaError::not_acceptable()
                 .with_text(format!("a room may have at most {most} affiliations")));
         }

@@ -69,7 +69,7 @@ impl Room {
     /// Runs the room. Every loaded room holds this future in memory, so everything except the wait
     /// is boxed.
     async fn run(mut self: Box<Self>) {
-        self.router.metrics.rooms.rooms.add(1);
+        self.router.metrics().rooms.rooms.add(1);
         let mut tidy_due = Instant::now() + MAINTENANCE_INTERVAL;
         let mut timer = std::pin::pin!(sleep_until(tidy_due));
         loop {
@@ -120,11 +120,11 @@ impl Room {
     /// Claims the room, and rejects the queued requests if the claim fails. A node without contact
     /// with a leader may be wrong about the room's owner, so it leaves the requests queued.
     async fn claim_or_refuse(&mut self) {
-        if !self.router.cluster.hears_leader() {
+        if !self.router.cluster().hears_leader() {
             return;
         }
         self.awaited_nodes.clear();
-        self.request_attach(&self.router.cluster.nodes(), is_light(&self.jid))
+        self.request_attach(&self.router.cluster().nodes(), is_light(&self.jid))
             .await;
         if self.check_tenure()
             && let Err(error) = self.claim().await
@@ -151,8 +151,8 @@ impl Room {
     }
 
     async fn decide_next(&mut self) {
-        if is_light(&self.jid) && self.replicas.len() < self.router.cluster.nodes().len() {
-            Box::pin(self.request_attach(&self.router.cluster.nodes(), true)).await;
+        if is_light(&self.jid) && self.replicas.len() < self.router.cluster().nodes().len() {
+            Box::pin(self.request_attach(&self.router.cluster().nodes(), true)).await;
         }
         let plain = self
             .requests
@@ -231,9 +231,9 @@ impl Room {
 
     fn end(&mut self) {
         self.rooms.owned.lock().remove(&self.jid);
-        self.router.metrics.rooms.rooms.add(-1);
+        self.router.metrics().rooms.rooms.add(-1);
         self.router
-            .metrics
+            .metrics()
             .rooms
             .occupants
             .add(-(self.occupants.len() as i64));

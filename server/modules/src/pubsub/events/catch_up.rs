@@ -93,7 +93,7 @@ impl<'a> CatchUpReader<'a> {
                 }
                 PendingRead::LastItem(at) => {
                     if let Some(node) =
-                        Node::find(&*self.router.store, &at.service, &at.name).await?
+                        Node::find(self.router.store(), &at.service, &at.name).await?
                         && node.config.text(Field::SendLast) != NEVER
                     {
                         self.items(&node, 0, 1).await?;
@@ -124,7 +124,7 @@ impl<'a> CatchUpReader<'a> {
 
     async fn account(&self, jid: &BareJid) -> Result<Option<Arc<AccountInfo>>, StoreError> {
         if self.router.is_served(jid.domain()) {
-            self.router.accounts.find(jid).get().await
+            self.router.accounts().find(jid).get().await
         } else {
             Ok(None)
         }
@@ -161,7 +161,7 @@ impl<'a> CatchUpReader<'a> {
         }
         if names.contains(ns::BOOKMARKS_LEGACY)
             && let Some(node) =
-                Node::find(&*self.router.store, &request.service, ns::BOOKMARKS).await?
+                Node::find(self.router.store(), &request.service, ns::BOOKMARKS).await?
         {
             let (view, item) = request.bookmarks_item(&node).await?;
             self.push(Notice::of_stored(&view, &item));
@@ -222,7 +222,7 @@ impl<'a> CatchUpReader<'a> {
         if !hidden.is_empty() {
             hidden = self
                 .router
-                .store
+                .store()
                 .pubsub()
                 .hidden_from(&hidden, &self.listener.jid)
                 .await?;
@@ -253,7 +253,7 @@ impl<'a> CatchUpReader<'a> {
     ) -> Done {
         let viewer = self.listener.jid.bare();
         let mut nodes = NodeCursor::of(
-            &*self.router.store,
+            self.router.store(),
             NodeFilter::PublishedFor(time, accounts, &viewer),
         );
         while let Some(node) = nodes.next().await? {
@@ -277,7 +277,7 @@ impl<'a> CatchUpReader<'a> {
             return Ok(());
         }
         let jid = &self.listener.jid;
-        let store = &*self.router.store;
+        let store = self.router.store();
         let owner = self.account(&node.at.service).await?;
         let own = store
             .pubsub()

@@ -54,7 +54,7 @@ impl Gaps {
 
     pub fn open_everywhere(&self, since: Millis, router: &Router) {
         router
-            .cluster
+            .cluster()
             .nodes()
             .iter()
             .for_each(|server| self.open(*server, since));
@@ -64,7 +64,7 @@ impl Gaps {
 pub async fn close_gaps(pubsub: Weak<Pubsub>, router: Weak<Router>) {
     let Some((started, mut boot)) = router
         .upgrade()
-        .map(|router| (router.now(), router.cluster.this_node().1))
+        .map(|router| (router.now(), router.cluster().this_node().1))
     else {
         return;
     };
@@ -75,21 +75,21 @@ pub async fn close_gaps(pubsub: Weak<Pubsub>, router: Weak<Router>) {
         let now = router.now();
         let own = router.node();
         let gaps = &pubsub.gaps;
-        if router.cluster.hears_leader() && router.cluster.nodes().contains(&own) {
+        if router.cluster().hears_leader() && router.cluster().nodes().contains(&own) {
             // This cluster node was partitioned or stalled. The others may also have missed its
             // events.
             let was_away = now > in_touch + pause.as_millis() as Millis + MARGIN
-                || boot != router.cluster.this_node().1;
-            if was_away && !router.is_alone() {
+                || boot != router.cluster().this_node().1;
+            if was_away && !router.peers().is_alone() {
                 gaps.open_everywhere(in_touch, &router);
             }
-            (in_touch, boot) = (now, router.cluster.this_node().1);
+            (in_touch, boot) = (now, router.cluster().this_node().1);
             gaps.last_leader_contact.store(now, Ordering::Relaxed);
         }
         let first = gaps.open.lock().remove(&own);
         gaps.open.lock().retain(|server, since| {
             *server == own
-                || router.cluster.nodes().contains(server)
+                || router.cluster().nodes().contains(server)
                     && !send(*server, &Wire::Other(PeerMessage::CatchUp(*since)), &router)
         });
         let second = again
@@ -106,7 +106,7 @@ pub async fn close_gaps(pubsub: Weak<Pubsub>, router: Weak<Router>) {
             // Do not mistake a long read for a loss of contact.
             in_touch += router.now().saturating_sub(now);
         }
-        pause = if router.is_alone() && again.is_none() {
+        pause = if router.peers().is_alone() && again.is_none() {
             SINGLE_NODE_WATCH_INTERVAL
         } else {
             WATCH_INTERVAL
@@ -124,7 +124,7 @@ impl Pubsub {
     /// returns, which may never happen.
     pub(in crate::pubsub) fn is_partitioned(&self, router: &Router) -> bool {
         let patience = Millis::from(self.config.load().cluster.node_timeout_ms);
-        !router.cluster.hears_leader()
+        !router.cluster().hears_leader()
             && router.now() > self.gaps.last_leader_contact.load(Ordering::Relaxed) + patience
     }
 
@@ -146,8 +146,8 @@ impl Pubsub {
         router: &Arc<Router>,
     ) -> Result<(), StoreError> {
         self.cache.invalidate_all_last_items();
-        let store = router.store.pubsub();
-        let mut nodes = NodeCursor::of(&*router.store, NodeFilter::PublishedSince(since));
+        let store = router.store().pubsub();
+        let mut nodes = NodeCursor::of(router.store(), NodeFilter::PublishedSince(since));
         while let Some(node) = nodes.next().await? {
             // A later item may be subject to a stricter access model.
             let living = ItemFilter {
@@ -188,12 +188,12 @@ impl Pubsub {
         event: &Event,
         router: &Arc<Router>,
     ) -> Result<(), StoreError> {
-        let owner = router.accounts.find(&node.at.service).get().await?;
+        let owner = router.accounts().find(&node.at.service).get().await?;
         let audience = self.audience(node, owner.as_deref(), router).await?;
         self.deliver(
             event,
             &audience,
-            router.cluster.owner_node(&node.at.service) == router.node(),
+            router.cluster().owner_node(&node.at.service) == router.node(),
             router,
         );
         if owner.is_some() && node.at.name == ns::BOOKMARKS {
@@ -211,7 +211,7 @@ impl Pubsub {
 async fn probe_remote_contacts(router: Arc<Router>) {
     let mut accounts = HashSet::default();
     let mut probes = 0;
-    for session in router.sessions.all() {
+    for session in router.sessions().all() {
         let Some(own) = session
             .info
             .load_full()

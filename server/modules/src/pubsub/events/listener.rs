@@ -177,7 +177,7 @@ impl Listener {
         }
     }
 
-    fn next_step(self: &Arc<Self>, router: &Router) -> Step {
+    fn next_step(self: &Arc<Self>, router: &Arc<Router>) -> Step {
         let state = &mut *self.state.lock();
         let Some(backlog) = state.backlog.as_mut().filter(|_| !self.is_gone()) else {
             return Step::End;
@@ -293,17 +293,21 @@ impl Listener {
     }
 
     /// Offers a notice to the recipient. Returns false if the recipient is full.
-    fn offer(&self, notice: &Notice, shown: &mut SeenBySession, router: &Router) -> bool {
+    fn offer(&self, notice: &Notice, shown: &mut SeenBySession, router: &Arc<Router>) -> bool {
         let message = &notice.delivery.stanza;
         let session = match &self.recipient {
             Recipient::Session(session) => session,
             Recipient::ContactOf(account)
-                if router.is_route_stalled(account.domain(), self.jid.domain()) =>
+                if router
+                    .federation()
+                    .is_route_stalled(account.domain(), self.jid.domain()) =>
             {
                 return false;
             }
             Recipient::ContactOf(_) => {
-                router.notify_remote(message.clone().with_to(self.jid.clone()));
+                router
+                    .federation()
+                    .notify(message.clone().with_to(self.jid.clone()));
                 return true;
             }
         };

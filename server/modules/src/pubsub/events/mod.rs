@@ -71,7 +71,7 @@ impl Pubsub {
         owner: Option<&AccountInfo>,
         router: &Router,
     ) -> Result<Audience, StoreError> {
-        let gate = node.access_checker(owner, &*router.store).await?;
+        let gate = node.access_checker(owner, router.store()).await?;
         let subscribers = self.cache.subscribers(node, router).await?;
         let subscribers = subscribers
             .iter()
@@ -116,7 +116,7 @@ impl Pubsub {
                 audience
                     .to_mut()
                     .subscribers
-                    .retain(|jid| router.nodes_of(&jid.bare()).contains(&server));
+                    .retain(|jid| router.peers().nodes_of(&jid.bare()).contains(&server));
             }
             if !send(server, &Wire::Event(Cow::Borrowed(event), audience), router) {
                 self.gaps.open(server, event.time);
@@ -194,7 +194,9 @@ impl Pubsub {
                 }
             } else if told.insert(jid.clone()) && is_origin {
                 notices.iter().for_each(|notice| {
-                    router.notify_remote(notice.delivery.stanza.clone().with_to(jid.clone()))
+                    router
+                        .federation()
+                        .notify(notice.delivery.stanza.clone().with_to(jid.clone()))
                 });
                 count += notices.len();
             }
@@ -209,7 +211,7 @@ impl Pubsub {
                 }
             });
         drop(order);
-        router.metrics.pubsub.events.add(count as u64);
+        router.metrics().pubsub.events.add(count as u64);
         if event.name == ns::AVATAR_METADATA && !router.sessions_of(&event.service).is_empty() {
             tokio::spawn(
                 self.clone()
@@ -221,7 +223,7 @@ impl Pubsub {
 
 fn other_cluster_nodes(router: &Router) -> Vec<NodeId> {
     router
-        .cluster
+        .cluster()
         .nodes()
         .iter()
         .copied()
@@ -229,6 +231,7 @@ fn other_cluster_nodes(router: &Router) -> Vec<NodeId> {
         .collect()
 }
 
-fn send(server: NodeId, message: &Wire, router: &Router) -> bool {
-    postcard::to_allocvec(message).is_ok_and(|bytes| router.send_to_pubsub(server, bytes.into()))
+fn send(server: NodeId, message: &Wire, router: &Arc<Router>) -> bool {
+    postcard::to_allocvec(message)
+        .is_ok_and(|bytes| router.peers().send_to_pubsub(server, bytes.into()))
 }

@@ -26,7 +26,7 @@ impl Request {
     pub(super) async fn own_relations(&mut self, action: &Element) -> IqResult {
         let sender = self.from.bare();
         let name = action.attribute("node");
-        let store = &*self.router.store;
+        let store = self.router.store();
         let wants_affiliations = action.name() == "affiliations";
         let filter = match name {
             Some(name) => NodeFilter::Named(&self.service, name),
@@ -97,7 +97,7 @@ impl Request {
         } else {
             let all = self
                 .router
-                .store
+                .store()
                 .pubsub()
                 .subscriptions(node.at.number, None)
                 .await
@@ -150,7 +150,7 @@ impl Request {
             return Err(StanzaError::not_acceptable()
                 .with_text("a node must have an owner, and an account always owns its PEP nodes"));
         }
-        let store = &*self.router.store;
+        let store = self.router.store();
         let mut admitted = Vec::new();
         let gate = before
             .access_checker(self.owner.as_deref(), store)

@@ -59,7 +59,7 @@ impl Request {
         self.unannounced_commits += 1;
         let written = self
             .router
-            .store
+            .store()
             .write(Write::Pubsub(PubsubWrite {
                 changes: changes.clone(),
                 quota,
@@ -86,7 +86,7 @@ impl Request {
             if !change.publish.is_empty() {
                 self.pubsub.cache.put_node(&node);
                 self.router
-                    .metrics
+                    .metrics()
                     .pubsub
                     .items
                     .add(change.publish.len() as u64);
@@ -105,7 +105,7 @@ impl Request {
             // access rules.
             self.pubsub
                 .broadcast(PeerMessage::Forget(self.service.clone()), &self.router);
-            self.router.until_peers_have_read().await;
+            self.router.peers().until_all_have_read().await;
         }
         Ok(())
     }
@@ -135,7 +135,7 @@ impl Request {
             }
             _ => return store_error(refused),
         };
-        self.router.metrics.limit_reached(bound);
+        self.router.metrics().limit_reached(bound);
         refusal.with_type(ErrorType::Cancel).with_text(why)
     }
 

@@ -80,7 +80,7 @@ impl Request {
     /// Lists the nodes that the sender may read or request a subscription to, by name. The count is
     /// included only if all nodes were scanned.
     async fn list_nodes(&mut self, page: Page) -> Result<Element, StanzaError> {
-        let store = self.router.store.clone();
+        let store = self.router.shared_store();
         let service = self.service.clone();
         let mut nodes = NodeCursor::of(&*store, NodeFilter::OfService(&service));
         let mut found = Vec::new();

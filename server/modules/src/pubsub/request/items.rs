@@ -58,7 +58,7 @@ impl Request {
         query: &Element,
     ) -> Result<(Vec<PubsubItem>, Option<Element>), StanzaError> {
         let page = Page::parse(query, PAGE_ITEMS)?;
-        let store = &*self.router.store;
+        let store = self.router.store();
         if let Some(after) = &page.after {
             filter.after = self.sequence_of(node, after).await?;
         } else if page.index > 0 {

@@ -214,7 +214,7 @@ impl Request {
     }
 
     pub(super) async fn find(&self, name: &str) -> Result<Option<Node>, StanzaError> {
-        Node::find(&*self.router.store, &self.service, name)
+        Node::find(self.router.store(), &self.service, name)
             .await
             .map_err(store_error)
     }
@@ -249,7 +249,7 @@ impl Request {
 
     pub(super) async fn rights(&mut self, node: &Node) -> Result<Rights, StanzaError> {
         let mut rights = node
-            .rights_of(&self.from, self.owner.as_deref(), &*self.router.store)
+            .rights_of(&self.from, self.owner.as_deref(), self.router.store())
             .await
             .map_err(store_error)?;
         // A room relays the requests of all its occupants, so a roster entry or an affiliation of
@@ -280,7 +280,7 @@ impl Request {
             Some(owner) => Some(owner.clone()).filter(|owner| owner.jid == creator),
             None if self.router.is_served(creator.domain()) => self
                 .router
-                .accounts
+                .accounts()
                 .find(&creator)
                 .get()
                 .await

@@ -56,7 +56,7 @@ impl Request {
         if let Some(owner) = self.owner.as_ref().filter(|_| is_own) {
             groups.extend(
                 self.router
-                    .store
+                    .store()
                     .roster(owner.number)
                     .await
                     .map_err(store_error)?

@@ -95,7 +95,9 @@ impl Request {
         {
             return Ok(());
         }
-        self.router.metrics.limit_reached(Bound::PublishesPerSecond);
+        self.router
+            .metrics()
+            .limit_reached(Bound::PublishesPerSecond);
         Err(retry_later_error().with_text(format!(
             "rate limit exceeded: at most {rate} items per second"
         )))
@@ -157,7 +159,7 @@ impl Request {
             .number(Field::MaxPayloadSize)
             .min(self.limits.item_bytes.into());
         if item.payload.len() as u64 > most {
-            self.router.metrics.limit_reached(Bound::ItemBytes);
+            self.router.metrics().limit_reached(Bound::ItemBytes);
             return Err(error(Condition::NotAcceptable, "payload-too-big")
                 .with_text(format!("a payload must not exceed {most} bytes")));
         }
@@ -215,7 +217,7 @@ impl Request {
         ids: &[String],
     ) -> Result<Vec<PubsubItem>, StanzaError> {
         self.router
-            .store
+            .store()
             .pubsub()
             .find_items(ItemFilter {
                 ids: Some(ids),

@@ -138,7 +138,7 @@ impl Request {
     ) -> Result<(Option<String>, usize), StanzaError> {
         let all = self
             .router
-            .store
+            .store()
             .pubsub()
             .subscriptions(node.at.number, Some(&jid.bare()))
             .await
@@ -164,7 +164,7 @@ impl Request {
             };
         }
         let gate = node
-            .access_checker(self.owner.as_deref(), &*self.router.store)
+            .access_checker(self.owner.as_deref(), self.router.store())
             .await
             .map_err(store_error)?;
         for (jid, state) in wanted {
@@ -197,7 +197,7 @@ impl Request {
             .count() as u64;
         let most = self.limits.subscribers;
         if new > 0 && node.counters.subscribers + new > most.into() {
-            self.router.metrics.limit_reached(Bound::Subscribers);
+            self.router.metrics().limit_reached(Bound::Subscribers);
             return Err(error(Condition::PolicyViolation, "too-many-subscriptions")
                 .with_text(format!("a node may have at most {most} subscribers")));
         }
@@ -234,7 +234,7 @@ impl Request {
                     self.service.clone(),
                     PendingRead::LastItem(node.at.clone()),
                 )));
-            } else if let Ok(Some(item)) = node.last_item(self.time, &*self.router.store).await {
+            } else if let Ok(Some(item)) = node.last_item(self.time, self.router.store()).await {
                 self.effects.push(Effect::Message(
                     Notice::of_stored(node, &item)
                         .delivery

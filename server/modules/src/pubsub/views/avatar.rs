@@ -189,7 +189,7 @@ impl Request {
         };
         Ok(self
             .router
-            .store
+            .store()
             .pubsub()
             .find_items(filter)
             .await
@@ -201,7 +201,7 @@ impl Request {
 impl Pubsub {
     /// Preloads the account's last items at bind, so that initial presence does not wait for the
     /// store. Messages would bypass the session during that wait.
-    pub fn load_avatar<'a>(&'a self, account: BareJid, router: &'a Router) -> Answer<'a, ()> {
+    pub fn load_avatar<'a>(&'a self, account: BareJid, router: &'a Arc<Router>) -> Answer<'a, ()> {
         match self.cache.last_items(&account, router) {
             Some(_) => Answer::Now(()),
             None => Answer::later(async move { _ = self.own_last_items(&account, router).await }),
@@ -213,7 +213,7 @@ impl Pubsub {
         &'a self,
         presence: &'a mut Stanza,
         account: &'a AccountInfo,
-        router: &'a Router,
+        router: &'a Arc<Router>,
     ) -> Answer<'a, Verdict> {
         let mut stamp = move |items: Option<LastItems>| {
             let sees_presence = presence

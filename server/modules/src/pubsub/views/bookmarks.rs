@@ -125,7 +125,7 @@ impl Request {
                         ..node.items(self.time)
                     },
                     LIST_BYTES,
-                    &*self.router.store,
+                    self.router.store(),
                 )
                 .await?;
             list = list.children(items.iter().filter_map(to_legacy_entry));
@@ -178,7 +178,7 @@ impl Request {
         let mut known = self.with_seen(|shown| shown.bookmarks.clone());
         let items = self
             .router
-            .store
+            .store()
             .pubsub()
             .find_items(node.items(self.time))
             .await

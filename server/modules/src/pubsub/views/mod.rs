@@ -91,7 +91,7 @@ impl Request {
     ) -> Result<Option<(Element, bool)>, StoreError> {
         let Some(value) = self
             .router
-            .store
+            .store()
             .item(self.account(), collection, key)
             .await?
         else {
@@ -116,7 +116,7 @@ impl Request {
         whole: &Element,
         rest: Option<Element>,
     ) -> Result<(), StanzaError> {
-        let store = &self.router.store;
+        let store = self.router.store();
         let value = match rest {
             Some(rest)
                 if *whole == rest || store.schema().await.map_err(store_error)?.is_finished() =>

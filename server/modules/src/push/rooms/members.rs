@@ -106,7 +106,7 @@ impl Push {
             let in_room = joined.get(jid.as_str()).map_or(&[][..], Vec::as_slice);
             for device in &account.push {
                 let is_occupant = in_room.iter().any(|session| device.has_session(session))
-                    && (!is_stale || session_of(device, &router.cluster.find(jid)).is_some());
+                    && (!is_stale || session_of(device, &router.cluster().find(jid)).is_some());
                 if !is_occupant
                     && pace
                         .wait_for_capacity(self, jid, device.registration, router)

@@ -210,7 +210,7 @@ impl Push {
     ) {
         let grace = self.grace(
             news,
-            &router.cluster.find(&account.jid),
+            &router.cluster().find(&account.jid),
             Some(session.id),
             router,
         );

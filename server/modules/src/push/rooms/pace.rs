@@ -76,7 +76,7 @@ impl Pace {
         }
         self.spend(PER_ACCOUNT).await;
         loop {
-            match router.accounts.find(jid).get().await {
+            match router.accounts().find(jid).get().await {
                 Ok(account) => return account.filter(|account| !account.push.is_empty()),
                 Err(_) if self.wait().await => {}
                 Err(_) => return None,
@@ -95,7 +95,7 @@ impl Pace {
     ) -> bool {
         let is_full = || push.is_full(router) && !push.pending.has(jid, registration);
         if is_full() {
-            router.metrics.limit_reached(Bound::Due);
+            router.metrics().limit_reached(Bound::Due);
         }
         while is_full() {
             if !self.wait().await {

@@ -163,7 +163,7 @@ impl Commands for GatewayService {
                     },
                 )
             };
-            PushRecord::update(&*router.store, account.number, &register)
+            PushRecord::update(router.store(), account.number, &register)
                 .await
                 .map_err(|error| stanza_error(&error))?;
             // Apps expect a secret. It is never checked, because a node is looked up only within

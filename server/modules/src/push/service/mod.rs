@@ -162,7 +162,7 @@ impl AnswerIq for PushModule {
 impl PushModule {
     /// Enables push notifications (section 5). Clients do this on every login, which usually
     /// changes nothing.
-    async fn enable(&self, iq: &Iq<'_>, service: Jid, router: &Router) -> IqResult {
+    async fn enable(&self, iq: &Iq<'_>, service: Jid, router: &Arc<Router>) -> IqResult {
         check_bytes(iq.stanza.payload.len_bytes(), FILTERED_REQUEST_BYTES)?;
         let mut extensions = tigase::read_extensions(&iq.query)?;
         // Notifications are published from the domain's JID, which an account must not be able to
@@ -196,7 +196,7 @@ impl PushModule {
             rejected_since: None,
         };
         let is_same = |known: &Registration| known.service == new.service && known.node == new.node;
-        let stored = PushRecord::read(&*router.store, account.number)
+        let stored = PushRecord::read(router.store(), account.number)
             .await
             .map_err(|error| stanza_error(&error))?;
         let unchanged = stored.registrations.iter().find(|known| {
@@ -209,7 +209,7 @@ impl PushModule {
         let id = unchanged.unwrap_or(&new).device.registration;
         if unchanged.is_some() || extensions != Extensions::default() {
             extensions
-                .write(&*router.store, account.number, id)
+                .write(router.store(), account.number, id)
                 .await
                 .map_err(|error| stanza_error(&error))?;
         }
@@ -269,7 +269,7 @@ async fn mute_unlisted(
 ) -> Result<(), StoreError> {
     /// Maximum number of mute rules added. Further unlisted rooms are not muted.
     const MUTED_ROOMS: usize = 200;
-    let rooms = rooms_of(&*router.store, account).await?.into_iter();
+    let rooms = rooms_of(router.store(), account).await?.into_iter();
     let unlisted = rooms
         .filter(|(_, room, _)| rules.iter().all(|rule| rule.room != *room))
         .take(MUTED_ROOMS);

@@ -111,7 +111,7 @@ async fn iq_to_another_node_is_always_answered() {
     cluster.settle().await;
     assert!(romeo.received().await.concat().contains("type='result'"));
     // The session has ended, but is still in the session table.
-    cluster.nodes[1].router.sessions.remove(juliet.session.id);
+    cluster.nodes[1].router.sessions().remove(juliet.session.id);
     romeo.send(ask).await;
     cluster.settle().await;
     assert!(
@@ -163,7 +163,7 @@ async fn operator_gets_remote_session_details_or_learns_that_the_node_is_unrespo
     let cluster = TestCluster::new(2).await;
     let _juliet = cluster.login(1, "juliet@example.com/balcony").await;
     let router = &cluster.nodes[0].router;
-    let entries = router.sessions_elsewhere();
+    let entries = router.peers().sessions_elsewhere();
     assert_eq!(
         entries.iter().map(|e| e.jid.as_str()).collect::<Vec<_>>(),
         ["juliet@example.com/balcony"]
@@ -175,6 +175,7 @@ async fn operator_gets_remote_session_details_or_learns_that_the_node_is_unrespo
     };
     let mut describing = RemoteDetails::default();
     router
+        .peers()
         .describe_elsewhere(&[there, ended], &mut describing)
         .await;
     assert!(
@@ -186,15 +187,21 @@ async fn operator_gets_remote_session_details_or_learns_that_the_node_is_unrespo
         hears_leader: true,
     };
     assert_eq!(
-        router.readiness_of_peers().await,
+        router.peers().readiness_of_others().await,
         [(there.node, Some(takes))]
     );
 
     cluster.partition(&[0]);
     let asked = tokio::time::Instant::now();
-    router.describe_elsewhere(&[there], &mut describing).await;
+    router
+        .peers()
+        .describe_elsewhere(&[there], &mut describing)
+        .await;
     assert!(matches!(describing.of(there), DetailsLookup::NoReply));
-    router.describe_elsewhere(&[there], &mut describing).await;
+    router
+        .peers()
+        .describe_elsewhere(&[there], &mut describing)
+        .await;
     assert!(
         asked.elapsed() < Duration::from_secs(3),
         "an unresponsive node is queried only once"

@@ -63,7 +63,7 @@ async fn node_failure_sends_unavailable_once_to_contacts_and_directed_recipients
     for node in [1, 2] {
         let entries = cluster.nodes[node]
             .router
-            .cluster
+            .cluster()
             .find(&crate::testing::bare(ROMEO));
         assert!(
             entries.iter().all(|entry| entry.session.node.0 != 1),
@@ -331,18 +331,21 @@ async fn failure_of_a_node_with_twenty_thousand_sessions_is_handled_in_batches()
             presence: Presence::Willing,
             willing_since: cluster::Since::new(1),
         };
-        server.router.peers.presence.set_node(&entry.jid, NodeId(2));
+        server
+            .router
+            .peers()
+            .record_available_on(&entry.jid, NodeId(2));
         gone.push(LostSession {
             entry,
             next_willing: None,
         });
     }
     let begun = std::time::Instant::now();
-    let ends = server.router.begin_node_down(NodeId(2), &gone);
+    let ends = server.router.peers().begin_node_down(NodeId(2), &gone);
     let at_once = begun.elapsed();
     server
         .router
-        .clone()
+        .peers()
         .handle_node_down(NodeId(2), gone.clone(), ends)
         .await;
     eprintln!(
@@ -350,10 +353,10 @@ async fn failure_of_a_node_with_twenty_thousand_sessions_is_handled_in_batches()
         begun.elapsed()
     );
     // A repeated failure event sends no duplicate presence.
-    let ends = server.router.begin_node_down(NodeId(2), &gone);
+    let ends = server.router.peers().begin_node_down(NodeId(2), &gone);
     server
         .router
-        .clone()
+        .peers()
         .handle_node_down(NodeId(2), gone, ends)
         .await;
     for viewer in &mut viewers {

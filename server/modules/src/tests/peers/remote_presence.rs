@@ -119,7 +119,7 @@ async fn transferred_session_becomes_unavailable_only_when_its_new_node_fails() 
     cluster.settle().await;
     received_text(&mut juliet).await;
     received_text(&mut nurse).await;
-    let taker = &cluster.nodes[2].router.cluster;
+    let taker = cluster.nodes[2].router.cluster();
     let to = taker.next_session();
     taker
         .take_over(&romeo.session.jid, to, romeo.session.id)
@@ -239,7 +239,7 @@ async fn client_that_changed_nodes_stays_available_despite_a_stale_table() {
     tokio::time::sleep(Duration::from_millis(200)).await;
     let known = cluster.nodes[3]
         .router
-        .cluster
+        .cluster()
         .find(&crate::testing::bare(ROMEO));
     assert_eq!(known[0].session.node, NodeId(2), "the table is stale");
     cluster.network.heal();

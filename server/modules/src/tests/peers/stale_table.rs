@@ -128,7 +128,7 @@ async fn backlog_from_a_partition_precedes_later_messages() {
     let router = &cluster.nodes[0].router;
     for account in ["romeo@example.com", "juliet@example.com"] {
         router
-            .accounts
+            .accounts()
             .find(&bare(account))
             .get()
             .await
@@ -136,7 +136,11 @@ async fn backlog_from_a_partition_precedes_later_messages() {
     }
     cluster.store.delay_reads(Duration::from_millis(20));
     cluster.network.heal();
-    while router.cluster.find(&bare("juliet@example.com")).is_empty() {
+    while router
+        .cluster()
+        .find(&bare("juliet@example.com"))
+        .is_empty()
+    {
         tokio::time::sleep(Duration::from_micros(100)).await;
     }
     say("again").await;

@@ -6,12 +6,12 @@ mod message;
 use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 
-use cluster::{MessageReceiver, NodeId, SessionId};
+use cluster::{MessageReceiver, NodeId};
 use meerkat_base::time::Millis;
 use tokio::sync::Semaphore;
-use xmpp_core::{BareJid, Jid, Kind, Stanza, Type};
+use xmpp_core::{Jid, Kind, Stanza, Type};
 
-use super::{Audience, PeerMessage, PeerReply, PeerRequest, SessionLocation, SessionNumber};
+use super::{Audience, PeerMessage, PeerReply, PeerRequest, SessionNumber};
 use crate::Router;
 use crate::message::unavailable;
 use crate::session::{Delivery, PutResult, Session, Wants};
@@ -79,7 +79,7 @@ impl MessageReceiver for PeerReceiver {
                 audience: only,
             } => {
                 if stanza.kind != Kind::Presence
-                    || router.is_current_presence(from, boot, &stanza, &to)
+                    || router.peers().is_current_presence(from, boot, &stanza, &to)
                 {
                     self.deliver_stanza(&router, from, stanza, time, &to, only);
                 }
@@ -91,10 +91,12 @@ impl MessageReceiver for PeerReceiver {
                 is_end,
             } => {
                 let mut is_told = false;
-                router.apply_presence(from, boot, &stanza, is_end, || {
-                    is_told = true;
-                    deliver_presence(&router, &stanza, time, &to);
-                });
+                router
+                    .peers()
+                    .apply_presence(from, boot, &stanza, is_end, || {
+                        is_told = true;
+                        deliver_presence(&router, &stanza, time, &to);
+                    });
                 // Recipients that also had directed presence must not receive the unavailable
                 // presence again.
                 if is_told && stanza.type_ == Type::Unavailable {
@@ -138,7 +140,7 @@ impl MessageReceiver for PeerReceiver {
             }
             PeerMessage::ForwardingDone { session } => {
                 if let Some(session) = router.session_numbered(session) {
-                    router.finish_transfer_in(&session, false);
+                    router.peers().finish_transfer_in(&session, false);
                 }
             }
             PeerMessage::Routed {
@@ -146,15 +148,17 @@ impl MessageReceiver for PeerReceiver {
                 mut delivery,
             } => {
                 resume_trace(&router, &mut delivery);
-                if let Err(error) = router.receive_routed(&address, &delivery) {
-                    self.spawn_bounded(
-                        async move { router.bounce_unsaved(&delivery, &error).await },
-                    );
+                if let Err(error) = router.federation().receive_routed(&address, &delivery) {
+                    self.spawn_bounded(async move {
+                        router.federation().bounce_unsaved(&delivery, &error).await
+                    });
                 }
             }
-            PeerMessage::RouteSignal { address, signal } => router.receive_signal(&address, signal),
+            PeerMessage::RouteSignal { address, signal } => {
+                router.federation().receive_signal(&address, signal)
+            }
             PeerMessage::RouteEvent { address, event } => {
-                router.receive_route_event(&address, event)
+                router.federation().receive_route_event(&address, event)
             }
             PeerMessage::Rooms(bytes) => router
                 .modules()
@@ -191,7 +195,7 @@ impl MessageReceiver for PeerReceiver {
                 match PeerMessage::decode(peer_message.0) {
                     Ok((_, peer_message)) => {
                         changes.extend(peer_message.change());
-                        router.recover_message(to, peer_message).await;
+                        router.peers().recover_message(to, peer_message).await;
                     }
                     Err(malformed) => {
                         tracing::error!(%malformed, "failed to decode an undelivered peer message")
@@ -266,7 +270,9 @@ impl PeerReceiver {
         delivery: Arc<Delivery>,
     ) {
         let session = router.session_numbered(number);
-        router.record_transferred_presence(number, &delivery.stanza);
+        router
+            .peers()
+            .record_transferred_presence(number, &delivery.stanza);
         if session
             .as_ref()
             .is_some_and(|session| session.put_forwarded(delivery.clone()) == PutResult::Accepted)
@@ -286,9 +292,9 @@ impl PeerReceiver {
         let mut changed = Vec::new();
         match ask {
             // These requests are never repeated, so they must not be subject to the task limit.
-            PeerRequest::RecheckBacklogs => return router.recheck_backlogs_later(),
+            PeerRequest::RecheckBacklogs => return router.peers().recheck_backlogs_later(),
             PeerRequest::ResyncAccounts { accounts } => {
-                return router.resync_accounts_later(accounts);
+                return router.peers().resync_accounts_later(accounts);
             }
             PeerRequest::InvalidateAccounts { ref accounts } => changed.clone_from(accounts),
             _ => {}
@@ -299,8 +305,8 @@ impl PeerReceiver {
             .for_each(|account| router.accounts.invalidate(account));
         let asked = router.clone();
         let work = async move {
-            let told = asked.answer_request(ask).await;
-            asked.send_or_queue(
+            let told = asked.peers().answer_request(ask).await;
+            asked.peers().send_or_queue(
                 from,
                 &PeerMessage::Reply {
                     number,
@@ -310,9 +316,9 @@ impl PeerReceiver {
         };
         if !self.spawn_bounded(work) {
             if !changed.is_empty() {
-                router.resync_accounts_later(changed);
+                router.peers().resync_accounts_later(changed);
             }
-            router.send_or_queue(
+            router.peers().send_or_queue(
                 from,
                 &PeerMessage::Reply {
                     number,
@@ -381,40 +387,4 @@ fn needs_availability(stanza: &Stanza) -> bool {
     stanza.kind == Kind::Presence
         && matches!(stanza.type_, Type::None | Type::Unavailable | Type::Error)
         && stanza.to.as_ref().is_some_and(|to| !to.is_full())
-}
-
-impl Router {
-    /// Returns the local session with this number.
-    pub(crate) fn session_numbered(&self, number: SessionNumber) -> Option<Arc<Session>> {
-        self.sessions.find(SessionId {
-            node: self.node,
-            number,
-        })
-    }
-
-    /// Has the account's backlog delivered to its first session that is available with non-negative
-    /// priority, on any node, and returns that session. A stale session table may name one that has
-    /// ended, so the account is also watched for the next such session.
-    pub(crate) fn send_backlog_of(self: &Arc<Self>, account: &BareJid) -> Option<SessionId> {
-        self.cluster.watch(account);
-        let first = self.first_willing(account)?;
-        self.send_backlog_to(first);
-        Some(first)
-    }
-
-    /// Has the backlog delivered to this session, on any node.
-    pub fn send_backlog_to(self: &Arc<Self>, session: SessionId) {
-        match self.locate(session) {
-            SessionLocation::Local(session) => self.deliver_backlog(&session),
-            SessionLocation::Remote(session) => {
-                _ = self.send_or_queue(
-                    session.node,
-                    &PeerMessage::SendBacklog {
-                        session: session.number,
-                    },
-                )
-            }
-            SessionLocation::Gone => {}
-        }
-    }
 }

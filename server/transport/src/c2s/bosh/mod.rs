@@ -103,6 +103,7 @@ impl C2s {
                 .await
                 .unwrap_or_else(terminate);
             router
+                .peers()
                 .command(
                     from,
                     &NodeCommand::BoshAnswer { number, body },
@@ -216,8 +217,8 @@ impl C2s {
     async fn relay(&self, node: NodeId, body: String, is_encrypted: bool) -> String {
         let router = &self.router;
         let (waiting, mut answer) = oneshot::channel();
-        let relay = Relay(&self.bosh, router.cluster.next_session().number);
-        let is_up = || router.cluster.nodes().contains(&node);
+        let relay = Relay(&self.bosh, router.cluster().next_session().number);
+        let is_up = || router.cluster().nodes().contains(&node);
         self.bosh.relayed.lock().insert(relay.1, waiting);
         let own = router.clone();
         let request = NodeCommand::BoshRequest {
@@ -229,9 +230,11 @@ impl C2s {
         // Use a separate task, so that the command is cleaned up even if the client disconnects.
         if is_up()
             && matches!(
-                tokio::spawn(
-                    async move { own.command(node, &request, PEER_REQUEST_TIMEOUT).await }
-                )
+                tokio::spawn(async move {
+                    own.peers()
+                        .command(node, &request, PEER_REQUEST_TIMEOUT)
+                        .await
+                })
                 .await,
                 Ok(Some(_))
             )

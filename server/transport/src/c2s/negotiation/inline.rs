@@ -183,7 +183,7 @@ impl Negotiator {
             .chain(('a'..='z').map(|tab| account.with_resource(&format!("{stem}{tab}")).ok()))
         {
             match former.iter().find(|entry| Some(&entry.jid) == tab.as_ref()) {
-                Some(entry) if router.is_connected(entry.session).await => {}
+                Some(entry) if router.peers().is_connected(entry.session).await => {}
                 _ => return tab,
             }
         }

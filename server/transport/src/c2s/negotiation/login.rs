@@ -53,7 +53,7 @@ impl Negotiator {
         let allowed = self.c2s.admission.may_log_in(self.peer.ip(), account).await;
         self.login.limited = allowed.is_err();
         allowed
-            .map_err(|bound| self.c2s.router.metrics.limit_reached(bound))
+            .map_err(|bound| self.c2s.router.metrics().limit_reached(bound))
             .is_ok()
     }
 
@@ -82,7 +82,7 @@ impl Negotiator {
         match self
             .c2s
             .router
-            .accounts
+            .accounts()
             .find(&identified.account)
             .get()
             .await
@@ -130,7 +130,7 @@ impl Negotiator {
             return Lookup::Unavailable;
         }
         // Make only one query: the time of a second one would reveal that the account exists.
-        let (secrets, banned) = match self.c2s.router.store.secrets(account).await {
+        let (secrets, banned) = match self.c2s.router.store().secrets(account).await {
             Ok(Some(secrets)) => (secrets.by_hash, secrets.banned),
             Ok(None) => return Lookup::Missing,
             Err(_) => return Lookup::Unavailable,
@@ -160,7 +160,7 @@ impl Negotiator {
             }
             Ok((false, _)) => Verdict::Wrong,
             Err(HashingQueueFull) => {
-                self.c2s.router.metrics.limit_reached(Limit::HashingQueue);
+                self.c2s.router.metrics().limit_reached(Limit::HashingQueue);
                 Verdict::Unavailable
             }
         };
@@ -214,7 +214,7 @@ impl Negotiator {
 
     fn count(&self, mechanism: Mechanism, result: Login) {
         if let Ok(mechanism) = mechanism.name().parse() {
-            self.c2s.router.metrics.login(mechanism, result);
+            self.c2s.router.metrics().login(mechanism, result);
         }
     }
 }

@@ -132,7 +132,7 @@ impl Negotiator {
             tokio::select! {
                 is_over = self.negotiate() => if is_over { break true; } else { until = self.settings.unauthenticated_until() },
                 _ = tokio::time::sleep_until(until) => {
-                    self.c2s.router.metrics.limit_reached(Limit::UnauthenticatedSeconds);
+                    self.c2s.router.metrics().limit_reached(Limit::UnauthenticatedSeconds);
                     self.negotiation.handle_timeout();
                     break false;
                 }
@@ -148,7 +148,7 @@ impl Negotiator {
             let _ = tokio::time::timeout(Duration::from_secs(2), last).await;
         }
         if let Some(error) = self.negotiation.error() {
-            self.c2s.router.metrics.stream_error(error);
+            self.c2s.router.metrics().stream_error(error);
         }
         if !self.handed_over {
             // End a session that the client was not informed of, or can no longer use.
@@ -190,7 +190,7 @@ impl Negotiator {
 
     async fn flush(&mut self) -> Progress {
         let bytes = std::mem::take(&mut self.unsent);
-        self.c2s.router.metrics.bytes_out(bytes.len());
+        self.c2s.router.metrics().bytes_out(bytes.len());
         if self.socket.write_all(&bytes).await.is_ok() {
             Progress::Continue
         } else {
@@ -214,11 +214,11 @@ impl Negotiator {
             return self.negotiation.handle_eof();
         }
         self.received += read;
-        self.c2s.router.metrics.bytes_in(read);
+        self.c2s.router.metrics().bytes_in(read);
         if self.received > self.settings.config.limits.unauthenticated_bytes as usize {
             self.c2s
                 .router
-                .metrics
+                .metrics()
                 .limit_reached(Limit::UnauthenticatedBytes);
             let error = StreamError::new(StreamCondition::PolicyViolation)
                 .with_text("too much data before authentication");
@@ -389,7 +389,7 @@ impl Negotiator {
                 self.outcome = Some(Outcome::Bound(bound));
             }
             Err(error) => {
-                self.c2s.router.metrics.stanza_error(error.condition);
+                self.c2s.router.metrics().stanza_error(error.condition);
                 self.negotiation.bind_refused(&error);
             }
         }

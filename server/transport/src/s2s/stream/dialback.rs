@@ -88,7 +88,7 @@ impl Stream {
         if self.pairs.len() + self.verifying.len() >= most
             || (self.pairs.is_empty() && self.claims > UNAUTHENTICATED_CLAIMS)
         {
-            self.s2s.router.metrics.limit_reached(Bound::Pairs);
+            self.s2s.router.metrics().limit_reached(Bound::Pairs);
             return Err(Verdict::Error(
                 Condition::ResourceConstraint,
                 "too many domain pairs on this stream".into(),

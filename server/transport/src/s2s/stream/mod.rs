@@ -337,7 +337,7 @@ impl Stream {
             .domains
             .add(&pair.theirs, &self.handle, &config.s2s)
         else {
-            router.metrics.limit_reached(Bound::Streams);
+            router.metrics().limit_reached(Bound::Streams);
             return Err(StreamEnd::fault(
                 StreamCondition::ResourceConstraint,
                 format!("{} has too many streams", pair.theirs),
@@ -359,10 +359,10 @@ impl Stream {
                 .history(&pair.theirs, |history| history.last_refusal = None);
             let address = route_address(pair.ours.as_str(), pair.theirs.as_str());
             match address.filter(|address| {
-                self.handle.is_bidi && router.cluster.find(&address.bare()).is_empty()
+                self.handle.is_bidi && router.cluster().find(&address.bare()).is_empty()
             }) {
-                Some(unclaimed) => _ = router.open_route(&unclaimed),
-                None => router.signal_pair(pair, Signal::Retry),
+                Some(unclaimed) => _ = router.federation().open_route(&unclaimed),
+                None => router.federation().signal_pair(pair, Signal::Retry),
             }
         }
         self.pairs.push((known, shared.recent));
@@ -499,7 +499,10 @@ impl Stream {
                 _ => {}
             }
             if is_incoming && !end.is_orderly() && self.exchange.sender.had_presence {
-                self.s2s.router.signal_pair(pair, Signal::Resync);
+                self.s2s
+                    .router
+                    .federation()
+                    .signal_pair(pair, Signal::Resync);
             }
         }
         let _ = self.handle.ended.set(self.exchange.h());

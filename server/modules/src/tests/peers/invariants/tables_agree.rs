@@ -5,10 +5,10 @@ use crate::testing::bare;
 
 pub fn check(play: &Simulation) {
     for account in (0..ACCOUNTS).map(account) {
-        let first = play.cluster.nodes[0].router.cluster.find(&bare(&account));
+        let first = play.cluster.nodes[0].router.cluster().find(&bare(&account));
         for node in &play.cluster.nodes {
             assert_eq!(
-                node.router.cluster.find(&bare(&account)),
+                node.router.cluster().find(&bare(&account)),
                 first,
                 "tables agree"
             );
