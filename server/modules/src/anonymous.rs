@@ -7,7 +7,7 @@ use arc_swap::ArcSwap;
 use meerkat_config::{Config, MUC_LABEL};
 use meerkat_router::Router;
 use meerkat_router::hooks::registry::{Module, RegistryBuilder};
-use meerkat_router::hooks::{Answer, OnSent, RoutedStanza, Verdict};
+use meerkat_router::hooks::{MaybeReady, OnSent, RoutedStanza, Verdict};
 use meerkat_services::archive::MAM_1;
 use xmpp_core::{Kind, Stanza, StanzaError, Type, ns};
 
@@ -20,8 +20,8 @@ impl Module for AnonymousUsers {
         "guests"
     }
 
-    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
-        host.on_sent(self);
+    fn install(self: Arc<Self>, registry: &mut RegistryBuilder) {
+        registry.on_sent(self);
     }
 }
 
@@ -30,13 +30,13 @@ impl OnSent for AnonymousUsers {
         &'a self,
         routed: &'a mut RoutedStanza,
         _: &'a Arc<Router>,
-    ) -> Answer<'a, Verdict> {
+    ) -> MaybeReady<'a, Verdict> {
         let guest = routed
             .sender_account
             .as_ref()
             .filter(|account| account.is_guest());
         let refusal = guest.and_then(|guest| self.refusal(&routed.stanza, guest.jid.domain()));
-        Answer::Now(refusal.map_or(Verdict::Pass, |why| {
+        MaybeReady::Now(refusal.map_or(Verdict::Pass, |why| {
             Verdict::Refuse(StanzaError::not_allowed().with_text(why))
         }))
     }

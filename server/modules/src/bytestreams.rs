@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use meerkat_router::hooks::registry::{Identity, Module, RegistryBuilder, Service, info};
-use meerkat_router::hooks::{Answer, AnswerIq, Iq, IqResult};
+use meerkat_router::hooks::{AnswerIq, Iq, IqResult, MaybeReady};
 use meerkat_router::peers::{NodeCommand, PEER_REQUEST_TIMEOUT};
 use meerkat_router::{Router, retry_later_error};
 use meerkat_services::bytestreams::{Activation, Proxy};
@@ -21,11 +21,11 @@ impl Module for Bytestreams {
         "bytestreams"
     }
 
-    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
+    fn install(self: Arc<Self>, registry: &mut RegistryBuilder) {
         let iq = [ns::DISCO_INFO, ns::DISCO_ITEMS, BYTESTREAMS]
             .map(|namespace| (namespace, self.clone() as _))
             .into();
-        host.service(
+        registry.service(
             "proxy",
             Service {
                 name: NAME,
@@ -37,16 +37,16 @@ impl Module for Bytestreams {
 }
 
 impl AnswerIq for Bytestreams {
-    fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> Answer<'a, IqResult> {
+    fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> MaybeReady<'a, IqResult> {
         let identity = Identity {
             category: "proxy",
             type_: "bytestreams",
             name: Some(NAME),
         };
-        Answer::Now(match (iq.query.ns(), iq.is_set) {
+        MaybeReady::Now(match (iq.query.ns(), iq.is_set) {
             (BYTESTREAMS, _) if iq.account().is_none() => Err(StanzaError::forbidden()
                 .with_text("this service is available only to local accounts")),
-            (BYTESTREAMS, true) => return Answer::later(activate(iq, router)),
+            (BYTESTREAMS, true) => return MaybeReady::later(activate(iq, router)),
             (BYTESTREAMS, false) => self
                 .0
                 .public_address(iq.from.domain())

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use meerkat_router::account_cache::AccountInfo;
 use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
-use meerkat_router::hooks::{Answer, AnswerIq, Iq, IqResult};
+use meerkat_router::hooks::{AnswerIq, Iq, IqResult, MaybeReady};
 use meerkat_router::{Router, stanza_error};
 use meerkat_services::devices::{Device, Devices, Grant, sessions_of};
 use meerkat_storage::device_mark::mark_in;
@@ -21,15 +21,15 @@ impl Module for ClientAccess {
         "client access"
     }
 
-    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
-        host.feature(CAM, Scope::Account);
-        host.answer_iq(CAM, Scope::Account, self);
+    fn install(self: Arc<Self>, registry: &mut RegistryBuilder) {
+        registry.feature(CAM, Scope::Account);
+        registry.answer_iq(CAM, Scope::Account, self);
     }
 }
 
 impl AnswerIq for ClientAccess {
-    fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> Answer<'a, IqResult> {
-        Answer::later(async move {
+    fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> MaybeReady<'a, IqResult> {
+        MaybeReady::later(async move {
             let account = iq.own(StanzaError::forbidden())?;
             match (iq.is_set, iq.query.name(), iq.query.attribute("id")) {
                 (false, "list", _) => self.list(account, router).await,

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use meerkat_router::Router;
 use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
-use meerkat_router::hooks::{Answer, AnswerIq, Iq, IqResult, ad_hoc};
+use meerkat_router::hooks::{AnswerIq, Iq, IqResult, MaybeReady, ad_hoc};
 use xmpp_core::ns;
 
 pub struct DomainCommands;
@@ -14,15 +14,15 @@ impl Module for DomainCommands {
         "commands"
     }
 
-    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
-        host.feature(ns::COMMANDS, Scope::Server);
-        host.answer_iq(ns::COMMANDS, Scope::Server, self);
+    fn install(self: Arc<Self>, registry: &mut RegistryBuilder) {
+        registry.feature(ns::COMMANDS, Scope::Server);
+        registry.answer_iq(ns::COMMANDS, Scope::Server, self);
     }
 }
 
 impl AnswerIq for DomainCommands {
-    fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> Answer<'a, IqResult> {
-        Answer::later(
+    fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> MaybeReady<'a, IqResult> {
+        MaybeReady::later(
             async move { ad_hoc::execute(&router.modules().commands(), iq, router).await },
         )
     }

@@ -18,8 +18,8 @@ impl Module for Contact {
         "contact"
     }
 
-    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
-        host.server_form(move || form(&self.live.load().modules.contact));
+    fn install(self: Arc<Self>, registry: &mut RegistryBuilder) {
+        registry.server_form(move || form(&self.live.load().modules.contact));
     }
 }
 

@@ -13,7 +13,7 @@ impl Module for Csi {
         "csi"
     }
 
-    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
-        host.stream_feature(Element::new("csi", ns::CSI));
+    fn install(self: Arc<Self>, registry: &mut RegistryBuilder) {
+        registry.stream_feature(Element::new("csi", ns::CSI));
     }
 }

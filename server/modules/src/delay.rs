@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use meerkat_router::Router;
 use meerkat_router::hooks::registry::{Module, RegistryBuilder};
-use meerkat_router::hooks::{Answer, OnReceived, OnSent, RoutedStanza, Sender, Verdict};
+use meerkat_router::hooks::{MaybeReady, OnReceived, OnSent, RoutedStanza, Sender, Verdict};
 use xmpp_core::{Jid, ns};
 
 pub struct Delay;
@@ -16,9 +16,9 @@ impl Module for Delay {
         "delay"
     }
 
-    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
-        host.on_sent(self.clone());
-        host.on_received(self);
+    fn install(self: Arc<Self>, registry: &mut RegistryBuilder) {
+        registry.on_sent(self.clone());
+        registry.on_received(self);
     }
 }
 
@@ -29,7 +29,7 @@ impl OnSent for Delay {
         &'a self,
         routed: &'a mut RoutedStanza,
         router: &'a Arc<Router>,
-    ) -> Answer<'a, Verdict> {
+    ) -> MaybeReady<'a, Verdict> {
         let payload = &mut routed.stanza.payload;
         if payload.has("delay", ns::DELAY) {
             let ours = |by: Jid| by.is_domain() && router.is_served(by.domain());
@@ -43,7 +43,7 @@ impl OnSent for Delay {
                 !(child.is("delay", ns::DELAY) && by().is_some_and(ours))
             });
         }
-        Answer::Now(Verdict::Pass)
+        MaybeReady::Now(Verdict::Pass)
     }
 }
 
@@ -52,10 +52,10 @@ impl OnReceived for Delay {
         &'a self,
         routed: &'a mut RoutedStanza,
         router: &'a Arc<Router>,
-    ) -> Answer<'a, Verdict> {
+    ) -> MaybeReady<'a, Verdict> {
         match routed.sender {
             Sender::Remote(_) => self.on_sent(routed, router),
-            _ => Answer::Now(Verdict::Pass),
+            _ => MaybeReady::Now(Verdict::Pass),
         }
     }
 }

@@ -10,7 +10,7 @@ use futures_util::future::join_all;
 use meerkat_config::{Component, Config, Delegated};
 use meerkat_router::federation::{Destination, RouteEvent};
 use meerkat_router::hooks::registry::{Module, RegistryBuilder};
-use meerkat_router::hooks::{Answer, OnReceived, OnRemote, RoutedStanza, Verdict};
+use meerkat_router::hooks::{MaybeReady, OnReceived, OnRemote, RoutedStanza, Verdict};
 use meerkat_router::session::Delivery;
 use meerkat_router::{Router, forwarded};
 use parking_lot::Mutex;
@@ -36,9 +36,9 @@ impl Module for Delegation {
         "delegation"
     }
 
-    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
-        host.on_received(self.clone());
-        host.on_remote(self);
+    fn install(self: Arc<Self>, registry: &mut RegistryBuilder) {
+        registry.on_received(self.clone());
+        registry.on_remote(self);
     }
 }
 
@@ -74,12 +74,12 @@ impl OnReceived for Delegation {
         &'a self,
         routed: &'a mut RoutedStanza,
         router: &'a Arc<Router>,
-    ) -> Answer<'a, Verdict> {
+    ) -> MaybeReady<'a, Verdict> {
         match routed.stanza.type_ {
             Type::Get | Type::Set => self
                 .delegate(routed, router)
-                .unwrap_or(Answer::Now(Verdict::Pass)),
-            _ => Answer::Now(Verdict::Pass),
+                .unwrap_or(MaybeReady::Now(Verdict::Pass)),
+            _ => MaybeReady::Now(Verdict::Pass),
         }
     }
 }
@@ -90,7 +90,7 @@ impl Delegation {
         &'a self,
         routed: &'a RoutedStanza,
         router: &'a Arc<Router>,
-    ) -> Option<Answer<'a, Verdict>> {
+    ) -> Option<MaybeReady<'a, Verdict>> {
         let request = &routed.stanza;
         let config = self.live.load();
         let from = request.from.as_ref()?;
@@ -106,8 +106,9 @@ impl Delegation {
             {
                 let may_see =
                     is_domain || routed.recipient.as_ref()?.shows_presence_to(&from.bare());
-                return may_see
-                    .then(|| Answer::later(self.answer_info(request, host, is_domain, router)));
+                return may_see.then(|| {
+                    MaybeReady::later(self.answer_info(request, host, is_domain, router))
+                });
             }
             (ns::DISCO_INFO, false) => BARE_INFO,
             (ns::DISCO_ITEMS, false) => BARE_ITEMS,
@@ -128,7 +129,7 @@ impl Delegation {
             return None;
         }
         let forwarded = forward(request.clone(), host, manager.name.jid(), router);
-        Some(Answer::Now(forwarded.map_or(
+        Some(MaybeReady::Now(forwarded.map_or(
             Verdict::Refuse(StanzaError::service_unavailable()),
             |()| Verdict::Done,
         )))

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use meerkat_router::Router;
 use meerkat_router::hooks::registry::{self, Identity, Module, RegistryBuilder, Scope};
-use meerkat_router::hooks::{Answer, AnswerIq, Iq, IqResult, Target, ad_hoc};
+use meerkat_router::hooks::{AnswerIq, Iq, IqResult, MaybeReady, Target, ad_hoc};
 use xmpp_core::{Element, ErrorType, StanzaError, ns};
 
 use crate::pubsub::{Pubsub, Request};
@@ -21,14 +21,14 @@ impl Module for Disco {
         "disco"
     }
 
-    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
+    fn install(self: Arc<Self>, registry: &mut RegistryBuilder) {
         let server = Identity {
             category: "server",
             type_: "im",
             name: Some("Meerkat"),
         };
-        host.identity(server, Scope::Server);
-        host.identity(
+        registry.identity(server, Scope::Server);
+        registry.identity(
             Identity {
                 category: "account",
                 type_: "registered",
@@ -39,25 +39,25 @@ impl Module for Disco {
         // Profanity checks the domain for this PEP feature before it makes its OMEMO keys readable
         // for everyone.
         if self.pep.is_some() {
-            host.feature(
+            registry.feature(
                 "http://jabber.org/protocol/pubsub#publish-options",
                 Scope::Server,
             );
         }
         for ns in [ns::DISCO_INFO, ns::DISCO_ITEMS] {
-            host.feature(ns, Scope::Both);
-            host.answer_iq(ns, Scope::Both, self.clone());
+            registry.feature(ns, Scope::Both);
+            registry.answer_iq(ns, Scope::Both, self.clone());
         }
     }
 }
 
 impl AnswerIq for Disco {
-    fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> Answer<'a, IqResult> {
+    fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> MaybeReady<'a, IqResult> {
         let node = iq.query.attribute("node");
         if let Target::Server(_) = iq.target
             && let Some(answer) = ad_hoc::disco(&router.modules().commands(), iq)
         {
-            return Answer::Now(Ok(Some(answer)));
+            return MaybeReady::Now(Ok(Some(answer)));
         }
         let is_for_domain = matches!(iq.target, Target::Server(_) | Target::Service(_));
         if let Some((name, handler)) = &self.offline_node
@@ -79,9 +79,9 @@ impl AnswerIq for Disco {
             && !iq.is_set
             && (node.is_some() || iq.query.ns() == ns::DISCO_ITEMS);
         let Some(pep) = self.pep.as_ref().filter(|_| is_for_nodes) else {
-            return Answer::Now(own);
+            return MaybeReady::Now(own);
         };
-        Answer::later(async move {
+        MaybeReady::later(async move {
             match (Request::answer_iq(pep, iq, router).await, own) {
                 (Ok(Some(nodes)), Ok(Some(resources))) => {
                     Ok(Some(resources.children(nodes.elements().cloned())))
@@ -95,12 +95,12 @@ impl AnswerIq for Disco {
 }
 
 fn info(iq: &Iq<'_>, node: Option<&str>, router: &Router) -> Result<Element, StanzaError> {
-    let host = router.modules();
+    let registry = router.modules();
     match (&iq.target, node) {
-        (Target::Server(_), None) => Ok(host.server_info()),
-        (Target::Server(_), Some(node)) => {
-            host.server_node(node).ok_or(StanzaError::item_not_found())
-        }
+        (Target::Server(_), None) => Ok(registry.server_info()),
+        (Target::Server(_), Some(node)) => registry
+            .server_node(node)
+            .ok_or(StanzaError::item_not_found()),
         // XEP-0175 section 5.
         (Target::Own(account), None) if account.is_guest() => Ok(registry::info(
             &[Identity {
@@ -116,7 +116,7 @@ fn info(iq: &Iq<'_>, node: Option<&str>, router: &Router) -> Result<Element, Sta
                 subscribed: true, ..
             },
             None,
-        ) => Ok(host.account_info()),
+        ) => Ok(registry.account_info()),
         (
             Target::Own(_)
             | Target::Other {

@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use meerkat_router::Router;
 use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
-use meerkat_router::hooks::{Answer, OnSent, RoutedStanza, Verdict};
+use meerkat_router::hooks::{MaybeReady, OnSent, RoutedStanza, Verdict};
 use xmpp_core::{Element, Kind, ns};
 
 use crate::pubsub::{Pubsub, Request};
@@ -20,9 +20,9 @@ impl Module for Displayed {
         "displayed"
     }
 
-    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
-        host.feature("urn:xmpp:mds:server-assist:0", Scope::Account);
-        host.on_sent(self);
+    fn install(self: Arc<Self>, registry: &mut RegistryBuilder) {
+        registry.feature("urn:xmpp:mds:server-assist:0", Scope::Account);
+        registry.on_sent(self);
     }
 }
 
@@ -31,19 +31,19 @@ impl OnSent for Displayed {
         &'a self,
         routed: &'a mut RoutedStanza,
         router: &'a Arc<Router>,
-    ) -> Answer<'a, Verdict> {
+    ) -> MaybeReady<'a, Verdict> {
         let stanza = &mut routed.stanza;
         let (Kind::Message, Some(account), Some(mark)) = (
             stanza.kind,
             &routed.sender_account,
             stanza.payload.get("displayed", ns::DISPLAYED),
         ) else {
-            return Answer::Now(Verdict::Pass);
+            return MaybeReady::Now(Verdict::Pass);
         };
         stanza.payload.retain(|child| child.ns != ns::DISPLAYED);
         // An error may quote another entity's mark.
         if stanza.is_error() {
-            return Answer::Now(Verdict::Pass);
+            return MaybeReady::Now(Verdict::Pass);
         }
         let item = Element::new("item", ns::PUBSUB)
             .attr(
@@ -60,7 +60,7 @@ impl OnSent for Displayed {
                 .child(item),
         );
         let mut request = Request::new(&self.0, account.jid.clone(), Some(account.clone()), router);
-        Answer::later(async move {
+        MaybeReady::later(async move {
             // Ignore failure: the message matters more than the mark, which the next one replaces.
             let _ = request.answer(&query, true).await;
             request.send_notifications().await;

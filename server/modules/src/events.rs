@@ -6,7 +6,7 @@ use std::sync::Arc;
 use meerkat_router::Router;
 use meerkat_router::hooks::registry::{Module, RegistryBuilder};
 use meerkat_router::hooks::{
-    Answer, Delivered, OnDelivered, OnOffline, OnSent, OnSession, RoutedStanza, Verdict,
+    Delivered, MaybeReady, OnDelivered, OnOffline, OnSent, OnSession, RoutedStanza, Verdict,
 };
 use meerkat_router::session::{Delivery, Session};
 use meerkat_services::events::{
@@ -24,11 +24,11 @@ impl Module for Events {
         "events"
     }
 
-    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
-        host.on_sent(self.clone());
-        host.on_delivered(self.clone());
-        host.on_offline(self.clone());
-        host.on_session(self);
+    fn install(self: Arc<Self>, registry: &mut RegistryBuilder) {
+        registry.on_sent(self.clone());
+        registry.on_delivered(self.clone());
+        registry.on_offline(self.clone());
+        registry.on_session(self);
     }
 }
 
@@ -38,7 +38,7 @@ impl OnSent for Events {
         &'a self,
         routed: &'a mut RoutedStanza,
         router: &'a Arc<Router>,
-    ) -> Answer<'a, Verdict> {
+    ) -> MaybeReady<'a, Verdict> {
         let stanza = &routed.stanza;
         if stanza.kind == Kind::Presence && stanza.to.is_none() {
             let presence = match stanza.type_ {
@@ -56,7 +56,7 @@ impl OnSent for Events {
                 );
             }
         }
-        Answer::Now(Verdict::Pass)
+        MaybeReady::Now(Verdict::Pass)
     }
 }
 
@@ -105,7 +105,7 @@ impl OnSession for Events {
         &'a self,
         session: &'a Arc<Session>,
         router: &'a Arc<Router>,
-    ) -> Answer<'a, ()> {
+    ) -> MaybeReady<'a, ()> {
         self.publisher.offer(
             BestEffortEvent::Session {
                 session: session.jid.clone(),
@@ -113,14 +113,14 @@ impl OnSession for Events {
             },
             router.now(),
         );
-        Answer::Now(())
+        MaybeReady::Now(())
     }
 
     fn on_ending<'a>(
         &'a self,
         session: &'a Arc<Session>,
         router: &'a Arc<Router>,
-    ) -> Answer<'a, ()> {
+    ) -> MaybeReady<'a, ()> {
         let jid = &session.jid;
         if session.is_available() {
             self.publisher.offer(
@@ -138,7 +138,7 @@ impl OnSession for Events {
             },
             router.now(),
         );
-        Answer::Now(())
+        MaybeReady::Now(())
     }
 }
 

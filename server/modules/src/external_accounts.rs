@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use meerkat_router::hooks::registry::{Module, RegistryBuilder};
-use meerkat_router::hooks::{Answer, OnReceived, OnSent, RoutedStanza, Verdict};
+use meerkat_router::hooks::{MaybeReady, OnReceived, OnSent, RoutedStanza, Verdict};
 use meerkat_router::{Router, retry_later_error};
 use meerkat_services::accounts::AccountManager;
 use xmpp_core::{Kind, Type};
@@ -15,9 +15,9 @@ impl Module for ExternalAccounts {
         "external accounts"
     }
 
-    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
-        host.on_sent(self.clone());
-        host.on_received(self);
+    fn install(self: Arc<Self>, registry: &mut RegistryBuilder) {
+        registry.on_sent(self.clone());
+        registry.on_received(self);
     }
 }
 
@@ -27,11 +27,11 @@ impl OnSent for ExternalAccounts {
         &'a self,
         routed: &'a mut RoutedStanza,
         router: &'a Arc<Router>,
-    ) -> Answer<'a, Verdict> {
+    ) -> MaybeReady<'a, Verdict> {
         if routed.stanza.type_ == Type::Subscribe {
             self.on_received(routed, router)
         } else {
-            Answer::Now(Verdict::Pass)
+            MaybeReady::Now(Verdict::Pass)
         }
     }
 }
@@ -41,7 +41,7 @@ impl OnReceived for ExternalAccounts {
         &'a self,
         routed: &'a mut RoutedStanza,
         router: &'a Arc<Router>,
-    ) -> Answer<'a, Verdict> {
+    ) -> MaybeReady<'a, Verdict> {
         let is_kept = routed.stanza.kind == Kind::Message || routed.stanza.type_ == Type::Subscribe;
         let to = routed
             .stanza
@@ -52,9 +52,9 @@ impl OnReceived for ExternalAccounts {
             .filter(|to| router.is_served(to.domain()))
             .map(|to| to.bare())
         else {
-            return Answer::Now(Verdict::Pass);
+            return MaybeReady::Now(Verdict::Pass);
         };
-        Answer::later(async move {
+        MaybeReady::later(async move {
             let looked_up = self.0.look_up(&to).await;
             match (router.accounts().find(&to).get().await, looked_up) {
                 (Err(_), _) | (Ok(None), Err(_)) => Verdict::Refuse(

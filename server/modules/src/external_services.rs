@@ -11,7 +11,7 @@ use meerkat_base::random::random_id;
 use meerkat_config::{Config, ExternalService};
 use meerkat_router::Router;
 use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
-use meerkat_router::hooks::{Answer, AnswerIq, Iq, IqResult};
+use meerkat_router::hooks::{AnswerIq, Iq, IqResult, MaybeReady};
 use xmpp_core::{Element, StanzaError, date};
 
 pub struct ExternalServices {
@@ -23,17 +23,17 @@ impl Module for ExternalServices {
         "external services"
     }
 
-    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
+    fn install(self: Arc<Self>, registry: &mut RegistryBuilder) {
         for namespace in ["urn:xmpp:extdisco:2", "urn:xmpp:extdisco:1"] {
-            host.feature(namespace, Scope::Server);
-            host.answer_iq(namespace, Scope::Server, self.clone());
+            registry.feature(namespace, Scope::Server);
+            registry.answer_iq(namespace, Scope::Server, self.clone());
         }
     }
 }
 
 impl AnswerIq for ExternalServices {
-    fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> Answer<'a, IqResult> {
-        Answer::Now(self.list(iq, router))
+    fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> MaybeReady<'a, IqResult> {
+        MaybeReady::Now(self.list(iq, router))
     }
 }
 

@@ -28,9 +28,9 @@ impl Module for InvitesModule {
         "invites"
     }
 
-    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
-        host.commands(self.clone());
-        host.on_account_removal(self);
+    fn install(self: Arc<Self>, registry: &mut RegistryBuilder) {
+        registry.commands(self.clone());
+        registry.on_account_removal(self);
     }
 }
 

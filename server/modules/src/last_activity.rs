@@ -9,7 +9,8 @@ use cluster::{Presence, SessionId};
 use meerkat_router::account_cache::AccountInfo;
 use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
 use meerkat_router::hooks::{
-    Answer, AnswerIq, Iq, IqResult, OnReceived, OnSent, OnSession, RoutedStanza, Target, Verdict,
+    AnswerIq, Iq, IqResult, MaybeReady, OnReceived, OnSent, OnSession, RoutedStanza, Target,
+    Verdict,
 };
 use meerkat_router::session::Session;
 use meerkat_router::{Router, stanza_error};
@@ -42,33 +43,35 @@ impl Module for LastActivity {
         "last activity"
     }
 
-    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
-        host.feature(ns::LAST, Scope::Both);
-        host.on_sent(self.clone());
-        host.on_received(self.clone());
-        host.on_session(self.clone());
-        host.answer_iq(ns::LAST, Scope::Both, self);
+    fn install(self: Arc<Self>, registry: &mut RegistryBuilder) {
+        registry.feature(ns::LAST, Scope::Both);
+        registry.on_sent(self.clone());
+        registry.on_received(self.clone());
+        registry.on_session(self.clone());
+        registry.answer_iq(ns::LAST, Scope::Both, self);
     }
 }
 
 impl AnswerIq for LastActivity {
-    fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> Answer<'a, IqResult> {
+    fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> MaybeReady<'a, IqResult> {
         if let Err(error) = iq.require_get() {
-            return Answer::Now(Err(error));
+            return MaybeReady::Now(Err(error));
         }
         match &iq.target {
             // Section 5.
-            Target::Server(_) => Answer::Now(Ok(Some(last(self.started.elapsed().as_secs(), "")))),
+            Target::Server(_) => {
+                MaybeReady::Now(Ok(Some(last(self.started.elapsed().as_secs(), ""))))
+            }
             // The requester is online.
-            Target::Own(_) => Answer::Now(Ok(Some(last(0, "")))),
+            Target::Own(_) => MaybeReady::Now(Ok(Some(last(0, "")))),
             Target::Other {
                 account,
                 subscribed: true,
-            } => Answer::later(account_activity(account, router)),
+            } => MaybeReady::later(account_activity(account, router)),
             // Section 3.
-            Target::Other { .. } => Answer::Now(Err(StanzaError::forbidden())),
+            Target::Other { .. } => MaybeReady::Now(Err(StanzaError::forbidden())),
             Target::NoAccount(_) | Target::Service(_) => {
-                Answer::Now(Err(StanzaError::service_unavailable()))
+                MaybeReady::Now(Err(StanzaError::service_unavailable()))
             }
         }
     }
@@ -109,21 +112,21 @@ impl OnReceived for LastActivity {
         &'a self,
         routed: &'a mut RoutedStanza,
         router: &'a Arc<Router>,
-    ) -> Answer<'a, Verdict> {
+    ) -> MaybeReady<'a, Verdict> {
         let stanza = &routed.stanza;
         let asks =
             stanza.kind == Kind::Iq && stanza.type_ == Type::Get && stanza.payload.has_ns(ns::LAST);
         let (Some(from), Some(to), Some(account)) = (&stanza.from, &stanza.to, &routed.recipient)
         else {
-            return Answer::Now(Verdict::Pass);
+            return MaybeReady::Now(Verdict::Pass);
         };
         if !asks || !to.is_full() || account.shows_presence_to(&from.bare()) {
-            return Answer::Now(Verdict::Pass);
+            return MaybeReady::Now(Verdict::Pass);
         }
         let directed = router
             .session_at(to)
             .is_some_and(|session| session.has_directed(from));
-        Answer::Now(if directed {
+        MaybeReady::Now(if directed {
             Verdict::Pass
         } else {
             Verdict::Refuse(StanzaError::forbidden())
@@ -136,7 +139,7 @@ impl OnSent for LastActivity {
         &'a self,
         routed: &'a mut RoutedStanza,
         _: &'a Arc<Router>,
-    ) -> Answer<'a, Verdict> {
+    ) -> MaybeReady<'a, Verdict> {
         let stanza = &routed.stanza;
         if let Some(session) = routed.session()
             && stanza.kind == Kind::Presence
@@ -148,7 +151,7 @@ impl OnSent for LastActivity {
                 _ => {}
             }
         }
-        Answer::Now(Verdict::Pass)
+        MaybeReady::Now(Verdict::Pass)
     }
 }
 
@@ -185,17 +188,17 @@ impl OnSession for LastActivity {
         &'a self,
         session: &'a Arc<Session>,
         router: &'a Arc<Router>,
-    ) -> Answer<'a, ()> {
+    ) -> MaybeReady<'a, ()> {
         let status = self.statuses.lock().remove(&session.id).unwrap_or_default();
         if !router.cluster().find(&session.jid.bare()).is_empty() {
-            return Answer::Now(());
+            return MaybeReady::Now(());
         }
         let write = Write::SetLastLogout {
             owner: session.account,
             time: router.now(),
             status,
         };
-        Answer::later(async move {
+        MaybeReady::later(async move {
             // The account may have been deleted, and there is no client to report the error to.
             if let Err(error) = router.store().write(write).await {
                 tracing::debug!(jid = %session.jid, %error, "failed to store the last logout time");

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use meerkat_router::Router;
 use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
-use meerkat_router::hooks::{Answer, AnswerIq, Iq, IqResult, Target};
+use meerkat_router::hooks::{AnswerIq, Iq, IqResult, MaybeReady, Target};
 use xmpp_core::{StanzaError, ns};
 
 pub struct LegacySession;
@@ -15,14 +15,14 @@ impl Module for LegacySession {
         "legacy session"
     }
 
-    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
-        host.answer_iq(ns::SESSION, Scope::Both, self);
+    fn install(self: Arc<Self>, registry: &mut RegistryBuilder) {
+        registry.answer_iq(ns::SESSION, Scope::Both, self);
     }
 }
 
 impl AnswerIq for LegacySession {
-    fn answer<'a>(&'a self, iq: &'a Iq<'a>, _: &'a Arc<Router>) -> Answer<'a, IqResult> {
-        Answer::Now(match &iq.target {
+    fn answer<'a>(&'a self, iq: &'a Iq<'a>, _: &'a Arc<Router>) -> MaybeReady<'a, IqResult> {
+        MaybeReady::Now(match &iq.target {
             Target::Server(_) | Target::Own(_) if iq.is_set => Ok(None),
             _ => Err(StanzaError::service_unavailable()),
         })

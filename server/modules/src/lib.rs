@@ -101,14 +101,14 @@ pub struct ModuleDependencies {
 ///
 /// Returns one message for each registration that two modules both claim.
 pub fn install(parts: &ModuleDependencies) -> Result<ModuleRegistry, Vec<String>> {
-    let mut host = RegistryBuilder::default();
+    let mut registry = RegistryBuilder::default();
     let on = &parts.config.modules;
     let live = || parts.live.clone();
     let nodes = || parts.pubsub.clone();
     let pep = || on.pep.enabled.then(nodes);
     let mut add = |enabled: bool, module: Arc<dyn Module>| {
         if enabled {
-            host.add(module);
+            registry.add(module);
         }
     };
 
@@ -288,5 +288,5 @@ pub fn install(parts: &ModuleDependencies) -> Result<ModuleRegistry, Vec<String>
         on.blocking.enabled,
         Arc::new(blocking::PrivacyModule { live: live() }),
     );
-    host.build()
+    registry.build()
 }

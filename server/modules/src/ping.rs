@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use meerkat_router::Router;
 use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
-use meerkat_router::hooks::{Answer, AnswerIq, Iq, IqResult, Target};
+use meerkat_router::hooks::{AnswerIq, Iq, IqResult, MaybeReady, Target};
 use xmpp_core::{StanzaError, ns};
 
 pub struct Ping;
@@ -15,15 +15,15 @@ impl Module for Ping {
         "ping"
     }
 
-    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
-        host.feature(ns::PING, Scope::Both);
-        host.answer_iq(ns::PING, Scope::Both, self);
+    fn install(self: Arc<Self>, registry: &mut RegistryBuilder) {
+        registry.feature(ns::PING, Scope::Both);
+        registry.answer_iq(ns::PING, Scope::Both, self);
     }
 }
 
 impl AnswerIq for Ping {
-    fn answer<'a>(&'a self, iq: &'a Iq<'a>, _: &'a Arc<Router>) -> Answer<'a, IqResult> {
-        Answer::Now(iq.require_get().and_then(|()| match &iq.target {
+    fn answer<'a>(&'a self, iq: &'a Iq<'a>, _: &'a Arc<Router>) -> MaybeReady<'a, IqResult> {
+        MaybeReady::Now(iq.require_get().and_then(|()| match &iq.target {
             Target::Server(_)
             | Target::Own(_)
             | Target::Other {

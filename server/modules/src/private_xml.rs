@@ -8,7 +8,7 @@ use arc_swap::ArcSwap;
 use bytes::Bytes;
 use meerkat_config::Config;
 use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
-use meerkat_router::hooks::{Answer, AnswerIq, Iq, IqResult};
+use meerkat_router::hooks::{AnswerIq, Iq, IqResult, MaybeReady};
 use meerkat_router::{Router, retry_later_error, stanza_error};
 use meerkat_storage::refusal::KEY_BYTES;
 use meerkat_storage::{AccountNumber, StoreError, Write};
@@ -29,31 +29,31 @@ impl Module for PrivateXml {
         "private"
     }
 
-    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
-        host.feature(ns::PRIVATE, Scope::Both);
+    fn install(self: Arc<Self>, registry: &mut RegistryBuilder) {
+        registry.feature(ns::PRIVATE, Scope::Both);
         if self.pep.is_some() {
-            host.feature("urn:xmpp:bookmarks:1#compat", Scope::Account);
+            registry.feature("urn:xmpp:bookmarks:1#compat", Scope::Account);
         }
-        host.answer_iq(ns::PRIVATE, Scope::Account, self);
+        registry.answer_iq(ns::PRIVATE, Scope::Account, self);
     }
 }
 
 impl AnswerIq for PrivateXml {
-    fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> Answer<'a, IqResult> {
+    fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> MaybeReady<'a, IqResult> {
         let owner = match iq.own(StanzaError::forbidden()) {
             Ok(account) => account.number,
-            Err(error) => return Answer::Now(Err(error)),
+            Err(error) => return MaybeReady::Now(Err(error)),
         };
         match &self.pep {
-            _ if iq.is_set => Answer::later(self.set(owner, iq, router)),
+            _ if iq.is_set => MaybeReady::later(self.set(owner, iq, router)),
             Some(pep) if iq.query.elements().map(is_bookmark_list).eq([true]) => {
-                Answer::later(async {
+                MaybeReady::later(async {
                     Ok(Some(Element::new("query", ns::PRIVATE).child(
                         Request::of_iq(pep, iq, router)?.bookmarks().await?,
                     )))
                 })
             }
-            _ => Answer::later(read(owner, &iq.query, router)),
+            _ => MaybeReady::later(read(owner, &iq.query, router)),
         }
     }
 }

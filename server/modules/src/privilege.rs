@@ -10,7 +10,7 @@ use meerkat_config::{Component, Config, MessageAccess, PresenceAccess, Privilege
 use meerkat_router::federation::{Destination, RouteEvent};
 use meerkat_router::hooks::registry::{Module, RegistryBuilder};
 use meerkat_router::hooks::{
-    Answer, OnReceived, OnRemote, OnSent, OnSession, RoutedStanza, Verdict,
+    MaybeReady, OnReceived, OnRemote, OnSent, OnSession, RoutedStanza, Verdict,
 };
 use meerkat_router::presence_broadcast::unavailable_from;
 use meerkat_router::session::Session;
@@ -31,11 +31,11 @@ impl Module for Privilege {
         "privilege"
     }
 
-    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
-        host.on_sent(self.clone());
-        host.on_received(self.clone());
-        host.on_remote(self.clone());
-        host.on_session(self);
+    fn install(self: Arc<Self>, registry: &mut RegistryBuilder) {
+        registry.on_sent(self.clone());
+        registry.on_received(self.clone());
+        registry.on_remote(self.clone());
+        registry.on_session(self);
     }
 }
 
@@ -44,11 +44,11 @@ impl OnReceived for Privilege {
         &'a self,
         routed: &'a mut RoutedStanza,
         router: &'a Arc<Router>,
-    ) -> Answer<'a, Verdict> {
+    ) -> MaybeReady<'a, Verdict> {
         let (Some(_), Some(from), Some(to)) =
             (routed.instance(), &routed.stanza.from, &routed.stanza.to)
         else {
-            return Answer::Now(Verdict::Pass);
+            return MaybeReady::Now(Verdict::Pass);
         };
         let config = self.live.load();
         let nothing = Privileges::default();
@@ -61,7 +61,7 @@ impl OnReceived for Privilege {
         let granted = component.map_or(&nothing, |component| &component.privileges);
         let is_request = matches!(stanza.type_, Type::Get | Type::Set);
         if is_request && stanza.payload.has("privileged_iq", ns::PRIVILEGE) {
-            return Answer::Now(
+            return MaybeReady::Now(
                 send_iq(routed, granted, router).map_or_else(Verdict::Refuse, |()| Verdict::Done),
             );
         }
@@ -70,17 +70,17 @@ impl OnReceived for Privilege {
             && stanza.payload.has("privilege", ns::PRIVILEGE)
         {
             return match message_to_send(stanza, to, granted) {
-                Ok(message) => Answer::later(async {
+                Ok(message) => MaybeReady::later(async {
                     Box::pin(router.submit_as_operator(message))
                         .await
                         .map_or_else(Verdict::Refuse, |()| Verdict::Done)
                 }),
-                Err(error) => Answer::Now(Verdict::Refuse(error)),
+                Err(error) => MaybeReady::Now(Verdict::Refuse(error)),
             };
         }
         routed.is_privileged =
             stanza.payload.has_ns(ns::ROSTER) && granted.roster.allows(stanza.type_);
-        Answer::Now(Verdict::Pass)
+        MaybeReady::Now(Verdict::Pass)
     }
 }
 
@@ -309,14 +309,14 @@ impl OnSent for Privilege {
         &'a self,
         routed: &'a mut RoutedStanza,
         router: &'a Arc<Router>,
-    ) -> Answer<'a, Verdict> {
+    ) -> MaybeReady<'a, Verdict> {
         let stanza = &routed.stanza;
         if let (Kind::Presence, Type::None | Type::Unavailable, None) =
             (stanza.kind, stanza.type_, &stanza.to)
         {
             self.forward_presence(stanza, routed.sender_account.as_deref(), router);
         }
-        Answer::Now(Verdict::Pass)
+        MaybeReady::Now(Verdict::Pass)
     }
 }
 
@@ -325,7 +325,7 @@ impl OnSession for Privilege {
         &'a self,
         session: &'a Arc<Session>,
         router: &'a Arc<Router>,
-    ) -> Answer<'a, ()> {
+    ) -> MaybeReady<'a, ()> {
         if session.is_available() {
             self.forward_presence(
                 &unavailable_from(&session.jid),
@@ -333,14 +333,14 @@ impl OnSession for Privilege {
                 router,
             );
         }
-        Answer::Now(())
+        MaybeReady::Now(())
     }
 
     fn on_node_down<'a>(
         &'a self,
         gone: &'a [LostSession],
         router: &'a Arc<Router>,
-    ) -> Answer<'a, ()> {
+    ) -> MaybeReady<'a, ()> {
         let shown = gone
             .iter()
             .map(|gone| &gone.entry)
@@ -352,7 +352,7 @@ impl OnSession for Privilege {
                 self.forward_presence(&unavailable_from(&entry.jid), None, router);
             }
         }
-        Answer::Now(())
+        MaybeReady::Now(())
     }
 }
 

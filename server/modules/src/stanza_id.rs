@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use meerkat_router::Router;
 use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
-use meerkat_router::hooks::{Answer, OnReceived, OnSent, RoutedStanza, Verdict};
+use meerkat_router::hooks::{MaybeReady, OnReceived, OnSent, RoutedStanza, Verdict};
 use xmpp_core::{BareJid, Jid, Kind, Stanza, ns};
 
 pub struct StanzaId;
@@ -16,10 +16,10 @@ impl Module for StanzaId {
         "stanza_id"
     }
 
-    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
-        host.on_sent(self.clone());
-        host.on_received(self);
-        host.feature(ns::STANZA_ID, Scope::Account);
+    fn install(self: Arc<Self>, registry: &mut RegistryBuilder) {
+        registry.on_sent(self.clone());
+        registry.on_received(self);
+        registry.feature(ns::STANZA_ID, Scope::Account);
     }
 }
 
@@ -28,11 +28,11 @@ impl OnSent for StanzaId {
         &'a self,
         routed: &'a mut RoutedStanza,
         _: &'a Arc<Router>,
-    ) -> Answer<'a, Verdict> {
+    ) -> MaybeReady<'a, Verdict> {
         if let Some(sender) = routed.stanza.from.as_ref().map(Jid::bare) {
             remove_forged(&mut routed.stanza, &sender);
         }
-        Answer::Now(Verdict::Pass)
+        MaybeReady::Now(Verdict::Pass)
     }
 }
 
@@ -41,7 +41,7 @@ impl OnReceived for StanzaId {
         &'a self,
         routed: &'a mut RoutedStanza,
         _: &'a Arc<Router>,
-    ) -> Answer<'a, Verdict> {
+    ) -> MaybeReady<'a, Verdict> {
         // A stanza without `to` is addressed to the sender's own account.
         let recipient = routed
             .stanza
@@ -52,7 +52,7 @@ impl OnReceived for StanzaId {
         if let Some(recipient) = recipient {
             remove_forged(&mut routed.stanza, &recipient);
         }
-        Answer::Now(Verdict::Pass)
+        MaybeReady::Now(Verdict::Pass)
     }
 }
 

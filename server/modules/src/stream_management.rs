@@ -13,7 +13,7 @@ impl Module for StreamManagement {
         "stream management"
     }
 
-    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
-        host.stream_feature(Element::new("sm", ns::SM));
+    fn install(self: Arc<Self>, registry: &mut RegistryBuilder) {
+        registry.stream_feature(Element::new("sm", ns::SM));
     }
 }

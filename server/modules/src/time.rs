@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use meerkat_router::Router;
 use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
-use meerkat_router::hooks::{Answer, AnswerIq, Iq, IqResult};
+use meerkat_router::hooks::{AnswerIq, Iq, IqResult, MaybeReady};
 use xmpp_core::{Element, date, ns};
 
 pub struct Time;
@@ -14,15 +14,15 @@ impl Module for Time {
         "time"
     }
 
-    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
-        host.feature(ns::TIME, Scope::Server);
-        host.answer_iq(ns::TIME, Scope::Server, self);
+    fn install(self: Arc<Self>, registry: &mut RegistryBuilder) {
+        registry.feature(ns::TIME, Scope::Server);
+        registry.answer_iq(ns::TIME, Scope::Server, self);
     }
 }
 
 impl AnswerIq for Time {
-    fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> Answer<'a, IqResult> {
-        Answer::Now(iq.require_get().map(|()| {
+    fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> MaybeReady<'a, IqResult> {
+        MaybeReady::Now(iq.require_get().map(|()| {
             let utc = date::format_utc(router.now());
             let time = Element::new("time", ns::TIME)
                 .child(Element::new("tzo", ns::TIME).text("+00:00"))

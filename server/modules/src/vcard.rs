@@ -8,7 +8,7 @@ use bytes::Bytes;
 use meerkat_config::Config;
 use meerkat_router::account_cache::AccountInfo;
 use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
-use meerkat_router::hooks::{Answer, AnswerIq, Iq, IqResult, Target};
+use meerkat_router::hooks::{AnswerIq, Iq, IqResult, MaybeReady, Target};
 use meerkat_router::{Router, retry_later_error, stanza_error};
 use meerkat_storage::{StoreError, Write};
 use meerkat_telemetry::limit::Bound;
@@ -30,41 +30,41 @@ impl Module for Vcard {
         "vcard"
     }
 
-    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
-        host.feature(ns::VCARD, Scope::Both);
+    fn install(self: Arc<Self>, registry: &mut RegistryBuilder) {
+        registry.feature(ns::VCARD, Scope::Both);
         if self.pep.is_some() {
-            host.feature("urn:xmpp:pep-vcard-conversion:0", Scope::Account);
+            registry.feature("urn:xmpp:pep-vcard-conversion:0", Scope::Account);
         }
-        host.answer_iq(ns::VCARD, Scope::Account, self);
+        registry.answer_iq(ns::VCARD, Scope::Account, self);
     }
 }
 
 impl AnswerIq for Vcard {
-    fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> Answer<'a, IqResult> {
+    fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> MaybeReady<'a, IqResult> {
         if !iq.query.is("vCard", ns::VCARD) {
-            return Answer::Now(Err(StanzaError::bad_request()));
+            return MaybeReady::Now(Err(StanzaError::bad_request()));
         }
         match (&iq.target, iq.is_set) {
-            (Target::Own(account), true) => Answer::later(self.set(account, iq, router)),
+            (Target::Own(account), true) => MaybeReady::later(self.set(account, iq, router)),
             // Section 3.2. The error is the same whether or not the account exists.
-            (_, true) => Answer::Now(Err(StanzaError::forbidden())),
+            (_, true) => MaybeReady::Now(Err(StanzaError::forbidden())),
             // Section 3.1 allows an error or an empty vCard. Psi+ shows the error to every new
             // user.
-            (Target::Own(account), false) => Answer::later(self.read(
+            (Target::Own(account), false) => MaybeReady::later(self.read(
                 account,
                 iq,
                 router,
                 Ok(Some(Element::new("vCard", ns::VCARD))),
             )),
             // Section 3.3: a missing vCard and a missing account get the same error.
-            (Target::Other { account, .. }, false) => Answer::later(self.read(
+            (Target::Other { account, .. }, false) => MaybeReady::later(self.read(
                 account,
                 iq,
                 router,
                 Err(StanzaError::service_unavailable()),
             )),
             (Target::NoAccount(_) | Target::Server(_) | Target::Service(_), false) => {
-                Answer::Now(Err(StanzaError::service_unavailable()))
+                MaybeReady::Now(Err(StanzaError::service_unavailable()))
             }
         }
     }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use meerkat_router::Router;
 use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
-use meerkat_router::hooks::{Answer, AnswerIq, Iq, IqResult};
+use meerkat_router::hooks::{AnswerIq, Iq, IqResult, MaybeReady};
 use xmpp_core::{Condition, Element, ns};
 
 use crate::pubsub::{Pubsub, Request};
@@ -17,14 +17,14 @@ impl Module for Vcard4 {
         "vcard4"
     }
 
-    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
-        host.feature(ns::VCARD4, Scope::Account);
-        host.answer_iq(ns::VCARD4, Scope::Account, self);
+    fn install(self: Arc<Self>, registry: &mut RegistryBuilder) {
+        registry.feature(ns::VCARD4, Scope::Account);
+        registry.answer_iq(ns::VCARD4, Scope::Account, self);
     }
 }
 
 impl AnswerIq for Vcard4 {
-    fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> Answer<'a, IqResult> {
+    fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> MaybeReady<'a, IqResult> {
         let element = |name| Element::new(name, ns::PUBSUB);
         let action = if iq.is_set {
             element("publish").child(
@@ -36,7 +36,7 @@ impl AnswerIq for Vcard4 {
             element("items").attr("max_items", "1")
         };
         let query = element("pubsub").child(action.attr("node", ns::VCARD4_NODE));
-        Answer::later(async move {
+        MaybeReady::later(async move {
             let mut request = Request::of_iq(&self.0, iq, router)?;
             let answer = request.answer(&query, iq.is_set).await;
             iq.then(request.send_notifications());

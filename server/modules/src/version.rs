@@ -7,7 +7,7 @@ use arc_swap::ArcSwap;
 use meerkat_config::Config;
 use meerkat_router::Router;
 use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
-use meerkat_router::hooks::{Answer, AnswerIq, Iq, IqResult};
+use meerkat_router::hooks::{AnswerIq, Iq, IqResult, MaybeReady};
 use xmpp_core::{Element, ns};
 
 pub struct Version {
@@ -19,15 +19,15 @@ impl Module for Version {
         "version"
     }
 
-    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
-        host.feature(ns::VERSION, Scope::Server);
-        host.answer_iq(ns::VERSION, Scope::Server, self);
+    fn install(self: Arc<Self>, registry: &mut RegistryBuilder) {
+        registry.feature(ns::VERSION, Scope::Server);
+        registry.answer_iq(ns::VERSION, Scope::Server, self);
     }
 }
 
 impl AnswerIq for Version {
-    fn answer<'a>(&'a self, iq: &'a Iq<'a>, _: &'a Arc<Router>) -> Answer<'a, IqResult> {
-        Answer::Now(iq.require_get().map(|()| Some(self.version())))
+    fn answer<'a>(&'a self, iq: &'a Iq<'a>, _: &'a Arc<Router>) -> MaybeReady<'a, IqResult> {
+        MaybeReady::Now(iq.require_get().map(|()| Some(self.version())))
     }
 }
 

@@ -122,7 +122,7 @@ impl Router {
             return IqOutcome::immediate(Err(StanzaError::new(Condition::BadRequest)));
         };
         routed.span.set("xmpp.namespace", &child.ns);
-        let host = self.modules();
+        let registry = self.modules();
         let service = self.service(to.domain());
         let target = match (to.local(), &routed.recipient) {
             (None, _) => match service {
@@ -140,8 +140,8 @@ impl Router {
         };
         let hook = match (&target, service) {
             (_, Some((service, _))) => service.iq.get(child.ns),
-            (Target::Server(_), None) => host.server_iq.get(child.ns).map(|(_, hook)| hook),
-            _ => host.account_iq.get(child.ns).map(|(_, hook)| hook),
+            (Target::Server(_), None) => registry.server_iq.get(child.ns).map(|(_, hook)| hook),
+            _ => registry.account_iq.get(child.ns).map(|(_, hook)| hook),
         };
         // Always reply (delivery: iq-always-answered).
         let Some(hook) = hook else {

@@ -14,7 +14,7 @@ async fn the_architecture_lists_the_hook_order() {
     let mut config = Config::default();
     config.modules.register.enabled = true;
     let server = TestServer::new(config, 1).await.expect("a server");
-    let host = server.node().router.modules();
+    let registry = server.node().router.modules();
     let mut table = String::from("| hook | modules, in their order |\n|---|---|\n");
     let mut hook = |name: &str, modules: Vec<&str>| {
         let modules = if modules.is_empty() {
@@ -26,23 +26,31 @@ async fn the_architecture_lists_the_hook_order() {
     };
     hook(
         "sent",
-        host.sent.iter().map(|(module, _)| *module).collect(),
+        registry.sent.iter().map(|(module, _)| *module).collect(),
     );
     hook(
         "received",
-        host.received.iter().map(|(module, _)| *module).collect(),
+        registry
+            .received
+            .iter()
+            .map(|(module, _)| *module)
+            .collect(),
     );
     hook(
         "delivered",
-        host.delivered.iter().map(|(module, _)| *module).collect(),
+        registry
+            .delivered
+            .iter()
+            .map(|(module, _)| *module)
+            .collect(),
     );
     hook(
         "offline",
-        host.offline.iter().map(|(module, _)| *module).collect(),
+        registry.offline.iter().map(|(module, _)| *module).collect(),
     );
     hook(
         "session",
-        host.session.iter().map(|(module, _)| *module).collect(),
+        registry.session.iter().map(|(module, _)| *module).collect(),
     );
 
     assert_generated(

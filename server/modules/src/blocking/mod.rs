@@ -17,7 +17,7 @@ use meerkat_config::Config;
 use meerkat_router::Router;
 use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
 use meerkat_router::hooks::{
-    Answer, AnswerIq, Iq, IqResult, OnReceived, OnSent, OnSession, RoutedStanza, Verdict,
+    AnswerIq, Iq, IqResult, MaybeReady, OnReceived, OnSent, OnSession, RoutedStanza, Verdict,
 };
 use meerkat_router::session::{Session, Wants};
 use xmpp_core::{Jid, StanzaError, ns};
@@ -43,15 +43,15 @@ impl Module for Blocking {
         "blocking"
     }
 
-    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
-        host.on_sent(self.clone());
-        host.on_received(self.clone());
-        host.on_session(self.clone());
-        host.feature(ns::BLOCKING, Scope::Both);
+    fn install(self: Arc<Self>, registry: &mut RegistryBuilder) {
+        registry.on_sent(self.clone());
+        registry.on_received(self.clone());
+        registry.on_session(self.clone());
+        registry.feature(ns::BLOCKING, Scope::Both);
         for feature in reports::FEATURES {
-            host.feature(feature, Scope::Both);
+            registry.feature(feature, Scope::Both);
         }
-        host.answer_iq(ns::BLOCKING, Scope::Account, self);
+        registry.answer_iq(ns::BLOCKING, Scope::Account, self);
     }
 }
 
@@ -60,8 +60,8 @@ impl OnSent for Blocking {
         &'a self,
         routed: &'a mut RoutedStanza,
         router: &'a Arc<Router>,
-    ) -> Answer<'a, Verdict> {
-        Answer::Now(match &routed.sender_account {
+    ) -> MaybeReady<'a, Verdict> {
+        MaybeReady::Now(match &routed.sender_account {
             Some(account) if account.has_filters() => filter::outbound(account, routed, router),
             _ => Verdict::Pass,
         })
@@ -73,8 +73,8 @@ impl OnReceived for Blocking {
         &'a self,
         routed: &'a mut RoutedStanza,
         router: &'a Arc<Router>,
-    ) -> Answer<'a, Verdict> {
-        Answer::Now(match &routed.recipient {
+    ) -> MaybeReady<'a, Verdict> {
+        MaybeReady::Now(match &routed.recipient {
             Some(account) if account.has_filters() => {
                 filter::inbound(account, &routed.stanza, router)
             }
@@ -88,11 +88,11 @@ impl OnSession for Blocking {
         &'a self,
         session: &'a Arc<Session>,
         router: &'a Arc<Router>,
-    ) -> Answer<'a, ()> {
+    ) -> MaybeReady<'a, ()> {
         if let Some((told, now)) = session.begin_blocks() {
             list::push_changes(session, &told.blocked, &now.blocked, router);
         }
-        Answer::Now(())
+        MaybeReady::Now(())
     }
 
     /// Returns the block list as last pushed to the client.
@@ -122,23 +122,23 @@ impl OnSession for Blocking {
 }
 
 impl AnswerIq for Blocking {
-    fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> Answer<'a, IqResult> {
+    fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> MaybeReady<'a, IqResult> {
         let account = match iq.own(StanzaError::forbidden()) {
             Ok(account) => account,
-            Err(error) => return Answer::Now(Err(error)),
+            Err(error) => return MaybeReady::Now(Err(error)),
         };
         let limit = self.live.load().limits.block_list_items;
         match (iq.is_set, iq.query.name()) {
-            (false, "blocklist") => Answer::later(list::get(account, iq, router)),
-            (true, "block") => Answer::later(async move {
+            (false, "blocklist") => MaybeReady::later(list::get(account, iq, router)),
+            (true, "block") => MaybeReady::later(async move {
                 list::block(account, &iq.query, limit, router).await?;
                 self.reports
                     .submit(account, &iq.query, &self.live.load_full(), router)
                     .await;
                 Ok(None)
             }),
-            (true, "unblock") => Answer::later(list::unblock(account, &iq.query, router)),
-            _ => Answer::Now(Err(StanzaError::bad_request())),
+            (true, "unblock") => MaybeReady::later(list::unblock(account, &iq.query, router)),
+            _ => MaybeReady::Now(Err(StanzaError::bad_request())),
         }
     }
 }

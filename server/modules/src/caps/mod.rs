@@ -18,7 +18,7 @@ use meerkat_config::Config;
 use meerkat_router::Router;
 use meerkat_router::hooks::registry::{Module, ModuleRegistry, RegistryBuilder, Scope};
 use meerkat_router::hooks::{
-    Answer, ClientFeatures, OnRemote, OnSent, OnSession, RoutedStanza, Verdict,
+    ClientFeatures, MaybeReady, OnRemote, OnSent, OnSession, RoutedStanza, Verdict,
 };
 use meerkat_router::session::Session;
 use meerkat_storage::Write;
@@ -117,13 +117,13 @@ impl Caps {
 
     /// Returns the server's `ver`. It is recomputed after a configuration reload, which may change
     /// the advertised features.
-    fn own_ver(&self, host: &ModuleRegistry) -> Arc<str> {
+    fn own_ver(&self, registry: &ModuleRegistry) -> Arc<str> {
         let config = self.live.load_full();
         let mut own = self.own.lock();
         match &*own {
             Some(known) if Arc::ptr_eq(&known.config, &config) => known.ver.clone(),
             _ => {
-                let ver: Arc<str> = ver(Hash::Sha1, &host.server_info())
+                let ver: Arc<str> = ver(Hash::Sha1, &registry.server_info())
                     .unwrap_or_default()
                     .into();
                 *own = Some(ServerVer {
@@ -141,26 +141,26 @@ impl Module for Caps {
         "caps"
     }
 
-    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
-        host.feature(ns::CAPS, Scope::Server);
-        host.on_sent(self.clone());
+    fn install(self: Arc<Self>, registry: &mut RegistryBuilder) {
+        registry.feature(ns::CAPS, Scope::Server);
+        registry.on_sent(self.clone());
         if self.live.load().modules.pep.enabled {
-            host.on_remote(self.clone());
+            registry.on_remote(self.clone());
         }
-        host.on_session(self.clone());
+        registry.on_session(self.clone());
         let this = self.clone();
         // Section 6.3.
-        host.stream_feature_with(move |host| {
+        registry.stream_feature_with(move |registry| {
             let c = Element::new("c", ns::CAPS)
                 .attr("hash", "sha-1")
                 .attr("node", NODE);
-            c.attr("ver", this.own_ver(host))
+            c.attr("ver", this.own_ver(registry))
         });
         // Section 6.2. Compare only the hash: a resumed session may use the node of another release
         // or build.
-        host.server_node(move |host, node| {
+        registry.server_node(move |registry, node| {
             let (_, ver) = node.rsplit_once('#')?;
-            (*ver == *self.own_ver(host)).then(|| host.server_info())
+            (*ver == *self.own_ver(registry)).then(|| registry.server_info())
         });
     }
 }
@@ -170,13 +170,13 @@ impl OnSent for Caps {
         &'a self,
         routed: &'a mut RoutedStanza,
         router: &'a Arc<Router>,
-    ) -> Answer<'a, Verdict> {
+    ) -> MaybeReady<'a, Verdict> {
         if matches!(routed.stanza.kind, Kind::Presence)
             && let Some(session) = routed.session()
         {
             self.handle_presence(session, &routed.stanza, router);
         }
-        Answer::Now(Verdict::Pass)
+        MaybeReady::Now(Verdict::Pass)
     }
 }
 
@@ -213,9 +213,9 @@ impl OnSession for Caps {
         }
     }
 
-    fn on_ended<'a>(&'a self, session: &'a Arc<Session>, _: &'a Arc<Router>) -> Answer<'a, ()> {
+    fn on_ended<'a>(&'a self, session: &'a Arc<Session>, _: &'a Arc<Router>) -> MaybeReady<'a, ()> {
         self.resolver.capabilities.remove_session(session.id);
-        Answer::Now(())
+        MaybeReady::Now(())
     }
 }
 

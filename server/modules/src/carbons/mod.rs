@@ -10,7 +10,7 @@ use ahash::RandomState;
 use cluster::{Entry, SessionId};
 use lru::LruCache;
 use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
-use meerkat_router::hooks::{Answer, AnswerIq, Delivered, Iq, IqResult, OnDelivered};
+use meerkat_router::hooks::{AnswerIq, Delivered, Iq, IqResult, MaybeReady, OnDelivered};
 use meerkat_router::session::{Delivery, Session, Wants};
 use meerkat_router::{Router, forwarded};
 use parking_lot::Mutex;
@@ -44,23 +44,23 @@ impl Module for Carbons {
         "carbons"
     }
 
-    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
-        host.on_delivered(self.clone());
-        host.feature(ns::CARBONS, Scope::Both);
-        host.feature(ns::CARBONS_RULES, Scope::Both);
-        host.answer_iq(ns::CARBONS, Scope::Account, self);
+    fn install(self: Arc<Self>, registry: &mut RegistryBuilder) {
+        registry.on_delivered(self.clone());
+        registry.feature(ns::CARBONS, Scope::Both);
+        registry.feature(ns::CARBONS_RULES, Scope::Both);
+        registry.answer_iq(ns::CARBONS, Scope::Account, self);
     }
 }
 
 /// Enables or disables carbons (sections 4 and 5). Repeating a request is not an error.
 impl AnswerIq for Carbons {
-    fn answer<'a>(&'a self, iq: &'a Iq<'a>, _: &'a Arc<Router>) -> Answer<'a, IqResult> {
+    fn answer<'a>(&'a self, iq: &'a Iq<'a>, _: &'a Arc<Router>) -> MaybeReady<'a, IqResult> {
         let wanted = match (iq.is_set, iq.query.name()) {
             (true, "enable") => true,
             (true, "disable") => false,
-            _ => return Answer::Now(Err(StanzaError::bad_request())),
+            _ => return MaybeReady::Now(Err(StanzaError::bad_request())),
         };
-        Answer::Now(match (iq.own(StanzaError::not_allowed()), iq.session) {
+        MaybeReady::Now(match (iq.own(StanzaError::not_allowed()), iq.session) {
             (Ok(_), Some(session)) => {
                 session.set_wants(Wants::Carbons, wanted);
                 Ok(None)

@@ -14,7 +14,7 @@ use cluster::{LostSession, Presence};
 use meerkat_router::Router;
 use meerkat_router::federation::{Destination, RouteEvent, Signal};
 use meerkat_router::hooks::registry::{Module, RegistryBuilder};
-use meerkat_router::hooks::{Answer, OnRemote, OnSession};
+use meerkat_router::hooks::{MaybeReady, OnRemote, OnSession};
 use meerkat_router::presence_broadcast::{PresenceBroadcast, unavailable_from};
 use meerkat_router::session::{Delivery, Session};
 use parking_lot::Mutex;
@@ -52,9 +52,9 @@ impl Module for FederatedPresence {
         "federated presence"
     }
 
-    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
-        host.on_remote(self.clone());
-        host.on_session(self);
+    fn install(self: Arc<Self>, registry: &mut RegistryBuilder) {
+        registry.on_remote(self.clone());
+        registry.on_session(self);
     }
 }
 
@@ -108,9 +108,9 @@ impl OnSession for FederatedPresence {
         &'a self,
         session: &'a Arc<Session>,
         router: &'a Arc<Router>,
-    ) -> Answer<'a, ()> {
+    ) -> MaybeReady<'a, ()> {
         self.join_contacts(session, router);
-        Answer::Now(())
+        MaybeReady::Now(())
     }
 
     fn on_transfer_out(&self, session: &Session) -> Option<String> {
@@ -154,9 +154,9 @@ impl OnSession for FederatedPresence {
         }
     }
 
-    fn on_ended<'a>(&'a self, session: &'a Arc<Session>, _: &'a Arc<Router>) -> Answer<'a, ()> {
+    fn on_ended<'a>(&'a self, session: &'a Arc<Session>, _: &'a Arc<Router>) -> MaybeReady<'a, ()> {
         self.seen.lock().leave(session.id);
-        Answer::Now(())
+        MaybeReady::Now(())
     }
 
     /// Sends unavailable presence to remote contacts, from the owner node of each account.
@@ -164,8 +164,8 @@ impl OnSession for FederatedPresence {
         &'a self,
         gone: &'a [LostSession],
         router: &'a Arc<Router>,
-    ) -> Answer<'a, ()> {
-        Answer::later(async move {
+    ) -> MaybeReady<'a, ()> {
+        MaybeReady::later(async move {
             for LostSession { entry, .. } in gone {
                 let from = &entry.jid;
                 let account = entry.jid.bare();

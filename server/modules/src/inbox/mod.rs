@@ -15,7 +15,7 @@ use arc_swap::ArcSwap;
 use meerkat_base::random::random_id;
 use meerkat_config::Config;
 use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
-use meerkat_router::hooks::{Answer, AnswerIq, Iq, IqResult};
+use meerkat_router::hooks::{AnswerIq, Iq, IqResult, MaybeReady};
 use meerkat_router::session::Delivery;
 use meerkat_router::{Router, forwarded};
 use meerkat_services::archive::rsm::Page;
@@ -38,18 +38,18 @@ impl Module for Inbox {
         "inbox"
     }
 
-    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
-        host.feature(INBOX, Scope::Account);
-        host.feature(mongooseim::INBOX, Scope::Both);
+    fn install(self: Arc<Self>, registry: &mut RegistryBuilder) {
+        registry.feature(INBOX, Scope::Account);
+        registry.feature(mongooseim::INBOX, Scope::Both);
         for namespace in [INBOX, mongooseim::INBOX, mongooseim::CONVERSATION] {
-            host.answer_iq(namespace, Scope::Account, self.clone());
+            registry.answer_iq(namespace, Scope::Account, self.clone());
         }
     }
 }
 
 impl AnswerIq for Inbox {
-    fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> Answer<'a, IqResult> {
-        Answer::later(async move {
+    fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> MaybeReady<'a, IqResult> {
+        MaybeReady::later(async move {
             let conversations = Conversations {
                 account: iq.own(StanzaError::forbidden())?,
                 router,

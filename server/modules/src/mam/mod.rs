@@ -14,7 +14,7 @@ use meerkat_router::Router;
 use meerkat_router::account_cache::AccountInfo;
 use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
 use meerkat_router::hooks::{
-    Answer, AnswerIq, Iq, IqResult, OnReceived, OnSent, RoutedStanza, Target, Verdict,
+    AnswerIq, Iq, IqResult, MaybeReady, OnReceived, OnSent, RoutedStanza, Target, Verdict,
 };
 use meerkat_router::storable::is_archived;
 use meerkat_services::archive::reference::is_retraction;
@@ -51,13 +51,13 @@ impl Mam {
         &'a self,
         routed: &'a mut RoutedStanza,
         router: &'a Arc<Router>,
-    ) -> Answer<'a, Verdict> {
+    ) -> MaybeReady<'a, Verdict> {
         let Some(account) = routed
             .sender_account
             .clone()
             .filter(|_| is_archived(&routed.stanza))
         else {
-            return Answer::Now(Verdict::Pass);
+            return MaybeReady::Now(Verdict::Pass);
         };
         let to = routed
             .stanza
@@ -76,7 +76,7 @@ impl Mam {
         &'a self,
         routed: &'a mut RoutedStanza,
         router: &'a Router,
-    ) -> Answer<'a, Verdict> {
+    ) -> MaybeReady<'a, Verdict> {
         // If the sender's archive keeps the message, its payload has been checked already.
         let is_kept =
             routed.owners.iter().any(|owner| owner.role.sent) || is_archived(&routed.stanza);
@@ -90,7 +90,7 @@ impl Mam {
             let owner = *owner;
             return self.resent.check(routed, owner, router);
         }
-        Answer::Now(Verdict::Pass)
+        MaybeReady::Now(Verdict::Pass)
     }
 }
 
@@ -99,10 +99,10 @@ impl Module for Mam {
         "mam"
     }
 
-    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
-        host.archives();
-        host.on_sent(self.clone());
-        host.on_received(self.clone());
+    fn install(self: Arc<Self>, registry: &mut RegistryBuilder) {
+        registry.archives();
+        registry.on_sent(self.clone());
+        registry.on_received(self.clone());
         // XEP-0313 section 7 specifies the account, but Profanity and Siskin's feature list check
         // only the domain.
         for feature in [
@@ -112,11 +112,11 @@ impl Module for Mam {
             ns::RETRACTION,
             retraction::TOMBSTONES,
         ] {
-            host.feature(feature, Scope::Both);
+            registry.feature(feature, Scope::Both);
         }
-        host.feature(ns::RSM, Scope::Account);
-        host.answer_iq(MAM_1, Scope::Both, self.clone());
-        host.answer_iq(ns::MAM, Scope::Both, self);
+        registry.feature(ns::RSM, Scope::Account);
+        registry.answer_iq(MAM_1, Scope::Both, self.clone());
+        registry.answer_iq(ns::MAM, Scope::Both, self);
     }
 }
 
@@ -127,14 +127,14 @@ impl OnSent for Mam {
         &'a self,
         routed: &'a mut RoutedStanza,
         router: &'a Arc<Router>,
-    ) -> Answer<'a, Verdict> {
+    ) -> MaybeReady<'a, Verdict> {
         if routed.stanza.kind != Kind::Message {
-            return Answer::Now(Verdict::Pass);
+            return MaybeReady::Now(Verdict::Pass);
         }
         if !is_retraction(&routed.stanza) {
             return self.archive_sent(routed, router);
         }
-        Answer::later(async move {
+        MaybeReady::later(async move {
             match self.retractions.on_sent(routed, router).get().await {
                 Verdict::Pass => self.archive_sent(routed, router).get().await,
                 refusal => refusal,
@@ -148,14 +148,14 @@ impl OnReceived for Mam {
         &'a self,
         routed: &'a mut RoutedStanza,
         router: &'a Arc<Router>,
-    ) -> Answer<'a, Verdict> {
+    ) -> MaybeReady<'a, Verdict> {
         if routed.stanza.kind != Kind::Message {
-            return Answer::Now(Verdict::Pass);
+            return MaybeReady::Now(Verdict::Pass);
         }
         if !retraction::is_remote_retraction(routed) {
             return self.archive_received(routed, router);
         }
-        Answer::later(async move {
+        MaybeReady::later(async move {
             match self.retractions.on_received(routed, router).get().await {
                 Verdict::Pass => self.archive_received(routed, router).get().await,
                 refusal => refusal,
@@ -165,32 +165,34 @@ impl OnReceived for Mam {
 }
 
 impl AnswerIq for Mam {
-    fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> Answer<'a, IqResult> {
+    fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> MaybeReady<'a, IqResult> {
         let account = match &iq.target {
             Target::Own(account) => account.clone(),
             // XEP-0313 section 8. Do not reveal whether the account exists.
             Target::Other { .. } | Target::NoAccount(_) => {
-                return Answer::Now(Err(StanzaError::forbidden()));
+                return MaybeReady::Now(Err(StanzaError::forbidden()));
             }
             // The domain advertises the feature, so it answers its own clients from their archives.
             Target::Server(domain) if iq.from.domain() == domain => {
                 match iq.session.and_then(|session| session.info.load_full()) {
                     Some(account) => account,
-                    None => return Answer::Now(Err(StanzaError::service_unavailable())),
+                    None => return MaybeReady::Now(Err(StanzaError::service_unavailable())),
                 }
             }
             Target::Server(_) | Target::Service(_) => {
-                return Answer::Now(Err(StanzaError::service_unavailable()));
+                return MaybeReady::Now(Err(StanzaError::service_unavailable()));
             }
         };
         match (iq.query.name(), iq.is_set) {
-            ("prefs", false) => Answer::Now(Ok(Some(self.preferences(&account, iq.query.ns())))),
+            ("prefs", false) => {
+                MaybeReady::Now(Ok(Some(self.preferences(&account, iq.query.ns()))))
+            }
             ("prefs", true) => {
-                Answer::later(
+                MaybeReady::later(
                     async move { self.set_preferences(&account, &iq.query, router).await },
                 )
             }
-            _ => Answer::later(async move {
+            _ => MaybeReady::later(async move {
                 let session = iq.session.ok_or_else(StanzaError::service_unavailable)?;
                 let source = ArchiveSource {
                     number: account.number,

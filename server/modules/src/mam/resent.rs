@@ -10,7 +10,7 @@ use ahash::HashMap;
 use lru::LruCache;
 use meerkat_base::time::Millis;
 use meerkat_router::federation::fingerprint;
-use meerkat_router::hooks::{Answer, RoutedStanza, Sender, Verdict};
+use meerkat_router::hooks::{MaybeReady, RoutedStanza, Sender, Verdict};
 use meerkat_router::{Router, retry_later_error};
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::{Owner, StoreError};
@@ -45,14 +45,14 @@ impl Resent {
         routed: &RoutedStanza,
         owner: Owner,
         router: &'a Router,
-    ) -> Answer<'a, Verdict> {
+    ) -> MaybeReady<'a, Verdict> {
         let Sender::Remote(receipt) = &routed.sender else {
-            return Answer::Now(Verdict::Pass);
+            return MaybeReady::Now(Verdict::Pass);
         };
         let delayed = sent_at(&routed.stanza)
             .and_then(|sent| Some((sent.saturating_sub(SKEW), fingerprint(&routed.stanza)?)));
         let Some((since, fingerprint)) = delayed else {
-            return Answer::Now(Verdict::Pass);
+            return MaybeReady::Now(Verdict::Pass);
         };
         let verdict = move |latest: &mut Latest| match latest.remove(&fingerprint) {
             Some(time) if time >= since => {
@@ -63,9 +63,9 @@ impl Resent {
         };
         let key = [receipt.inbound.id, owner.account.0, owner.peer.0];
         if let Some(latest) = self.0.lock().get_mut(&key) {
-            return Answer::Now(verdict(latest));
+            return MaybeReady::Now(verdict(latest));
         }
-        Answer::later(async move {
+        MaybeReady::later(async move {
             match read(owner, since, router).await {
                 Ok(latest) => verdict(self.0.lock().get_or_insert_mut(key, || latest)),
                 Err(_) => Verdict::Refuse(retry_later_error()),

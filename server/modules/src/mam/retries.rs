@@ -11,7 +11,7 @@ use std::time::Duration;
 
 use cluster::SessionId;
 use lru::LruCache;
-use meerkat_router::hooks::{Answer, RoutedStanza, Verdict};
+use meerkat_router::hooks::{MaybeReady, RoutedStanza, Verdict};
 use meerkat_router::session::Session;
 use meerkat_router::{RETRY_MAX_AGE, Router, retry_fingerprint};
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
@@ -44,12 +44,12 @@ impl Retries {
         &'a self,
         routed: &'a RoutedStanza,
         router: &'a Arc<Router>,
-    ) -> Answer<'a, Verdict> {
+    ) -> MaybeReady<'a, Verdict> {
         let session = routed.session().filter(|_| routed.may_be_retry());
         let Some((session, fingerprint)) =
             session.and_then(|session| Some((session, retry_fingerprint(&routed.stanza)?)))
         else {
-            return Answer::Now(Verdict::Pass);
+            return MaybeReady::Now(Verdict::Pass);
         };
         let verdict = move |is_retry: bool| {
             if !is_retry {
@@ -64,9 +64,9 @@ impl Retries {
             .get(&session.id)
             .map(|latest| latest.contains(&fingerprint));
         if let Some(is_retry) = cached {
-            return Answer::Now(verdict(is_retry));
+            return MaybeReady::Now(verdict(is_retry));
         }
-        Answer::later(async move {
+        MaybeReady::later(async move {
             let Ok(latest) = read_with_retries(session, router).await else {
                 return Verdict::Refuse(routed.refusal_if_unchecked());
             };

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use cluster::NodeId;
 use meerkat_base::future::Fut;
 use meerkat_router::hooks::{
-    Answer, IqResult, OnAccountRemoval, OnRooms, OnSent, RoutedStanza, Sender, Verdict,
+    IqResult, MaybeReady, OnAccountRemoval, OnRooms, OnSent, RoutedStanza, Sender, Verdict,
 };
 use meerkat_router::session::Delivery;
 use meerkat_router::{Handled, Router, Undecided};
@@ -47,15 +47,15 @@ impl OnSent for Rooms {
         &'a self,
         routed: &'a mut RoutedStanza,
         router: &'a Arc<Router>,
-    ) -> Answer<'a, Verdict> {
+    ) -> MaybeReady<'a, Verdict> {
         let invitation = routed.stanza.payload.get("x", ns::CONFERENCE);
         let room = invitation.and_then(|x| BareJid::parse(x.attribute("jid")?.trim()).ok());
         let room = room.filter(|room| !is_light(room) && self.replicas.lock().contains_key(room));
         let (Some(room), Some(inviter)) = (room, routed.stanza.from.clone()) else {
-            return Answer::Now(Verdict::Pass);
+            return MaybeReady::Now(Verdict::Pass);
         };
         let notice = Stanza::message(Type::None).with_child(&Element::new("x", ns::CONFERENCE));
-        Answer::later(async move {
+        MaybeReady::later(async move {
             // The invitation is delivered even if the room is unavailable.
             let _ = self.command(&room, inviter, notice, router).await;
             Verdict::Pass

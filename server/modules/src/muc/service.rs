@@ -19,20 +19,20 @@ impl Module for Muc {
 
     /// Installs the hooks even if both services are disabled: other nodes may have one enabled, and
     /// a deleted account must be removed from existing rooms.
-    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
-        host.on_rooms(self.rooms.clone());
-        host.on_account_removal(self.rooms.clone());
-        host.on_session(self.rooms.clone());
-        host.on_avatar(self.rooms.clone());
-        host.on_sent_normal(self.rooms.clone());
-        host.on_remote(self.rooms.clone());
+    fn install(self: Arc<Self>, registry: &mut RegistryBuilder) {
+        registry.on_rooms(self.rooms.clone());
+        registry.on_account_removal(self.rooms.clone());
+        registry.on_session(self.rooms.clone());
+        registry.on_avatar(self.rooms.clone());
+        registry.on_sent_normal(self.rooms.clone());
+        registry.on_remote(self.rooms.clone());
         let on = &self.config.modules;
         for (enabled, label, name) in [
             (on.muc.enabled, MUC_LABEL, "Rooms"),
             (on.muc_light.enabled, MUC_LIGHT_LABEL, "MUC Light"),
         ] {
             if enabled {
-                host.service(
+                registry.service(
                     label,
                     Service {
                         name,

@@ -6,7 +6,7 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use cluster::{LostSession, SessionId};
 use meerkat_router::Router;
-use meerkat_router::hooks::{Answer, OnAvatar, OnRemote, OnSession};
+use meerkat_router::hooks::{MaybeReady, OnAvatar, OnRemote, OnSession};
 use meerkat_router::session::Session;
 use xmpp_core::{BareJid, Stanza};
 
@@ -75,15 +75,15 @@ impl OnSession for Rooms {
         }
     }
 
-    fn on_ended<'a>(&'a self, session: &'a Arc<Session>, _: &'a Arc<Router>) -> Answer<'a, ()> {
+    fn on_ended<'a>(&'a self, session: &'a Arc<Session>, _: &'a Arc<Router>) -> MaybeReady<'a, ()> {
         self.each_replica(session, |replica| replica.remove_session(session));
         self.remote.forget(session);
-        Answer::Now(())
+        MaybeReady::Now(())
     }
 
-    fn on_node_down<'a>(&'a self, _: &'a [LostSession], _: &'a Arc<Router>) -> Answer<'a, ()> {
+    fn on_node_down<'a>(&'a self, _: &'a [LostSession], _: &'a Arc<Router>) -> MaybeReady<'a, ()> {
         self.cluster_changed.notify_one();
-        Answer::Now(())
+        MaybeReady::Now(())
     }
 }
 

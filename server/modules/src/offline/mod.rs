@@ -11,7 +11,9 @@ use arc_swap::ArcSwap;
 use cluster::Presence;
 use meerkat_config::Config;
 use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
-use meerkat_router::hooks::{Answer, AnswerIq, Iq, IqResult, OnReceived, RoutedStanza, Verdict};
+use meerkat_router::hooks::{
+    AnswerIq, Iq, IqResult, MaybeReady, OnReceived, RoutedStanza, Verdict,
+};
 use meerkat_router::quota::OfflineQuota;
 use meerkat_router::storable::is_queued;
 use meerkat_router::{Router, retry_later_error};
@@ -40,17 +42,17 @@ impl Module for Offline {
         "offline"
     }
 
-    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
-        host.on_received(self.clone());
-        host.feature(ns::OFFLINE, Scope::Both);
-        host.feature(FLEXIBLE_OFFLINE, Scope::Both);
-        host.answer_iq(FLEXIBLE_OFFLINE, Scope::Account, self);
+    fn install(self: Arc<Self>, registry: &mut RegistryBuilder) {
+        registry.on_received(self.clone());
+        registry.feature(ns::OFFLINE, Scope::Both);
+        registry.feature(FLEXIBLE_OFFLINE, Scope::Both);
+        registry.answer_iq(FLEXIBLE_OFFLINE, Scope::Account, self);
     }
 }
 
 impl AnswerIq for Offline {
-    fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> Answer<'a, IqResult> {
-        Answer::later(retrieval::answer(iq, router))
+    fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> MaybeReady<'a, IqResult> {
+        MaybeReady::later(retrieval::answer(iq, router))
     }
 }
 
@@ -59,13 +61,13 @@ impl OnReceived for Offline {
         &'a self,
         routed: &'a mut RoutedStanza,
         router: &'a Arc<Router>,
-    ) -> Answer<'a, Verdict> {
+    ) -> MaybeReady<'a, Verdict> {
         let Some(recipient) = routed
             .recipient
             .as_ref()
             .filter(|recipient| !recipient.is_guest() && is_queued(&routed.stanza))
         else {
-            return Answer::Now(Verdict::Pass);
+            return MaybeReady::Now(Verdict::Pass);
         };
         let number = recipient.number;
         let jid = recipient.jid.clone();
@@ -77,9 +79,9 @@ impl OnReceived for Offline {
             .iter()
             .any(|e| e.presence == Presence::Willing || addressed(e))
         {
-            Answer::Now(Verdict::Pass)
+            MaybeReady::Now(Verdict::Pass)
         } else {
-            Answer::later(self.reserve_slot(number, routed, router))
+            MaybeReady::later(self.reserve_slot(number, routed, router))
         }
     }
 }

@@ -9,7 +9,7 @@ use meerkat_router::account_cache::AccountInfo;
 use meerkat_router::account_cache::privacy::Traffic;
 use meerkat_router::backlog::OfflineCursor;
 use meerkat_router::hooks::registry::{Identity, info};
-use meerkat_router::hooks::{Answer, AnswerIq, Iq, IqResult};
+use meerkat_router::hooks::{AnswerIq, Iq, IqResult, MaybeReady};
 use meerkat_router::session::{Delivery, Session};
 use meerkat_router::{Router, stanza_error};
 use meerkat_services::archive::put_results;
@@ -45,8 +45,8 @@ pub fn disco_node() -> (&'static str, Box<dyn AnswerIq>) {
 }
 
 impl AnswerIq for DiscoNode {
-    fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> Answer<'a, IqResult> {
-        Answer::later(disco(iq, router))
+    fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> MaybeReady<'a, IqResult> {
+        MaybeReady::later(disco(iq, router))
     }
 }
 

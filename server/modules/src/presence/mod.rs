@@ -11,7 +11,7 @@ use cluster::{ClusterError, Presence};
 use meerkat_config::Config;
 use meerkat_router::account_cache::privacy::Traffic;
 use meerkat_router::hooks::registry::{Module, RegistryBuilder};
-use meerkat_router::hooks::{Answer, OnReceived, OnSent, OnSession, RoutedStanza, Verdict};
+use meerkat_router::hooks::{MaybeReady, OnReceived, OnSent, OnSession, RoutedStanza, Verdict};
 use meerkat_router::presence_broadcast::unavailable_from;
 use meerkat_router::session::{OwnPresence, Session, Wants};
 use meerkat_router::{Router, retry_later_error};
@@ -26,10 +26,10 @@ impl Module for PresenceModule {
         "presence"
     }
 
-    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
-        host.on_sent(self.clone());
-        host.on_received(self.clone());
-        host.on_session(self);
+    fn install(self: Arc<Self>, registry: &mut RegistryBuilder) {
+        registry.on_sent(self.clone());
+        registry.on_received(self.clone());
+        registry.on_session(self);
     }
 }
 
@@ -38,26 +38,26 @@ impl OnSent for PresenceModule {
         &'a self,
         routed: &'a mut RoutedStanza,
         router: &'a Arc<Router>,
-    ) -> Answer<'a, Verdict> {
+    ) -> MaybeReady<'a, Verdict> {
         let Some(session) = routed.session().cloned() else {
-            return Answer::Now(Verdict::Pass);
+            return MaybeReady::Now(Verdict::Pass);
         };
         let stanza = &routed.stanza;
         match (stanza.kind, stanza.type_, &stanza.to) {
             (Kind::Presence, Type::None, None) => match priority(stanza) {
-                Ok(priority) => Answer::later(available(session, stanza, priority, router)),
-                Err(error) => Answer::Now(Verdict::Refuse(error)),
+                Ok(priority) => MaybeReady::later(available(session, stanza, priority, router)),
+                Err(error) => MaybeReady::Now(Verdict::Refuse(error)),
             },
             (Kind::Presence, Type::Unavailable, None) => {
-                Answer::later(unavailable(session, stanza, router))
+                MaybeReady::later(unavailable(session, stanza, router))
             }
             (Kind::Presence, Type::None | Type::Unavailable, Some(to)) => {
                 let limit = self.live.load().limits.directed_presences as usize;
-                Answer::Now(directed::sent(&session, stanza, to, limit, router))
+                MaybeReady::Now(directed::sent(&session, stanza, to, limit, router))
             }
             // An error without a recipient.
-            (Kind::Presence, Type::Error, None) => Answer::Now(Verdict::Drop),
-            _ => Answer::Now(Verdict::Pass),
+            (Kind::Presence, Type::Error, None) => MaybeReady::Now(Verdict::Drop),
+            _ => MaybeReady::Now(Verdict::Pass),
         }
     }
 }
@@ -67,14 +67,14 @@ impl OnReceived for PresenceModule {
         &'a self,
         routed: &'a mut RoutedStanza,
         router: &'a Arc<Router>,
-    ) -> Answer<'a, Verdict> {
+    ) -> MaybeReady<'a, Verdict> {
         match (routed.stanza.kind, routed.stanza.type_) {
-            (Kind::Presence, Type::Probe) => Answer::later(probe::answer(routed, router)),
+            (Kind::Presence, Type::Probe) => MaybeReady::later(probe::answer(routed, router)),
             (Kind::Presence, Type::Unavailable) => {
                 directed::handle_unavailable(routed, router);
-                Answer::Now(Verdict::Pass)
+                MaybeReady::Now(Verdict::Pass)
             }
-            _ => Answer::Now(Verdict::Pass),
+            _ => MaybeReady::Now(Verdict::Pass),
         }
     }
 }
@@ -84,17 +84,17 @@ impl OnSession for PresenceModule {
         &'a self,
         session: &'a Arc<Session>,
         router: &'a Arc<Router>,
-    ) -> Answer<'a, ()> {
-        Answer::later(router.refresh_session(session))
+    ) -> MaybeReady<'a, ()> {
+        MaybeReady::later(router.refresh_session(session))
     }
 
     fn on_ending<'a>(
         &'a self,
         session: &'a Arc<Session>,
         router: &'a Arc<Router>,
-    ) -> Answer<'a, ()> {
+    ) -> MaybeReady<'a, ()> {
         let stanza = unavailable_from(&session.jid);
-        Answer::later(async move {
+        MaybeReady::later(async move {
             broadcast_unavailable(session, &stanza, router).await;
         })
     }

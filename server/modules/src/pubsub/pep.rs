@@ -31,9 +31,9 @@ impl Module for Pep {
         "pep"
     }
 
-    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
+    fn install(self: Arc<Self>, registry: &mut RegistryBuilder) {
         // Older clients look for this identity on the domain.
-        host.identity(
+        registry.identity(
             Identity {
                 category: "pubsub",
                 type_: "pep",
@@ -44,19 +44,19 @@ impl Module for Pep {
         FEATURES
             .iter()
             .chain(&OWN_FEATURES)
-            .for_each(|feature| host.feature(feature, Scope::Account));
-        host.answer_iq(ns::PUBSUB, Scope::Account, self.clone());
-        host.answer_iq(ns::PUBSUB_OWNER, Scope::Account, self.clone());
-        host.on_sent(self.clone());
-        host.on_received(self.clone());
-        host.on_remote(self.clone());
-        host.on_session(self);
+            .for_each(|feature| registry.feature(feature, Scope::Account));
+        registry.answer_iq(ns::PUBSUB, Scope::Account, self.clone());
+        registry.answer_iq(ns::PUBSUB_OWNER, Scope::Account, self.clone());
+        registry.on_sent(self.clone());
+        registry.on_received(self.clone());
+        registry.on_remote(self.clone());
+        registry.on_session(self);
     }
 }
 
 impl AnswerIq for Pep {
-    fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> Answer<'a, IqResult> {
-        Answer::later(Request::answer_iq(&self.0, iq, router))
+    fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> MaybeReady<'a, IqResult> {
+        MaybeReady::later(Request::answer_iq(&self.0, iq, router))
     }
 }
 
@@ -65,7 +65,7 @@ impl OnSent for Pep {
         &'a self,
         routed: &'a mut RoutedStanza,
         router: &'a Arc<Router>,
-    ) -> Answer<'a, Verdict> {
+    ) -> MaybeReady<'a, Verdict> {
         match (
             routed.stanza.kind,
             routed.stanza.type_,
@@ -74,7 +74,7 @@ impl OnSent for Pep {
             (Kind::Presence, Type::None, Some(account)) => {
                 self.0.stamp_presence(&mut routed.stanza, account, router)
             }
-            _ => Answer::Now(Verdict::Pass),
+            _ => MaybeReady::Now(Verdict::Pass),
         }
     }
 }
@@ -84,7 +84,7 @@ impl OnReceived for Pep {
         &'a self,
         routed: &'a mut RoutedStanza,
         router: &'a Arc<Router>,
-    ) -> Answer<'a, Verdict> {
+    ) -> MaybeReady<'a, Verdict> {
         match (
             routed.stanza.kind,
             &routed.recipient,
@@ -92,9 +92,9 @@ impl OnReceived for Pep {
         ) {
             (Kind::Message, Some(account), Some(sender)) if account.number == sender.number => {
                 Request::answer_approval(&self.0, routed, router)
-                    .unwrap_or(Answer::Now(Verdict::Pass))
+                    .unwrap_or(MaybeReady::Now(Verdict::Pass))
             }
-            _ => Answer::Now(Verdict::Pass),
+            _ => MaybeReady::Now(Verdict::Pass),
         }
     }
 }
@@ -127,7 +127,7 @@ impl OnSession for Pep {
         &'a self,
         session: &'a Arc<Session>,
         router: &'a Arc<Router>,
-    ) -> Answer<'a, ()> {
+    ) -> MaybeReady<'a, ()> {
         self.0.load_avatar(session.jid.bare(), router)
     }
 
@@ -135,9 +135,9 @@ impl OnSession for Pep {
         &'a self,
         session: &'a Arc<Session>,
         router: &'a Arc<Router>,
-    ) -> Answer<'a, ()> {
+    ) -> MaybeReady<'a, ()> {
         self.0.listen(session, router);
-        Answer::Now(())
+        MaybeReady::Now(())
     }
 
     fn on_capabilities(&self, session: &Arc<Session>, router: &Arc<Router>) {

@@ -7,7 +7,7 @@ use meerkat_config::PUBSUB_LABEL;
 use meerkat_router::Router;
 use meerkat_router::hooks::registry::{Module, RegistryBuilder, Service};
 use meerkat_router::hooks::{
-    Answer, AnswerIq, Iq, IqResult, OnReceived, OnSession, RoutedStanza, Verdict,
+    AnswerIq, Iq, IqResult, MaybeReady, OnReceived, OnSession, RoutedStanza, Verdict,
 };
 use meerkat_router::session::Session;
 use xmpp_core::ns;
@@ -27,10 +27,10 @@ impl Module for PubsubService {
 
     /// Installs the hooks even if the service is disabled: accounts have PEP nodes, and other
     /// cluster nodes may have the service enabled.
-    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
-        host.on_pubsub(Box::new(PubsubHooks(self.pubsub.clone())));
-        host.on_account_removal(Arc::new(PubsubHooks(self.pubsub.clone())));
-        host.on_session(self.clone());
+    fn install(self: Arc<Self>, registry: &mut RegistryBuilder) {
+        registry.on_pubsub(Box::new(PubsubHooks(self.pubsub.clone())));
+        registry.on_account_removal(Arc::new(PubsubHooks(self.pubsub.clone())));
+        registry.on_session(self.clone());
         if self.enabled {
             let iq = [
                 ns::PUBSUB,
@@ -39,7 +39,7 @@ impl Module for PubsubService {
                 ns::DISCO_ITEMS,
             ]
             .map(|namespace| (namespace, self.clone() as _));
-            host.service(
+            registry.service(
                 PUBSUB_LABEL,
                 Service {
                     name: "PubSub",
@@ -53,8 +53,8 @@ impl Module for PubsubService {
 }
 
 impl AnswerIq for PubsubService {
-    fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> Answer<'a, IqResult> {
-        Answer::later(Request::answer_iq(&self.pubsub, iq, router))
+    fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> MaybeReady<'a, IqResult> {
+        MaybeReady::later(Request::answer_iq(&self.pubsub, iq, router))
     }
 }
 
@@ -63,15 +63,20 @@ impl OnReceived for PubsubService {
         &'a self,
         routed: &'a mut RoutedStanza,
         router: &'a Arc<Router>,
-    ) -> Answer<'a, Verdict> {
-        Request::answer_approval(&self.pubsub, routed, router).unwrap_or(Answer::Now(Verdict::Pass))
+    ) -> MaybeReady<'a, Verdict> {
+        Request::answer_approval(&self.pubsub, routed, router)
+            .unwrap_or(MaybeReady::Now(Verdict::Pass))
     }
 }
 
 impl OnSession for PubsubService {
-    fn on_node_down<'a>(&'a self, _: &'a [LostSession], router: &'a Arc<Router>) -> Answer<'a, ()> {
+    fn on_node_down<'a>(
+        &'a self,
+        _: &'a [LostSession],
+        router: &'a Arc<Router>,
+    ) -> MaybeReady<'a, ()> {
         self.pubsub.recover(router);
-        Answer::Now(())
+        MaybeReady::Now(())
     }
 
     fn on_transfer_out(&self, session: &Session) -> Option<String> {
@@ -82,8 +87,8 @@ impl OnSession for PubsubService {
         self.pubsub.resume(session, known, router);
     }
 
-    fn on_ended<'a>(&'a self, session: &'a Arc<Session>, _: &'a Arc<Router>) -> Answer<'a, ()> {
+    fn on_ended<'a>(&'a self, session: &'a Arc<Session>, _: &'a Arc<Router>) -> MaybeReady<'a, ()> {
         self.pubsub.remove_session(session);
-        Answer::Now(())
+        MaybeReady::Now(())
     }
 }

@@ -16,7 +16,9 @@ use meerkat_base::future::Fut;
 use meerkat_base::time::Millis;
 use meerkat_config::{Config, DirectoryKind, Limit};
 use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
-use meerkat_router::hooks::{Answer, AnswerIq, Iq, IqResult, RegisterAccount, Registrant, Target};
+use meerkat_router::hooks::{
+    AnswerIq, Iq, IqResult, MaybeReady, RegisterAccount, Registrant, Target,
+};
 use meerkat_router::session::Delivery;
 use meerkat_router::{Router, retry_later_error, stanza_error};
 use meerkat_services::accounts::{AccountError, AccountManager};
@@ -77,15 +79,15 @@ impl Module for Register {
         "register"
     }
 
-    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
+    fn install(self: Arc<Self>, registry: &mut RegistryBuilder) {
         let config = self.live.load_full();
         let on = &config.modules;
         if on.register.enabled || on.invites.enabled {
-            host.register(self.clone());
+            registry.register(self.clone());
         }
         if on.register.self_service {
-            host.feature(ns::REGISTER, Scope::Both);
-            host.answer_iq(ns::REGISTER, Scope::Both, self);
+            registry.feature(ns::REGISTER, Scope::Both);
+            registry.answer_iq(ns::REGISTER, Scope::Both, self);
         }
     }
 }
@@ -253,32 +255,32 @@ impl Register {
 
 /// Handles requests after authentication, addressed to the user's own domain or account.
 impl AnswerIq for Register {
-    fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> Answer<'a, IqResult> {
+    fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> MaybeReady<'a, IqResult> {
         let of_its_own = match &iq.target {
             Target::Server(domain) => domain == iq.from.domain() && iq.session.is_some(),
             Target::Own(_) => true,
             Target::Other { .. } | Target::NoAccount(_) | Target::Service(_) => false,
         };
         if !of_its_own {
-            return Answer::Now(Err(StanzaError::service_unavailable()));
+            return MaybeReady::Now(Err(StanzaError::service_unavailable()));
         }
         let jid = iq.from.bare();
         if !iq.is_set {
-            return Answer::Now(Ok(Some(registered(&jid))));
+            return MaybeReady::Now(Ok(Some(registered(&jid))));
         }
         match Request::read(&iq.query) {
-            Err(error) => Answer::Now(Err(error)),
+            Err(error) => MaybeReady::Now(Err(error)),
             Ok(Request::Remove) if !self.may_remove(&jid) => {
                 let why = "the account is managed by an external authentication backend";
-                Answer::Now(Err(StanzaError::not_allowed().with_text(why)))
+                MaybeReady::Now(Err(StanzaError::not_allowed().with_text(why)))
             }
-            Ok(Request::Remove) => Answer::later(self.remove(jid, iq, router)),
+            Ok(Request::Remove) => MaybeReady::later(self.remove(jid, iq, router)),
             Ok(Request::Account {
                 username: Some(username),
                 password: Some(password),
-            }) => Answer::later(self.change_password(jid, username, password)),
+            }) => MaybeReady::later(self.change_password(jid, username, password)),
             // Section 3.3: the new password must not be empty.
-            Ok(Request::Account { .. }) => Answer::Now(Err(StanzaError::bad_request())),
+            Ok(Request::Account { .. }) => MaybeReady::Now(Err(StanzaError::bad_request())),
         }
     }
 }

@@ -10,7 +10,7 @@ use meerkat_router::account_changes::{
     item_element, push_payload, removed_element, roster_element,
 };
 use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
-use meerkat_router::hooks::{Answer, AnswerIq, Iq, IqResult, OnSession, Target};
+use meerkat_router::hooks::{AnswerIq, Iq, IqResult, MaybeReady, OnSession, Target};
 use meerkat_router::session::{PutResult, Session, Wants};
 use meerkat_router::{Router, stanza_error};
 use meerkat_storage::subscription::Effect;
@@ -30,10 +30,10 @@ impl Module for RosterModule {
         "roster"
     }
 
-    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
-        host.stream_feature(Element::new("ver", ns::ROSTER_VERSIONING));
-        host.on_session(self.clone());
-        host.answer_iq(ns::ROSTER, Scope::Account, self);
+    fn install(self: Arc<Self>, registry: &mut RegistryBuilder) {
+        registry.stream_feature(Element::new("ver", ns::ROSTER_VERSIONING));
+        registry.on_session(self.clone());
+        registry.answer_iq(ns::ROSTER, Scope::Account, self);
     }
 }
 
@@ -42,18 +42,18 @@ impl OnSession for RosterModule {
         &'a self,
         session: &'a Arc<Session>,
         router: &'a Arc<Router>,
-    ) -> Answer<'a, ()> {
+    ) -> MaybeReady<'a, ()> {
         let Some(now) = session.info.load_full() else {
-            return Answer::Now(());
+            return MaybeReady::Now(());
         };
         if !session.misses_roster() || !session.begin_list_again(Wants::Roster) {
-            return Answer::Now(());
+            return MaybeReady::Now(());
         }
         let told = RosterVersion {
             counter: session.pushed_roster(),
             ..now.roster
         };
-        Answer::later(async move {
+        MaybeReady::later(async move {
             let news = delta_since(session, router, now.number, told).await;
             catch_up(session, router, now.number, news).await;
         })
@@ -67,22 +67,22 @@ struct RosterDelta {
 }
 
 impl AnswerIq for RosterModule {
-    fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> Answer<'a, IqResult> {
+    fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> MaybeReady<'a, IqResult> {
         let account = match &iq.target {
             Target::Own(account) => account,
             // Section 2.3.3: only the account itself has access. The error is the same for a
             // nonexistent account, so that it does not reveal which accounts exist.
             Target::Other { .. } | Target::NoAccount(_) => {
-                return Answer::Now(Err(StanzaError::forbidden()));
+                return MaybeReady::Now(Err(StanzaError::forbidden()));
             }
             Target::Server(_) | Target::Service(_) => {
-                return Answer::Now(Err(StanzaError::service_unavailable()));
+                return MaybeReady::Now(Err(StanzaError::service_unavailable()));
             }
         };
         match iq.is_set {
-            _ if iq.query.name() != "query" => Answer::Now(Err(StanzaError::bad_request())),
-            true => Answer::later(self.set(account, iq, router)),
-            false => Answer::later(get(account, iq, router)),
+            _ if iq.query.name() != "query" => MaybeReady::Now(Err(StanzaError::bad_request())),
+            true => MaybeReady::later(self.set(account, iq, router)),
+            false => MaybeReady::later(get(account, iq, router)),
         }
     }
 }

@@ -8,7 +8,7 @@ use bytes::Bytes;
 use meerkat_config::Config;
 use meerkat_router::account_cache::privacy::Traffic;
 use meerkat_router::hooks::registry::{Module, RegistryBuilder};
-use meerkat_router::hooks::{Answer, OnReceived, OnSent, OnSession, RoutedStanza, Verdict};
+use meerkat_router::hooks::{MaybeReady, OnReceived, OnSent, OnSession, RoutedStanza, Verdict};
 use meerkat_router::session::{Delivery, PutResult, Session};
 use meerkat_router::{Router, retry_later_error, stanza_error};
 use meerkat_services::invites::Invites;
@@ -31,11 +31,11 @@ impl Module for SubscriptionModule {
         "subscription"
     }
 
-    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
-        host.stream_feature(Element::new("sub", ns::SUBSCRIPTION_PRE_APPROVAL));
-        host.on_sent(self.clone());
-        host.on_received(self.clone());
-        host.on_session(self);
+    fn install(self: Arc<Self>, registry: &mut RegistryBuilder) {
+        registry.stream_feature(Element::new("sub", ns::SUBSCRIPTION_PRE_APPROVAL));
+        registry.on_sent(self.clone());
+        registry.on_received(self.clone());
+        registry.on_session(self);
     }
 }
 
@@ -44,10 +44,10 @@ impl OnSent for SubscriptionModule {
         &'a self,
         routed: &'a mut RoutedStanza,
         router: &'a Arc<Router>,
-    ) -> Answer<'a, Verdict> {
+    ) -> MaybeReady<'a, Verdict> {
         match verb(&routed.stanza) {
-            Some(verb) => Answer::later(self.send(verb, routed, router)),
-            None => Answer::Now(Verdict::Pass),
+            Some(verb) => MaybeReady::later(self.send(verb, routed, router)),
+            None => MaybeReady::Now(Verdict::Pass),
         }
     }
 }
@@ -59,10 +59,10 @@ impl OnReceived for SubscriptionModule {
         &'a self,
         routed: &'a mut RoutedStanza,
         router: &'a Arc<Router>,
-    ) -> Answer<'a, Verdict> {
+    ) -> MaybeReady<'a, Verdict> {
         match verb(&routed.stanza) {
-            Some(verb) => Answer::later(self.send(verb, routed, router)),
-            None => Answer::Now(Verdict::Pass),
+            Some(verb) => MaybeReady::later(self.send(verb, routed, router)),
+            None => MaybeReady::Now(Verdict::Pass),
         }
     }
 }
@@ -73,12 +73,12 @@ impl OnSession for SubscriptionModule {
         &'a self,
         session: &'a Arc<Session>,
         router: &'a Arc<Router>,
-    ) -> Answer<'a, ()> {
+    ) -> MaybeReady<'a, ()> {
         let info = session.info.load();
         if info.as_deref().is_some_and(|info| info.requests > 0) {
-            Answer::later(deliver_pending_requests(session, router))
+            MaybeReady::later(deliver_pending_requests(session, router))
         } else {
-            Answer::Now(())
+            MaybeReady::Now(())
         }
     }
 }

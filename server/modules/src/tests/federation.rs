@@ -4,7 +4,7 @@ use std::time::Duration;
 use meerkat_base::time::DAY;
 use meerkat_router::Router;
 use meerkat_router::federation::*;
-use meerkat_router::hooks::{Answer, OnReceived, RoutedStanza, Verdict};
+use meerkat_router::hooks::{MaybeReady, OnReceived, RoutedStanza, Verdict};
 use meerkat_storage::Users;
 use parking_lot::Mutex;
 use xmpp_core::{Stanza, Type};
@@ -20,9 +20,9 @@ impl OnReceived for IdRecorder {
         &'a self,
         routed: &'a mut RoutedStanza,
         _: &'a Arc<Router>,
-    ) -> Answer<'a, Verdict> {
+    ) -> MaybeReady<'a, Verdict> {
         let id = routed.stanza.id.as_deref().unwrap_or("end").to_owned();
-        Answer::later(async move {
+        MaybeReady::later(async move {
             if id == "slow" {
                 tokio::time::sleep(Duration::from_secs(1)).await;
             }

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use arc_swap::ArcSwap;
 use meerkat_config::Config;
 use meerkat_router::hooks::registry::{Identity, Module, RegistryBuilder, Service, info};
-use meerkat_router::hooks::{Answer, AnswerIq, Iq, IqResult, Target};
+use meerkat_router::hooks::{AnswerIq, Iq, IqResult, MaybeReady, Target};
 use meerkat_router::{Router, stanza_error};
 use meerkat_services::uploads::{Slot, SlotError, SlotLimits, SlotRequest, Uploads};
 use meerkat_storage::AccountNumber;
@@ -33,12 +33,12 @@ impl Module for Upload {
         "upload"
     }
 
-    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
+    fn install(self: Arc<Self>, registry: &mut RegistryBuilder) {
         let answered = [ns::DISCO_INFO, ns::DISCO_ITEMS, ns::UPLOAD];
         let iq = answered
             .map(|ns| (ns, self.clone() as Arc<dyn AnswerIq>))
             .into();
-        host.service(
+        registry.service(
             "upload",
             Service {
                 name: NAME,
@@ -50,20 +50,20 @@ impl Module for Upload {
 }
 
 impl AnswerIq for Upload {
-    fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> Answer<'a, IqResult> {
+    fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> MaybeReady<'a, IqResult> {
         let Target::Service(domain) = &iq.target else {
-            return Answer::Now(Err(StanzaError::service_unavailable()));
+            return MaybeReady::Now(Err(StanzaError::service_unavailable()));
         };
         if let Err(error) = iq.require_get() {
-            return Answer::Now(Err(error));
+            return MaybeReady::Now(Err(error));
         }
         match iq.query.ns() {
-            ns::UPLOAD => Answer::later(self.slot(iq, domain, router)),
+            ns::UPLOAD => MaybeReady::later(self.slot(iq, domain, router)),
             _ if iq.query.attribute("node").is_some() => {
-                Answer::Now(Err(StanzaError::item_not_found()))
+                MaybeReady::Now(Err(StanzaError::item_not_found()))
             }
-            ns::DISCO_INFO => Answer::Now(Ok(Some(self.info()))),
-            _ => Answer::Now(Ok(Some(Element::new("query", ns::DISCO_ITEMS)))),
+            ns::DISCO_INFO => MaybeReady::Now(Ok(Some(self.info()))),
+            _ => MaybeReady::Now(Ok(Some(Element::new("query", ns::DISCO_ITEMS)))),
         }
     }
 }

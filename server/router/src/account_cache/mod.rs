@@ -30,7 +30,7 @@ use parking_lot::Mutex;
 use tokio::time::Instant;
 use xmpp_core::{BareJid, Jid};
 
-use crate::hooks::Answer;
+use crate::hooks::MaybeReady;
 pub use change::Change;
 pub use contacts::{Contact, Contacts};
 use preferences::Preferences;
@@ -153,21 +153,21 @@ impl Accounts {
     pub fn find<'a>(
         &'a self,
         jid: &BareJid,
-    ) -> Answer<'a, Result<Option<Arc<AccountInfo>>, StoreError>> {
+    ) -> MaybeReady<'a, Result<Option<Arc<AccountInfo>>, StoreError>> {
         if self
             .guests
             .get()
             .is_some_and(|config| config.load().allows_anonymous(jid.domain()))
         {
             let archive = Preferences::from_parts(Some(Archiving::Never), Vec::new(), Vec::new());
-            return Answer::Now(Ok(Some(Arc::new(AccountInfo {
+            return MaybeReady::Now(Ok(Some(Arc::new(AccountInfo {
                 archive,
                 ..AccountInfo::without_contacts(GUEST, jid.clone())
             }))));
         }
         if let Some(shared) = &self.shared {
             let jid = jid.clone();
-            return Answer::later(async move { self.find_shared(shared, jid).await });
+            return MaybeReady::later(async move { self.find_shared(shared, jid).await });
         }
         if let Some(entry) = self
             .shard(jid)
@@ -180,11 +180,11 @@ impl Accounts {
                 entry.until = now + LIFETIME;
             }
             if entry.until > now {
-                return Answer::Now(Ok(entry.info.clone()));
+                return MaybeReady::Now(Ok(entry.info.clone()));
             }
         }
         let jid = jid.clone();
-        Answer::later(async move { self.load(jid).await })
+        MaybeReady::later(async move { self.load(jid).await })
     }
 
     /// Returns the shared cache, if one is configured.

@@ -9,7 +9,7 @@ use meerkat_storage::invites::Invite;
 use parking_lot::Mutex;
 use xmpp_core::{BareJid, Element, Jid, Stanza, StanzaError};
 
-use super::Answer;
+use super::MaybeReady;
 use crate::Router;
 use crate::account_cache::AccountInfo;
 use crate::session::Session;
@@ -117,7 +117,7 @@ pub type IqResult = Result<Option<Element>, StanzaError>;
 /// request is answered.
 pub trait AnswerIq: Send + Sync {
     /// Handles one request.
-    fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> Answer<'a, IqResult>;
+    fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> MaybeReady<'a, IqResult>;
 }
 
 /// A registration request from an unauthenticated client.

@@ -30,40 +30,40 @@ pub use client_features::ClientFeatures;
 pub use iq::{AnswerIq, Iq, IqResult, RegisterAccount, Registrant, RegistrationState, Target};
 
 /// The result of a hook: usually immediate, and a future only if a store must be queried.
-pub enum Answer<'a, T> {
+pub enum MaybeReady<'a, T> {
     /// The result is already available.
     Now(T),
     /// The result must be awaited.
     Later(Fut<'a, T>),
 }
 
-impl<'a, T> Answer<'a, T> {
+impl<'a, T> MaybeReady<'a, T> {
     /// Boxes a future as a deferred result.
-    pub fn later(future: impl Future<Output = T> + Send + 'a) -> Answer<'a, T> {
-        Answer::Later(Box::pin(future))
+    pub fn later(future: impl Future<Output = T> + Send + 'a) -> MaybeReady<'a, T> {
+        MaybeReady::Later(Box::pin(future))
     }
 
     /// Returns a future for the result.
-    pub fn get(self) -> AnswerFuture<'a, T> {
-        AnswerFuture(Some(self))
+    pub fn get(self) -> MaybeReadyFuture<'a, T> {
+        MaybeReadyFuture(Some(self))
     }
 }
 
-/// The future of an [`Answer`]. Written by hand because every stanza calls every hook: an immediate
+/// The future of an [`MaybeReady`]. Written by hand because every stanza calls every hook: an immediate
 /// result compiles to nothing, whereas an `async fn` would cost a call and a state machine.
-pub struct AnswerFuture<'a, T>(Option<Answer<'a, T>>);
+pub struct MaybeReadyFuture<'a, T>(Option<MaybeReady<'a, T>>);
 
-impl<T: Unpin> Future for AnswerFuture<'_, T> {
+impl<T: Unpin> Future for MaybeReadyFuture<'_, T> {
     type Output = T;
 
     #[inline]
     fn poll(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<T> {
         match self.0.take() {
-            Some(Answer::Now(value)) => Poll::Ready(value),
-            Some(Answer::Later(mut future)) => {
+            Some(MaybeReady::Now(value)) => Poll::Ready(value),
+            Some(MaybeReady::Later(mut future)) => {
                 let polled = future.as_mut().poll(context);
                 if polled.is_pending() {
-                    self.0 = Some(Answer::Later(future));
+                    self.0 = Some(MaybeReady::Later(future));
                 }
                 polled
             }
@@ -237,7 +237,7 @@ pub trait OnSent: Send + Sync {
         &'a self,
         routed: &'a mut RoutedStanza,
         router: &'a Arc<Router>,
-    ) -> Answer<'a, Verdict>;
+    ) -> MaybeReady<'a, Verdict>;
 }
 
 /// Called once per stanza to a served domain, on the node where the stanza entered, after the
@@ -248,7 +248,7 @@ pub trait OnReceived: Send + Sync {
         &'a self,
         routed: &'a mut RoutedStanza,
         router: &'a Arc<Router>,
-    ) -> Answer<'a, Verdict>;
+    ) -> MaybeReady<'a, Verdict>;
 }
 
 /// A message that was delivered to the sessions of this node.
@@ -521,8 +521,8 @@ pub trait OnSession: Send + Sync {
         &'a self,
         _session: &'a Arc<Session>,
         _router: &'a Arc<Router>,
-    ) -> Answer<'a, ()> {
-        Answer::Now(())
+    ) -> MaybeReady<'a, ()> {
+        MaybeReady::Now(())
     }
     /// Called when the session has become available: its initial presence, or its first after
     /// unavailable presence, has been broadcast.
@@ -530,8 +530,8 @@ pub trait OnSession: Send + Sync {
         &'a self,
         _session: &'a Arc<Session>,
         _router: &'a Arc<Router>,
-    ) -> Answer<'a, ()> {
-        Answer::Now(())
+    ) -> MaybeReady<'a, ()> {
+        MaybeReady::Now(())
     }
     /// Called when a roster or block list push for the session is late or lost. The hook must send
     /// the client the missing changes.
@@ -539,8 +539,8 @@ pub trait OnSession: Send + Sync {
         &'a self,
         _session: &'a Arc<Session>,
         _router: &'a Arc<Router>,
-    ) -> Answer<'a, ()> {
-        Answer::Now(())
+    ) -> MaybeReady<'a, ()> {
+        MaybeReady::Now(())
     }
     /// Called when the session has broadcast this unavailable presence, or ends.
     fn on_unavailable(&self, _session: &Session, _presence: &Stanza) {}
@@ -574,8 +574,8 @@ pub trait OnSession: Send + Sync {
         &'a self,
         _gone: &'a [LostSession],
         _router: &'a Arc<Router>,
-    ) -> Answer<'a, ()> {
-        Answer::Now(())
+    ) -> MaybeReady<'a, ()> {
+        MaybeReady::Now(())
     }
 
     /// Called when the session is transferred to another node. Returns the module's state, for
@@ -594,8 +594,8 @@ pub trait OnSession: Send + Sync {
         &'a self,
         _session: &'a Arc<Session>,
         _router: &'a Arc<Router>,
-    ) -> Answer<'a, ()> {
-        Answer::Now(())
+    ) -> MaybeReady<'a, ()> {
+        MaybeReady::Now(())
     }
     /// Called when the session has ended permanently and left the session table, before its queues
     /// are processed. Also called after a transfer, when the table lists the session on its new
@@ -604,7 +604,7 @@ pub trait OnSession: Send + Sync {
         &'a self,
         _session: &'a Arc<Session>,
         _router: &'a Arc<Router>,
-    ) -> Answer<'a, ()> {
-        Answer::Now(())
+    ) -> MaybeReady<'a, ()> {
+        MaybeReady::Now(())
     }
 }

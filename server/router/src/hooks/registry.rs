@@ -123,7 +123,7 @@ pub trait Module: Send + Sync {
     /// Returns the name used in the module list and the hook table.
     fn name(&self) -> &'static str;
     /// Registers the module's hooks, handlers and features.
-    fn install(self: Arc<Self>, host: &mut RegistryBuilder);
+    fn install(self: Arc<Self>, registry: &mut RegistryBuilder);
 }
 
 impl RegistryBuilder {

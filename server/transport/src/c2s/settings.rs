@@ -158,7 +158,7 @@ fn stream_host(config: &Config, router: &Router, name: &str) -> Host {
     .into_iter()
     .flatten()
     .collect();
-    let host = router.modules();
+    let registry = router.modules();
     Host {
         name: name.to_owned(),
         mechanisms: mechanisms
@@ -173,6 +173,6 @@ fn stream_host(config: &Config, router: &Router, name: &str) -> Host {
             fast: config.auth.fast.enabled,
             bind_features,
         }),
-        features: host.features_after_login(),
+        features: registry.features_after_login(),
     }
 }

@@ -12,7 +12,7 @@ use meerkat_router::Router;
 use meerkat_router::account_cache::AccountInfo;
 use meerkat_router::account_cache::privacy::{PrivacyLists, Rule};
 use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
-use meerkat_router::hooks::{Answer, AnswerIq, Iq, IqResult, OnRemote, OnSession};
+use meerkat_router::hooks::{AnswerIq, Iq, IqResult, MaybeReady, OnRemote, OnSession};
 use meerkat_router::session::Session;
 use xmpp_core::{BareJid, Element, Payload, StanzaError};
 
@@ -28,17 +28,17 @@ impl Module for PrivacyModule {
         "privacy"
     }
 
-    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
-        host.on_session(self.clone());
-        host.on_remote(self.clone());
-        host.feature(PRIVACY, Scope::Both);
-        host.answer_iq(PRIVACY, Scope::Account, self);
+    fn install(self: Arc<Self>, registry: &mut RegistryBuilder) {
+        registry.on_session(self.clone());
+        registry.on_remote(self.clone());
+        registry.feature(PRIVACY, Scope::Both);
+        registry.answer_iq(PRIVACY, Scope::Account, self);
     }
 }
 
 impl AnswerIq for PrivacyModule {
-    fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> Answer<'a, IqResult> {
-        Answer::later(async move {
+    fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> MaybeReady<'a, IqResult> {
+        MaybeReady::later(async move {
             let account = iq.own(StanzaError::forbidden())?;
             if !iq.query.is("query", PRIVACY) {
                 return Err(StanzaError::bad_request());
@@ -62,7 +62,7 @@ impl OnSession for PrivacyModule {
         &'a self,
         session: &'a Arc<Session>,
         router: &'a Arc<Router>,
-    ) -> Answer<'a, ()> {
+    ) -> MaybeReady<'a, ()> {
         let resource = session.jid.resource().unwrap_or_default();
         let inherits = |account: &Arc<AccountInfo>| {
             account
@@ -71,9 +71,9 @@ impl OnSession for PrivacyModule {
                 .is_some_and(|privacy| privacy.lists.active.contains_key(resource))
         };
         let Some(account) = session.info.load_full().filter(inherits) else {
-            return Answer::Now(());
+            return MaybeReady::Now(());
         };
-        Answer::later(async move {
+        MaybeReady::later(async move {
             if let Err(error) = self
                 .set(&account, Some(resource), Request::Activate(None), router)
                 .await
@@ -88,8 +88,8 @@ impl OnSession for PrivacyModule {
         &'a self,
         session: &'a Arc<Session>,
         router: &'a Arc<Router>,
-    ) -> Answer<'a, ()> {
-        Answer::later(router.apply_privacy_change(session))
+    ) -> MaybeReady<'a, ()> {
+        MaybeReady::later(router.apply_privacy_change(session))
     }
 }
 

@@ -11,7 +11,7 @@ use std::time::Duration;
 
 use meerkat_router::account_cache::privacy::Traffic;
 use meerkat_router::hooks::registry::{Module, RegistryBuilder};
-use meerkat_router::hooks::{Answer, OnReceived, OnSent, RoutedStanza, Verdict};
+use meerkat_router::hooks::{MaybeReady, OnReceived, OnSent, RoutedStanza, Verdict};
 use meerkat_router::{Router, retry_later_error};
 use meerkat_services::archive::reference::{Reference, is_retraction};
 use meerkat_storage::{StoreError, Write};
@@ -49,9 +49,9 @@ impl Module for Retractions {
         "retraction"
     }
 
-    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
-        host.on_sent(self.clone());
-        host.on_received(self);
+    fn install(self: Arc<Self>, registry: &mut RegistryBuilder) {
+        registry.on_sent(self.clone());
+        registry.on_received(self);
     }
 }
 
@@ -60,11 +60,11 @@ impl OnSent for Retractions {
         &'a self,
         routed: &'a mut RoutedStanza,
         router: &'a Arc<Router>,
-    ) -> Answer<'a, Verdict> {
+    ) -> MaybeReady<'a, Verdict> {
         if !is_retraction(&routed.stanza) {
-            return Answer::Now(Verdict::Pass);
+            return MaybeReady::Now(Verdict::Pass);
         }
-        Answer::later(async move {
+        MaybeReady::later(async move {
             match self.apply(routed, router).await {
                 Ok(()) => Verdict::Pass,
                 Err(_) => Verdict::Refuse(routed.refusal_if_unchecked()),
@@ -78,11 +78,11 @@ impl OnReceived for Retractions {
         &'a self,
         routed: &'a mut RoutedStanza,
         router: &'a Arc<Router>,
-    ) -> Answer<'a, Verdict> {
+    ) -> MaybeReady<'a, Verdict> {
         if !is_remote_retraction(routed) {
-            return Answer::Now(Verdict::Pass);
+            return MaybeReady::Now(Verdict::Pass);
         }
-        Answer::later(async move {
+        MaybeReady::later(async move {
             match self.apply(routed, router).await {
                 Ok(()) => Verdict::Pass,
                 Err(_) => Verdict::Refuse(retry_later_error()),

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use meerkat_router::Router;
-use meerkat_router::hooks::{Answer, IqResult, RoutedStanza, Verdict};
+use meerkat_router::hooks::{IqResult, MaybeReady, RoutedStanza, Verdict};
 use meerkat_storage::pubsub::NodeChange;
 use meerkat_telemetry::limit::Bound;
 use xmpp_core::forms::{self, Submitted};
@@ -253,7 +253,7 @@ impl Request {
         pubsub: &Arc<Pubsub>,
         routed: &RoutedStanza,
         router: &Arc<Router>,
-    ) -> Option<Answer<'static, Verdict>> {
+    ) -> Option<MaybeReady<'static, Verdict>> {
         let form = routed
             .stanza
             .payload
@@ -270,7 +270,7 @@ impl Request {
             router,
         );
         request.from = from;
-        Some(Answer::later(async move {
+        Some(MaybeReady::later(async move {
             let approved = request.approve(Submitted(&form)).await;
             request.send_notifications().await;
             approved.map_or_else(Verdict::Refuse, |()| Verdict::Done)

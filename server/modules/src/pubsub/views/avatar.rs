@@ -9,7 +9,7 @@ use base64::engine::general_purpose::STANDARD;
 use meerkat_base::random::random_id;
 use meerkat_router::Router;
 use meerkat_router::account_cache::AccountInfo;
-use meerkat_router::hooks::{Answer, Verdict};
+use meerkat_router::hooks::{MaybeReady, Verdict};
 use meerkat_router::session::OwnPresence;
 use meerkat_storage::pubsub::{ItemFilter, NodeChange, PubsubItem};
 use sha1::{Digest, Sha1};
@@ -201,10 +201,16 @@ impl Request {
 impl Pubsub {
     /// Preloads the account's last items at bind, so that initial presence does not wait for the
     /// store. Messages would bypass the session during that wait.
-    pub fn load_avatar<'a>(&'a self, account: BareJid, router: &'a Arc<Router>) -> Answer<'a, ()> {
+    pub fn load_avatar<'a>(
+        &'a self,
+        account: BareJid,
+        router: &'a Arc<Router>,
+    ) -> MaybeReady<'a, ()> {
         match self.cache.last_items(&account, router) {
-            Some(_) => Answer::Now(()),
-            None => Answer::later(async move { _ = self.own_last_items(&account, router).await }),
+            Some(_) => MaybeReady::Now(()),
+            None => {
+                MaybeReady::later(async move { _ = self.own_last_items(&account, router).await })
+            }
         }
     }
 
@@ -214,7 +220,7 @@ impl Pubsub {
         presence: &'a mut Stanza,
         account: &'a AccountInfo,
         router: &'a Arc<Router>,
-    ) -> Answer<'a, Verdict> {
+    ) -> MaybeReady<'a, Verdict> {
         let mut stamp = move |items: Option<LastItems>| {
             let sees_presence = presence
                 .to
@@ -226,9 +232,11 @@ impl Pubsub {
             Verdict::Pass
         };
         match self.cache.last_items(&account.jid, router) {
-            Some((items, _)) => Answer::Now(stamp(Some(items))),
+            Some((items, _)) => MaybeReady::Now(stamp(Some(items))),
             None => {
-                Answer::later(async move { stamp(self.own_last_items(&account.jid, router).await) })
+                MaybeReady::later(
+                    async move { stamp(self.own_last_items(&account.jid, router).await) },
+                )
             }
         }
     }

@@ -7,7 +7,7 @@ use meerkat_base::future::Fut;
 use meerkat_base::random::random_id;
 use meerkat_router::hooks::ad_hoc::{self, CommandInfo, CommandResult, Commands};
 use meerkat_router::hooks::registry::{Identity, Service, info};
-use meerkat_router::hooks::{Answer, AnswerIq, Iq, IqResult};
+use meerkat_router::hooks::{AnswerIq, Iq, IqResult, MaybeReady};
 use meerkat_router::{Router, stanza_error};
 use meerkat_storage::push::{Endpoint, GatewayNode, PushRecord};
 use sha1::{Digest, Sha1};
@@ -37,10 +37,12 @@ pub fn service(module: PushModule) -> Service {
 }
 
 impl AnswerIq for GatewayService {
-    fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> Answer<'a, IqResult> {
-        Answer::Now(match (iq.query.ns(), iq.query.attribute("node")) {
+    fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> MaybeReady<'a, IqResult> {
+        MaybeReady::Now(match (iq.query.ns(), iq.query.attribute("node")) {
             (ns::COMMANDS, _) => {
-                return Answer::later(async move { ad_hoc::execute(&[self], iq, router).await });
+                return MaybeReady::later(
+                    async move { ad_hoc::execute(&[self], iq, router).await },
+                );
             }
             // Publishing is not supported, even to existing nodes: only this server may notify its
             // devices.

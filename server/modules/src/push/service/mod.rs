@@ -10,7 +10,7 @@ use cluster::LostSession;
 use meerkat_config::{Config, PUSH_LABEL};
 use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
 use meerkat_router::hooks::{
-    Answer, AnswerIq, Delivered, Iq, IqResult, OnDelivered, OnSession, OwnCopies, RoomBatch,
+    AnswerIq, Delivered, Iq, IqResult, MaybeReady, OnDelivered, OnSession, OwnCopies, RoomBatch,
     RoomMessage, RoomReader,
 };
 use meerkat_router::session::{Delivery, Session};
@@ -40,15 +40,15 @@ impl Module for PushModule {
         "push"
     }
 
-    fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
-        host.feature(ns::PUSH, Scope::Account);
+    fn install(self: Arc<Self>, registry: &mut RegistryBuilder) {
+        registry.feature(ns::PUSH, Scope::Account);
         for feature in tigase::FEATURES {
-            host.feature(feature, Scope::Account);
+            registry.feature(feature, Scope::Account);
         }
-        host.service(PUSH_LABEL, gateway::service(PushModule::clone(&self)));
-        host.on_delivered(self.clone());
-        host.on_session(self.clone());
-        host.answer_iq(ns::PUSH, Scope::Account, self);
+        registry.service(PUSH_LABEL, gateway::service(PushModule::clone(&self)));
+        registry.on_delivered(self.clone());
+        registry.on_session(self.clone());
+        registry.answer_iq(ns::PUSH, Scope::Account, self);
     }
 }
 
@@ -116,20 +116,20 @@ impl OnSession for PushModule {
         self.push.handle_held_iq(session, iq, router);
     }
 
-    fn on_ended<'a>(&'a self, session: &'a Arc<Session>, _: &'a Arc<Router>) -> Answer<'a, ()> {
+    fn on_ended<'a>(&'a self, session: &'a Arc<Session>, _: &'a Arc<Router>) -> MaybeReady<'a, ()> {
         self.on_hibernate(session);
-        Answer::Now(())
+        MaybeReady::Now(())
     }
 
-    fn on_node_down<'a>(&'a self, _: &'a [LostSession], _: &'a Arc<Router>) -> Answer<'a, ()> {
+    fn on_node_down<'a>(&'a self, _: &'a [LostSession], _: &'a Arc<Router>) -> MaybeReady<'a, ()> {
         self.push.recovery.after_node_down();
-        Answer::Now(())
+        MaybeReady::Now(())
     }
 }
 
 impl AnswerIq for PushModule {
-    fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> Answer<'a, IqResult> {
-        Answer::later(async move {
+    fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> MaybeReady<'a, IqResult> {
+        MaybeReady::later(async move {
             let account = iq.own(StanzaError::forbidden())?;
             let node = iq.query.attribute("node");
             let service = iq
