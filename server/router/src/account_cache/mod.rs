@@ -22,7 +22,7 @@ use std::time::Duration;
 use ahash::RandomState;
 use arc_swap::ArcSwap;
 use lru::LruCache;
-use meerkat_base::future::Fut;
+use meerkat_base::future::{Fut, MaybeReady};
 use meerkat_config::{Archiving, Config};
 use meerkat_storage::push::{self, PushDevice, PushRecord};
 use meerkat_storage::{AccountNumber, RosterChange, RosterVersion, Store, StoreError};
@@ -30,7 +30,6 @@ use parking_lot::Mutex;
 use tokio::time::Instant;
 use xmpp_core::{BareJid, Jid};
 
-use crate::hooks::MaybeReady;
 pub use change::Change;
 pub use contacts::{Contact, Contacts};
 use preferences::Preferences;

@@ -1,0 +1,22 @@
+//! The hook for the removal of an account.
+
+use std::sync::Arc;
+
+use meerkat_storage::StoreFut;
+use xmpp_core::BareJid;
+
+use crate::Router;
+
+/// Deletes data held outside an account's own rows, so that a new account with the same name does
+/// not inherit it.
+pub trait OnAccountRemoval: Send + Sync {
+    /// Called before the account is removed. An error aborts the removal.
+    fn on_account_removal<'a>(
+        &'a self,
+        account: &'a BareJid,
+        router: &'a Arc<Router>,
+    ) -> StoreFut<'a, ()>;
+
+    /// Called after the account has been removed.
+    fn on_account_removed(&self, _account: &BareJid, _router: &Arc<Router>) {}
+}

@@ -1,0 +1,64 @@
+//! The hook of the MUC services, and a room's messages as other modules see them.
+
+use std::sync::Arc;
+
+use cluster::{NodeId, SessionId};
+use meerkat_base::future::Fut;
+use xmpp_core::{BareJid, Jid, Stanza};
+
+use super::RoutedStanza;
+use crate::session::{Delivery, Session};
+use crate::{Handled, Router};
+
+/// The MUC services.
+pub trait OnRooms: Send + Sync {
+    /// Handles a stanza to any JID of a MUC service.
+    fn on_stanza<'a>(&'a self, routed: RoutedStanza, router: &'a Arc<Router>) -> Fut<'a, Handled>;
+    /// Handles a message from another node. Runs on the link's task, and must not block.
+    fn on_peer_message(&self, from: NodeId, message: &[u8], router: &Arc<Router>);
+}
+
+/// Consecutive messages of a room, which all its sessions share.
+pub struct RoomBatch<'a> {
+    /// The room's JID.
+    pub room: &'a BareJid,
+    /// The messages, in room order.
+    pub deliveries: &'a [Arc<Delivery>],
+}
+
+/// For each session, the index of a message in a [`RoomBatch`] and its replacement.
+pub type OwnCopies = ahash::HashMap<SessionId, (usize, Arc<Delivery>)>;
+
+/// A message to all occupants of a room.
+pub struct RoomMessage<'a> {
+    /// The room's JID.
+    pub room: &'a BareJid,
+    /// The groupchat message.
+    pub stanza: &'a Stanza,
+    /// The sender's real JID.
+    pub sender: &'a Jid,
+    /// The members and occupants that the message mentions explicitly.
+    pub mentioned: &'a [BareJid],
+    /// Changes with the room's affiliations and configuration.
+    pub version: u64,
+    /// Copies the room's lists. That takes time in a large room, so the result should be reused.
+    pub members: &'a dyn Fn() -> RoomMembers,
+}
+
+/// The lists of a room that determine who gets push notifications.
+pub struct RoomMembers {
+    /// The members who want to be notified of every message, each with its reserved nick.
+    pub notified: Vec<(BareJid, Option<String>)>,
+    /// The sessions that are in the room.
+    pub joined: Vec<Jid>,
+}
+
+/// A session in a room.
+pub struct RoomReader<'a> {
+    /// The occupant's session on this node.
+    pub session: &'a Arc<Session>,
+    /// The occupant JID, `room@service/nick`.
+    pub address: &'a Jid,
+    /// The occupant ID (XEP-0421).
+    pub occupant_id: &'a str,
+}
