@@ -53,7 +53,7 @@ use std::sync::Arc;
 
 use arc_swap::ArcSwap;
 use meerkat_config::{Config, DirectoryKind};
-use meerkat_router::hooks::registry::{Module, ModuleRegistry, RegistryBuilder};
+use meerkat_router::hooks::registry::{Module, ModuleConflict, ModuleRegistry, RegistryBuilder};
 use meerkat_services::accounts::AccountManager;
 use meerkat_services::bytestreams::Proxy;
 use meerkat_services::devices::Devices;
@@ -100,7 +100,7 @@ pub struct ModuleDependencies {
 /// # Errors
 ///
 /// Returns one message for each registration that two modules both claim.
-pub fn install(parts: &ModuleDependencies) -> Result<ModuleRegistry, Vec<String>> {
+pub fn install(parts: &ModuleDependencies) -> Result<ModuleRegistry, Vec<ModuleConflict>> {
     let mut registry = RegistryBuilder::default();
     let on = &parts.config.modules;
     let live = || parts.live.clone();

@@ -45,6 +45,7 @@ use cluster::{Cluster, NodeId};
 use meerkat_base::time::{Clock, Millis};
 use meerkat_storage::{Store, StoreError};
 use meerkat_telemetry::metrics::Metrics;
+use meerkat_telemetry::tasks::Tasks;
 use meerkat_telemetry::traces::Tracer;
 use tokio::sync::{mpsc, watch};
 use tokio::time::Instant;
@@ -68,7 +69,7 @@ use session::{Delivery, End, Session, Sessions};
 pub use stanza_id::StanzaIds;
 
 /// The router of one node, with the state and services that routing needs. Built once, in
-/// `server/src/node/mod.rs`.
+/// `server/src/node/assembly.rs`.
 pub struct Router {
     /// The database.
     store: Arc<dyn Store>,
@@ -106,6 +107,26 @@ pub struct Router {
     is_database_agreed: watch::Sender<bool>,
 }
 
+/// The components that a router is built from.
+pub struct RouterParts {
+    /// The database.
+    pub store: Arc<dyn Store>,
+    /// The session table, and the links to other nodes.
+    pub cluster: Arc<dyn Cluster>,
+    /// The source of wall-clock time.
+    pub clock: Clock,
+    /// The node's metrics.
+    pub metrics: Arc<Metrics>,
+    /// Creates the tracing spans of stanzas.
+    pub tracer: Tracer,
+    /// The domains that are served at first.
+    pub domains: Domains,
+    /// Encodes and decodes the opaque stanza IDs of saved messages.
+    pub stanza_ids: StanzaIds,
+    /// The account cache.
+    pub accounts: Accounts,
+}
+
 /// The state of a submitted stanza.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Handled {
@@ -118,17 +139,17 @@ pub enum Handled {
 impl Router {
     /// Creates the router and spawns its background tasks, so it needs a Tokio runtime. Call
     /// `set_modules` before routing any stanza.
-    #[allow(clippy::too_many_arguments)]
-    pub fn new(
-        store: Arc<dyn Store>,
-        cluster: Arc<dyn Cluster>,
-        clock: Clock,
-        metrics: Arc<Metrics>,
-        tracer: Tracer,
-        domains: Domains,
-        stanza_ids: StanzaIds,
-        accounts: Accounts,
-    ) -> Arc<Router> {
+    pub fn new(parts: RouterParts, tasks: &Tasks) -> Arc<Router> {
+        let RouterParts {
+            store,
+            cluster,
+            clock,
+            metrics,
+            tracer,
+            domains,
+            stanza_ids,
+            accounts,
+        } = parts;
         let (commits, pending) = mpsc::channel(commit::QUEUE);
         let node = cluster.this_node().0;
         let router = Arc::new(Router {
@@ -153,8 +174,11 @@ impl Router {
         });
         router.accounts.set_peers(PeerInvalidation::of(&router));
         let pace = Pace::new(router.store.commit_interval());
-        tokio::spawn(commit::run(Arc::downgrade(&router), pending, pace));
-        router.peers().spawn_tasks();
+        tasks.spawn(
+            "commit queue",
+            commit::run(Arc::downgrade(&router), pending, pace),
+        );
+        router.peers().spawn_tasks(tasks);
         router
     }
 

@@ -232,6 +232,10 @@ async fn serve(
                 ended = ExitReason::Failed(why);
                 break;
             }
+            task = node.until_task_panics() => {
+                ended = ExitReason::Failed(format!("the background task \"{task}\" panicked"));
+                break;
+            }
             _ = terminate.recv() => break,
             _ = interrupt.recv() => break,
             () = node.until_stop_requested() => break,

@@ -50,11 +50,14 @@ impl Node {
     /// Starts the failover tasks. Does nothing if the store does not support failover.
     pub(super) fn follow_failovers(self: &Arc<Self>, generation: Option<watch::Receiver<u64>>) {
         if let Some(generation) = generation {
-            tokio::spawn(agree_on_database(
-                Arc::downgrade(&self.router),
-                self.stopping.subscribe(),
-            ));
-            tokio::spawn(reload_on_new_generation(Arc::downgrade(self), generation));
+            self.tasks.spawn(
+                "database agreement",
+                agree_on_database(Arc::downgrade(&self.router), self.stopping.subscribe()),
+            );
+            self.tasks.spawn(
+                "failover reload",
+                reload_on_new_generation(Arc::downgrade(self), generation),
+            );
         }
     }
 

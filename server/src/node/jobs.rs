@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use cluster::{CANDIDATES, Presence};
 use meerkat_base::time;
+use meerkat_config::Config;
 use meerkat_router::federation::WIRE_VERSION;
 use meerkat_router::session::End;
 use meerkat_storage::cold_archive::TieredStore;
@@ -21,13 +22,46 @@ const UPGRADE_CHECK_INTERVAL: Duration = Duration::from_secs(5 * 60);
 const CLAIM_RETRY_DELAY: Duration = Duration::from_millis(250);
 
 impl Node {
+    /// Spawns the background jobs.
+    pub(super) fn spawn_jobs(self: &Arc<Self>, config: &Config) {
+        let tasks = &self.tasks;
+        let node = || self.clone();
+        tasks.spawn("route maintenance", node().own_routes());
+        tasks.spawn("stored domains", node().follow_domains());
+        if config.modules.push.enabled {
+            let recovery = self.push.clone().recover(self.router.clone());
+            tasks.spawn("push recovery", recovery);
+        }
+        let cleanup = self
+            .uploads
+            .clone()
+            .run_cleanup(self.job_lease(Job::Expiry));
+        tasks.spawn("upload cleanup", cleanup);
+        if let Some(cold) = &self.cold {
+            self.spawn_cold_archive_job(cold);
+        }
+        if let Some(events) = &self.events {
+            events.start();
+        }
+        tasks.spawn("certificate reload", self.tls.clone().watch());
+        tasks.spawn("ACME", node().order_certificates());
+        tasks.spawn("account recheck", self.directory.clone().recheck_sessions());
+        tasks.spawn("node removal", node().close_sessions_on_removal());
+        tasks.spawn("store health", node().watch_store());
+        tasks.spawn("expiry clock", node().keep_expiry_clock());
+        tasks.spawn("partitions", node().daily(Job::Partitions));
+        tasks.spawn("retention", node().daily(Job::Retention));
+        tasks.spawn("schema upgrade", node().finish_upgrade());
+        tasks.spawn("shared directories", node().watch_shared_directories());
+    }
+
     /// Returns a handle to this node's lease on a job. The lease is not acquired yet.
     pub fn job_lease(&self, job: Job) -> JobLease {
         JobLease::new(self.router.shared_store(), job, self.holder.clone())
     }
 
     /// Starts the job that moves old messages to the cold archive.
-    pub(super) fn spawn_cold_archive_job(&self, cold: &Arc<TieredStore>) {
+    fn spawn_cold_archive_job(&self, cold: &Arc<TieredStore>) {
         let expiry = self.expiry.clone();
         let config = self.config.clone();
         let before = move |now: u64| {
@@ -40,10 +74,10 @@ impl Node {
             before,
             self.stopping.subscribe(),
         );
-        tokio::spawn(work);
+        self.tasks.spawn("cold archive", work);
     }
 
-    pub(super) async fn order_certificates(self: Arc<Self>) {
+    async fn order_certificates(self: Arc<Self>) {
         tokio::select! {
             () = self.until_stop_requested() => {}
             () = self.acme.clone().run(self.job_lease(Job::Certificates)) => {}
@@ -52,7 +86,7 @@ impl Node {
 
     /// Finishes the database upgrade once no server of an earlier release has been seen for long
     /// enough (docs/operate/upgrade.md). In a cluster, the first node to check does it.
-    pub(super) async fn finish_upgrade(self: Arc<Self>) {
+    async fn finish_upgrade(self: Arc<Self>) {
         let store = self.router.shared_store();
         while tokio::time::timeout(UPGRADE_CHECK_INTERVAL, self.until_stop_requested())
             .await
@@ -72,7 +106,7 @@ impl Node {
 
     /// Closes all streams when this node is removed from its cluster, so that its clients move to
     /// another node.
-    pub(super) async fn close_sessions_on_removal(self: Arc<Self>) {
+    async fn close_sessions_on_removal(self: Arc<Self>) {
         self.membership.until_out().await;
         self.router
             .sessions()
@@ -84,7 +118,7 @@ impl Node {
 
     /// Registers as a candidate for owner node, and maintains the routes assigned to this node,
     /// until it drains.
-    pub(super) async fn own_routes(self: Arc<Self>) {
+    async fn own_routes(self: Arc<Self>) {
         let cluster = self.router.cluster();
         let candidate = self.candidate();
         let mut closing = self.closing.subscribe();
@@ -116,7 +150,7 @@ impl Node {
             .expect("a number is a valid resource")
     }
 
-    pub(super) async fn keep_expiry_clock(self: Arc<Self>) {
+    async fn keep_expiry_clock(self: Arc<Self>) {
         while !self.is_stopping() {
             if let Err(error) = self.expiry.save(self.router.store()).await {
                 tracing::debug!(%error, "failed to record the expiry clock");

@@ -5,6 +5,7 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use meerkat_storage::Store;
+use meerkat_telemetry::tasks::Tasks;
 use xmpp_core::jid::LegacyAddresses;
 
 /// Every release that supports this schema version can parse JIDs with current Unicode, and all
@@ -12,13 +13,13 @@ use xmpp_core::jid::LegacyAddresses;
 const FIRST_SCHEMA: u32 = 15;
 const CHECK_EVERY: Duration = Duration::from_secs(3);
 
-pub(super) async fn enforce_until_upgraded(store: &Arc<dyn Store>) {
+pub(super) async fn enforce_until_upgraded(store: &Arc<dyn Store>, tasks: &Tasks) {
     if !is_upgraded(&**store).await {
         tracing::info!("addresses are limited to Unicode 6.3 until the upgrade is finished");
-        tokio::spawn(lift_when_upgraded(
-            LegacyAddresses::enforce(),
-            Arc::downgrade(store),
-        ));
+        tasks.spawn(
+            "legacy addresses",
+            lift_when_upgraded(LegacyAddresses::enforce(), Arc::downgrade(store)),
+        );
     }
 }
 

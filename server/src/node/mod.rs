@@ -1,6 +1,6 @@
-//! A server node, built in one place and in reading order: store, router, modules, TLS,
-//! connections.
+//! A server node: how it is opened, started and stopped. `assembly.rs` builds it.
 
+mod assembly;
 mod commands;
 mod daily;
 mod draining;
@@ -27,31 +27,26 @@ use meerkat_backends::maintenance::status::sqlite_has_data;
 use meerkat_base::future::Fut;
 use meerkat_base::time::Clock;
 use meerkat_config::{Config, MainStore, NodeName};
-use meerkat_modules::ModuleDependencies;
 use meerkat_modules::muc::Rooms;
 use meerkat_modules::pubsub::Pubsub;
 use meerkat_modules::push::Push;
-use meerkat_net::tls::{Tls, TrustStore};
-use meerkat_router::account_cache::Accounts;
+use meerkat_net::tls::Tls;
+use meerkat_router::Router;
 pub use meerkat_router::peers::NodeCommand;
 use meerkat_router::peers::{Drain, PeerReceiver};
-use meerkat_router::{Router, StanzaIds};
 use meerkat_services::accounts::AccountManager;
-use meerkat_services::acme::{Acme, SealKeys};
-use meerkat_services::bytestreams::Proxy;
+use meerkat_services::acme::Acme;
 use meerkat_services::devices::Devices;
 use meerkat_services::events::Events;
 use meerkat_services::invites::Invites;
 use meerkat_services::uploads::{PublicUrl, Uploads};
+use meerkat_storage::Store;
 use meerkat_storage::cold_archive::TieredStore;
 use meerkat_storage::jobs::expiry_clock::ExpiryClock;
-use meerkat_storage::jobs::lease;
-use meerkat_storage::{Job, Store};
 use meerkat_telemetry::health::{Condition, Health};
 use meerkat_telemetry::labels::Queue;
 use meerkat_telemetry::metrics::Metrics;
-use meerkat_telemetry::traces::Tracer;
-use meerkat_transport::admission::Admission;
+use meerkat_telemetry::tasks::Tasks;
 use meerkat_transport::c2s::C2s;
 use meerkat_transport::component::Components;
 use meerkat_transport::http::Http;
@@ -61,14 +56,14 @@ use tokio::sync::watch;
 use tokio::time::Instant;
 
 use crate::membership::{Membership, MembershipParts};
+use assembly::Assembly;
 pub use draining::Drained;
 use monitoring::Monitoring;
 pub use ports::Listening;
 use settings::Sources;
+pub use settings::UnsealError;
 pub use start_error::StartError;
-use wiring::{
-    SharedCache, cold, devices, directory, domains, events, plan, push, shared_key, uploads,
-};
+use wiring::plan;
 
 /// Time that clients get to close their connections when the server stops.
 const CLOSE_TIMEOUT: Duration = Duration::from_secs(1);
@@ -113,6 +108,8 @@ pub struct Node {
     /// The conditions that decide `/readyz`.
     pub health: Health,
     monitoring: Monitoring,
+    /// The listeners and the background jobs.
+    tasks: Tasks,
     /// The data directory, which may be a relative path.
     pub data_dir: PathBuf,
     /// The time at which the node was built, from which its uptime is measured.
@@ -220,12 +217,10 @@ impl Node {
             .health
             .condition("store")
             .bad(format!("waiting for {place}"));
-        let store = meerkat_backends::open(&config, data_dir, metrics.clone())
-            .await
-            .map_err(StartError::Store)?;
-        legacy_addresses::enforce_until_upgraded(&store).await;
-        let among = ClusterParts::planned(&config, data_dir, &store, monitoring).await?;
-        Node::build(config, data_dir, store, Clock::System, metrics, among).await
+        let store = meerkat_backends::open(&config, data_dir, metrics.clone()).await?;
+        legacy_addresses::enforce_until_upgraded(&store, &monitoring.tasks).await;
+        let cluster = ClusterParts::planned(&config, data_dir, &store, monitoring).await?;
+        Node::build(config, data_dir, store, Clock::System, metrics, cluster).await
     }
 
     /// Builds a node that does not listen yet.
@@ -235,234 +230,29 @@ impl Node {
         store: Arc<dyn Store>,
         clock: Clock,
         metrics: Arc<Metrics>,
-        among: ClusterParts,
+        cluster: ClusterParts,
     ) -> Fut<'_, Result<Arc<Node>, StartError>> {
-        Box::pin(Node::build_now(
-            config, data_dir, store, clock, metrics, among,
-        ))
-    }
-
-    async fn build_now(
-        config: Config,
-        data_dir: &Path,
-        store: Arc<dyn Store>,
-        clock: Clock,
-        metrics: Arc<Metrics>,
-        among: ClusterParts,
-    ) -> Result<Arc<Node>, StartError> {
-        let config = Arc::new(config);
-        let ClusterParts {
-            membership,
-            arrivals,
-            monitoring,
-        } = among;
-        let health = monitoring.health.clone();
-        let store_is_well = health.condition("store");
-        let listens = health.condition("listeners");
-
-        // Subscribe before anything is read and cached.
-        let generation = store.failover().map(|failover| failover.generation());
-        let cold = cold(&config, data_dir, &store, &metrics).await?;
-        let store = cold.clone().map_or(store, |cold| cold);
-        // These keys are shared by all nodes, and persist across restarts.
-        let ticket_key = shared_key::<32>(&*store, "tls.tickets").await?;
-        let fake_key = shared_key::<32>(&*store, "auth.fake_salts").await?;
-        let stanza_id_key = shared_key::<16>(&*store, "router.stanza_ids").await?;
-
-        let cache = SharedCache::open(&config, &store, &metrics).await?;
-        let accounts = cache
-            .as_ref()
-            .and_then(|cache| cache.accounts(&config, &store));
-        let router = Router::new(
-            store.clone(),
-            membership.cluster(),
-            clock,
-            metrics.clone(),
-            Tracer::start(&config.tracing, membership.name.as_str(), &metrics)
-                .map_err(StartError::Tracing)?,
-            domains(&config),
-            StanzaIds::new(&stanza_id_key),
-            Accounts::new(
-                store.clone(),
-                config.storage.cached_accounts as usize,
-                accounts,
-            ),
-        );
-        router.federation().set_config(config.clone());
-        let live = Arc::new(ArcSwap::new(config.clone()));
-        let directory = directory(&router, &live)?;
-        let expiry = Arc::new(
-            ExpiryClock::open(clock, &*store)
-                .await
-                .map_err(StartError::Store)?,
-        );
-        let events = events(
-            &config,
-            &store,
-            StanzaIds::new(&stanza_id_key),
-            &expiry,
-            &metrics,
-        )?;
-        let uploads = uploads(&live, data_dir, &store, &expiry, &directory, &metrics).await?;
-        let rooms = Rooms::start(
-            &router,
-            live.clone(),
-            &shared_key::<32>(&*store, "muc.occupant_ids").await?,
-        );
-        let pubsub = Pubsub::start(&router, live.clone());
-        let parts = ModuleDependencies {
-            devices: devices(&router, &directory, &live, data_dir).await?,
-            invites: Arc::new(Invites::new(&router, live.clone(), uploads.clone())),
-            push: push(&router, &live).await?,
-            proxy: Arc::new(Proxy::new(live.clone(), metrics.clone())),
-            pubsub: pubsub.clone(),
-            rooms: rooms.clone(),
-            config: config.clone(),
-            live: live.clone(),
-            store: store.clone(),
-            directory: directory.clone(),
-            uploads: uploads.clone(),
-            events: events.as_ref().map(|events| events.offers.clone()),
-        };
-        router.set_modules(meerkat_modules::install(&parts).map_err(StartError::Modules)?);
-        arrivals.attach(&router);
-
-        let tls = Tls::start(&config.tls, &config.general.hosts, data_dir, ticket_key)
-            .map(Arc::new)
-            .map_err(StartError::Certificates)?;
-        let is_cluster = plan(&config, data_dir).is_ok_and(|plan| plan.cluster.is_some());
-        let acme = Acme::new(
-            router.clone(),
-            tls.clone(),
-            live.clone(),
-            SealKeys::new(data_dir, is_cluster),
-        );
-        let admission = match &cache {
-            Some(cache) => Admission::new(&config).shared(cache.cache.clone(), &cache.secret),
-            None => Admission::new(&config),
-        };
-        let admission = Arc::new(admission);
-        let (closing, closes) = watch::channel(false);
-        let c2s = C2s::new(
-            router.clone(),
-            tls.clone(),
-            admission,
-            (
-                directory.clone(),
-                parts.devices.clone(),
-                parts.invites.clone(),
-            ),
-            config.clone(),
-            fake_key,
-            closes,
-        );
-        let http = Http::new(
-            uploads.clone(),
-            c2s.clone(),
-            acme.clone(),
-            live.clone(),
-            metrics.clone(),
-        );
-        let trust = TrustStore::new(config.s2s.ca.as_deref()).map_err(StartError::Authorities)?;
-        let s2s = S2s::new(
-            router.clone(),
-            tls.clone(),
-            trust,
-            &shared_key::<32>(&*store, "s2s.dialback").await?,
-        );
-        let socks5 = Arc::new(Socks5::new(parts.proxy, &config, router.metrics().clone()));
-        store_is_well.good();
-        let node = Node {
-            candidacy: router.cluster().next_session(),
-            components: Components::new(router.clone()),
-            membership,
-            router,
-            c2s,
-            s2s,
-            directory,
-            devices: parts.devices,
-            invites: parts.invites,
-            rooms,
-            pubsub,
-            push: parts.push,
-            socks5,
-            uploads,
-            cold,
-            events,
-            expiry,
-            http,
-            tls,
-            acme,
-            metrics,
-            health,
-            monitoring,
-            data_dir: data_dir.to_owned(),
-            started: Instant::now(),
-            holder: lease::holder(),
-            config: live,
-            sources: Sources {
-                configured: config,
-                stored: Default::default(),
-            }
-            .into(),
-            reading_domains: Default::default(),
-            domains_changed: Default::default(),
-            stopping: watch::Sender::new(false),
-            closing,
-            draining: Default::default(),
-            restart_requested: AtomicBool::new(false),
-            store_condition: store_is_well,
-            listeners_condition: listens,
-        };
-        let node = Arc::new(node);
-        node.router
-            .peers()
-            .set_command_handler(Arc::<Node>::downgrade(&node));
-        node.router.set_database_agreed(generation.is_none());
-        node.read_domains().await.map_err(StartError::Store)?;
-        node.acme.load().await.map_err(StartError::Store)?;
-        node.invites.list().await.map_err(StartError::Store)?;
-        // Start this after the last read. If the cluster rejects this node's database, further
-        // reads fail, and the node would exit instead of reporting why it is not ready.
-        node.follow_failovers(generation);
-        Ok(node)
+        Box::pin(Assembly::new(config, data_dir, clock, metrics).build(store, cluster))
     }
 
     /// Listens on every configured port, and starts the background jobs.
     pub fn listen(self: &Arc<Self>) -> Result<Listening, StartError> {
         let config = self.config.load_full();
         if !config.listen.s2s.is_empty() {
-            tokio::spawn(self.s2s.clone().start());
+            self.tasks.spawn("route opener", self.s2s.clone().start());
         }
         let listening = self.open_ports(&config)?;
         self.uploads
             .set_public_url(PublicUrl::listening(&listening.http));
-        tokio::spawn(self.clone().own_routes());
-        tokio::spawn(self.clone().follow_domains());
-        if config.modules.push.enabled {
-            tokio::spawn(self.push.clone().recover(self.router.clone()));
-        }
-        tokio::spawn(
-            self.uploads
-                .clone()
-                .run_cleanup(self.job_lease(Job::Expiry)),
-        );
-        self.cold
-            .iter()
-            .for_each(|cold| self.spawn_cold_archive_job(cold));
-        self.events.iter().for_each(Events::start);
-        tokio::spawn(self.tls.clone().watch());
-        tokio::spawn(self.clone().order_certificates());
-        tokio::spawn(self.directory.clone().recheck_sessions());
-        tokio::spawn(self.clone().close_sessions_on_removal());
-        tokio::spawn(self.clone().watch_store());
-        tokio::spawn(self.clone().keep_expiry_clock());
-        tokio::spawn(self.clone().daily(Job::Partitions));
-        tokio::spawn(self.clone().daily(Job::Retention));
-        tokio::spawn(self.clone().finish_upgrade());
-        tokio::spawn(self.clone().watch_shared_directories());
+        self.spawn_jobs(&config);
         self.listeners_condition.good();
         Ok(listening)
+    }
+
+    /// Waits until a listener or a background job has panicked, and returns its name. The node's
+    /// owner must then call `stop`, because nothing restarts the task.
+    pub async fn until_task_panics(&self) -> &'static str {
+        self.tasks.until_panic().await
     }
 
     /// Returns whether a stop has been requested.
@@ -581,12 +371,12 @@ impl Node {
 
 fn create_data_dir(folder: &Path) -> Result<(), StartError> {
     use std::os::unix::fs::DirBuilderExt;
-    let made = std::fs::DirBuilder::new()
+    std::fs::DirBuilder::new()
         .recursive(true)
         .mode(0o700)
-        .create(folder);
-    made.map_err(|error| StartError::DataDir {
-        folder: folder.to_owned(),
-        error,
-    })
+        .create(folder)
+        .map_err(|source| StartError::DataDir {
+            folder: folder.to_owned(),
+            source,
+        })
 }

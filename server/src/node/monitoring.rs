@@ -9,15 +9,18 @@ use meerkat_config::Config;
 use meerkat_telemetry::health::Health;
 use meerkat_telemetry::http::{MetricsSource, serve};
 use meerkat_telemetry::metrics::Metrics;
+use meerkat_telemetry::tasks::Tasks;
 use meerkat_transport::listener::listen;
 use parking_lot::Mutex;
 
-use super::ports::skip_if_default;
+use super::ports::{BACKLOG, skip_if_default};
 use super::{Node, StartError};
 
 #[derive(Default)]
 pub struct Monitoring {
     pub health: Health,
+    /// The node's tasks, of which these listeners are the first.
+    pub(super) tasks: Tasks,
     /// The node whose metrics are sampled, once it has been built.
     node: Arc<OnceLock<Weak<Node>>>,
     open: Mutex<Option<Vec<SocketAddr>>>,
@@ -36,12 +39,12 @@ impl Monitoring {
         let mut listeners = Vec::new();
         for (index, settings) in config.listen.metrics.iter().enumerate() {
             let address = SocketAddr::new(settings.ip, settings.port);
-            let refused = |error| StartError::Listen {
+            let refused = |source| StartError::Listen {
                 address,
                 key: format!("listen.metrics[{index}].port"),
-                error,
+                source,
             };
-            let bound = listen(settings.ip, settings.port, 128).map_err(refused);
+            let bound = listen(settings.ip, settings.port, BACKLOG).map_err(refused);
             let Some(listener) = skip_if_default(bound, settings.is_optional())? else {
                 continue;
             };
@@ -60,7 +63,9 @@ impl Monitoring {
                 metrics: metrics.clone(),
                 refresh: Arc::new(look),
             };
-            tokio::spawn(serve(listener, shown, self.health.clone()));
+            let serving = serve(listener, shown, self.health.clone());
+            self.tasks
+                .spawn("metrics listener", async move { _ = serving.await });
             addresses.push(address);
         }
         *self.open.lock() = Some(addresses.clone());

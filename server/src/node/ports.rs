@@ -3,141 +3,196 @@
 use std::net::SocketAddr;
 use std::sync::Arc;
 
-use meerkat_config::{Config, Listen};
+use meerkat_config::{Config, HttpTls, Limit, Listen, Network, S2sTls, TlsMode};
 use meerkat_net::open_files::Budget;
 use meerkat_transport::admission::reserve::Reserve;
-use meerkat_transport::listener::Listener;
+use meerkat_transport::listener::{AcceptedConnection, Listener};
+use meerkat_transport::socks5;
 
 use super::{Node, StartError};
+
+/// The TCP backlog of the listeners that have no key for it.
+pub(super) const BACKLOG: u32 = 128;
 
 /// The addresses that a node's listeners are bound to.
 #[derive(Clone, Default)]
 pub struct Listening {
     /// The client listeners, each with its TLS mode.
-    pub c2s: Vec<(SocketAddr, meerkat_config::TlsMode)>,
+    pub c2s: Vec<(SocketAddr, TlsMode)>,
     /// The federation listeners, each with its TLS mode.
-    pub s2s: Vec<(SocketAddr, meerkat_config::S2sTls)>,
+    pub s2s: Vec<(SocketAddr, S2sTls)>,
     /// The listeners for external components (XEP-0114).
     pub component: Vec<SocketAddr>,
     /// The HTTP listeners, each with its TLS mode.
-    pub http: Vec<(SocketAddr, meerkat_config::HttpTls)>,
+    pub http: Vec<(SocketAddr, HttpTls)>,
     /// The listeners for `/metrics`, `/healthz` and `/readyz`.
     pub metrics: Vec<SocketAddr>,
 }
 
 impl Node {
+    /// Binds every configured port, and spawns its listener.
     pub(super) fn open_ports(self: &Arc<Self>, config: &Config) -> Result<Listening, StartError> {
-        let listen = &config.listen;
-        let default = Listen::default();
-        let mut listening = Listening::default();
-        let reserve = Arc::new(Reserve::new(Budget::of(config), self.metrics.clone()));
-        let bind =
-            |(kind, index): (&str, usize), (ip, port), backlog, connections, proxies: &[_]| {
-                let address = SocketAddr::new(ip, port);
-                let key = format!("listen.{kind}[{index}].port");
-                Listener::bind(address, backlog, connections, proxies, reserve.clone()).map_err(
-                    |error| StartError::Listen {
-                        address,
-                        key,
-                        error,
-                    },
-                )
-            };
-        for (index, at) in listen.c2s.iter().enumerate() {
-            let listener = bind(
-                ("c2s", index),
-                (at.ip, at.port),
-                at.backlog,
-                at.max_connections,
-                &at.proxy_protocol_from,
-            )?;
-            let c2s = self.c2s.clone();
-            let tls = at.tls;
-            let listener = if tls == meerkat_config::TlsMode::Direct {
-                listener
-            } else {
-                listener.with_health_checks()
-            };
-            listening.c2s.push((listener.address, tls));
-            tokio::spawn(listener.run(self.closing.subscribe(), move |arrival| {
-                c2s.clone().serve(arrival, tls)
-            }));
-        }
-        for (index, at) in listen.http.iter().enumerate() {
-            let listener = bind(
-                ("http", index),
-                (at.ip, at.port),
-                at.backlog,
-                at.max_connections,
-                &at.proxy_protocol_from,
-            )?;
-            let http = self.http.clone();
-            let at = Arc::new(at.clone());
-            let closing = self.closing.subscribe();
-            listening.http.push((listener.address, at.tls));
-            tokio::spawn(listener.run(closing.clone(), move |arrival| {
-                http.clone().serve(arrival, at.clone(), closing.clone())
-            }));
-        }
+        let ports = Ports {
+            node: self,
+            config,
+            reserve: Arc::new(Reserve::new(Budget::of(config), self.metrics.clone())),
+        };
+        let c2s = ports.open_c2s()?;
+        let http = ports.open_http()?;
         self.monitoring.attach(self);
-        listening.metrics = self.monitoring.listen(config, &self.metrics)?;
-        for (index, at) in listen.s2s.iter().enumerate() {
-            let bound = bind(
-                ("s2s", index),
-                (at.ip, at.port),
+        let metrics = self.monitoring.listen(config, &self.metrics)?;
+        let s2s = ports.open_s2s()?;
+        let component = ports.open_components()?;
+        if config.modules.proxy.enabled {
+            ports.open_socks5()?;
+        }
+        Ok(Listening {
+            c2s,
+            s2s,
+            component,
+            http,
+            metrics,
+        })
+    }
+}
+
+/// Opens the listeners that share the reserve of file descriptors.
+struct Ports<'a> {
+    node: &'a Node,
+    config: &'a Config,
+    reserve: Arc<Reserve>,
+}
+
+impl Ports<'_> {
+    fn open_c2s(&self) -> Result<Vec<(SocketAddr, TlsMode)>, StartError> {
+        let mut addresses = Vec::new();
+        for (index, at) in self.config.listen.c2s.iter().enumerate() {
+            let mut listener = self.bind(
+                format!("listen.c2s[{index}].port"),
+                SocketAddr::new(at.ip, at.port),
+                at.backlog,
+                at.max_connections,
+                &at.proxy_protocol_from,
+            )?;
+            let tls = at.tls;
+            if tls != TlsMode::Direct {
+                listener = listener.with_health_checks();
+            }
+            addresses.push((listener.address, tls));
+            let c2s = self.node.c2s.clone();
+            self.spawn("c2s listener", listener, move |connection| {
+                c2s.clone().serve(connection, tls)
+            });
+        }
+        Ok(addresses)
+    }
+
+    fn open_http(&self) -> Result<Vec<(SocketAddr, HttpTls)>, StartError> {
+        let mut addresses = Vec::new();
+        for (index, at) in self.config.listen.http.iter().enumerate() {
+            let listener = self.bind(
+                format!("listen.http[{index}].port"),
+                SocketAddr::new(at.ip, at.port),
+                at.backlog,
+                at.max_connections,
+                &at.proxy_protocol_from,
+            )?;
+            addresses.push((listener.address, at.tls));
+            let http = self.node.http.clone();
+            let at = Arc::new(at.clone());
+            let closing = self.node.closing.subscribe();
+            self.spawn("HTTP listener", listener, move |connection| {
+                http.clone().serve(connection, at.clone(), closing.clone())
+            });
+        }
+        Ok(addresses)
+    }
+
+    fn open_s2s(&self) -> Result<Vec<(SocketAddr, S2sTls)>, StartError> {
+        let configured = &self.config.listen.s2s;
+        let mut addresses = Vec::new();
+        for (index, at) in configured.iter().enumerate() {
+            let bound = self.bind(
+                format!("listen.s2s[{index}].port"),
+                SocketAddr::new(at.ip, at.port),
                 at.backlog,
                 at.max_connections,
                 &at.proxy_protocol_from,
             );
-            let Some(listener) = skip_if_default(bound, listen.s2s == default.s2s)? else {
-                continue;
-            };
-            let s2s = self.s2s.clone();
-            let tls = at.tls;
-            listening.s2s.push((listener.address, tls));
-            tokio::spawn(listener.run(self.closing.subscribe(), move |arrival| {
-                s2s.clone().serve(arrival, tls)
-            }));
-        }
-        for (index, at) in listen.component.iter().enumerate() {
-            let bound = bind(
-                ("component", index),
-                (at.ip, at.port),
-                128,
-                at.max_connections,
-                &[],
-            );
-            let Some(listener) = skip_if_default(bound, listen.component == default.component)?
+            let Some(listener) = skip_if_default(bound, *configured == Listen::default().s2s)?
             else {
                 continue;
             };
-            let components = self.components.clone();
-            listening.component.push(listener.address);
-            tokio::spawn(listener.run(self.closing.subscribe(), move |arrival| {
-                components.clone().serve(arrival)
-            }));
+            let tls = at.tls;
+            addresses.push((listener.address, tls));
+            let s2s = self.node.s2s.clone();
+            self.spawn("s2s listener", listener, move |connection| {
+                s2s.clone().serve(connection, tls)
+            });
         }
-        if config.modules.proxy.enabled {
-            let address = SocketAddr::new(config.modules.proxy.ip, config.modules.proxy.port);
-            let socks5 = self.socks5.clone();
-            let listener = Listener::bind(
-                address,
-                128,
-                meerkat_transport::socks5::CONNECTIONS,
-                &[],
-                reserve,
-            )
-            .map_err(|error| StartError::Listen {
-                address,
-                key: "modules.proxy.port".to_owned(),
-                error,
-            })?;
-            let _ = socks5.proxy.address.set(listener.address);
-            tokio::spawn(listener.run(self.closing.subscribe(), move |arrival| {
-                socks5.clone().serve(arrival)
-            }));
+        Ok(addresses)
+    }
+
+    fn open_components(&self) -> Result<Vec<SocketAddr>, StartError> {
+        let configured = &self.config.listen.component;
+        let is_default = *configured == Listen::default().component;
+        let mut addresses = Vec::new();
+        for (index, at) in configured.iter().enumerate() {
+            let key = format!("listen.component[{index}].port");
+            let address = SocketAddr::new(at.ip, at.port);
+            let bound = self.bind(key, address, BACKLOG, at.max_connections, &[]);
+            let Some(listener) = skip_if_default(bound, is_default)? else {
+                continue;
+            };
+            addresses.push(listener.address);
+            let components = self.node.components.clone();
+            self.spawn("component listener", listener, move |connection| {
+                components.clone().serve(connection)
+            });
         }
-        Ok(listening)
+        Ok(addresses)
+    }
+
+    fn open_socks5(&self) -> Result<(), StartError> {
+        let at = &self.config.modules.proxy;
+        let key = "modules.proxy.port".to_owned();
+        let address = SocketAddr::new(at.ip, at.port);
+        let listener = self.bind(key, address, BACKLOG, socks5::CONNECTIONS, &[])?;
+        let socks5 = self.node.socks5.clone();
+        let _ = socks5.proxy.address.set(listener.address);
+        self.spawn("SOCKS5 listener", listener, move |connection| {
+            socks5.clone().serve(connection)
+        });
+        Ok(())
+    }
+
+    /// Binds a port. `key` is the configuration key that sets it, for the error message.
+    fn bind(
+        &self,
+        key: String,
+        address: SocketAddr,
+        backlog: u32,
+        connections: Limit,
+        proxies: &[Network],
+    ) -> Result<Listener, StartError> {
+        Listener::bind(address, backlog, connections, proxies, self.reserve.clone()).map_err(
+            |source| StartError::Listen {
+                address,
+                key,
+                source,
+            },
+        )
+    }
+
+    /// Accepts connections until the node drains or stops.
+    fn spawn<F: Future<Output = ()> + Send + 'static>(
+        &self,
+        name: &'static str,
+        listener: Listener,
+        serve: impl Fn(AcceptedConnection) -> F + Send + Sync + 'static,
+    ) {
+        let closing = self.node.closing.subscribe();
+        self.node.tasks.spawn(name, listener.run(closing, serve));
     }
 }
 

@@ -26,6 +26,20 @@ pub(super) struct Sources {
     pub(super) stored: StoredDomains,
 }
 
+/// The reason why a stored certificate cannot be used.
+#[derive(Debug, thiserror::Error)]
+pub enum UnsealError {
+    /// This node's `tls.seal_key` is missing, or does not decrypt the private key.
+    #[error("the key of {domain} was encrypted with a different tls.seal_key than this node's")]
+    WrongSealKey {
+        /// The domain of the certificate.
+        domain: String,
+    },
+    /// The certificate or its key is invalid.
+    #[error("{} {}", .0.file.display(), .0.kind)]
+    Certificate(CertificateError),
+}
+
 impl Node {
     /// Returns the effective configuration.
     pub fn config(&self) -> Arc<Config> {
@@ -156,26 +170,24 @@ impl Node {
         refused
     }
 
-    /// Decrypts and parses a stored certificate and key. The error is a message for the operator.
+    /// Decrypts and parses a stored certificate and key.
     pub fn unseal(
         &self,
         name: &str,
         pair: &SealedPair,
         config: &Config,
-    ) -> Result<StoredIdentity, String> {
+    ) -> Result<StoredIdentity, UnsealError> {
         let key = config
             .tls
             .seal_key
             .as_ref()
             .and_then(|secret| pair.key(secret));
-        let key = key.ok_or_else(|| {
-            format!(
-                "the key of {name} was encrypted with a different tls.seal_key than this node's"
-            )
+        let key = key.ok_or_else(|| UnsealError::WrongSealKey {
+            domain: name.to_owned(),
         })?;
         self.tls
             .parse_identity(name, &pair.chain, &key)
-            .map_err(|error| format!("{} {}", error.file.display(), error.kind))
+            .map_err(UnsealError::Certificate)
     }
 
     /// Reloads the domains periodically, and carries out the domain removals that this node owns.

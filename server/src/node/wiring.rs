@@ -49,8 +49,7 @@ impl SharedCache {
             .take(8)
             .map(|byte| format!("{byte:02x}"))
             .collect();
-        let cache = meerkat_backends::open_cache(config, &name, metrics.clone())
-            .map_err(StartError::Store)?;
+        let cache = meerkat_backends::open_cache(config, &name, metrics.clone())?;
         Ok(cache.map(|cache| SharedCache { cache, secret }))
     }
 
@@ -140,8 +139,7 @@ pub(super) async fn cold(
     store: &Arc<dyn Store>,
     metrics: &Arc<Metrics>,
 ) -> Result<Option<Arc<TieredStore>>, StartError> {
-    let places = meerkat_backends::open_cold(config, data_dir, metrics.clone())
-        .map_err(StartError::Store)?;
+    let places = meerkat_backends::open_cold(config, data_dir, metrics.clone())?;
     let Some(cold) = TieredStore::new(
         store.clone(),
         places,
@@ -150,8 +148,7 @@ pub(super) async fn cold(
     ) else {
         return Ok(None);
     };
-    let is_used = config.modules.mam.cold.store.is_some()
-        || cold.usage().await.map_err(StartError::Store)?.files > 0;
+    let is_used = config.modules.mam.cold.store.is_some() || cold.usage().await?.files > 0;
     Ok(is_used.then_some(cold))
 }
 
@@ -164,8 +161,7 @@ pub(super) async fn uploads(
     metrics: &Arc<Metrics>,
 ) -> Result<Arc<Uploads>, StartError> {
     let key = shared_key::<32>(&**store, "uploads.slots").await?;
-    let mut blobs = meerkat_backends::open_blobs(&live.load(), data_dir, metrics.clone())
-        .map_err(StartError::Store)?;
+    let mut blobs = meerkat_backends::open_blobs(&live.load(), data_dir, metrics.clone())?;
     let main = blobs.remove(0);
     let places = BlobStores::new(main, blobs, metrics);
     let removals = directory.removals.clone();
@@ -222,9 +218,8 @@ pub(super) async fn devices(
                 );
             }
             let file = data_dir.join("fast.key");
-            key_file::read_or_create(&file).map_err(|error| {
-                StartError::Setting(format!("{}: {error}; or set auth.fast.key", file.display()))
-            })?
+            key_file::read_or_create(&file)
+                .map_err(|source| StartError::FastKey { file, source })?
         }
     };
     let stored = shared_key::<32>(router.store(), "auth.devices").await?;
@@ -244,8 +239,7 @@ pub(super) async fn push(
     let key = router
         .store()
         .shared_secret("push.vapid", webpush::new_key())
-        .await
-        .map_err(StartError::Store)?;
+        .await?;
     let gateway = Gateway::new(&live.load().modules.push, &key, router.clock())
         .map_err(StartError::PushGateway)?;
     Ok(Arc::new(Push::new(live.clone(), gateway)))
@@ -258,10 +252,7 @@ pub(super) async fn shared_key<const N: usize>(
 ) -> Result<[u8; N], StartError> {
     let mut proposed = vec![0; N];
     random_bytes(&mut proposed);
-    let kept = store
-        .shared_secret(name, proposed)
-        .await
-        .map_err(StartError::Store)?;
+    let kept = store.shared_secret(name, proposed).await?;
     kept.try_into().map_err(|_| {
         StartError::Store(StoreError::Corrupt(format!(
             "the secret {name} has the wrong length"

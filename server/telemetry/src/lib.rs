@@ -1,4 +1,4 @@
-//! Observability: logging, metrics, traces and health checks.
+//! Observability: logging, metrics, traces, health checks, and the panics of background tasks.
 //!
 //! This crate does not call sessions or stores. They record into `metrics::Metrics` and report to
 //! `health::Health`.
@@ -21,6 +21,7 @@ mod process;
 mod pubsub;
 pub mod push;
 mod rooms;
+pub mod tasks;
 #[cfg(test)]
 mod tests;
 pub mod traces;

@@ -15,7 +15,7 @@ use meerkat_config::Config;
 use meerkat_router::account_cache::Accounts;
 use meerkat_router::hooks::registry::ModuleRegistry;
 use meerkat_router::session::{ClientConnection, End, MailboxBounds, Session};
-use meerkat_router::{Domains, Handled, Router, StanzaIds};
+use meerkat_router::{Domains, Handled, Router, RouterParts, StanzaIds};
 use meerkat_services::accounts::AccountManager;
 use meerkat_services::accounts::hashing::HashingPool;
 use meerkat_services::bytestreams::Proxy;
@@ -103,16 +103,17 @@ impl TestServer {
             by_name: by_name.into_iter().collect(),
             ..Domains::default()
         };
-        let router = Router::new(
-            store.clone(),
+        let parts = RouterParts {
+            store: store.clone(),
             cluster,
-            Clock::runtime(),
-            Arc::new(Metrics::default()),
-            Default::default(),
+            clock: Clock::runtime(),
+            metrics: Arc::new(Metrics::default()),
+            tracer: Default::default(),
             domains,
-            StanzaIds::new(&[7; 16]),
-            Accounts::new(store.clone(), 1000, None),
-        );
+            stanza_ids: StanzaIds::new(&[7; 16]),
+            accounts: Accounts::new(store.clone(), 1000, None),
+        };
+        let router = Router::new(parts, &Default::default());
         let config = Arc::new(config);
         router.federation().set_config(config.clone());
         let live = Arc::new(ArcSwap::new(config.clone()));

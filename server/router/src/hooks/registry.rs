@@ -29,7 +29,38 @@ pub struct RegistryBuilder {
     registry: ModuleRegistry,
     /// The name of the module being installed, for error messages and the hook table.
     module: &'static str,
-    errors: Vec<String>,
+    conflicts: Vec<ModuleConflict>,
+}
+
+/// Two modules registered something that only one can provide.
+#[derive(Debug, thiserror::Error)]
+pub enum ModuleConflict {
+    /// Both handle the IQs of one namespace, in the same scope.
+    #[error("the modules {first} and {second} both handle {ns}")]
+    Namespace {
+        /// The module that was installed first.
+        first: &'static str,
+        /// The module that was installed second.
+        second: &'static str,
+        /// The namespace.
+        ns: &'static str,
+    },
+    /// Both provide a service on one subdomain.
+    #[error("two modules serve {label}.DOMAIN; one is {module}")]
+    Service {
+        /// The module that was installed second.
+        module: &'static str,
+        /// The first label of the subdomain.
+        label: &'static str,
+    },
+    /// Both handle in-band registration.
+    #[error("the modules {first} and {second} both register accounts")]
+    Registration {
+        /// The module that was installed first.
+        first: &'static str,
+        /// The module that was installed second.
+        second: &'static str,
+    },
 }
 
 /// The hooks, handlers and features of all modules. Hook lists are in call order, and a name paired
@@ -212,10 +243,11 @@ impl RegistryBuilder {
                 continue;
             }
             if let Some((other, _)) = table.insert(ns, (self.module, hook.clone())) {
-                self.errors.push(format!(
-                    "the modules {other} and {} both handle {ns}",
-                    self.module
-                ));
+                self.conflicts.push(ModuleConflict::Namespace {
+                    first: other,
+                    second: self.module,
+                    ns,
+                });
             }
         }
     }
@@ -258,10 +290,10 @@ impl RegistryBuilder {
     /// Registers a service at `label.DOMAIN` of each domain.
     pub fn service(&mut self, label: &'static str, service: Service) {
         if self.registry.services.insert(label, service).is_some() {
-            self.errors.push(format!(
-                "two modules serve {label}.DOMAIN; one is {}",
-                self.module
-            ));
+            self.conflicts.push(ModuleConflict::Service {
+                module: self.module,
+                label,
+            });
         }
     }
 
@@ -282,15 +314,15 @@ impl RegistryBuilder {
     /// clients.
     pub fn register(&mut self, hook: Arc<dyn RegisterAccount>) {
         if let Some((other, _)) = self.registry.register.replace((self.module, hook)) {
-            self.errors.push(format!(
-                "the modules {other} and {} both register accounts",
-                self.module
-            ));
+            self.conflicts.push(ModuleConflict::Registration {
+                first: other,
+                second: self.module,
+            });
         }
     }
 
-    /// Finishes the registry. Fails with one message for each conflict between modules.
-    pub fn build(mut self) -> Result<ModuleRegistry, Vec<String>> {
+    /// Finishes the registry. Fails with all conflicts between modules.
+    pub fn build(mut self) -> Result<ModuleRegistry, Vec<ModuleConflict>> {
         for features in [
             &mut self.registry.server_features,
             &mut self.registry.account_features,
@@ -299,10 +331,10 @@ impl RegistryBuilder {
             features.sort_unstable();
             features.dedup();
         }
-        if self.errors.is_empty() {
+        if self.conflicts.is_empty() {
             Ok(self.registry)
         } else {
-            Err(self.errors)
+            Err(self.conflicts)
         }
     }
 }

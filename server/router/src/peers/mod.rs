@@ -38,6 +38,8 @@ mod undelivered;
 use std::sync::Arc;
 use std::time::Duration;
 
+use meerkat_telemetry::tasks::Tasks;
+
 use crate::Router;
 pub use commands::{CommandHandler, NodeCommand};
 pub use protocol::{
@@ -73,10 +75,11 @@ impl<'a> Peers<'a> {
     }
 
     /// Spawns the background tasks, which end when the router is dropped.
-    pub(crate) fn spawn_tasks(self) {
-        tokio::spawn(retry_queue::run(Arc::downgrade(self.router)));
-        tokio::spawn(presence_checks::run(Arc::downgrade(self.router)));
-        tokio::spawn(missed_pushes::run(Arc::downgrade(self.router)));
+    pub(crate) fn spawn_tasks(self, tasks: &Tasks) {
+        let router = || Arc::downgrade(self.router);
+        tasks.spawn("peer retry queue", retry_queue::run(router()));
+        tasks.spawn("presence checks", presence_checks::run(router()));
+        tasks.spawn("missed pushes", missed_pushes::run(router()));
     }
 
     fn state(self) -> &'a PeerState {

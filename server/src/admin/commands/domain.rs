@@ -249,7 +249,7 @@ fn seal(node: &Node, name: &str, chain: &str, key: &str) -> Result<SealedPair, R
     };
     let identity = node
         .unseal(name, &pair, &config)
-        .map_err(|why| Refusal::new(Code::BadRequest, why))?;
+        .map_err(|why| Refusal::new(Code::BadRequest, why.to_string()))?;
     if !identity.covers_domain() {
         let names = identity.status().names.join(", ");
         return Err(Refusal::new(
@@ -312,7 +312,7 @@ async fn report(
                 .map(|identity| identity.status());
             let until = |seconds: i64| format_utc(seconds.max(0) as u64 * 1000);
             status.map_or_else(
-                |why| why,
+                |why| why.to_string(),
                 |status| {
                     format!(
                         "for {}, until {}",
