@@ -124,9 +124,9 @@ impl PrivateXml {
                 .write(write)
                 .await
                 .map_err(|error| match error {
-                    StoreError::Full(why) => {
+                    StoreError::Full(reached) => {
                         router.metrics().limit_reached(Bound::PrivateBytes);
-                        limit_error(why)
+                        limit_error(reached.to_string())
                     }
                     error => stanza_error(&error),
                 })?;

@@ -110,9 +110,9 @@ impl Vcard {
         };
         match router.store().write(write).await {
             Ok(_) => Ok(None),
-            Err(StoreError::Full(why)) => {
+            Err(StoreError::Full(reached)) => {
                 router.metrics().limit_reached(Bound::VcardBytes);
-                Err(StanzaError::not_acceptable().with_text(why))
+                Err(StanzaError::not_acceptable().with_text(reached.to_string()))
             }
             Err(error) => Err(stanza_error(&error)),
         }

@@ -93,7 +93,7 @@ impl From<StoreError> for Refusal {
         match error {
             // These messages are about an account or a contact, and need not mention the store.
             StoreError::Conflict(why) => Refusal::new(Code::NotFound, why),
-            StoreError::Full(why) => Refusal::new(Code::Limit, why),
+            StoreError::Full(limit) => Refusal::new(Code::Limit, limit.to_string()),
             StoreError::Unavailable(_) | StoreError::Corrupt(_) | StoreError::InDoubt(_) => {
                 Refusal::new(Code::Unavailable, error.to_string())
             }

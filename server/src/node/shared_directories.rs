@@ -77,7 +77,7 @@ impl Node {
         };
         Some(match compared {
             Ok(Ok(peers)) => peers.finding(kind, &shown),
-            Ok(Err(error)) => unknown(error.reason()),
+            Ok(Err(error)) => unknown(&error.reason()),
             Err(_) => unknown(&format!("no result within {} s", CHECK_TIMEOUT.as_secs())),
         })
     }

@@ -14,13 +14,16 @@ use meerkat_base::string_enum;
 pub type CacheFut<'a, T> = Fut<'a, Result<T, CacheError>>;
 
 /// The reason why a cache operation failed or was not confirmed in time.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum CacheError {
     /// There is no connection, or requests are briefly suspended after a timeout.
+    #[error("the cache is unavailable")]
     Unavailable,
     /// The request timed out. It may still be executed at any later time.
+    #[error("the cache did not answer in time")]
     Timeout,
     /// The cache returned an error, or the connection broke.
+    #[error("the cache failed: {0}")]
     Failed(String),
 }
 
@@ -183,15 +186,3 @@ impl CacheOutcome {
         }
     }
 }
-
-impl std::fmt::Display for CacheError {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        match self {
-            CacheError::Unavailable => f.write_str("the cache is unavailable"),
-            CacheError::Timeout => f.write_str("the cache did not answer in time"),
-            CacheError::Failed(why) => write!(f, "the cache failed: {why}"),
-        }
-    }
-}
-
-impl std::error::Error for CacheError {}

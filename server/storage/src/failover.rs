@@ -26,11 +26,13 @@ pub struct Lineage {
 }
 
 /// The reason why a database is not the one that this node's cluster writes to.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum Mismatch {
     /// It predates the last `meerkatctl db accept`.
+    #[error("it predates the last `meerkatctl db accept`")]
     Superseded,
     /// It has a different PostgreSQL system identifier.
+    #[error("it is a different database (system identifier {found}, expected {expected})")]
     OtherSystem {
         /// The system identifier of the database.
         found: u64,
@@ -38,8 +40,10 @@ pub enum Mismatch {
         expected: u64,
     },
     /// It is a different database on the same server.
+    #[error("it is a different database on the same server")]
     OtherDatabase,
     /// It is a former primary, on an earlier timeline.
+    #[error("it is an old primary (timeline {found}, expected {expected} or later)")]
     OldTimeline {
         /// The timeline of the database.
         found: u32,
@@ -47,6 +51,7 @@ pub enum Mismatch {
         expected: u32,
     },
     /// It is an outdated copy: same timeline, but an earlier generation.
+    #[error("it is an outdated copy of the database")]
     OldGeneration,
 }
 
@@ -149,28 +154,6 @@ impl FromStr for Lineage {
             timeline: next().parse()?,
             generation: next().parse()?,
         })
-    }
-}
-
-impl fmt::Display for Mismatch {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Mismatch::Superseded => f.write_str("it predates the last `meerkatctl db accept`"),
-            Mismatch::OtherSystem { found, expected } => {
-                write!(
-                    f,
-                    "it is a different database (system identifier {found}, expected {expected})"
-                )
-            }
-            Mismatch::OldTimeline { found, expected } => {
-                write!(
-                    f,
-                    "it is an old primary (timeline {found}, expected {expected} or later)"
-                )
-            }
-            Mismatch::OtherDatabase => f.write_str("it is a different database on the same server"),
-            Mismatch::OldGeneration => f.write_str("it is an outdated copy of the database"),
-        }
     }
 }
 

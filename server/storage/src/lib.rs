@@ -14,6 +14,7 @@ mod cold;
 pub mod cold_archive;
 pub mod device_mark;
 pub mod disk;
+mod error;
 pub mod events;
 mod failover;
 mod files;
@@ -56,6 +57,7 @@ pub use blobs::{
 };
 pub use cache::{Cache, CacheError, CacheObserver};
 pub use cold::{Catalogue, ColdCandidate, ColdChange, ColdFile, ColdPart, ColdUsage};
+pub use error::{StoreError, StoreLimit};
 pub use failover::{Failover, Lineage, Mismatch};
 pub use files::{FileQuota, Files, UploadedFile};
 pub use in_doubt::InDoubtCommit;
@@ -85,23 +87,6 @@ pub struct AccountNumber(pub u64);
     Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize, Default,
 )]
 pub struct MessageId(pub u64);
-
-/// The reason why a store operation failed. Except for `InDoubt`, nothing was written, and the
-/// sender gets a temporary error (type `wait`).
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum StoreError {
-    /// The store is temporarily unavailable: locked, read-only, unreachable or shutting down.
-    Unavailable(String),
-    /// The write conflicts with the stored state, for example because an account already exists or
-    /// does not exist.
-    Conflict(String),
-    /// A limit of the store or of the account is reached, or the disk is full.
-    Full(String),
-    /// The stored data is corrupt.
-    Corrupt(String),
-    /// The write may have been committed: the sender gets neither an acknowledgement nor an error.
-    InDoubt(InDoubtCommit),
-}
 
 /// A stored account.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -398,32 +383,3 @@ pub trait Store:
     /// Flushes pending writes, including buffered acknowledgements, and closes the store.
     fn close<'a>(&'a self) -> Fut<'a, ()>;
 }
-
-impl StoreError {
-    /// Returns the description without the prefix that names the kind of error.
-    pub fn reason(&self) -> &str {
-        match self {
-            StoreError::Unavailable(why)
-            | StoreError::Conflict(why)
-            | StoreError::Full(why)
-            | StoreError::Corrupt(why) => why,
-            StoreError::InDoubt(doubt) => doubt.reason(),
-        }
-    }
-}
-
-impl std::fmt::Display for StoreError {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        match self {
-            StoreError::Unavailable(why) => write!(f, "the store is not available: {why}"),
-            StoreError::Conflict(why) => write!(f, "the store refused: {why}"),
-            StoreError::Full(why) => write!(f, "the store is full: {why}"),
-            StoreError::Corrupt(why) => write!(f, "the store is damaged: {why}"),
-            StoreError::InDoubt(doubt) => {
-                write!(f, "the outcome of the write is unknown: {}", doubt.reason())
-            }
-        }
-    }
-}
-
-impl std::error::Error for StoreError {}

@@ -6,7 +6,7 @@ use meerkat_base::time::Millis;
 use serde::{Deserialize, Serialize};
 use xmpp_core::{BareJid, Jid};
 
-use crate::{AccountNumber, StoreError, StoreFut};
+use crate::{AccountNumber, StoreError, StoreFut, StoreLimit};
 
 /// The fixed cost of a row in the quota, in addition to the length of its strings.
 const ROW_BYTES: usize = 64;
@@ -378,27 +378,13 @@ impl PubsubUsage {
     /// Checks a change in usage against this quota. An account that is over a lowered quota may
     /// still replace and delete data.
     pub fn check(self, before: PubsubUsage, after: PubsubUsage) -> Result<(), StoreError> {
-        match (
-            after.nodes > before.nodes.max(self.nodes),
-            after.bytes > before.bytes.max(self.bytes),
-        ) {
-            (true, _) => Err(self.too_many_nodes()),
-            (_, true) => Err(self.too_many_bytes()),
-            _ => Ok(()),
+        if after.nodes > before.nodes.max(self.nodes) {
+            return Err(StoreError::Full(StoreLimit::PubsubNodes(self.nodes)));
         }
-    }
-
-    /// Returns the error for exceeding this quota's node limit.
-    pub fn too_many_nodes(self) -> StoreError {
-        StoreError::Full(format!("an account has at most {} nodes", self.nodes))
-    }
-
-    /// Returns the error for exceeding this quota's size limit.
-    pub fn too_many_bytes(self) -> StoreError {
-        StoreError::Full(format!(
-            "the nodes of an account hold at most {} bytes",
-            self.bytes
-        ))
+        if after.bytes > before.bytes.max(self.bytes) {
+            return Err(StoreError::Full(StoreLimit::PubsubBytes(self.bytes)));
+        }
+        Ok(())
     }
 }
 

@@ -1,12 +1,12 @@
-//! Limits and error messages that are common to all stores.
+//! The limits that all stores enforce, and constructors for the errors that all of them return.
 
 use xmpp_core::BareJid;
 
-use crate::{AccountNumber, NewMessage, StoreError};
+use crate::{AccountNumber, NewMessage, StoreError, StoreLimit};
 
 /// The maximum size of a message's stanza in bytes.
 pub const MESSAGE_BYTES: usize = (4 << 20) - 1;
-/// The maximum number of owners of a message.
+/// The maximum number of accounts that store one message.
 pub const MESSAGE_OWNERS: usize = 50;
 
 /// The maximum length of a new item's key, and of a JID on a block list.
@@ -19,7 +19,7 @@ pub const KEY_BYTES: usize = 2_500;
 pub fn check_key(key: &str) -> Result<(), StoreError> {
     if key.len() > KEY_BYTES {
         Err(StoreError::Conflict(format!(
-            "a key has at most {KEY_BYTES} bytes"
+            "a key may have at most {KEY_BYTES} bytes"
         )))
     } else {
         Ok(())
@@ -30,14 +30,10 @@ impl NewMessage {
     /// Fails with `Full` if the message exceeds [`MESSAGE_BYTES`] or [`MESSAGE_OWNERS`].
     pub fn check(&self) -> Result<(), StoreError> {
         if self.stanza.len() > MESSAGE_BYTES {
-            return Err(StoreError::Full(format!(
-                "a message has at most {MESSAGE_BYTES} bytes"
-            )));
+            return Err(StoreError::Full(StoreLimit::MessageBytes));
         }
         if self.owners.len() > MESSAGE_OWNERS {
-            return Err(StoreError::Full(format!(
-                "a message has at most {MESSAGE_OWNERS} owners"
-            )));
+            return Err(StoreError::Full(StoreLimit::MessageOwners));
         }
         Ok(())
     }
@@ -76,39 +72,45 @@ impl StoreError {
 
     /// Returns `Conflict` for a failed compare-and-swap of an item.
     pub fn value_changed(collection: &str, key: &str) -> StoreError {
-        StoreError::Conflict(format!("{key} of {collection} was changed concurrently"))
+        StoreError::Conflict(format!(
+            "the item {key} of {collection} was changed concurrently"
+        ))
     }
 
     /// Returns `Full` for a roster that has reached its limit.
     pub fn roster_full(limit: u32) -> StoreError {
-        StoreError::Full(format!("a roster has at most {limit} items"))
+        StoreError::Full(StoreLimit::RosterItems(limit))
     }
 
     /// Returns `Full` for a block list that has reached its limit.
     pub fn block_list_full(limit: u32) -> StoreError {
-        StoreError::Full(format!("a block list has at most {limit} entries"))
+        StoreError::Full(StoreLimit::BlockListEntries(limit))
     }
 
     /// Returns `Full` for a collection that has reached its size limit.
     pub fn collection_full(limit_bytes: u64) -> StoreError {
-        StoreError::Full(format!("the collection has at most {limit_bytes} bytes"))
+        StoreError::Full(StoreLimit::CollectionBytes(limit_bytes))
     }
 
     /// Returns `Full` for an exhausted upload quota.
     pub fn quota_reached() -> StoreError {
-        StoreError::Full("the account has reached its upload quota".to_owned())
+        StoreError::Full(StoreLimit::UploadQuota)
+    }
+
+    /// Returns `Full` for a disk, database or bucket that cannot hold the data.
+    pub fn no_space(description: String) -> StoreError {
+        StoreError::Full(StoreLimit::Capacity(description))
     }
 
     /// Returns `Conflict` for an upload without a usable slot.
     pub fn no_slot(name: &str) -> StoreError {
-        StoreError::Conflict(format!("there is no slot for {name}"))
+        StoreError::Conflict(format!("there is no upload slot for {name}"))
     }
 
-    /// Returns `Conflict` for a write under an expired or superseded lease. The text matches the
-    /// exception raised by the PostgreSQL schema.
+    /// Returns `Conflict` for a write under an expired or superseded lease.
     pub fn lease_lost(job: &str) -> StoreError {
         StoreError::Conflict(format!(
-            "the lease of {job} is not held any more: another does this now"
+            "the lease of {job} has expired or is held by another node"
         ))
     }
 

@@ -254,7 +254,7 @@ fn paused_server_does_not_run_a_job_after_losing_its_lease() {
     for _ in 0..100 {
         if server
             .log()
-            .contains("the lease of expiry is not held any more")
+            .contains("the lease of expiry has expired or is held by another node")
         {
             break;
         }

@@ -177,7 +177,7 @@ fn invalid_roster_items_are_rejected() {
         .done();
     assert_eq!(
         add("juliet@localhost", "b@localhost", &[]),
-        "a roster has at most 1 items"
+        "a roster may have at most 1 items"
     );
     let nobody = server.ctl(&["roster", "listContacts", "--user", "romeo@localhost"]);
     assert_eq!(nobody.refused(), "there is no account romeo@localhost");

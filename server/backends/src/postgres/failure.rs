@@ -98,13 +98,15 @@ impl ErrorContext {
             READ_ONLY => {
                 StoreError::Unavailable(format!("{place} is read-only, as a replica is: {message}"))
             }
-            DISK_FULL => StoreError::Full(format!("no disk space is left for {place}: {message}")),
+            DISK_FULL => {
+                StoreError::no_space(format!("no disk space is left for {place}: {message}"))
+            }
             STATEMENT_TIMEOUT | LOCK_TIMEOUT | ARRIVED_LATE => {
                 StoreError::Unavailable(format!("{place} was too slow: {message}"))
             }
             // Index or data corrupted.
             code if code.starts_with("XX") && code != "XX000" => self.damaged(message),
-            LEASE_LOST => StoreError::Conflict(message.to_owned()),
+            LEASE_LOST => lease_lost(message),
             // The value is invalid, is too long for an index (54000), or violates a constraint.
             code if code.starts_with("22") || code.starts_with("23") || code == "54000" => {
                 StoreError::Conflict(format!("{place} rejected the write: {message}"))
@@ -136,6 +138,14 @@ impl ErrorContext {
             "{place}: {why}; run `meerkatctl db check` to find further damage"
         ))
     }
+}
+
+/// Translates the exception of migration 3 into the error that the other stores return.
+fn lease_lost(exception: &str) -> StoreError {
+    let job = exception
+        .strip_prefix("the lease of ")
+        .and_then(|rest| rest.split_once(" is not held"));
+    StoreError::lease_lost(job.map_or("the job", |(job, _)| job))
 }
 
 /// Returns the underlying cause of a driver error, with advice.

@@ -381,7 +381,7 @@ impl Writer {
         primary.options.context.watch.in_doubt();
         tracing::error!(messages = batch.len(), %error, "the outcome of a commit is unknown");
         for saving in savings {
-            let (doubt, resolver) = InDoubtCommit::new(error.reason().to_owned(), None);
+            let (doubt, resolver) = InDoubtCommit::new(error.reason(), None);
             resolvers.push((resolver, saving.drafts.len()));
             saving.finish(Err(StoreError::InDoubt(doubt)));
         }

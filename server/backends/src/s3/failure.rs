@@ -141,14 +141,14 @@ impl ErrorContext {
                 format!("the bucket is in another region than {region}; correct storage.s3.region")
             }
             "QuotaExceeded" | "XMinioStorageFull" | "EntityTooLarge" | "InsufficientCapacity" => {
-                return StoreError::Full(format!("{self}: {doing}: {code}: {said}"));
+                return StoreError::no_space(format!("{self}: {doing}: {code}: {said}"));
             }
             // The error code differs between S3 implementations.
             _ if said.contains("Object Lock") || code == "MissingContentMD5" => format!(
                 "the bucket has Object Lock, which requires checksums on uploads: use one without \
                  (storage.s3.bucket); {code}: {said}"
             ),
-            _ if status == 507 => return StoreError::Full(format!("{self}: {doing}: {code}: {said}")),
+            _ if status == 507 => return StoreError::no_space(format!("{self}: {doing}: {code}: {said}")),
             _ => format!("{status} {code}: {said}"),
         };
         self.unavailable(doing, &why)

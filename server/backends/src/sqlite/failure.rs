@@ -82,7 +82,7 @@ impl ErrorContext {
         };
         // The lowest byte of an extended result code is the primary code.
         match code.map(|code| code & 0xff) {
-            Some(SQLITE_FULL) => StoreError::Full(format!(
+            Some(SQLITE_FULL) => StoreError::no_space(format!(
                 "no disk space is left for {file}: free space on its disk, or raise its limit ({error})"
             )),
             Some(SQLITE_CORRUPT | SQLITE_NOTADB) => self.damage(error),
@@ -96,7 +96,7 @@ impl ErrorContext {
                 StoreError::Unavailable(format!("{file} cannot be opened ({error})"))
             }
             Some(SQLITE_TOOBIG) => {
-                StoreError::Full(format!("a value is too large for {file} ({error})"))
+                StoreError::no_space(format!("a value is too large for {file} ({error})"))
             }
             Some(SQLITE_CONSTRAINT) => {
                 StoreError::Conflict(format!("{file} rejected the write ({error})"))

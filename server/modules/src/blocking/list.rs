@@ -170,9 +170,9 @@ async fn change(
     let written = router.store().write(write).await;
     change.end(&written, &[]).await;
     written.map_err(|error| match error {
-        StoreError::Full(why) => {
+        StoreError::Full(reached) => {
             router.metrics().limit_reached(Bound::BlockListItems);
-            StanzaError::resource_constraint_wait().with_text(why)
+            StanzaError::resource_constraint_wait().with_text(reached.to_string())
         }
         error => stanza_error(&error),
     })?;

@@ -49,7 +49,9 @@ impl Mam {
         let written = router.store().write(write).await;
         change.end(&written, &[]).await;
         written.map_err(|error| match error {
-            StoreError::Full(why) => StanzaError::not_acceptable().with_text(why),
+            StoreError::Full(reached) => {
+                StanzaError::not_acceptable().with_text(reached.to_string())
+            }
             error => stanza_error(&error),
         })?;
         Ok(Some(translate(&element, prefs.ns())))

@@ -235,7 +235,9 @@ async fn block(owner: AccountNumber, query: &Element, router: &Router) -> Outcom
             .write(write)
             .await
             .map_err(|error| match error {
-                StoreError::Full(why) => StanzaError::not_acceptable().with_text(why),
+                StoreError::Full(reached) => {
+                    StanzaError::not_acceptable().with_text(reached.to_string())
+                }
                 StoreError::InDoubt(_) => in_doubt(),
                 other => store_unavailable(other),
             })?;

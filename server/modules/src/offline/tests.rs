@@ -223,7 +223,7 @@ async fn message_is_saved_before_delivery() {
     let mut romeo = server.bind("romeo@example.com/orchard").await;
     server
         .store
-        .fail_writes(StoreError::Full("a test".to_owned()));
+        .fail_writes(StoreError::no_space("a test".to_owned()));
     let message = format!("<message type='chat' to='{JULIET}'><body>x</body></message>");
     romeo.send(&message).await;
     assert_eq!(juliet.received().await, [""; 0]);

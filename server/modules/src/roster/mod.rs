@@ -264,9 +264,9 @@ impl RosterModule {
         match done {
             Ok(()) => Ok(None),
             Err(StoreError::Conflict(_)) => Err(StanzaError::item_not_found()),
-            Err(StoreError::Full(why)) => {
+            Err(StoreError::Full(reached)) => {
                 router.metrics().limit_reached(Bound::RosterItems);
-                Err(StanzaError::resource_constraint_wait().with_text(why))
+                Err(StanzaError::resource_constraint_wait().with_text(reached.to_string()))
             }
             Err(error) => Err(stanza_error(&error)),
         }

@@ -151,9 +151,11 @@ impl SubscriptionModule {
         };
         match router.change_rosters(&[sender, recipient], write).await {
             Ok(_) => Verdict::Done,
-            Err(StoreError::Full(why)) => {
+            Err(StoreError::Full(reached)) => {
                 router.metrics().limit_reached(Bound::RosterItems);
-                Verdict::Refuse(StanzaError::resource_constraint_wait().with_text(why))
+                Verdict::Refuse(
+                    StanzaError::resource_constraint_wait().with_text(reached.to_string()),
+                )
             }
             Err(error) => Verdict::Refuse(stanza_error(&error)),
         }

@@ -212,8 +212,7 @@ impl TieredStore {
                 return Ok(false);
             }
             if *looked_at > MAX_SCAN_BYTES {
-                let why = "the query scans too many old messages: request a shorter time range";
-                return Err(StoreError::Full(why.to_owned()).into());
+                return Err(StoreError::Full(StoreLimit::ColdScanBytes).into());
             }
         }
         Ok(true)

@@ -61,7 +61,7 @@ impl Disk {
         match error.kind() {
             io::ErrorKind::StorageFull
             | io::ErrorKind::QuotaExceeded
-            | io::ErrorKind::FileTooLarge => StoreError::Full(format!(
+            | io::ErrorKind::FileTooLarge => StoreError::no_space(format!(
                 "no space left for files in {folder}: free up space on its disk ({error})"
             )),
             _ => StoreError::Unavailable(format!("failed to access files in {folder}: {error}")),

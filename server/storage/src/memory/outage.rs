@@ -66,7 +66,7 @@ impl MemoryStore {
         if timeout(IN_DOUBT_TIMEOUT, healed.changed()).await.is_ok() {
             return ids.ok_or(error);
         }
-        let (doubt, resolver) = InDoubtCommit::new(error.reason().to_owned(), None);
+        let (doubt, resolver) = InDoubtCommit::new(error.reason(), None);
         tokio::spawn(async move {
             let _ = healed.changed().await;
             resolver.resolve(ids.map_or(Outcome::Aborted, Outcome::Committed));

@@ -6,7 +6,7 @@ use std::sync::atomic::Ordering::Relaxed;
 use tokio::sync::Notify;
 
 use super::OutboxSize;
-use crate::StoreError;
+use crate::{StoreError, StoreLimit};
 
 /// The minimum headroom above the limit, which absorbs new events until the oldest are discarded.
 const SLACK_BYTES: u64 = 64 << 20;
@@ -61,9 +61,7 @@ impl OutboxGate {
         if self.bytes.load(Relaxed) < most {
             return Ok(());
         }
-        Err(StoreError::Full(
-            "the event outbox is full (outbox.max_bytes)".to_owned(),
-        ))
+        Err(StoreError::Full(StoreLimit::OutboxBytes))
     }
 
     /// Records the rows and bytes that a commit has added, and wakes the relay.

@@ -381,7 +381,7 @@ fn with_h(text: &str) -> Result<Option<u32>, String> {
 fn on_store(phrase: &str) -> Result<OnStore, String> {
     let error = |kind: &str| match kind {
         "unavailable" => Ok(StoreError::Unavailable("as the scenario wants it".into())),
-        "full" => Ok(StoreError::Full("as the scenario wants it".into())),
+        "full" => Ok(StoreError::no_space("as the scenario wants it".into())),
         "damaged" => Ok(StoreError::Corrupt("as the scenario wants it".into())),
         other => Err(format!(
             "a store fails as `unavailable`, `full` or `damaged`, not as `{other}`"

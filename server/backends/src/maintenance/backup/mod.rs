@@ -250,7 +250,7 @@ impl std::fmt::Display for BackupError {
             BackupError::Copy(error) => write!(f, "{error}"),
             BackupError::Archive(error) => write!(f, "{error}"),
             // The reason names the affected file; a backup involves several.
-            BackupError::Store(error) => f.write_str(error.reason()),
+            BackupError::Store(error) => f.write_str(&error.reason()),
             BackupError::ColdFileMissing(folder) => write!(
                 f,
                 "a file of the cold archive is missing from {}: run `meerkatctl mam cold verify` to identify it, or try again if \

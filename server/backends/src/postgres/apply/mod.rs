@@ -252,7 +252,7 @@ impl Inner {
                 self.options.context.watch.in_doubt();
                 tracing::error!(%error, "the outcome of a commit is unknown");
                 let (doubt, resolver) =
-                    InDoubtCommit::new(failed(&error).error.reason().to_owned(), Some(written));
+                    InDoubtCommit::new(failed(&error).error.reason(), Some(written));
                 self.lookups.lock().spawn(in_doubt_commit::resolve(
                     primary.clone(),
                     commit,

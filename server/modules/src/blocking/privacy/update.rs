@@ -109,7 +109,9 @@ async fn store(
                     .map_err(failed);
             }
             Err(StoreError::Conflict(_)) => {}
-            Err(StoreError::Full(why)) => return Err(StanzaError::not_acceptable().with_text(why)),
+            Err(StoreError::Full(reached)) => {
+                return Err(StanzaError::not_acceptable().with_text(reached.to_string()));
+            }
             Err(error) => return Err(failed(error)),
         }
     }

@@ -3,7 +3,7 @@
 
 use meerkat_router::retry_later_error;
 use meerkat_storage::pubsub::{NodeChange, PubsubUsage, PubsubWrite, Relation, Removal};
-use meerkat_storage::{StoreError, Write, WriteResult};
+use meerkat_storage::{StoreError, StoreLimit, Write, WriteResult};
 use meerkat_telemetry::limit::Bound;
 use xmpp_core::{BareJid, Condition, ErrorType, Stanza, StanzaError, ns};
 
@@ -72,7 +72,7 @@ impl Request {
             Err(StoreError::Unavailable(_) | StoreError::InDoubt(_))
         ));
         let WriteResult::Nodes(changed) =
-            written.map_err(|error| self.handle_store_error(error, quota))?
+            written.map_err(|error| self.handle_store_error(error))?
         else {
             return Ok(());
         };
@@ -123,20 +123,21 @@ impl Request {
         }
     }
 
-    fn handle_store_error(&self, refused: StoreError, quota: PubsubUsage) -> StanzaError {
-        let (bound, refusal, why) = match &refused {
-            StoreError::Full(why) if refused == quota.too_many_nodes() => (
+    fn handle_store_error(&self, refused: StoreError) -> StanzaError {
+        let (bound, refusal) = match &refused {
+            StoreError::Full(StoreLimit::PubsubNodes(_)) => (
                 Bound::NodesPerAccount,
                 error(Condition::PolicyViolation, "max-nodes-exceeded"),
-                why,
             ),
-            StoreError::Full(why) if refused == quota.too_many_bytes() => {
-                (Bound::BytesPerAccount, StanzaError::policy_violation(), why)
+            StoreError::Full(StoreLimit::PubsubBytes(_)) => {
+                (Bound::BytesPerAccount, StanzaError::policy_violation())
             }
             _ => return store_error(refused),
         };
         self.router.metrics().limit_reached(bound);
-        refusal.with_type(ErrorType::Cancel).with_text(why)
+        refusal
+            .with_type(ErrorType::Cancel)
+            .with_text(refused.reason())
     }
 
     /// Sends the events and messages that the request's commits produced. Call this after the
