@@ -133,6 +133,16 @@ impl Storage {
         }
     }
 
+    /// Returns the number of file descriptors that the main store's pool may use.
+    pub fn pool_descriptors(&self) -> u32 {
+        match self.main {
+            MainStore::Postgres => self.postgres.connections,
+            // A reader opens the database and its write-ahead log.
+            MainStore::Sqlite => 2 * self.sqlite.readers,
+            MainStore::Memory => 0,
+        }
+    }
+
     /// Returns the delay after which a schema upgrade is finished automatically, or `None` if that
     /// is disabled.
     pub fn finish_after(&self) -> Option<Duration> {

@@ -1,7 +1,7 @@
 //! The open-file limit (`RLIMIT_NOFILE`): raising it, and dividing it between public connections
 //! and the server's own needs.
 
-use meerkat_config::{Config, MainStore};
+use meerkat_config::Config;
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 
 /// Descriptors that an idle server has open: listeners, the runtime, the control socket.
@@ -94,15 +94,9 @@ impl Limits {
 impl Budget {
     /// Computes the budget of a configuration.
     pub fn of(config: &Config) -> Budget {
-        let database = match config.storage.main {
-            MainStore::Postgres => config.storage.postgres.connections,
-            // A reader opens the database and its write-ahead log.
-            MainStore::Sqlite => 2 * config.storage.sqlite.readers,
-            MainStore::Memory => 0,
-        };
         Budget {
             connections: config.limits.connections.into(),
-            database: database.into(),
+            database: config.storage.pool_descriptors().into(),
         }
     }
 

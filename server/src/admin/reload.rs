@@ -1,6 +1,5 @@
 //! Configuration reload, for both `meerkatctl server reload` and SIGHUP.
 
-use meerkat_backends::maintenance::status::sqlite_has_data;
 use meerkat_config::{Applies, Change, ConfigErrors};
 
 use super::Admin;
@@ -30,10 +29,8 @@ impl Admin {
                     tracing::error!("failed to reload the configuration: {problem}");
                 }
             })?;
-        new.resolve_paths(
-            meerkat_config::data_dir(self.data_option.as_deref(), &environment, &new),
-            sqlite_has_data,
-        );
+        let data_dir = meerkat_config::data_dir(self.data_option.as_deref(), &environment, &new);
+        meerkat_backends::resolve_paths(&mut new, data_dir);
         let level = self.logging.level();
         self.logging.apply(&new.general);
         let set_back = Change {

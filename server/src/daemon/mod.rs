@@ -65,10 +65,7 @@ pub fn main() -> ExitCode {
         }
     };
     let data_dir = meerkat_config::data_dir(arguments.data.as_deref(), &environment, &config);
-    config.storage.choose_main(
-        &data_dir,
-        meerkat_backends::maintenance::status::sqlite_has_data,
-    );
+    meerkat_backends::choose_main_store(&mut config, &data_dir);
     if arguments.check {
         return match check::report(&config, file.as_deref(), &data_dir) {
             Err(error) if error.kind() != ErrorKind::BrokenPipe => {

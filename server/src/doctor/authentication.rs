@@ -14,7 +14,13 @@ const USER: &str = "meerkat-doctor";
 pub(super) async fn examine(config: &Config) -> Vec<Finding> {
     let backends = match meerkat_backends::open_authenticators(config, REQUEST_TIMEOUT) {
         Ok(backends) => backends,
-        Err(error) => return vec![Finding::failed(CHECK, error, "correct that setting")],
+        Err(error) => {
+            return vec![Finding::failed(
+                CHECK,
+                error.to_string(),
+                "correct that setting",
+            )];
+        }
     };
     let mut findings = Vec::new();
     for (kind, backend) in backends {

@@ -6,7 +6,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use meerkat_base::finding::Finding;
-use meerkat_config::{Config, MainStore};
+use meerkat_config::Config;
 use tokio::net::TcpStream;
 
 use crate::membership::{self, ClusterPlan, PeerNode, Plan, Role};
@@ -38,7 +38,7 @@ pub async fn examine(config: &Config, data_dir: &Path) -> Vec<Finding> {
             "set CLUSTER_COOKIE (or cluster.cookie) to the same long random secret on all nodes",
         ));
     }
-    if config.storage.main != MainStore::Postgres {
+    if !meerkat_backends::backend(config, data_dir).is_shared() {
         findings.push(Finding::warning(
             CHECK,
             format!(

@@ -25,7 +25,6 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use futures_util::future::join_all;
 use meerkat_backends::maintenance::diagnose;
-use meerkat_backends::maintenance::status::sqlite_has_data;
 use meerkat_base::finding::{Finding, Level};
 use meerkat_config::Config;
 use meerkat_net::tls;
@@ -93,7 +92,7 @@ pub fn check_offline(place: &ConfigArgs) -> std::io::Result<Report> {
     if let Some(config) = config {
         let data_dir: PathBuf = place.data_dir(&config);
         let mut config = config;
-        config.resolve_paths(data_dir.clone(), sqlite_has_data);
+        meerkat_backends::resolve_paths(&mut config, data_dir.clone());
         let subject = Subject {
             config: &config,
             configured: &config,

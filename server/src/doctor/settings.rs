@@ -2,7 +2,6 @@
 
 use std::path::Path;
 
-use meerkat_backends::maintenance::status::sqlite_has_data;
 use meerkat_base::finding::Finding;
 use meerkat_config::Config;
 
@@ -29,10 +28,8 @@ pub fn of_server(
             );
         }
     };
-    now.resolve_paths(
-        meerkat_config::data_dir(data_option, &meerkat_config::environment(), &now),
-        sqlite_has_data,
-    );
+    let data_dir = meerkat_config::data_dir(data_option, &meerkat_config::environment(), &now);
+    meerkat_backends::resolve_paths(&mut now, data_dir);
     let changes = meerkat_config::diff(running, &now);
     if changes.is_empty() {
         return vec![Finding::ok(

@@ -23,10 +23,9 @@ use std::time::Duration;
 
 use arc_swap::ArcSwap;
 use cluster::{Cluster, SessionId};
-use meerkat_backends::maintenance::status::sqlite_has_data;
 use meerkat_base::future::Fut;
 use meerkat_base::time::Clock;
-use meerkat_config::{Config, MainStore, NodeName};
+use meerkat_config::{Config, NodeName};
 use meerkat_modules::muc::Rooms;
 use meerkat_modules::pubsub::Pubsub;
 use meerkat_modules::push::Push;
@@ -202,22 +201,19 @@ impl Node {
     }
 
     async fn open_now(mut config: Config, data_dir: &Path) -> Result<Arc<Node>, StartError> {
-        config.resolve_paths(data_dir.to_owned(), sqlite_has_data);
+        meerkat_backends::resolve_paths(&mut config, data_dir.to_owned());
         create_data_dir(data_dir)?;
         let metrics = Arc::new(Metrics::default());
         let monitoring = Monitoring::default();
         // Ignore a port in use here; it is retried later. Another server may also hold the store,
         // which gives a better error.
         let _ = monitoring.listen(&config, &metrics);
-        let place = match config.storage.main {
-            MainStore::Postgres => "the database of storage.postgres.url, or its migration",
-            _ => "the database file, or its migration",
+        let store = {
+            let backend = meerkat_backends::backend(&config, data_dir);
+            let waiting = format!("waiting for {}, or its migration", backend.description());
+            monitoring.health.condition("store").bad(waiting);
+            backend.open(metrics.clone()).await?
         };
-        monitoring
-            .health
-            .condition("store")
-            .bad(format!("waiting for {place}"));
-        let store = meerkat_backends::open(&config, data_dir, metrics.clone()).await?;
         legacy_addresses::enforce_until_upgraded(&store, &monitoring.tasks).await;
         let cluster = ClusterParts::planned(&config, data_dir, &store, monitoring).await?;
         Node::build(config, data_dir, store, Clock::System, metrics, cluster).await

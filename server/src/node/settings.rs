@@ -4,7 +4,6 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use meerkat_backends::maintenance::status::sqlite_has_data;
 use meerkat_config::{Config, Domain};
 use meerkat_net::tls::{CertificateError, StoredIdentity};
 use meerkat_router::session::End;
@@ -56,7 +55,7 @@ impl Node {
     /// not run on the async runtime.
     pub fn reload(&self, mut new: Config) -> (Vec<meerkat_config::Change>, Vec<CertificateError>) {
         if new.general.data_dir.is_none() {
-            new.resolve_paths(self.data_dir.clone(), sqlite_has_data);
+            meerkat_backends::resolve_paths(&mut new, self.data_dir.clone());
         }
         let mut sources = self.sources.lock();
         let changes = meerkat_config::diff(&sources.configured, &new);

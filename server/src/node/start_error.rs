@@ -3,6 +3,7 @@
 use std::net::SocketAddr;
 use std::path::PathBuf;
 
+use meerkat_backends::{AuthenticatorError, EventStreamError};
 use meerkat_modules::push::gateway::GatewayError;
 use meerkat_net::http_client::HttpError;
 use meerkat_net::tls::{CaFileError, CertificateError};
@@ -29,11 +30,11 @@ pub enum StartError {
     #[error("{}", lines(.0))]
     Modules(Vec<ModuleConflict>),
     /// The event stream could not be opened.
-    #[error("{0}")]
-    Events(String),
-    /// A configured file or value is unusable. The message names the configuration key.
-    #[error("{0}")]
-    Setting(String),
+    #[error(transparent)]
+    Events(EventStreamError),
+    /// An authentication backend could not be opened.
+    #[error(transparent)]
+    Authenticator(AuthenticatorError),
     /// The file with this node's key for FAST tokens could not be read or created.
     #[error("{}: {source}; or set auth.fast.key", .file.display())]
     FastKey {

@@ -53,14 +53,14 @@ impl SharedCache {
         Ok(cache.map(|cache| SharedCache { cache, secret }))
     }
 
-    /// Returns the shared account cache, for PostgreSQL only. With a store that no other node uses,
-    /// the local cache is correct and faster.
+    /// Returns the shared account cache, if the store is shared. With a store that no other node
+    /// uses, the local cache is correct and faster.
     pub(super) fn accounts(
         &self,
         config: &Config,
         store: &Arc<dyn Store>,
     ) -> Option<Arc<SharedAccounts>> {
-        if config.storage.main != meerkat_config::MainStore::Postgres {
+        if !store.is_shared() {
             return None;
         }
         let lifetime = Duration::from_secs(config.storage.redis.account_seconds.into());
@@ -188,7 +188,7 @@ pub(super) fn directory(
         config.auth.hashing_queue as usize,
     );
     let authenticators = meerkat_backends::open_authenticators(&config, external::REQUEST_TIMEOUT)
-        .map_err(StartError::Setting)?;
+        .map_err(StartError::Authenticator)?;
     Ok(Arc::new(
         AccountManager::new(router, Arc::new(passwords), live.clone())
             .with_authenticators(authenticators),

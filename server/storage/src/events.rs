@@ -4,6 +4,8 @@
 //! the ones that were delivered. Best-effort events are sent with [`EventStream::offer`], which
 //! never blocks.
 
+use std::error::Error;
+
 use meerkat_base::future::Fut;
 use meerkat_base::topic::Topic;
 
@@ -52,6 +54,12 @@ impl EventBatch {
             .filter(|(place, _)| !self.settled[*place])
     }
 
+    /// Returns the event at an index that [`EventBatch::pending`] returned. Panics if the index is
+    /// out of range.
+    pub fn event(&self, place: usize) -> &Event {
+        &self.events[place]
+    }
+
     /// Marks the event at index `place` as delivered.
     pub fn confirm(&mut self, place: usize) {
         if let Some(arrived) = self.settled.get_mut(place) {
@@ -84,6 +92,18 @@ pub struct StreamStatus {
     pub delivered: u64,
 }
 
+/// The reason why some events of a batch were not delivered. Each variant holds the backend's own
+/// error, whose message is meant for the operator.
+#[derive(Debug, thiserror::Error)]
+pub enum PublishError {
+    /// The backend failed to create its client, and sent nothing.
+    #[error(transparent)]
+    Setup(Box<dyn Error + Send + Sync>),
+    /// The stream rejected an event.
+    #[error(transparent)]
+    Rejected(Box<dyn Error + Send + Sync>),
+}
+
 /// A destination for events, such as Kafka.
 pub trait EventStream: Send + Sync {
     /// Returns true if events of this topic are published.
@@ -96,7 +116,7 @@ pub trait EventStream: Send + Sync {
     /// Delivered events are confirmed in the batch, and oversized ones are skipped. If any other
     /// event was not delivered, the error describes why. The call waits while the stream is
     /// unavailable; drop the future to cancel it.
-    fn publish<'a>(&'a self, batch: &'a mut EventBatch) -> Fut<'a, Result<(), String>>;
+    fn publish<'a>(&'a self, batch: &'a mut EventBatch) -> Fut<'a, Result<(), PublishError>>;
     /// Queues a best-effort event, or drops it if the queue is full.
     fn offer(&self, event: Event);
     /// Returns the current status of the stream.

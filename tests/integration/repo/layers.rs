@@ -87,9 +87,10 @@ const RULES: &[Rule] = &[
     Rule {
         layer: "server/src/ctl",
         except: &[
-            "server/src/ctl/db/mod.rs",
-            "server/src/ctl/db/backup.rs",
+            "server/src/ctl/db/error.rs",
+            "server/src/ctl/db/execute.rs",
             "server/src/ctl/db/force_new_cluster.rs",
+            "server/src/ctl/db/status.rs",
             "server/src/ctl/kubernetes/api.rs",
         ],
         never: &[

@@ -7,10 +7,12 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use hyper::{Request, header};
-use meerkat_config::{HttpAuthMethod, HttpDirectory};
+use meerkat_config::{DirectoryKind, HttpAuthMethod, HttpDirectory};
 use meerkat_net::http_client::{FORM, HttpClient, HttpError, form};
 use meerkat_storage::authenticator::{Authenticator, VerifiedIdentity};
 use meerkat_storage::{StoreError, StoreFut};
+
+use super::AuthenticatorError;
 
 const CHECK_PASSWORD: &str = "check_password";
 const USER_EXISTS: &str = "user_exists";
@@ -32,9 +34,16 @@ enum Reply {
 }
 
 impl HttpAuth {
-    pub fn new(settings: &HttpDirectory, patience: Duration) -> Result<HttpAuth, String> {
-        let client = HttpClient::new(settings.ca.as_deref(), patience)
-            .map_err(|error| format!("auth.http.ca: {error}"))?;
+    pub fn new(
+        settings: &HttpDirectory,
+        timeout: Duration,
+    ) -> Result<HttpAuth, AuthenticatorError> {
+        let client = HttpClient::new(settings.ca.as_deref(), timeout).map_err(|source| {
+            AuthenticatorError::Ca {
+                kind: DirectoryKind::Http,
+                source,
+            }
+        })?;
         Ok(HttpAuth {
             settings: settings.clone(),
             client,

@@ -1,5 +1,55 @@
 //! Authentication backends: services outside Meerkat that verify passwords and tokens.
 
-pub mod http;
-pub mod jwt;
-pub mod ldap;
+mod http;
+mod jwt;
+mod ldap;
+
+use std::time::Duration;
+
+use meerkat_config::{Config, DirectoryKind};
+use meerkat_net::http_client::HttpError;
+use meerkat_storage::authenticator::Authenticator;
+
+/// The external authentication backends in use, each with its kind.
+pub type Authenticators = Vec<(DirectoryKind, Box<dyn Authenticator>)>;
+
+/// The reason why an authentication backend could not be created from its settings.
+#[derive(Debug, thiserror::Error)]
+pub enum AuthenticatorError {
+    /// The backend's CA certificates cannot be used.
+    #[error("auth.{kind}.ca: {source}")]
+    Ca {
+        /// The backend.
+        kind: DirectoryKind,
+        /// The error from setting up TLS.
+        source: HttpError,
+    },
+    /// The LDAP search filter has a syntax error.
+    #[error("auth.ldap.attribute and auth.ldap.filter do not form a valid filter: {example}")]
+    LdapFilter {
+        /// The filter for a placeholder user and domain.
+        example: String,
+    },
+}
+
+/// Opens the external authentication backends that at least one domain uses. `timeout` limits each
+/// HTTP request.
+pub fn open_authenticators(
+    config: &Config,
+    timeout: Duration,
+) -> Result<Authenticators, AuthenticatorError> {
+    let mut authenticators = Authenticators::new();
+    let used = DirectoryKind::ALL
+        .iter()
+        .filter(|kind| config.uses_auth_backend(**kind));
+    for &kind in used {
+        let authenticator: Box<dyn Authenticator> = match kind {
+            DirectoryKind::Http => Box::new(http::HttpAuth::new(&config.auth.http, timeout)?),
+            DirectoryKind::Ldap => Box::new(ldap::Ldap::new(&config.auth.ldap)?),
+            DirectoryKind::Jwt => Box::new(jwt::Jwt::new(&config.auth.jwt, timeout)?),
+            DirectoryKind::Internal | DirectoryKind::Anonymous => continue,
+        };
+        authenticators.push((kind, authenticator));
+    }
+    Ok(authenticators)
+}

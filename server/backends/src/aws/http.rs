@@ -3,9 +3,9 @@
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 use std::time::Duration;
 
-use aws_smithy_http_client::Builder;
 use aws_smithy_http_client::tls::rustls_provider::CryptoMode;
 use aws_smithy_http_client::tls::{Provider, TlsContext, TrustStore};
+use aws_smithy_http_client::{Builder, HttpClientError};
 use aws_smithy_runtime_api::client::dns::{DnsFuture, ResolveDns, ResolveDnsError};
 use aws_smithy_runtime_api::client::http::SharedHttpClient;
 
@@ -13,15 +13,19 @@ use aws_smithy_runtime_api::client::http::SharedHttpClient;
 /// closed.
 const IDLE: Duration = Duration::from_secs(4);
 
+/// The failure to build the client.
+#[derive(Debug, thiserror::Error)]
+#[error("failed to set up TLS for the AWS SDK: {0}")]
+pub struct TlsSetupError(#[from] HttpClientError);
+
 /// Builds the client. `authorities` holds valid PEM CA certificates to trust in addition to the
 /// system's.
-pub fn http_client(authorities: Option<Vec<u8>>) -> Result<SharedHttpClient, String> {
+pub fn http_client(authorities: Option<Vec<u8>>) -> Result<SharedHttpClient, TlsSetupError> {
     let mut trusted = TrustStore::default();
     if let Some(authorities) = authorities {
         trusted = trusted.with_pem_certificate(authorities);
     }
-    let tls = TlsContext::builder().with_trust_store(trusted).build();
-    let tls = tls.map_err(|error| format!("failed to set up TLS for the AWS SDK: {error}"))?;
+    let tls = TlsContext::builder().with_trust_store(trusted).build()?;
     let builder = Builder::new()
         .pool_idle_timeout(IDLE)
         .tls_provider(Provider::rustls(CryptoMode::AwsLc));

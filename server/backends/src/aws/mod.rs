@@ -17,6 +17,8 @@ use aws_smithy_runtime_api::client::http::SharedHttpClient;
 use parking_lot::Mutex;
 use tokio::time::{Instant, timeout};
 
+#[cfg(feature = "kafka")]
+pub use http::TlsSetupError;
 pub use http::http_client;
 pub use sources::{ChainError, Source, region_of_environment};
 

@@ -44,16 +44,26 @@ pub enum Source {
     Instance,
 }
 
-#[derive(Debug, Clone, PartialEq, Eq)]
+/// The reason why the chain has no credentials. The SDK's errors are kept only as filtered text,
+/// because some of them quote a token.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ChainError {
     /// No source has credentials. The text is the error of the last source, the instance metadata
     /// service.
+    #[error(
+        "no AWS credentials were found in the environment (AWS_ACCESS_KEY_ID and \
+         AWS_SECRET_ACCESS_KEY), a profile, a web identity (AWS_WEB_IDENTITY_TOKEN_FILE), a \
+         container credentials endpoint, or an EC2 instance role ({0})"
+    )]
     NotFound(String),
     /// A configured source failed. Later sources are not tried: they would supply another identity.
+    #[error("failed to get AWS credentials from {0}: {1}")]
     Failed(Source, String),
     /// A source did not respond in time.
+    #[error("timed out waiting for AWS credentials from {0}")]
     TimedOut(Source),
     /// A source supplied credentials that have expired.
+    #[error("the AWS credentials from {0} have expired; check this machine's clock")]
     Expired(Source),
 }
 
@@ -177,30 +187,3 @@ impl fmt::Display for Source {
         })
     }
 }
-
-impl fmt::Display for ChainError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            ChainError::NotFound(why) => write!(
-                f,
-                "no AWS credentials were found in the environment (AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY), a \
-                 profile, a web identity (AWS_WEB_IDENTITY_TOKEN_FILE), a container credentials endpoint, or an EC2 \
-                 instance role ({why})"
-            ),
-            ChainError::Failed(source, why) => {
-                write!(f, "failed to get AWS credentials from {source}: {why}")
-            }
-            ChainError::TimedOut(source) => {
-                write!(f, "timed out waiting for AWS credentials from {source}")
-            }
-            ChainError::Expired(source) => {
-                write!(
-                    f,
-                    "the AWS credentials from {source} have expired; check this machine's clock"
-                )
-            }
-        }
-    }
-}
-
-impl Error for ChainError {}

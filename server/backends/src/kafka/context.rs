@@ -6,7 +6,6 @@ use std::sync::atomic::AtomicU64;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::Instant;
 
-use meerkat_base::topic::Topic;
 use meerkat_storage::events::StreamStatus;
 use meerkat_storage::{Operation, Plugin, PoolState, PoolStateGuard, StoreObserver};
 use parking_lot::Mutex;
@@ -24,7 +23,6 @@ use super::{Options, Sasl, failure};
 /// The state that both producers share.
 pub struct State {
     brokers: String,
-    topics: Vec<(Topic, Option<String>)>,
     /// The configuration keys to name when a login fails.
     login_keys: &'static str,
     /// For SASL OAUTHBEARER.
@@ -40,7 +38,6 @@ impl State {
     pub fn new(options: &Options, tokens: Option<Arc<Tokens>>) -> State {
         State {
             brokers: options.brokers.clone(),
-            topics: options.topics.clone(),
             login_keys: Sasl::keys(options.sasl.as_ref()),
             tokens,
             token_failure: Mutex::new(None),
@@ -61,16 +58,6 @@ impl State {
 
     pub fn lost(&self) {
         self.lost.fetch_add(1, Relaxed);
-    }
-
-    /// Returns the error message for a rejected event.
-    pub fn refusal(&self, topic: Topic, bytes: usize, error: &KafkaError) -> String {
-        let name = self
-            .topics
-            .iter()
-            .find(|(known, _)| *known == topic)
-            .and_then(|(_, name)| name.as_deref());
-        failure::describe_rejection(&self.brokers, topic, name.unwrap_or_default(), bytes, error)
     }
 
     pub fn set_error(&self, trouble: String) {

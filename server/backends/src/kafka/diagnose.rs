@@ -6,7 +6,6 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use meerkat_base::finding::Finding;
-use meerkat_base::topic::Topic;
 use meerkat_storage::events::EventStream;
 use rdkafka::admin::{AdminClient, AdminOptions, OwnedResourceSpecifier, ResourceSpecifier};
 use rdkafka::bindings::rd_kafka_oauthbearer_set_token;
@@ -28,7 +27,13 @@ const STEP: Duration = Duration::from_millis(250);
 pub async fn examine(options: Options) -> Vec<Finding> {
     let kafka = match Kafka::new(options) {
         Ok(kafka) => Arc::new(kafka),
-        Err(why) => return vec![Finding::failed(CHECK, why, "correct [storage.kafka]")],
+        Err(error) => {
+            return vec![Finding::failed(
+                CHECK,
+                error.to_string(),
+                "correct [storage.kafka]",
+            )];
+        }
     };
     let findings = check_brokers(&kafka).await;
     // Dropping a producer joins its thread, which may be waiting for a token.
@@ -38,12 +43,6 @@ pub async fn examine(options: Options) -> Vec<Finding> {
 
 async fn check_brokers(kafka: &Arc<Kafka>) -> Vec<Finding> {
     let brokers = &kafka.options.brokers;
-    let wanted: Vec<_> = kafka
-        .options
-        .topics
-        .iter()
-        .filter_map(|(topic, name)| Some((*topic, name.clone()?)))
-        .collect();
     let (token, login) = match &kafka.state.tokens {
         None => (None, String::new()),
         Some(tokens) => match tokens.token().await {
@@ -99,21 +98,25 @@ async fn check_brokers(kafka: &Arc<Kafka>) -> Vec<Finding> {
         answer.topics().len(),
         begun.elapsed().as_secs_f64() * 1e3
     );
-    let missing = wanted
-        .iter()
-        .filter(|(_, name)| !answer.topics().iter().any(|topic| topic.name() == name));
-    let missing = missing.map(|(topic, name)| {
+    let topics = kafka.options.topics.iter();
+    let missing = topics.filter(|topic| {
+        !answer
+            .topics()
+            .iter()
+            .any(|found| found.name() == topic.name)
+    });
+    let missing = missing.map(|topic| {
         Finding::warning(
             CHECK,
-            format!("the topic {name} does not exist on {brokers}"),
+            format!("the topic {} does not exist on {brokers}", topic.name),
             format!(
                 "create it unless the brokers create topics automatically, or configure another \
-                 (storage.kafka.topics.{})",
-                topic.as_str().replace('.', "_")
+                 ({})",
+                topic.key()
             ),
         )
     });
-    let weak = check_replication(kafka, token, &wanted).await;
+    let weak = check_replication(kafka, token).await;
     std::iter::once(Finding::ok(CHECK, seen))
         .chain(missing)
         .chain(weak)
@@ -122,20 +125,19 @@ async fn check_brokers(kafka: &Arc<Kafka>) -> Vec<Finding> {
 
 /// Warns about durable topics whose events may exist on only one broker. Returns nothing without
 /// permission to read the topic configuration.
-async fn check_replication(
-    kafka: &Kafka,
-    token: Option<Token>,
-    wanted: &[(Topic, String)],
-) -> Vec<Finding> {
+async fn check_replication(kafka: &Kafka, token: Option<Token>) -> Vec<Finding> {
     let Ok(admin) = kafka.settings.create::<AdminClient<DefaultClientContext>>() else {
         return Vec::new();
     };
     if token.is_some_and(|token| !set_token(&admin, &token)) {
         return Vec::new();
     }
-    let kept = wanted.iter().filter(|(topic, _)| topic.is_durable());
-    let topics: Vec<ResourceSpecifier<'_>> = kept
-        .map(|(_, name)| ResourceSpecifier::Topic(name))
+    let topics: Vec<ResourceSpecifier<'_>> = kafka
+        .options
+        .topics
+        .iter()
+        .filter(|configured| configured.topic.is_durable())
+        .map(|configured| ResourceSpecifier::Topic(&configured.name))
         .collect();
     let options = AdminOptions::new().request_timeout(Some(LIMIT));
     let Ok(answers) = admin.describe_configs(&topics, &options).await else {

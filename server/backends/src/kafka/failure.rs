@@ -1,43 +1,103 @@
-//! Translates driver errors into messages that name the host, port and configuration key.
+//! Translates driver errors into errors that name the host, port and configuration key.
 
-use meerkat_base::topic::Topic;
+use std::path::PathBuf;
+
+use meerkat_net::tls::CertificateErrorKind;
 use rdkafka::error::{KafkaError, RDKafkaErrorCode as Code};
 
-/// Describes a failure to create a client from the settings.
-pub fn describe_invalid_settings(brokers: &str, error: &KafkaError) -> String {
-    if error.to_string().contains("key values mismatch") {
-        return "storage.kafka.key is not the private key of storage.kafka.certificate".to_owned();
-    }
-    format!("invalid settings for Kafka at {brokers} (storage.kafka): {error}")
+use super::KafkaTopic;
+use super::token::TokenError;
+
+/// The reason why a client could not be created from the settings.
+#[derive(Debug, thiserror::Error)]
+pub enum SetupError {
+    /// A file with certificates or a private key cannot be used.
+    #[error("{file} (storage.kafka.{key}) {cause}")]
+    File {
+        /// The path of the file.
+        file: PathBuf,
+        /// The key in `storage.kafka` that names the file.
+        key: &'static str,
+        /// The problem with the file.
+        #[source]
+        cause: CertificateErrorKind,
+    },
+    /// The client certificate and the private key do not belong together.
+    #[error("storage.kafka.key is not the private key of storage.kafka.certificate")]
+    KeyMismatch,
+    /// The source of SASL tokens cannot be used.
+    #[error(transparent)]
+    Token(#[from] TokenError),
+    /// The driver rejected the settings.
+    #[error("invalid settings for Kafka at {brokers} (storage.kafka): {source}")]
+    Invalid {
+        /// The broker addresses.
+        brokers: String,
+        /// The driver's error.
+        source: KafkaError,
+    },
 }
 
-/// Describes why an event was rejected.
-pub fn describe_rejection(
-    brokers: &str,
-    topic: Topic,
-    name: &str,
-    bytes: usize,
-    error: &KafkaError,
-) -> String {
-    let key = format!("storage.kafka.topics.{}", topic.as_str().replace('.', "_"));
-    match code(error) {
-        Some(Code::UnknownTopic | Code::UnknownTopicOrPartition | Code::UnknownPartition) => {
-            format!(
-                "the topic {name} does not exist on the brokers at {brokers}: create it, enable automatic topic \
-             creation, or configure another ({key})"
-            )
+impl SetupError {
+    /// Classifies the driver's failure to create a client.
+    pub(super) fn from_driver(brokers: &str, source: KafkaError) -> SetupError {
+        if source.to_string().contains("key values mismatch") {
+            return SetupError::KeyMismatch;
         }
-        Some(Code::TopicAuthorizationFailed | Code::ClusterAuthorizationFailed) => format!(
-            "the brokers at {brokers} do not allow this user to write to the topic {name} (storage.kafka.username, {key})"
-        ),
-        Some(Code::MessageSizeTooLarge) => format!(
-            "the brokers at {brokers} reject an event of {bytes} bytes, or its batch, as too large for the topic {name}: raise its \
-             max.message.bytes, or lower storage.kafka.max_event_bytes"
-        ),
-        Some(code) => {
-            format!("the brokers at {brokers} reject events for the topic {name} ({key}): {code}")
+        SetupError::Invalid {
+            brokers: brokers.to_owned(),
+            source,
         }
-        None => format!("failed to send events to the topic {name} at {brokers} ({key}): {error}"),
+    }
+}
+
+/// An event that the brokers or the driver rejected.
+#[derive(Debug, thiserror::Error)]
+#[error("{}", self.describe())]
+pub struct Rejection {
+    /// The broker addresses.
+    pub brokers: String,
+    /// The topic that the event was sent to.
+    pub topic: KafkaTopic,
+    /// The size of the event's payload.
+    pub bytes: usize,
+    /// The driver's error.
+    pub source: KafkaError,
+}
+
+impl Rejection {
+    fn describe(&self) -> String {
+        let Rejection {
+            brokers,
+            topic,
+            bytes,
+            source,
+        } = self;
+        let name = &topic.name;
+        let key = topic.key();
+        match code(source) {
+            Some(Code::UnknownTopic | Code::UnknownTopicOrPartition | Code::UnknownPartition) => {
+                format!(
+                    "the topic {name} does not exist on the brokers at {brokers}: create it, \
+                     enable automatic topic creation, or configure another ({key})"
+                )
+            }
+            Some(Code::TopicAuthorizationFailed | Code::ClusterAuthorizationFailed) => format!(
+                "the brokers at {brokers} do not allow this user to write to the topic {name} \
+                 (storage.kafka.username, {key})"
+            ),
+            Some(Code::MessageSizeTooLarge) => format!(
+                "the brokers at {brokers} reject an event of {bytes} bytes, or its batch, as too \
+                 large for the topic {name}: raise its max.message.bytes, or lower \
+                 storage.kafka.max_event_bytes"
+            ),
+            Some(code) => format!(
+                "the brokers at {brokers} reject events for the topic {name} ({key}): {code}"
+            ),
+            None => {
+                format!("failed to send events to the topic {name} at {brokers} ({key}): {source}")
+            }
+        }
     }
 }
 

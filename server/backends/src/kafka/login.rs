@@ -6,6 +6,7 @@ use meerkat_config::{KafkaSasl, Secret};
 use meerkat_net::tls::pem::{self, PemContent};
 use rdkafka::ClientConfig;
 
+use super::SetupError;
 use super::token::TokenSource;
 
 #[derive(Debug, Clone)]
@@ -85,11 +86,14 @@ impl ClientCertificate {
         })
     }
 
-    /// Reads both files. The error is a message for the operator.
-    pub fn apply(&self, settings: &mut ClientConfig) -> Result<(), String> {
-        let read = |file: &Path, content: PemContent, key: &str| {
-            pem::read_clean(file, content)
-                .map_err(|fault| format!("{} (storage.kafka.{key}) {fault}", file.display()))
+    /// Reads both files into the settings.
+    pub fn apply(&self, settings: &mut ClientConfig) -> Result<(), SetupError> {
+        let read = |file: &Path, content: PemContent, key: &'static str| {
+            pem::read_clean(file, content).map_err(|cause| SetupError::File {
+                file: file.to_owned(),
+                key,
+                cause,
+            })
         };
         settings.set(
             "ssl.certificate.pem",

@@ -16,9 +16,9 @@ mod login;
 #[cfg(feature = "s3")]
 mod msk;
 mod oauth;
+mod options;
 mod token;
 
-use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 use std::sync::atomic::Ordering::Relaxed;
@@ -28,15 +28,19 @@ use meerkat_base::future::Fut;
 use meerkat_base::topic::Topic;
 use meerkat_net::tls::CertificateErrorKind;
 use meerkat_net::tls::pem::{self, PemContent};
-use meerkat_storage::events::{Event, EventBatch, EventStream, StreamStatus};
-use meerkat_storage::{Operation, Plugin, StoreObserver, observe};
+use meerkat_storage::events::{Event, EventBatch, EventStream, PublishError, StreamStatus};
+use meerkat_storage::{Operation, Plugin, observe};
 use parking_lot::Mutex;
 use rdkafka::ClientConfig;
 use rdkafka::error::{KafkaError, RDKafkaErrorCode};
 use rdkafka::producer::{BaseRecord, Producer as _, ThreadedProducer};
 
 use context::{BestEffortContext, Connections, DurableContext, State, Window};
-pub use login::{ClientCertificate, Sasl};
+use failure::Rejection;
+pub use failure::SetupError;
+use login::Sasl;
+use options::KafkaTopic;
+pub use options::Options;
 use token::Tokens;
 
 /// The retry delay when the producer's queue is full.
@@ -46,23 +50,7 @@ const EVENT_OVERHEAD_BYTES: usize = 512;
 /// The time limit for flushing best-effort events at shutdown.
 const SHUTDOWN_FLUSH_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// The broker addresses and connection settings.
-#[derive(Debug, Clone)]
-pub struct Options {
-    /// "HOST:PORT", joined by commas.
-    pub brokers: String,
-    /// The Kafka topic name for each [`Topic`]. Events are not sent if it is `None`.
-    pub topics: Vec<(Topic, Option<String>)>,
-    pub tls: bool,
-    pub ca: Option<PathBuf>,
-    pub certificate: Option<ClientCertificate>,
-    pub sasl: Option<Sasl>,
-    pub compression: &'static str,
-    pub max_event_bytes: usize,
-    pub buffer_events: usize,
-    pub watch: Arc<dyn StoreObserver>,
-}
-
+/// The event stream backed by Kafka.
 pub struct Kafka {
     options: Options,
     /// The settings that all clients share, with the contents of their files.
@@ -79,21 +67,22 @@ pub struct Kafka {
 }
 
 impl Kafka {
-    /// Creates the producers without waiting for a connection. The error is a message for the
-    /// operator.
-    pub fn new(options: Options) -> Result<Kafka, String> {
+    /// Creates the producers without waiting for a connection.
+    pub fn new(options: Options) -> Result<Kafka, SetupError> {
         // OpenSSL also accepts a directory, and its own format with trust settings.
         if let Some(ca) = options.ca.as_ref().filter(|ca| options.tls && ca.is_file())
-            && let Err(fault) = pem::read_certificates(ca)
-            && !matches!(fault, CertificateErrorKind::Unsupported { .. })
+            && let Err(cause) = pem::read_certificates(ca)
+            && !matches!(cause, CertificateErrorKind::Unsupported { .. })
         {
-            return Err(format!("{} (storage.kafka.ca) {fault}", ca.display()));
+            return Err(SetupError::File {
+                file: ca.clone(),
+                key: "ca",
+                cause,
+            });
         }
         let settings = settings(&options)?;
         let tokens = match &options.sasl {
-            Some(Sasl::Token(source)) => {
-                Some(Tokens::new(source).map_err(|error| error.to_string())?)
-            }
+            Some(Sasl::Token(source)) => Some(Tokens::new(source)?),
             _ => None,
         };
         let state = Arc::new(State::new(&options, tokens));
@@ -101,9 +90,9 @@ impl Kafka {
             state: state.clone(),
             connections: Connections::new(&options.watch),
         };
-        let loose = best_effort_settings(settings.clone(), &options).create_with_context(context);
-        let loose =
-            loose.map_err(|error| failure::describe_invalid_settings(&options.brokers, &error))?;
+        let best_effort = best_effort_settings(settings.clone(), &options)
+            .create_with_context(context)
+            .map_err(|error| SetupError::from_driver(&options.brokers, error))?;
         let kafka = Kafka {
             options,
             settings,
@@ -111,23 +100,36 @@ impl Kafka {
             durable: Mutex::new(None),
             window: Arc::default(),
             one_by_one: AtomicBool::new(false),
-            best_effort: loose,
+            best_effort,
         };
         kafka.producer()?;
         Ok(kafka)
     }
 
-    fn name(&self, topic: Topic) -> Option<&str> {
-        let found = self
-            .options
+    /// Returns the Kafka topic for a kind of event, or `None` if it is disabled.
+    fn topic(&self, topic: Topic) -> Option<&KafkaTopic> {
+        self.options
             .topics
             .iter()
-            .find(|(known, _)| *known == topic);
-        found.and_then(|(_, name)| name.as_deref())
+            .find(|known| known.topic == topic)
+    }
+
+    /// Returns the error for an event that was sent and rejected.
+    fn rejection(&self, event: &Event, source: KafkaError) -> Rejection {
+        let name = self.topic(event.topic).map(|topic| topic.name.clone());
+        Rejection {
+            brokers: self.options.brokers.clone(),
+            topic: KafkaTopic {
+                topic: event.topic,
+                name: name.unwrap_or_default(),
+            },
+            bytes: event.payload.len(),
+            source,
+        }
     }
 
     /// Returns the durable producer, re-creating it after a fatal error.
-    fn producer(&self) -> Result<Arc<ThreadedProducer<DurableContext>>, String> {
+    fn producer(&self) -> Result<Arc<ThreadedProducer<DurableContext>>, SetupError> {
         let mut kept = self.durable.lock();
         if let Some(producer) = kept
             .as_ref()
@@ -143,8 +145,8 @@ impl Kafka {
             connections,
         };
         let producer = durable_settings(self.settings.clone()).create_with_context(context);
-        let producer = producer
-            .map_err(|error| failure::describe_invalid_settings(&self.options.brokers, &error))?;
+        let producer =
+            producer.map_err(|error| SetupError::from_driver(&self.options.brokers, error))?;
         Ok(kept.insert(Arc::new(producer)).clone())
     }
 
@@ -176,32 +178,34 @@ impl Kafka {
         }
     }
 
-    async fn publish_now(&self, batch: &mut EventBatch) -> Result<(), String> {
-        let producer = self.producer()?;
+    async fn publish_now(&self, batch: &mut EventBatch) -> Result<(), PublishError> {
+        let producer = self
+            .producer()
+            .map_err(|error| PublishError::Setup(error.into()))?;
         // If this future is cancelled, the producer is dropped too. Its queued events must not
         // arrive after those that another node sends in the meantime.
-        let mut giving_up = CancelGuard {
+        let mut cancel_guard = CancelGuard {
             kafka: self,
             done: false,
         };
         let window = self.window.begin(batch.len());
-        let mut trouble = None;
+        let mut rejection = None;
         let mut too_large = Vec::new();
         let one_by_one = self.one_by_one.load(Relaxed);
         for (place, event) in batch.pending() {
-            let Some(name) = self.name(event.topic) else {
+            let Some(topic) = self.topic(event.topic) else {
                 self.window.settle(window, place, None);
                 continue;
             };
             if let Err(error) = self
-                .send(&producer, Window::ticket(window, place), event, name)
+                .send(&producer, Window::ticket(window, place), event, &topic.name)
                 .await
             {
                 if is_too_large(&error) {
                     too_large.push(place);
                     continue;
                 }
-                trouble = Some(self.state.refusal(event.topic, event.payload.len(), &error));
+                rejection = Some(self.rejection(event, error));
                 break;
             }
             self.window.sent(window);
@@ -216,24 +220,20 @@ impl Kafka {
                 Some(error) if one_by_one && is_too_large(&error) => too_large.push(place),
                 Some(error) => {
                     self.one_by_one.fetch_or(is_too_large(&error), Relaxed);
-                    let event = batch.pending().find(|(pending, _)| *pending == place);
-                    let (topic, bytes) = event.map_or((Topic::Account, 0), |(_, event)| {
-                        (event.topic, event.payload.len())
-                    });
-                    trouble.get_or_insert_with(|| self.state.refusal(topic, bytes, &error));
+                    rejection.get_or_insert_with(|| self.rejection(batch.event(place), error));
                 }
             }
         }
         too_large.into_iter().for_each(|place| batch.skip(place));
-        giving_up.done = true;
-        match trouble {
+        cancel_guard.done = true;
+        match rejection {
             None => {
                 self.one_by_one.store(false, Relaxed);
                 Ok(())
             }
-            Some(trouble) => {
-                self.state.set_error(trouble.clone());
-                Err(trouble)
+            Some(rejection) => {
+                self.state.set_error(rejection.to_string());
+                Err(PublishError::Rejected(rejection.into()))
             }
         }
     }
@@ -260,14 +260,14 @@ impl Drop for CancelGuard<'_> {
 
 impl EventStream for Kafka {
     fn is_enabled(&self, topic: Topic) -> bool {
-        self.name(topic).is_some()
+        self.topic(topic).is_some()
     }
 
     fn max_event_bytes(&self) -> usize {
         self.options.max_event_bytes - EVENT_OVERHEAD_BYTES
     }
 
-    fn publish<'a>(&'a self, batch: &'a mut EventBatch) -> Fut<'a, Result<(), String>> {
+    fn publish<'a>(&'a self, batch: &'a mut EventBatch) -> Fut<'a, Result<(), PublishError>> {
         self.options
             .watch
             .batched(Plugin::Kafka, batch.pending().count());
@@ -279,10 +279,10 @@ impl EventStream for Kafka {
     }
 
     fn offer(&self, event: Event) {
-        let Some(name) = self.name(event.topic) else {
+        let Some(topic) = self.topic(event.topic) else {
             return;
         };
-        let record = BaseRecord::with_opaque_to(name, Box::new(Instant::now()))
+        let record = BaseRecord::with_opaque_to(&topic.name, Box::new(Instant::now()))
             .key(&event.key)
             .payload(&event.payload);
         if self.best_effort.send(record).is_err() {
@@ -295,15 +295,16 @@ impl EventStream for Kafka {
     }
 
     fn close<'a>(&'a self) -> Fut<'a, ()> {
-        let loose = self.best_effort.clone();
+        let producer = self.best_effort.clone();
         Box::pin(async move {
             // Events that are not flushed in time may be lost.
-            let _ = tokio::task::spawn_blocking(move || loose.flush(SHUTDOWN_FLUSH_TIMEOUT)).await;
+            let _ =
+                tokio::task::spawn_blocking(move || producer.flush(SHUTDOWN_FLUSH_TIMEOUT)).await;
         })
     }
 }
 
-fn settings(options: &Options) -> Result<ClientConfig, String> {
+fn settings(options: &Options) -> Result<ClientConfig, SetupError> {
     let mut settings = ClientConfig::new();
     let protocol = match (options.tls, options.sasl.is_some()) {
         (false, false) => "plaintext",

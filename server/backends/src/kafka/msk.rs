@@ -14,11 +14,28 @@ use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use meerkat_base::percent;
 
-use super::token::{TOKEN_LIMIT, Token, TokenError};
-use crate::aws::{self, Chain, LoadedCredentials};
+use super::token::{TOKEN_LIMIT, Token};
+use crate::aws::{self, Chain, ChainError, LoadedCredentials, TlsSetupError};
 
 const SERVICE: &str = "kafka-cluster";
 const LIFETIME: Duration = Duration::from_secs(900);
+
+/// The reason why no token could be signed.
+#[derive(Debug, thiserror::Error)]
+pub enum MskError {
+    /// Neither the configuration nor the environment names a region.
+    #[error("the region is unknown: set storage.kafka.aws_region")]
+    UnknownRegion,
+    /// The HTTP client for the credential chain could not be built.
+    #[error(transparent)]
+    Tls(#[from] TlsSetupError),
+    /// There are no AWS credentials.
+    #[error(transparent)]
+    Credentials(#[from] ChainError),
+    /// The SDK failed to sign the URL.
+    #[error(transparent)]
+    Signing(Box<dyn Error + Send + Sync>),
+}
 
 pub struct Signer {
     chain: Chain,
@@ -26,26 +43,21 @@ pub struct Signer {
 }
 
 impl Signer {
-    pub fn new(region: Option<String>) -> Result<Signer, TokenError> {
-        let unknown =
-            || TokenError::Msk("the region is unknown: set storage.kafka.aws_region".to_owned());
+    pub fn new(region: Option<String>) -> Result<Signer, MskError> {
         let region = region
             .or_else(aws::region_of_environment)
-            .ok_or_else(unknown)?;
-        let http = aws::http_client(None).map_err(TokenError::Msk)?;
+            .ok_or(MskError::UnknownRegion)?;
+        let http = aws::http_client(None)?;
         Ok(Signer {
             chain: Chain::new(http, region.clone()),
             region,
         })
     }
 
-    pub async fn token(&self) -> Result<Token, TokenError> {
-        let loaded = self.chain.credentials(LIFETIME, TOKEN_LIMIT).await;
-        let loaded = loaded.map_err(|error| TokenError::Msk(error.to_string()))?;
+    pub async fn token(&self) -> Result<Token, MskError> {
+        let loaded = self.chain.credentials(LIFETIME, TOKEN_LIMIT).await?;
         let now = SystemTime::now();
-        let url = self
-            .presigned(&loaded, now)
-            .map_err(|error| TokenError::Msk(error.to_string()))?;
+        let url = self.presigned(&loaded, now).map_err(MskError::Signing)?;
         // The signature is valid only as long as its credentials are.
         let lifetime = loaded
             .remaining()
@@ -69,7 +81,7 @@ impl Signer {
         &self,
         loaded: &LoadedCredentials,
         now: SystemTime,
-    ) -> Result<String, Box<dyn Error>> {
+    ) -> Result<String, Box<dyn Error + Send + Sync>> {
         let mut url = format!(
             "https://kafka.{}.amazonaws.com/?Action={SERVICE}%3AConnect",
             self.region

@@ -3,11 +3,11 @@
 use std::time::{Duration, SystemTime};
 
 use bytes::Bytes;
-use hyper::Request;
 use hyper::header::{ACCEPT, AUTHORIZATION, CONTENT_TYPE};
+use hyper::{Request, StatusCode};
 use meerkat_base::percent;
 use meerkat_config::{KafkaOauth, Secret};
-use meerkat_net::http_client::{FORM, HttpClient, basic_authorization, form};
+use meerkat_net::http_client::{FORM, HttpClient, HttpError, basic_authorization, form};
 use serde_json::Value;
 
 use super::token::{TOKEN_LIMIT, Token, TokenError, is_token, jwt_expiry};
@@ -19,6 +19,33 @@ const DEFAULT_LIFETIME: Duration = Duration::from_secs(300);
 /// time.
 const MAX_LIFETIME: Duration = Duration::from_secs(3600);
 const ERROR_CODE_MAX_BYTES: usize = 64;
+
+/// The reason why the token endpoint supplied no token.
+#[derive(Debug, thiserror::Error)]
+pub enum EndpointError {
+    /// The CA certificates cannot be used.
+    #[error("{0} (storage.kafka.oauth.ca)")]
+    Ca(#[source] HttpError),
+    /// The request failed.
+    #[error(transparent)]
+    Http(#[from] HttpError),
+    /// The endpoint returned an error response (section 5.2). Its description is left out, because
+    /// some providers quote the request in it.
+    #[error(
+        "the response is {status}{}",
+        .code.as_ref().map(|code| format!(" ({code})")).unwrap_or_default()
+    )]
+    Rejected {
+        status: StatusCode,
+        code: Option<String>,
+    },
+    /// The response has no usable token.
+    #[error("the response has no access_token")]
+    NoToken,
+    /// The token has no lifetime left.
+    #[error("the token has expired; check this machine's clock")]
+    Expired,
+}
 
 pub struct Endpoint {
     pub url: String,
@@ -37,7 +64,7 @@ impl Endpoint {
         let client = HttpClient::new(settings.ca.as_deref(), TOKEN_LIMIT).map_err(|error| {
             TokenError::Endpoint {
                 url: url.clone(),
-                why: format!("{error} (storage.kafka.oauth.ca)"),
+                source: EndpointError::Ca(error),
             }
         })?;
         // Section 2.3.1: both parts are form-encoded before they are joined.
@@ -65,10 +92,13 @@ impl Endpoint {
     }
 
     pub async fn token(&self) -> Result<Token, TokenError> {
-        let failed = |why: String| TokenError::Endpoint {
+        self.request().await.map_err(|source| TokenError::Endpoint {
             url: self.url.clone(),
-            why,
-        };
+            source,
+        })
+    }
+
+    async fn request(&self) -> Result<Token, EndpointError> {
         let head =
             Request::post(self.url.as_str()).header(AUTHORIZATION, self.authorization.as_str());
         let head = head
@@ -79,20 +109,20 @@ impl Endpoint {
             self.client
                 .exchange(head, self.body.clone(), RESPONSE_MAX_BYTES),
         );
-        let (status, body) = exchange.await.map_err(|error| failed(error.to_string()))?;
-        let body = body.map_err(|error| failed(error.to_string()))?;
-        let response: Value = serde_json::from_slice(&body).unwrap_or_default();
+        let (status, body) = exchange.await?;
+        let response: Value = serde_json::from_slice(&body?).unwrap_or_default();
         if !status.is_success() {
-            // Section 5.2. The description is left out: some providers quote the request in it.
             let code = response["error"].as_str();
             let code = code.filter(|code| code.len() <= ERROR_CODE_MAX_BYTES && is_token(code));
-            let code = code.map(|code| format!(" ({code})")).unwrap_or_default();
-            return Err(failed(format!("the response is {status}{code}")));
+            return Err(EndpointError::Rejected {
+                status,
+                code: code.map(str::to_owned),
+            });
         }
         let value = response["access_token"]
             .as_str()
             .filter(|value| is_token(value));
-        let value = value.ok_or_else(|| failed("the response has no access_token".to_owned()))?;
+        let value = value.ok_or(EndpointError::NoToken)?;
         // Microsoft Entra ID sends the number as a string.
         let expires_in = &response["expires_in"];
         let seconds = expires_in
@@ -105,9 +135,7 @@ impl Endpoint {
             .or_else(claimed)
             .unwrap_or(DEFAULT_LIFETIME);
         if lifetime.is_zero() {
-            return Err(failed(
-                "the token has expired; check this machine's clock".to_owned(),
-            ));
+            return Err(EndpointError::Expired);
         }
         Ok(Token {
             value: value.to_owned(),

@@ -14,9 +14,14 @@ fn options(brokers: String) -> Options {
     Options {
         brokers,
         topics: vec![
-            (Topic::MessageAccepted, Some(TOPIC.to_owned())),
-            (Topic::Presence, Some("test.presence".to_owned())),
-            (Topic::Push, None),
+            KafkaTopic {
+                topic: Topic::MessageAccepted,
+                name: TOPIC.to_owned(),
+            },
+            KafkaTopic {
+                topic: Topic::Presence,
+                name: "test.presence".to_owned(),
+            },
         ],
         tls: false,
         ca: None,
@@ -56,7 +61,7 @@ async fn publish_with_retries(kafka: &Kafka, mut batch: EventBatch) -> Vec<Strin
     for _ in 0..50 {
         match kafka.publish(&mut batch).await {
             Ok(()) => return troubles,
-            Err(trouble) => troubles.push(trouble),
+            Err(trouble) => troubles.push(trouble.to_string()),
         }
         tokio::time::sleep(Duration::from_millis(100)).await;
     }
@@ -245,7 +250,8 @@ async fn error_names_the_missing_topic() {
     let trouble = kafka
         .publish(&mut batch)
         .await
-        .expect_err("the topic is missing");
+        .expect_err("the topic is missing")
+        .to_string();
     for part in [TOPIC, &brokers, "storage.kafka.topics.message_accepted"] {
         assert!(trouble.contains(part), "{part} is not in {trouble}");
     }

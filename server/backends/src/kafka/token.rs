@@ -2,7 +2,7 @@
 //! lifetime, on the producer's polling thread. After a failure it keeps the old token and retries
 //! ten seconds later.
 
-use std::fmt;
+use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, mpsc};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
@@ -15,7 +15,7 @@ use rdkafka::client::OAuthToken;
 use tokio::runtime::Handle;
 use tokio::time::Instant;
 
-use super::oauth::Endpoint;
+use super::oauth::{Endpoint, EndpointError};
 
 /// The time limit for getting a token.
 pub const TOKEN_LIMIT: Duration = Duration::from_secs(4);
@@ -46,24 +46,58 @@ pub struct Token {
     pub expires: SystemTime,
 }
 
-#[derive(Debug, Clone)]
+/// The reason why there is no token. No message contains a token or a client secret.
+#[derive(Debug, thiserror::Error)]
 pub enum TokenError {
     /// The token endpoint is unreachable, rejects the request, or returns no token.
-    Endpoint { url: String, why: String },
+    #[error("no token from {url} (storage.kafka.oauth.token_url): {source}")]
+    Endpoint { url: String, source: EndpointError },
     /// The token file is unreadable or empty, or its token has expired.
-    File { file: PathBuf, why: String },
+    #[error("{file} (storage.kafka.oauth.token_path) {source}")]
+    File {
+        file: PathBuf,
+        source: TokenFileError,
+    },
     /// The MSK token cannot be signed.
-    Msk(String),
+    #[cfg(feature = "s3")]
+    #[error("no token for Amazon MSK (storage.kafka.sasl): {0}")]
+    Msk(#[from] super::msk::MskError),
+    /// MSK needs the AWS SDK, which this build lacks.
+    #[cfg(not(feature = "s3"))]
+    #[error(
+        "no token for Amazon MSK (storage.kafka.sasl): this binary was built without the feature \
+         `s3`"
+    )]
+    MskNotBuilt,
     /// The server is stopping, or the source hangs.
+    #[error("no token within {} s", TOKEN_LIMIT.as_secs())]
     TimedOut,
+}
+
+/// The problem with a token file. Its message completes a sentence that starts with the file name.
+#[derive(Debug, thiserror::Error)]
+pub enum TokenFileError {
+    #[error("cannot be read: {0}")]
+    Unreadable(#[from] io::Error),
+    #[error("is not a regular file of at most {} bytes", FILE_MAX_BYTES)]
+    WrongTypeOrSize,
+    #[error("must contain one token and nothing else")]
+    Malformed,
+    #[error("contains an expired token")]
+    Expired,
 }
 
 /// The tokens of all producers.
 pub struct Tokens {
     issuer: Issuer,
     runtime: Handle,
-    /// The last result and the time until which it is reused. Held while a token is requested.
-    last: tokio::sync::Mutex<Option<(Result<Token, TokenError>, Instant)>>,
+    /// Held while a token is requested.
+    cached: tokio::sync::Mutex<Option<CachedResult>>,
+}
+
+struct CachedResult {
+    result: Result<Token, Arc<TokenError>>,
+    reuse_until: Instant,
 }
 
 enum Issuer {
@@ -82,34 +116,24 @@ impl Tokens {
             #[cfg(feature = "s3")]
             TokenSource::Msk { region } => Issuer::Msk(super::msk::Signer::new(region.clone())?),
             #[cfg(not(feature = "s3"))]
-            TokenSource::Msk { .. } => {
-                return Err(TokenError::Msk(
-                    "this binary was built without the feature `s3`".to_owned(),
-                ));
-            }
+            TokenSource::Msk { .. } => return Err(TokenError::MskNotBuilt),
         };
         Ok(Arc::new(Tokens {
             issuer,
             runtime: Handle::current(),
-            last: Default::default(),
+            cached: Default::default(),
         }))
     }
 
-    pub async fn token(&self) -> Result<Token, TokenError> {
-        let mut last = self.last.lock().await;
-        if let Some((result, _)) = last.as_ref().filter(|(_, until)| Instant::now() < *until) {
-            return result.clone();
+    /// Returns the cached result, or requests a new token.
+    pub async fn token(&self) -> Result<Token, Arc<TokenError>> {
+        let mut cached = self.cached.lock().await;
+        if let Some(cached) = cached.as_ref()
+            && Instant::now() < cached.reuse_until
+        {
+            return cached.result.clone();
         }
-        let result = match &self.issuer {
-            Issuer::Endpoint(endpoint) => endpoint.token().await,
-            Issuer::File(file) => {
-                let file = file.clone();
-                let read = tokio::task::spawn_blocking(move || read_file(&file));
-                read.await.unwrap_or(Err(TokenError::TimedOut))
-            }
-            #[cfg(feature = "s3")]
-            Issuer::Msk(signer) => signer.token().await,
-        };
+        let result = self.issuer.token().await.map_err(Arc::new);
         let reused = match &result {
             Ok(token) => {
                 token
@@ -120,14 +144,18 @@ impl Tokens {
             }
             Err(_) => FAILURE_LIFETIME,
         };
-        *last = Some((result.clone(), Instant::now() + reused));
+        *cached = Some(CachedResult {
+            result: result.clone(),
+            reuse_until: Instant::now() + reused,
+        });
         result
     }
 
     /// Returns a token, blocking the calling driver thread for at most slightly longer than
     /// [`TOKEN_LIMIT`].
-    pub fn wait_for_token(self: &Arc<Self>) -> Result<OAuthToken, TokenError> {
-        let (tokens, (sender, receiver)) = (self.clone(), mpsc::sync_channel(1));
+    pub fn wait_for_token(self: &Arc<Self>) -> Result<OAuthToken, Arc<TokenError>> {
+        let tokens = self.clone();
+        let (sender, receiver) = mpsc::sync_channel(1);
         self.runtime
             .spawn(async move { _ = sender.send(tokens.token().await) });
         let limit = TOKEN_LIMIT + Duration::from_millis(500);
@@ -148,6 +176,23 @@ impl Tokens {
             Issuer::File(file) => format!("the token in {}", file.display()),
             #[cfg(feature = "s3")]
             Issuer::Msk(signer) => signer.origin(),
+        }
+    }
+}
+
+impl Issuer {
+    async fn token(&self) -> Result<Token, TokenError> {
+        match self {
+            Issuer::Endpoint(endpoint) => endpoint.token().await,
+            Issuer::File(file) => {
+                let file = file.clone();
+                let read = tokio::task::spawn_blocking(move || {
+                    read_file(&file).map_err(|source| TokenError::File { file, source })
+                });
+                read.await.unwrap_or(Err(TokenError::TimedOut))
+            }
+            #[cfg(feature = "s3")]
+            Issuer::Msk(signer) => Ok(signer.token().await?),
         }
     }
 }
@@ -175,58 +220,22 @@ pub fn is_token(text: &str) -> bool {
     !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_graphic())
 }
 
-fn read_file(file: &Path) -> Result<Token, TokenError> {
-    let failed = |why: &str| TokenError::File {
-        file: file.to_owned(),
-        why: why.to_owned(),
-    };
-    let unreadable = |error: std::io::Error| failed(&format!("cannot be read: {error}"));
-    let metadata = std::fs::metadata(file).map_err(unreadable)?;
+fn read_file(file: &Path) -> Result<Token, TokenFileError> {
+    let metadata = std::fs::metadata(file)?;
     if !metadata.is_file() || metadata.len() > FILE_MAX_BYTES {
-        return Err(failed(&format!(
-            "is not a regular file of at most {FILE_MAX_BYTES} bytes"
-        )));
+        return Err(TokenFileError::WrongTypeOrSize);
     }
-    let value = text_encoding::read_value(file)
-        .map_err(unreadable)?
-        .trim()
-        .to_owned();
+    let value = text_encoding::read_value(file)?.trim().to_owned();
     if !is_token(&value) {
-        return Err(failed("must contain one token and nothing else"));
+        return Err(TokenFileError::Malformed);
     }
     let now = SystemTime::now();
     let expires = jwt_expiry(&value).map_or(now + FILE_LIFETIME, |expiry| {
         expiry.min(now + FILE_LIFETIME)
     });
     if expires <= now {
-        Err(failed("contains an expired token"))
+        Err(TokenFileError::Expired)
     } else {
         Ok(Token { value, expires })
     }
 }
-
-impl fmt::Display for TokenError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            TokenError::Endpoint { url, why } => {
-                write!(
-                    f,
-                    "no token from {url} (storage.kafka.oauth.token_url): {why}"
-                )
-            }
-            TokenError::File { file, why } => {
-                write!(
-                    f,
-                    "{} (storage.kafka.oauth.token_path) {why}",
-                    file.display()
-                )
-            }
-            TokenError::Msk(why) => {
-                write!(f, "no token for Amazon MSK (storage.kafka.sasl): {why}")
-            }
-            TokenError::TimedOut => write!(f, "no token within {} s", TOKEN_LIMIT.as_secs()),
-        }
-    }
-}
-
-impl std::error::Error for TokenError {}

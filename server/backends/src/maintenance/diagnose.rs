@@ -1,19 +1,19 @@
 //! Doctor checks for every configured store and service. Each backend connects, writes and reads,
-//! and reports its version and latency. Register a new backend in [`all`].
+//! and reports its version and latency. Register a new service in [`all`]; a main store
+//! implements `Backend::diagnose` instead.
 
 use std::path::Path;
+use std::sync::Arc;
 
 use meerkat_base::finding::Finding;
 use meerkat_base::future::Fut;
-use meerkat_config::{Config, MainStore};
+use meerkat_config::Config;
+use meerkat_storage::NoopObserver;
 
 /// Returns the checks that apply to this configuration. Each check enforces its own timeouts.
 pub fn all<'a>(config: &'a Config, data_dir: &'a Path) -> Vec<Fut<'a, Vec<Finding>>> {
-    #[allow(
-        unused_mut,
-        reason = "a build without optional backends adds no checks"
-    )]
-    let mut all: Vec<Fut<'a, Vec<Finding>>> = vec![Box::pin(store(config, data_dir))];
+    let store = async move { crate::backend(config, data_dir).diagnose().await };
+    let mut all: Vec<Fut<'a, Vec<Finding>>> = vec![Box::pin(store)];
     #[cfg(feature = "redis")]
     if config.storage.redis.url.is_some() {
         all.push(Box::pin(redis(config)));
@@ -21,7 +21,7 @@ pub fn all<'a>(config: &'a Config, data_dir: &'a Path) -> Vec<Fut<'a, Vec<Findin
     #[cfg(feature = "kafka")]
     if !config.storage.kafka.brokers.is_empty() {
         all.push(Box::pin(crate::kafka::diagnose::examine(
-            crate::kafka_options(config, std::sync::Arc::new(meerkat_storage::NoopObserver)),
+            crate::kafka::Options::configured(&config.storage.kafka, Arc::new(NoopObserver)),
         )));
     }
     #[cfg(feature = "s3")]
@@ -37,11 +37,7 @@ pub fn all<'a>(config: &'a Config, data_dir: &'a Path) -> Vec<Fut<'a, Vec<Findin
 /// Writes, reads and removes a test file in the cold archive's store.
 async fn cold(config: &Config, data_dir: &Path) -> Finding {
     let remedy = "correct [modules.mam.cold], and [storage.s3] if the store is \"s3\"; until then old messages cannot be moved or read";
-    let opened = crate::open_cold(
-        config,
-        data_dir,
-        std::sync::Arc::new(meerkat_storage::NoopObserver),
-    );
+    let opened = crate::open_cold(config, data_dir, Arc::new(NoopObserver));
     let place = match opened.map(|places| places.into_iter().next()) {
         Ok(Some(place)) => place,
         Ok(None) => return Finding::failed("cold archive", "no store is configured", remedy),
@@ -58,11 +54,8 @@ async fn cold(config: &Config, data_dir: &Path) -> Finding {
 
 #[cfg(feature = "redis")]
 async fn redis(config: &Config) -> Vec<Finding> {
-    match crate::redis_options(
-        config,
-        "doctor",
-        std::sync::Arc::new(meerkat_storage::NoopObserver),
-    ) {
+    match crate::redis::Options::configured(&config.storage.redis, "doctor", Arc::new(NoopObserver))
+    {
         Ok(Some(options)) => crate::redis::diagnose::examine(&options).await,
         Ok(None) => Vec::new(),
         Err(error) => vec![Finding::failed(
@@ -116,106 +109,4 @@ async fn s3(config: &Config) -> Vec<Finding> {
     findings.push(Finding::ok("s3", seen));
     findings.extend(bucket.diagnose().await);
     findings
-}
-
-async fn store(config: &Config, data_dir: &Path) -> Vec<Finding> {
-    match config.storage.main {
-        #[cfg(feature = "postgres")]
-        MainStore::Postgres => match crate::postgres_options(config, data_dir) {
-            Ok(options) => crate::postgres::diagnose::examine(&options).await,
-            Err(error) => {
-                vec![Finding::failed(
-                    "postgres",
-                    error.to_string(),
-                    "correct storage.postgres.url",
-                )]
-            }
-        },
-        #[cfg(feature = "sqlite")]
-        MainStore::Sqlite => sqlite(config, data_dir).await,
-        MainStore::Memory => vec![Finding::warning(
-            "memory",
-            "the main store loses all data when the server stops",
-            "set storage.main to \"sqlite\" or \"postgres\"",
-        )],
-        #[cfg(not(all(feature = "sqlite", feature = "postgres")))]
-        _ => {
-            let _ = data_dir;
-            vec![Finding::failed(
-                "store",
-                format!(
-                    "this binary was built without the store {}",
-                    config.storage.main
-                ),
-                format!(
-                    "build with `--features {}`, or choose another storage.main",
-                    config.storage.main
-                ),
-            )]
-        }
-    }
-}
-
-#[cfg(feature = "sqlite")]
-async fn sqlite(config: &Config, data_dir: &Path) -> Vec<Finding> {
-    let options = crate::sqlite_options(config, data_dir);
-    let mut findings = Vec::from_iter(sqlite_disk(&options));
-    findings.push(sqlite_file(&options).await);
-    findings
-}
-
-/// Reports a database on a network file system, as startup does.
-#[cfg(feature = "sqlite")]
-fn sqlite_disk(options: &crate::sqlite::Options) -> Option<Finding> {
-    let (kind, is_there) = crate::sqlite::disallowed_file_system(options)?;
-    let seen = format!(
-        "{} is on a network file system ({kind})",
-        options.path.display()
-    );
-    let advice = "two servers writing to it would corrupt it: put storage.sqlite.path on a local disk, or use PostgreSQL";
-    Some(if is_there {
-        Finding::warning("sqlite", seen, advice)
-    } else {
-        Finding::failed("sqlite", seen, advice)
-    })
-}
-
-#[cfg(feature = "sqlite")]
-async fn sqlite_file(options: &crate::sqlite::Options) -> Finding {
-    if !options.path.exists() {
-        return Finding::ok(
-            "sqlite",
-            format!(
-                "{} does not exist yet: the first start creates it",
-                options.path.display()
-            ),
-        );
-    }
-    let begun = tokio::time::Instant::now();
-    match crate::sqlite::tools::status(options).await {
-        Ok(status) if status.schema > status.newest_schema => Finding::failed(
-            "sqlite",
-            format!(
-                "{} has schema {}, from a newer Meerkat",
-                status.place, status.schema
-            ),
-            "start the newer Meerkat, or restore a backup from before the upgrade",
-        ),
-        Ok(status) => Finding::ok(
-            "sqlite",
-            format!(
-                "{} was read in {:.1} ms: {}, schema {}, {} MB",
-                status.place,
-                begun.elapsed().as_secs_f64() * 1e3,
-                status.software,
-                status.schema_status(),
-                status.bytes.div_ceil(1 << 20)
-            ),
-        ),
-        Err(error) => Finding::failed(
-            "sqlite",
-            error.to_string(),
-            "check the file, its owner and its disk (storage.sqlite.path); run `meerkatctl db check` for details",
-        ),
-    }
 }

@@ -1,12 +1,11 @@
-//! Database commands that need no running server: status, schema migration and consistency checks.
+//! The results of `meerkatctl db status` and `db accept`.
 
-use std::path::Path;
+use std::time::Duration;
 
 use meerkat_base::time::Millis;
-use meerkat_config::{Config, MainStore};
+use meerkat_storage::SchemaStatus;
 use meerkat_storage::leases::LeaseStatus;
 use meerkat_storage::schema::DatabaseClient;
-use meerkat_storage::{SchemaStatus, StoreError};
 use serde::Serialize;
 
 /// The status of a database.
@@ -77,164 +76,14 @@ impl DatabaseStatus {
             newest,
         }
     }
-}
 
-/// Returns whether an SQLite database has ever had accounts, or has other user data. An unreadable
-/// database counts as having data, so that opening it reports the error and the server does not
-/// silently start on another store.
-#[cfg(feature = "sqlite")]
-pub fn sqlite_has_data(path: &Path) -> bool {
-    if path.metadata().map_or(true, |file| file.len() == 0) {
-        return false;
-    }
-    let examine = || {
-        let runtime = tokio::runtime::Builder::new_current_thread()
-            .enable_all()
-            .build()
-            .ok()?;
-        runtime
-            .block_on(crate::sqlite::tools::has_data(
-                &crate::sqlite::Options::new(path),
-            ))
-            .ok()
-    };
-    // Callers may be inside a runtime, where another one cannot be started.
-    std::thread::scope(|scope| scope.spawn(examine).join())
-        .ok()
-        .flatten()
-        .unwrap_or(true)
-}
-
-#[cfg(not(feature = "sqlite"))]
-pub fn sqlite_has_data(_: &Path) -> bool {
-    false
-}
-
-/// Returns the status of the database selected by `storage.main`. Fails for the in-memory store.
-pub async fn status(config: &Config, data_dir: &Path) -> Result<DatabaseStatus, StoreError> {
-    let status = match config.storage.main {
-        #[cfg(feature = "postgres")]
-        MainStore::Postgres => {
-            crate::postgres::tools::status(&crate::postgres_options(config, data_dir)?).await
-        }
-        #[cfg(feature = "sqlite")]
-        MainStore::Sqlite => {
-            crate::sqlite::tools::status(&crate::sqlite_options(config, data_dir)).await
-        }
-        _ => Err(no_persistent_store(data_dir)),
-    };
-    let after = config.storage.finish_after();
-    status.map(|status| {
-        let finishes = status
+    /// Sets the time at which the upgrade finishes automatically. `delay` is the configured time
+    /// after `new_since`, or `None` if upgrades are finished only by the operator.
+    pub fn with_finish_delay(self, delay: Option<Duration>) -> DatabaseStatus {
+        let finishes = self
             .new_since
-            .zip(after)
-            .map(|(since, after)| since + after.as_millis() as Millis);
-        DatabaseStatus { finishes, ..status }
-    })
-}
-
-/// Returns the schema versions without counting any rows.
-pub async fn schema_status(config: &Config, data_dir: &Path) -> Result<SchemaStatus, StoreError> {
-    match config.storage.main {
-        #[cfg(feature = "postgres")]
-        MainStore::Postgres => {
-            crate::postgres::tools::schema_status(&crate::postgres_options(config, data_dir)?).await
-        }
-        #[cfg(feature = "sqlite")]
-        MainStore::Sqlite => {
-            crate::sqlite::tools::schema_status(&crate::sqlite_options(config, data_dir)).await
-        }
-        _ => Err(no_persistent_store(data_dir)),
+            .zip(delay)
+            .map(|(since, delay)| since + delay.as_millis() as Millis);
+        DatabaseStatus { finishes, ..self }
     }
-}
-
-/// Applies the additive schema migrations that this release needs, and returns the new status.
-pub async fn migrate(config: &Config, data_dir: &Path) -> Result<DatabaseStatus, StoreError> {
-    match config.storage.main {
-        #[cfg(feature = "postgres")]
-        MainStore::Postgres => {
-            crate::postgres::tools::migrate(&crate::postgres_options(config, data_dir)?).await?
-        }
-        #[cfg(feature = "sqlite")]
-        MainStore::Sqlite => {
-            crate::sqlite::tools::migrate(&crate::sqlite_options(config, data_dir)).await?
-        }
-        _ => return Err(no_persistent_store(data_dir)),
-    }
-    status(config, data_dir).await
-}
-
-/// Migrates the schema and finishes the upgrade. Earlier releases cannot use the database
-/// afterwards.
-pub async fn finish(config: &Config, data_dir: &Path) -> Result<DatabaseStatus, StoreError> {
-    let status = migrate(config, data_dir).await?;
-    if status.schema_status().is_finished() {
-        return Ok(status);
-    }
-    match config.storage.main {
-        #[cfg(feature = "postgres")]
-        MainStore::Postgres => {
-            crate::postgres::tools::finish(&crate::postgres_options(config, data_dir)?).await?
-        }
-        #[cfg(feature = "sqlite")]
-        MainStore::Sqlite => {
-            crate::sqlite::tools::finish(&crate::sqlite_options(config, data_dir)).await?
-        }
-        _ => return Err(no_persistent_store(data_dir)),
-    }
-    self::status(config, data_dir).await
-}
-
-/// Records that the database intentionally replaces the previous one.
-pub async fn accept(config: &Config, data_dir: &Path) -> Result<AcceptedDatabase, StoreError> {
-    #[cfg(feature = "postgres")]
-    if config.storage.main == MainStore::Postgres {
-        return crate::postgres::tools::accept(&crate::postgres_options(config, data_dir)?).await;
-    }
-    let _ = (config, data_dir);
-    Err(StoreError::Unavailable(
-        "only a PostgreSQL database has to be accepted (storage.main)".to_owned(),
-    ))
-}
-
-/// Checks the database's consistency, and returns a description of each inconsistency.
-pub async fn check(config: &Config, data_dir: &Path) -> Result<Vec<String>, StoreError> {
-    match config.storage.main {
-        #[cfg(feature = "postgres")]
-        MainStore::Postgres => {
-            crate::postgres::tools::check(&crate::postgres_options(config, data_dir)?).await
-        }
-        #[cfg(feature = "sqlite")]
-        MainStore::Sqlite => {
-            crate::sqlite::tools::check(&crate::sqlite_options(config, data_dir)).await
-        }
-        _ => Err(no_persistent_store(data_dir)),
-    }
-}
-
-/// Copies the SQLite database into PostgreSQL, regardless of `storage.main`.
-#[cfg(all(feature = "sqlite", feature = "postgres"))]
-pub async fn copy(
-    config: &Config,
-    data_dir: &Path,
-    tell: &mut dyn FnMut(u64),
-) -> Result<Vec<String>, StoreError> {
-    super::copy::copy(
-        &crate::sqlite_options(config, data_dir),
-        &crate::postgres_options(config, data_dir)?,
-        tell,
-    )
-    .await
-}
-
-#[cfg(not(all(feature = "sqlite", feature = "postgres")))]
-pub async fn copy(_: &Config, _: &Path, _: &mut dyn FnMut(u64)) -> Result<Vec<String>, StoreError> {
-    let why = "this binary was built without SQLite or PostgreSQL support: build with `--features sqlite,postgres`";
-    Err(StoreError::Unavailable(why.to_owned()))
-}
-
-fn no_persistent_store(_: &Path) -> StoreError {
-    StoreError::Unavailable(
-        "storage.main does not select a persistent store that this binary supports".to_owned(),
-    )
 }

@@ -34,7 +34,7 @@ async fn check_sentinels(options: &Options) -> Option<Finding> {
     let (host, port) = &views.iter().flatten().next()?.address;
     let mut problems: Vec<String> = views
         .iter()
-        .filter_map(|view| view.as_ref().err().cloned())
+        .filter_map(|view| view.as_ref().err().map(ToString::to_string))
         .collect();
     if views
         .iter()

@@ -4,6 +4,7 @@
 //! slots that it serves) stays valid for their lifetime. If one breaks, or a server reports that a
 //! slot has moved, all are replaced.
 
+use std::ops::RangeInclusive;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -18,6 +19,7 @@ use redis::{
 use sha2::{Digest, Sha256};
 
 use super::Options;
+use super::error::{ConnectError, with_server};
 use super::sentinel::{Address, Sentinels};
 
 /// The timeout for connecting, and for commands without a timeout of their own.
@@ -35,15 +37,22 @@ pub struct Link {
     pub address: Address,
     /// A single connection, or one for each primary of a cluster.
     pub servers: Vec<MultiplexedConnection>,
-    /// First slot, last slot, and index in `servers`. Empty without a cluster.
-    slots: Vec<(u16, u16, usize)>,
+    /// Empty without a cluster.
+    slots: Vec<SlotRange>,
     /// Guards that count the connections in the metrics while they exist.
     _counted: Vec<PoolStateGuard>,
 }
 
+/// Hash slots that one primary of a cluster serves.
+struct SlotRange {
+    slots: RangeInclusive<u16>,
+    /// The index in [`Link::servers`].
+    server: usize,
+}
+
 impl Link {
-    pub async fn connect(options: &Options, scripts: &[&Script]) -> Result<Link, String> {
-        let mut error = "no server is configured".to_owned();
+    pub async fn connect(options: &Options, scripts: &[&Script]) -> Result<Link, ConnectError> {
+        let mut error = ConnectError::NoServer;
         let addresses = match Sentinels::of(options) {
             Some(mut sentinels) => vec![sentinels.primary().await?],
             None => options.url.servers.clone(),
@@ -64,20 +73,14 @@ impl Link {
                 }
                 Ok::<Link, RedisError>(link)
             };
-            match tokio::time::timeout(CONNECT_LIMIT, connected).await {
-                Ok(Ok(mut link)) => {
+            match with_server(host, *port, CONNECT_LIMIT, Box::pin(connected)).await {
+                Ok(mut link) => {
                     let watch: Arc<dyn StoreObserver> = options.watch.clone();
                     let counted = |_| PoolStateGuard::new(&watch, Plugin::Redis, PoolState::InUse);
                     link._counted = link.servers.iter().map(counted).collect();
                     return Ok(link);
                 }
-                Ok(Err(why)) => error = format!("{host}:{port}: {why}{}", permission_advice(&why)),
-                Err(_) => {
-                    error = format!(
-                        "{host}:{port}: no response within {} s",
-                        CONNECT_LIMIT.as_secs()
-                    )
-                }
+                Err(failure) => error = failure.into(),
             }
         }
         Err(error)
@@ -126,10 +129,9 @@ impl Link {
         let mut servers = Vec::new();
         let mut ids = Vec::new();
         for range in ranges {
-            let Some((from, to, host, port)) = parse_range(&range, &seed.0) else {
+            let Some((range, place)) = parse_range(&range, &seed.0) else {
                 return Err(failure("invalid reply to CLUSTER SLOTS"));
             };
-            let place = (host, port);
             let index = match places.iter().position(|known| *known == place) {
                 Some(index) => index,
                 None => {
@@ -141,13 +143,13 @@ impl Link {
                     places.len() - 1
                 }
             };
-            slots.push((from, to, index));
+            slots.push(SlotRange {
+                slots: range,
+                server: index,
+            });
         }
-        let served: u32 = slots
-            .iter()
-            .map(|(from, to, _)| u32::from(*to) + 1 - u32::from(*from))
-            .sum();
-        if served != u32::from(SLOTS) {
+        let served: usize = slots.iter().map(|range| range.slots.len()).sum();
+        if served != usize::from(SLOTS) {
             return Err(failure("the cluster does not serve all slots"));
         }
         ids.sort_unstable();
@@ -166,13 +168,11 @@ impl Link {
             return self.servers.first().cloned();
         }
         let slot = slot(key);
-        let found = self
+        let range = self
             .slots
             .iter()
-            .find(|(from, to, _)| (*from..=*to).contains(&slot));
-        found
-            .and_then(|(_, _, index)| self.servers.get(*index))
-            .cloned()
+            .find(|range| range.slots.contains(&slot))?;
+        self.servers.get(range.server).cloned()
     }
 }
 
@@ -261,15 +261,6 @@ async fn primary_info(server: &mut MultiplexedConnection) -> Result<InfoDict, Re
     Ok(info)
 }
 
-/// Returns advice for a permission error. It lists all required permissions, because more than one
-/// may be missing.
-fn permission_advice(error: &RedisError) -> String {
-    match error.code() {
-        Some("NOPERM") => format!("; its user needs `~meerkat:* {ACL_RULES}` (ACL SETUSER)"),
-        _ => String::new(),
-    }
-}
-
 fn identity(run_ids: &[String]) -> CacheIdentity {
     let digest = Sha256::digest(run_ids.join(" "));
     let (first, _) = digest.split_at(8);
@@ -280,9 +271,9 @@ fn identity(run_ids: &[String]) -> CacheIdentity {
     )
 }
 
-/// Parses the first slot, last slot and primary's address. The reply omits the host if it is the
+/// Parses a range of slots and the address of its primary. The reply omits the host if it is the
 /// queried server.
-fn parse_range(range: &[Value], seed: &str) -> Option<(u16, u16, String, u16)> {
+fn parse_range(range: &[Value], seed: &str) -> Option<(RangeInclusive<u16>, Address)> {
     let [from, to, Value::Array(primary), ..] = range else {
         return None;
     };
@@ -297,7 +288,7 @@ fn parse_range(range: &[Value], seed: &str) -> Option<(u16, u16, String, u16)> {
     let from = number(from)?;
     let to = number(to)?;
     let port = number(port)?;
-    (from <= to && to < SLOTS).then_some((from, to, host, port))
+    (from <= to && to < SLOTS).then_some((from..=to, (host, port)))
 }
 
 /// Returns the hash slot of a key, or of the text in its first braces (Redis cluster specification,

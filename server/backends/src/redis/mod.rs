@@ -5,30 +5,30 @@
 //! connection breaks, Redis is bypassed. A ping every 100 ms detects when it has recovered.
 
 pub mod diagnose;
+mod error;
 mod link;
+mod options;
 mod scripts;
 mod sentinel;
 
-use std::path::Path;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use arc_swap::ArcSwapOption;
 use bytes::Bytes;
-use meerkat_config::redis_url::RedisUrl;
-use meerkat_net::tls::pem::{self, PemContent};
 use meerkat_storage::cache::{
-    Attempt, Cache, CacheAction, CacheError, CacheFut, CacheIdentity, CacheObserver, CacheOutcome,
-    FailureCounter, FailureCounts, Lookup, Token,
+    Attempt, Cache, CacheAction, CacheError, CacheFut, CacheIdentity, CacheOutcome, FailureCounter,
+    FailureCounts, Lookup, Token,
 };
-use meerkat_storage::{Operation, StoreError, StoreObserver, observe};
+use meerkat_storage::{Operation, StoreObserver, observe};
 use redis::aio::MultiplexedConnection;
 use redis::{FromRedisValue, RedisError, Script, ScriptInvocation, Value, cmd, pipe};
 use tokio::sync::Notify;
 use tokio::time::Instant;
 
 use link::Link;
+pub use options::Options;
 use sentinel::Sentinels;
 
 const PING_EVERY: Duration = Duration::from_millis(100);
@@ -45,26 +45,6 @@ const MAX_SILENCE: Duration = Duration::from_secs(5);
 const ABSENT_LIFETIME: Duration = Duration::from_secs(10);
 /// The number of keys per batch when clearing the cache.
 const CLEAR_BATCH_SIZE: usize = 500;
-
-/// The settings of the Redis cache.
-#[derive(Clone)]
-pub struct Options {
-    /// The servers and credentials. With `sentinels`, the host is the name under which they monitor
-    /// the primary.
-    pub url: RedisUrl,
-    /// The Sentinels to query for the primary. If `None`, `url` is connected to directly.
-    pub sentinels: Option<RedisUrl>,
-    /// CA certificates in PEM format, used instead of the system's.
-    pub ca: Option<Vec<u8>>,
-    /// Whether `url` names members of a Redis Cluster.
-    pub cluster: bool,
-    /// The timeout for each cache request.
-    pub timeout: Duration,
-    /// The prefix of all keys, because other applications may share the same Redis.
-    pub prefix: String,
-    /// Receives the outcome and duration of each request.
-    pub watch: Arc<dyn CacheObserver>,
-}
 
 /// The shared cache backed by Redis. Requests fail immediately while it is unavailable.
 pub struct Redis {
@@ -84,21 +64,6 @@ struct Scripts {
     begin: Script,
     end: Script,
     failures: Script,
-}
-
-impl Options {
-    /// The configured servers, for the operator.
-    fn place(&self) -> String {
-        match (&self.sentinels, self.url.servers.first()) {
-            (Some(sentinels), Some((name, _))) => {
-                format!(
-                    "the primary {name} of the Sentinels {}",
-                    sentinels.addresses()
-                )
-            }
-            _ => self.url.addresses(),
-        }
-    }
 }
 
 impl Redis {
@@ -124,16 +89,6 @@ impl Redis {
             tokio::spawn(follow_primary(Arc::downgrade(&redis), sentinels));
         }
         redis
-    }
-
-    /// Reads a CA certificate file.
-    pub fn read_ca(file: &Path) -> Result<Vec<u8>, StoreError> {
-        pem::read_clean(file, PemContent::Certificates)
-            .map(String::into_bytes)
-            .map_err(|fault| {
-                let file = file.display();
-                StoreError::Unavailable(format!("{file} (storage.redis.authority) {fault}"))
-            })
     }
 
     /// Describes the server for log messages.
@@ -461,7 +416,7 @@ async fn follow_primary(redis: Weak<Redis>, mut sentinels: Sentinels) {
             }
             Err(error) if !was_failing => {
                 tracing::warn!(
-                    error,
+                    error = error.to_string(),
                     "failed to query Redis Sentinel; keeping the current primary"
                 );
             }

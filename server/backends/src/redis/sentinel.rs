@@ -10,9 +10,9 @@ use futures_util::future::join_all;
 use meerkat_config::redis_url::RedisUrl;
 use redis::aio::MultiplexedConnection;
 use redis::{RedisError, cmd, pipe};
-use tokio::time::timeout;
 
 use super::Options;
+use super::error::{ConnectError, ServerError, with_server};
 use super::link::{connect, failure};
 
 /// The time limit of one Sentinel, including the connection.
@@ -40,10 +40,8 @@ pub struct Primary {
 impl Sentinels {
     /// Creates the client without connecting. Returns `None` if Sentinel is not configured.
     pub fn of(options: &Options) -> Option<Sentinels> {
-        let (url, (name, _)) = (
-            options.sentinels.clone()?,
-            options.url.servers.first()?.clone(),
-        );
+        let url = options.sentinels.clone()?;
+        let (name, _) = options.url.servers.first()?.clone();
         let connections = vec![None; url.servers.len()];
         Some(Sentinels {
             url,
@@ -54,30 +52,27 @@ impl Sentinels {
     }
 
     /// Returns the address of the current primary. The error lists each Sentinel's failure.
-    pub async fn primary(&mut self) -> Result<Address, String> {
+    pub async fn primary(&mut self) -> Result<Address, ConnectError> {
         let mut views = Vec::new();
         let mut failures = Vec::new();
         for view in self.views().await {
             match view {
                 Ok(view) => views.push(view),
-                Err(why) => failures.push(why),
+                Err(error) => failures.push(error),
             }
         }
         let newest = views
             .into_iter()
             .max_by_key(|view| view.epoch)
             .map(|view| view.address);
-        newest.ok_or_else(|| {
-            let failures = failures.join("; ");
-            format!(
-                "no Sentinel (storage.redis.sentinel_url) names the primary {}: {failures}",
-                self.name
-            )
+        newest.ok_or_else(|| ConnectError::NoPrimary {
+            name: self.name.clone(),
+            failures,
         })
     }
 
     /// Queries all Sentinels at once.
-    pub async fn views(&mut self) -> Vec<Result<Primary, String>> {
+    pub async fn views(&mut self) -> Vec<Result<Primary, ServerError>> {
         let url = &self.url;
         let authority = self.authority.as_deref();
         let name = self.name.as_str();
@@ -94,13 +89,7 @@ impl Sentinels {
                     *kept = Some(sentinel);
                     Ok::<Primary, RedisError>(view)
                 };
-                match timeout(LIMIT, queried).await {
-                    Ok(view) => view.map_err(|error| format!("{host}:{port}: {error}")),
-                    Err(_) => Err(format!(
-                        "{host}:{port}: no response within {} s",
-                        LIMIT.as_secs()
-                    )),
-                }
+                with_server(host, *port, LIMIT, queried).await
             });
         }
         join_all(queries).await

@@ -20,7 +20,7 @@ use crate::aws;
 
 pub fn connector(options: &Options) -> Result<SharedHttpClient, StoreError> {
     let authorities = options.authorities.as_deref().map(checked).transpose()?;
-    aws::http_client(authorities).map_err(StoreError::Unavailable)
+    aws::http_client(authorities).map_err(|error| StoreError::Unavailable(error.to_string()))
 }
 
 /// Validates the certificates and returns them as clean PEM. The client itself would panic on an

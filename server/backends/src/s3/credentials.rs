@@ -24,9 +24,9 @@ pub enum Keys {
 impl Keys {
     pub fn new(options: &Options, http: &SharedHttpClient) -> Keys {
         match &options.keys {
-            Some((access_key, secret_key)) => Keys::Configured(Credentials::new(
-                access_key,
-                secret_key,
+            Some(key) => Keys::Configured(Credentials::new(
+                &key.id,
+                key.secret.reveal(),
                 None,
                 None,
                 "storage.s3.access_key",

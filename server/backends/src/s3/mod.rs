@@ -33,7 +33,7 @@ use tokio::time::{Instant, timeout, timeout_at};
 use credentials::Keys;
 use failure::{ErrorContext, RequestFailure};
 use health::HealthCache;
-pub use options::{DownloadMode, Options, UploadMode};
+pub use options::{AccessKey, DownloadMode, Options, UploadMode};
 
 /// The delays, in seconds, before each attempt to delete the remains of a failed or cancelled
 /// upload.

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::{Duration, SystemTime};
 
-use meerkat_config::{S3Get, S3Put};
+use meerkat_config::{S3Get, S3Put, Secret};
 use meerkat_storage::{NoopObserver, StoreError, StoreObserver};
 
 use crate::aws;
@@ -20,8 +20,8 @@ pub struct Options {
     pub bucket: String,
     /// The region for which requests are signed.
     pub region: String,
-    /// The access key and its secret. `None`: the AWS credential chain supplies them.
-    pub keys: Option<(String, String)>,
+    /// The configured credentials. If `None`, the AWS credential chain supplies them.
+    pub keys: Option<AccessKey>,
     /// Whether the bucket name goes in the URL's path rather than in its host name.
     pub path_style: bool,
     /// The prefix of all object keys.
@@ -38,6 +38,14 @@ pub struct Options {
     pub clock: fn() -> SystemTime,
     /// Receives the outcome and duration of each request.
     pub watch: Arc<dyn StoreObserver>,
+}
+
+/// Static credentials for S3.
+pub struct AccessKey {
+    /// The access key ID.
+    pub id: String,
+    /// The secret access key.
+    pub secret: Secret,
 }
 
 /// The route by which clients upload.
@@ -65,9 +73,10 @@ impl Options {
     /// missing.
     pub fn configured(settings: &meerkat_config::S3) -> Result<Options, StoreError> {
         let unset = || StoreError::Unavailable("storage.s3.bucket is not set".to_owned());
-        let keys = settings
-            .key_pair()
-            .map(|(access_key, secret_key)| (access_key.to_owned(), secret_key.to_owned()));
+        let keys = settings.key_pair().map(|(id, secret)| AccessKey {
+            id: id.to_owned(),
+            secret: Secret::new(secret),
+        });
         // With configured keys the AWS environment is ignored altogether: it may be meant for
         // another service.
         let of_environment = || keys.is_none().then(aws::region_of_environment).flatten();

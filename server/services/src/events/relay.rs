@@ -202,8 +202,8 @@ impl Events {
                 self.mark_stream_up();
                 Sent::All
             }
-            Err(why) => {
-                self.report_error(&why);
+            Err(error) => {
+                self.report_error(&error.to_string());
                 Sent::Some
             }
         }

@@ -7,44 +7,39 @@ use std::path::Path;
 use std::time::Instant;
 
 use meerkat_backends::maintenance::backup::{
-    self, ArchiveError, BackupContents, BackupError, FileTotals, Source,
+    ArchiveError, Backup, BackupContents, BackupError, Destination, FileTotals, Source,
 };
-use meerkat_config::{Config, MainStore};
 
-use super::{Outcome, is_stream};
+use super::execute::Outcome;
+use super::is_stream;
 
 const BUFFER_BYTES: usize = 256 << 10;
 
+/// Writes a backup to a new directory, or to standard output.
 pub async fn save(
-    config: &Config,
-    data_dir: &Path,
+    backup: &dyn Backup,
     folder: &Path,
-    files: bool,
-) -> Result<Outcome, String> {
-    let begun = Instant::now();
-    require_sqlite(config)?;
-    let (saved, name) = if is_stream(folder) {
-        (
-            stream(config, data_dir, files).await,
-            "the archive".to_owned(),
-        )
+    with_files: bool,
+) -> Result<Outcome, BackupError> {
+    let started = Instant::now();
+    let contents = if is_stream(folder) {
+        save_to_stdout(backup, with_files).await?
     } else {
-        (
-            backup::save(config, data_dir, folder, files).await,
-            folder.display().to_string(),
-        )
+        backup
+            .save(Destination::Directory(folder), with_files)
+            .await?
     };
     let message = format!(
-        "The backup was written to {name} in {:.1} s",
-        begun.elapsed().as_secs_f64()
+        "The backup was written to {} in {:.1} s",
+        name(folder),
+        started.elapsed().as_secs_f64()
     );
-    Ok(outcome(&saved.map_err(error_message)?, files, message))
+    Ok(outcome(&contents, with_files, message))
 }
 
-async fn stream(
-    config: &Config,
-    data_dir: &Path,
-    files: bool,
+async fn save_to_stdout(
+    backup: &dyn Backup,
+    with_files: bool,
 ) -> Result<BackupContents, BackupError> {
     // Not through `Stdout`, which flushes at every newline byte.
     let out = File::from(
@@ -54,52 +49,47 @@ async fn stream(
             .map_err(ArchiveError::Write)?,
     );
     let mut buffered = BufWriter::with_capacity(BUFFER_BYTES, &out);
-    let contents = backup::stream(config, data_dir, &mut buffered, files).await?;
+    let contents = backup
+        .save(Destination::Archive(&mut buffered), with_files)
+        .await?;
     if out.metadata().is_ok_and(|metadata| metadata.is_file()) {
         out.sync_all().map_err(ArchiveError::Write)?;
     }
     Ok(contents)
 }
 
+/// Restores a backup from a directory, or from standard input.
 pub async fn restore(
-    config: &Config,
+    backup: &dyn Backup,
     data_dir: &Path,
     folder: &Path,
     replace: bool,
-) -> Result<Outcome, String> {
-    require_sqlite(config)?;
+) -> Result<Outcome, BackupError> {
     let mut input = BufReader::with_capacity(BUFFER_BYTES, io::stdin());
-    let (source, name) = if is_stream(folder) {
-        (Source::Archive(&mut input), "the archive".to_owned())
+    let source = if is_stream(folder) {
+        Source::Archive(&mut input)
     } else {
-        (Source::Directory(folder), folder.display().to_string())
+        Source::Directory(folder)
     };
-    let restored = backup::restore(config, data_dir, source, replace)
-        .await
-        .map_err(error_message)?;
-    Ok(outcome(
-        &restored,
-        true,
-        format!(
-            "Restored {} from {name}. Start the server.",
-            data_dir.display()
-        ),
-    ))
+    let contents = backup.restore(source, replace).await?;
+    let message = format!(
+        "Restored {} from {}. Start the server.",
+        data_dir.display(),
+        name(folder)
+    );
+    Ok(outcome(&contents, true, message))
 }
 
-fn require_sqlite(config: &Config) -> Result<(), String> {
-    match config.storage.main {
-        MainStore::Sqlite => Ok(()),
-        MainStore::Postgres => {
-            Err("the main store is PostgreSQL: use pg_dump and pg_restore (docs/operate/backup.md); for a \
-             backup of SQLite, set storage.main = \"sqlite\""
-                .to_owned())
-        }
-        MainStore::Memory => Err("storage.main = \"memory\" has no persistent data to back up or restore".to_owned()),
+/// Returns the name of the backup in messages.
+fn name(folder: &Path) -> String {
+    if is_stream(folder) {
+        "the archive".to_owned()
+    } else {
+        folder.display().to_string()
     }
 }
 
-fn outcome(contents: &BackupContents, files: bool, message: String) -> Outcome {
+fn outcome(contents: &BackupContents, with_files: bool, message: String) -> Outcome {
     let line = |name: &str, value: String| format!("{name:<14}{value}");
     let mut lines = vec![line(
         "database",
@@ -109,7 +99,7 @@ fn outcome(contents: &BackupContents, files: bool, message: String) -> Outcome {
             megabytes(contents.bytes)
         ),
     )];
-    if files {
+    if with_files {
         lines.push(line("uploads", count(&contents.uploads)));
         lines.push(line("cold archive", count(&contents.cold)));
         lines.push(line(
@@ -118,13 +108,9 @@ fn outcome(contents: &BackupContents, files: bool, message: String) -> Outcome {
         ));
     }
     lines.push(message.clone());
-    let mut result = serde_json::to_value(contents).unwrap_or_default();
-    result["message"] = message.into();
-    Outcome {
-        result,
-        lines,
-        is_failure: false,
-    }
+    let mut outcome = Outcome::new(contents, lines);
+    outcome.result["message"] = message.into();
+    outcome
 }
 
 fn count(files: &FileTotals) -> String {
@@ -143,8 +129,4 @@ fn count(files: &FileTotals) -> String {
 
 fn megabytes(bytes: u64) -> String {
     format!("{} MB", bytes.div_ceil(1 << 20))
-}
-
-fn error_message(error: BackupError) -> String {
-    error.to_string()
 }

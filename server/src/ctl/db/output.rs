@@ -9,6 +9,7 @@ use crate::admin::commands::server::ServerCommand;
 use crate::admin::socket::protocol::Line;
 use crate::admin::{AdminCommand, Code, Refusal};
 use crate::ctl::connection::Connection;
+use crate::ctl::db::error::DatabaseError;
 use crate::ctl::db::{self, DatabaseCommand};
 use crate::ctl::failure::{self, Failure, UsageError};
 use crate::ctl::json::{self, ResultPath};
@@ -20,7 +21,8 @@ pub fn bootstrap_offline(
     path: &ResultPath,
     out: &mut impl Write,
 ) -> Result<ExitCode, Failure> {
-    let refused = |why: String| Failure::Refused(Refusal::new(Code::BadRequest, why));
+    let refused =
+        |error: DatabaseError| Failure::Refused(Refusal::new(Code::BadRequest, error.to_string()));
     let message = db::force_new_cluster(&arguments.place, arguments.force).map_err(refused)?;
     if as_json {
         json::done(out, path, &message.into())
@@ -104,12 +106,13 @@ pub fn run(
     path: &ResultPath,
     out: &mut impl Write,
 ) -> Result<ExitCode, Failure> {
-    let refused = |why: String| Failure::Refused(Refusal::new(Code::Unavailable, why));
+    let refused =
+        |error: DatabaseError| Failure::Refused(Refusal::new(Code::Unavailable, error.to_string()));
     check_streams(&command, as_json)?;
     if matches!(command, DatabaseCommand::ForgetCluster(_)) {
         require_stopped(socket)?;
     }
-    if command.finishes_sqlite_upgrade() && finish_by_server(socket)? {
+    if command.finishes_upgrade_of_file() && finish_by_server(socket)? {
         command = command.to_status();
     }
     if matches!(command, DatabaseCommand::Backup { .. }) {

@@ -11,14 +11,15 @@ use bytes::Bytes;
 use hyper::Request;
 use jsonwebtoken::DecodingKey;
 use jsonwebtoken::jwk::{AlgorithmParameters, Jwk};
-use meerkat_config::JwtDirectory;
-use meerkat_net::http_client::HttpClient;
+use meerkat_config::{DirectoryKind, JwtDirectory};
+use meerkat_net::http_client::{HttpClient, HttpError};
 use meerkat_storage::authenticator::{Authenticator, VerifiedIdentity};
 use meerkat_storage::{StoreError, StoreFut};
 use serde_json::Value;
 use tokio::sync::Mutex;
 use tokio::time::Instant;
 
+use super::AuthenticatorError;
 use token::{Rejection, Token, identifier};
 
 /// The refresh interval of the key set. `RETRY_INTERVAL` applies instead when no cached key matches
@@ -37,13 +38,26 @@ pub struct Jwt {
 struct Keys {
     known: Vec<Jwk>,
     fetched_at: Option<Instant>,
-    failure: Option<String>,
+    failure: Option<FetchError>,
+}
+
+/// The reason why the key set could not be fetched.
+#[derive(Debug, thiserror::Error)]
+enum FetchError {
+    #[error(transparent)]
+    Http(#[from] HttpError),
+    #[error("the response is not a JSON Web Key Set")]
+    NotKeySet,
 }
 
 impl Jwt {
-    pub fn new(settings: &JwtDirectory, patience: Duration) -> Result<Jwt, String> {
-        let client = HttpClient::new(settings.ca.as_deref(), patience / 2)
-            .map_err(|error| format!("auth.jwt.ca: {error}"))?;
+    pub fn new(settings: &JwtDirectory, timeout: Duration) -> Result<Jwt, AuthenticatorError> {
+        let client = HttpClient::new(settings.ca.as_deref(), timeout / 2).map_err(|source| {
+            AuthenticatorError::Ca {
+                kind: DirectoryKind::Jwt,
+                source,
+            }
+        })?;
         Ok(Jwt {
             settings: settings.clone(),
             client,
@@ -96,16 +110,10 @@ impl Jwt {
     }
 
     /// Fetches the key set. Keys of unknown types are ignored (RFC 7517 section 5).
-    async fn fetch(&self, url: &str) -> Result<Vec<Jwk>, String> {
-        let body = self
-            .client
-            .send(Request::get(url), Bytes::new())
-            .await
-            .map_err(|error| error.to_string())?;
+    async fn fetch(&self, url: &str) -> Result<Vec<Jwk>, FetchError> {
+        let body = self.client.send(Request::get(url), Bytes::new()).await?;
         let set: Value = serde_json::from_slice(&body).unwrap_or_default();
-        let keys = set["keys"]
-            .as_array()
-            .ok_or("the response is not a JSON Web Key Set")?;
+        let keys = set["keys"].as_array().ok_or(FetchError::NotKeySet)?;
         Ok(keys.iter().cloned().filter_map(parse_key).collect())
     }
 

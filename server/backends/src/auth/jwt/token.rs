@@ -2,7 +2,6 @@
 //! rejects header parameters that are not strings, which RFC 7515 section 4 allows and which Clerk
 //! and Auth0 send.
 
-use std::fmt;
 use std::time::{SystemTime, UNIX_EPOCH};
 
 use base64::Engine;
@@ -31,21 +30,35 @@ pub struct Claims(Value);
 
 /// The reason for rejecting a token, as logged. It contains no part of the token, which may be a
 /// mistyped password.
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, Clone, Copy, thiserror::Error)]
 pub enum Rejection {
+    #[error("the password is not a signed JWT")]
     Malformed,
+    #[error("the algorithm (alg) is missing or unsupported")]
     Algorithm,
+    #[error("no key in auth.jwt.secret or auth.jwt.jwks_url matches alg and kid")]
     NoKey,
+    #[error("the signature is invalid")]
     Signature,
+    #[error("exp is missing or not a number")]
     NoExpiry,
+    #[error("the token has expired")]
     Expired,
+    #[error("nbf is in the future or not a number")]
     NotYetValid,
+    #[error("iss does not match auth.jwt.issuer")]
     Issuer,
+    #[error("aud does not match auth.jwt.audience")]
     Audience,
+    #[error("the claim named by auth.jwt.claim is missing or not a valid JID or localpart")]
     NoAccount,
+    #[error("the token is for an account of another domain")]
     OtherDomain,
+    #[error("the token is for another user")]
     OtherUser,
+    #[error("email_verified is not true")]
     EmailUnverified,
+    #[error("email_verified is missing; see auth.jwt.email_verification")]
     EmailVerificationMissing,
 }
 
@@ -194,31 +207,4 @@ pub fn identifier(value: &Value) -> Option<String> {
         .as_str()
         .map(str::to_owned)
         .or_else(|| value.as_u64().map(|number| number.to_string()))
-}
-
-impl fmt::Display for Rejection {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            Rejection::Malformed => "the password is not a signed JWT",
-            Rejection::Algorithm => "the algorithm (alg) is missing or unsupported",
-            Rejection::NoKey => {
-                "no key in auth.jwt.secret or auth.jwt.jwks_url matches alg and kid"
-            }
-            Rejection::Signature => "the signature is invalid",
-            Rejection::NoExpiry => "exp is missing or not a number",
-            Rejection::Expired => "the token has expired",
-            Rejection::NotYetValid => "nbf is in the future or not a number",
-            Rejection::Issuer => "iss does not match auth.jwt.issuer",
-            Rejection::Audience => "aud does not match auth.jwt.audience",
-            Rejection::NoAccount => {
-                "the claim named by auth.jwt.claim is missing or not a valid JID or localpart"
-            }
-            Rejection::OtherDomain => "the token is for an account of another domain",
-            Rejection::OtherUser => "the token is for another user",
-            Rejection::EmailUnverified => "email_verified is not true",
-            Rejection::EmailVerificationMissing => {
-                "email_verified is missing; see auth.jwt.email_verification"
-            }
-        })
-    }
 }

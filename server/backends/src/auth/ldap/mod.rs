@@ -10,7 +10,7 @@ use std::time::SystemTime;
 use ldap3::{
     LdapConnAsync, LdapConnSettings, LdapError, Scope, SearchEntry, StdStream, ldap_escape,
 };
-use meerkat_config::{LdapDirectory, Uri};
+use meerkat_config::{DirectoryKind, LdapDirectory, Uri};
 use meerkat_net::http_client::happy_eyeballs::{connect, race};
 use meerkat_net::http_client::{AddressPolicy, tls_config};
 use meerkat_storage::authenticator::{Authenticator, VerifiedIdentity};
@@ -18,6 +18,8 @@ use meerkat_storage::{StoreError, StoreFut};
 use rustls::ClientConfig;
 use tokio::task::JoinSet;
 use xmpp_core::BareJid;
+
+use super::AuthenticatorError;
 
 /// The bind result codes that reject the user rather than indicate a server error (RFC 4511
 /// appendix A): constraintViolation (returned for a lockout), noSuchObject,
@@ -39,19 +41,19 @@ enum Outcome {
 }
 
 impl Ldap {
-    pub fn new(settings: &LdapDirectory) -> Result<Ldap, String> {
-        let tls =
-            tls_config(settings.ca.as_deref()).map_err(|error| format!("auth.ldap.ca: {error}"))?;
+    pub fn new(settings: &LdapDirectory) -> Result<Ldap, AuthenticatorError> {
+        let tls = tls_config(settings.ca.as_deref()).map_err(|source| AuthenticatorError::Ca {
+            kind: DirectoryKind::Ldap,
+            source,
+        })?;
         let ldap = Ldap {
             settings: settings.clone(),
             tls: Arc::new(tls),
         };
-        match ldap3::parse_filter(ldap.filter("user", "domain")) {
+        let example = ldap.filter("user", "domain");
+        match ldap3::parse_filter(&example) {
             Ok(_) => Ok(ldap),
-            Err(()) => Err(format!(
-                "auth.ldap.attribute and auth.ldap.filter do not form a valid filter: {}",
-                ldap.filter("user", "domain")
-            )),
+            Err(()) => Err(AuthenticatorError::LdapFilter { example }),
         }
     }
 

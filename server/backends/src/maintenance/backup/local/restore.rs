@@ -1,17 +1,14 @@
 //! Restores a backup. Everything is checked in a staging directory before the data directory
 //! changes.
 
-use std::io::Read;
 use std::path::{Path, PathBuf};
 
-use meerkat_config::Config;
-
 use super::copying::{self, ScratchDir, Transfer, chown_like, copy_dir, is_empty, sync_dirs};
-use super::{
-    BackupContents, BackupError, COLD, CopyError, DATABASE, FileTotals, TLS, UPLOADS, archive,
+use super::{LocalData, archive};
+use crate::maintenance::backup::{
+    BackupContents, BackupError, COLD, CopyError, DATABASE, FileTotals, Source, TLS, UPLOADS,
 };
 use crate::sqlite::{self, backup as database, suffixed};
-use crate::{cold_dir, sqlite_options, uploads_dir};
 
 /// The suffixes of a database and its logs. The log of one database must never be left beside
 /// another.
@@ -23,14 +20,6 @@ const TOKEN_KEY: &str = "fast.key";
 /// together with the database.
 const SEAL_KEY: &str = "seal.key";
 
-/// The backup to restore from.
-pub enum Source<'a> {
-    /// A directory written by `save`.
-    Directory(&'a Path),
-    /// A tar archive written by `stream`.
-    Archive(&'a mut dyn Read),
-}
-
 /// The server's locations for the parts of a backup.
 struct Target<'a> {
     data_dir: &'a Path,
@@ -40,41 +29,42 @@ struct Target<'a> {
     replace: bool,
 }
 
-/// Restores a backup. With `replace`, an existing database is renamed and existing files are kept.
-/// Without it, existing data is an error.
-pub async fn restore(
-    config: &Config,
-    data_dir: &Path,
-    source: Source<'_>,
-    replace: bool,
-) -> Result<BackupContents, BackupError> {
-    let target = Target {
-        data_dir,
-        database: sqlite_options(config, data_dir).path,
-        folders: [
-            (UPLOADS, uploads_dir(config, data_dir)),
-            (COLD, cold_dir(config, data_dir)),
-            (TLS, data_dir.join(TLS)),
-        ],
-        replace,
-    };
-    if let Source::Directory(folder) = &source
-        && !folder
-            .join(DATABASE)
-            .try_exists()
-            .map_err(copying::at(folder))?
-    {
-        return Err(BackupError::NoBackup(folder.to_path_buf()));
+impl LocalData {
+    /// Implements `Backup::restore`.
+    pub(crate) async fn restore(
+        &self,
+        source: Source<'_>,
+        replace: bool,
+    ) -> Result<BackupContents, BackupError> {
+        let data_dir = self.data_dir.as_path();
+        let target = Target {
+            data_dir,
+            database: self.database.path.clone(),
+            folders: [
+                (UPLOADS, self.uploads.clone()),
+                (COLD, self.cold.clone()),
+                (TLS, data_dir.join(TLS)),
+            ],
+            replace,
+        };
+        if let Source::Directory(folder) = &source
+            && !folder
+                .join(DATABASE)
+                .try_exists()
+                .map_err(copying::at(folder))?
+        {
+            return Err(BackupError::NoBackup(folder.to_path_buf()));
+        }
+        let lock_file = suffixed(&target.database, ".lock");
+        let had_lock_file = lock_file.exists();
+        let _lock = sqlite::lock_for_tool(&target.database)?;
+        chown_like(data_dir, &lock_file)?;
+        let restored = target.restore(source).await;
+        if restored.is_err() && !had_lock_file {
+            copying::remove(&lock_file)?;
+        }
+        restored
     }
-    let lock_file = suffixed(&target.database, ".lock");
-    let had_lock_file = lock_file.exists();
-    let _lock = sqlite::lock_for_tool(&target.database)?;
-    chown_like(data_dir, &lock_file)?;
-    let restored = target.restore(source).await;
-    if restored.is_err() && !had_lock_file {
-        copying::remove(&lock_file)?;
-    }
-    restored
 }
 
 impl Target<'_> {

@@ -1,7 +1,6 @@
 //! A backup as a tar archive. It has the layout of a backup directory, and holds only regular
 //! files.
 
-use std::fmt;
 use std::fs::File;
 use std::io::{self, Read, Write};
 use std::mem::ManuallyDrop;
@@ -10,29 +9,13 @@ use std::path::{Component, Path, PathBuf};
 
 use tar::{Archive, Builder, EntryType, Header};
 
-use super::copying::{self, CopyError};
-use super::{COLD, DATABASE, TLS, UPLOADS};
+use super::copying;
+use crate::maintenance::backup::{ArchiveError, COLD, DATABASE, TLS, UPLOADS};
 
 const BLOCK_BYTES: usize = 512;
 /// tar(1) pads an archive to a whole record. The padding is read so that the writer does not get a
 /// broken pipe.
 const PADDING_MAX_BYTES: u64 = 1 << 20;
-
-/// An error while writing or extracting a tar archive.
-#[derive(Debug)]
-pub enum ArchiveError {
-    /// A local file could not be read or written.
-    File(CopyError),
-    /// The archive could not be written to the output.
-    Write(io::Error),
-    /// The input cannot be read, or is not a tar archive.
-    Read(io::Error),
-    /// The input ended before the archive's end marker.
-    Truncated,
-    /// An entry that `db backup` does not write: a link, a device, or a path outside the backup's
-    /// layout.
-    UnexpectedEntry(PathBuf),
-}
 
 /// Writes a tar archive. Only `finish` writes the end marker, so that the output of a failed backup
 /// is recognised as truncated.
@@ -147,33 +130,5 @@ impl Read for Input<'_> {
         let count = self.reader.read(buffer)?;
         self.has_ended |= count == 0 && !buffer.is_empty();
         Ok(count)
-    }
-}
-
-impl From<CopyError> for ArchiveError {
-    fn from(error: CopyError) -> ArchiveError {
-        ArchiveError::File(error)
-    }
-}
-
-impl fmt::Display for ArchiveError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            ArchiveError::File(error) => error.fmt(f),
-            ArchiveError::Write(error) => write!(f, "failed to write the archive, which is incomplete: {error}"),
-            ArchiveError::Read(error) => write!(
-                f,
-                "the input is not an uncompressed tar archive, or is damaged ({}); nothing was changed",
-                error.to_string().escape_debug()
-            ),
-            ArchiveError::Truncated => f.write_str(
-                "the archive is empty or truncated (`docker run` and `kubectl run` need -i); nothing was changed",
-            ),
-            ArchiveError::UnexpectedEntry(path) => write!(
-                f,
-                "the archive contains {path:?}, but a backup has only {DATABASE} and regular files in {UPLOADS}/, \
-                 {COLD}/ and {TLS}/; nothing was changed"
-            ),
-        }
     }
 }

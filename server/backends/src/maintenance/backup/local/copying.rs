@@ -5,29 +5,9 @@ use std::io::{self, Read};
 use std::os::unix::fs::{DirBuilderExt, MetadataExt, OpenOptionsExt, PermissionsExt, lchown};
 use std::path::{Path, PathBuf};
 
-use meerkat_config::permissions::{Denied, explain};
-
-use super::FileTotals;
+use crate::maintenance::backup::{CopyError, FileTotals};
 use crate::sqlite::backup::SYNC_BYTES;
 use crate::sqlite::suffixed;
-
-/// An error while copying files for a backup or restore.
-#[derive(Debug)]
-pub enum CopyError {
-    /// The destination exists, and is never overwritten.
-    Exists(PathBuf),
-    /// The temporary directory exists: another command is running, or was interrupted.
-    Unfinished(PathBuf),
-    /// Another backup or restore holds the lock on the working directory.
-    InUse(PathBuf),
-    /// A file system operation failed.
-    File {
-        /// The affected file or directory.
-        path: PathBuf,
-        /// The operating system's error.
-        error: io::Error,
-    },
-}
 
 /// The method of transferring a file to its destination.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -280,43 +260,5 @@ pub fn at(path: &Path) -> impl Fn(io::Error) -> CopyError {
     |error| CopyError::File {
         path: path.to_owned(),
         error,
-    }
-}
-
-fn is_denied(error: &io::Error) -> bool {
-    matches!(
-        error.kind(),
-        io::ErrorKind::PermissionDenied | io::ErrorKind::ReadOnlyFilesystem
-    )
-}
-
-impl std::fmt::Display for CopyError {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        match self {
-            CopyError::Exists(path) => {
-                write!(
-                    f,
-                    "{} already exists and will not be overwritten: choose another path",
-                    path.display()
-                )
-            }
-            CopyError::Unfinished(path) => write!(
-                f,
-                "{} is being written by another command, or was left by an interrupted one: in that case, delete it",
-                path.display()
-            ),
-            CopyError::InUse(path) => {
-                write!(
-                    f,
-                    "another backup or restore is using {}: try again when it has finished",
-                    path.display()
-                )
-            }
-            CopyError::File { path, error } if is_denied(error) => f.write_str(&explain(
-                &format!("{}: {error}", path.display()),
-                Denied::writing(path),
-            )),
-            CopyError::File { path, error } => write!(f, "{}: {error}", path.display()),
-        }
     }
 }

@@ -1,0 +1,117 @@
+//! `storage.main = "postgres"`: a database server that the nodes of a cluster share.
+
+use std::path::Path;
+use std::sync::Arc;
+use std::time::Duration;
+
+use meerkat_base::finding::Finding;
+use meerkat_base::future::Fut;
+use meerkat_config::Config;
+use meerkat_storage::{SchemaStatus, Store, StoreError, StoreFut, StoreObserver};
+
+use super::Backend;
+use crate::events::outbox_gate;
+use crate::maintenance::backup::{Backup, BackupError};
+use crate::maintenance::status::{AcceptedDatabase, DatabaseStatus};
+use crate::postgres::{Options, Postgres, diagnose, tools};
+
+pub(crate) struct PostgresBackend<'a> {
+    pub(crate) config: &'a Config,
+    pub(crate) data_dir: &'a Path,
+}
+
+impl Backend for PostgresBackend<'_> {
+    fn is_shared(&self) -> bool {
+        true
+    }
+
+    fn is_local_file(&self) -> bool {
+        false
+    }
+
+    fn description(&self) -> &'static str {
+        "the database of storage.postgres.url"
+    }
+
+    fn open(&self, observer: Arc<dyn StoreObserver>) -> StoreFut<'_, Arc<dyn Store>> {
+        Box::pin(async move {
+            let mut options = self.options()?;
+            options.context.watch = observer;
+            let store: Arc<dyn Store> = Arc::new(Postgres::open(options).await?);
+            Ok(store)
+        })
+    }
+
+    fn diagnose(&self) -> Fut<'_, Vec<Finding>> {
+        Box::pin(async move {
+            match self.options() {
+                Ok(options) => diagnose::examine(&options).await,
+                Err(error) => vec![Finding::failed(
+                    "postgres",
+                    error.to_string(),
+                    "correct storage.postgres.url",
+                )],
+            }
+        })
+    }
+
+    fn backup(&self) -> Result<&dyn Backup, BackupError> {
+        Err(BackupError::UsePgDump)
+    }
+
+    fn status(&self) -> StoreFut<'_, DatabaseStatus> {
+        Box::pin(async move { tools::status(&self.options()?).await })
+    }
+
+    fn schema_status(&self) -> StoreFut<'_, SchemaStatus> {
+        Box::pin(async move { tools::schema_status(&self.options()?).await })
+    }
+
+    fn migrate(&self) -> StoreFut<'_, ()> {
+        Box::pin(async move { tools::migrate(&self.options()?).await })
+    }
+
+    fn finish_upgrade(&self) -> StoreFut<'_, ()> {
+        Box::pin(async move { tools::finish(&self.options()?).await })
+    }
+
+    fn check(&self) -> StoreFut<'_, Vec<String>> {
+        Box::pin(async move { tools::check(&self.options()?).await })
+    }
+
+    fn accept(&self) -> StoreFut<'_, AcceptedDatabase> {
+        Box::pin(async move { tools::accept(&self.options()?).await })
+    }
+}
+
+impl PostgresBackend<'_> {
+    /// Returns the store's settings. Fails if the URL is missing or invalid.
+    pub(crate) fn options(&self) -> Result<Options, StoreError> {
+        let storage = &self.config.storage;
+        let settings = &storage.postgres;
+        let unset = || StoreError::Unavailable("storage.postgres.url is not set".to_owned());
+        let url = settings.url.as_ref().ok_or_else(unset)?;
+        let seconds = |seconds: u32| Duration::from_secs(seconds.into());
+        let mut options = Options::new(url.reveal())?;
+        options.node = host_name();
+        options.connections = settings.connections as usize;
+        options.acquire_timeout = seconds(settings.acquire_seconds);
+        options.connect_timeout = seconds(settings.connect_seconds);
+        options.statement_timeout = seconds(settings.statement_seconds);
+        options.max_queued_writes = storage.waiting_writes as usize;
+        options.max_queued_bytes = storage.waiting_bytes as usize;
+        options.outbox = outbox_gate(self.config);
+        options.full_text = self.config.modules.mam.full_text;
+        options.state_file = Some(self.data_dir.join("database.json"));
+        Ok(options)
+    }
+}
+
+/// Returns the host name. It is informational only, for operators who inspect a database that
+/// several nodes share.
+fn host_name() -> String {
+    std::fs::read_to_string("/proc/sys/kernel/hostname")
+        .unwrap_or_default()
+        .trim()
+        .to_owned()
+}

@@ -1,0 +1,201 @@
+//! `storage.main = "sqlite"`: a database file that belongs to one server.
+
+use std::path::Path;
+use std::sync::Arc;
+
+use futures_util::future::LocalBoxFuture;
+use meerkat_base::finding::Finding;
+use meerkat_base::future::Fut;
+use meerkat_config::Config;
+use meerkat_storage::{SchemaStatus, Store, StoreFut, StoreObserver};
+
+use super::Backend;
+use crate::blobs::{cold_dir, uploads_dir};
+use crate::events::outbox_gate;
+use crate::maintenance::backup::{
+    Backup, BackupContents, BackupError, Destination, LocalData, Source,
+};
+use crate::maintenance::status::DatabaseStatus;
+use crate::sqlite::{Options, Sqlite, disallowed_file_system, tools};
+
+pub(crate) struct SqliteBackend<'a> {
+    pub(crate) config: &'a Config,
+    pub(crate) data_dir: &'a Path,
+}
+
+impl Backend for SqliteBackend<'_> {
+    fn is_shared(&self) -> bool {
+        false
+    }
+
+    fn is_local_file(&self) -> bool {
+        true
+    }
+
+    fn description(&self) -> &'static str {
+        "the database file"
+    }
+
+    fn open(&self, observer: Arc<dyn StoreObserver>) -> StoreFut<'_, Arc<dyn Store>> {
+        let options = Options {
+            watch: observer,
+            ..self.options()
+        };
+        Box::pin(async move {
+            let store: Arc<dyn Store> = Arc::new(Sqlite::open(options).await?);
+            Ok(store)
+        })
+    }
+
+    fn diagnose(&self) -> Fut<'_, Vec<Finding>> {
+        Box::pin(async move {
+            let options = self.options();
+            let mut findings = Vec::from_iter(check_file_system(&options));
+            findings.push(check_file(&options).await);
+            findings
+        })
+    }
+
+    fn backup(&self) -> Result<&dyn Backup, BackupError> {
+        Ok(self)
+    }
+
+    fn status(&self) -> StoreFut<'_, DatabaseStatus> {
+        Box::pin(async move { tools::status(&self.options()).await })
+    }
+
+    fn schema_status(&self) -> StoreFut<'_, SchemaStatus> {
+        Box::pin(async move { tools::schema_status(&self.options()).await })
+    }
+
+    fn migrate(&self) -> StoreFut<'_, ()> {
+        Box::pin(async move { tools::migrate(&self.options()).await })
+    }
+
+    fn finish_upgrade(&self) -> StoreFut<'_, ()> {
+        Box::pin(async move { tools::finish(&self.options()).await })
+    }
+
+    fn check(&self) -> StoreFut<'_, Vec<String>> {
+        Box::pin(async move { tools::check(&self.options()).await })
+    }
+}
+
+impl Backup for SqliteBackend<'_> {
+    fn save<'a>(
+        &'a self,
+        destination: Destination<'a>,
+        with_files: bool,
+    ) -> LocalBoxFuture<'a, Result<BackupContents, BackupError>> {
+        Box::pin(async move { self.local_data().save(destination, with_files).await })
+    }
+
+    fn restore<'a>(
+        &'a self,
+        source: Source<'a>,
+        replace: bool,
+    ) -> LocalBoxFuture<'a, Result<BackupContents, BackupError>> {
+        Box::pin(async move { self.local_data().restore(source, replace).await })
+    }
+}
+
+impl SqliteBackend<'_> {
+    /// Returns the store's settings.
+    pub(crate) fn options(&self) -> Options {
+        let storage = &self.config.storage;
+        Options {
+            network_disk: storage.sqlite.network_disk,
+            readers: storage.sqlite.readers,
+            max_queued_writes: storage.waiting_writes as usize,
+            max_queued_bytes: storage.waiting_bytes as usize,
+            full_text: self.config.modules.mam.full_text,
+            outbox: outbox_gate(self.config),
+            ..Options::new(storage.sqlite_path(self.data_dir))
+        }
+    }
+
+    fn local_data(&self) -> LocalData {
+        LocalData {
+            data_dir: self.data_dir.to_owned(),
+            database: self.options(),
+            uploads: uploads_dir(self.config, self.data_dir),
+            cold: cold_dir(self.config, self.data_dir),
+        }
+    }
+}
+
+/// Returns whether a database has ever had accounts, or has other user data. An unreadable database
+/// counts as having data, so that opening it reports the error and the server does not silently
+/// start on another store.
+pub(super) fn has_data(path: &Path) -> bool {
+    if path.metadata().map_or(true, |file| file.len() == 0) {
+        return false;
+    }
+    let query = || {
+        let runtime = tokio::runtime::Builder::new_current_thread()
+            .enable_all()
+            .build()
+            .ok()?;
+        runtime.block_on(tools::has_data(&Options::new(path))).ok()
+    };
+    // Callers may be inside a runtime, where another one cannot be started.
+    std::thread::scope(|scope| scope.spawn(query).join())
+        .ok()
+        .flatten()
+        .unwrap_or(true)
+}
+
+/// Reports a database on a network file system, as startup does.
+fn check_file_system(options: &Options) -> Option<Finding> {
+    let (kind, exists) = disallowed_file_system(options)?;
+    let seen = format!(
+        "{} is on a network file system ({kind})",
+        options.path.display()
+    );
+    let advice = "two servers writing to it would corrupt it: put storage.sqlite.path on a local disk, or use PostgreSQL";
+    Some(if exists {
+        Finding::warning("sqlite", seen, advice)
+    } else {
+        Finding::failed("sqlite", seen, advice)
+    })
+}
+
+/// Reads the database, and reports its schema version, size and latency.
+async fn check_file(options: &Options) -> Finding {
+    if !options.path.exists() {
+        return Finding::ok(
+            "sqlite",
+            format!(
+                "{} does not exist yet: the first start creates it",
+                options.path.display()
+            ),
+        );
+    }
+    let started = tokio::time::Instant::now();
+    match tools::status(options).await {
+        Ok(status) if status.schema > status.newest_schema => Finding::failed(
+            "sqlite",
+            format!(
+                "{} has schema {}, from a newer Meerkat",
+                status.place, status.schema
+            ),
+            "start the newer Meerkat, or restore a backup from before the upgrade",
+        ),
+        Ok(status) => Finding::ok(
+            "sqlite",
+            format!(
+                "{} was read in {:.1} ms: {}, schema {}, {} MB",
+                status.place,
+                started.elapsed().as_secs_f64() * 1e3,
+                status.software,
+                status.schema_status(),
+                status.bytes.div_ceil(1 << 20)
+            ),
+        ),
+        Err(error) => Finding::failed(
+            "sqlite",
+            error.to_string(),
+            "check the file, its owner and its disk (storage.sqlite.path); run `meerkatctl db check` for details",
+        ),
+    }
+}

@@ -1,0 +1,73 @@
+//! Opens the event stream, and configures the outbox that feeds it.
+
+use std::sync::Arc;
+
+use meerkat_config::{Config, OutboxFull};
+use meerkat_storage::StoreObserver;
+use meerkat_storage::events::EventStream;
+use meerkat_storage::outbox::{OutboxGate, OutboxLimits, WhenFull};
+
+/// The reason why the event stream could not be opened.
+#[derive(Debug, thiserror::Error)]
+pub enum EventStreamError {
+    /// The Kafka client could not be created from `storage.kafka`.
+    #[cfg(feature = "kafka")]
+    #[error(transparent)]
+    Kafka(#[from] crate::kafka::SetupError),
+    /// Kafka is configured, but its Cargo feature is disabled. Configuration validation normally
+    /// reports this first.
+    #[cfg(not(feature = "kafka"))]
+    #[error("this binary was built without Kafka: build with `--features kafka`")]
+    NotBuilt,
+}
+
+/// Opens the event stream, if one is configured. It need not be reachable yet.
+pub fn open_events(
+    config: &Config,
+    observer: Arc<dyn StoreObserver>,
+) -> Result<Option<Arc<dyn EventStream>>, EventStreamError> {
+    has_stream(config)
+        .then(|| open_kafka(config, observer))
+        .transpose()
+}
+
+/// Returns the configured size limit and overflow policy of the event outbox.
+pub fn outbox_bounds(config: &Config) -> OutboxLimits {
+    let when_full = match config.outbox.when_full {
+        OutboxFull::Drop => WhenFull::Drop,
+        OutboxFull::Wait => WhenFull::Wait,
+    };
+    OutboxLimits {
+        max_bytes: config.outbox.max_bytes,
+        when_full,
+    }
+}
+
+/// Returns the outbox gate, or `None` if no event stream is configured. The store then writes no
+/// events.
+pub(crate) fn outbox_gate(config: &Config) -> Option<Arc<OutboxGate>> {
+    has_stream(config).then(|| Arc::new(OutboxGate::new(outbox_bounds(config))))
+}
+
+fn has_stream(config: &Config) -> bool {
+    !config.storage.kafka.brokers.is_empty()
+}
+
+#[cfg(feature = "kafka")]
+fn open_kafka(
+    config: &Config,
+    observer: Arc<dyn StoreObserver>,
+) -> Result<Arc<dyn EventStream>, EventStreamError> {
+    use crate::kafka::{Kafka, Options};
+
+    let options = Options::configured(&config.storage.kafka, observer);
+    Ok(Arc::new(Kafka::new(options)?))
+}
+
+#[cfg(not(feature = "kafka"))]
+fn open_kafka(
+    _: &Config,
+    _: Arc<dyn StoreObserver>,
+) -> Result<Arc<dyn EventStream>, EventStreamError> {
+    Err(EventStreamError::NotBuilt)
+}
