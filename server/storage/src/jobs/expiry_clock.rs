@@ -35,8 +35,15 @@ pub struct ExpiryClock {
 struct TrustedTime {
     time: Millis,
     at: Instant,
-    /// The size of the system clock's pending forward jump, and when it was first observed.
-    jump: Option<(Millis, Instant)>,
+    jump: Option<Jump>,
+}
+
+/// A forward jump of the system clock that is not yet accepted.
+#[derive(Debug, Clone, Copy)]
+struct Jump {
+    size: Millis,
+    /// The time at which it was first observed.
+    since: Instant,
 }
 
 impl ExpiryClock {
@@ -110,7 +117,7 @@ impl TrustedTime {
                 self.jump = None;
                 clock
             }
-            Some((before, since)) if ahead.abs_diff(before) <= JUMP_THRESHOLD => {
+            Some(Jump { size, since }) if ahead.abs_diff(size) <= JUMP_THRESHOLD => {
                 if now.duration_since(since) >= JUMP_ACCEPTED_AFTER {
                     tracing::warn!(
                         "the clock jump has persisted for a day: expiry follows the system clock again"
@@ -127,7 +134,10 @@ impl TrustedTime {
                     hours,
                     "the system clock jumped forward: expiry ignores the jump until it has persisted for a day"
                 );
-                self.jump = Some((ahead, now));
+                self.jump = Some(Jump {
+                    size: ahead,
+                    since: now,
+                });
                 expected
             }
         };

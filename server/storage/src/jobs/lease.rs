@@ -29,8 +29,10 @@ pub struct JobLease {
     job: Job,
     holder: Arc<str>,
     held: Option<(Lease, Instant)>,
-    /// The stored cursor, and when it was last read or written.
-    cursor: (String, Instant),
+    /// The cursor as it is stored.
+    cursor: String,
+    /// The time at which the cursor was last read or written.
+    cursor_synced: Instant,
 }
 
 /// Renews a lease until it is dropped.
@@ -48,7 +50,8 @@ impl JobLease {
             job,
             holder,
             held: None,
-            cursor: (String::new(), Instant::now()),
+            cursor: String::new(),
+            cursor_synced: Instant::now(),
         }
     }
 
@@ -103,25 +106,19 @@ impl JobLease {
             .shared_item(CURSORS, self.job.name())
             .await?
             .unwrap_or_default();
-        self.cursor = (
-            String::from_utf8_lossy(&stored).into_owned(),
-            Instant::now(),
-        );
-        Ok(self
-            .cursor
-            .0
-            .split_once(' ')
-            .map(|(step, _)| step.to_owned()))
+        self.cursor = String::from_utf8_lossy(&stored).into_owned();
+        self.cursor_synced = Instant::now();
+        Ok(self.cursor.split_once(' ').map(|(step, _)| step.to_owned()))
     }
 
     /// Returns the position at which a step should resume, if the cursor is in that step.
     pub fn position(&self, step: &str) -> Option<&str> {
-        self.cursor.0.strip_prefix(step)?.strip_prefix(' ')
+        self.cursor.strip_prefix(step)?.strip_prefix(' ')
     }
 
     /// Records that a step is done up to a position. Returns false if another node has the lease.
     pub async fn advance(&mut self, step: &str, position: &str) -> Result<bool, StoreError> {
-        if self.cursor.1.elapsed() >= CURSOR_SAVE_INTERVAL {
+        if self.cursor_synced.elapsed() >= CURSOR_SAVE_INTERVAL {
             self.store_cursor(format!("{step} {position}")).await
         } else {
             Ok(self.acquire().await?.is_some())
@@ -130,7 +127,7 @@ impl JobLease {
 
     /// Marks the job as finished, so that its next run starts from the beginning.
     pub async fn clear_cursor(&mut self) -> Result<(), StoreError> {
-        if !self.cursor.0.is_empty() {
+        if !self.cursor.is_empty() {
             self.store_cursor(String::new()).await?;
         }
         Ok(())
@@ -154,7 +151,8 @@ impl JobLease {
                 write: Box::new(write),
             })
             .await?;
-        self.cursor = (cursor, Instant::now());
+        self.cursor = cursor;
+        self.cursor_synced = Instant::now();
         Ok(true)
     }
 

@@ -174,22 +174,39 @@ impl MemoryRoster {
     }
 }
 
+/// One party of a subscription, before its roster is loaded.
+pub struct PartyJid {
+    pub jid: BareJid,
+    /// Whether this server serves the JID's domain.
+    pub is_local: bool,
+}
+
+impl PartyJid {
+    fn local(jid: BareJid) -> PartyJid {
+        PartyJid {
+            jid,
+            is_local: true,
+        }
+    }
+}
+
 impl State {
-    /// Loads both parties of a subscription. The flag next to each JID is true if its domain is
-    /// local.
-    pub fn pair(&self, from: (BareJid, bool), to: (BareJid, bool), limits: RosterLimits) -> Pair {
-        let party = |jid: BareJid, local: bool, contact: &BareJid| {
-            let home = match self.accounts.get(&jid) {
-                _ if !local => RosterLocation::Remote,
+    /// Loads both parties of a subscription.
+    pub fn pair(&self, from: PartyJid, to: PartyJid, limits: RosterLimits) -> Pair {
+        let party = |own: &PartyJid, contact: &PartyJid| {
+            let home = match self.accounts.get(&own.jid) {
+                _ if !own.is_local => RosterLocation::Remote,
                 None => RosterLocation::Missing,
-                Some(record) => RosterLocation::Local(record.roster.side(contact, limits)),
+                Some(record) => RosterLocation::Local(record.roster.side(&contact.jid, limits)),
             };
-            Party { jid, home }
+            Party {
+                jid: own.jid.clone(),
+                home,
+            }
         };
-        let from_party = party(from.0.clone(), from.1, &to.0);
         Pair {
-            from: from_party,
-            to: party(to.0, to.1, &from.0),
+            from: party(&from, &to),
+            to: party(&to, &from),
             limits,
         }
     }
@@ -211,11 +228,11 @@ impl State {
         contact: BareJid,
         contact_is_local: bool,
     ) -> Result<WriteResult, StoreError> {
-        let mut pair = self.pair(
-            (owner, true),
-            (contact, contact_is_local),
-            RosterLimits::NONE,
-        );
+        let contact = PartyJid {
+            jid: contact,
+            is_local: contact_is_local,
+        };
+        let mut pair = self.pair(PartyJid::local(owner), contact, RosterLimits::NONE);
         let effects = pair.remove()?;
         let written = pair.written(effects);
         self.write_back(pair);
@@ -231,8 +248,11 @@ impl State {
         let contacts: Vec<BareJid> = contacts.unwrap_or_default();
         let mut effects = Vec::new();
         for contact in contacts {
-            let local = self.accounts.contains_key(&contact);
-            let mut pair = self.pair((jid.clone(), true), (contact, local), RosterLimits::NONE);
+            let contact = PartyJid {
+                is_local: self.accounts.contains_key(&contact),
+                jid: contact,
+            };
+            let mut pair = self.pair(PartyJid::local(jid.clone()), contact, RosterLimits::NONE);
             effects.extend(pair.remove_account());
             self.write_back(pair);
         }

@@ -10,7 +10,7 @@ use xmpp_core::{BareJid, Jid};
 
 use super::outbox::Rows;
 use super::pubsub::PubsubNodes;
-use super::roster::MemoryRoster;
+use super::roster::{MemoryRoster, PartyJid};
 use crate::archive::{ArchiveFilter, search_terms};
 use crate::leases::LocalLeases;
 use crate::refusal::check_key;
@@ -153,7 +153,15 @@ impl State {
                 stanza,
                 limits,
             } => {
-                let mut pair = self.pair((from, from_is_local), (to, to_is_local), limits);
+                let from = PartyJid {
+                    jid: from,
+                    is_local: from_is_local,
+                };
+                let to = PartyJid {
+                    jid: to,
+                    is_local: to_is_local,
+                };
+                let mut pair = self.pair(from, to, limits);
                 let effects = pair.send(verb, &stanza)?;
                 let written = pair.written(effects);
                 self.write_back(pair);
