@@ -171,10 +171,16 @@ async fn a_redis_cluster() {
             .await;
         assert!(matches!(look, Ok(Lookup::Absent(_))), "{look:?}");
     }
-    // Restarting one server changes the identity of the whole cluster.
+    // The keys of a stopped server cannot be looked up.
+    let keys = cluster.servers[1].ask(&["KEYS", "meerkat:test:a:account*"]);
+    let key = keys
+        .lines()
+        .find_map(|key| key.strip_prefix("meerkat:test:a:"))
+        .expect("an account on the second server");
     cluster.servers[1].stop();
-    let lost = redis.lookup(of, EPOCH, "account1", None).await;
-    let _ = lost;
+    let lost = redis.lookup(of, EPOCH, key, None).await;
+    assert!(lost.is_err(), "{lost:?}");
+    // Restarting one server changes the identity of the whole cluster.
     cluster.servers[1].start_again();
     let began = Instant::now();
     while identity(&redis).await == of {
