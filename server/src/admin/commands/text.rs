@@ -1,5 +1,5 @@
-//! Helpers for the text of results. A list has one line per item, which starts with the item's name.
-//! Scripts parse this layout.
+//! Helpers for the text of results. A list has one line per item, which starts with the item's
+//! name. Scripts parse this layout.
 
 use std::fmt;
 
