@@ -6,7 +6,7 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use cluster::transport::{MemoryNetwork, Weather};
+use cluster::transport::{MemoryNetwork, NetworkConditions};
 use cluster::{Cluster, Disk, Member, MemberParts, NoEvents, NodeAddress, NodeId, Settings};
 use xmpp_core::Jid;
 
@@ -19,11 +19,11 @@ async fn main() {
         .nth(1)
         .unwrap_or_else(|| "/tmp/meerkat-binds".to_owned());
     let _ = std::fs::remove_dir_all(&folder);
-    let calm = Weather {
+    let reliable = NetworkConditions {
         delay: Duration::ZERO..Duration::ZERO,
         lost_per_mille: 0,
     };
-    let network = MemoryNetwork::new(1, calm);
+    let network = MemoryNetwork::new(1, reliable);
     let mut members = Vec::new();
     for id in 1..=3u32 {
         let parts = MemberParts {
@@ -64,28 +64,28 @@ async fn main() {
 }
 
 async fn measure_idle_latency(name: &str, member: &Arc<Member>) {
-    let mut took = Vec::new();
+    let mut elapsed = Vec::new();
     for number in 0..500 {
         let jid = Jid::parse(&format!("rest{number}@example.org/{name}")).expect("an address");
-        let begun = Instant::now();
+        let started = Instant::now();
         member
             .open(&jid, member.next_session())
             .await
             .expect("a bind");
-        took.push(begun.elapsed());
+        elapsed.push(started.elapsed());
         tokio::time::sleep(Duration::from_millis(2)).await;
     }
-    took.sort();
+    elapsed.sort();
     println!(
         "single bind on an idle {name}: p50 {:?}, p99 {:?}",
-        took[250], took[495]
+        elapsed[250], elapsed[495]
     );
 }
 
 /// Runs `at_once` concurrent clients, spread over all nodes. Each binds sessions sequentially.
 async fn measure_throughput(members: &[Arc<Member>], at_once: usize) {
     const BINDS: usize = 60_000;
-    let begun = Instant::now();
+    let started = Instant::now();
     let clients = (0..at_once).map(|client| {
         let member = members[client % members.len()].clone();
         tokio::spawn(async move {
@@ -95,12 +95,12 @@ async fn measure_throughput(members: &[Arc<Member>], at_once: usize) {
                     "user{number}of{client}in{at_once}@example.org/phone"
                 ));
                 let jid = jid.expect("an address");
-                let begun = Instant::now();
+                let started = Instant::now();
                 member
                     .open(&jid, member.next_session())
                     .await
                     .expect("a bind");
-                longest = longest.max(begun.elapsed());
+                longest = longest.max(started.elapsed());
             }
             longest
         })
@@ -109,7 +109,7 @@ async fn measure_throughput(members: &[Arc<Member>], at_once: usize) {
     for client in clients.collect::<Vec<_>>() {
         longest = longest.max(client.await.expect("a client"));
     }
-    let took = begun.elapsed();
-    let rate = (BINDS / at_once * at_once) as f64 / took.as_secs_f64();
+    let elapsed = started.elapsed();
+    let rate = (BINDS / at_once * at_once) as f64 / elapsed.as_secs_f64();
     println!("{at_once} concurrent: {rate:.0} binds/s, max {longest:?}");
 }

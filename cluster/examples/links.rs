@@ -186,12 +186,12 @@ fn flood(one: &Node, two: &Node, bytes_per_second: Option<u64>) {
             let mut delays = Vec::new();
             while !is_over.load(Ordering::Relaxed) {
                 let begin = Instant::now();
-                let beat = links.request(
+                let heartbeat = links.request(
                     NodeId(2),
                     Bytes::from_static(b"beat"),
                     Duration::from_secs(5),
                 );
-                runtime.block_on(beat).expect("an answer");
+                runtime.block_on(heartbeat).expect("an answer");
                 delays.push(begin.elapsed().as_nanos() as u64);
                 std::thread::sleep(Duration::from_millis(10));
             }
@@ -223,15 +223,15 @@ fn flood(one: &Node, two: &Node, bytes_per_second: Option<u64>) {
         std::thread::sleep(Duration::from_millis(1));
     }
     let cpu = cpu_seconds() - cpu;
-    let took = begin.elapsed();
+    let elapsed = begin.elapsed();
     is_over.store(true, Ordering::Relaxed);
     let mut delays = beats.join().expect("beats");
     delays.sort_unstable();
     println!(
         "flood: {:.0} messages/s ({:.0} MiB/s), CPU {:.2} us per message, both nodes and the sender; heartbeats p50 {} \
          p99 {} p99.9 {} longest {}",
-        sent as f64 / took.as_secs_f64(),
-        sent as f64 * MESSAGE_BYTES as f64 / took.as_secs_f64() / 1048576.0,
+        sent as f64 / elapsed.as_secs_f64(),
+        sent as f64 * MESSAGE_BYTES as f64 / elapsed.as_secs_f64() / 1048576.0,
         cpu * 1e6 / sent as f64,
         micros(&delays, 0.5),
         micros(&delays, 0.99),

@@ -7,7 +7,7 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use cluster::transport::{MemoryNetwork, Weather};
+use cluster::transport::{MemoryNetwork, NetworkConditions};
 use cluster::{Cluster, Disk, Member, MemberParts, NoEvents, NodeAddress, NodeId, Settings};
 use tokio::runtime::{Builder, Runtime};
 use xmpp_core::Jid;
@@ -24,7 +24,7 @@ fn main() {
     let sessions: u64 = wanted.unwrap_or(100_000);
     let network = MemoryNetwork::new(
         1,
-        Weather {
+        NetworkConditions {
             delay: Duration::ZERO..Duration::ZERO,
             lost_per_mille: 0,
         },
@@ -61,10 +61,10 @@ fn main() {
     assert_eq!(leader.status().leader, Some(NodeId(1)));
 
     let cpu = cpu_time(&of_leader);
-    let begun = Instant::now();
+    let started = Instant::now();
     let idle = {
         std::thread::sleep(Duration::from_secs(5));
-        (cpu_time(&of_leader) - cpu).as_secs_f64() / begun.elapsed().as_secs_f64()
+        (cpu_time(&of_leader) - cpu).as_secs_f64() / started.elapsed().as_secs_f64()
     };
     println!(
         "when idle, the leader of {NODES} nodes uses {:.1} % of a core",
@@ -72,12 +72,12 @@ fn main() {
     );
 
     let cpu = cpu_time(&of_leader);
-    let begun = Instant::now();
+    let started = Instant::now();
     of_others.block_on(binds(&others, sessions));
-    let took = begun.elapsed();
+    let elapsed = started.elapsed();
     let cpu = cpu_time(&of_leader) - cpu;
     println!(
-        "{sessions} binds of {} nodes in {took:.1?}, all on this machine",
+        "{sessions} binds of {} nodes in {elapsed:.1?}, all on this machine",
         NODES - 1
     );
     println!(
@@ -85,18 +85,18 @@ fn main() {
         cpu.as_secs_f64() * 1e6 / sessions as f64
     );
 
-    let gone = others.last().expect("a node");
+    let victim = others.last().expect("a node");
     let had = leader.table().count_of(NodeId(NODES));
     let settings = Settings::default();
-    of_others.block_on(gone.stop());
+    of_others.block_on(victim.stop());
     network.detach(NodeId(NODES));
-    let begun = Instant::now();
+    let started = Instant::now();
     while leader.table().count_of(NodeId(NODES)) > 0 {
         std::thread::sleep(Duration::from_millis(1));
     }
-    let took = begun.elapsed();
+    let elapsed = started.elapsed();
     println!(
-        "{had} sessions removed {took:.1?} after their node stopped (node timeout: {:?})",
+        "{had} sessions removed {elapsed:.1?} after their node stopped (node timeout: {:?})",
         settings.node_timeout
     );
     std::process::exit(0);

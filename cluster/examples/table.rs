@@ -19,7 +19,7 @@ fn main() {
     let before = resident_bytes();
     let table = SessionTable::default();
     let boots: Vec<Boot> = (0..NODES).map(|node| up(&table, node)).collect();
-    let begun = Instant::now();
+    let started = Instant::now();
     for number in 0..sessions {
         let node = number % NODES;
         let session = SessionId {
@@ -41,50 +41,50 @@ fn main() {
             presence: Presence::Willing,
         });
     }
-    println!("{sessions} binds with presence: {:?}", begun.elapsed());
+    println!("{sessions} binds with presence: {:?}", started.elapsed());
     println!(
         "{} bytes per session (resident)",
         (resident_bytes() - before) / sessions
     );
 
     let mut file = tempfile::tempfile().expect("a file");
-    let begun = Instant::now();
+    let started = Instant::now();
     let frozen = table.freeze();
-    println!("frozen in {:?}", begun.elapsed());
+    println!("frozen in {:?}", started.elapsed());
     frozen
         .write(&mut BufWriter::new(&file))
         .expect("a snapshot");
     println!(
         "snapshot in {:?}, {} bytes",
-        begun.elapsed(),
+        started.elapsed(),
         file.metadata().expect("file metadata").len()
     );
     drop(frozen);
 
     file.rewind().expect("a seekable file");
     let other = SessionTable::default();
-    let begun = Instant::now();
+    let started = Instant::now();
     other
         .restore(&mut BufReader::new(&file))
         .expect("a restored table");
     println!(
         "restored in {:?}: {} sessions",
-        begun.elapsed(),
+        started.elapsed(),
         other.len()
     );
 
-    let begun = Instant::now();
+    let started = Instant::now();
     let down = table.apply(Command::NodeDown {
         node: NodeId(7),
         boot: boots[7],
     });
-    let Reply::NodeDown { gone } = down else {
+    let Reply::NodeDown { gone: lost } = down else {
         panic!("{down:?}")
     };
     println!(
         "node with {} sessions declared down in {:?}",
-        gone.len(),
-        begun.elapsed()
+        lost.len(),
+        started.elapsed()
     );
 }
 

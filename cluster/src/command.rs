@@ -171,7 +171,7 @@ impl Batch {
     /// The batch has no commands and carries the version in its boot field. A version 1 node
     /// appends it to its log and ignores it, because it never checks the boot of a batch with
     /// number 0.
-    pub fn telling(node: NodeId, reads: u8) -> Batch {
+    pub fn version_announcement(node: NodeId, reads: u8) -> Batch {
         Batch {
             node,
             boot: Boot(u64::from(reads)),
@@ -180,12 +180,24 @@ impl Batch {
         }
     }
 
-    /// Returns the announced version if this batch was created by [`Batch::telling`].
-    pub fn told_version(&self) -> Option<u8> {
-        let is_telling = self.number == 0 && self.commands.is_empty();
+    /// The former name of [`Self::version_announcement`].
+    #[deprecated(note = "renamed to `version_announcement`")]
+    pub fn telling(node: NodeId, reads: u8) -> Batch {
+        Batch::version_announcement(node, reads)
+    }
+
+    /// Returns the announced version if this batch was created by [`Batch::version_announcement`].
+    pub fn announced_version(&self) -> Option<u8> {
+        let is_announcement = self.number == 0 && self.commands.is_empty();
         u8::try_from(self.boot.0)
             .ok()
-            .filter(|version| is_telling && *version > 0)
+            .filter(|version| is_announcement && *version > 0)
+    }
+
+    /// The former name of [`Self::announced_version`].
+    #[deprecated(note = "renamed to `announced_version`")]
+    pub fn told_version(&self) -> Option<u8> {
+        self.announced_version()
     }
 
     /// Encodes the batch. `version` is the cluster version, or the new version if the batch raises
@@ -421,9 +433,9 @@ mod tests {
     /// These bytes must never change either.
     #[test]
     fn version_upgrade_batches_keep_their_encoding() {
-        let telling = Batch::telling(NodeId(7), 2);
-        assert_eq!(telling.encode(1), &b"\x01\x07\x02\x00\x00"[..]);
-        assert_eq!(telling.told_version(), Some(2));
+        let announcement = Batch::version_announcement(NodeId(7), 2);
+        assert_eq!(announcement.encode(1), &b"\x01\x07\x02\x00\x00"[..]);
+        assert_eq!(announcement.announced_version(), Some(2));
         let commands = vec![Command::Upgrade { version: 2 }];
         let raising = Batch {
             node: NodeId(7),
@@ -432,8 +444,8 @@ mod tests {
             commands,
         };
         assert_eq!(raising.encode(2), &b"\x02\x07\x00\x00\x01V\x02"[..]);
-        assert_eq!(raising.told_version(), None);
-        for batch in [telling, raising] {
+        assert_eq!(raising.announced_version(), None);
+        for batch in [announcement, raising] {
             assert_eq!(Batch::decode(batch.encode(2)), Ok(batch));
         }
     }

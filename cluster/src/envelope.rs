@@ -65,7 +65,7 @@ pub(crate) fn read_raft<T>(
 
 pub(crate) fn read_request(bytes: Bytes) -> Result<IncomingRequest, Malformed> {
     let mut reader = Reader::versioned(bytes)?;
-    let ask = match reader.byte()? {
+    let request = match reader.byte()? {
         b'R' => return Ok(IncomingRequest::Raft(reader)),
         b'P' => LeaderRequest::Propose(reader.bytes()?),
         b'J' => {
@@ -90,7 +90,7 @@ pub(crate) fn read_request(bytes: Bytes) -> Result<IncomingRequest, Malformed> {
         _ => return Err(Malformed),
     };
     reader.end()?;
-    Ok(IncomingRequest::Leader(ask))
+    Ok(IncomingRequest::Leader(request))
 }
 
 impl LeaderRequest {
@@ -147,7 +147,7 @@ impl LeaderReply {
 
     pub fn decode(bytes: Bytes) -> Result<LeaderReply, Malformed> {
         let mut reader = Reader::versioned(bytes)?;
-        let told = match reader.byte()? {
+        let reply = match reader.byte()? {
             b'Y' => LeaderReply::Done,
             b'N' => LeaderReply::NotLeader(reader.option(Reader::small)?.map(NodeId)),
             b'T' => LeaderReply::RetryLater,
@@ -155,7 +155,7 @@ impl LeaderReply {
             _ => return Err(Malformed),
         };
         reader.end()?;
-        Ok(told)
+        Ok(reply)
     }
 }
 
@@ -171,7 +171,7 @@ mod tests {
             name: "meerkat@a".into(),
             address: "a:4369".into(),
         };
-        let asks: [(LeaderRequest, &[u8]); 4] = [
+        let requests: [(LeaderRequest, &[u8]); 4] = [
             (
                 LeaderRequest::Propose(Bytes::from_static(b"batch")),
                 b"\x01P\x05batch",
@@ -189,28 +189,28 @@ mod tests {
             ),
             (LeaderRequest::Lead { node: NodeId(2) }, b"\x01T\x02"),
         ];
-        for (ask, stored) in asks {
-            assert_eq!(ask.encode(1), stored);
+        for (request, stored) in requests {
+            assert_eq!(request.encode(1), stored);
             let Ok(IncomingRequest::Leader(read)) = read_request(Bytes::from_static(stored)) else {
-                panic!("{ask:?}")
+                panic!("{request:?}")
             };
-            assert_eq!(read, ask);
+            assert_eq!(read, request);
         }
-        let all_told: [(LeaderReply, &[u8]); 5] = [
+        let replies: [(LeaderReply, &[u8]); 5] = [
             (LeaderReply::Done, b"\x01Y"),
             (LeaderReply::NotLeader(None), b"\x01N\0"),
             (LeaderReply::NotLeader(Some(NodeId(3))), b"\x01N\x01\x03"),
             (LeaderReply::RetryLater, b"\x01T"),
             (LeaderReply::Removed, b"\x01X"),
         ];
-        for (told, stored) in all_told {
-            assert_eq!(told.encode(1), stored);
-            assert_eq!(LeaderReply::decode(Bytes::from_static(stored)), Ok(told));
+        for (reply, stored) in replies {
+            assert_eq!(reply.encode(1), stored);
+            assert_eq!(LeaderReply::decode(Bytes::from_static(stored)), Ok(reply));
         }
         assert_eq!(encode_raft(1, |out| out.push(b'?')), &b"\x01R?"[..]);
-        let to_come = [READS + 1, b'P', 0];
+        let future_version = [READS + 1, b'P', 0];
         assert!(
-            read_request(Bytes::copy_from_slice(&to_come)).is_err(),
+            read_request(Bytes::copy_from_slice(&future_version)).is_err(),
             "a future version is rejected"
         );
     }
@@ -218,13 +218,13 @@ mod tests {
     /// These bytes must never change: version 2 nodes send them.
     #[test]
     fn version_2_request_keeps_its_encoding() {
-        let ask = LeaderRequest::Upgrade { version: 3 };
+        let request = LeaderRequest::Upgrade { version: 3 };
         assert_eq!(
-            ask.encode(1),
+            request.encode(1),
             &b"\x02V\x03"[..],
             "encoded as version 2 even in a version 1 cluster"
         );
         let read = read_request(Bytes::from_static(b"\x02V\x03"));
-        assert!(matches!(read, Ok(IncomingRequest::Leader(read)) if read == ask));
+        assert!(matches!(read, Ok(IncomingRequest::Leader(read)) if read == request));
     }
 }

@@ -110,23 +110,29 @@ pub struct Entry {
 pub struct Since([u8; 7]);
 
 impl Since {
-    /// Creates a position from the low seven bytes of `place`.
-    pub fn new(place: u64) -> Since {
-        let [_, place @ ..] = place.to_be_bytes();
-        Since(place)
+    /// Creates a position from the low seven bytes of `position`.
+    pub fn new(position: u64) -> Since {
+        let [_, position @ ..] = position.to_be_bytes();
+        Since(position)
     }
 
     /// Returns the position as an integer.
-    pub fn place(self) -> u64 {
+    pub fn position(self) -> u64 {
         self.0
             .iter()
-            .fold(0, |place, byte| place << 8 | u64::from(*byte))
+            .fold(0, |position, byte| position << 8 | u64::from(*byte))
+    }
+
+    /// The former name of [`Self::position`].
+    #[deprecated(note = "renamed to `position`")]
+    pub fn place(self) -> u64 {
+        self.position()
     }
 }
 
 impl std::fmt::Debug for Since {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "{}", self.place())
+        write!(f, "{}", self.position())
     }
 }
 

@@ -46,7 +46,7 @@ pub struct BadSetting(pub &'static str);
 impl Settings {
     /// Validates the settings, and reports the first one that is out of range.
     pub fn check(&self) -> Result<(), BadSetting> {
-        let most = Duration::from_secs(60);
+        let max = Duration::from_secs(60);
         let bounds = [
             (
                 (Duration::from_millis(20)..=Duration::from_secs(5)).contains(&self.heartbeat),
@@ -60,13 +60,13 @@ impl Settings {
                 self.election_max > self.election_min,
                 "election_max: more than election_min",
             ),
-            (self.election_max <= most, "election_max: at most 60 s"),
+            (self.election_max <= max, "election_max: at most 60 s"),
             (
-                (self.election_max..=most).contains(&self.node_timeout),
+                (self.election_max..=max).contains(&self.node_timeout),
                 "node_timeout: from election_max to 60 s",
             ),
             (
-                (Duration::from_millis(100)..=most).contains(&self.quorum_wait),
+                (Duration::from_millis(100)..=max).contains(&self.quorum_wait),
                 "quorum_wait: 100 ms to 60 s",
             ),
             (

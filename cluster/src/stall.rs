@@ -13,7 +13,7 @@ use tokio::task::JoinHandle;
 use tokio::time::{Instant, sleep_until};
 
 tokio::task_local! {
-    static HERE: Stall;
+    static CURRENT_PROCESS: Stall;
 }
 
 /// A handle for suspending one simulated process. Clones refer to the same process.
@@ -31,7 +31,7 @@ struct State {
 impl Stall {
     /// Runs a future so that the cluster tasks it spawns belong to this process.
     pub async fn scope<F: Future>(&self, within: F) -> F::Output {
-        HERE.scope(self.clone(), within).await
+        CURRENT_PROCESS.scope(self.clone(), within).await
     }
 
     /// Suspends the process for `time`, starting now.
@@ -96,8 +96,8 @@ where
     F: Future + Send + 'static,
     F::Output: Send + 'static,
 {
-    match HERE.try_with(Stall::clone) {
-        Ok(stall) => tokio::spawn(HERE.scope(stall.clone(), stall.gate(future))),
+    match CURRENT_PROCESS.try_with(Stall::clone) {
+        Ok(stall) => tokio::spawn(CURRENT_PROCESS.scope(stall.clone(), stall.gate(future))),
         Err(_) => tokio::spawn(future),
     }
 }

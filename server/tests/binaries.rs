@@ -13,11 +13,11 @@ fn each_binary_prints_its_version() {
             .arg("--version")
             .output()
             .expect("the binary starts");
-        let said = String::from_utf8_lossy(&output.stdout);
+        let printed = String::from_utf8_lossy(&output.stdout);
         assert!(output.status.success(), "{binary}: {}", output.status);
         assert!(
-            said.contains(env!("CARGO_PKG_VERSION")),
-            "{binary} printed {said:?}"
+            printed.contains(env!("CARGO_PKG_VERSION")),
+            "{binary} printed {printed:?}"
         );
     }
 }

@@ -11,7 +11,7 @@ pub fn is_in_effect(server: &Server) {
     let mut capulet = login("capulet", "hall");
     let mut peter = login("peter", "kitchen");
 
-    let archive = ask(
+    let archive = send_iq(
         &mut capulet,
         "type='set'",
         "<query xmlns='urn:xmpp:mam:2'/>",
@@ -20,7 +20,7 @@ pub fn is_in_effect(server: &Server) {
         archive.contains("<retracted ") && !archive.contains("baggage"),
         "{archive}"
     );
-    let inbox = ask(
+    let inbox = send_iq(
         &mut capulet,
         "type='get'",
         "<inbox xmlns='urn:xmpp:inbox:1'/>",
@@ -33,10 +33,10 @@ pub fn is_in_effect(server: &Server) {
     // The request reads the list of earlier profile files.
     let avatar = "<request xmlns='urn:xmpp:http:upload:0' filename='new.png' size='7'>\
                   <profile xmlns='urn:xmpp:http:upload:purpose:0'/></request>";
-    let slot = ask(&mut capulet, "type='get' to='upload.localhost'", avatar);
+    let slot = send_iq(&mut capulet, "type='get' to='upload.localhost'", avatar);
     assert!(slot.contains("<put "), "{slot}");
 
-    let history = ask(
+    let history = send_iq(
         &mut capulet,
         &format!("type='set' to='{ROOM}'"),
         "<query xmlns='urn:xmpp:mam:2'/>",
@@ -45,7 +45,7 @@ pub fn is_in_effect(server: &Server) {
         history.contains("affiliation='owner'") && history.contains("role='moderator'"),
         "{history}"
     );
-    let form = ask(
+    let form = send_iq(
         &mut peter,
         &format!("type='get' to='{ROOM}'"),
         "<query xmlns='jabber:iq:register'/>",
@@ -63,7 +63,7 @@ pub fn is_in_effect(server: &Server) {
     mercutio.send("<message to='capulet@localhost' type='chat'><body>A plague</body></message>");
     assert!(
         mercutio
-            .hear("</message>")
+            .read_until("</message>")
             .contains("<service-unavailable ")
     );
 
@@ -72,7 +72,7 @@ pub fn is_in_effect(server: &Server) {
     peter.send(
         "<message to='capulet@localhost' type='chat'><body>Supper is served</body></message>",
     );
-    let notification = service.hear("</iq>");
+    let notification = service.read_until("</iq>");
     assert!(
         notification.contains("<encrypted xmlns='tigase:push:encrypt:0'"),
         "{notification}"
@@ -81,9 +81,9 @@ pub fn is_in_effect(server: &Server) {
 
 /// Sends an IQ and returns everything received up to the end of the response. A ping marks that
 /// end.
-pub fn ask(client: &mut Client, attributes: &str, payload: &str) -> String {
+pub fn send_iq(client: &mut Client, attributes: &str, payload: &str) -> String {
     client.send(&format!("<iq {attributes} id='request'>{payload}</iq>"));
-    let received = client.hear("id='request'");
+    let received = client.read_until("id='request'");
     client.send("<iq type='get' id='end'><ping xmlns='urn:xmpp:ping'/></iq>");
-    received + &client.hear("id='end'")
+    received + &client.read_until("id='end'")
 }

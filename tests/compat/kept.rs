@@ -16,7 +16,7 @@ use crate::app_data;
 use crate::client::Client;
 use crate::replies::{address, get};
 use crate::server::{Server, tool};
-use crate::then::{Kept, say_again, text, versions};
+use crate::then::{Kept, replay_commands, text, versions};
 
 #[test]
 fn old_sqlite_data_directory_opens_with_all_data() {
@@ -90,12 +90,12 @@ pub fn open(version: &Path, store: &str, variables: &[(&str, &str)]) -> Server {
 
 fn finds_everything(version: &Path, store: &str, variables: &[(&str, &str)]) -> Server {
     let server = open(version, store, variables);
-    let missing = say_again(&server, version, &format!("{store}.txt"), Kept::Values);
+    let missing = replay_commands(&server, version, &format!("{store}.txt"), Kept::Values);
     assert_eq!(missing, [""; 0], "{} with {store}", version.display());
-    passwords_are_good(&server);
+    passwords_still_work(&server);
     let (head, file) = get(&address(&server, "http"), &path_of_upload(&server));
     assert_eq!(file, "sonnet.txt", "{head}");
-    juliet_finds_what_waits(&server);
+    juliet_receives_offline_messages(&server);
     // New data is stored alongside the old data.
     assert_eq!(
         server.json(&["mam", "verify"])["mam"]["verify"]["faults"],
@@ -107,7 +107,7 @@ fn finds_everything(version: &Path, store: &str, variables: &[(&str, &str)]) -> 
     );
     let transcript = text(version, &format!("{store}.txt"));
     if transcript.contains("listRooms") {
-        the_room_remembers(&server);
+        room_state_is_kept(&server);
     }
     if transcript.contains(r#"["report", "list"]"#) {
         app_data::is_in_effect(&server);
@@ -115,7 +115,7 @@ fn finds_everything(version: &Path, store: &str, variables: &[(&str, &str)]) -> 
     server
 }
 
-fn the_room_remembers(server: &Server) {
+fn room_state_is_kept(server: &Server) {
     let mut nurse = Client::login(server.client_port(), "nurse", "kitchen");
     let join = "<x xmlns='http://jabber.org/protocol/muc'/>";
     nurse.send(&format!(
@@ -123,13 +123,13 @@ fn the_room_remembers(server: &Server) {
     ));
     assert!(
         nurse
-            .hear("<subject>Masks</subject>")
+            .read_until("<subject>Masks</subject>")
             .contains("Your mother craves a word with you")
     );
 }
 
 /// Logs in to accounts that each have credentials for only one SCRAM mechanism.
-fn passwords_are_good(server: &Server) {
+fn passwords_still_work(server: &Server) {
     let port = server.client_port();
     let none = || ChannelBinding::None;
     let mut sha1 = Scram::<Sha1>::new("sha1", "secret", none()).expect("a random nonce");
@@ -141,14 +141,14 @@ fn passwords_are_good(server: &Server) {
         let sasl = "xmlns='urn:ietf:params:xml:ns:xmpp-sasl'";
         client.send(&format!("<auth {sasl} mechanism='{name}'>{message}</auth>"));
         let answer = mechanism
-            .response(&content(&client.hear("</challenge>")))
+            .response(&content(&client.read_until("</challenge>")))
             .expect("a valid challenge");
         client.send(&format!(
             "<response {sasl}>{}</response>",
             BASE64.encode(answer)
         ));
         mechanism
-            .success(&content(&client.hear("</success>")))
+            .success(&content(&client.read_until("</success>")))
             .expect("a valid server signature");
     }
     // The `sasl` crate does not support SHA-512, so use PLAIN.
@@ -181,10 +181,10 @@ fn path_of_upload(server: &Server) -> String {
 
 /// Checks over XMPP: Juliet's offline messages, a pending subscription request, her whole MAM
 /// archive including the cold part, and full-text search.
-fn juliet_finds_what_waits(server: &Server) {
+fn juliet_receives_offline_messages(server: &Server) {
     let mut juliet = Client::login(server.client_port(), "juliet", "balcony");
     juliet.appear();
-    let mut came = String::new();
+    let mut received = String::new();
     while ![
         "He waits 1",
         "He waits 2",
@@ -192,15 +192,15 @@ fn juliet_finds_what_waits(server: &Server) {
         "A friend of Romeo",
     ]
     .iter()
-    .all(|body| came.contains(body))
+    .all(|body| received.contains(body))
     {
-        came += &juliet.hear("</");
+        received += &juliet.read_until("</");
     }
     let mut found = |form: &str| {
         juliet.send(&format!(
             "<iq type='set' id='page'><query xmlns='urn:xmpp:mam:2'>{form}</query></iq>"
         ));
-        juliet.hear("id='page'").matches("<result").count()
+        juliet.read_until("id='page'").matches("<result").count()
     };
     assert_eq!(found(""), 8);
     let word = "<x xmlns='jabber:x:data' type='submit'><field var='FORM_TYPE'><value>urn:xmpp:mam:2</value></field>\
@@ -218,5 +218,5 @@ fn juliet_finds_what_waits(server: &Server) {
             "new",
         ])
         .done();
-    juliet.hear("<body>new</body>");
+    juliet.read_until("<body>new</body>");
 }

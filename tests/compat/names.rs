@@ -27,8 +27,8 @@ fn commands_and_their_options_still_exist() {
             let mut now = Command::new(binaries().server.with_file_name(program));
             now.args(words).arg("--help");
             let now = run(now, "").done();
-            let gone: Vec<String> = options(then).difference(&options(&now)).cloned().collect();
-            assert_eq!(gone, [""; 0], "{command} of {}", version.display());
+            let missing: Vec<String> = options(then).difference(&options(&now)).cloned().collect();
+            assert_eq!(missing, [""; 0], "{command} of {}", version.display());
             let demanded: Vec<String> = demanded(&now)
                 .difference(&demanded(then))
                 .cloned()
@@ -117,8 +117,13 @@ fn configuration_keys_are_still_accepted() {
         let config = server.file("meerkat.toml", &all.join("\n"));
         let mut check = Command::new(&binaries().server);
         check.arg("--check").arg("--config").arg(config);
-        let said = run(check, "");
-        assert_eq!((said.code, &*said.error), (0, ""), "{}", version.display());
+        let output = run(check, "");
+        assert_eq!(
+            (output.code, &*output.error),
+            (0, ""),
+            "{}",
+            version.display()
+        );
     }
 }
 

@@ -5,7 +5,7 @@ use std::os::unix::net::UnixListener;
 
 use serde_json::{Value, json};
 
-use crate::server::{Said, tool};
+use crate::server::{CommandOutput, tool};
 use crate::then::{text, versions};
 
 /// Commands whose recorded output is not simply the server's response.
@@ -34,13 +34,13 @@ fn results_of_earlier_releases_are_printed_as_text() {
                 _ => vec![json!({ "done": result })],
             };
             // `meerkatctl` prints JSON if a result does not fit its type.
-            let said = with_response(&words, &response);
+            let printed = with_response(&words, &response);
             assert!(
-                said.code <= 1 && !said.out.contains("{\""),
+                printed.code <= 1 && !printed.out.contains("{\""),
                 "{words:?} of {}: {}{}",
                 version.display(),
-                said.out,
-                said.error
+                printed.out,
+                printed.error
             );
         }
     }
@@ -62,9 +62,9 @@ fn unknown_fields_of_a_later_release_stay_in_json() {
 
 #[test]
 fn check_in_an_unknown_format_does_not_pass() {
-    let said = with_response(&["mam", "verify"], &[json!({ "done": { "later": 1 } })]);
-    assert_eq!(said.code, 1, "{}", said.error);
-    assert_eq!(said.out, "{\"later\":1}\n");
+    let output = with_response(&["mam", "verify"], &[json!({ "done": { "later": 1 } })]);
+    assert_eq!(output.code, 1, "{}", output.error);
+    assert_eq!(output.out, "{\"later\":1}\n");
 }
 
 fn only_value(object: &Value) -> Option<&Value> {
@@ -72,7 +72,7 @@ fn only_value(object: &Value) -> Option<&Value> {
 }
 
 /// Runs `meerkatctl` against a socket that sends these lines in response to the first request.
-fn with_response(words: &[&str], response: &[Value]) -> Said {
+fn with_response(words: &[&str], response: &[Value]) -> CommandOutput {
     let folder = tempfile::tempdir().expect("a directory");
     let socket = folder.path().join("ctl.sock");
     let listener = UnixListener::bind(&socket).expect("a socket");

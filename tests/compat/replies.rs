@@ -7,7 +7,7 @@ use std::path::Path;
 
 use crate::client::Client;
 use crate::server::Server;
-use crate::then::{Kept, say_again, text, versions};
+use crate::then::{Kept, replay_commands, text, versions};
 
 /// Starts the current server with the configuration that was used to record `version`.
 fn start(version: &Path) -> Server {
@@ -24,7 +24,7 @@ fn json_output_keeps_its_keys() {
         let _sessions =
             ["balcony", "chamber"].map(|resource| Client::login(port, "juliet", resource));
         assert_eq!(
-            say_again(&server, &version, "replies.txt", Kept::Keys),
+            replay_commands(&server, &version, "replies.txt", Kept::Keys),
             [""; 0],
             "{}",
             version.display()
@@ -39,11 +39,11 @@ fn metrics_and_http_paths_still_exist() {
         let (_, page) = get(&address(&server, "metrics"), "/metrics");
         let now = metrics(&page);
         let then = text(&version, "metrics.txt");
-        let gone: Vec<&str> = then
+        let missing: Vec<&str> = then
             .lines()
             .filter(|metric| !now.contains(*metric))
             .collect();
-        assert_eq!(gone, [""; 0], "metrics of {}", version.display());
+        assert_eq!(missing, [""; 0], "metrics of {}", version.display());
 
         let paths = text(&version, "paths.txt");
         assert!(!paths.is_empty());

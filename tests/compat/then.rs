@@ -29,7 +29,7 @@ const INPUT: &str = "nurse,localhost,secret\n";
 
 /// Replays every command of a transcript. Returns a description of each response that lacks
 /// recorded data.
-pub fn say_again(server: &Server, version: &Path, name: &str, kept: Kept) -> Vec<String> {
+pub fn replay_commands(server: &Server, version: &Path, name: &str, kept: Kept) -> Vec<String> {
     let transcript = text(version, name);
     let config = version.join("sqlite.toml");
     let lines: Vec<Value> = transcript
@@ -49,7 +49,7 @@ pub fn say_again(server: &Server, version: &Path, name: &str, kept: Kept) -> Vec
             .map(|word| word.as_str().expect("a word"));
         let words: Vec<&str> = words.collect();
         // `db` commands read the server's configuration instead of using the control socket.
-        let said = if words[0] == "db" {
+        let output = if words[0] == "db" {
             let config = config.to_string_lossy();
             let data = server.data();
             tool(
@@ -69,14 +69,14 @@ pub fn say_again(server: &Server, version: &Path, name: &str, kept: Kept) -> Vec
         } else {
             server.ctl_with_input(&[&words[..], &["--json"]].concat(), INPUT)
         };
-        let now = serde_json::from_str(&said.out).unwrap_or(Value::Null);
+        let now = serde_json::from_str(&output.out).unwrap_or(Value::Null);
         let lost = lacks(&exchange[1], &now, kept);
         missing.extend(lost.map(|lost| {
             format!(
                 "{}: {lost}; output: {}{}",
                 words.join(" "),
-                said.out,
-                said.error
+                output.out,
+                output.error
             )
         }));
     }
@@ -118,10 +118,10 @@ pub fn lacks(then: &Value, now: &Value, kept: Kept) -> Option<String> {
                 (None, _) => None,
             },
             Kept::Members => {
-                let gone = then
+                let missing = then
                     .iter()
                     .find(|then| now.iter().all(|now| lacks(then, now, kept).is_some()));
-                gone.map(|gone| format!("without {gone}"))
+                missing.map(|missing| format!("without {missing}"))
             }
         },
         _ if kept == Kept::Keys => {

@@ -3,7 +3,7 @@
 
 use std::path::Path;
 
-use crate::app_data::ask;
+use crate::app_data::send_iq;
 use crate::client::Client;
 use crate::kept::open;
 use crate::server::tool;
@@ -19,12 +19,12 @@ fn privacy_lists_and_new_jids_wait_for_the_finished_upgrade() {
     let version = Path::new(env!("CARGO_MANIFEST_DIR")).join("compat/6676382");
     let mut server = open(&version, "sqlite", &[]);
     let mut romeo = Client::login(server.client_port(), "romeo", "orchard");
-    let refusal = ask(&mut romeo, "type='set'", PRIVACY_LIST);
+    let refusal = send_iq(&mut romeo, "type='set'", PRIVACY_LIST);
     assert!(
         refusal.contains("type='wait'") && refusal.contains("upgrade"),
         "{refusal}"
     );
-    let refusal = ask(&mut romeo, "type='set'", CONTACT);
+    let refusal = send_iq(&mut romeo, "type='set'", CONTACT);
     assert!(refusal.contains("<jid-malformed "), "{refusal}");
     succeeds(&mut romeo, BLOCK);
     let export = server
@@ -63,6 +63,6 @@ fn privacy_lists_and_new_jids_wait_for_the_finished_upgrade() {
 }
 
 fn succeeds(client: &mut Client, payload: &str) {
-    let answer = ask(client, "type='set'", payload);
+    let answer = send_iq(client, "type='set'", payload);
     assert!(!answer.contains("<error"), "{payload}: {answer}");
 }

@@ -65,7 +65,7 @@ fn main() -> ExitCode {
     log_if_wanted();
     notice_panics();
     println!("\nrunning {} tests", cases.len());
-    let began = Instant::now();
+    let started = Instant::now();
     let failures = run(&cases, arguments.threads);
     if !failures.is_empty() {
         println!("\nfailures:\n");
@@ -81,7 +81,7 @@ fn main() -> ExitCode {
         cases.len() - failures.len(),
         failures.len(),
         found - cases.len(),
-        began.elapsed().as_secs_f64()
+        started.elapsed().as_secs_f64()
     );
     if failures.is_empty() {
         ExitCode::SUCCESS
@@ -99,14 +99,14 @@ fn run(cases: &[Case], threads: Option<usize>) -> Vec<(String, String)> {
         for _ in 0..threads.unwrap_or(processors).clamp(1, cases.len().max(1)) {
             scope.spawn(|| {
                 while let Some(case) = cases.get(next.fetch_add(1, Ordering::Relaxed)) {
-                    let began = Instant::now();
+                    let started = Instant::now();
                     let report = run_case(case);
                     let result = if report.is_some() { "FAILED" } else { "ok" };
                     // The format of Rust's test runner when it reports times.
                     println!(
                         "test {} ... {result} <{:.3}s>",
                         case.name,
-                        began.elapsed().as_secs_f64()
+                        started.elapsed().as_secs_f64()
                     );
                     if let Some(report) = report {
                         failures
@@ -146,9 +146,9 @@ impl Arguments {
     }
 }
 
-fn arguments(mut given: impl Iterator<Item = String>) -> Arguments {
+fn arguments(mut args: impl Iterator<Item = String>) -> Arguments {
     let mut arguments = Arguments::default();
-    while let Some(word) = given.next() {
+    while let Some(word) = args.next() {
         let (option, value) = match word.split_once('=') {
             Some((option, value)) if option.starts_with("--") => {
                 (option.to_owned(), Some(value.to_owned()))
@@ -159,14 +159,14 @@ fn arguments(mut given: impl Iterator<Item = String>) -> Arguments {
             "--exact" => arguments.exact = true,
             "--list" => arguments.list = true,
             "--ignored" => arguments.ignored = true,
-            "--skip" => arguments.skip.extend(value.or_else(|| given.next())),
+            "--skip" => arguments.skip.extend(value.or_else(|| args.next())),
             "--test-threads" => {
                 arguments.threads = value
-                    .or_else(|| given.next())
+                    .or_else(|| args.next())
                     .and_then(|threads| threads.parse().ok());
             }
             // Options of the standard runner that take a value and are ignored here.
-            "--color" | "--format" | "--logfile" | "-Z" => drop(value.or_else(|| given.next())),
+            "--color" | "--format" | "--logfile" | "-Z" => drop(value.or_else(|| args.next())),
             option if option.starts_with('-') => {}
             _ => arguments.filters.push(option),
         }

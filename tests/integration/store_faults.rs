@@ -19,7 +19,7 @@ const ROUNDS: usize = 20;
 
 /// The children's reports over all rounds. `accounts` covers the latest round only.
 #[derive(Default)]
-struct Said {
+struct Report {
     saved: BTreeSet<u64>,
     taking: BTreeSet<u64>,
     accounts: HashSet<String>,
@@ -32,15 +32,15 @@ struct Said {
 async fn a_kill_loses_nothing_that_was_acknowledged() {
     let folder = TempDir::new().expect("a folder");
     let path = folder.path().join("meerkat.db");
-    let mut said = Said::default();
+    let mut report = Report::default();
     for round in 0..ROUNDS {
         let lines = run_and_kill(&path, 1 + round * round * 10);
-        let newest = said.saved.last().copied().unwrap_or(0);
-        said.accounts.clear();
+        let newest = report.saved.last().copied().unwrap_or(0);
+        report.accounts.clear();
         for line in &lines {
-            hear(&mut said, line, newest);
+            record(&mut report, line, newest);
         }
-        let repeated = check(&path, &said).await;
+        let repeated = check(&path, &report).await;
         println!(
             "round {round}: {} lines, {repeated} acknowledged messages are queued again",
             lines.len()
@@ -48,11 +48,11 @@ async fn a_kill_loses_nothing_that_was_acknowledged() {
     }
     check_rows(&path).await;
     assert!(
-        said.saved.len() > 4096,
+        report.saved.len() > 4096,
         "only {} messages: too few for an indexing batch",
-        said.saved.len()
+        report.saved.len()
     );
-    assert!(said.taking.len() > 1000 && said.accounts.len() > 10 && said.roster > 10);
+    assert!(report.taking.len() > 1000 && report.accounts.len() > 10 && report.roster > 10);
 }
 
 /// Kills the child after `count` lines and returns its output. Lines printed before the kill took
@@ -66,32 +66,36 @@ fn run_and_kill(path: &Path, count: usize) -> Vec<String> {
         .expect("starts");
     let stdout = child.stdout.take().expect("piped");
     let mut lines = BufReader::new(stdout).lines();
-    let mut heard: Vec<String> = lines
+    let mut received: Vec<String> = lines
         .by_ref()
         .take(count)
         .map(|line| line.expect("text"))
         .collect();
     child.kill().expect("kills");
-    heard.extend(lines.map_while(Result::ok));
+    received.extend(lines.map_while(Result::ok));
     child.wait().expect("ends");
-    assert_eq!(heard.first().map(String::as_str), Some("open"), "{heard:?}");
-    heard
+    assert_eq!(
+        received.first().map(String::as_str),
+        Some("open"),
+        "{received:?}"
+    );
+    received
 }
 
-fn hear(said: &mut Said, line: &str, newest: u64) {
+fn record(report: &mut Report, line: &str, newest: u64) {
     let mut words = line.split(' ');
     let kind = words.next();
     let ids: Vec<u64> = words.clone().filter_map(|word| word.parse().ok()).collect();
     match (kind, words.next()) {
         (Some("saved"), _) => {
             for id in ids {
-                assert!(id > newest && said.saved.insert(id), "{id} was reused");
+                assert!(id > newest && report.saved.insert(id), "{id} was reused");
             }
         }
-        (Some("taking"), _) => said.taking.extend(ids),
-        (Some("roster"), _) => said.roster = ids[0],
+        (Some("taking"), _) => report.taking.extend(ids),
+        (Some("roster"), _) => report.roster = ids[0],
         (Some("created"), Some(jid)) => {
-            said.accounts.insert(jid.to_owned());
+            report.accounts.insert(jid.to_owned());
         }
         _ => assert_eq!(line, "open"),
     }
@@ -99,7 +103,7 @@ fn hear(said: &mut Said, line: &str, newest: u64) {
 
 /// Opens the store, which checks the whole file, and compares it with the reports. Returns how many
 /// acknowledged messages are queued again, after acknowledging them again.
-async fn check(path: &Path, said: &Said) -> usize {
+async fn check(path: &Path, report: &Report) -> usize {
     let store = Sqlite::open(Options::new(path))
         .await
         .expect("the store opens");
@@ -121,21 +125,21 @@ async fn check(path: &Path, said: &Said) -> usize {
     assert!(waiting.is_sorted_by(|one, next| one.id < next.id));
     assert_eq!(store.count_queued(romeo).await, Ok(waiting.len() as u64));
     let waiting: BTreeSet<u64> = waiting.iter().map(|message| message.id.0).collect();
-    let lost: Vec<&u64> = said
+    let lost: Vec<&u64> = report
         .saved
         .iter()
-        .filter(|id| !said.taking.contains(id) && !waiting.contains(id))
+        .filter(|id| !report.taking.contains(id) && !waiting.contains(id))
         .collect();
     assert!(lost.is_empty(), "{lost:?} were acknowledged, and are lost");
-    for jid in &said.accounts {
+    for jid in &report.accounts {
         let jid = BareJid::parse(jid).expect("an address");
         assert!(
             store.account(&jid).await.expect("reads").is_some(),
             "{jid} was acknowledged, and is lost"
         );
     }
-    assert!(store.roster(romeo).await.expect("reads").version.counter >= said.roster);
-    let again: Vec<u64> = waiting.intersection(&said.taking).copied().collect();
+    assert!(store.roster(romeo).await.expect("reads").version.counter >= report.roster);
+    let again: Vec<u64> = waiting.intersection(&report.taking).copied().collect();
     for id in &again {
         store.acknowledged(romeo, MessageId(*id));
     }
@@ -158,7 +162,7 @@ async fn check_rows(path: &Path) {
         .connect()
         .await
         .expect("connects");
-    for (what, sql) in [
+    for (description, sql) in [
         ("ranges to delete", "SELECT length(dead) FROM progress"),
         (
             "messages without an entry",
@@ -174,7 +178,7 @@ async fn check_rows(path: &Path) {
             .fetch_one(&mut connection)
             .await
             .expect("valid SQL");
-        assert_eq!(count, 0, "{what}");
+        assert_eq!(count, 0, "{description}");
     }
 }
 
@@ -182,19 +186,19 @@ async fn check_rows(path: &Path) {
 #[test]
 fn full_disk_rejects_writes_until_space_is_freed() {
     let folder = TempDir::new().expect("a folder");
-    let Some(mut child) = Talk::on_small_disk(folder.path()) else {
+    let Some(mut child) = ChildProcess::on_small_disk(folder.path()) else {
         eprintln!(
             "skipped: mounting a disk is not permitted on this machine; the file size limit test covers this case"
         );
         return;
     };
-    assert_eq!(child.ask("create romeo@example.com"), "account 1");
-    assert_eq!(child.ask("save 1 10 1000"), "saved Some(1) Some(10)");
+    assert_eq!(child.query("create romeo@example.com"), "account 1");
+    assert_eq!(child.query("save 1 10 1000"), "saved Some(1) Some(10)");
     let ballast = folder.path().join("ballast").display().to_string();
-    assert_eq!(child.ask(&format!("fill {ballast}")), "done");
+    assert_eq!(child.query(&format!("fill {ballast}")), "done");
     let mut saved = 10;
     let refused = loop {
-        let answer = child.ask("save 1 10 1000");
+        let answer = child.query("save 1 10 1000");
         if answer.starts_with("error") {
             break answer;
         }
@@ -204,17 +208,17 @@ fn full_disk_rejects_writes_until_space_is_freed() {
         refused.starts_with("error full") && refused.contains("meerkat.db"),
         "{refused}"
     );
-    assert_eq!(child.ask("count 1"), format!("count {saved}"));
+    assert_eq!(child.query("count 1"), format!("count {saved}"));
     assert!(
         child
-            .ask("create juliet@example.com")
+            .query("create juliet@example.com")
             .starts_with("error full")
     );
 
-    assert_eq!(child.ask(&format!("remove {ballast}")), "done Ok(())");
-    assert!(child.ask("save 1 10 1000").starts_with("saved"));
-    assert_eq!(child.ask("count 1"), format!("count {}", saved + 10));
-    assert_eq!(child.ask("create juliet@example.com"), "account 2");
+    assert_eq!(child.query(&format!("remove {ballast}")), "done Ok(())");
+    assert!(child.query("save 1 10 1000").starts_with("saved"));
+    assert_eq!(child.query("count 1"), format!("count {}", saved + 10));
+    assert_eq!(child.query("create juliet@example.com"), "account 2");
 }
 
 /// Data may be lost after a failed sync, even if the next sync succeeds. The WAL may then have a
@@ -229,19 +233,23 @@ fn failed_sync_forces_a_checkpoint_before_the_next_acknowledgement() {
         .arg(&path)
         .arg("talk")
         .envs(disk.environment("-wal"));
-    let mut child = Talk::to(&mut command).expect("opens");
-    assert_eq!(child.ask("create romeo@example.com"), "account 1");
-    assert_eq!(child.ask("save 1 10 1000"), "saved Some(1) Some(10)");
+    let mut child = ChildProcess::to(&mut command).expect("opens");
+    assert_eq!(child.query("create romeo@example.com"), "account 1");
+    assert_eq!(child.query("save 1 10 1000"), "saved Some(1) Some(10)");
     // The WAL gets a new salt whenever it is reset
     // (https://www.sqlite.org/fileformat2.html#walformat).
     let salt = || std::fs::read(path.with_extension("db-wal")).expect("a log")[16..24].to_vec();
     let before = salt();
     disk.fail();
-    assert!(child.ask("save 1 10 1000").starts_with("error unavailable"));
+    assert!(
+        child
+            .query("save 1 10 1000")
+            .starts_with("error unavailable")
+    );
     assert!(disk.has_failed());
-    assert!(child.ask("save 1 10 1000").starts_with("saved"));
+    assert!(child.query("save 1 10 1000").starts_with("saved"));
     assert_ne!(salt(), before, "the WAL was reset");
-    assert_eq!(child.ask("count 1"), "count 20");
+    assert_eq!(child.query("count 1"), "count 20");
 }
 
 /// Only checkpoints sync the main database file, and they run concurrently with commits.
@@ -255,23 +263,24 @@ fn failed_checkpoint_loses_no_acknowledged_write() {
         .arg(&path)
         .arg("talk")
         .envs(disk.environment("meerkat.db"));
-    let mut child = Talk::to(&mut command).expect("opens");
-    assert_eq!(child.ask("create romeo@example.com"), "account 1");
+    let mut child = ChildProcess::to(&mut command).expect("opens");
+    assert_eq!(child.query("create romeo@example.com"), "account 1");
     disk.fail();
     let mut saved = 0;
     while !disk.has_failed() {
         assert!(saved < 2000, "there was no checkpoint");
-        assert!(child.ask("save 1 10 100000").starts_with("saved"));
+        assert!(child.query("save 1 10 100000").starts_with("saved"));
         saved += 10;
     }
     // The next commit checkpoints the WAL first, which may fail while a reader is active.
     for _ in 0..3 {
-        assert!(child.ask("save 1 10 1000").starts_with("saved"));
+        assert!(child.query("save 1 10 1000").starts_with("saved"));
     }
-    assert_eq!(child.ask("count 1"), format!("count {}", saved + 30));
+    assert_eq!(child.query("count 1"), format!("count {}", saved + 30));
     drop(child);
-    let mut child = Talk::to(Command::new(CHILD).arg(&path).arg("talk")).expect("opens again");
-    assert_eq!(child.ask("count 1"), format!("count {}", saved + 30));
+    let mut child =
+        ChildProcess::to(Command::new(CHILD).arg(&path).arg("talk")).expect("opens again");
+    assert_eq!(child.query("count 1"), format!("count {}", saved + 30));
 }
 
 /// File permissions do not apply to root, so under root the child runs as another user.
@@ -281,8 +290,8 @@ fn a_file_that_cannot_be_written_is_refused_with_its_name() {
     use std::os::unix::process::CommandExt;
     let folder = TempDir::new().expect("a folder");
     let path = folder.path().join("meerkat.db");
-    let mut child = Talk::to(Command::new(CHILD).arg(&path).arg("talk")).expect("opens");
-    assert_eq!(child.ask("create romeo@example.com"), "account 1");
+    let mut child = ChildProcess::to(Command::new(CHILD).arg(&path).arg("talk")).expect("opens");
+    assert_eq!(child.query("create romeo@example.com"), "account 1");
     drop(child);
     let permit = |path: &Path, mode| {
         std::fs::set_permissions(path, std::fs::Permissions::from_mode(mode)).expect("sets");
@@ -301,7 +310,9 @@ fn a_file_that_cannot_be_written_is_refused_with_its_name() {
     {
         command.uid(65_534).gid(65_534);
     }
-    let refused = Talk::to(&mut command).err().expect("it does not open");
+    let refused = ChildProcess::to(&mut command)
+        .err()
+        .expect("it does not open");
     assert!(
         refused.starts_with("error unavailable") && refused.contains("meerkat.db"),
         "{refused}"
@@ -309,15 +320,15 @@ fn a_file_that_cannot_be_written_is_refused_with_its_name() {
 }
 
 /// A child process that executes commands from its standard input.
-struct Talk {
+struct ChildProcess {
     child: Child,
     stdin: Option<ChildStdin>,
     lines: Lines<BufReader<ChildStdout>>,
 }
 
-impl Talk {
+impl ChildProcess {
     /// Starts the child. If it fails to open its store, returns the line that it printed instead.
-    fn to(command: &mut Command) -> Result<Talk, String> {
+    fn to(command: &mut Command) -> Result<ChildProcess, String> {
         let mut child = command
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())
@@ -325,19 +336,19 @@ impl Talk {
             .expect("starts");
         let stdin = child.stdin.take();
         let stdout = child.stdout.take().expect("piped");
-        let mut talk = Talk {
+        let mut child_process = ChildProcess {
             child,
             stdin,
             lines: BufReader::new(stdout).lines(),
         };
-        match talk.hear() {
-            line if line == "open" => Ok(talk),
+        match child_process.record() {
+            line if line == "open" => Ok(child_process),
             other => Err(other),
         }
     }
 
     /// Starts the child in its own mount namespace, with a small tmpfs mounted on `folder`.
-    fn on_small_disk(folder: &Path) -> Option<Talk> {
+    fn on_small_disk(folder: &Path) -> Option<ChildProcess> {
         let script = format!(
             "mount -t tmpfs -o size=2m tmpfs {0} && exec {CHILD} {0}/meerkat.db talk",
             folder.display()
@@ -346,7 +357,7 @@ impl Talk {
             .into_iter()
             .find_map(|namespaces| {
                 let mut unshare = Command::new("unshare");
-                Talk::to(
+                ChildProcess::to(
                     unshare
                         .args(namespaces)
                         .args(["sh", "-c", &script])
@@ -356,21 +367,21 @@ impl Talk {
             })
     }
 
-    fn ask(&mut self, line: &str) -> String {
+    fn query(&mut self, line: &str) -> String {
         let stdin = self.stdin.as_mut().expect("piped");
         stdin
             .write_all(format!("{line}\n").as_bytes())
             .expect("it listens");
-        self.hear()
+        self.record()
     }
 
     /// Returns the child's next line, or an empty string if it has exited.
-    fn hear(&mut self) -> String {
+    fn record(&mut self) -> String {
         self.lines.next().and_then(Result::ok).unwrap_or_default()
     }
 }
 
-impl Drop for Talk {
+impl Drop for ChildProcess {
     fn drop(&mut self) {
         // The child exits at the end of its input.
         self.stdin = None;

@@ -86,7 +86,7 @@ fn write(bencher: Bencher) {
 
 /// Clones the envelope with another `to`, sharing the payload.
 #[divan::bench]
-fn address_anew(bencher: Bencher) {
+fn readdress(bencher: Bencher) {
     let stanza = message();
     let to: Jid = "juliet@capulet.example/balcony"
         .parse()

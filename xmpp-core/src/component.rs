@@ -24,7 +24,7 @@ pub fn write_header(name: Option<&str>, id: &str, out: &mut Vec<u8>) {
 /// Returns whether `element` is a valid handshake for this stream ID and shared secret.
 pub fn is_handshake(element: &Element, id: &str, secret: &str) -> bool {
     let expected = hex(&Sha1::new().chain_update(id).chain_update(secret).finalize());
-    let given = element.content().trim().to_ascii_lowercase();
+    let digest = element.content().trim().to_ascii_lowercase();
     element.is("handshake", ns::COMPONENT)
-        && bool::from(expected.as_bytes().ct_eq(given.as_bytes()))
+        && bool::from(expected.as_bytes().ct_eq(digest.as_bytes()))
 }

@@ -29,8 +29,8 @@ pub fn format_utc(millis_since_epoch: u64) -> String {
 
 /// Appends the last `DIGITS` decimal digits of `number`, and then `suffix`.
 fn push_field<const DIGITS: u32>(text: &mut String, number: u16, suffix: char) {
-    for place in (0..DIGITS).rev() {
-        let digit = number / 10_u16.pow(place) % 10;
+    for index in (0..DIGITS).rev() {
+        let digit = number / 10_u16.pow(index) % 10;
         text.push(char::from(b'0' + digit as u8));
     }
     text.push(suffix);

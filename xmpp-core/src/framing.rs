@@ -45,7 +45,7 @@ pub fn pieces(mut bytes: &[u8]) -> impl Iterator<Item = Piece<'_>> {
 impl<'a> Piece<'a> {
     /// Returns the slices that form the piece as a standalone element, declaring the namespace it
     /// inherited from the stream header.
-    pub fn standing_alone(self) -> [&'a [u8]; 3] {
+    pub fn standalone(self) -> [&'a [u8]; 3] {
         let element = match self {
             Piece::Header(attributes) => return [OPEN, attributes, b"/>"],
             Piece::End => return [CLOSE, b"", b""],
@@ -66,6 +66,12 @@ impl<'a> Piece<'a> {
             _ if rest.starts_with(b" xmlns=") => [element, b"", b""],
             _ => [name, b" xmlns='jabber:client'", rest],
         }
+    }
+
+    /// The former name of [`Self::standalone`].
+    #[deprecated(note = "renamed to `standalone`")]
+    pub fn standing_alone(self) -> [&'a [u8]; 3] {
+        self.standalone()
     }
 }
 
@@ -111,7 +117,7 @@ mod tests {
             b"<presence/><r xmlns='urn:xmpp:sm:3'/><stream:error></stream:error></stream:stream>",
         );
         let read = pieces(&written).map(|piece| {
-            Element::parse(&piece.standing_alone().concat())
+            Element::parse(&piece.standalone().concat())
                 .unwrap()
                 .ns()
                 .to_owned()
@@ -122,7 +128,7 @@ mod tests {
         );
     }
 
-    fn behind_open(message: &[u8]) -> Result<Option<Frame>, StreamCondition> {
+    fn after_open(message: &[u8]) -> Result<Option<Frame>, StreamCondition> {
         let mut scanner = Scanner::framed(Limits::default());
         scanner.feed(&[OPEN, b" to='a'></open>", &[BOUNDARY], message, &[BOUNDARY]].concat());
         assert!(
@@ -135,14 +141,14 @@ mod tests {
     #[test]
     fn websocket_message_must_be_a_complete_document() {
         assert!(matches!(
-            behind_open(b"<?xml version='1.0'?><presence xmlns='jabber:client'/>"),
+            after_open(b"<?xml version='1.0'?><presence xmlns='jabber:client'/>"),
             Ok(Some(Frame::Stanza(_)))
         ));
-        assert!(matches!(behind_open(CLOSE), Ok(Some(Frame::Close))));
+        assert!(matches!(after_open(CLOSE), Ok(Some(Frame::Close))));
         assert_eq!(
-            behind_open(b"<message><body>").err(),
+            after_open(b"<message><body>").err(),
             Some(StreamCondition::NotWellFormed)
         );
-        assert_eq!(behind_open(b"{}").err(), Some(StreamCondition::BadFormat));
+        assert_eq!(after_open(b"{}").err(), Some(StreamCondition::BadFormat));
     }
 }

@@ -38,9 +38,9 @@ fn run(file: &str) {
             transcript.title
         );
         for at in 0..=transcript.input.len() {
-            let (before, behind) = transcript.input.split_at(at);
+            let (before, after) = transcript.input.split_at(at);
             assert_eq!(
-                pull(&transcript, &[before, behind]),
+                pull(&transcript, &[before, after]),
                 whole,
                 "{}, cut at {at}",
                 transcript.title
@@ -108,10 +108,10 @@ fn set_limit(limits: &mut Limits, limit: &str) {
 fn unescape(line: &str) -> Vec<u8> {
     let mut bytes = Vec::new();
     let mut rest = line;
-    while let Some((before, behind)) = rest.split_once('\\') {
+    while let Some((before, after)) = rest.split_once('\\') {
         bytes.extend_from_slice(before.as_bytes());
-        let length = if behind.starts_with('x') { 3 } else { 1 };
-        let (escaped, behind) = behind.split_at(length);
+        let length = if after.starts_with('x') { 3 } else { 1 };
+        let (escaped, after) = after.split_at(length);
         bytes.push(match escaped {
             "n" => b'\n',
             "r" => b'\r',
@@ -119,7 +119,7 @@ fn unescape(line: &str) -> Vec<u8> {
             "\\" => b'\\',
             _ => u8::from_str_radix(&escaped[1..], 16).expect("two hexadecimal digits"),
         });
-        rest = behind;
+        rest = after;
     }
     bytes.extend_from_slice(rest.as_bytes());
     bytes
@@ -136,12 +136,12 @@ fn pull(transcript: &Transcript, pieces: &[&[u8]]) -> Vec<String> {
                 Ok(Some(frame)) => described.push(describe(frame)),
                 Ok(None) => break,
                 Err(error) => {
-                    let place = if scanner.header_seen() {
+                    let position = if scanner.header_seen() {
                         ""
                     } else {
                         " before the header"
                     };
-                    described.push(format!("error {}{place}", error.condition));
+                    described.push(format!("error {}{position}", error.condition));
                     assert_eq!(scanner.next().err(), Some(error), "the error is repeated");
                     assert!(scanner.is_idle(), "an error keeps no memory");
                     return described;

@@ -190,7 +190,7 @@ fn kept_parts_are_compared_in_folded_form() {
 
 #[test]
 fn a_resource_is_made_to_conform() {
-    for (wanted, given) in [
+    for (wanted, expected) in [
         ("Ann  🙂", "Ann  🙂"),
         ("col·legi", "col·legi"),
         (HEART, "\u{2764}"),
@@ -199,7 +199,7 @@ fn a_resource_is_made_to_conform() {
         ("\u{110f}\u{110f}", "ㅋㅋ"),
         ("\u{200b}\u{1160}", ""),
     ] {
-        assert_eq!(conform_resource(wanted), given);
+        assert_eq!(conform_resource(wanted), expected);
     }
 }
 

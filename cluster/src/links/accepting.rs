@@ -12,31 +12,31 @@ use tokio::sync::watch;
 use tokio::task::AbortHandle;
 use tokio::time::{sleep, timeout};
 
-use super::handshake::{self, Called, Failed, Made};
-use super::hello::Kind;
+use super::handshake::{self, EstablishedLink, HandshakeFailure, IncomingHandshake};
+use super::hello::ConnectionKind;
 use super::log_limiter::is_private;
 use super::peer::PeerLink;
 use super::reason::{ConnectError, Reason};
-use super::socket::move_here;
+use super::socket::move_to_current_runtime;
 use super::{Inner, receiving, request_server};
 
 /// Connections that have not authenticated yet, oldest first. At the limit the oldest is dropped,
 /// because a real node needs only a few milliseconds to authenticate.
 #[derive(Default)]
-pub struct UnprovenConnections {
+pub struct UnauthenticatedConnections {
     tasks: Mutex<VecDeque<AbortHandle>>,
 }
 
-impl UnprovenConnections {
-    fn add(&self, unproven: AbortHandle, most: usize) {
+impl UnauthenticatedConnections {
+    fn add(&self, task: AbortHandle, max: usize) {
         let mut waiting = self.tasks.lock();
         waiting.retain(|one| !one.is_finished());
-        if waiting.len() >= most
+        if waiting.len() >= max
             && let Some(oldest) = waiting.pop_front()
         {
             oldest.abort();
         }
-        waiting.push_back(unproven);
+        waiting.push_back(task);
     }
 
     pub fn count(&self) -> usize {
@@ -52,11 +52,11 @@ pub async fn accept(inner: Arc<Inner>, listener: TcpListener) {
     loop {
         match listener.accept().await {
             Ok((stream, from)) => {
-                let meeting = handle_connection(inner.clone(), stream, from);
-                let unproven = inner.messages.spawn(meeting).abort_handle();
+                let handling = handle_connection(inner.clone(), stream, from);
+                let task = inner.messages.spawn(handling).abort_handle();
                 inner
                     .unauthenticated
-                    .add(unproven, inner.bounds.unproven_connections);
+                    .add(task, inner.bounds.unproven_connections);
             }
             Err(error) => {
                 if inner.log_limiter.allows("accept") {
@@ -69,82 +69,85 @@ pub async fn accept(inner: Arc<Inner>, listener: TcpListener) {
 }
 
 async fn handle_connection(inner: Arc<Inner>, stream: TcpStream, from: SocketAddr) {
-    let is_welcome = !inner.only_private_peers || is_private(from.ip());
+    let is_allowed = !inner.only_private_peers || is_private(from.ip());
     let limit = inner.bounds.handshake;
-    let Ok(heard) = timeout(limit, handshake::hear(&inner, stream, is_welcome)).await else {
+    let Ok(handshake_result) = timeout(limit, handshake::accept(&inner, stream, is_allowed)).await
+    else {
         return;
     };
-    match heard {
-        Ok(called) => {
-            let introducing = timeout(limit, admit(&inner, called, from));
-            if let Ok(Some((peer_link, made, kind, connection))) = introducing.await {
-                spawn_link(&inner, peer_link, made, kind, connection);
+    match handshake_result {
+        Ok(incoming) => {
+            let admitting = timeout(limit, admit(&inner, incoming, from));
+            if let Ok(Some((peer_link, link, kind, connection))) = admitting.await {
+                spawn_link(&inner, peer_link, link, kind, connection);
             }
         }
-        Err(Failed { name, error }) => log_handshake_failure(&inner, from, name.as_deref(), &error),
+        Err(HandshakeFailure { name, error }) => {
+            log_handshake_failure(&inner, from, name.as_deref(), &error)
+        }
     }
 }
 
 /// Runs the admission checks on an authenticated peer, and replies with a welcome or a refusal.
 async fn admit(
     inner: &Inner,
-    called: Called,
+    incoming: IncomingHandshake,
     from: SocketAddr,
-) -> Option<(Arc<PeerLink>, Made, Kind, u64)> {
-    let kind = called.kind();
-    let wire_version = match inner.check_incoming(&called.hello, called.certificate.as_ref()) {
+) -> Option<(Arc<PeerLink>, EstablishedLink, ConnectionKind, u64)> {
+    let kind = incoming.kind();
+    let wire_version = match inner.check_incoming(&incoming.hello, incoming.certificate.as_ref()) {
         Ok(version) => version,
         Err(reason) => {
-            let name = called.hello.speaker.name.clone();
-            called.refuse(inner, reason).await;
+            let name = incoming.hello.node_info.name.clone();
+            incoming.refuse(inner, reason).await;
             log_handshake_failure(inner, from, Some(&name), &ConnectError::Refused(reason));
             return None;
         }
     };
-    let (Some(node), true) = (called.hello.speaker.id, kind != Kind::Probe) else {
-        called.welcome(inner, wire_version, None).await.ok()?;
+    let (Some(node), true) = (incoming.hello.node_info.id, kind != ConnectionKind::Probe) else {
+        incoming.welcome(inner, wire_version, None).await.ok()?;
         return None;
     };
     let peer_link = inner.peer_or_insert(node);
-    peer_link.met(&called.hello.speaker, wire_version);
+    peer_link.record_handshake(&incoming.hello.node_info, wire_version);
     let (connection, last) = match kind {
-        Kind::Messages => {
+        ConnectionKind::Messages => {
             let (connection, last) = peer_link
-                .arrivals
+                .receive_window
                 .lock()
-                .begin(called.hello.speaker.incarnation);
+                .begin(incoming.hello.node_info.incarnation);
             (connection, Some(last))
         }
-        _ => (peer_link.arrivals.lock().begin_requests(), None),
+        _ => (peer_link.receive_window.lock().begin_requests(), None),
     };
-    let made = called.welcome(inner, wire_version, last).await.ok()?;
-    Some((peer_link, made, kind, connection))
+    let link = incoming.welcome(inner, wire_version, last).await.ok()?;
+    Some((peer_link, link, kind, connection))
 }
 
 /// Serves the connection, and closes the peer's previous connection of the same kind.
 fn spawn_link(
     inner: &Arc<Inner>,
     peer_link: Arc<PeerLink>,
-    mut made: Made,
-    kind: Kind,
+    mut link: EstablishedLink,
+    kind: ConnectionKind,
     connection: u64,
 ) {
     let (runtime, present) = match kind {
-        Kind::Raft => (&inner.raft, peer_link.raft_in.clone()),
+        ConnectionKind::Raft => (&inner.raft, peer_link.raft_in.clone()),
         _ => (&inner.messages, peer_link.messages_in.clone()),
     };
     present.send_modify(|present| *present = connection.max(*present));
     let own = inner.clone();
     inner.spawn(runtime, async move {
-        if let Err(error) = move_here(&mut made.channel) {
+        if let Err(error) = move_to_current_runtime(&mut link.channel) {
             tracing::warn!(%error, "failed to move a cluster link to its runtime");
             return;
         }
-        let outdated = own.until_version_exceeds(made.speaker.versions.1);
+        let outdated = own.until_version_exceeds(link.node_info.versions.1);
         let conversation = async {
             match kind {
-                Kind::Raft => request_server::run_answers(&own, &peer_link, made).await,
-                _ => receiving::run_receiver(&own, &peer_link, made, connection).await,
+                ConnectionKind::Raft => request_server::serve_requests(&own, &peer_link, link).await,
+                _ => receiving::run_receiver(&own, &peer_link, link, connection).await,
             }
         };
         let error = tokio::select! {
@@ -156,8 +159,8 @@ fn spawn_link(
     });
 }
 
-async fn until_replaced(mut present: watch::Receiver<u64>, mine: u64) {
-    let _ = present.wait_for(|present| *present != mine).await;
+async fn until_replaced(mut present: watch::Receiver<u64>, own: u64) {
+    let _ = present.wait_for(|present| *present != own).await;
 }
 
 fn log_handshake_failure(
@@ -175,8 +178,8 @@ fn log_handshake_failure(
                 tracing::warn!(node = name, %from, %reason, %check, "incoming cluster connection refused");
             }
         }
-        ConnectError::Unreachable(why) => {
-            tracing::debug!(%from, %why, "incoming cluster connection failed");
+        ConnectError::Unreachable(message) => {
+            tracing::debug!(%from, %message, "incoming cluster connection failed");
         }
     }
 }

@@ -4,7 +4,7 @@ use rustls::pki_types::CertificateDer;
 
 use super::Inner;
 use super::certificate::is_for;
-use super::hello::{Hello, Kind, NodeInfo, common_version};
+use super::hello::{ConnectionKind, Hello, NodeInfo, common_version};
 use super::proof::Prover;
 use super::reason::Reason;
 use crate::NodeId;
@@ -16,17 +16,17 @@ impl Inner {
         hello: &Hello,
         certificate: Option<&CertificateDer<'_>>,
     ) -> Result<u8, Reason> {
-        let version = self.check(&hello.speaker, certificate)?;
-        if hello.kind == Kind::Probe {
+        let version = self.check(&hello.node_info, certificate)?;
+        if hello.kind == ConnectionKind::Probe {
             return Ok(version);
         }
-        let Some(here) = self.id() else {
+        let Some(own_id) = self.id() else {
             return Err(Reason::NotReady);
         };
-        match hello.speaker.id {
+        match hello.node_info.id {
             None => Err(Reason::Malformed),
-            Some(id) if id == here => Err(Reason::TakenId),
-            Some(_) if hello.to.is_some_and(|to| to != here) => Err(Reason::OtherNode),
+            Some(id) if id == own_id => Err(Reason::TakenId),
+            Some(_) if hello.to.is_some_and(|to| to != own_id) => Err(Reason::OtherNode),
             Some(_) if self.handlers().is_none() => Err(Reason::NotReady),
             Some(_) => Ok(version),
         }
@@ -35,12 +35,12 @@ impl Inner {
     /// Checks the peer of an outgoing connection, and returns the wire version to use.
     pub(super) fn check_outgoing(
         &self,
-        speaker: &NodeInfo,
+        node_info: &NodeInfo,
         hello: &Hello,
         certificate: Option<&CertificateDer<'_>>,
     ) -> Result<u8, Reason> {
-        let version = self.check(speaker, certificate)?;
-        if hello.to.is_some() && hello.to != speaker.id {
+        let version = self.check(node_info, certificate)?;
+        if hello.to.is_some() && hello.to != node_info.id {
             Err(Reason::OtherNode)
         } else {
             Ok(version)
@@ -49,29 +49,29 @@ impl Inner {
 
     fn check(
         &self,
-        speaker: &NodeInfo,
+        node_info: &NodeInfo,
         certificate: Option<&CertificateDer<'_>>,
     ) -> Result<u8, Reason> {
         let version =
-            common_version(self.versions(), speaker.versions).ok_or(Reason::NoCommonVersion)?;
-        let is_named = certificate.is_some_and(|certificate| is_for(certificate, &speaker.name));
+            common_version(self.versions(), node_info.versions).ok_or(Reason::NoCommonVersion)?;
+        let is_named = certificate.is_some_and(|certificate| is_for(certificate, &node_info.name));
         if matches!(self.prover, Prover::Certificates) && !is_named {
             return Err(Reason::OtherName);
         }
-        let (here, cluster) = self.id_and_cluster.read().clone();
-        if cluster.is_some() && speaker.cluster.is_some() && cluster != speaker.cluster {
+        let (own_id, cluster) = self.id_and_cluster.read().clone();
+        if cluster.is_some() && node_info.cluster.is_some() && cluster != node_info.cluster {
             return Err(Reason::OtherCluster);
         }
-        match speaker.id {
+        match node_info.id {
             Some(id) if self.removed.lock().contains(&id) => Err(Reason::Removed),
-            Some(id) if self.is_taken(id, here, &speaker.name) => Err(Reason::TakenId),
+            Some(id) if self.is_taken(id, own_id, &node_info.name) => Err(Reason::TakenId),
             _ => Ok(version),
         }
     }
 
     /// Returns whether `id` belongs to a node with a different name.
-    fn is_taken(&self, id: NodeId, here: Option<NodeId>, name: &str) -> bool {
-        if here == Some(id) {
+    fn is_taken(&self, id: NodeId, own_id: Option<NodeId>, name: &str) -> bool {
+        if own_id == Some(id) {
             return name != self.name;
         }
         let known = self

@@ -29,17 +29,17 @@ const SHARED_MIN_BYTES: usize = READ_BYTES;
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum FrameKind {
     Request,
-    Answer,
+    Response,
     Failed,
     Message,
-    Confirmed,
+    Ack,
     Ping,
     Pong,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Frame {
-    pub what: FrameKind,
+    pub kind: FrameKind,
     pub number: u64,
     pub body: Bytes,
 }
@@ -58,10 +58,10 @@ impl FrameKind {
     fn byte(self) -> u8 {
         match self {
             FrameKind::Request => b'R',
-            FrameKind::Answer => b'A',
+            FrameKind::Response => b'A',
             FrameKind::Failed => b'F',
             FrameKind::Message => b'P',
-            FrameKind::Confirmed => b'C',
+            FrameKind::Ack => b'C',
             FrameKind::Ping => b'I',
             FrameKind::Pong => b'O',
         }
@@ -70,10 +70,10 @@ impl FrameKind {
     fn from_byte(byte: u8) -> Result<FrameKind, BadFrame> {
         Ok(match byte {
             b'R' => FrameKind::Request,
-            b'A' => FrameKind::Answer,
+            b'A' => FrameKind::Response,
             b'F' => FrameKind::Failed,
             b'P' => FrameKind::Message,
-            b'C' => FrameKind::Confirmed,
+            b'C' => FrameKind::Ack,
             b'I' => FrameKind::Ping,
             b'O' => FrameKind::Pong,
             _ => return Err(BadFrame),
@@ -82,35 +82,35 @@ impl FrameKind {
 }
 
 /// Encodes the header for a body of `body_bytes`, which must not exceed `BODY_MAX_BYTES`.
-pub fn header(what: FrameKind, number: u64, body_bytes: usize) -> [u8; HEADER_BYTES] {
+pub fn header(kind: FrameKind, number: u64, body_bytes: usize) -> [u8; HEADER_BYTES] {
     let mut out = [0; HEADER_BYTES];
     let length = (HEADER_BYTES - 4 + body_bytes) as u32;
     out[..4].copy_from_slice(&length.to_be_bytes());
-    out[4] = what.byte();
+    out[4] = kind.byte();
     out[5..].copy_from_slice(&number.to_be_bytes());
     out
 }
 
-pub fn put(out: &mut Vec<u8>, what: FrameKind, number: u64, body: &[u8]) {
-    out.extend_from_slice(&header(what, number, body.len()));
+pub fn put(out: &mut Vec<u8>, kind: FrameKind, number: u64, body: &[u8]) {
+    out.extend_from_slice(&header(kind, number, body.len()));
     out.extend_from_slice(body);
 }
 
 /// Decodes frames from a byte stream.
-pub struct Frames {
+pub struct FrameDecoder {
     buffer: BytesMut,
 }
 
-impl Frames {
-    pub fn new() -> Frames {
-        Frames {
+impl FrameDecoder {
+    pub fn new() -> FrameDecoder {
+        FrameDecoder {
             buffer: BytesMut::new(),
         }
     }
 
     #[cfg(test)]
-    pub fn of(bytes: &[u8]) -> Frames {
-        Frames {
+    pub fn from_bytes(bytes: &[u8]) -> FrameDecoder {
+        FrameDecoder {
             buffer: bytes.into(),
         }
     }
@@ -141,7 +141,7 @@ impl Frames {
             return Ok(None);
         };
         // Reject an unknown kind before waiting for a large body.
-        let what = FrameKind::from_byte(*kind)?;
+        let frame_kind = FrameKind::from_byte(*kind)?;
         let Some((number, _)) = number.split_first_chunk::<8>() else {
             return Ok(None);
         };
@@ -162,7 +162,11 @@ impl Frames {
         } else {
             self.buffer.split_to(body_bytes).freeze()
         };
-        Ok(Some(Frame { what, number, body }))
+        Ok(Some(Frame {
+            kind: frame_kind,
+            number,
+            body,
+        }))
     }
 }
 
@@ -171,7 +175,7 @@ mod tests {
     use super::*;
 
     fn frames(bytes: &[u8]) -> Result<Vec<Frame>, BadFrame> {
-        let mut frames = Frames::of(bytes);
+        let mut frames = FrameDecoder::from_bytes(bytes);
         std::iter::from_fn(|| frames.next().transpose()).collect()
     }
 
@@ -186,7 +190,7 @@ mod tests {
                 b"\0\0\0\x0cR\0\0\0\0\0\0\x01\x02ask",
             ),
             (
-                FrameKind::Answer,
+                FrameKind::Response,
                 258,
                 b"told",
                 b"\0\0\0\x0dA\0\0\0\0\0\0\x01\x02told",
@@ -203,22 +207,17 @@ mod tests {
                 b"parcel",
                 b"\0\0\0\x0fP\0\0\0\0\0\0\0\x01parcel",
             ),
-            (
-                FrameKind::Confirmed,
-                1,
-                b"",
-                b"\0\0\0\x09C\0\0\0\0\0\0\0\x01",
-            ),
+            (FrameKind::Ack, 1, b"", b"\0\0\0\x09C\0\0\0\0\0\0\0\x01"),
             (FrameKind::Ping, 9, b"", b"\0\0\0\x09I\0\0\0\0\0\0\0\x09"),
             (FrameKind::Pong, 9, b"", b"\0\0\0\x09O\0\0\0\0\0\0\0\x09"),
         ];
         let mut all = Vec::new();
-        for (what, number, body, bytes) in stored {
+        for (kind, number, body, bytes) in stored {
             let mut out = Vec::new();
-            put(&mut out, what, number, body);
+            put(&mut out, kind, number, body);
             assert_eq!(out, bytes);
             let frame = Frame {
-                what,
+                kind,
                 number,
                 body: Bytes::copy_from_slice(body),
             };
@@ -253,10 +252,10 @@ mod tests {
         let mut whole = Vec::new();
         put(&mut whole, FrameKind::Message, 1, b"one");
         put(&mut whole, FrameKind::Message, 2, b"two");
-        for place in 0..whole.len() {
+        for index in 0..whole.len() {
             for value in 0..=u8::MAX {
                 let mut wrong = whole.clone();
-                wrong[place] = value;
+                wrong[index] = value;
                 let read = frames(&wrong).map_or(0, |frames| frames.len());
                 assert!(read <= 2);
             }

@@ -17,32 +17,34 @@ use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio_rustls::server;
 
-use super::hello::{Answer, Hello, Kind, MESSAGE_MAX_BYTES, NodeInfo, message, read_message};
-use super::proof::{Material, Side, material};
+use super::hello::{
+    ConnectionKind, Hello, HelloResponse, MESSAGE_MAX_BYTES, NodeInfo, encode_message, read_message,
+};
+use super::proof::{KeyingMaterial, Side, keying_material};
 use super::reason::{ConnectError, Reason};
 use super::socket::{Channel, Socket};
 use super::{Inner, tls};
 
 /// An established link, on which both peers are authenticated.
-pub struct Made {
+pub struct EstablishedLink {
     pub channel: Channel,
-    pub speaker: NodeInfo,
+    pub node_info: NodeInfo,
     pub wire_version: u8,
     /// The number of the last peer message that the server received from the client's incarnation.
-    pub last: Option<u64>,
+    pub last_received: Option<u64>,
 }
 
 /// An incoming connection with a valid proof, awaiting a welcome or a refusal.
-pub struct Called {
+pub struct IncomingHandshake {
     pub hello: Hello,
     pub certificate: Option<CertificateDer<'static>>,
     stream: server::TlsStream<Socket>,
-    material: Material,
+    material: KeyingMaterial,
     body: Bytes,
 }
 
 /// A failed incoming handshake: the error, and the peer's name if known.
-pub struct Failed {
+pub struct HandshakeFailure {
     /// The name that the peer claimed. Not authenticated.
     pub name: Option<String>,
     pub error: ConnectError,
@@ -53,49 +55,60 @@ fn malformed_error() -> ConnectError {
 }
 
 /// Runs the client side of the handshake.
-pub async fn call(inner: &Inner, stream: TcpStream, hello: &Hello) -> Result<Made, ConnectError> {
+pub async fn initiate(
+    inner: &Inner,
+    stream: TcpStream,
+    hello: &Hello,
+) -> Result<EstablishedLink, ConnectError> {
     let connect = inner
         .tls
         .connector
-        .connect(tls::nobody(), Socket::new(stream)?);
+        .connect(tls::placeholder_server_name(), Socket::new(stream)?);
     let mut stream = connect.await?;
     let session = &mut stream.get_mut().1;
     tls::set_buffer(session);
     let (material, certificate) = keying_material_and_certificate(session)?;
     let body = hello.encode();
-    let proof = inner.prover.prove(Side::Caller, &material, &[&body]);
+    let proof = inner.prover.prove(Side::Client, &material, &[&body]);
     // Read before checking the write: a peer that rejects our certificate sends an alert, even if
     // our write fails.
-    let sent = write(&mut stream, &message(&body, &proof)).await;
+    let sent = write(&mut stream, &encode_message(&body, &proof)).await;
     let answer = read(&mut stream).await?;
     sent?;
     let (answer_body, proof) = read_message(answer).map_err(|_| malformed_error())?;
-    let is_proved = inner
+    let is_verified = inner
         .prover
-        .is_proved(Side::Called, &material, &[&body, &answer_body], &proof);
-    match Answer::decode(answer_body).map_err(|_| malformed_error())? {
-        Answer::Refused(reason) if is_proved || reason.needs_no_proof() => {
+        .verify(Side::Server, &material, &[&body, &answer_body], &proof);
+    match HelloResponse::decode(answer_body).map_err(|_| malformed_error())? {
+        HelloResponse::Refused(reason) if is_verified || reason.needs_no_proof() => {
             Err(ConnectError::Refused(reason))
         }
-        _ if !is_proved => Err(ConnectError::Refused(Reason::OtherCookie)),
-        Answer::Refused(reason) => Err(ConnectError::Refused(reason)),
-        Answer::Welcome { speaker, last } => {
+        _ if !is_verified => Err(ConnectError::Refused(Reason::OtherCookie)),
+        HelloResponse::Refused(reason) => Err(ConnectError::Refused(reason)),
+        HelloResponse::Welcome {
+            node_info,
+            last_received,
+        } => {
             let wire_version = inner
-                .check_outgoing(&speaker, hello, certificate.as_ref())
+                .check_outgoing(&node_info, hello, certificate.as_ref())
                 .map_err(ConnectError::Refused)?;
-            Ok(Made {
+            Ok(EstablishedLink {
                 channel: stream.into(),
-                speaker,
+                node_info,
                 wire_version,
-                last,
+                last_received,
             })
         }
     }
 }
 
 /// Runs the server side of the handshake, until the client has authenticated.
-pub async fn hear(inner: &Inner, stream: TcpStream, is_welcome: bool) -> Result<Called, Failed> {
-    let anonymous = |error: ConnectError| Failed { name: None, error };
+pub async fn accept(
+    inner: &Inner,
+    stream: TcpStream,
+    is_allowed: bool,
+) -> Result<IncomingHandshake, HandshakeFailure> {
+    let anonymous = |error: ConnectError| HandshakeFailure { name: None, error };
     let socket = Socket::new(stream).map_err(|error| anonymous(error.into()))?;
     let mut stream = match inner.tls.acceptor.accept(socket).into_fallible().await {
         Ok(stream) => stream,
@@ -107,7 +120,7 @@ pub async fn hear(inner: &Inner, stream: TcpStream, is_welcome: bool) -> Result<
     let session = &mut stream.get_mut().1;
     tls::set_buffer(session);
     let (material, certificate) = keying_material_and_certificate(session).map_err(anonymous)?;
-    if !is_welcome {
+    if !is_allowed {
         return Err(anonymous(
             refuse_unauthenticated(stream, Reason::NotPrivate).await,
         ));
@@ -118,22 +131,22 @@ pub async fn hear(inner: &Inner, stream: TcpStream, is_welcome: bool) -> Result<
             refuse_unauthenticated(stream, Reason::Malformed).await,
         ));
     };
-    let is_proved = inner
+    let is_verified = inner
         .prover
-        .is_proved(Side::Caller, &material, &[&body], &proof);
+        .verify(Side::Client, &material, &[&body], &proof);
     let Ok(hello) = Hello::decode(body.clone()) else {
         return Err(anonymous(
             refuse_unauthenticated(stream, Reason::Malformed).await,
         ));
     };
-    if !is_proved {
+    if !is_verified {
         let error = refuse_unauthenticated(stream, Reason::OtherCookie).await;
-        return Err(Failed {
-            name: Some(hello.speaker.name),
+        return Err(HandshakeFailure {
+            name: Some(hello.node_info.name),
             error,
         });
     }
-    Ok(Called {
+    Ok(IncomingHandshake {
         hello,
         certificate,
         stream,
@@ -142,29 +155,29 @@ pub async fn hear(inner: &Inner, stream: TcpStream, is_welcome: bool) -> Result<
     })
 }
 
-impl Called {
+impl IncomingHandshake {
     pub async fn welcome(
         self,
         inner: &Inner,
         wire_version: u8,
-        last: Option<u64>,
-    ) -> io::Result<Made> {
-        let answer = Answer::Welcome {
-            speaker: inner.node_info(),
-            last,
+        last_received: Option<u64>,
+    ) -> io::Result<EstablishedLink> {
+        let answer = HelloResponse::Welcome {
+            node_info: inner.node_info(),
+            last_received,
         };
         let (stream, hello) = self.answer(inner, &answer).await?;
-        Ok(Made {
+        Ok(EstablishedLink {
             channel: stream.into(),
-            speaker: hello.speaker,
+            node_info: hello.node_info,
             wire_version,
-            last,
+            last_received,
         })
     }
 
     /// Sends an authenticated refusal, which the client can trust.
     pub async fn refuse(self, inner: &Inner, reason: Reason) {
-        if let Ok((stream, _)) = self.answer(inner, &Answer::Refused(reason)).await {
+        if let Ok((stream, _)) = self.answer(inner, &HelloResponse::Refused(reason)).await {
             linger(stream).await;
         }
     }
@@ -172,17 +185,17 @@ impl Called {
     async fn answer(
         mut self,
         inner: &Inner,
-        answer: &Answer,
+        answer: &HelloResponse,
     ) -> io::Result<(server::TlsStream<Socket>, Hello)> {
         let body = answer.encode();
         let proof = inner
             .prover
-            .prove(Side::Called, &self.material, &[&self.body, &body]);
-        write(&mut self.stream, &message(&body, &proof)).await?;
+            .prove(Side::Server, &self.material, &[&self.body, &body]);
+        write(&mut self.stream, &encode_message(&body, &proof)).await?;
         Ok((self.stream, self.hello))
     }
 
-    pub fn kind(&self) -> Kind {
+    pub fn kind(&self) -> ConnectionKind {
         self.hello.kind
     }
 }
@@ -193,7 +206,7 @@ async fn refuse_unauthenticated(
 ) -> ConnectError {
     if write(
         &mut stream,
-        &message(&Answer::Refused(reason).encode(), &[]),
+        &encode_message(&HelloResponse::Refused(reason).encode(), &[]),
     )
     .await
     .is_ok()
@@ -222,8 +235,8 @@ async fn linger(mut stream: impl AsyncRead + AsyncWrite + Unpin) {
 
 fn keying_material_and_certificate<Data>(
     session: &ConnectionCommon<Data>,
-) -> Result<(Material, Option<CertificateDer<'static>>), ConnectError> {
-    let material = material(session).ok_or_else(malformed_error)?;
+) -> Result<(KeyingMaterial, Option<CertificateDer<'static>>), ConnectError> {
+    let material = keying_material(session).ok_or_else(malformed_error)?;
     let certificate = session.peer_certificates().and_then(|chain| chain.first());
     Ok((
         material,

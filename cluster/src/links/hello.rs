@@ -25,7 +25,7 @@ const NAME_MAX_BYTES: usize = 255;
 const IDENTITY_MAX_BYTES: usize = 64;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Kind {
+pub enum ConnectionKind {
     /// Carries requests and their responses.
     Raft,
     /// Carries peer messages and their acknowledgements.
@@ -49,19 +49,19 @@ pub struct NodeInfo {
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Hello {
-    pub kind: Kind,
-    pub speaker: NodeInfo,
+    pub kind: ConnectionKind,
+    pub node_info: NodeInfo,
     /// The node that the client intends to reach, if known.
     pub to: Option<NodeId>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Answer {
-    /// Accepts the connection. `last` is the number of the last peer message received from this
+pub enum HelloResponse {
+    /// Accepts the connection. `last_received` is the number of the last peer message received from this
     /// incarnation of the client.
     Welcome {
-        speaker: NodeInfo,
-        last: Option<u64>,
+        node_info: NodeInfo,
+        last_received: Option<u64>,
     },
     Refused(Reason),
 }
@@ -74,7 +74,7 @@ pub fn common_version(ours: (u8, u8), theirs: (u8, u8)) -> Option<u8> {
 }
 
 /// Returns whether `name` is safe to display and to log.
-pub fn is_name(name: &str) -> bool {
+pub fn is_valid_name(name: &str) -> bool {
     !name.is_empty()
         && name.len() <= NAME_MAX_BYTES
         && !name.chars().any(|c| c.is_control() || c.is_whitespace())
@@ -83,13 +83,13 @@ pub fn is_name(name: &str) -> bool {
 impl Hello {
     pub fn encode(&self) -> Vec<u8> {
         let mut out = MAGIC.to_vec();
-        out.extend([self.speaker.versions.0, self.speaker.versions.1]);
+        out.extend([self.node_info.versions.0, self.node_info.versions.1]);
         out.push(match self.kind {
-            Kind::Raft => b'R',
-            Kind::Messages => b'P',
-            Kind::Probe => b'K',
+            ConnectionKind::Raft => b'R',
+            ConnectionKind::Messages => b'P',
+            ConnectionKind::Probe => b'K',
         });
-        put_node_info(&mut out, &self.speaker);
+        put_node_info(&mut out, &self.node_info);
         put_option(&mut out, self.to, put_id);
         out
     }
@@ -103,52 +103,55 @@ impl Hello {
         }
         let versions = (reader.byte()?, reader.byte()?);
         let kind = match reader.byte()? {
-            b'R' => Kind::Raft,
-            b'P' => Kind::Messages,
-            b'K' => Kind::Probe,
+            b'R' => ConnectionKind::Raft,
+            b'P' => ConnectionKind::Messages,
+            b'K' => ConnectionKind::Probe,
             _ => return Err(Malformed),
         };
-        let speaker = read_node_info(&mut reader, versions)?;
+        let node_info = read_node_info(&mut reader, versions)?;
         Ok(Hello {
             kind,
-            speaker,
+            node_info,
             to: reader.option(read_id)?,
         })
     }
 }
 
-impl Answer {
+impl HelloResponse {
     pub fn encode(&self) -> Vec<u8> {
         match self {
-            Answer::Welcome { speaker, last } => {
-                let mut out = vec![b'W', speaker.versions.0, speaker.versions.1];
-                put_node_info(&mut out, speaker);
-                put_option(&mut out, *last, put_number);
+            HelloResponse::Welcome {
+                node_info,
+                last_received,
+            } => {
+                let mut out = vec![b'W', node_info.versions.0, node_info.versions.1];
+                put_node_info(&mut out, node_info);
+                put_option(&mut out, *last_received, put_number);
                 out
             }
-            Answer::Refused(reason) => vec![b'X', reason.byte()],
+            HelloResponse::Refused(reason) => vec![b'X', reason.byte()],
         }
     }
 
-    pub fn decode(body: Bytes) -> Result<Answer, Malformed> {
+    pub fn decode(body: Bytes) -> Result<HelloResponse, Malformed> {
         let mut reader = Reader::new(body);
         match reader.byte()? {
             b'W' => {
                 let versions = (reader.byte()?, reader.byte()?);
-                let speaker = read_node_info(&mut reader, versions)?;
-                Ok(Answer::Welcome {
-                    speaker,
-                    last: reader.option(Reader::number)?,
+                let node_info = read_node_info(&mut reader, versions)?;
+                Ok(HelloResponse::Welcome {
+                    node_info,
+                    last_received: reader.option(Reader::number)?,
                 })
             }
-            b'X' => Ok(Answer::Refused(Reason::from_byte(reader.byte()?))),
+            b'X' => Ok(HelloResponse::Refused(Reason::from_byte(reader.byte()?))),
             _ => Err(Malformed),
         }
     }
 }
 
 /// Encodes a body and its proof as a length-prefixed handshake message.
-pub fn message(body: &[u8], proof: &[u8]) -> Vec<u8> {
+pub fn encode_message(body: &[u8], proof: &[u8]) -> Vec<u8> {
     let mut out = vec![0; 4];
     put_bytes(&mut out, body);
     put_bytes(&mut out, proof);
@@ -157,18 +160,18 @@ pub fn message(body: &[u8], proof: &[u8]) -> Vec<u8> {
     out
 }
 
-/// Splits the output of `message`, without its length prefix, into body and proof.
+/// Splits the output of `encode_message`, without its length prefix, into body and proof.
 pub fn read_message(message: Bytes) -> Result<(Bytes, Bytes), Malformed> {
     let mut reader = Reader::new(message);
     Ok((reader.bytes()?, reader.bytes()?))
 }
 
-fn put_node_info(out: &mut Vec<u8>, speaker: &NodeInfo) {
-    put_text(out, &speaker.name);
-    put_number(out, speaker.incarnation);
-    put_text(out, &speaker.software);
-    put_option(out, speaker.id, put_id);
-    put_option(out, speaker.cluster.as_ref(), |out, identity| {
+fn put_node_info(out: &mut Vec<u8>, node_info: &NodeInfo) {
+    put_text(out, &node_info.name);
+    put_number(out, node_info.incarnation);
+    put_text(out, &node_info.software);
+    put_option(out, node_info.id, put_id);
+    put_option(out, node_info.cluster.as_ref(), |out, identity| {
         put_bytes(out, identity)
     });
 }
@@ -182,7 +185,7 @@ fn read_node_info(reader: &mut Reader, versions: (u8, u8)) -> Result<NodeInfo, M
     let is_short = cluster
         .as_ref()
         .is_none_or(|identity| identity.len() <= IDENTITY_MAX_BYTES);
-    if !is_name(&name) || !(software.is_empty() || is_name(&software)) || !is_short {
+    if !is_valid_name(&name) || !(software.is_empty() || is_valid_name(&software)) || !is_short {
         return Err(Malformed);
     }
     Ok(NodeInfo {
@@ -207,7 +210,7 @@ fn read_id(reader: &mut Reader) -> Result<NodeId, Malformed> {
 mod tests {
     use super::*;
 
-    fn speaker() -> NodeInfo {
+    fn sample_node_info() -> NodeInfo {
         NodeInfo {
             versions: (1, 1),
             name: "meerkat@meerkat-0".into(),
@@ -225,8 +228,8 @@ mod tests {
             b"MRKT\x01\x01P\x11meerkat@meerkat-0\x80\x80\xe2\xc4\xf2\xa2\x99\x03\x050.1.0\
             \x01\x07\x01\x08identity\x01\x03";
         let hello = Hello {
-            kind: Kind::Messages,
-            speaker: speaker(),
+            kind: ConnectionKind::Messages,
+            node_info: sample_node_info(),
             to: Some(NodeId(3)),
         };
         assert_eq!(hello.encode(), stored_hello);
@@ -235,27 +238,33 @@ mod tests {
         let stored_welcome =
             b"W\x01\x01\x11meerkat@meerkat-0\x80\x80\xe2\xc4\xf2\xa2\x99\x03\x050.1.0\
             \x01\x07\x01\x08identity\x01\xac\x02";
-        let welcome = Answer::Welcome {
-            speaker: speaker(),
-            last: Some(300),
+        let welcome = HelloResponse::Welcome {
+            node_info: sample_node_info(),
+            last_received: Some(300),
         };
         assert_eq!(welcome.encode(), stored_welcome);
         assert_eq!(
-            Answer::decode(Bytes::from_static(stored_welcome)),
+            HelloResponse::decode(Bytes::from_static(stored_welcome)),
             Ok(welcome)
         );
 
-        let refused = Answer::Refused(Reason::Removed);
+        let refused = HelloResponse::Refused(Reason::Removed);
         assert_eq!(refused.encode(), b"X\x05");
-        assert_eq!(Answer::decode(Bytes::from_static(b"X\x05")), Ok(refused));
-        assert_eq!(message(b"X\x05", b"proof"), b"\0\0\0\x09\x02X\x05\x05proof");
+        assert_eq!(
+            HelloResponse::decode(Bytes::from_static(b"X\x05")),
+            Ok(refused)
+        );
+        assert_eq!(
+            encode_message(b"X\x05", b"proof"),
+            b"\0\0\0\x09\x02X\x05\x05proof"
+        );
     }
 
     #[test]
     fn hello_ignores_trailing_bytes_and_rejects_truncation() {
         let hello = Hello {
-            kind: Kind::Raft,
-            speaker: speaker(),
+            kind: ConnectionKind::Raft,
+            node_info: sample_node_info(),
             to: None,
         };
         let mut bytes = hello.encode();
@@ -273,17 +282,17 @@ mod tests {
     #[test]
     fn corrupting_any_byte_does_not_panic() {
         let bytes = Hello {
-            kind: Kind::Messages,
-            speaker: speaker(),
+            kind: ConnectionKind::Messages,
+            node_info: sample_node_info(),
             to: Some(NodeId(3)),
         }
         .encode();
-        for place in 0..bytes.len() {
+        for index in 0..bytes.len() {
             for value in 0..=u8::MAX {
                 let mut wrong = bytes.clone();
-                wrong[place] = value;
+                wrong[index] = value;
                 let _ = Hello::decode(wrong.clone().into());
-                let _ = Answer::decode(wrong.clone().into());
+                let _ = HelloResponse::decode(wrong.clone().into());
                 let _ = read_message(wrong.into());
             }
         }
@@ -291,12 +300,12 @@ mod tests {
 
     #[test]
     fn only_names_that_are_safe_to_log_are_valid() {
-        assert!(is_name("meerkat@meerkat-0"));
+        assert!(is_valid_name("meerkat@meerkat-0"));
         assert!(
-            !is_name("")
-                && !is_name("two words")
-                && !is_name("line\nbreak")
-                && !is_name(&"x".repeat(256))
+            !is_valid_name("")
+                && !is_valid_name("two words")
+                && !is_valid_name("line\nbreak")
+                && !is_valid_name(&"x".repeat(256))
         );
     }
 

@@ -22,20 +22,20 @@ impl LogLimiter {
     /// Returns whether a line for `cause` may be logged now, and records it if so.
     pub fn allows(&self, cause: &str) -> bool {
         let now = Instant::now();
-        let mut said = self.last_logged.lock();
-        if said.len() >= CAUSES_MAX {
-            said.retain(|_, at| now.duration_since(*at) < INTERVAL);
+        let mut last_logged = self.last_logged.lock();
+        if last_logged.len() >= CAUSES_MAX {
+            last_logged.retain(|_, at| now.duration_since(*at) < INTERVAL);
         }
-        let cause = if said.len() < CAUSES_MAX || said.contains_key(cause) {
+        let cause = if last_logged.len() < CAUSES_MAX || last_logged.contains_key(cause) {
             cause
         } else {
             ""
         };
-        let is_due = said
+        let is_due = last_logged
             .get(cause)
             .is_none_or(|at| now.duration_since(*at) >= INTERVAL);
         if is_due {
-            said.insert(cause.to_owned(), now);
+            last_logged.insert(cause.to_owned(), now);
         }
         is_due
     }
@@ -73,10 +73,10 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn many_causes_use_bounded_memory_and_are_rate_limited() {
         let limiter = LogLimiter::default();
-        let said = (0..10 * CAUSES_MAX)
+        let last_logged = (0..10 * CAUSES_MAX)
             .filter(|cause| limiter.allows(&cause.to_string()))
             .count();
-        assert!((CAUSES_MAX..=CAUSES_MAX + 1).contains(&said));
+        assert!((CAUSES_MAX..=CAUSES_MAX + 1).contains(&last_logged));
         assert!(limiter.last_logged.lock().len() <= CAUSES_MAX + 1);
     }
 

@@ -8,8 +8,8 @@
 
 mod accepting;
 mod admission;
-mod calling;
 pub mod certificate;
+mod connecting;
 mod frame;
 mod handshake;
 mod hello;
@@ -43,10 +43,10 @@ use tokio::sync::watch;
 use crate::transport::{Answers, Transport, TransportError};
 use crate::wire::READS;
 use crate::{EncodedMessage, Fut, MessageReceiver, MessageSender, NodeAddress, NodeId};
-use accepting::UnprovenConnections;
-pub use calling::lookup;
+use accepting::UnauthenticatedConnections;
+pub use connecting::lookup;
 pub(crate) use hello::common_version;
-use hello::{Kind, NodeInfo, is_name};
+use hello::{ConnectionKind, NodeInfo, is_valid_name};
 use log_limiter::LogLimiter;
 use peer::PeerLink;
 pub use proof::Proof;
@@ -171,7 +171,7 @@ struct Inner {
     /// Removed nodes. Their connections are refused with `Reason::Removed`.
     removed: Mutex<BTreeSet<NodeId>>,
     handlers: watch::Sender<Option<Handlers>>,
-    unauthenticated: UnprovenConnections,
+    unauthenticated: UnauthenticatedConnections,
     log_limiter: LogLimiter,
     is_stopped: watch::Sender<bool>,
 }
@@ -180,7 +180,7 @@ impl Links {
     /// Opens the cluster port. Until [`Links::attach`] is called, connections other than probes are
     /// refused with [`Reason::NotReady`].
     pub fn start(parts: LinksParts) -> Result<Arc<Links>, LinksError> {
-        if !is_name(&parts.name) {
+        if !is_valid_name(&parts.name) {
             return Err(LinksError::Name);
         }
         if matches!(&parts.proof, Proof::Cookie(cookie) if cookie.is_empty()) {
@@ -205,7 +205,7 @@ impl Links {
             peers: RwLock::default(),
             removed: Mutex::default(),
             handlers: watch::Sender::new(None),
-            unauthenticated: UnprovenConnections::default(),
+            unauthenticated: UnauthenticatedConnections::default(),
             log_limiter: LogLimiter::default(),
             is_stopped: watch::Sender::new(false),
         });
@@ -241,13 +241,13 @@ impl Links {
         let inner = self.inner.clone();
         let address = address.to_owned();
         let probing = async move {
-            calling::call(&inner, &address, Kind::Probe, None, limit)
+            connecting::connect(&inner, &address, ConnectionKind::Probe, None, limit)
                 .await
-                .map(|m| m.speaker)
+                .map(|m| m.node_info)
         };
-        let speaker = self.inner.messages.spawn(probing).await;
-        let speaker =
-            speaker.map_err(|_| ConnectError::Unreachable("the links are stopped".into()))??;
+        let node_info = self.inner.messages.spawn(probing).await;
+        let node_info =
+            node_info.map_err(|_| ConnectError::Unreachable("the links are stopped".into()))??;
         let NodeInfo {
             id,
             name,
@@ -255,7 +255,7 @@ impl Links {
             incarnation,
             software,
             ..
-        } = speaker;
+        } = node_info;
         Ok(ProbeReply {
             id,
             name,
@@ -269,8 +269,8 @@ impl Links {
     /// [`MessageReceiver::returned`].
     pub fn forget(&self, node: NodeId) {
         if let Some(peer_link) = self.inner.find_peer(node) {
-            peer_link.place.send_replace(None);
-            peer_link.is_called.store(false, Ordering::Release);
+            peer_link.address.send_replace(None);
+            peer_link.is_dialing.store(false, Ordering::Release);
         }
         self.node_down(node);
     }
@@ -282,7 +282,7 @@ impl Links {
         self.inner.removed.lock().insert(node);
         self.forget(node);
         if let Some(peer_link) = self.inner.find_peer(node) {
-            let (requests, messages) = peer_link.arrivals.lock().end();
+            let (requests, messages) = peer_link.receive_window.lock().end();
             peer_link.raft_in.send_replace(requests);
             peer_link.messages_in.send_replace(messages);
         }
@@ -327,9 +327,9 @@ impl Transport for Links {
         match self
             .inner
             .find_peer(to)
-            .filter(|peer_link| peer_link.place.borrow().is_some())
+            .filter(|peer_link| peer_link.address.borrow().is_some())
         {
-            Some(peer_link) => Box::pin(request_client::ask(peer_link, request, limit)),
+            Some(peer_link) => Box::pin(request_client::send_request(peer_link, request, limit)),
             None => Box::pin(std::future::ready(Err(TransportError::Unreachable))),
         }
     }
@@ -339,17 +339,21 @@ impl Transport for Links {
             return;
         }
         let peer_link = self.inner.peer_or_insert(node);
-        peer_link.place.send_if_modified(|place| {
-            let is_news = place.as_ref() != Some(peer);
-            *place = Some(peer.clone());
-            is_news
+        peer_link.address.send_if_modified(|address| {
+            let has_changed = address.as_ref() != Some(peer);
+            *address = Some(peer.clone());
+            has_changed
         });
-        if !peer_link.is_called.swap(true, Ordering::AcqRel) {
-            let round = peer_link.round.fetch_add(1, Ordering::AcqRel) + 1;
+        if !peer_link.is_dialing.swap(true, Ordering::AcqRel) {
+            let generation = peer_link.generation.fetch_add(1, Ordering::AcqRel) + 1;
             let own = self.inner.clone();
-            let keep = |kind| calling::keep(own.clone(), peer_link.clone(), kind, round);
-            self.inner.spawn(&self.inner.raft, keep(Kind::Raft));
-            self.inner.spawn(&self.inner.messages, keep(Kind::Messages));
+            let maintain = |kind| {
+                connecting::maintain_connection(own.clone(), peer_link.clone(), kind, generation)
+            };
+            self.inner
+                .spawn(&self.inner.raft, maintain(ConnectionKind::Raft));
+            self.inner
+                .spawn(&self.inner.messages, maintain(ConnectionKind::Messages));
         }
     }
 
@@ -364,7 +368,7 @@ impl MessageSender for Links {
     fn send(&self, to: NodeId, message: EncodedMessage) -> Result<(), EncodedMessage> {
         let peer_links = self.inner.peers.read();
         match peer_links.get(&to) {
-            Some(peer_link) if peer_link.is_called.load(Ordering::Acquire) => {
+            Some(peer_link) if peer_link.is_dialing.load(Ordering::Acquire) => {
                 peer_link.outbox.push(message)
             }
             _ => Err(message),
@@ -375,15 +379,15 @@ impl MessageSender for Links {
         let Some(peer_link) = self.inner.find_peer(node) else {
             return;
         };
-        let messages = peer_link.outbox.take_back();
+        let messages = peer_link.outbox.drain_all();
         if !peer_link.is_message_link_up.load(Ordering::Relaxed) {
             peer_link.outbox.forget_receiver();
         }
-        if let (false, Some(ears)) = (messages.is_empty(), self.inner.handlers()) {
+        if let (false, Some(handlers)) = (messages.is_empty(), self.inner.handlers()) {
             // Run the callback in a separate task: the caller is applying the Raft log.
             self.inner
                 .messages
-                .spawn(async move { ears.message_receiver.returned(node, messages) });
+                .spawn(async move { handlers.message_receiver.returned(node, messages) });
         }
     }
 }
@@ -414,13 +418,13 @@ impl Inner {
     /// and returns the error that closes the connection.
     async fn until_version_exceeds(&self, reads: u8) -> std::io::Error {
         // The guard that `wait_for` returns locks the value, so drop it within this statement.
-        let has_risen = self
+        let has_increased = self
             .version
             .clone()
             .wait_for(|version| *version > reads)
             .await
             .is_ok();
-        match has_risen {
+        match has_increased {
             true => std::io::Error::other("the peer does not support the new cluster version"),
             // The sender was dropped, so the version cannot change.
             false => std::future::pending().await,

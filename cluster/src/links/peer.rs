@@ -11,8 +11,8 @@ use tokio::sync::watch;
 use tokio::time::Instant;
 
 use super::Bounds;
-use super::frame::{Frame, Frames};
-use super::hello::{Kind, NodeInfo};
+use super::frame::{Frame, FrameDecoder};
+use super::hello::{ConnectionKind, NodeInfo};
 use super::reason::Reason;
 use super::request_client::RequestClient;
 use super::resend_window::ResendWindow;
@@ -25,18 +25,18 @@ const INCARNATIONS_MAX: usize = 4;
 pub struct PeerLink {
     pub node: NodeId,
     /// The address to connect to. `None` if it is not known yet, or the peer was forgotten.
-    pub place: watch::Sender<Option<NodeAddress>>,
+    pub address: watch::Sender<Option<NodeAddress>>,
     /// Whether this node maintains connections to the peer, and so accepts messages for it.
-    pub is_called: AtomicBool,
+    pub is_dialing: AtomicBool,
     /// Generation of the connection tasks. Tasks of an earlier generation exit.
-    pub round: AtomicU64,
+    pub generation: AtomicU64,
     /// Requests to the peer.
-    pub asking: RequestClient,
+    pub requests: RequestClient,
     /// Peer messages to the peer.
     pub outbox: ResendWindow,
     /// Tracks peer messages from the peer. Locked during delivery, so that messages from two
     /// connections never interleave.
-    pub arrivals: Mutex<ReceiveWindow>,
+    pub receive_window: Mutex<ReceiveWindow>,
     /// Number of peer messages delivered. Kept outside the lock, because the handler may query the
     /// status.
     pub received: AtomicU64,
@@ -81,7 +81,7 @@ impl ReceiveWindow {
             self.earlier.push_back((self.incarnation, self.last));
             let known = self.earlier.iter().position(|(of, _)| *of == incarnation);
             self.last = known
-                .and_then(|place| self.earlier.remove(place))
+                .and_then(|index| self.earlier.remove(index))
                 .map_or(0, |(_, last)| last);
             self.incarnation = incarnation;
             if self.earlier.len() > INCARNATIONS_MAX {
@@ -106,7 +106,7 @@ impl ReceiveWindow {
     }
 
     /// Records a message number. Returns `false` for a duplicate.
-    pub fn take(&mut self, number: u64) -> bool {
+    pub fn accept_number(&mut self, number: u64) -> bool {
         let is_new = number > self.last;
         if is_new {
             self.last = number;
@@ -119,12 +119,12 @@ impl PeerLink {
     pub fn new(node: NodeId, bounds: &Bounds) -> PeerLink {
         PeerLink {
             node,
-            place: watch::Sender::new(None),
-            is_called: AtomicBool::new(false),
-            round: AtomicU64::new(0),
-            asking: RequestClient::new(),
+            address: watch::Sender::new(None),
+            is_dialing: AtomicBool::new(false),
+            generation: AtomicU64::new(0),
+            requests: RequestClient::new(),
             outbox: ResendWindow::new(bounds.outbox),
-            arrivals: Mutex::default(),
+            receive_window: Mutex::default(),
             received: AtomicU64::new(0),
             raft_in: watch::Sender::new(0),
             messages_in: watch::Sender::new(0),
@@ -135,8 +135,8 @@ impl PeerLink {
         }
     }
 
-    pub fn is_up(&self, kind: Kind) -> &AtomicBool {
-        if kind == Kind::Raft {
+    pub fn is_up(&self, kind: ConnectionKind) -> &AtomicBool {
+        if kind == ConnectionKind::Raft {
             &self.is_raft_up
         } else {
             &self.is_message_link_up
@@ -146,26 +146,26 @@ impl PeerLink {
     /// Returns the peer's name from the membership or, failing that, from its handshake if it was
     /// recently active.
     pub fn name(&self, bounds: &Bounds) -> Option<String> {
-        if let Some(peer) = &*self.place.borrow() {
+        if let Some(peer) = &*self.address.borrow() {
             return Some(peer.name.clone());
         }
-        let facts = self.details.lock();
-        let is_there = facts
+        let details = self.details.lock();
+        let is_alive = details
             .last_contact
             .is_some_and(|at| at.elapsed() < bounds.silence);
-        is_there.then(|| facts.name.clone())
+        is_alive.then(|| details.name.clone())
     }
 
-    pub fn heard(&self) {
+    pub fn record_contact(&self) {
         self.details.lock().last_contact = Some(Instant::now());
     }
 
     /// Records a successful handshake with the peer.
-    pub fn met(&self, speaker: &NodeInfo, wire_version: u8) {
-        let mut facts = self.details.lock();
-        facts.name.clone_from(&speaker.name);
-        facts.software.clone_from(&speaker.software);
-        (facts.wire_version, facts.last_contact) = (wire_version, Some(Instant::now()));
+    pub fn record_handshake(&self, node_info: &NodeInfo, wire_version: u8) {
+        let mut details = self.details.lock();
+        details.name.clone_from(&node_info.name);
+        details.software.clone_from(&node_info.software);
+        (details.wire_version, details.last_contact) = (wire_version, Some(Instant::now()));
     }
 
     pub fn set_refused(&self, refused: Option<Reason>) {
@@ -173,29 +173,29 @@ impl PeerLink {
     }
 
     pub fn status(&self) -> LinkStatus {
-        let (queued_messages, queue_bytes, tally) = self.outbox.status();
-        let place = self.place.borrow().clone();
-        let facts = self.details.lock();
+        let (queued_messages, queue_bytes, counters) = self.outbox.status();
+        let index = self.address.borrow().clone();
+        let details = self.details.lock();
         LinkStatus {
             node: self.node,
-            name: place
+            name: index
                 .as_ref()
-                .map_or_else(|| facts.name.clone(), |peer| peer.name.clone()),
-            address: place.map(|peer| peer.address),
+                .map_or_else(|| details.name.clone(), |peer| peer.name.clone()),
+            address: index.map(|peer| peer.address),
             is_raft_connected: self.is_raft_up.load(Ordering::Relaxed),
             is_message_link_connected: self.is_message_link_up.load(Ordering::Relaxed),
             queued_messages,
             queue_bytes,
-            sent: tally.sent,
-            confirmed: tally.confirmed,
-            resent: tally.resent,
-            came_back: tally.came_back,
+            sent: counters.sent,
+            confirmed: counters.confirmed,
+            resent: counters.resent,
+            came_back: counters.returned,
             received: self.received.load(Ordering::Relaxed),
             dials: self.dials.load(Ordering::Relaxed),
-            refused: facts.refused,
-            last_contact: facts.last_contact.map(|at| at.elapsed()),
-            wire_version: facts.wire_version,
-            software: facts.software.clone(),
+            refused: details.refused,
+            last_contact: details.last_contact.map(|at| at.elapsed()),
+            wire_version: details.wire_version,
+            software: details.software.clone(),
         }
     }
 }
@@ -218,16 +218,16 @@ impl Liveness<'_> {
         }
     }
 
-    pub fn beat(&self) {
+    pub fn record_activity(&self) {
         *self.last.lock() = Instant::now();
-        self.peer_link.heard();
+        self.peer_link.record_contact();
     }
 
-    /// Like `beat`, for the accepting side. Returns whether an unsolicited pong is due, because the
+    /// Like `record_activity`, for the accepting side. Returns whether an unsolicited pong is due, because the
     /// peer's ping may be stuck behind a large frame.
-    pub fn beat_and_sign(&self) -> bool {
+    pub fn record_activity_and_check_pong(&self) -> bool {
         const PONG_INTERVAL: Duration = Duration::from_secs(1);
-        self.beat();
+        self.record_activity();
         let mut signed = self.last_pong.lock();
         let is_due = signed.elapsed() >= PONG_INTERVAL;
         if is_due {
@@ -237,17 +237,17 @@ impl Liveness<'_> {
     }
 
     /// Passes each incoming frame to `take` until the connection fails.
-    pub async fn hear(
+    pub async fn read_frames(
         &self,
         reader: &mut (impl AsyncRead + Unpin),
         mut take: impl FnMut(Frame),
     ) -> io::Error {
-        let mut frames = Frames::new();
+        let mut frames = FrameDecoder::new();
         loop {
             if let Err(error) = frames.fill(reader).await {
                 return error;
             }
-            self.beat();
+            self.record_activity();
             loop {
                 match frames.next() {
                     Ok(Some(frame)) => take(frame),
@@ -258,12 +258,12 @@ impl Liveness<'_> {
         }
     }
 
-    /// Calls `ask` periodically to ping the peer, and returns an error once nothing has arrived for
+    /// Calls `send_ping` periodically to ping the peer, and returns an error once nothing has arrived for
     /// `limit`.
-    pub async fn silence(&self, limit: Duration, ask: impl Fn()) -> io::Error {
+    pub async fn keep_alive(&self, limit: Duration, send_ping: impl Fn()) -> io::Error {
         let mut ticks = tokio::time::interval((limit / 20).max(Duration::from_millis(1)));
         ticks.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
-        let mut asked: Option<Instant> = None;
+        let mut pinged: Option<Instant> = None;
         loop {
             ticks.tick().await;
             let last = *self.last.lock();
@@ -271,9 +271,9 @@ impl Liveness<'_> {
             if quiet >= limit {
                 return io::Error::new(io::ErrorKind::TimedOut, "the peer stopped responding");
             }
-            if asked.is_none_or(|at| at.elapsed() >= limit / 3) {
-                asked = Some(Instant::now());
-                ask();
+            if pinged.is_none_or(|at| at.elapsed() >= limit / 3) {
+                pinged = Some(Instant::now());
+                send_ping();
             }
         }
     }
@@ -285,32 +285,37 @@ mod tests {
 
     #[test]
     fn duplicate_message_numbers_are_rejected() {
-        let mut arrivals = ReceiveWindow::default();
-        assert_eq!(arrivals.begin(10), (1, 0));
-        assert!(arrivals.take(1) && arrivals.take(2) && !arrivals.take(2) && arrivals.take(5));
-        assert_eq!(arrivals.begin(10), (2, 5));
-        assert!(!arrivals.take(4));
+        let mut receive_window = ReceiveWindow::default();
+        assert_eq!(receive_window.begin(10), (1, 0));
+        assert!(
+            receive_window.accept_number(1)
+                && receive_window.accept_number(2)
+                && !receive_window.accept_number(2)
+                && receive_window.accept_number(5)
+        );
+        assert_eq!(receive_window.begin(10), (2, 5));
+        assert!(!receive_window.accept_number(4));
         // A new incarnation starts at zero. The earlier one resumes where it left off if it is
         // still running.
-        assert_eq!(arrivals.begin(11), (3, 0));
-        assert!(arrivals.take(1));
-        assert_eq!(arrivals.begin(10), (4, 5));
-        assert_eq!(arrivals.begin(11), (5, 1));
+        assert_eq!(receive_window.begin(11), (3, 0));
+        assert!(receive_window.accept_number(1));
+        assert_eq!(receive_window.begin(10), (4, 5));
+        assert_eq!(receive_window.begin(11), (5, 1));
     }
 
     #[tokio::test(start_paused = true)]
     async fn silent_peer_is_pinged_three_times_and_then_times_out() {
         let peer_link = PeerLink::new(NodeId(1), &Bounds::default());
-        let pulse = Liveness::new(&peer_link);
+        let liveness = Liveness::new(&peer_link);
         let begin = Instant::now();
-        let asked = AtomicU64::new(0);
+        let pinged = AtomicU64::new(0);
         let limit = Duration::from_secs(4);
-        pulse
-            .silence(limit, || {
-                asked.fetch_add(1, Ordering::Relaxed);
+        liveness
+            .keep_alive(limit, || {
+                pinged.fetch_add(1, Ordering::Relaxed);
             })
             .await;
-        assert_eq!(asked.into_inner(), 3);
+        assert_eq!(pinged.into_inner(), 3);
         assert!(
             (limit..limit + limit / 10).contains(&begin.elapsed()),
             "{:?}",

@@ -1,6 +1,6 @@
 //! Authentication of cluster peers.
 //!
-//! A proof is `HMAC-SHA-256(cookie, side | TLS keying material | hello body | answer body)`.
+//! A proof is `HMAC-SHA-256(cookie, side | TLS keying keying_material | hello body | answer body)`.
 //!
 //! The exported keying material (RFC 8446 section 7.5) is unique to each TLS connection. A proof is
 //! therefore invalid on any other connection, and a man in the middle, who has two connections,
@@ -41,16 +41,16 @@ impl std::fmt::Debug for Proof {
 const LABEL: &[u8] = b"EXPORTER-meerkat-cluster-link";
 
 /// Keying material that only the two ends of one TLS connection share.
-pub type Material = [u8; 32];
+pub type KeyingMaterial = [u8; 32];
 
-pub fn material<Data>(session: &ConnectionCommon<Data>) -> Option<Material> {
+pub fn keying_material<Data>(session: &ConnectionCommon<Data>) -> Option<KeyingMaterial> {
     session.export_keying_material([0; 32], LABEL, None).ok()
 }
 
 #[derive(Debug, Clone, Copy)]
 pub enum Side {
-    Caller,
-    Called,
+    Client,
+    Server,
 }
 
 /// Creates and verifies proofs. With certificates the proof is empty, because TLS has authenticated
@@ -72,7 +72,7 @@ impl Prover {
     }
 
     /// Computes the proof for `bodies`: the hello alone, or the hello and the answer.
-    pub fn prove(&self, side: Side, material: &Material, bodies: &[&[u8]]) -> Vec<u8> {
+    pub fn prove(&self, side: Side, material: &KeyingMaterial, bodies: &[&[u8]]) -> Vec<u8> {
         match self {
             Prover::Cookie(key) => hmac::sign(key, &hmac_input(side, material, bodies))
                 .as_ref()
@@ -82,10 +82,10 @@ impl Prover {
     }
 
     /// Verifies a proof in constant time.
-    pub fn is_proved(
+    pub fn verify(
         &self,
         side: Side,
-        material: &Material,
+        material: &KeyingMaterial,
         bodies: &[&[u8]],
         proof: &[u8],
     ) -> bool {
@@ -98,10 +98,10 @@ impl Prover {
     }
 }
 
-fn hmac_input(side: Side, material: &Material, bodies: &[&[u8]]) -> Vec<u8> {
+fn hmac_input(side: Side, material: &KeyingMaterial, bodies: &[&[u8]]) -> Vec<u8> {
     let mut out = match side {
-        Side::Caller => b"caller\0".to_vec(),
-        Side::Called => b"called\0".to_vec(),
+        Side::Client => b"caller\0".to_vec(),
+        Side::Server => b"called\0".to_vec(),
     };
     out.extend_from_slice(material);
     for body in bodies {
@@ -119,17 +119,17 @@ mod tests {
     fn proof_is_bound_to_cookie_side_channel_and_messages() {
         let prover = Prover::new(&Proof::Cookie("secret".into()));
         let other = Prover::new(&Proof::Cookie("Secret".into()));
-        let here = [1; 32];
+        let local_material = [1; 32];
         let elsewhere = [2; 32];
-        let proof = prover.prove(Side::Caller, &here, &[b"call"]);
-        assert!(prover.is_proved(Side::Caller, &here, &[b"call"], &proof));
-        assert!(!other.is_proved(Side::Caller, &here, &[b"call"], &proof));
-        assert!(!prover.is_proved(Side::Called, &here, &[b"call"], &proof));
-        assert!(!prover.is_proved(Side::Caller, &elsewhere, &[b"call"], &proof));
-        assert!(!prover.is_proved(Side::Caller, &here, &[b"call", b""], &proof));
-        assert!(!prover.is_proved(Side::Caller, &here, &[b"ca", b"ll"], &proof));
-        assert!(!prover.is_proved(Side::Caller, &here, &[b"call"], &proof[..31]));
-        assert!(!prover.is_proved(Side::Caller, &here, &[b"call"], b""));
+        let proof = prover.prove(Side::Client, &local_material, &[b"call"]);
+        assert!(prover.verify(Side::Client, &local_material, &[b"call"], &proof));
+        assert!(!other.verify(Side::Client, &local_material, &[b"call"], &proof));
+        assert!(!prover.verify(Side::Server, &local_material, &[b"call"], &proof));
+        assert!(!prover.verify(Side::Client, &elsewhere, &[b"call"], &proof));
+        assert!(!prover.verify(Side::Client, &local_material, &[b"call", b""], &proof));
+        assert!(!prover.verify(Side::Client, &local_material, &[b"ca", b"ll"], &proof));
+        assert!(!prover.verify(Side::Client, &local_material, &[b"call"], &proof[..31]));
+        assert!(!prover.verify(Side::Client, &local_material, &[b"call"], b""));
     }
 
     #[test]

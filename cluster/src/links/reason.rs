@@ -132,7 +132,7 @@ pub enum ConnectError {
 
 impl From<std::io::Error> for ConnectError {
     fn from(error: std::io::Error) -> ConnectError {
-        match super::tls::refusal(&error) {
+        match super::tls::refusal_reason(&error) {
             Some(reason) => ConnectError::Refused(reason),
             None => ConnectError::Unreachable(error.to_string()),
         }

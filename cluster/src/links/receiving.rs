@@ -14,8 +14,8 @@ use tokio::io::AsyncRead;
 use tokio::time::{Instant, Sleep, sleep};
 
 use super::Inner;
-use super::frame::{BadFrame, FrameKind, Frames};
-use super::handshake::Made;
+use super::frame::{BadFrame, FrameDecoder, FrameKind};
+use super::handshake::EstablishedLink;
 use super::peer::{Liveness, PeerLink};
 use super::write_queue::WriteQueue;
 use crate::{EncodedMessage, MessageReceiver};
@@ -27,26 +27,26 @@ const ACK_DELAY: Duration = Duration::from_millis(10);
 pub async fn run_receiver(
     inner: &Inner,
     peer_link: &PeerLink,
-    made: Made,
+    link: EstablishedLink,
     connection: u64,
 ) -> io::Error {
-    let Some(ears) = inner.handlers() else {
+    let Some(handlers) = inner.handlers() else {
         return io::ErrorKind::NotConnected.into();
     };
-    let (mut reader, mut writer) = tokio::io::split(made.channel);
-    let pulse = Liveness::new(peer_link);
+    let (mut reader, mut writer) = tokio::io::split(link.channel);
+    let liveness = Liveness::new(peer_link);
     let write_queue = WriteQueue::default();
     let intake = MessageDispatcher {
         peer_link,
-        receiver: ears.message_receiver,
+        receiver: handlers.message_receiver,
         write_queue: &write_queue,
         connection,
     };
     let limit = inner.bounds.silence * 2;
     tokio::select! {
-        error = receive_loop(intake, &pulse, &mut reader) => error,
+        error = receive_loop(intake, &liveness, &mut reader) => error,
         Err(error) = write_queue.drain_to(&mut writer) => error,
-        error = pulse.silence(limit, || {}) => error,
+        error = liveness.keep_alive(limit, || {}) => error,
     }
 }
 
@@ -66,17 +66,17 @@ struct PendingAck {
 
 async fn receive_loop(
     intake: MessageDispatcher<'_>,
-    pulse: &Liveness<'_>,
+    liveness: &Liveness<'_>,
     reader: &mut (impl AsyncRead + Unpin),
 ) -> io::Error {
-    let mut frames = Frames::new();
+    let mut frames = FrameDecoder::new();
     let mut due = PendingAck::default();
     let mut later: Pin<&mut Sleep> = pin!(sleep(Duration::ZERO));
     loop {
         tokio::select! {
             biased;
             read = frames.fill(reader) => match read {
-                Ok(_) if pulse.beat_and_sign() => {
+                Ok(_) if liveness.record_activity_and_check_pong() => {
                     intake.write_queue.put(FrameKind::Pong, 0, &[]);
                 }
                 Ok(_) => {}
@@ -106,24 +106,24 @@ impl MessageDispatcher<'_> {
     /// been replaced.
     fn deliver_buffered(
         &self,
-        frames: &mut Frames,
+        frames: &mut FrameDecoder,
         due: &mut PendingAck,
     ) -> Result<bool, BadFrame> {
-        let mut arrivals = self.peer_link.arrivals.lock();
-        if arrivals.connection != self.connection {
+        let mut receive_window = self.peer_link.receive_window.lock();
+        if receive_window.connection != self.connection {
             return Ok(false);
         }
         while let Some(frame) = frames.next()? {
-            match frame.what {
+            match frame.kind {
                 FrameKind::Message => {
                     // Acknowledge duplicates too: the earlier acknowledgement was lost.
                     due.bytes += frame.body.len() + super::frame::HEADER_BYTES;
-                    if arrivals.take(frame.number) {
+                    if receive_window.accept_number(frame.number) {
                         self.peer_link.received.fetch_add(1, Ordering::Relaxed);
                         self.receiver
                             .received(self.peer_link.node, EncodedMessage(frame.body));
                     }
-                    due.last = arrivals.last;
+                    due.last = receive_window.last;
                 }
                 FrameKind::Ping => {
                     self.write_queue.put(FrameKind::Pong, frame.number, &[]);
@@ -135,7 +135,7 @@ impl MessageDispatcher<'_> {
     }
 
     fn send_ack(&self, due: &mut PendingAck) {
-        self.write_queue.put(FrameKind::Confirmed, due.last, &[]);
+        self.write_queue.put(FrameKind::Ack, due.last, &[]);
         due.bytes = 0;
     }
 }

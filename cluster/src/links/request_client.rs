@@ -12,7 +12,7 @@ use tokio::sync::oneshot;
 
 use super::Inner;
 use super::frame::{Frame, FrameKind};
-use super::handshake::Made;
+use super::handshake::EstablishedLink;
 use super::peer::{Liveness, PeerLink};
 use super::write_queue::WriteQueue;
 use crate::transport::TransportError;
@@ -44,12 +44,12 @@ impl RequestClient {
     }
 
     /// Fails all pending requests after the link broke. The peer may or may not have executed them.
-    pub fn broke(&self) {
+    pub fn handle_disconnect(&self) {
         self.fail_all(false, TransportError::TimedOut);
     }
 
     /// Fails all pending requests after a failed connection attempt. None of them was sent.
-    pub fn unreachable(&self) {
+    pub fn handle_connect_failure(&self) {
         self.fail_all(true, TransportError::Unreachable);
     }
 
@@ -84,8 +84,8 @@ impl RequestClient {
     }
 
     fn handle_frame(&self, frame: Frame) {
-        match frame.what {
-            FrameKind::Answer => self.complete(frame.number, Ok(frame.body)),
+        match frame.kind {
+            FrameKind::Response => self.complete(frame.number, Ok(frame.body)),
             FrameKind::Failed => self.complete(frame.number, Err(TransportError::TimedOut)),
             _ => {}
         }
@@ -108,7 +108,7 @@ struct PendingRequestGuard {
 impl Drop for PendingRequestGuard {
     fn drop(&mut self) {
         self.peer_link
-            .asking
+            .requests
             .pending
             .lock()
             .replies
@@ -116,14 +116,14 @@ impl Drop for PendingRequestGuard {
     }
 }
 
-pub async fn ask(
+pub async fn send_request(
     peer_link: Arc<PeerLink>,
     request: Bytes,
     limit: Duration,
 ) -> Result<Bytes, TransportError> {
-    let (number, reply) = peer_link.asking.enqueue(&request)?;
+    let (number, reply) = peer_link.requests.enqueue(&request)?;
     drop(request);
-    let _place = PendingRequestGuard { peer_link, number };
+    let _slot = PendingRequestGuard { peer_link, number };
     match tokio::time::timeout(limit, reply).await {
         Ok(Ok(answer)) => answer,
         Ok(Err(_)) | Err(_) => Err(TransportError::TimedOut),
@@ -131,17 +131,17 @@ pub async fn ask(
 }
 
 /// Sends requests and receives responses until the connection fails.
-pub async fn run_requests(inner: &Inner, peer_link: &PeerLink, made: Made) -> io::Error {
-    let asking = &peer_link.asking;
-    asking.pending.lock().is_unreachable = false;
-    let (mut reader, mut writer) = tokio::io::split(made.channel);
-    let pulse = Liveness::new(peer_link);
-    let ask = || {
-        asking.write_queue.put(FrameKind::Ping, 0, &[]);
+pub async fn run_requests(inner: &Inner, peer_link: &PeerLink, link: EstablishedLink) -> io::Error {
+    let requests = &peer_link.requests;
+    requests.pending.lock().is_unreachable = false;
+    let (mut reader, mut writer) = tokio::io::split(link.channel);
+    let liveness = Liveness::new(peer_link);
+    let send_ping = || {
+        requests.write_queue.put(FrameKind::Ping, 0, &[]);
     };
     tokio::select! {
-        error = pulse.hear(&mut reader, |frame| asking.handle_frame(frame)) => error,
-        Err(error) = asking.write_queue.drain_to(&mut writer) => error,
-        error = pulse.silence(inner.bounds.silence, ask) => error,
+        error = liveness.read_frames(&mut reader, |frame| requests.handle_frame(frame)) => error,
+        Err(error) = requests.write_queue.drain_to(&mut writer) => error,
+        error = liveness.keep_alive(inner.bounds.silence, send_ping) => error,
     }
 }

@@ -32,11 +32,11 @@ pub struct ResendBounds {
 
 /// Peer message counters, by outcome.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub struct Tally {
+pub struct MessageCounters {
     pub sent: u64,
     pub confirmed: u64,
     pub resent: u64,
-    pub came_back: u64,
+    pub returned: u64,
 }
 
 pub struct ResendWindow {
@@ -60,7 +60,7 @@ struct State {
     /// The incarnation of the receiver for which these messages are intended.
     receiver_incarnation: Option<u64>,
     is_idle: bool,
-    counters: Tally,
+    counters: MessageCounters,
 }
 
 impl ResendWindow {
@@ -73,7 +73,7 @@ impl ResendWindow {
             highest: 0,
             receiver_incarnation: None,
             is_idle: false,
-            counters: Tally::default(),
+            counters: MessageCounters::default(),
         };
         ResendWindow {
             bounds,
@@ -123,7 +123,7 @@ impl ResendWindow {
     }
 
     /// Removes and returns all messages, sent or not.
-    pub fn take_back(&self) -> Vec<EncodedMessage> {
+    pub fn drain_all(&self) -> Vec<EncodedMessage> {
         self.state.lock().take_all()
     }
 
@@ -142,11 +142,11 @@ impl ResendWindow {
         drop(confirmed);
     }
 
-    /// Appends frames to `out` until it holds `most` bytes. For a large message, appends only the
+    /// Appends frames to `out` until it holds `max` bytes. For a large message, appends only the
     /// header and returns the body, which must be written after `out`.
-    pub fn fill(&self, out: &mut Vec<u8>, most: usize) -> Option<Bytes> {
+    pub fn fill(&self, out: &mut Vec<u8>, max: usize) -> Option<Bytes> {
         loop {
-            let slice = out.len().saturating_add(COPY_PER_LOCK_BYTES).min(most);
+            let slice = out.len().saturating_add(COPY_PER_LOCK_BYTES).min(max);
             let mut state = self.state.lock();
             while out.len() < slice {
                 let message = state.messages.get(state.sent)?;
@@ -161,14 +161,14 @@ impl ResendWindow {
                     return large;
                 }
             }
-            if out.len() >= most {
+            if out.len() >= max {
                 return None;
             }
         }
     }
 
     /// Waits until there is a message to send. Returns immediately if there already is one.
-    pub async fn until_some(&self) {
+    pub async fn until_pending(&self) {
         {
             let mut state = self.state.lock();
             if state.sent < state.messages.len() {
@@ -180,12 +180,12 @@ impl ResendWindow {
     }
 
     /// Wakes the writer even if no message is queued.
-    pub fn poke(&self) {
+    pub fn wake_writer(&self) {
         self.wake.notify_one();
     }
 
     /// Returns the number and total size of the held messages, and the counters.
-    pub fn status(&self) -> (usize, usize, Tally) {
+    pub fn status(&self) -> (usize, usize, MessageCounters) {
         let state = self.state.lock();
         (state.messages.len(), state.bytes, state.counters)
     }
@@ -221,7 +221,7 @@ impl State {
         // Never reuse these numbers: the messages may have arrived.
         self.first += messages.len() as u64;
         (self.sent, self.bytes) = (0, 0);
-        self.counters.came_back += messages.len() as u64;
+        self.counters.returned += messages.len() as u64;
         self.shrink();
         messages
     }
@@ -238,7 +238,7 @@ impl State {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::links::frame::Frames;
+    use crate::links::frame::FrameDecoder;
 
     fn outbox(messages: usize, bytes: usize) -> ResendWindow {
         ResendWindow::new(ResendBounds { messages, bytes })
@@ -258,7 +258,7 @@ mod tests {
     fn out(outbox: &ResendWindow) -> Vec<(u64, String)> {
         let mut bytes = Vec::new();
         assert!(outbox.fill(&mut bytes, usize::MAX).is_none());
-        let mut frames = Frames::of(&bytes);
+        let mut frames = FrameDecoder::from_bytes(&bytes);
         let mut all = Vec::new();
         while let Some(frame) = frames.next().unwrap() {
             all.push((
@@ -287,13 +287,13 @@ mod tests {
         assert!(outbox.connected(5, 2).is_empty());
         assert_eq!(out(&outbox), [(3, "c".into()), (4, "d".into())]);
         outbox.confirmed(4);
-        let tally = Tally {
+        let counters = MessageCounters {
             sent: 4,
             confirmed: 4,
             resent: 1,
-            came_back: 0,
+            returned: 0,
         };
-        assert_eq!(outbox.status(), (0, 0, tally));
+        assert_eq!(outbox.status(), (0, 0, counters));
     }
 
     #[test]
@@ -322,7 +322,7 @@ mod tests {
         outbox.connected(5, 0);
         push_all(&outbox, &["a", "b"]);
         out(&outbox);
-        assert_eq!(texts(outbox.take_back()), ["a", "b"]);
+        assert_eq!(texts(outbox.drain_all()), ["a", "b"]);
         push(&outbox, "c");
         assert_eq!(out(&outbox), [(3, "c".into())]);
         // A late acknowledgement of the returned messages has no effect.

@@ -24,7 +24,7 @@ impl Socket {
     }
 
     /// Registers the socket with the current runtime.
-    pub fn move_here(&mut self) -> io::Result<()> {
+    pub fn move_to_current_runtime(&mut self) -> io::Result<()> {
         let stream = self.0.take().ok_or(io::ErrorKind::NotConnected)?;
         self.0 = Some(TcpStream::from_std(stream.into_std()?)?);
         Ok(())
@@ -37,10 +37,10 @@ impl Socket {
     }
 }
 
-pub fn move_here(channel: &mut Channel) -> io::Result<()> {
+pub fn move_to_current_runtime(channel: &mut Channel) -> io::Result<()> {
     match channel {
-        Channel::Client(client) => client.get_mut().0.move_here(),
-        Channel::Server(server) => server.get_mut().0.move_here(),
+        Channel::Client(client) => client.get_mut().0.move_to_current_runtime(),
+        Channel::Server(server) => server.get_mut().0.move_to_current_runtime(),
     }
 }
 

@@ -86,7 +86,7 @@ pub fn tls(proof: &Proof) -> Result<Tls, LinksError> {
 
 /// Returns a placeholder for the server name that rustls requires. Nodes identify themselves in the
 /// link handshake instead.
-pub fn nobody() -> ServerName<'static> {
+pub fn placeholder_server_name() -> ServerName<'static> {
     ServerName::IpAddress(std::net::Ipv4Addr::UNSPECIFIED.into())
 }
 
@@ -95,7 +95,7 @@ pub fn set_buffer<Data>(session: &mut rustls::ConnectionCommon<Data>) {
 }
 
 /// Maps a TLS error to a refusal if either side rejected the other's certificate.
-pub fn refusal(error: &io::Error) -> Option<Reason> {
+pub fn refusal_reason(error: &io::Error) -> Option<Reason> {
     match error.get_ref()?.downcast_ref::<Error>()? {
         Error::InvalidCertificate(_) | Error::NoCertificatesPresented => {
             Some(Reason::OtherAuthority)
@@ -128,10 +128,10 @@ fn own_certificate(
 ) -> Result<(Vec<CertificateDer<'static>>, PrivateKeyDer<'static>), LinksError> {
     match proof {
         Proof::Cookie(_) => {
-            let made = rcgen::generate_simple_self_signed(["meerkat".to_owned()])
+            let generated = rcgen::generate_simple_self_signed(["meerkat".to_owned()])
                 .map_err(|error| LinksError::Certificate(error.to_string()))?;
-            let key = PrivatePkcs8KeyDer::from(made.signing_key.serialize_der());
-            Ok((vec![made.cert.der().clone()], key.into()))
+            let key = PrivatePkcs8KeyDer::from(generated.signing_key.serialize_der());
+            Ok((vec![generated.cert.der().clone()], key.into()))
         }
         Proof::Certificates {
             certificate, key, ..

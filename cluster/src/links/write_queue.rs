@@ -22,7 +22,7 @@ pub struct WriteQueue {
 
 impl WriteQueue {
     /// Appends a frame. Returns `false` if it does not fit.
-    pub fn put(&self, what: FrameKind, number: u64, body: &[u8]) -> bool {
+    pub fn put(&self, kind: FrameKind, number: u64, body: &[u8]) -> bool {
         let mut buffer = self.buffer.lock();
         if buffer.len().saturating_add(body.len()) > QUEUE_MAX_BYTES
             || body.len() > frame::BODY_MAX_BYTES
@@ -30,7 +30,7 @@ impl WriteQueue {
             return false;
         }
         let was_empty = buffer.is_empty();
-        frame::put(&mut buffer, what, number, body);
+        frame::put(&mut buffer, kind, number, body);
         drop(buffer);
         if was_empty {
             self.wake.notify_one();

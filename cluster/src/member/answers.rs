@@ -14,8 +14,8 @@ impl Answers for Inner {
         Box::pin(async move {
             let answer = match envelope::read_request(request) {
                 Ok(IncomingRequest::Raft(reader)) => self.raft.serve(from, reader).await,
-                Ok(IncomingRequest::Leader(ask)) => Ok(self
-                    .handle_leader_request(from, ask)
+                Ok(IncomingRequest::Leader(leader_request)) => Ok(self
+                    .handle_leader_request(from, leader_request)
                     .await
                     .encode(self.table.version())),
                 Err(malformed) => Err(malformed),
@@ -35,11 +35,11 @@ impl Inner {
     pub(super) async fn handle_leader_request(
         &self,
         from: NodeId,
-        ask: LeaderRequest,
+        request: LeaderRequest,
     ) -> LeaderReply {
         // A leaving node retries until its removal is complete. Marking its id as removed is only
         // the first step, so its retries must not be rejected.
-        let is_leaving = matches!(ask, LeaderRequest::Remove { node } if node == from);
+        let is_leaving = matches!(request, LeaderRequest::Remove { node } if node == from);
         if !is_leaving && self.table.node(from).is_some_and(|seen| seen.is_removed) {
             return LeaderReply::Removed;
         }
@@ -47,12 +47,12 @@ impl Inner {
         if leader != Some(self.id) {
             return LeaderReply::NotLeader(leader);
         }
-        match ask {
+        match request {
             LeaderRequest::Propose(batch) => {
                 let Some(number) = validate_proposal(from, &batch) else {
                     return LeaderReply::RetryLater;
                 };
-                let _coming = if number == 0 {
+                let _joining = if number == 0 {
                     Some(self.join_lock.read().await)
                 } else {
                     None
@@ -67,7 +67,7 @@ impl Inner {
     }
 
     async fn add_node(&self, node: NodeId, peer: NodeAddress) -> LeaderReply {
-        let _coming = self.join_lock.read().await;
+        let _joining = self.join_lock.read().await;
         let members = self.raft.status().members;
         if members.get(&node) == Some(&peer) {
             return LeaderReply::Done;
@@ -116,13 +116,13 @@ impl Inner {
 /// belong to the sender, and contain no commands reserved for the leader: declaring a node down,
 /// removing a node, or raising the version.
 fn validate_proposal(from: NodeId, batch: &Bytes) -> Option<u64> {
-    let is_leaders = |command: &Command| {
+    let is_leader_only = |command: &Command| {
         matches!(
             command,
             Command::NodeDown { .. } | Command::Remove { .. } | Command::Upgrade { .. }
         )
     };
     let batch = Batch::decode(batch.clone()).ok()?;
-    let is_allowed = batch.node == from && !batch.commands.iter().any(is_leaders);
+    let is_allowed = batch.node == from && !batch.commands.iter().any(is_leader_only);
     is_allowed.then_some(batch.number)
 }

@@ -31,7 +31,7 @@ pub async fn run(inner: Arc<Inner>) {
         }
         last = now;
         if inner.log_observer.bytes_since_snapshot() >= inner.settings.snapshot_after_bytes {
-            inner.log_observer.snapshot_begun();
+            inner.log_observer.reset_snapshot_counter();
             inner.raft.snapshot().await;
         }
         let status = inner.raft.status();
@@ -65,7 +65,7 @@ impl FailureDetector {
             };
         }
         self.joint_since = status
-            .is_membership_half_changed
+            .is_joint_consensus
             .then(|| self.joint_since.unwrap_or(now));
         let known = inner.table.nodes();
         let nodes = status
@@ -75,9 +75,9 @@ impl FailureDetector {
             .chain(known.iter().map(|(node, _)| *node));
         for node in nodes {
             // For a node that has never responded, the timeout starts at the first check.
-            let heard = self.last_contact.entry(node).or_insert(now);
-            if let Some(later) = status.heard.get(&node) {
-                *heard = (*heard).max(*later);
+            let last_contact = self.last_contact.entry(node).or_insert(now);
+            if let Some(later) = status.last_contact.get(&node) {
+                *last_contact = (*last_contact).max(*later);
             }
         }
         self.last_contact.insert(inner.id, now);
@@ -86,7 +86,9 @@ impl FailureDetector {
     fn silent_for(&self, node: NodeId, now: Instant) -> Duration {
         self.last_contact
             .get(&node)
-            .map_or(Duration::ZERO, |heard| now.duration_since(*heard))
+            .map_or(Duration::ZERO, |last_contact| {
+                now.duration_since(*last_contact)
+            })
     }
 }
 
@@ -138,7 +140,7 @@ async fn reconcile_voters(
     watch: &FailureDetector,
     now: Instant,
 ) {
-    if !status.is_membership_committed || inner.log_observer.are_votes_left(now) {
+    if !status.is_membership_committed || inner.log_observer.are_voter_changes_paused(now) {
         return;
     }
     // The task that started the change will finish it. Step in only if that takes too long, since
@@ -153,7 +155,7 @@ async fn reconcile_voters(
     let health = |node: NodeId| match watch.silent_for(node, now) {
         silence if silence >= inner.settings.replace_voter_after => Health::Lost,
         silence if silence >= inner.settings.heartbeat * 10 || !up.contains(&node) => {
-            Health::Missed
+            Health::Suspect
         }
         _ => Health::Up,
     };
@@ -163,7 +165,7 @@ async fn reconcile_voters(
         .map(|node| (*node, health(*node)))
         .collect();
     let voters = choose_voters(&nodes, &status.voters, inner.id, inner.settings.voters);
-    if voters != status.voters || status.is_membership_half_changed {
+    if voters != status.voters || status.is_joint_consensus {
         tracing::info!(?voters, "changing the set of voters");
         // The next tick checks again, whether or not the change succeeds.
         let change = inner.raft.set_voters(&voters);
@@ -239,11 +241,14 @@ pub async fn transfer_leadership(inner: &Inner, other: NodeId) -> Option<NodeId>
     }
     if !status.voters.contains(&other) {
         // Keep `reconcile_voters` from demoting the node during the transfer.
-        inner.log_observer.leave_votes(VOTER_CHANGE_PAUSE);
+        inner.log_observer.pause_voter_changes(VOTER_CHANGE_PAUSE);
         let more = status.voters.iter().copied().chain([other]).collect();
         inner.raft.set_voters(&more).await.ok()?;
     }
     inner.raft.transfer_leader(other).await;
-    inner.raft.leader_change(inner.settings.election_max).await;
+    inner
+        .raft
+        .wait_for_leader_change(inner.settings.election_max)
+        .await;
     inner.raft.leader().filter(|leader| *leader != inner.id)
 }

@@ -103,7 +103,7 @@ impl LogObserver {
     }
 
     /// Records that this node was removed, as reported by another node or by the local table.
-    pub fn removed(&self) {
+    pub fn mark_removed(&self) {
         if !self.is_removed.swap(true, Ordering::AcqRel) {
             self.mark_down();
             self.events.removed();
@@ -126,7 +126,7 @@ impl LogObserver {
 
     /// Subscribes to the outcomes of the batches numbered `from` and higher, replacing any earlier
     /// subscription.
-    pub fn expect(&self, boot: Boot, from: u64) -> Replies {
+    pub fn subscribe_replies(&self, boot: Boot, from: u64) -> Replies {
         // Each number gets one reply, and the proposer has only a few in flight.
         let (replies, receiver) = mpsc::channel(64);
         self.state.lock().pending = Some(PendingBatch {
@@ -137,19 +137,19 @@ impl LogObserver {
         receiver
     }
 
-    pub fn take_away(&self) -> Vec<Entry> {
+    pub fn take_lost_sessions(&self) -> Vec<Entry> {
         std::mem::take(&mut self.state.lock().lost_sessions)
     }
 
-    pub fn give_back_away(&self, entries: Vec<Entry>) {
+    pub fn requeue_lost_sessions(&self, entries: Vec<Entry>) {
         self.state.lock().lost_sessions.extend(entries);
     }
 
-    pub fn leave_votes(&self, time: Duration) {
+    pub fn pause_voter_changes(&self, time: Duration) {
         self.state.lock().voter_changes_paused_until = Some(Instant::now() + time);
     }
 
-    pub fn are_votes_left(&self, now: Instant) -> bool {
+    pub fn are_voter_changes_paused(&self, now: Instant) -> bool {
         self.state
             .lock()
             .voter_changes_paused_until
@@ -160,7 +160,7 @@ impl LogObserver {
         self.bytes.load(Ordering::Relaxed)
     }
 
-    pub fn snapshot_begun(&self) {
+    pub fn reset_snapshot_counter(&self) {
         self.bytes.store(0, Ordering::Relaxed);
     }
 
@@ -189,8 +189,8 @@ impl LogObserver {
                     self.events.replaced(*from);
                 }
             }
-            (Command::NodeUp { node, start }, Reply::NodeUp { boot, gone }) => {
-                self.handle_node_down(*node, gone);
+            (Command::NodeUp { node, start }, Reply::NodeUp { boot, gone: lost }) => {
+                self.handle_node_down(*node, lost);
                 if *node == self.id && self.state.lock().start == Some(*start) {
                     self.boot.store(boot.0, Ordering::Release);
                     self.up.send_replace(Some(*boot));
@@ -198,9 +198,9 @@ impl LogObserver {
             }
             (
                 Command::NodeDown { node, .. } | Command::Remove { node },
-                Reply::NodeDown { gone },
+                Reply::NodeDown { gone: lost },
             ) => {
-                self.handle_node_down(*node, gone);
+                self.handle_node_down(*node, lost);
                 if *node == self.id {
                     self.mark_down();
                     self.check_removed();
@@ -210,7 +210,7 @@ impl LogObserver {
         }
     }
 
-    fn handle_node_down(&self, node: NodeId, gone: &[LostSession]) {
+    fn handle_node_down(&self, node: NodeId, lost: &[LostSession]) {
         if node == self.id {
             // A node's sessions all belong to its latest boot. Those of an earlier process must not
             // be restored.
@@ -218,11 +218,11 @@ impl LogObserver {
             self.state
                 .lock()
                 .lost_sessions
-                .extend(gone.iter().filter(|_| is_ours).map(|g| g.entry.clone()));
+                .extend(lost.iter().filter(|_| is_ours).map(|g| g.entry.clone()));
         } else {
             self.message_sender.node_down(node);
         }
-        self.events.node_down(node, gone);
+        self.events.node_down(node, lost);
     }
 
     fn mark_down(&self) {
@@ -265,11 +265,11 @@ impl ApplyObserver for LogObserver {
         let state = self.state.lock();
         let is_awaited = |w: &&PendingBatch| w.boot == batch.boot && w.from <= batch.number;
         // A duplicate batch already got its reply when it was first applied.
-        if let (Some(waits), true) = (
+        if let (Some(pending), true) = (
             state.pending.as_ref().filter(is_awaited),
             *reply != BatchReply::Repeated,
         ) {
-            let _ = waits.replies.try_send((batch.number, reply.clone()));
+            let _ = pending.replies.try_send((batch.number, reply.clone()));
         }
     }
 
@@ -286,11 +286,13 @@ impl ApplyObserver for LogObserver {
         self.events.snapshot_installed();
         self.emit_became_willing();
         let state = self.state.lock();
-        let seen = self.table.node(self.id);
-        if let (Some(waits), Some(seen)) = (&state.pending, seen)
-            && (waits.boot == seen.boot && waits.from <= seen.batch)
+        let record = self.table.node(self.id);
+        if let (Some(pending), Some(record)) = (&state.pending, record)
+            && (pending.boot == record.boot && pending.from <= record.batch)
         {
-            let _ = waits.replies.try_send((seen.batch, BatchReply::Repeated));
+            let _ = pending
+                .replies
+                .try_send((record.batch, BatchReply::Repeated));
         }
     }
 }
@@ -306,13 +308,13 @@ impl LogObserver {
     /// Emits the events of the log entries that a snapshot skipped: nodes that went down, and local
     /// sessions that were replaced.
     fn emit_skipped_events(&self, before: &Frozen) {
-        let is_there = |e: &Entry| {
+        let is_present = |e: &Entry| {
             self.table
                 .find(&e.jid.bare())
                 .iter()
                 .any(|s| s.session == e.session)
         };
-        let seen = self.table.node(self.id);
+        let record = self.table.node(self.id);
         let is_up = |node: NodeId, boot| {
             self.table
                 .node(node)
@@ -322,7 +324,7 @@ impl LogObserver {
             if is_up(*node, was.boot) {
                 continue;
             }
-            let gone = |(entry, was_first): (Entry, bool)| {
+            let lost = |(entry, was_first): (Entry, bool)| {
                 let next_willing = self
                     .table
                     .first_willing(&entry.jid.bare())
@@ -332,8 +334,8 @@ impl LogObserver {
                     next_willing,
                 }
             };
-            let gone: Vec<LostSession> = before.sessions_of(*node).into_iter().map(gone).collect();
-            self.handle_node_down(*node, &gone);
+            let lost: Vec<LostSession> = before.sessions_of(*node).into_iter().map(lost).collect();
+            self.handle_node_down(*node, &lost);
         }
         match self.up() {
             Some(boot) if is_up(self.id, boot) => {
@@ -341,27 +343,31 @@ impl LogObserver {
                     .sessions_of(self.id)
                     .into_iter()
                     .map(|(entry, _)| entry);
-                ours.filter(|e| !is_there(e))
+                ours.filter(|e| !is_present(e))
                     .for_each(|e| self.events.replaced(e.session));
             }
             Some(_) => self.mark_down(),
-            None => self.handle_restore_while_down(seen),
+            None => self.handle_restore_while_down(record),
         }
         self.check_removed();
     }
 
     fn check_removed(&self) {
-        if self.table.node(self.id).is_some_and(|seen| seen.is_removed) {
-            self.removed();
+        if self
+            .table
+            .node(self.id)
+            .is_some_and(|record| record.is_removed)
+        {
+            self.mark_removed();
         }
     }
 
     /// Marks this node as up if the restored snapshot includes its `NodeUp`.
-    fn handle_restore_while_down(&self, seen: Option<crate::NodeRecord>) {
+    fn handle_restore_while_down(&self, record: Option<crate::NodeRecord>) {
         let start = self.state.lock().start;
-        if let Some(seen) = seen.filter(|seen| seen.is_up && Some(seen.start) == start) {
-            self.boot.store(seen.boot.0, Ordering::Release);
-            self.up.send_replace(Some(seen.boot));
+        if let Some(record) = record.filter(|record| record.is_up && Some(record.start) == start) {
+            self.boot.store(record.boot.0, Ordering::Release);
+            self.up.send_replace(Some(record.boot));
         }
     }
 }

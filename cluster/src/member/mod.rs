@@ -48,8 +48,8 @@ pub trait Events: Send + Sync {
     /// Either the local session must be closed with `conflict`, or it was transferred and continues
     /// as that session.
     fn replaced(&self, session: SessionId);
-    /// Reports that a node went down or restarted, and that the sessions in `gone` were removed.
-    fn node_down(&self, node: NodeId, gone: &[LostSession]);
+    /// Reports that a node went down or restarted, and that the sessions in `lost` were removed.
+    fn node_down(&self, node: NodeId, lost: &[LostSession]);
     /// Reports that the session with this JID, on any node, became unavailable, was closed or was
     /// replaced.
     fn unavailable(&self, jid: &Jid);
@@ -81,7 +81,7 @@ pub struct NoEvents;
 
 impl Events for NoEvents {
     fn replaced(&self, _session: SessionId) {}
-    fn node_down(&self, _node: NodeId, _gone: &[LostSession]) {}
+    fn node_down(&self, _node: NodeId, _lost: &[LostSession]) {}
     fn unavailable(&self, _jid: &Jid) {}
     fn moved(&self, _jid: &Jid, _to: SessionId) {}
     fn snapshot_installed(&self) {}
@@ -179,7 +179,7 @@ impl Member {
             seed,
         };
         let raft = RaftNode::start(&settings, raft_parts).await?;
-        let (queue, asked) = mpsc::channel(QUEUE_MAX);
+        let (queue, pending) = mpsc::channel(QUEUE_MAX);
         let overflow = Overflow::default();
         let numbers = AtomicU64::new(start);
         let inner = Arc::new(Inner {
@@ -197,13 +197,13 @@ impl Member {
             next_session_number: numbers,
             join_lock: Default::default(),
         });
-        let proposer = stall::spawn(Proposer::new(inner.clone(), asked, start).run());
+        let proposer = stall::spawn(Proposer::new(inner.clone(), pending, start).run());
         let duties = stall::spawn(leader_duties::run(inner.clone()));
         let rejoin = stall::spawn(rejoin::run(inner.clone()));
-        let telling = stall::spawn(upgrade::tell(inner.clone()));
+        let announcing = stall::spawn(upgrade::announce_version(inner.clone()));
         Ok(Member {
             inner,
-            tasks: Mutex::new(vec![proposer, duties, rejoin, telling]),
+            tasks: Mutex::new(vec![proposer, duties, rejoin, announcing]),
         })
     }
 
@@ -217,7 +217,7 @@ impl Member {
     pub fn create_cluster(&self) -> Fut<'_, Result<(), BootstrapError>> {
         Box::pin(async {
             self.inner.raft.bootstrap(self.inner.peer.clone()).await?;
-            upgrade::begin(&self.inner).await;
+            upgrade::set_initial_version(&self.inner).await;
             Ok(())
         })
     }
@@ -248,11 +248,11 @@ impl Member {
     /// first. Returns `false` on a timeout, or if this id was removed from the cluster
     /// ([`ClusterStatus::is_removed`]), which is permanent.
     pub async fn join(&self, by: NodeId, limit: Duration) -> bool {
-        let ask = LeaderRequest::Join {
+        let request = LeaderRequest::Join {
             node: self.inner.id,
             peer: self.inner.peer.clone(),
         };
-        self.inner.request_from_leader(by, &ask, limit).await
+        self.inner.request_from_leader(by, &request, limit).await
     }
 
     /// Removes this or another node from the cluster. Its id can never be used again. Returns
@@ -276,7 +276,7 @@ impl Member {
     /// `false` if that takes longer than a few election timeouts.
     pub async fn give_up_leadership(&self, to: NodeId) -> bool {
         let inner = &self.inner;
-        let given_up = async {
+        let stepped_down = async {
             leader_duties::transfer_leadership(inner, to).await;
             loop {
                 let status = inner.raft.status();
@@ -289,7 +289,7 @@ impl Member {
                 tokio::time::sleep(inner.settings.heartbeat).await;
             }
         };
-        tokio::time::timeout(4 * inner.settings.election_max, given_up)
+        tokio::time::timeout(4 * inner.settings.election_max, stepped_down)
             .await
             .is_ok()
     }
@@ -502,14 +502,19 @@ impl Cluster for Member {
 impl Inner {
     /// Sends a request to the leader, starting at `by` and following redirects. Retries until it
     /// succeeds or `limit` expires.
-    async fn request_from_leader(&self, by: NodeId, ask: &LeaderRequest, limit: Duration) -> bool {
+    async fn request_from_leader(
+        &self,
+        by: NodeId,
+        request: &LeaderRequest,
+        limit: Duration,
+    ) -> bool {
         let mut next = by;
-        let asking = async {
+        let requesting = async {
             loop {
-                match self.request_once(next, ask).await {
+                match self.request_once(next, request).await {
                     Some(LeaderReply::Done) => return true,
                     Some(LeaderReply::Removed) => {
-                        self.log_observer.removed();
+                        self.log_observer.mark_removed();
                         return false;
                     }
                     Some(LeaderReply::NotLeader(Some(leader))) if leader != next => next = leader,
@@ -520,20 +525,25 @@ impl Inner {
                 }
             }
         };
-        tokio::time::timeout(limit, asking).await.unwrap_or(false)
+        tokio::time::timeout(limit, requesting)
+            .await
+            .unwrap_or(false)
     }
 
     /// Sends a request once to `node`, which may be this node.
-    async fn request_once(&self, node: NodeId, ask: &LeaderRequest) -> Option<LeaderReply> {
+    async fn request_once(&self, node: NodeId, request: &LeaderRequest) -> Option<LeaderReply> {
         const LIMIT: Duration = Duration::from_secs(5);
         if node == self.id {
-            return tokio::time::timeout(LIMIT, self.handle_leader_request(self.id, ask.clone()))
-                .await
-                .ok();
+            return tokio::time::timeout(
+                LIMIT,
+                self.handle_leader_request(self.id, request.clone()),
+            )
+            .await
+            .ok();
         }
         let answer = self
             .transport
-            .request(node, ask.encode(self.table.version()), LIMIT)
+            .request(node, request.encode(self.table.version()), LIMIT)
             .await
             .ok()?;
         LeaderReply::decode(answer).ok()

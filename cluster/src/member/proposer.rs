@@ -94,11 +94,11 @@ impl Inner {
             return Err(ClusterError::Stopped);
         }
         let mut overflow = self.overflow.lock();
-        let is_behind = due
+        let is_lagging = due
             .as_ref()
             .is_some_and(|(session, ..)| overflow.contains_key(session));
         let (reply, receiver) = oneshot::channel();
-        if !is_behind {
+        if !is_lagging {
             match self.queue.try_send(PendingCommand {
                 command,
                 caller: Caller::Waiting(reply),
@@ -133,10 +133,10 @@ pub struct Proposer {
 }
 
 impl Proposer {
-    pub fn new(inner: Arc<Inner>, asked: mpsc::Receiver<PendingCommand>, start: u64) -> Proposer {
+    pub fn new(inner: Arc<Inner>, pending: mpsc::Receiver<PendingCommand>, start: u64) -> Proposer {
         Proposer {
             inner,
-            queue: asked,
+            queue: pending,
             start,
             boot: Boot(0),
             number: 0,
@@ -186,9 +186,9 @@ impl Proposer {
         }
         .encode(self.inner.table.version());
         loop {
-            let said = self.inner.propose(batch.clone()).await;
+            let outcome = self.inner.propose(batch.clone()).await;
             // The entry is applied locally shortly after the leader confirms it.
-            let wait = if said {
+            let wait = if outcome {
                 ATTEMPT_TIMEOUT
             } else {
                 Duration::ZERO
@@ -200,55 +200,55 @@ impl Proposer {
             {
                 break;
             }
-            if said {
+            if outcome {
                 // The table rejected it because it has a later start number: the clock went back.
                 break;
             }
             if self.inner.log_observer.is_removed() {
                 return;
             }
-            self.inner.raft.leader_change(RETRY_DELAY).await;
+            self.inner.raft.wait_for_leader_change(RETRY_DELAY).await;
         }
         let known = self.inner.table.node(node).map_or(0, |seen| seen.start);
-        let is_behind =
+        let is_lagging =
             self.boot == Boot(0) && self.inner.log_observer.up().is_none() && known >= self.start;
         // Also skip past the session numbers that an earlier process may have issued.
-        self.start = self.start.max(known) + if is_behind { CLOCK_ROLLBACK_OFFSET } else { 1 };
+        self.start = self.start.max(known) + if is_lagging { CLOCK_ROLLBACK_OFFSET } else { 1 };
     }
 
     /// Restores the sessions that were removed when this node was declared down.
     async fn reopen(&mut self) {
-        let mut away = self.inner.log_observer.take_away();
+        let mut lost = self.inner.log_observer.take_lost_sessions();
         let again = |e: &Entry| Command::Reopen {
             jid: e.jid.clone(),
             session: e.session,
             presence: e.presence,
         };
-        let mut kept = Vec::with_capacity(away.len());
-        while !away.is_empty() {
-            let rest = away.split_off(away.len().min(BATCH_MAX_COMMANDS));
-            let commands: Vec<Command> = away.iter().map(again).collect();
+        let mut kept = Vec::with_capacity(lost.len());
+        while !lost.is_empty() {
+            let rest = lost.split_off(lost.len().min(BATCH_MAX_COMMANDS));
+            let commands: Vec<Command> = lost.iter().map(again).collect();
             self.number += 1;
             let replies = match self.commit_detached(commands).await {
                 BatchReply::Applied(replies) => replies,
-                BatchReply::Repeated => away
+                BatchReply::Repeated => lost
                     .iter()
                     .map(|e| self.reconstruct_reply(&again(e)))
                     .collect(),
                 // Declared down again. The next rejoin restores the remaining sessions.
                 BatchReply::Stale => {
-                    away.extend(rest);
-                    self.inner.log_observer.give_back_away(away);
+                    lost.extend(rest);
+                    self.inner.log_observer.requeue_lost_sessions(lost);
                     return;
                 }
             };
-            for (entry, reply) in away.iter().zip(replies) {
+            for (entry, reply) in lost.iter().zip(replies) {
                 match reply {
                     Reply::Reopened(_) => kept.push(entry.session),
                     _ => self.inner.events.replaced(entry.session),
                 }
             }
-            away = rest;
+            lost = rest;
         }
         // If the node was declared down again after the last batch, the next rejoin restores all
         // sessions.
@@ -295,7 +295,10 @@ impl Proposer {
     /// Proposes the batch until it has been applied locally, or this node is declared down.
     async fn commit_batch(&mut self) {
         self.number += 1;
-        let mut replies = self.inner.log_observer.expect(self.boot, self.number);
+        let mut replies = self
+            .inner
+            .log_observer
+            .subscribe_replies(self.boot, self.number);
         loop {
             self.cancel_abandoned_binds();
             if self.batch.is_empty() {
@@ -304,7 +307,7 @@ impl Proposer {
             let commands = self
                 .batch
                 .iter()
-                .map(|asked| asked.command.clone())
+                .map(|pending| pending.command.clone())
                 .collect();
             match self.attempt(commands, &mut replies).await {
                 Some((number, BatchReply::Applied(replies))) => {
@@ -314,7 +317,7 @@ impl Proposer {
                     let outcomes = self
                         .batch
                         .iter()
-                        .map(|asked| Some(self.reconstruct_reply(&asked.command)))
+                        .map(|pending| Some(self.reconstruct_reply(&pending.command)))
                         .collect();
                     self.reply_to_batch(number, outcomes);
                 }
@@ -334,9 +337,9 @@ impl Proposer {
     /// and proposed under a later number, it is kept unchanged until that number is applied.
     fn reply_to_batch(&mut self, number: u64, replies: Vec<Option<Reply>>) {
         if number == self.number {
-            for (asked, reply) in std::mem::take(&mut self.batch).into_iter().zip(replies) {
-                if !matches!(asked.caller, Caller::Answered) {
-                    self.send_reply(asked, reply);
+            for (pending, reply) in std::mem::take(&mut self.batch).into_iter().zip(replies) {
+                if !matches!(pending.caller, Caller::Answered) {
+                    self.send_reply(pending, reply);
                 }
             }
             self.batch.append(&mut self.next_batch);
@@ -344,12 +347,12 @@ impl Proposer {
             return;
         }
         let mut settled = Vec::new();
-        for (asked, reply) in self.batch.iter_mut().zip(replies) {
-            if matches!(asked.caller, Caller::Waiting(_) | Caller::Detached) {
-                let caller = std::mem::replace(&mut asked.caller, Caller::Answered);
+        for (pending, reply) in self.batch.iter_mut().zip(replies) {
+            if matches!(pending.caller, Caller::Waiting(_) | Caller::Detached) {
+                let caller = std::mem::replace(&mut pending.caller, Caller::Answered);
                 settled.push((
                     PendingCommand {
-                        command: asked.command.clone(),
+                        command: pending.command.clone(),
                         caller,
                     },
                     reply,
@@ -358,15 +361,15 @@ impl Proposer {
         }
         settled
             .into_iter()
-            .for_each(|(asked, reply)| self.send_reply(asked, reply));
+            .for_each(|(pending, reply)| self.send_reply(pending, reply));
     }
 
-    fn send_reply(&mut self, asked: PendingCommand, reply: Option<Reply>) {
-        let unheard = match asked.caller {
+    fn send_reply(&mut self, pending: PendingCommand, reply: Option<Reply>) {
+        let is_abandoned = match pending.caller {
             Caller::Waiting(caller) => caller.send(reply).err().flatten(),
             Caller::Detached | Caller::Answered | Caller::Abandoned => reply,
         };
-        match (unheard, asked.command) {
+        match (is_abandoned, pending.command) {
             (Some(Reply::Opened(_)), Command::Open { jid, session })
             | (Some(Reply::Moved), Command::Move { jid, session, .. }) => {
                 // The caller is gone, so nothing else will close this session.
@@ -394,24 +397,24 @@ impl Proposer {
     /// Replaces each `Open` or `Move` whose caller has given up by a `Close`, because the client
     /// was sent an error.
     fn cancel_abandoned_binds(&mut self) {
-        let mut gave_up = false;
-        for asked in &mut self.batch {
-            let has_left = matches!(&asked.caller, Caller::Waiting(caller) if caller.is_closed());
+        let mut was_abandoned = false;
+        for pending in &mut self.batch {
+            let has_left = matches!(&pending.caller, Caller::Waiting(caller) if caller.is_closed());
             if let (true, Command::Open { jid, session } | Command::Move { jid, session, .. }) =
-                (has_left, &asked.command)
+                (has_left, &pending.command)
             {
                 let command = Command::Close {
                     jid: jid.clone(),
                     session: *session,
                 };
-                *asked = PendingCommand {
+                *pending = PendingCommand {
                     command,
                     caller: Caller::Abandoned,
                 };
-                gave_up = true;
+                was_abandoned = true;
             }
         }
-        if gave_up {
+        if was_abandoned {
             // Different content needs a new number. The old batch may still be applied first, and
             // is rejected if it arrives later.
             self.number += 1;
@@ -420,7 +423,10 @@ impl Proposer {
 
     /// Proposes commands that have no caller until they have been applied locally.
     async fn commit_detached(&mut self, commands: Vec<Command>) -> BatchReply {
-        let mut replies = self.inner.log_observer.expect(self.boot, self.number);
+        let mut replies = self
+            .inner
+            .log_observer
+            .subscribe_replies(self.boot, self.number);
         loop {
             if let Some((_, reply)) = self.attempt(commands.clone(), &mut replies).await {
                 return reply;
@@ -454,14 +460,14 @@ impl Proposer {
             commands,
         }
         .encode(self.inner.table.version());
-        let begun = Instant::now();
-        let said = tokio::select! {
+        let started = Instant::now();
+        let outcome = tokio::select! {
             biased;
             reply = replies.recv() => return reply,
             () = self.inner.log_observer.until_down() => return stale,
-            said = self.inner.propose(batch) => said,
+            outcome = self.inner.propose(batch) => outcome,
         };
-        let wait = if said {
+        let wait = if outcome {
             ATTEMPT_TIMEOUT
         } else {
             Duration::from_millis(1)
@@ -469,8 +475,8 @@ impl Proposer {
         if let Ok(reply) = timeout(wait, replies.recv()).await {
             return reply;
         }
-        if !said && begun.elapsed() < RETRY_DELAY {
-            self.inner.raft.leader_change(RETRY_DELAY).await;
+        if !outcome && started.elapsed() < RETRY_DELAY {
+            self.inner.raft.wait_for_leader_change(RETRY_DELAY).await;
             sleep(Duration::from_millis(5)).await;
         }
         None
@@ -481,7 +487,7 @@ impl Proposer {
     /// Always reports the current first `Willing` session, which may not have been notified. A
     /// duplicate notification is harmless: a second check of the offline queue finds nothing new.
     fn reconstruct_reply(&self, command: &Command) -> Reply {
-        let is_there = |jid: &Jid, session: &SessionId| {
+        let is_present = |jid: &Jid, session: &SessionId| {
             self.inner
                 .table
                 .find(&jid.bare())
@@ -496,17 +502,17 @@ impl Proposer {
             }
         };
         match command {
-            Command::Open { jid, session } if is_there(jid, session) => {
+            Command::Open { jid, session } if is_present(jid, session) => {
                 Reply::Opened(Opened { replaced: None })
             }
-            Command::Move { jid, session, .. } if is_there(jid, session) => Reply::Moved,
-            Command::Presence { jid, session, .. } if is_there(jid, session) => {
+            Command::Move { jid, session, .. } if is_present(jid, session) => Reply::Moved,
+            Command::Presence { jid, session, .. } if is_present(jid, session) => {
                 Reply::Presence(first(jid, session))
             }
-            Command::Reopen { jid, session, .. } if is_there(jid, session) => {
+            Command::Reopen { jid, session, .. } if is_present(jid, session) => {
                 Reply::Reopened(first(jid, session))
             }
-            Command::Close { jid, session } if !is_there(jid, session) => Reply::Closed {
+            Command::Close { jid, session } if !is_present(jid, session) => Reply::Closed {
                 next_willing: first(jid, session).next_willing,
             },
             _ => Reply::Unknown,
@@ -519,11 +525,11 @@ impl Proposer {
         let whole = std::mem::take(&mut self.batch)
             .into_iter()
             .chain(std::mem::take(&mut self.next_batch));
-        for asked in whole.filter(|asked| !matches!(asked.caller, Caller::Answered)) {
-            match (&asked.command, asked.caller) {
+        for pending in whole.filter(|pending| !matches!(pending.caller, Caller::Answered)) {
+            match (&pending.command, pending.caller) {
                 (Command::Presence { .. } | Command::Close { .. }, caller) => {
                     self.batch.push(PendingCommand {
-                        command: asked.command,
+                        command: pending.command,
                         caller,
                     });
                 }
@@ -543,12 +549,15 @@ impl Inner {
                 matches!(self.propose_locally(batch).await, LeaderReply::Done)
             }
             Some(leader) => {
-                let ask = LeaderRequest::Propose(batch).encode(self.table.version());
-                let answer = self.transport.request(leader, ask, ATTEMPT_TIMEOUT).await;
+                let request = LeaderRequest::Propose(batch).encode(self.table.version());
+                let answer = self
+                    .transport
+                    .request(leader, request, ATTEMPT_TIMEOUT)
+                    .await;
                 match answer.map(LeaderReply::decode) {
                     Ok(Ok(LeaderReply::Done)) => true,
                     Ok(Ok(LeaderReply::Removed)) => {
-                        self.log_observer.removed();
+                        self.log_observer.mark_removed();
                         false
                     }
                     _ => false,

@@ -20,17 +20,18 @@ const LEADER_TIMEOUT: Duration = Duration::from_secs(2);
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(2);
 
 pub async fn run(inner: Arc<Inner>) {
-    let mut asked = 0;
+    let mut attempts = 0;
     while !inner.log_observer.is_removed() {
         sleep(CHECK_INTERVAL).await;
         let status = inner.raft.status();
         // A node that has never been a member waits for the server to call `Member::join`.
-        let Some(me) = status.members.get(&inner.id) else {
+        let Some(own_node) = status.members.get(&inner.id) else {
             continue;
         };
-        let is_moved = *me != inner.peer;
+        let is_moved = *own_node != inner.peer;
         // A removed learner keeps reporting its last leader, so check the time of the last contact.
-        let is_silent = status.leader != Some(inner.id) && status.led_ago >= LEADER_TIMEOUT;
+        let is_silent =
+            status.leader != Some(inner.id) && status.since_leader_contact >= LEADER_TIMEOUT;
         if !is_moved && !is_silent {
             continue;
         }
@@ -40,15 +41,17 @@ pub async fn run(inner: Arc<Inner>) {
             .copied()
             .filter(|node| *node != inner.id)
             .collect();
-        let next = others.get(asked % others.len().max(1)).copied();
+        let next = others.get(attempts % others.len().max(1)).copied();
         let Some(by) = status.leader.filter(|_| !is_silent).or(next) else {
             continue;
         };
-        asked += 1;
-        let ask = LeaderRequest::Join {
+        attempts += 1;
+        let request = LeaderRequest::Join {
             node: inner.id,
             peer: inner.peer.clone(),
         };
-        inner.request_from_leader(by, &ask, REQUEST_TIMEOUT).await;
+        inner
+            .request_from_leader(by, &request, REQUEST_TIMEOUT)
+            .await;
     }
 }

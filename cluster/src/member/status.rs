@@ -81,7 +81,8 @@ pub fn status(inner: &Inner) -> ClusterStatus {
     });
     ClusterStatus {
         leader: raft.leader,
-        has_quorum: raft.leader.is_some() && raft.led_ago < 2 * inner.settings.election_max,
+        has_quorum: raft.leader.is_some()
+            && raft.since_leader_contact < 2 * inner.settings.election_max,
         term: raft.term,
         last_log: raft.last_log,
         applied: raft.applied,

@@ -59,8 +59,8 @@ impl ClusterStatus {
 /// The announcement is repeated in each term and whenever a node comes up, even though it is
 /// already in the log. A snapshot written by a version 1 node omits it, and may be all that the new
 /// leader or node has received.
-pub async fn tell(inner: Arc<Inner>) {
-    let mut told = None;
+pub async fn announce_version(inner: Arc<Inner>) {
+    let mut announced = None;
     while inner.table.version() < inner.table.reads() {
         sleep(CHECK_INTERVAL).await;
         let reads = inner.table.reads();
@@ -72,26 +72,27 @@ pub async fn tell(inner: Arc<Inner>) {
             .map(|(_, seen)| seen.boot)
             .max();
         let audience = (status.term, newest_boot);
-        let is_known = told == Some(audience) && inner.table.reads_of(inner.id) == reads;
+        let is_known = announced == Some(audience) && inner.table.reads_of(inner.id) == reads;
         // Announce only after this node's `NodeUp`, which resets its announced version.
         if is_known || inner.log_observer.up().is_none() || status.leader.is_none() {
             continue;
         }
-        let telling = Batch::telling(inner.id, reads).encode(inner.table.version());
-        if inner.propose(telling).await {
-            told = Some(audience);
+        let announcement =
+            Batch::version_announcement(inner.id, reads).encode(inner.table.version());
+        if inner.propose(announcement).await {
+            announced = Some(audience);
         }
     }
 }
 
 /// Raises a new cluster to the newest version that its first node supports. If this times out, the
 /// version is raised later, as after a rolling upgrade.
-pub async fn begin(inner: &Inner) {
-    let ask = LeaderRequest::Upgrade {
+pub async fn set_initial_version(inner: &Inner) {
+    let request = LeaderRequest::Upgrade {
         version: inner.table.reads(),
     };
     inner
-        .request_from_leader(inner.id, &ask, 4 * inner.settings.election_max)
+        .request_from_leader(inner.id, &request, 4 * inner.settings.election_max)
         .await;
 }
 
@@ -132,12 +133,13 @@ pub async fn raise(inner: &Inner, version: u8) -> LeaderReply {
     }
     // A node that comes up now may run an older release than before. Block it until the version is
     // raised; the links then refuse it.
-    let Ok(_nobody_comes) = inner.join_lock.try_write() else {
+    let Ok(_joins_blocked) = inner.join_lock.try_write() else {
         return LeaderReply::RetryLater;
     };
     // Once this entry is applied, so are all entries from earlier leaders.
-    let telling = Batch::telling(inner.id, inner.table.reads()).encode(inner.table.version());
-    if inner.propose_locally(telling).await != LeaderReply::Done {
+    let announcement =
+        Batch::version_announcement(inner.id, inner.table.reads()).encode(inner.table.version());
+    if inner.propose_locally(announcement).await != LeaderReply::Done {
         return LeaderReply::RetryLater;
     }
     if !inner

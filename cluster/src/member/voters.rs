@@ -9,7 +9,7 @@ use crate::NodeId;
 pub enum Health {
     Up,
     /// Unresponsive, but not for long enough to be replaced as a voter.
-    Missed,
+    Suspect,
     Lost,
 }
 
@@ -24,21 +24,21 @@ pub fn choose_voters(
     leader: NodeId,
     pinned: Option<usize>,
 ) -> BTreeSet<NodeId> {
-    let most = pinned.unwrap_or(5);
+    let max = pinned.unwrap_or(5);
     let wanted = match nodes.len() {
         0..=2 => 1,
         3..=4 => 3,
         _ => 5,
     };
-    let wanted = wanted.min(most);
+    let wanted = wanted.min(max);
     let rank = |node: &NodeId, health: Health| match (voters.contains(node), health) {
         // Demoting the leader would force an election.
         _ if *node == leader => 0,
         (true, Health::Up) => 1,
-        (true, Health::Missed) => 2,
+        (true, Health::Suspect) => 2,
         (false, Health::Up) => 3,
         (true, Health::Lost) => 4,
-        (false, Health::Missed | Health::Lost) => 5,
+        (false, Health::Suspect | Health::Lost) => 5,
     };
     let mut ranked: Vec<(u8, NodeId)> = nodes
         .iter()
@@ -47,8 +47,8 @@ pub fn choose_voters(
     ranked.sort_unstable();
     let chosen: BTreeSet<NodeId> = ranked.iter().take(wanted).map(|(_, node)| *node).collect();
     // Promoting an unresponsive node would make a quorum harder to reach.
-    let is_sound = |node: &NodeId| voters.contains(node) || nodes.get(node) == Some(&Health::Up);
-    if chosen.iter().all(is_sound) {
+    let is_healthy = |node: &NodeId| voters.contains(node) || nodes.get(node) == Some(&Health::Up);
+    if chosen.iter().all(is_healthy) {
         chosen
     } else {
         voters.clone()
@@ -91,7 +91,7 @@ mod tests {
     fn lost_voter_is_replaced_by_a_node_that_is_up() {
         let mut nodes = all_up(7);
         let voters = ids(&[1, 2, 3, 4, 5]);
-        nodes.insert(NodeId(3), Health::Missed);
+        nodes.insert(NodeId(3), Health::Suspect);
         assert_eq!(
             choose_voters(&nodes, &voters, NodeId(1), None),
             voters,

@@ -31,24 +31,24 @@ pub async fn force_new_cluster(
 ) -> Result<bool, StartError> {
     match disk {
         Disk::Memory(disk) => {
-            let place = SnapshotStore::Memory(disk.snapshot.clone());
-            rewrite_as_single_node(disk.log.clone(), place, id, peer)
+            let store = SnapshotStore::Memory(disk.snapshot.clone());
+            rewrite_as_single_node(disk.log.clone(), store, id, peer)
                 .await
                 .map_err(StartError::Snapshot)
         }
         Disk::Folder(folder) => {
-            let place = SnapshotStore::Folder(folder.clone());
+            let store = SnapshotStore::Folder(folder.clone());
             // The log's runtime requires a random seed, although nothing here depends on it.
             let log = open_log(folder).await?;
-            let begun = Runtime::scope(0, rewrite_as_single_node(log, place, id, peer)).await;
-            begun.map_err(StartError::Snapshot)
+            let result = Runtime::scope(0, rewrite_as_single_node(log, store, id, peer)).await;
+            result.map_err(StartError::Snapshot)
         }
     }
 }
 
 async fn rewrite_as_single_node<L>(
     mut log: L,
-    place: SnapshotStore,
+    store: SnapshotStore,
     id: NodeId,
     peer: NodeAddress,
 ) -> io::Result<bool>
@@ -58,7 +58,7 @@ where
     let table = Arc::new(SessionTable::default());
     let mut last = None;
     let mut members = BTreeSet::new();
-    if let Some(body) = place.current()? {
+    if let Some(body) = store.current()? {
         let meta = load(&table, &body)?;
         members.extend(
             meta.last_membership
@@ -104,9 +104,9 @@ where
         last_log_id: Some(last),
         last_membership,
     };
-    let mut growing = place.begin("snapshot.new")?;
-    write_snapshot(&mut growing, &meta, &table.freeze())?;
-    place.keep(&growing.finish()?)?;
+    let mut writer = store.begin("snapshot.new")?;
+    write_snapshot(&mut writer, &meta, &table.freeze())?;
+    store.make_current(&writer.finish()?)?;
     log.purge(last).await?;
     Ok(true)
 }

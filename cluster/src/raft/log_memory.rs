@@ -71,7 +71,7 @@ impl MemoryLog {
 }
 
 /// Returns the approximate size of an entry in a cache or message, in bytes.
-pub fn weight(entry: &Entry) -> usize {
+pub fn approximate_size(entry: &Entry) -> usize {
     match &entry.payload {
         EntryPayload::Normal(Proposal(bytes)) => 64 + bytes.len(),
         _ => 256,
@@ -100,7 +100,7 @@ impl RaftLogReader<Types> for MemoryLog {
         let kept = self.state.lock();
         let mut bytes = 0;
         let within = |entry: &&Entry| {
-            bytes += weight(entry);
+            bytes += approximate_size(entry);
             bytes <= READ_MAX_BYTES || entry.log_id.index == start
         };
         Ok(kept

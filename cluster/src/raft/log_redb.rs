@@ -16,7 +16,7 @@ use redb::{Database, ReadableDatabase, ReadableTable, TableDefinition};
 use tokio::sync::{mpsc, oneshot};
 
 use super::codec::{put_entry, put_log_id, put_vote, read_entry, read_log_id, read_vote};
-use super::log_memory::{READ_MAX_BYTES, weight};
+use super::log_memory::{READ_MAX_BYTES, approximate_size};
 use super::{Entry, LogId, Types, Vote};
 use crate::wire::{Malformed, Reader};
 
@@ -98,13 +98,13 @@ impl RedbLog {
         let memory = read_state(&database).map_err(|error| fail(error.to_string()))?;
         let database = Arc::new(database);
         let memory = Arc::new(Mutex::new(memory));
-        let (jobs, asked) = mpsc::channel(JOBS_MAX);
+        let (jobs, job_receiver) = mpsc::channel(JOBS_MAX);
         let file = database.clone();
         let kept = memory.clone();
         let named = path.to_owned();
         let writer = std::thread::Builder::new()
             .name("raft-log".to_owned())
-            .spawn(move || run_writer(&file, &kept, &named, asked))
+            .spawn(move || run_writer(&file, &kept, &named, job_receiver))
             .map_err(|error| fail(error.to_string()))?;
         let jobs = Mutex::new(Some(jobs));
         let writer = Mutex::new(Some(writer));
@@ -139,7 +139,7 @@ impl RedbLog {
         &self,
         from: u64,
         to: u64,
-        most_bytes: usize,
+        max_bytes: usize,
         into: &mut Vec<Entry>,
     ) -> io::Result<()> {
         let mut read = || -> Result<(), redb::Error> {
@@ -148,23 +148,23 @@ impl RedbLog {
             for found in entries.range(from..to)? {
                 let value = found?.1;
                 bytes += value.value().len();
-                if bytes > most_bytes && !into.is_empty() {
+                if bytes > max_bytes && !into.is_empty() {
                     break;
                 }
                 into.push(decode(value.value(), read_entry)?);
             }
             Ok(())
         };
-        read().map_err(|error| super::snapshots::at(&self.shared.path, error))
+        read().map_err(|error| super::snapshots::path_error(&self.shared.path, error))
     }
 
-    fn read(&self, from: u64, to: u64, most_bytes: usize) -> io::Result<Vec<Entry>> {
+    fn read(&self, from: u64, to: u64, max_bytes: usize) -> io::Result<Vec<Entry>> {
         let (mut found, tail_from) = {
             let memory = self.shared.memory.lock();
             let mut bytes = 0;
             let within = |entry: &&Entry| {
-                bytes += weight(entry);
-                bytes <= most_bytes || entry.log_id.index == from
+                bytes += approximate_size(entry);
+                bytes <= max_bytes || entry.log_id.index == from
             };
             let in_tail = memory
                 .tail
@@ -178,10 +178,10 @@ impl RedbLog {
         };
         if from < tail_from {
             let mut older = Vec::new();
-            self.read_disk(from, to.min(tail_from), most_bytes, &mut older)?;
+            self.read_disk(from, to.min(tail_from), max_bytes, &mut older)?;
             // A size-limited read leaves the cached entries to the next call, unless the disk had
             // none and the log starts in the cache.
-            if older.is_empty() || most_bytes == usize::MAX {
+            if older.is_empty() || max_bytes == usize::MAX {
                 older.append(&mut found);
             }
             return Ok(older);
@@ -268,11 +268,11 @@ impl RaftLogStorage<Types> for RedbLog {
             let mut memory = self.shared.memory.lock();
             let mut encoded = Vec::new();
             for entry in entries {
-                let mut bytes = Vec::with_capacity(weight(&entry));
+                let mut bytes = Vec::with_capacity(approximate_size(&entry));
                 put_entry(&mut bytes, &entry);
                 encoded.push((entry.log_id.index, bytes));
                 memory.last = Some(entry.log_id);
-                memory.tail_bytes += weight(&entry);
+                memory.tail_bytes += approximate_size(&entry);
                 memory.tail.insert(entry.log_id.index, entry);
             }
             memory.evict_flushed();
@@ -286,8 +286,8 @@ impl RaftLogStorage<Types> for RedbLog {
         self.submit_and_wait(|done| Job::Truncate(from, done))
             .await?;
         let mut memory = self.shared.memory.lock();
-        let gone = memory.tail.split_off(&from);
-        memory.tail_bytes -= gone.values().map(weight).sum::<usize>();
+        let removed = memory.tail.split_off(&from);
+        memory.tail_bytes -= removed.values().map(approximate_size).sum::<usize>();
         memory.flushed = memory.flushed.min(from.saturating_sub(1));
         memory.last = memory.last.min(last);
         Ok(())
@@ -299,8 +299,8 @@ impl RaftLogStorage<Types> for RedbLog {
         {
             let mut memory = self.shared.memory.lock();
             let kept = memory.tail.split_off(&(upto.index + 1));
-            let gone = std::mem::replace(&mut memory.tail, kept);
-            memory.tail_bytes -= gone.values().map(weight).sum::<usize>();
+            let removed = std::mem::replace(&mut memory.tail, kept);
+            memory.tail_bytes -= removed.values().map(approximate_size).sum::<usize>();
             memory.purged = Some(upto);
             memory.last = memory.last.max(Some(upto));
         }
@@ -315,7 +315,7 @@ impl Memory {
             && let Some(oldest) = self.tail.first_entry()
             && *oldest.key() <= self.flushed
         {
-            self.tail_bytes -= weight(&oldest.remove());
+            self.tail_bytes -= approximate_size(&oldest.remove());
         }
     }
 }
@@ -368,12 +368,16 @@ fn run_writer(
     database: &Database,
     memory: &Mutex<Memory>,
     path: &Path,
-    mut asked: mpsc::Receiver<Job>,
+    mut job_receiver: mpsc::Receiver<Job>,
 ) {
     let mut jobs = Vec::new();
-    while asked.blocking_recv().map(|job| jobs.push(job)).is_some() {
+    while job_receiver
+        .blocking_recv()
+        .map(|job| jobs.push(job))
+        .is_some()
+    {
         while jobs.len() < JOBS_MAX
-            && let Ok(job) = asked.try_recv()
+            && let Ok(job) = job_receiver.try_recv()
         {
             jobs.push(job);
         }

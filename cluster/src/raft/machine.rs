@@ -10,7 +10,7 @@ use openraft::storage::{EntryResponder, RaftSnapshotBuilder, RaftStateMachine};
 use openraft::{EntryPayload, OptionalSend};
 
 use super::node::to_node_id;
-use super::snapshots::{Body, SnapshotStore, write_snapshot};
+use super::snapshots::{SnapshotBody, SnapshotStore, write_snapshot};
 use super::{LogId, NodeAddress, Proposal, Snapshot, SnapshotMeta, StoredMembership, Types};
 use crate::wire::TooNew;
 use crate::{Batch, BatchReply, Frozen, NodeId, SessionTable};
@@ -26,7 +26,7 @@ pub(crate) trait ApplyObserver: Send + Sync {
     fn restored(&self);
 }
 
-pub struct Machine {
+pub struct StateMachine {
     table: Arc<SessionTable>,
     snapshots: SnapshotStore,
     observer: Arc<dyn ApplyObserver>,
@@ -34,28 +34,28 @@ pub struct Machine {
     membership: StoredMembership,
 }
 
-pub struct Builder {
+pub struct TableSnapshotBuilder {
     frozen: Arc<Frozen>,
     meta: SnapshotMeta,
     snapshots: SnapshotStore,
 }
 
-impl Machine {
+impl StateMachine {
     /// Creates the state machine, and loads the current snapshot if there is one.
     pub fn open(
         table: Arc<SessionTable>,
-        place: SnapshotStore,
+        store: SnapshotStore,
         applied: Arc<dyn ApplyObserver>,
-    ) -> io::Result<Machine> {
+    ) -> io::Result<StateMachine> {
         let membership = StoredMembership::default();
-        let mut machine = Machine {
+        let mut machine = StateMachine {
             table,
-            snapshots: place,
+            snapshots: store,
             observer: applied,
             last: None,
             membership,
         };
-        machine.snapshots.tidy()?;
+        machine.snapshots.remove_incomplete()?;
         if let Some(body) = machine.snapshots.current()? {
             let meta = load(&machine.table, &body)?;
             machine.loaded(meta);
@@ -99,9 +99,9 @@ impl Machine {
     }
 }
 
-impl RaftStateMachine<Types> for Machine {
-    type SnapshotData = Body;
-    type SnapshotBuilder = Builder;
+impl RaftStateMachine<Types> for StateMachine {
+    type SnapshotData = SnapshotBody;
+    type SnapshotBuilder = TableSnapshotBuilder;
 
     async fn applied_state(&mut self) -> Result<(Option<LogId>, StoredMembership), io::Error> {
         Ok((self.last, self.membership.clone()))
@@ -129,12 +129,12 @@ impl RaftStateMachine<Types> for Machine {
         Ok(())
     }
 
-    async fn get_snapshot_builder(&mut self) -> Builder {
+    async fn get_snapshot_builder(&mut self) -> TableSnapshotBuilder {
         let meta = SnapshotMeta {
             last_log_id: self.last,
             last_membership: self.membership.clone(),
         };
-        Builder {
+        TableSnapshotBuilder {
             frozen: Arc::new(self.table.freeze()),
             meta,
             snapshots: self.snapshots.clone(),
@@ -144,14 +144,14 @@ impl RaftStateMachine<Types> for Machine {
     async fn install_snapshot(
         &mut self,
         _meta: &SnapshotMeta,
-        body: Body,
+        body: SnapshotBody,
     ) -> Result<(), io::Error> {
         self.observer.before_restore();
         let table = self.table.clone();
-        let place = self.snapshots.clone();
+        let store = self.snapshots.clone();
         let install = move || -> io::Result<SnapshotMeta> {
             let meta = load(&table, &body)?;
-            place.keep(&body)?;
+            store.make_current(&body)?;
             Ok(meta)
         };
         let meta = blocking(&self.snapshots, install).await?;
@@ -163,23 +163,23 @@ impl RaftStateMachine<Types> for Machine {
     async fn get_current_snapshot(&mut self) -> Result<Option<Snapshot>, io::Error> {
         self.snapshots
             .current()?
-            .map(Body::into_snapshot)
+            .map(SnapshotBody::into_snapshot)
             .transpose()
     }
 }
 
-impl RaftSnapshotBuilder<Types> for Builder {
-    type SnapshotData = Body;
+impl RaftSnapshotBuilder<Types> for TableSnapshotBuilder {
+    type SnapshotData = SnapshotBody;
 
     async fn build_snapshot(&mut self) -> Result<Snapshot, io::Error> {
         let frozen = self.frozen.clone();
         let meta = self.meta.clone();
-        let place = self.snapshots.clone();
-        let build = move || -> io::Result<Body> {
-            let mut growing = place.begin("snapshot.new")?;
-            write_snapshot(&mut growing, &meta, &frozen)?;
-            let body = growing.finish()?;
-            place.keep(&body)?;
+        let store = self.snapshots.clone();
+        let build = move || -> io::Result<SnapshotBody> {
+            let mut writer = store.begin("snapshot.new")?;
+            write_snapshot(&mut writer, &meta, &frozen)?;
+            let body = writer.finish()?;
+            store.make_current(&body)?;
             Ok(body)
         };
         let body = blocking(&self.snapshots, build).await?;
@@ -190,12 +190,12 @@ impl RaftSnapshotBuilder<Types> for Builder {
     }
 }
 
-pub fn load(table: &SessionTable, body: &Body) -> io::Result<SnapshotMeta> {
+pub fn load(table: &SessionTable, body: &SnapshotBody) -> io::Result<SnapshotMeta> {
     let (meta, mut reader) = body.open()?;
     table
         .restore(&mut reader)
         .map_err(|error| match body.path() {
-            Some(path) => super::snapshots::at(path, error),
+            Some(path) => super::snapshots::path_error(path, error),
             None => io::Error::other(error),
         })?;
     Ok(meta)
@@ -204,10 +204,10 @@ pub fn load(table: &SessionTable, body: &Body) -> io::Result<SnapshotMeta> {
 /// Runs file I/O on the blocking pool, so that it cannot delay heartbeats. In-memory work runs
 /// inline.
 async fn blocking<T: Send + 'static>(
-    place: &SnapshotStore,
+    store: &SnapshotStore,
     work: impl FnOnce() -> io::Result<T> + Send + 'static,
 ) -> io::Result<T> {
-    match place {
+    match store {
         SnapshotStore::Memory(_) => work(),
         SnapshotStore::Folder(_) => tokio::task::spawn_blocking(work)
             .await

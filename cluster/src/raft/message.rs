@@ -15,13 +15,13 @@ pub enum Request {
     Append(AppendEntriesRequest<Types>),
     Vote(VoteRequest<Types>),
     PreVote(VoteRequest<Types>),
-    Snapshot(Piece),
+    Snapshot(SnapshotChunk),
     TransferLeader(TransferLeaderRequest<Types>),
 }
 
 /// A chunk of a snapshot. The response to the last chunk is sent after the snapshot is installed.
 #[derive(Debug, PartialEq, Eq)]
-pub struct Piece {
+pub struct SnapshotChunk {
     pub vote: Vote,
     /// Distinguishes this transfer from the sender's earlier ones.
     pub transfer: u64,
@@ -31,13 +31,13 @@ pub struct Piece {
 }
 
 #[derive(Debug)]
-pub enum Answer {
+pub enum Response {
     Append(AppendEntriesResponse<Types>),
     Vote(VoteResponse<Types>),
     /// The chunk was stored; send the next one.
-    More,
+    NextChunk,
     /// An earlier chunk is missing; restart the transfer.
-    Again,
+    RestartTransfer,
     Installed(Vote),
     Transferred,
     /// The node cannot handle the request, because it is stopping or its disk has failed.
@@ -60,13 +60,13 @@ impl Request {
             }
             Request::Vote(vote) => put_vote_request(out, b'V', vote),
             Request::PreVote(vote) => put_vote_request(out, b'P', vote),
-            Request::Snapshot(piece) => {
+            Request::Snapshot(chunk) => {
                 out.push(b'S');
-                put_vote(out, &piece.vote);
-                put_number(out, piece.transfer);
-                put_number(out, piece.offset);
-                out.push(u8::from(piece.is_last));
-                put_bytes(out, &piece.bytes);
+                put_vote(out, &chunk.vote);
+                put_number(out, chunk.transfer);
+                put_number(out, chunk.offset);
+                out.push(u8::from(chunk.is_last));
+                put_bytes(out, &chunk.bytes);
             }
             Request::TransferLeader(transfer) => {
                 out.push(b'T');
@@ -96,7 +96,7 @@ impl Request {
             }
             b'V' => Request::Vote(read_vote_request(reader)?),
             b'P' => Request::PreVote(read_vote_request(reader)?),
-            b'S' => Request::Snapshot(Piece {
+            b'S' => Request::Snapshot(SnapshotChunk {
                 vote: read_vote(reader)?,
                 transfer: reader.number()?,
                 offset: reader.number()?,
@@ -117,58 +117,58 @@ impl Request {
     }
 }
 
-impl Answer {
+impl Response {
     pub fn put(&self, out: &mut Vec<u8>) {
         match self {
-            Answer::Append(AppendEntriesResponse::Success) => out.push(b'0'),
-            Answer::Append(AppendEntriesResponse::PartialSuccess(upto)) => {
+            Response::Append(AppendEntriesResponse::Success) => out.push(b'0'),
+            Response::Append(AppendEntriesResponse::PartialSuccess(upto)) => {
                 out.push(b'1');
                 put_option(out, *upto, put_log_id);
             }
-            Answer::Append(AppendEntriesResponse::Conflict) => out.push(b'2'),
-            Answer::Append(AppendEntriesResponse::HigherVote(vote)) => {
+            Response::Append(AppendEntriesResponse::Conflict) => out.push(b'2'),
+            Response::Append(AppendEntriesResponse::HigherVote(vote)) => {
                 out.push(b'3');
                 put_vote(out, vote);
             }
-            Answer::Vote(answer) => {
+            Response::Vote(answer) => {
                 out.push(b'V');
                 put_vote(out, &answer.vote);
                 out.push(u8::from(answer.vote_granted));
                 put_option(out, answer.last_log_id, put_log_id);
             }
-            Answer::More => out.push(b'M'),
-            Answer::Again => out.push(b'G'),
-            Answer::Installed(vote) => {
+            Response::NextChunk => out.push(b'M'),
+            Response::RestartTransfer => out.push(b'G'),
+            Response::Installed(vote) => {
                 out.push(b'I');
                 put_vote(out, vote);
             }
-            Answer::Transferred => out.push(b'T'),
-            Answer::Failed => out.push(b'F'),
+            Response::Transferred => out.push(b'T'),
+            Response::Failed => out.push(b'F'),
         }
     }
 
-    pub fn read(reader: &mut Reader) -> Result<Answer, Malformed> {
+    pub fn read(reader: &mut Reader) -> Result<Response, Malformed> {
         let answer = match reader.byte()? {
-            b'0' => Answer::Append(AppendEntriesResponse::Success),
-            b'1' => Answer::Append(AppendEntriesResponse::PartialSuccess(
+            b'0' => Response::Append(AppendEntriesResponse::Success),
+            b'1' => Response::Append(AppendEntriesResponse::PartialSuccess(
                 reader.option(read_log_id)?,
             )),
-            b'2' => Answer::Append(AppendEntriesResponse::Conflict),
-            b'3' => Answer::Append(AppendEntriesResponse::HigherVote(read_vote(reader)?)),
+            b'2' => Response::Append(AppendEntriesResponse::Conflict),
+            b'3' => Response::Append(AppendEntriesResponse::HigherVote(read_vote(reader)?)),
             b'V' => {
                 let vote = read_vote(reader)?;
                 let granted = reader.flag()?;
-                Answer::Vote(VoteResponse::new(
+                Response::Vote(VoteResponse::new(
                     vote,
                     reader.option(read_log_id)?,
                     granted,
                 ))
             }
-            b'M' => Answer::More,
-            b'G' => Answer::Again,
-            b'I' => Answer::Installed(read_vote(reader)?),
-            b'T' => Answer::Transferred,
-            b'F' => Answer::Failed,
+            b'M' => Response::NextChunk,
+            b'G' => Response::RestartTransfer,
+            b'I' => Response::Installed(read_vote(reader)?),
+            b'T' => Response::Transferred,
+            b'F' => Response::Failed,
             _ => return Err(Malformed),
         };
         Ok(answer)
@@ -265,18 +265,18 @@ mod tests {
             \x04\x01\x11meerkat@meerkat-1\x0d10.0.0.1:4369\x02\x11meerkat@meerkat-2\x0d10.0.0.2:4369\
             \x03\x11meerkat@meerkat-3\x0d10.0.0.3:4369\x04\x11meerkat@meerkat-4\x0d10.0.0.4:4369",
         );
-        let mut asks = VoteRequest::new(Vote::new(4, 1), Some(log_id(4)));
-        asks.leadership_transfer = true;
+        let mut vote_request = VoteRequest::new(Vote::new(4, 1), Some(log_id(4)));
+        vote_request.leadership_transfer = true;
         check(
-            Request::Vote(asks.clone()),
+            Request::Vote(vote_request.clone()),
             b"V\x04\x01\0\x01\xac\x02\x02\x04\x01",
         );
         check(
-            Request::PreVote(asks),
+            Request::PreVote(vote_request),
             b"P\x04\x01\0\x01\xac\x02\x02\x04\x01",
         );
         let bytes = Bytes::from_static(b"MKST");
-        let piece = Piece {
+        let chunk = SnapshotChunk {
             vote,
             transfer: 9,
             offset: 1 << 33,
@@ -284,7 +284,7 @@ mod tests {
             bytes,
         };
         check(
-            Request::Snapshot(piece),
+            Request::Snapshot(chunk),
             b"S\x03\x02\x01\x09\x80\x80\x80\x80\x20\x01\x04MKST",
         );
         check(
@@ -296,36 +296,36 @@ mod tests {
     #[test]
     fn version_1_responses_keep_their_encoding() {
         let vote = Vote::new(8, 3);
-        let answers: [(Answer, &[u8]); 11] = [
-            (Answer::Append(AppendEntriesResponse::Success), b"0"),
+        let answers: [(Response, &[u8]); 11] = [
+            (Response::Append(AppendEntriesResponse::Success), b"0"),
             (
-                Answer::Append(AppendEntriesResponse::PartialSuccess(Some(log_id(4)))),
+                Response::Append(AppendEntriesResponse::PartialSuccess(Some(log_id(4)))),
                 b"1\x01\xac\x02\x02\x04",
             ),
             (
-                Answer::Append(AppendEntriesResponse::PartialSuccess(None)),
+                Response::Append(AppendEntriesResponse::PartialSuccess(None)),
                 b"1\0",
             ),
-            (Answer::Append(AppendEntriesResponse::Conflict), b"2"),
+            (Response::Append(AppendEntriesResponse::Conflict), b"2"),
             (
-                Answer::Append(AppendEntriesResponse::HigherVote(vote)),
+                Response::Append(AppendEntriesResponse::HigherVote(vote)),
                 b"3\x08\x03\0",
             ),
             (
-                Answer::Vote(VoteResponse::new(vote, Some(log_id(1)), true)),
+                Response::Vote(VoteResponse::new(vote, Some(log_id(1)), true)),
                 b"V\x08\x03\0\x01\x01\xac\x02\x02\x01",
             ),
-            (Answer::More, b"M"),
-            (Answer::Again, b"G"),
-            (Answer::Installed(vote), b"I\x08\x03\0"),
-            (Answer::Transferred, b"T"),
-            (Answer::Failed, b"F"),
+            (Response::NextChunk, b"M"),
+            (Response::RestartTransfer, b"G"),
+            (Response::Installed(vote), b"I\x08\x03\0"),
+            (Response::Transferred, b"T"),
+            (Response::Failed, b"F"),
         ];
         for (answer, stored) in answers {
             let mut out = Vec::new();
             answer.put(&mut out);
             assert_eq!(out, stored);
-            let again = Answer::read(&mut Reader::new(Bytes::from_static(stored))).unwrap();
+            let again = Response::read(&mut Reader::new(Bytes::from_static(stored))).unwrap();
             assert_eq!(format!("{answer:?}"), format!("{again:?}"));
         }
     }

@@ -39,7 +39,7 @@ pub struct NodeAddress {
 
 /// The async runtime for openraft. Its randomness comes from a seed given at startup, which
 /// simulations fix.
-pub(crate) type Runtime = DeterministicRng<runtime::Tasks>;
+pub(crate) type Runtime = DeterministicRng<runtime::StallableRuntime>;
 
 openraft::declare_raft_types!(
     pub(crate) Types:
@@ -56,7 +56,7 @@ pub(crate) type Entry = openraft::alias::EntryOf<Types>;
 pub(crate) type Membership = openraft::Membership<u64, NodeAddress>;
 pub(crate) type StoredMembership = openraft::alias::StoredMembershipOf<Types>;
 pub(crate) type SnapshotMeta = openraft::alias::SnapshotMetaOf<Types>;
-pub(crate) type Snapshot = openraft::alias::SnapshotOf<Types, snapshots::Body>;
+pub(crate) type Snapshot = openraft::alias::SnapshotOf<Types, snapshots::SnapshotBody>;
 
 /// An encoded batch of commands. The proposing node encodes it once; the same bytes are replicated
 /// and stored.

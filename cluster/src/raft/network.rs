@@ -13,8 +13,8 @@ use openraft::raft::{
     TransferLeaderResponse, VoteRequest, VoteResponse,
 };
 
-use super::message::{Answer, Piece, Request};
-use super::snapshots::Body;
+use super::message::{Request, Response, SnapshotChunk};
+use super::snapshots::SnapshotBody;
 use super::{NodeAddress, Snapshot, Types};
 use crate::envelope;
 use crate::transport::{Transport, TransportError};
@@ -70,19 +70,19 @@ enum LinkError {
 }
 
 impl RaftConnection {
-    async fn send_rpc(&self, request: &Request, limit: Duration) -> Result<Answer, LinkError> {
+    async fn send_rpc(&self, request: &Request, limit: Duration) -> Result<Response, LinkError> {
         let bytes = envelope::encode_raft(self.table.version(), |out| request.put(out));
         let answer = self
             .transport
             .request(self.to, bytes, limit)
             .await
             .map_err(LinkError::Transport)?;
-        envelope::read_raft(answer, Answer::read).map_err(|Malformed| LinkError::Malformed)
+        envelope::read_raft(answer, Response::read).map_err(|Malformed| LinkError::Malformed)
     }
 }
 
 impl RaftNetworkV2<Types> for RaftConnection {
-    type SnapshotData = Body;
+    type SnapshotData = SnapshotBody;
 
     async fn append_entries(
         &mut self,
@@ -96,7 +96,7 @@ impl RaftNetworkV2<Types> for RaftConnection {
             APPEND_TIMEOUT
         };
         match self.send_rpc(&Request::Append(request), limit).await? {
-            Answer::Append(answer) => Ok(answer),
+            Response::Append(answer) => Ok(answer),
             _ => Err(LinkError::Failed.into()),
         }
     }
@@ -110,7 +110,7 @@ impl RaftNetworkV2<Types> for RaftConnection {
             .send_rpc(&Request::Vote(request), option.soft_ttl())
             .await?
         {
-            Answer::Vote(answer) => Ok(answer),
+            Response::Vote(answer) => Ok(answer),
             _ => Err(LinkError::Failed.into()),
         }
     }
@@ -124,7 +124,7 @@ impl RaftNetworkV2<Types> for RaftConnection {
             .send_rpc(&Request::PreVote(request), option.soft_ttl())
             .await?
         {
-            Answer::Vote(answer) => Ok(answer),
+            Response::Vote(answer) => Ok(answer),
             _ => Err(LinkError::Failed.into()),
         }
     }
@@ -152,7 +152,7 @@ impl RaftNetworkV2<Types> for RaftConnection {
             } else {
                 CHUNK_TIMEOUT
             };
-            let request = Request::Snapshot(Piece {
+            let request = Request::Snapshot(SnapshotChunk {
                 vote,
                 transfer,
                 offset,
@@ -165,8 +165,8 @@ impl RaftNetworkV2<Types> for RaftConnection {
                 answer = self.send_rpc(&request, limit) => answer?,
             };
             match answer {
-                Answer::More if !is_last => offset = next,
-                Answer::Installed(vote) => return Ok(SnapshotResponse::new(vote)),
+                Response::NextChunk if !is_last => offset = next,
+                Response::Installed(vote) => return Ok(SnapshotResponse::new(vote)),
                 _ => return Err(LinkError::Failed.into()),
             }
         }
@@ -181,7 +181,7 @@ impl RaftNetworkV2<Types> for RaftConnection {
             .send_rpc(&Request::TransferLeader(request), option.soft_ttl())
             .await?
         {
-            Answer::Transferred => Ok(Ok(())),
+            Response::Transferred => Ok(Ok(())),
             _ => Err(LinkError::Failed.into()),
         }
     }

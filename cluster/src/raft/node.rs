@@ -14,17 +14,17 @@ use parking_lot::Mutex;
 use tokio::time::Instant;
 
 use super::log_redb::FlushProgress;
-use super::machine::{ApplyObserver, Machine};
+use super::machine::{ApplyObserver, StateMachine};
 use super::message::Request;
 use super::network::RaftNetwork;
-use super::serve::{Incoming, serve};
+use super::serve::{SnapshotReceiver, serve};
 use super::snapshots::SnapshotStore;
 use super::{LogError, NodeAddress, Proposal, RedbLog, Runtime, Types};
 use crate::transport::Transport;
 use crate::wire::{Malformed, Reader};
 use crate::{BadSetting, Disk, NodeId, SessionTable, Settings, envelope};
 
-pub(super) type Raft = openraft::Raft<Types, Machine>;
+pub(super) type Raft = openraft::Raft<Types, StateMachine>;
 type WriteError = RaftError<Types, ClientWriteError<Types>>;
 
 /// The reason why a cluster could not be created. The Raft library's errors are boxed, so that its
@@ -67,7 +67,7 @@ pub(crate) enum ProposeError {
 
 pub(crate) struct RaftNode {
     raft: Raft,
-    incoming: Incoming,
+    incoming: SnapshotReceiver,
     /// Provides the version in which responses are encoded.
     table: Arc<SessionTable>,
     /// When this node last received an append or snapshot RPC from a leader.
@@ -95,7 +95,7 @@ pub(crate) struct RaftStatus {
     pub is_membership_committed: bool,
     /// Whether the membership is in joint consensus, where a commit needs a quorum of both the old
     /// and the new voters.
-    pub is_membership_half_changed: bool,
+    pub is_joint_consensus: bool,
     pub last_log: u64,
     pub applied: u64,
     /// Index of the last entry that is both committed and on this node's disk. It never decreases,
@@ -103,10 +103,10 @@ pub(crate) struct RaftStatus {
     pub durable: u64,
     pub snapshot: u64,
     /// On the leader, when each other node last responded.
-    pub heard: BTreeMap<NodeId, Instant>,
+    pub last_contact: BTreeMap<NodeId, Instant>,
     /// Time since the last contact with a leader or, on the leader, since the last acknowledgement
     /// by a quorum.
-    pub led_ago: Duration,
+    pub since_leader_contact: Duration,
     /// Whether Raft has stopped, after a disk failure or a shutdown.
     pub is_dead: bool,
 }
@@ -131,26 +131,26 @@ impl RaftNode {
         };
         let stop = |error: &dyn std::fmt::Display| StartError::Raft(error.to_string());
         let mut on_disk = None;
-        let (started, place) = match disk {
+        let (started, store) = match disk {
             Disk::Memory(disk) => {
-                let place = SnapshotStore::Memory(disk.snapshot.clone());
-                let machine =
-                    Machine::open(table, place.clone(), applied).map_err(StartError::Snapshot)?;
+                let store = SnapshotStore::Memory(disk.snapshot.clone());
+                let machine = StateMachine::open(table, store.clone(), applied)
+                    .map_err(StartError::Snapshot)?;
                 let start = Raft::new(raft_id, config, links, disk.log.clone(), machine);
-                (Runtime::scope(seed, start).await, place)
+                (Runtime::scope(seed, start).await, store)
             }
             Disk::Folder(folder) => {
-                let place = SnapshotStore::Folder(folder.clone());
+                let store = SnapshotStore::Folder(folder.clone());
                 let log = open_log(folder).await?;
                 on_disk = Some(log.flush_progress());
-                let machine =
-                    Machine::open(table, place.clone(), applied).map_err(StartError::Snapshot)?;
+                let machine = StateMachine::open(table, store.clone(), applied)
+                    .map_err(StartError::Snapshot)?;
                 let start = Raft::new(raft_id, config, links, log, machine);
-                (Runtime::scope(seed, start).await, place)
+                (Runtime::scope(seed, start).await, store)
             }
         };
         let raft = started.map_err(|error| stop(&error))?;
-        let incoming = Incoming::new(place);
+        let incoming = SnapshotReceiver::new(store);
         let led = Mutex::new(Instant::now());
         Ok(RaftNode {
             raft,
@@ -258,10 +258,10 @@ impl RaftNode {
         let metrics = watched.borrow_watched();
         let membership = metrics.membership_config.membership();
         let index = |id: Option<super::LogId>| id.map_or(0, |id| id.index);
-        let heard = metrics.heartbeat.iter().flatten();
+        let last_contact = metrics.heartbeat.iter().flatten();
         let acknowledged = metrics.last_quorum_acked.as_ref().map(tokio_instant);
         let leads = metrics.current_leader == Some(metrics.id);
-        let led_ago = match acknowledged.filter(|_| leads) {
+        let since_leader_contact = match acknowledged.filter(|_| leads) {
             // A sole voter is its own quorum, but the metric is updated only when another node
             // responds.
             _ if leads && membership.voter_ids().eq([metrics.id]) => Duration::ZERO,
@@ -279,7 +279,7 @@ impl RaftNode {
                 .collect(),
             is_membership_committed: metrics.committed_membership_config
                 == metrics.membership_config,
-            is_membership_half_changed: membership.get_joint_config().len() > 1,
+            is_joint_consensus: membership.get_joint_config().len() > 1,
             last_log: metrics.last_log_index.unwrap_or(0),
             applied,
             // Entries can be committed and applied before they are flushed to the local disk.
@@ -288,16 +288,16 @@ impl RaftNode {
                 .as_ref()
                 .map_or(applied, |on_disk| on_disk.last().min(applied)),
             snapshot: index(metrics.snapshot),
-            heard: heard
+            last_contact: last_contact
                 .filter_map(|(id, at)| Some((to_node_id(*id)?, tokio_instant(at.as_ref()?))))
                 .collect(),
-            led_ago,
+            since_leader_contact,
             is_dead: metrics.running_state.is_err(),
         }
     }
 
     /// Waits until the leader may have changed, or until `limit` expires.
-    pub async fn leader_change(&self, limit: Duration) {
+    pub async fn wait_for_leader_change(&self, limit: Duration) {
         use openraft::async_runtime::watch::WatchReceiver;
         let mut watched = self.raft.server_metrics();
         // The caller has already seen the current state.

@@ -7,13 +7,13 @@ use std::time::Duration;
 use openraft::impls::TokioRuntime;
 use openraft::{AsyncRuntime, OptionalSend};
 
-use super::watch::InOrder;
+use super::watch::DeterministicWatch;
 use crate::stall;
 
 #[derive(Debug)]
-pub struct Tasks(TokioRuntime);
+pub struct StallableRuntime(TokioRuntime);
 
-impl AsyncRuntime for Tasks {
+impl AsyncRuntime for StallableRuntime {
     type JoinError = <TokioRuntime as AsyncRuntime>::JoinError;
     type JoinHandle<T: OptionalSend + 'static> = <TokioRuntime as AsyncRuntime>::JoinHandle<T>;
     type Sleep = <TokioRuntime as AsyncRuntime>::Sleep;
@@ -23,7 +23,7 @@ impl AsyncRuntime for Tasks {
         <TokioRuntime as AsyncRuntime>::Timeout<R, T>;
     type ThreadLocalRng = <TokioRuntime as AsyncRuntime>::ThreadLocalRng;
     type Mpsc = <TokioRuntime as AsyncRuntime>::Mpsc;
-    type Watch = InOrder;
+    type Watch = DeterministicWatch;
     type Oneshot = <TokioRuntime as AsyncRuntime>::Oneshot;
     type Mutex<T: OptionalSend + 'static> = <TokioRuntime as AsyncRuntime>::Mutex<T>;
 
@@ -65,8 +65,8 @@ impl AsyncRuntime for Tasks {
         TokioRuntime::thread_rng()
     }
 
-    fn new(threads: usize) -> Tasks {
-        Tasks(TokioRuntime::new(threads))
+    fn new(threads: usize) -> StallableRuntime {
+        StallableRuntime(TokioRuntime::new(threads))
     }
 
     fn block_on<F, T>(&mut self, future: F) -> T

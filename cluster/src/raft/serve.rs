@@ -5,14 +5,14 @@ use std::io::{self, Write};
 use openraft::raft::TransferLeaderRequest;
 use parking_lot::Mutex;
 
-use super::message::{Answer, Piece, Request};
+use super::message::{Request, Response, SnapshotChunk};
 use super::node::Raft;
 use super::snapshots::{SnapshotStore, SnapshotWriter};
 use super::{Types, Vote};
 use crate::NodeId;
 
 /// Receives snapshots, one at a time. A new transfer replaces the one in progress.
-pub struct Incoming {
+pub struct SnapshotReceiver {
     snapshots: SnapshotStore,
     partial: Mutex<Option<PartialSnapshot>>,
 }
@@ -24,99 +24,116 @@ struct PartialSnapshot {
     bytes: SnapshotWriter,
 }
 
-impl Incoming {
-    pub fn new(place: SnapshotStore) -> Incoming {
-        Incoming {
-            snapshots: place,
+impl SnapshotReceiver {
+    pub fn new(store: SnapshotStore) -> SnapshotReceiver {
+        SnapshotReceiver {
+            snapshots: store,
             partial: Mutex::default(),
         }
     }
 
     /// Stores a chunk. Returns the complete snapshot after the last chunk, and `None` if more are
     /// needed or the chunk is out of sequence.
-    fn write_chunk(&self, from: NodeId, piece: &Piece) -> io::Result<Option<PartialSnapshot>> {
-        let mut growing = self.partial.lock();
-        let mut part = match growing.take() {
-            before if piece.offset == 0 => {
+    fn write_chunk(
+        &self,
+        from: NodeId,
+        chunk: &SnapshotChunk,
+    ) -> io::Result<Option<PartialSnapshot>> {
+        let mut writer = self.partial.lock();
+        let mut part = match writer.take() {
+            before if chunk.offset == 0 => {
                 before.into_iter().for_each(|before| before.bytes.discard());
                 // Use a distinct file name, because the previous snapshot may still be being
                 // installed.
                 let bytes = self
                     .snapshots
-                    .begin(&format!("snapshot.{}.{}", from.0, piece.transfer))?;
+                    .begin(&format!("snapshot.{}.{}", from.0, chunk.transfer))?;
                 PartialSnapshot {
                     from,
-                    transfer: piece.transfer,
+                    transfer: chunk.transfer,
                     next: 0,
                     bytes,
                 }
             }
             Some(part)
                 if (part.from, part.transfer, part.next)
-                    == (from, piece.transfer, piece.offset) =>
+                    == (from, chunk.transfer, chunk.offset) =>
             {
                 part
             }
             // A late chunk of another transfer must not disturb the current one.
             other => {
-                *growing = other;
+                *writer = other;
                 return Ok(None);
             }
         };
-        part.bytes.write_all(&piece.bytes)?;
-        part.next += piece.bytes.len() as u64;
-        if piece.is_last {
+        part.bytes.write_all(&chunk.bytes)?;
+        part.next += chunk.bytes.len() as u64;
+        if chunk.is_last {
             return Ok(Some(part));
         }
-        *growing = Some(part);
+        *writer = Some(part);
         Ok(None)
     }
 
-    fn has_accepted(&self, from: NodeId, piece: &Piece) -> bool {
-        let after = piece.offset + piece.bytes.len() as u64;
-        let growing = self.partial.lock();
-        growing.as_ref().is_some_and(|part| {
-            (part.from, part.transfer, part.next) == (from, piece.transfer, after)
+    fn has_accepted(&self, from: NodeId, chunk: &SnapshotChunk) -> bool {
+        let after = chunk.offset + chunk.bytes.len() as u64;
+        let writer = self.partial.lock();
+        writer.as_ref().is_some_and(|part| {
+            (part.from, part.transfer, part.next) == (from, chunk.transfer, after)
         })
     }
 }
 
-pub async fn serve(raft: &Raft, incoming: &Incoming, from: NodeId, request: Request) -> Answer {
+pub async fn serve(
+    raft: &Raft,
+    incoming: &SnapshotReceiver,
+    from: NodeId,
+    request: Request,
+) -> Response {
     match request {
         Request::Append(append) => raft
             .append_entries(append)
             .await
-            .map_or(Answer::Failed, Answer::Append),
-        Request::Vote(vote) => raft.vote(vote).await.map_or(Answer::Failed, Answer::Vote),
+            .map_or(Response::Failed, Response::Append),
+        Request::Vote(vote) => raft
+            .vote(vote)
+            .await
+            .map_or(Response::Failed, Response::Vote),
         Request::PreVote(vote) => raft
             .pre_vote(vote)
             .await
-            .map_or(Answer::Failed, Answer::Vote),
-        Request::Snapshot(piece) => handle_chunk(raft, incoming, from, piece).await,
+            .map_or(Response::Failed, Response::Vote),
+        Request::Snapshot(chunk) => handle_chunk(raft, incoming, from, chunk).await,
         Request::TransferLeader(transfer) => transfer_leader(raft, transfer).await,
     }
 }
 
-async fn handle_chunk(raft: &Raft, incoming: &Incoming, from: NodeId, piece: Piece) -> Answer {
-    match incoming.write_chunk(from, &piece) {
-        Ok(Some(whole)) => match install(raft, piece.vote, whole.bytes).await {
-            Ok(vote) => Answer::Installed(vote),
+async fn handle_chunk(
+    raft: &Raft,
+    incoming: &SnapshotReceiver,
+    from: NodeId,
+    chunk: SnapshotChunk,
+) -> Response {
+    match incoming.write_chunk(from, &chunk) {
+        Ok(Some(whole)) => match install(raft, chunk.vote, whole.bytes).await {
+            Ok(vote) => Response::Installed(vote),
             Err(error) => {
                 tracing::error!(%error, "failed to install a snapshot from another node");
-                Answer::Failed
+                Response::Failed
             }
         },
-        Ok(None) if incoming.has_accepted(from, &piece) => Answer::More,
-        Ok(None) => Answer::Again,
+        Ok(None) if incoming.has_accepted(from, &chunk) => Response::NextChunk,
+        Ok(None) => Response::RestartTransfer,
         Err(error) => {
             tracing::error!(%error, "failed to write a snapshot from another node");
-            Answer::Failed
+            Response::Failed
         }
     }
 }
 
-async fn install(raft: &Raft, vote: Vote, growing: SnapshotWriter) -> io::Result<Vote> {
-    let snapshot = growing.finish()?.into_snapshot()?;
+async fn install(raft: &Raft, vote: Vote, writer: SnapshotWriter) -> io::Result<Vote> {
+    let snapshot = writer.finish()?.into_snapshot()?;
     let answer = raft
         .install_full_snapshot(vote, snapshot)
         .await
@@ -124,10 +141,10 @@ async fn install(raft: &Raft, vote: Vote, growing: SnapshotWriter) -> io::Result
     Ok(answer.vote)
 }
 
-async fn transfer_leader(raft: &Raft, transfer: TransferLeaderRequest<Types>) -> Answer {
+async fn transfer_leader(raft: &Raft, transfer: TransferLeaderRequest<Types>) -> Response {
     match raft.handle_transfer_leader(transfer).await {
-        Ok(Ok(())) => Answer::Transferred,
-        _ => Answer::Failed,
+        Ok(Ok(())) => Response::Transferred,
+        _ => Response::Failed,
     }
 }
 
@@ -139,8 +156,8 @@ mod tests {
     #[test]
     fn two_transfers_do_not_disturb_each_other() {
         let folder = tempfile::TempDir::new().expect("a temporary directory");
-        let incoming = Incoming::new(SnapshotStore::Folder(folder.path().to_owned()));
-        let piece = |transfer, bytes: &'static [u8], is_last| Piece {
+        let incoming = SnapshotReceiver::new(SnapshotStore::Folder(folder.path().to_owned()));
+        let chunk = |transfer, bytes: &'static [u8], is_last| SnapshotChunk {
             vote: Vote::new(1, 1),
             transfer,
             offset: 0,
@@ -148,12 +165,12 @@ mod tests {
             is_last,
         };
         let first = incoming
-            .write_chunk(NodeId(1), &piece(1, b"the first", true))
+            .write_chunk(NodeId(1), &chunk(1, b"the first", true))
             .expect("written")
             .expect("whole");
         assert!(
             incoming
-                .write_chunk(NodeId(2), &piece(1, b"the sec", false))
+                .write_chunk(NodeId(2), &chunk(1, b"the sec", false))
                 .expect("written")
                 .is_none()
         );
@@ -161,7 +178,7 @@ mod tests {
         assert_eq!(first.read_at(0, 100).expect("reads"), "the first");
         // A retry starts a new transfer from the beginning.
         let second = incoming
-            .write_chunk(NodeId(2), &piece(2, b"the second", true))
+            .write_chunk(NodeId(2), &chunk(2, b"the second", true))
             .expect("written")
             .expect("whole");
         assert_eq!(

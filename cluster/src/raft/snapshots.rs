@@ -53,7 +53,7 @@ pub enum SnapshotStore {
 
 /// A complete snapshot. It stays readable after a newer one has replaced it.
 #[derive(Debug, Clone)]
-pub enum Body {
+pub enum SnapshotBody {
     Memory(Bytes),
     File(Arc<File>, PathBuf),
 }
@@ -77,7 +77,7 @@ impl SnapshotStore {
                     .truncate(true)
                     .open(&path);
                 Ok(SnapshotWriter::File(
-                    BufWriter::new(named(&path, file)?),
+                    BufWriter::new(with_path(&path, file)?),
                     path,
                 ))
             }
@@ -85,32 +85,32 @@ impl SnapshotStore {
     }
 
     /// Deletes the files of incomplete snapshots. Call only at startup.
-    pub fn tidy(&self) -> io::Result<()> {
+    pub fn remove_incomplete(&self) -> io::Result<()> {
         let SnapshotStore::Folder(folder) = self else {
             return Ok(());
         };
-        for file in named(folder, fs::read_dir(folder))?.flatten() {
+        for file in with_path(folder, fs::read_dir(folder))?.flatten() {
             if file
                 .file_name()
                 .to_str()
                 .is_some_and(|name| name.starts_with("snapshot."))
             {
-                named(&file.path(), fs::remove_file(file.path()))?;
+                with_path(&file.path(), fs::remove_file(file.path()))?;
             }
         }
         Ok(())
     }
 
     /// Returns the current snapshot, if there is one.
-    pub fn current(&self) -> io::Result<Option<Body>> {
+    pub fn current(&self) -> io::Result<Option<SnapshotBody>> {
         match self {
-            SnapshotStore::Memory(kept) => Ok(kept.lock().clone().map(Body::Memory)),
+            SnapshotStore::Memory(kept) => Ok(kept.lock().clone().map(SnapshotBody::Memory)),
             SnapshotStore::Folder(folder) => {
                 let path = folder.join("snapshot");
                 match File::open(&path) {
-                    Ok(file) => Ok(Some(Body::File(Arc::new(file), path))),
+                    Ok(file) => Ok(Some(SnapshotBody::File(Arc::new(file), path))),
                     Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
-                    Err(error) => named(&path, Err(error)),
+                    Err(error) => with_path(&path, Err(error)),
                 }
             }
         }
@@ -120,9 +120,9 @@ impl SnapshotStore {
     ///
     /// A newer snapshot may arrive from the leader while a local one is being built, and the log is
     /// then purged up to the newer one. The new snapshot is durable before the old one is deleted.
-    pub fn keep(&self, body: &Body) -> io::Result<()> {
+    pub fn make_current(&self, body: &SnapshotBody) -> io::Result<()> {
         let _one_at_a_time = REPLACE_LOCK.lock();
-        let last = |body: &Body| body.open().map(|(meta, _)| meta.last_log_id);
+        let last = |body: &SnapshotBody| body.open().map(|(meta, _)| meta.last_log_id);
         let new = last(body)?;
         let current = self.current()?;
         // An unreadable current snapshot is replaced.
@@ -130,12 +130,12 @@ impl SnapshotStore {
             return body.discard();
         }
         match (self, body) {
-            (SnapshotStore::Memory(kept), Body::Memory(bytes)) => {
+            (SnapshotStore::Memory(kept), SnapshotBody::Memory(bytes)) => {
                 *kept.lock() = Some(bytes.clone())
             }
-            (SnapshotStore::Folder(folder), Body::File(_, path)) => {
-                named(path, fs::rename(path, folder.join("snapshot")))?;
-                named(
+            (SnapshotStore::Folder(folder), SnapshotBody::File(_, path)) => {
+                with_path(path, fs::rename(path, folder.join("snapshot")))?;
+                with_path(
                     folder,
                     File::open(folder).and_then(|folder| folder.sync_all()),
                 )?;
@@ -159,14 +159,14 @@ impl SnapshotWriter {
         }
     }
 
-    pub fn finish(self) -> io::Result<Body> {
+    pub fn finish(self) -> io::Result<SnapshotBody> {
         match self {
-            SnapshotWriter::Memory(bytes) => Ok(Body::Memory(bytes.into())),
+            SnapshotWriter::Memory(bytes) => Ok(SnapshotBody::Memory(bytes.into())),
             SnapshotWriter::File(writer, path) => {
                 let file = writer.into_inner().map_err(|error| error.into_error());
-                let file = named(&path, file)?;
-                named(&path, file.sync_all())?;
-                Ok(Body::File(Arc::new(file), path))
+                let file = with_path(&path, file)?;
+                with_path(&path, file.sync_all())?;
+                Ok(SnapshotBody::File(Arc::new(file), path))
             }
         }
     }
@@ -176,33 +176,33 @@ impl Write for SnapshotWriter {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
         match self {
             SnapshotWriter::Memory(have) => have.write(bytes),
-            SnapshotWriter::File(writer, path) => named(path, writer.write(bytes)),
+            SnapshotWriter::File(writer, path) => with_path(path, writer.write(bytes)),
         }
     }
 
     fn flush(&mut self) -> io::Result<()> {
         match self {
             SnapshotWriter::Memory(_) => Ok(()),
-            SnapshotWriter::File(writer, path) => named(path, writer.flush()),
+            SnapshotWriter::File(writer, path) => with_path(path, writer.flush()),
         }
     }
 }
 
-impl Body {
-    /// Reads `most` bytes from `offset`, or fewer at the end of the snapshot.
-    pub fn read_at(&self, offset: u64, most: usize) -> io::Result<Bytes> {
+impl SnapshotBody {
+    /// Reads `max` bytes from `offset`, or fewer at the end of the snapshot.
+    pub fn read_at(&self, offset: u64, max: usize) -> io::Result<Bytes> {
         match self {
-            Body::Memory(bytes) => {
+            SnapshotBody::Memory(bytes) => {
                 let from = usize::try_from(offset)
                     .unwrap_or(usize::MAX)
                     .min(bytes.len());
-                Ok(bytes.slice(from..bytes.len().min(from.saturating_add(most))))
+                Ok(bytes.slice(from..bytes.len().min(from.saturating_add(max))))
             }
-            Body::File(file, path) => {
-                let mut bytes = vec![0; most];
+            SnapshotBody::File(file, path) => {
+                let mut bytes = vec![0; max];
                 let mut have = 0;
-                while have < most {
-                    match named(path, file.read_at(&mut bytes[have..], offset + have as u64))? {
+                while have < max {
+                    match with_path(path, file.read_at(&mut bytes[have..], offset + have as u64))? {
                         0 => break,
                         read => have += read,
                     }
@@ -215,8 +215,8 @@ impl Body {
 
     fn discard(&self) -> io::Result<()> {
         match self {
-            Body::Memory(_) => Ok(()),
-            Body::File(_, path) => named(path, fs::remove_file(path)),
+            SnapshotBody::Memory(_) => Ok(()),
+            SnapshotBody::File(_, path) => with_path(path, fs::remove_file(path)),
         }
     }
 
@@ -230,8 +230,8 @@ impl Body {
             },
         ));
         let meta = read_head(&mut reader).map_err(|error| match self {
-            Body::Memory(_) => error,
-            Body::File(_, path) => at(path, error),
+            SnapshotBody::Memory(_) => error,
+            SnapshotBody::File(_, path) => path_error(path, error),
         })?;
         Ok((meta, reader))
     }
@@ -246,14 +246,14 @@ impl Body {
 
     pub fn path(&self) -> Option<&Path> {
         match self {
-            Body::Memory(_) => None,
-            Body::File(_, path) => Some(path),
+            SnapshotBody::Memory(_) => None,
+            SnapshotBody::File(_, path) => Some(path),
         }
     }
 }
 
 struct BodyReader {
-    body: Body,
+    body: SnapshotBody,
     at: u64,
 }
 
@@ -315,11 +315,11 @@ fn read_head(reader: &mut dyn Read) -> io::Result<SnapshotMeta> {
 }
 
 /// Adds the file's path to an I/O error.
-pub fn named<T>(path: &Path, result: io::Result<T>) -> io::Result<T> {
-    result.map_err(|error| at(path, error))
+pub fn with_path<T>(path: &Path, result: io::Result<T>) -> io::Result<T> {
+    result.map_err(|error| path_error(path, error))
 }
 
-pub fn at(path: &Path, error: impl std::fmt::Display) -> io::Error {
+pub fn path_error(path: &Path, error: impl std::fmt::Display) -> io::Error {
     io::Error::other(format!("{}: {error}", path.display()))
 }
 
@@ -403,7 +403,9 @@ mod tests {
             bytes.escape_ascii().to_string()
         };
         assert_eq!(written(&table()), stored.escape_ascii().to_string());
-        let (read, mut rest) = Body::Memory(Bytes::from_static(stored)).open().unwrap();
+        let (read, mut rest) = SnapshotBody::Memory(Bytes::from_static(stored))
+            .open()
+            .unwrap();
         assert_eq!(read, meta);
         let restored = SessionTable::default();
         restored.restore(&mut rest).unwrap();
@@ -414,7 +416,7 @@ mod tests {
     #[test]
     fn snapshot_of_a_future_version_is_rejected_with_advice() {
         let stored = [&b"MKRS"[..], &[READS + 1], &[0; 8]].concat();
-        let error = Body::Memory(stored.into())
+        let error = SnapshotBody::Memory(stored.into())
             .open()
             .err()
             .map(|error| error.to_string())

@@ -9,7 +9,7 @@ use openraft::testing::log::{StoreBuilder, Suite};
 use tempfile::TempDir;
 
 use super::log_memory::MemoryLog;
-use super::machine::Machine;
+use super::machine::StateMachine;
 use super::snapshots::{SnapshotStore, write_snapshot};
 use super::{
     ApplyObserver, Entry, LogId, NodeAddress, Proposal, RedbLog, Runtime, SnapshotMeta, Types, Vote,
@@ -25,10 +25,10 @@ impl ApplyObserver for NoopObserver {
     fn restored(&self) {}
 }
 
-fn machine(place: SnapshotStore) -> Machine {
-    Machine::open(
+fn machine(store: SnapshotStore) -> StateMachine {
+    StateMachine::open(
         Arc::new(SessionTable::default()),
-        place,
+        store,
         Arc::new(NoopObserver),
     )
     .unwrap()
@@ -36,8 +36,8 @@ fn machine(place: SnapshotStore) -> Machine {
 
 struct InMemory;
 
-impl StoreBuilder<Types, MemoryLog, Machine, ()> for InMemory {
-    async fn build(&self) -> Result<((), MemoryLog, Machine), StorageError<Types>> {
+impl StoreBuilder<Types, MemoryLog, StateMachine, ()> for InMemory {
+    async fn build(&self) -> Result<((), MemoryLog, StateMachine), StorageError<Types>> {
         Ok((
             (),
             MemoryLog::default(),
@@ -48,8 +48,8 @@ impl StoreBuilder<Types, MemoryLog, Machine, ()> for InMemory {
 
 struct OnDisk;
 
-impl StoreBuilder<Types, RedbLog, Machine, TempDir> for OnDisk {
-    async fn build(&self) -> Result<(TempDir, RedbLog, Machine), StorageError<Types>> {
+impl StoreBuilder<Types, RedbLog, StateMachine, TempDir> for OnDisk {
+    async fn build(&self) -> Result<(TempDir, RedbLog, StateMachine), StorageError<Types>> {
         let folder = TempDir::new().unwrap();
         let log = RedbLog::open(&folder.path().join("raft.redb")).unwrap();
         let machine = machine(SnapshotStore::Folder(folder.path().to_owned()));
@@ -196,10 +196,10 @@ fn error_names_the_corrupt_file() {
 
     let snapshot = folder.path().join("snapshot");
     std::fs::write(&snapshot, b"MKRS\x01nonsense that goes on for a while").unwrap();
-    let place = SnapshotStore::Folder(folder.path().to_owned());
-    let opened = Machine::open(
+    let store = SnapshotStore::Folder(folder.path().to_owned());
+    let opened = StateMachine::open(
         Arc::new(SessionTable::default()),
-        place,
+        store,
         Arc::new(NoopObserver),
     );
     let error = opened.err().map(|error| error.to_string()).unwrap();
@@ -210,7 +210,7 @@ fn error_names_the_corrupt_file() {
 #[test]
 fn locally_built_snapshot_does_not_replace_a_newer_installed_one() {
     let folder = TempDir::new().unwrap();
-    for place in [
+    for store in [
         SnapshotStore::Memory(Arc::default()),
         SnapshotStore::Folder(folder.path().to_owned()),
     ] {
@@ -220,12 +220,12 @@ fn locally_built_snapshot_does_not_replace_a_newer_installed_one() {
                     last_log_id: Some(log_id(index)),
                     ..SnapshotMeta::default()
                 };
-                let mut growing = place.begin("snapshot.test").unwrap();
-                write_snapshot(&mut growing, &meta, &SessionTable::default().freeze()).unwrap();
-                (meta, growing.finish().unwrap())
+                let mut writer = store.begin("snapshot.test").unwrap();
+                write_snapshot(&mut writer, &meta, &SessionTable::default().freeze()).unwrap();
+                (meta, writer.finish().unwrap())
             };
-            place.keep(&snapshot(5).1).unwrap();
-            let mut machine = machine(place.clone());
+            store.make_current(&snapshot(5).1).unwrap();
+            let mut machine = machine(store.clone());
             let mut builder = machine.get_snapshot_builder().await;
             let (meta, newer) = snapshot(9);
             machine.install_snapshot(&meta, newer).await.unwrap();
@@ -234,7 +234,7 @@ fn locally_built_snapshot_does_not_replace_a_newer_installed_one() {
             let current = machine.get_current_snapshot().await.unwrap().unwrap();
             assert_eq!(current.meta.last_log_id, Some(log_id(9)));
         });
-        let (last, _) = run(async { machine(place).applied_state().await }).unwrap();
+        let (last, _) = run(async { machine(store).applied_state().await }).unwrap();
         assert_eq!(last, Some(log_id(9)));
     }
 }

@@ -9,7 +9,7 @@ use openraft::{OptionalSend, OptionalSync};
 use parking_lot::{RwLock, RwLockReadGuard};
 use tokio::sync::Notify;
 
-pub struct InOrder;
+pub struct DeterministicWatch;
 
 pub struct Sender<T>(Arc<Shared<T>>);
 
@@ -27,7 +27,7 @@ struct Shared<T> {
     changed: Notify,
 }
 
-impl Watch for InOrder {
+impl Watch for DeterministicWatch {
     type Sender<T: OptionalSend + OptionalSync> = Sender<T>;
     type Receiver<T: OptionalSend + OptionalSync> = Receiver<T>;
     type Ref<'a, T: OptionalSend + 'a> = RwLockReadGuard<'a, T>;
@@ -69,7 +69,7 @@ impl<T> Shared<T> {
     }
 }
 
-impl<T: OptionalSend + OptionalSync> WatchSender<InOrder, T> for Sender<T> {
+impl<T: OptionalSend + OptionalSync> WatchSender<DeterministicWatch, T> for Sender<T> {
     fn send(&self, value: T) -> Result<(), SendError<T>> {
         if self.0.receivers.load(Ordering::Acquire) == 0 {
             return Err(SendError(value));
@@ -95,7 +95,7 @@ impl<T: OptionalSend + OptionalSync> WatchSender<InOrder, T> for Sender<T> {
     }
 }
 
-impl<T: OptionalSend + OptionalSync> WatchReceiver<InOrder, T> for Receiver<T> {
+impl<T: OptionalSend + OptionalSync> WatchReceiver<DeterministicWatch, T> for Receiver<T> {
     async fn changed(&mut self) -> Result<(), RecvError> {
         loop {
             // Register before checking the version, so that no change is missed.
@@ -156,16 +156,16 @@ mod tests {
 
     #[tokio::test]
     async fn receiver_sees_each_change_once_and_detects_a_dropped_sender() {
-        let (sender, mut receiver) = InOrder::channel(1);
+        let (sender, mut receiver) = DeterministicWatch::channel(1);
         sender.send(2).unwrap();
         assert!(receiver.changed().await.is_ok());
         assert_eq!(*receiver.borrow_watched(), 2);
         let mut other = sender.subscribe();
-        let waits = tokio::spawn(async move { other.changed().await.is_ok() });
+        let waiter = tokio::spawn(async move { other.changed().await.is_ok() });
         tokio::task::yield_now().await;
         assert!(!sender.send_if_modified(|_| false));
         assert!(sender.send_if_greater(3));
-        assert!(waits.await.unwrap());
+        assert!(waiter.await.unwrap());
         assert_eq!(*receiver.borrow_and_update(), 3);
         drop(sender);
         assert!(receiver.changed().await.is_err());

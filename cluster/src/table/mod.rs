@@ -173,7 +173,7 @@ impl SessionTable {
     pub fn apply_batch(&self, batch: &Batch) -> BatchReply {
         let mut order = self.order.lock();
         if batch.number > 0 {
-            match order.nodes.seen_mut(batch.node) {
+            match order.nodes.up_record_mut(batch.node) {
                 Some(seen) if seen.boot == batch.boot && seen.batch >= batch.number => {
                     return BatchReply::Repeated;
                 }
@@ -294,8 +294,8 @@ impl SessionTable {
             return Reply::Unknown;
         };
         match entry.session {
-            there if there == session => return Reply::Moved,
-            there if there != from => return Reply::Unknown,
+            holder if holder == session => return Reply::Moved,
+            holder if holder != from => return Reply::Unknown,
             _ => entry.session = session,
         }
         self.unindex_session(order, from, hash, is_claim(jid));
@@ -386,10 +386,10 @@ impl SessionTable {
     fn put(&self, shard: &mut Accounts, hash: u64, account: &str, entries: Vec<Entry>) {
         let rehash = |sessions: &AccountSessions| self.hash(account_of(sessions));
         match shard.entry(hash, matches_account(account), rehash) {
-            Place::Occupied(place) if entries.is_empty() => drop(place.remove()),
-            Place::Occupied(mut place) => *place.get_mut() = entries.into(),
+            Place::Occupied(slot) if entries.is_empty() => drop(slot.remove()),
+            Place::Occupied(mut slot) => *slot.get_mut() = entries.into(),
             Place::Vacant(_) if entries.is_empty() => {}
-            Place::Vacant(place) => drop(place.insert(entries.into())),
+            Place::Vacant(slot) => drop(slot.insert(entries.into())),
         }
     }
 }

@@ -47,11 +47,11 @@ impl Nodes {
     }
 
     /// Returns the node's record only if the node is up.
-    pub fn seen_mut(&mut self, node: NodeId) -> Option<&mut NodeRecord> {
+    pub fn up_record_mut(&mut self, node: NodeId) -> Option<&mut NodeRecord> {
         self.known
             .get_mut(&node)
             .map(|n| &mut n.record)
-            .filter(|seen| seen.is_up)
+            .filter(|record| record.is_up)
     }
 
     pub fn all(&self) -> impl Iterator<Item = (NodeId, NodeRecord)> + '_ {
@@ -68,11 +68,11 @@ impl Nodes {
         }
     }
 
-    pub fn learn(&mut self, node: NodeId, seen: NodeRecord) {
+    pub fn insert(&mut self, node: NodeId, record: NodeRecord) {
         self.known.insert(
             node,
             Node {
-                record: seen,
+                record,
                 accounts: HashTable::new(),
                 claims: 0,
             },
@@ -120,7 +120,7 @@ impl SessionTable {
         let up: Vec<NodeId> = order
             .nodes
             .all()
-            .filter(|(_, seen)| seen.is_up)
+            .filter(|(_, record)| record.is_up)
             .map(|(id, _)| id)
             .collect();
         *self.up.write() = up.into();
@@ -160,26 +160,26 @@ impl SessionTable {
 
     pub(super) fn node_up(&self, order: &mut ApplyState, node: NodeId, start: u64) -> Reply {
         if let Some(known) = order.nodes.known.get(&node) {
-            let seen = known.record;
+            let record = known.record;
             match () {
-                _ if seen.start == start && seen.is_up => {
+                _ if record.start == start && record.is_up => {
                     return Reply::NodeUp {
-                        boot: seen.boot,
+                        boot: record.boot,
                         gone: Vec::new(),
                     };
                 }
-                _ if seen.start >= start || seen.is_removed => return Reply::Unknown,
+                _ if record.start >= start || record.is_removed => return Reply::Unknown,
                 _ => {}
             }
         }
-        let gone = self.take_sessions(order, node);
+        let lost = self.take_sessions(order, node);
         // The start number is a timestamp, so boots keep increasing even if the cluster is
         // re-created with an empty log.
         order.applied = order.applied.max(start);
         let boot = Boot(order.applied);
         // The node may have restarted with a different release, so it must announce its version
         // again.
-        let seen = NodeRecord {
+        let record = NodeRecord {
             start,
             boot,
             batch: 0,
@@ -187,30 +187,30 @@ impl SessionTable {
             is_removed: false,
             reads: None,
         };
-        order.nodes.learn(node, seen);
+        order.nodes.insert(node, record);
         self.refresh_nodes_up(order);
-        Reply::NodeUp { boot, gone }
+        Reply::NodeUp { boot, gone: lost }
     }
 
     pub(super) fn node_down(&self, order: &mut ApplyState, node: NodeId, boot: Boot) -> Reply {
         if order
             .nodes
-            .seen_mut(node)
-            .is_none_or(|seen| seen.boot != boot)
+            .up_record_mut(node)
+            .is_none_or(|record| record.boot != boot)
         {
             return Reply::Unknown;
         }
-        let gone = self.take_sessions(order, node);
-        if let Some(seen) = order.nodes.seen_mut(node) {
-            seen.is_up = false;
+        let lost = self.take_sessions(order, node);
+        if let Some(record) = order.nodes.up_record_mut(node) {
+            record.is_up = false;
         }
         self.refresh_nodes_up(order);
-        Reply::NodeDown { gone }
+        Reply::NodeDown { gone: lost }
     }
 
     pub(super) fn remove_node(&self, order: &mut ApplyState, node: NodeId) -> Reply {
-        let gone = self.take_sessions(order, node);
-        let seen = order.nodes.known.get(&node).map(|known| known.record);
+        let lost = self.take_sessions(order, node);
+        let record = order.nodes.known.get(&node).map(|known| known.record);
         let never_seen = NodeRecord {
             start: 0,
             boot: Boot(0),
@@ -219,15 +219,15 @@ impl SessionTable {
             is_removed: true,
             reads: None,
         };
-        let seen = NodeRecord {
+        let record = NodeRecord {
             is_up: false,
             is_removed: true,
             reads: None,
-            ..seen.unwrap_or(never_seen)
+            ..record.unwrap_or(never_seen)
         };
-        order.nodes.learn(node, seen);
+        order.nodes.insert(node, record);
         self.refresh_nodes_up(order);
-        Reply::NodeDown { gone }
+        Reply::NodeDown { gone: lost }
     }
 
     /// Removes all sessions of a node, account by account, and returns them.
@@ -243,16 +243,16 @@ impl SessionTable {
         // Visit each account once, even if it has several sessions on the node.
         hashes.sort_unstable();
         hashes.dedup();
-        let mut gone = Vec::with_capacity(hashes.len());
+        let mut lost = Vec::with_capacity(hashes.len());
         for hash in hashes {
             let mut shard = self.shards[shard_of(hash)].accounts.write();
             let on_node = |s: &AccountSessions| s.iter().any(|e| e.session.node == node);
             // Several accounts may have the same hash.
             while let Some(found) = shard.find(hash, on_node).cloned() {
-                let (went, stay): (Vec<Entry>, Vec<Entry>) =
+                let (removed, kept): (Vec<Entry>, Vec<Entry>) =
                     found.iter().cloned().partition(|e| e.session.node == node);
                 let first = first_willing(&found);
-                let next = first_willing(&stay);
+                let next = first_willing(&kept);
                 let of = |entry: Entry| {
                     let next_willing = next.filter(|_| first == Some(entry.session));
                     LostSession {
@@ -261,11 +261,11 @@ impl SessionTable {
                     }
                 };
                 self.sessions
-                    .fetch_sub(went.len(), std::sync::atomic::Ordering::Relaxed);
-                self.put(&mut shard, hash, account_of(&found), stay);
-                gone.extend(went.into_iter().map(of));
+                    .fetch_sub(removed.len(), std::sync::atomic::Ordering::Relaxed);
+                self.put(&mut shard, hash, account_of(&found), kept);
+                lost.extend(removed.into_iter().map(of));
             }
         }
-        gone
+        lost
     }
 }

@@ -165,14 +165,14 @@ impl Frozen {
     /// Returns every session of the node, and whether it is its account's first `Willing` session.
     /// Scans the whole table.
     pub fn sessions_of(&self, node: NodeId) -> Vec<(Entry, bool)> {
-        let of_account = |sessions: &AccountSessions| -> Vec<(Entry, bool)> {
+        let entries_of = |sessions: &AccountSessions| -> Vec<(Entry, bool)> {
             let first = first_willing(sessions);
             let theirs = sessions.iter().filter(|e| e.session.node == node);
             theirs
                 .map(|e| (e.clone(), first == Some(e.session)))
                 .collect()
         };
-        self.accounts.iter().flat_map(of_account).collect()
+        self.accounts.iter().flat_map(entries_of).collect()
     }
 
     /// Serializes the table in the format that [`SessionTable::restore`] reads.
@@ -182,12 +182,12 @@ impl Frozen {
         let mut head = Vec::new();
         put_number(&mut head, self.applied);
         put_number(&mut head, self.nodes.len() as u64);
-        for (id, seen) in &self.nodes {
+        for (id, record) in &self.nodes {
             put_number(&mut head, u64::from(id.0));
-            put_number(&mut head, seen.start);
-            put_number(&mut head, seen.boot.0);
-            put_number(&mut head, seen.batch);
-            head.push(u8::from(seen.is_up) | u8::from(seen.is_removed) << 1);
+            put_number(&mut head, record.start);
+            put_number(&mut head, record.boot.0);
+            put_number(&mut head, record.batch);
+            head.push(u8::from(record.is_up) | u8::from(record.is_removed) << 1);
         }
         self.put_versions(&mut head);
         write_block(to, &head)?;
@@ -212,7 +212,7 @@ impl Frozen {
         let ahead: Vec<(NodeId, u8)> = self
             .nodes
             .iter()
-            .filter_map(|(id, seen)| Some((*id, seen.reads?)))
+            .filter_map(|(id, record)| Some((*id, record.reads?)))
             .collect();
         if !ahead.is_empty() {
             put_number(head, ahead.len() as u64);
@@ -266,7 +266,7 @@ fn read_head(reader: &mut Reader) -> Result<(u64, Nodes), Malformed> {
             state @ 0..=2 => (state == 1, state == 2),
             _ => return Err(Malformed),
         };
-        nodes.learn(
+        nodes.insert(
             id,
             NodeRecord {
                 start,
@@ -299,7 +299,7 @@ fn put_account(out: &mut Vec<u8>, sessions: &AccountSessions) {
         put_number(out, u64::from(entry.session.node.0));
         put_number(out, entry.session.number);
         out.push(presence_byte(entry.presence));
-        put_number(out, entry.willing_since.place());
+        put_number(out, entry.willing_since.position());
     }
 }
 

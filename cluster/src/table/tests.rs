@@ -128,44 +128,44 @@ fn node_down_removes_its_sessions_and_reports_their_successors() {
         panic!("expected NodeUp")
     };
     assert_eq!(boot, Boot(1000), "the boot is at least the start number");
-    let there = |number| SessionId {
+    let remote_session = |number| SessionId {
         node: NodeId(2),
         number,
     };
     table.apply(Command::Open {
         jid: jid("r@m/there"),
-        session: there(1),
+        session: remote_session(1),
     });
     table.apply(Command::Open {
         jid: jid("j@c/there"),
-        session: there(2),
+        session: remote_session(2),
     });
     table.apply(Command::Presence {
         jid: jid("r@m/there"),
-        session: there(1),
+        session: remote_session(1),
         presence: Presence::Willing,
     });
     open(&table, "r@m/here", 1);
     presence(&table, "r@m/here", 1, Presence::Willing);
     assert_eq!(table.sessions_of(NodeId(2)).len(), 2);
 
-    let Reply::NodeDown { mut gone } = table.apply(Command::NodeDown {
+    let Reply::NodeDown { gone: mut lost } = table.apply(Command::NodeDown {
         node: NodeId(2),
         boot,
     }) else {
         panic!("expected NodeDown")
     };
-    gone.sort_by_key(|g: &LostSession| g.entry.session);
+    lost.sort_by_key(|g: &LostSession| g.entry.session);
     assert_eq!(
-        gone.iter().map(|g| g.entry.session).collect::<Vec<_>>(),
-        [there(1), there(2)]
+        lost.iter().map(|g| g.entry.session).collect::<Vec<_>>(),
+        [remote_session(1), remote_session(2)]
     );
     assert_eq!(
-        gone[0].next_willing,
+        lost[0].next_willing,
         Some(id(1)),
         "romeo's remaining session takes over the offline messages"
     );
-    assert_eq!(gone[1].next_willing, None);
+    assert_eq!(lost[1].next_willing, None);
     assert_eq!((table.len(), table.sessions_of(NodeId(2)).len()), (1, 0));
     assert!(table.find(&jid("j@c").bare()).is_empty());
     assert_eq!(
@@ -293,14 +293,14 @@ fn snapshot_round_trips_and_corrupt_snapshot_changes_nothing() {
     assert_eq!((other.len(), other.nodes()), (6000, table.nodes()));
     let account = jid("user7@m").bare();
     assert_eq!(other.find(&account), table.find(&account));
-    let gone = |t: &SessionTable| match t.apply(Command::NodeDown {
+    let lost = |t: &SessionTable| match t.apply(Command::NodeDown {
         node: NodeId(1),
         boot: Boot(1),
     }) {
-        Reply::NodeDown { gone } => gone.len(),
+        Reply::NodeDown { gone: lost } => lost.len(),
         other => panic!("{other:?}"),
     };
-    assert_eq!((gone(&other), gone(&table)), (6000, 6000));
+    assert_eq!((lost(&other), lost(&table)), (6000, 6000));
     assert!(other.is_empty());
 
     for at in [0, 6, 20, 4000, bytes.len() - 1] {
@@ -324,15 +324,15 @@ fn appeared(table: &SessionTable) -> Vec<u64> {
 #[test]
 fn available_session_is_found_by_a_lookup_or_reported_after_it() {
     let table = table();
-    let look = |text: &str| first_willing(&table.find_or_watch(&jid(text).bare()));
-    assert_eq!(look("r@m"), None);
+    let first_of = |text: &str| first_willing(&table.find_or_watch(&jid(text).bare()));
+    assert_eq!(first_of("r@m"), None);
     open(&table, "r@m/a", 1);
     assert_eq!(appeared(&table), [0; 0], "the session has no presence");
     presence(&table, "r@m/a", 1, Presence::Present);
     assert_eq!(appeared(&table), [0; 0], "the priority is negative");
     presence(&table, "r@m/a", 1, Presence::Willing);
     assert_eq!(appeared(&table), [1]);
-    assert_eq!(look("r@m"), Some(id(1)));
+    assert_eq!(first_of("r@m"), Some(id(1)));
     // The first session may already have ended on its own node, so the next is reported too.
     open(&table, "r@m/b", 2);
     presence(&table, "r@m/b", 2, Presence::Willing);
@@ -341,7 +341,7 @@ fn available_session_is_found_by_a_lookup_or_reported_after_it() {
     // Juliet is not watched, because no lookup happened while she was offline.
     open(&table, "j@c/a", 3);
     presence(&table, "j@c/a", 3, Presence::Willing);
-    assert_eq!(look("j@c"), Some(id(3)));
+    assert_eq!(first_of("j@c"), Some(id(3)));
     presence(&table, "j@c/a", 3, Presence::None);
     presence(&table, "j@c/a", 3, Presence::Willing);
     assert_eq!(appeared(&table), [0; 0]);
@@ -356,7 +356,7 @@ fn available_session_is_found_by_a_lookup_or_reported_after_it() {
     });
     assert_eq!(appeared(&table), [5], "the successor is reported");
     // A session that is restored when its node rejoins.
-    assert_eq!(look("t@c"), None);
+    assert_eq!(first_of("t@c"), None);
     let presence = Presence::Willing;
     table.apply(Command::Reopen {
         jid: jid("t@c/a"),
@@ -374,7 +374,7 @@ fn concurrent_lookup_and_presence_do_not_miss_each_other() {
     (0..ROUNDS).for_each(|number| drop(open(&table, &name(number), number)));
     let round = std::sync::Barrier::new(2);
     let mut seen = Vec::new();
-    let mut told = Vec::new();
+    let mut reports = Vec::new();
     std::thread::scope(|scope| {
         scope.spawn(|| {
             for number in 0..ROUNDS {
@@ -382,7 +382,7 @@ fn concurrent_lookup_and_presence_do_not_miss_each_other() {
                     round.wait();
                 }
                 presence(&table, &name(number), number, Presence::Willing);
-                told.extend(appeared(&table));
+                reports.extend(appeared(&table));
             }
         });
         for number in 0..ROUNDS {
@@ -394,7 +394,7 @@ fn concurrent_lookup_and_presence_do_not_miss_each_other() {
             );
         }
     });
-    seen.extend(told);
+    seen.extend(reports);
     seen.sort_unstable();
     let all = seen.len();
     seen.dedup();
@@ -444,7 +444,7 @@ fn restore_reports_available_sessions_of_watched_accounts() {
 fn move_is_atomic_and_keeps_presence_and_position() {
     let table = table();
     up(&table, 2, 2);
-    let there = |number| SessionId {
+    let remote_session = |number| SessionId {
         node: NodeId(2),
         number,
     };
@@ -460,13 +460,13 @@ fn move_is_atomic_and_keeps_presence_and_position() {
     presence(&table, "r@m/a", 1, Presence::Willing);
     presence(&table, "r@m/b", 2, Presence::Willing);
     let before = table.find(&jid("r@m").bare());
-    assert_eq!(moves(id(1), there(9)), Reply::Moved);
-    assert_eq!(moves(id(1), there(9)), Reply::Moved, "idempotent");
+    assert_eq!(moves(id(1), remote_session(9)), Reply::Moved);
+    assert_eq!(moves(id(1), remote_session(9)), Reply::Moved, "idempotent");
     let after = table.find(&jid("r@m").bare());
     assert_eq!(
         after[0],
         Entry {
-            session: there(9),
+            session: remote_session(9),
             ..before[0].clone()
         }
     );
@@ -480,7 +480,7 @@ fn move_is_atomic_and_keeps_presence_and_position() {
         (2, 1, 1)
     );
     // The old session id can no longer be moved, and closing it has no effect.
-    assert_eq!(moves(id(1), there(10)), Reply::Unknown);
+    assert_eq!(moves(id(1), remote_session(10)), Reply::Unknown);
     assert_eq!(
         table.apply(Command::Close {
             jid: jid("r@m/a"),
@@ -489,13 +489,13 @@ fn move_is_atomic_and_keeps_presence_and_position() {
         Reply::Unknown
     );
     // The moved session is still the first `Willing` one, and is removed with its new node.
-    let Reply::NodeDown { gone } = table.apply(Command::NodeDown {
+    let Reply::NodeDown { gone: lost } = table.apply(Command::NodeDown {
         node: NodeId(2),
         boot: Boot(2),
     }) else {
         panic!("not down")
     };
-    assert_eq!(gone[0].next_willing, Some(id(2)));
+    assert_eq!(lost[0].next_willing, Some(id(2)));
     // A late move to a node that is down is rejected.
-    assert_eq!(moves(id(2), there(11)), Reply::Unknown);
+    assert_eq!(moves(id(2), remote_session(11)), Reply::Unknown);
 }

@@ -68,8 +68,8 @@ impl SessionTable {
     }
 
     pub(super) fn record_announcement(&self, order: &mut ApplyState, batch: &Batch) {
-        if let (true, Some(reads)) = (self.accepts_announcements(), batch.told_version())
-            && let Some(seen) = order.nodes.seen_mut(batch.node)
+        if let (true, Some(reads)) = (self.accepts_announcements(), batch.announced_version())
+            && let Some(seen) = order.nodes.up_record_mut(batch.node)
         {
             seen.reads = Some(reads).filter(|reads| *reads > self.version());
         }
@@ -110,7 +110,7 @@ mod tests {
 
     fn announce(table: &SessionTable, node: u32, reads: u8) {
         assert_eq!(
-            table.apply_batch(&Batch::telling(NodeId(node), reads)),
+            table.apply_batch(&Batch::version_announcement(NodeId(node), reads)),
             BatchReply::Applied(Vec::new())
         );
     }

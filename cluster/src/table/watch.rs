@@ -69,14 +69,14 @@ impl Watched {
 
     /// Removes expired watches.
     pub fn expire(&mut self, now: Instant) -> &Watched {
-        let Some(turned) = self.rotated_at else {
+        let Some(rotated_at) = self.rotated_at else {
             return self;
         };
-        let age = now.duration_since(turned);
+        let age = now.duration_since(rotated_at);
         if age >= WATCH_DURATION {
             self.old = std::mem::take(&mut self.young);
             self.rotated_at = (!self.old.is_empty() && age < 2 * WATCH_DURATION)
-                .then_some(turned + WATCH_DURATION);
+                .then_some(rotated_at + WATCH_DURATION);
         }
         if self.rotated_at.is_none() {
             *self = Watched::default();
@@ -102,8 +102,8 @@ mod tests {
     #[test]
     fn watch_lasts_at_least_one_minute_and_at_most_two() {
         let mut watched = Watched::default();
-        let begun = Instant::now();
-        let at = |seconds| begun + Duration::from_secs(seconds);
+        let started = Instant::now();
+        let at = |seconds| started + Duration::from_secs(seconds);
         assert!(watched.expire(at(0)).is_idle());
         watched.watch(1, at(0));
         watched.watch(2, at(50));
@@ -125,13 +125,13 @@ mod tests {
     #[test]
     fn overflow_watches_all_accounts_until_it_expires() {
         let mut watched = Watched::default();
-        let begun = Instant::now();
-        (0..ACCOUNTS_MAX as u64).for_each(|account| watched.watch(account, begun));
-        assert!(!watched.expire(begun).is_watched(5000) && !watched.is_all());
-        watched.watch(4000, begun);
-        assert!(watched.expire(begun).is_watched(5000) && watched.is_all());
+        let started = Instant::now();
+        (0..ACCOUNTS_MAX as u64).for_each(|account| watched.watch(account, started));
+        assert!(!watched.expire(started).is_watched(5000) && !watched.is_all());
+        watched.watch(4000, started);
+        assert!(watched.expire(started).is_watched(5000) && watched.is_all());
         assert_eq!(watched.accounts().count(), 0);
-        let late = begun + Duration::from_secs(120);
+        let late = started + Duration::from_secs(120);
         assert!(!watched.expire(late).is_watched(5000) && watched.expire(late).is_idle());
     }
 }

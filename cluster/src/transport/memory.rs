@@ -18,20 +18,30 @@ use crate::{Fut, NodeAddress, NodeId, Stall};
 
 /// Simulated network conditions.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Weather {
+pub struct NetworkConditions {
     /// Range of the random delay of each request and response, which can reorder them.
     pub delay: Range<Duration>,
     /// Number of requests or responses lost per thousand.
     pub lost_per_mille: u64,
 }
 
-impl Weather {
+/// The former name of [`NetworkConditions`].
+#[deprecated(note = "renamed to `NetworkConditions`")]
+pub type Weather = NetworkConditions;
+
+impl NetworkConditions {
     /// Returns conditions with no loss and a delay of 0.1 to 1 ms.
-    pub fn calm() -> Weather {
-        Weather {
+    pub fn reliable() -> NetworkConditions {
+        NetworkConditions {
             delay: Duration::from_micros(100)..Duration::from_millis(1),
             lost_per_mille: 0,
         }
+    }
+
+    /// The former name of [`Self::reliable`].
+    #[deprecated(note = "renamed to `reliable`")]
+    pub fn calm() -> NetworkConditions {
+        NetworkConditions::reliable()
     }
 }
 
@@ -52,7 +62,7 @@ struct Inner {
     trace: u64,
     /// Blocked directions, as `(from, to)`.
     cuts: BTreeSet<(NodeId, NodeId)>,
-    weather: Weather,
+    conditions: NetworkConditions,
     rng_state: u64,
     messages: MessageQueues,
     started_at: Instant,
@@ -62,27 +72,27 @@ type Versions = Arc<dyn Fn() -> (u8, u8) + Send + Sync>;
 
 /// One node's [`Transport`] on a [`MemoryNetwork`].
 pub struct MemoryTransport {
-    here: NodeId,
+    own_id: NodeId,
     network: MemoryNetwork,
 }
 
 impl MemoryNetwork {
     /// Creates an empty network whose random delays and losses derive from `seed`.
-    pub fn new(seed: u64, weather: Weather) -> MemoryNetwork {
+    pub fn new(seed: u64, conditions: NetworkConditions) -> MemoryNetwork {
         let nodes = BTreeMap::new();
         let stalls = BTreeMap::new();
         let cuts = BTreeSet::new();
         let trace = 0;
-        let begun = Instant::now();
+        let started = Instant::now();
         let (versions, messages) = Default::default();
         let inner = Inner {
             nodes,
             versions,
             stalls,
             trace,
-            started_at: begun,
+            started_at: started,
             cuts,
-            weather,
+            conditions,
             rng_state: seed,
             messages,
         };
@@ -91,10 +101,10 @@ impl MemoryNetwork {
         }
     }
 
-    /// Returns the transport through which the node `here` sends requests.
-    pub fn transport(&self, here: NodeId) -> MemoryTransport {
+    /// Returns the transport through which the node `own_id` sends requests.
+    pub fn transport(&self, own_id: NodeId) -> MemoryTransport {
         MemoryTransport {
-            here,
+            own_id,
             network: self.clone(),
         }
     }
@@ -121,8 +131,14 @@ impl MemoryNetwork {
     }
 
     /// Sets the delay and loss rate for subsequent traffic.
-    pub fn set_weather(&self, weather: Weather) {
-        self.inner.lock().weather = weather;
+    pub fn set_conditions(&self, conditions: NetworkConditions) {
+        self.inner.lock().conditions = conditions;
+    }
+
+    /// The former name of [`Self::set_conditions`].
+    #[deprecated(note = "renamed to `set_conditions`")]
+    pub fn set_weather(&self, conditions: NetworkConditions) {
+        self.set_conditions(conditions);
     }
 
     /// Blocks traffic in one direction.
@@ -150,10 +166,10 @@ impl MemoryNetwork {
     /// Returns the delay of one transmission, or `None` if it is lost or blocked.
     pub(super) fn transmit(&self, from: NodeId, to: NodeId) -> Option<Duration> {
         let mut inner = self.inner.lock();
-        let Range { start, end } = inner.weather.delay.clone();
+        let Range { start, end } = inner.conditions.delay.clone();
         let span = end.saturating_sub(start).as_micros() as u64;
         let delay = start + Duration::from_micros(inner.random_below(span + 1));
-        let is_lost = inner.random_below(1000) < inner.weather.lost_per_mille;
+        let is_lost = inner.random_below(1000) < inner.conditions.lost_per_mille;
         let at = inner.started_at.elapsed().as_micros() as u64;
         inner.add_to_trace(&[
             u64::from(from.0),
@@ -243,22 +259,23 @@ impl Transport for MemoryTransport {
         limit: Duration,
     ) -> Fut<'static, Result<Bytes, TransportError>> {
         let network = self.network.clone();
-        let here = self.here;
+        let own_id = self.own_id;
         let until = Instant::now() + limit;
         Box::pin(async move {
             let exchange = async {
-                let there = network.transmit(here, to)?;
-                wait(there).await;
+                let peer = network.transmit(own_id, to)?;
+                wait(peer).await;
                 // A partition also drops requests in flight.
-                let (answers, runtime) = network.node(to).filter(|_| !network.is_cut(here, to))?;
+                let (answers, runtime) =
+                    network.node(to).filter(|_| !network.is_cut(own_id, to))?;
                 // The peer handles the request even if the caller has stopped waiting.
                 let stall = network.stalls_of(to);
                 let work = stall
                     .clone()
-                    .gate(async move { stall.scope(answers.answer(here, request)).await });
+                    .gate(async move { stall.scope(answers.answer(own_id, request)).await });
                 let answer = runtime.spawn(work).await.ok()?;
-                wait(network.transmit(to, here)?).await;
-                (!network.is_cut(to, here) && network.node(to).is_some()).then_some(answer)
+                wait(network.transmit(to, own_id)?).await;
+                (!network.is_cut(to, own_id) && network.node(to).is_some()).then_some(answer)
             };
             match timeout_at(until, exchange).await {
                 Ok(Some(answer)) => Ok(answer),

@@ -34,15 +34,15 @@ pub(super) struct MessageQueues {
 
 /// One node's [`MessageSender`] on a [`MemoryNetwork`].
 pub struct MemoryMessageSender {
-    pub(super) here: NodeId,
+    pub(super) own_id: NodeId,
     pub(super) network: MemoryNetwork,
 }
 
 impl MemoryNetwork {
-    /// Returns the sender through which the node `here` sends peer messages.
-    pub fn message_sender(&self, here: NodeId) -> MemoryMessageSender {
+    /// Returns the sender through which the node `own_id` sends peer messages.
+    pub fn message_sender(&self, own_id: NodeId) -> MemoryMessageSender {
         MemoryMessageSender {
-            here,
+            own_id,
             network: self.clone(),
         }
     }
@@ -122,12 +122,12 @@ impl MessageSender for MemoryMessageSender {
     fn send(&self, to: NodeId, message: EncodedMessage) -> Result<(), EncodedMessage> {
         let mut is_first = false;
         self.network.with_messages(|messages| {
-            if !messages.receivers.contains_key(&to) || messages.full.contains(&(self.here, to)) {
+            if !messages.receivers.contains_key(&to) || messages.full.contains(&(self.own_id, to)) {
                 return Err(message);
             }
             let queue = messages
                 .in_flight
-                .entry((self.here, to))
+                .entry((self.own_id, to))
                 .or_insert_with(|| {
                     is_first = true;
                     VecDeque::new()
@@ -139,19 +139,19 @@ impl MessageSender for MemoryMessageSender {
             Ok(())
         })?;
         if is_first {
-            tokio::spawn(self.network.clone().deliver(self.here, to));
+            tokio::spawn(self.network.clone().deliver(self.own_id, to));
         }
         Ok(())
     }
 
     fn node_down(&self, node: NodeId) {
-        let key = (self.here, node);
+        let key = (self.own_id, node);
         let queue = self
             .network
             .with_messages(|messages| messages.in_flight.get_mut(&key).map(std::mem::take));
         if let (Some(queue), Some(receiver)) = (
             queue.filter(|q| !q.is_empty()),
-            self.network.receiver(self.here),
+            self.network.receiver(self.own_id),
         ) {
             receiver.returned(node, queue.into());
         }

@@ -11,7 +11,9 @@ use std::time::Duration;
 
 use bytes::Bytes;
 
-pub use memory::{MemoryNetwork, MemoryTransport, Weather};
+#[allow(deprecated)]
+pub use memory::Weather;
+pub use memory::{MemoryNetwork, MemoryTransport, NetworkConditions};
 pub use memory_messages::MemoryMessageSender;
 
 use crate::{Fut, NodeAddress, NodeId};

@@ -72,8 +72,8 @@ async fn hundreds_of_disconnects_cause_no_loss_or_duplicates() {
     .await;
     assert_eq!(arrived(&two), (0..MESSAGES).collect::<Vec<_>>());
     let status = &one.links.status()[0];
-    let made = between.connections.load(Ordering::Relaxed);
-    assert!(made >= 200, "{made} connections");
+    let connections = between.connections.load(Ordering::Relaxed);
+    assert!(connections >= 200, "{connections} connections");
     assert!(status.resent > 0);
     assert_eq!(
         (status.sent, status.confirmed, status.came_back),

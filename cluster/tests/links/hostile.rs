@@ -50,14 +50,14 @@ fn message(body: &[u8], proof: &[u8]) -> Vec<u8> {
 
 fn prove(material: &[u8; 32], body: &[u8]) -> Vec<u8> {
     let key = hmac::Key::new(hmac::HMAC_SHA256, b"a long and random cookie");
-    let told = [
+    let responses = [
         b"caller\0",
         &material[..],
         &(body.len() as u64).to_be_bytes(),
         body,
     ]
     .concat();
-    hmac::sign(&key, &told).as_ref().to_vec()
+    hmac::sign(&key, &responses).as_ref().to_vec()
 }
 
 async fn connect_tls(
@@ -69,7 +69,7 @@ async fn connect_tls(
             .with_protocol_versions(versions)
             .unwrap()
             .dangerous()
-            .with_custom_certificate_verifier(anybody::verifier())
+            .with_custom_certificate_verifier(accept_any::verifier())
             .with_no_client_auth();
     let name = ServerName::try_from("meerkat").unwrap();
     TlsConnector::from(Arc::new(config))
@@ -118,12 +118,12 @@ const MALFORMED: &[u8] = b"\0\0\0\x04\x02X\x07\0";
 
 async fn assert_still_serving(node: &Node) {
     let friend = self::node(parts(8));
-    let met = friend
+    let peer = friend
         .links
         .probe(&node.address().to_string(), TIMEOUT)
         .await
         .unwrap();
-    assert_eq!(met.id, Some(NodeId(2)));
+    assert_eq!(peer.id, Some(NodeId(2)));
     until("no client is unauthenticated", || {
         node.links.unproven() == 0
     })
@@ -227,13 +227,13 @@ async fn replayed_proof_is_rejected_on_another_connection() {
     let two = node(parts(2));
     let listener = TcpListener::bind("127.61.0.3:0").await.unwrap();
     one.connect_to(2, listener.local_addr().unwrap());
-    let mut heard = accept_as_impostor(&listener).await;
-    let length = heard.read_u32().await.unwrap();
-    let mut said = vec![0; length as usize];
-    heard.read_exact(&mut said).await.unwrap();
+    let mut incoming = accept_as_impostor(&listener).await;
+    let length = incoming.read_u32().await.unwrap();
+    let mut received = vec![0; length as usize];
+    incoming.read_exact(&mut received).await.unwrap();
     let mut stream = connect_tls13(two.address()).await;
     stream
-        .write_all(&[&length.to_be_bytes()[..], &said].concat())
+        .write_all(&[&length.to_be_bytes()[..], &received].concat())
         .await
         .unwrap();
     assert_eq!(read_until_closed(&mut stream).await, OTHER_COOKIE);
@@ -253,20 +253,20 @@ async fn impostor_cannot_forge_a_welcome_or_a_removal() {
             stream.write_all(&message(answer, &[7; 32])).await.unwrap();
             let _ = stream.read_to_end(&mut Vec::new()).await;
         };
-        let (met, ()) = tokio::join!(one.links.probe(&address, TIMEOUT), answering);
-        assert_eq!(met, Err(ConnectError::Refused(Reason::OtherCookie)));
+        let (peer, ()) = tokio::join!(one.links.probe(&address, TIMEOUT), answering);
+        assert_eq!(peer, Err(ConnectError::Refused(Reason::OtherCookie)));
     }
 }
 
 async fn accept_as_impostor(listener: &TcpListener) -> server::TlsStream<TcpStream> {
-    let made = rcgen::generate_simple_self_signed(["meerkat".to_owned()]).unwrap();
-    let key = rustls::pki_types::PrivatePkcs8KeyDer::from(made.signing_key.serialize_der());
+    let generated = rcgen::generate_simple_self_signed(["meerkat".to_owned()]).unwrap();
+    let key = rustls::pki_types::PrivatePkcs8KeyDer::from(generated.signing_key.serialize_der());
     let config =
         rustls::ServerConfig::builder_with_provider(Arc::new(provider::default_provider()))
             .with_protocol_versions(&[&rustls::version::TLS13])
             .unwrap()
             .with_no_client_auth()
-            .with_single_cert(vec![made.cert.der().clone()], key.into())
+            .with_single_cert(vec![generated.cert.der().clone()], key.into())
             .unwrap();
     let (stream, _) = listener.accept().await.unwrap();
     TlsAcceptor::from(Arc::new(config))
@@ -288,8 +288,8 @@ async fn plaintext_and_tls_1_2_are_rejected() {
         let mut stream = TcpStream::connect(two.address()).await.unwrap();
         let _ = stream.write_all(garbage).await;
         let _ = stream.shutdown().await;
-        let mut said = Vec::new();
-        let closing = tokio::time::timeout(TIMEOUT, stream.read_to_end(&mut said));
+        let mut received = Vec::new();
+        let closing = tokio::time::timeout(TIMEOUT, stream.read_to_end(&mut received));
         let _ = closing.await.expect("the node closes the connection");
     }
     assert!(
@@ -312,14 +312,14 @@ async fn malformed_hello_is_refused() {
     }
     let too_long = 4097_u32.to_be_bytes();
     let no_magic = message(b"MRKX\x01\x01R", &[0; 32]);
-    let lies = b"\0\0\0\x05\xff\xff\xff\xff\x7f";
-    for (said, answer) in [
+    let oversized = b"\0\0\0\x05\xff\xff\xff\xff\x7f";
+    for (received, answer) in [
         (&too_long[..], &b""[..]),
         (&no_magic, MALFORMED),
-        (lies, MALFORMED),
+        (oversized, MALFORMED),
     ] {
         let mut stream = connect_tls13(two.address()).await;
-        stream.write_all(said).await.unwrap();
+        stream.write_all(received).await.unwrap();
         assert_eq!(read_until_closed(&mut stream).await, answer);
     }
     assert_still_serving(&two).await;
@@ -344,8 +344,8 @@ async fn peer_is_accepted_only_with_a_common_version() {
             .write_all(&message(&hello, &prove(&material.unwrap(), &hello)))
             .await
             .unwrap();
-        let said = read_until_closed(&mut stream).await;
-        assert_eq!(&said[5..5 + answer.len()], answer);
+        let received = read_until_closed(&mut stream).await;
+        assert_eq!(&received[5..5 + answer.len()], answer);
     }
 }
 
@@ -404,8 +404,8 @@ async fn unauthenticated_connections_are_limited_and_do_not_block_peers() {
     .await;
     assert_still_serving(&two).await;
     for stream in &mut idle {
-        let mut said = [0; 1];
-        let closing = tokio::time::timeout(TIMEOUT, stream.read(&mut said));
+        let mut received = [0; 1];
+        let closing = tokio::time::timeout(TIMEOUT, stream.read(&mut received));
         let closed = closing.await.expect("the node closes the connection");
         assert!(matches!(closed, Ok(0) | Err(_)));
     }
@@ -433,7 +433,7 @@ async fn default_cookie_prevents_connections_to_public_addresses() {
 }
 
 /// A verifier that accepts every certificate.
-mod anybody {
+mod accept_any {
     use std::sync::Arc;
 
     use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};

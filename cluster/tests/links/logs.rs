@@ -67,24 +67,24 @@ async fn wrong_cookie_is_logged_once_on_each_node() {
     })
     .await;
     let check = "cluster.cookie must be the same on all nodes";
-    let called = lines_with(&[
+    let incoming = lines_with(&[
         "incoming cluster connection refused",
         "meerkat@wrong-cookie",
         check,
     ]);
-    assert_eq!(called.len(), 1, "{called:?}");
+    assert_eq!(incoming.len(), 1, "{incoming:?}");
     assert!(
-        called[0].contains("WARN") && called[0].contains("from=127.0.0.1:"),
-        "{called:?}"
+        incoming[0].contains("WARN") && incoming[0].contains("from=127.0.0.1:"),
+        "{incoming:?}"
     );
     let address = right.address().to_string();
-    let calling = lines_with(&[
+    let outgoing = lines_with(&[
         "outgoing cluster connection refused",
         "meerkat@node-72",
         &address,
         check,
     ]);
-    assert_eq!(calling.len(), 1, "{calling:?}");
+    assert_eq!(outgoing.len(), 1, "{outgoing:?}");
     assert!(
         lines_with(&["not the secret"]).is_empty(),
         "no secret is logged"
@@ -114,20 +114,20 @@ async fn unsupported_cluster_version_is_logged_once_on_each_node() {
         old.links.status()[0].dials >= 10
     })
     .await;
-    let why = "the cluster version was raised, and the older node does not support it";
+    let reason = "the cluster version was raised, and the older node does not support it";
     let check = "start the newer release on the refused node";
-    let called = lines_with(&[
+    let incoming = lines_with(&[
         "incoming cluster connection refused",
         "meerkat@too-old",
-        why,
+        reason,
         check,
     ]);
-    assert_eq!(called.len(), 1, "{called:?}");
-    let calling = lines_with(&[
+    assert_eq!(incoming.len(), 1, "{incoming:?}");
+    let outgoing = lines_with(&[
         "outgoing cluster connection refused",
         "meerkat@node-74",
-        why,
+        reason,
         check,
     ]);
-    assert_eq!(calling.len(), 1, "{calling:?}");
+    assert_eq!(outgoing.len(), 1, "{outgoing:?}");
 }

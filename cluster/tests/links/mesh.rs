@@ -148,10 +148,13 @@ pub fn pair() -> (Node, Node) {
 }
 
 /// Polls until the condition holds. Panics after `TIMEOUT`.
-pub async fn until(what: &str, is_so: impl Fn() -> bool) {
+pub async fn until(description: &str, is_so: impl Fn() -> bool) {
     let end = Instant::now() + TIMEOUT;
     while !is_so() {
-        assert!(Instant::now() < end, "timed out waiting until {what}");
+        assert!(
+            Instant::now() < end,
+            "timed out waiting until {description}"
+        );
         tokio::time::sleep(Duration::from_millis(2)).await;
     }
 }
@@ -183,13 +186,13 @@ impl FaultProxy {
             is_frozen: Arc::default(),
             cut_all: watch::Sender::new(0),
         };
-        let made = between.connections.clone();
+        let connections = between.connections.clone();
         let cut_within = between.cut_within.clone();
         let is_frozen = between.is_frozen.clone();
         let cuts = between.cut_all.subscribe();
         tokio::spawn(async move {
             while let Ok((near, _)) = listener.accept().await {
-                let number = made.fetch_add(1, Ordering::Relaxed);
+                let number = connections.fetch_add(1, Ordering::Relaxed);
                 let cut_after = random_up_to(number, cut_within.load(Ordering::Relaxed));
                 let is_frozen = is_frozen.clone();
                 let mut cuts = cuts.clone();
@@ -213,15 +216,15 @@ impl FaultProxy {
     }
 }
 
-/// Returns a pseudo-random value from 1 to `most`, determined by `number`. Returns 0 if `most` is
+/// Returns a pseudo-random value from 1 to `max`, determined by `number`. Returns 0 if `max` is
 /// 0.
-pub fn random_up_to(number: u64, most: u64) -> u64 {
+pub fn random_up_to(number: u64, max: u64) -> u64 {
     let mixed = (number + 1).wrapping_mul(0x9e37_79b9_7f4a_7c15);
     let mixed = (mixed ^ (mixed >> 32)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-    if most == 0 {
+    if max == 0 {
         0
     } else {
-        1 + (mixed ^ (mixed >> 29)) % most
+        1 + (mixed ^ (mixed >> 29)) % max
     }
 }
 

@@ -74,7 +74,7 @@ fn now() -> Duration {
 async fn matching_cookies_are_accepted() {
     let one = node(parts(1));
     let two = node(parts(2));
-    let met = probe(&one, &two).await.unwrap();
+    let peer = probe(&one, &two).await.unwrap();
     let expected = ProbeReply {
         id: Some(NodeId(2)),
         name: "meerkat@node-2".into(),
@@ -82,7 +82,7 @@ async fn matching_cookies_are_accepted() {
         incarnation: 1000,
         software: "0.1.0".into(),
     };
-    assert_eq!(met, expected);
+    assert_eq!(peer, expected);
     one.connect_to(2, two.address());
     assert_eq!(
         one.links
@@ -126,11 +126,11 @@ async fn node_without_an_id_can_only_probe() {
     assert_eq!(probe(&old, &new).await.unwrap().id, None);
     // The node cannot send requests until it has an id.
     new.connect_to(2, old.address());
-    let asked = new
+    let response = new
         .links
         .request(NodeId(2), "hello".into(), Duration::from_millis(300))
         .await;
-    assert!(asked.is_err());
+    assert!(response.is_err());
     new.links.set_id(NodeId(9));
     new.links.set_identity(Bytes::from_static(b"one cluster"));
     until("it is accepted", || new.links.status()[0].is_raft_connected).await;
@@ -227,7 +227,7 @@ async fn removed_node_is_disconnected_and_refused() {
         ..parts(2)
     });
     assert_eq!(
-        probe(&again, &one).await.map(|met| met.id),
+        probe(&again, &one).await.map(|peer| peer.id),
         Ok(Some(NodeId(1)))
     );
 }

@@ -14,18 +14,18 @@ use crate::mesh::{FaultProxy, Inbox, TIMEOUT, node, pair, parts, until};
 #[tokio::test]
 async fn responses_match_their_requests_in_any_order() {
     let (one, two) = pair();
-    let ask = |text: &'static str| {
+    let request = |text: &'static str| {
         one.links
             .request(NodeId(2), Bytes::from_static(text.as_bytes()), TIMEOUT)
     };
     let begin = Instant::now();
     let (slow, fast) = tokio::join!(
         async {
-            let answer = ask("300:slow").await;
+            let answer = request("300:slow").await;
             (answer, begin.elapsed())
         },
         async {
-            let answer = ask("0:fast").await;
+            let answer = request("0:fast").await;
             (answer, begin.elapsed())
         }
     );
@@ -46,31 +46,31 @@ async fn responses_match_their_requests_in_any_order() {
 #[tokio::test]
 async fn request_timeout_does_not_close_the_link() {
     let (one, _two) = pair();
-    let ask = |text: &'static str, limit| {
+    let request = |text: &'static str, limit| {
         one.links
             .request(NodeId(2), Bytes::from_static(text.as_bytes()), limit)
     };
-    ask("0:", TIMEOUT).await.unwrap();
+    request("0:", TIMEOUT).await.unwrap();
     assert_eq!(
-        ask("9000:", Duration::from_millis(50)).await,
+        request("9000:", Duration::from_millis(50)).await,
         Err(TransportError::TimedOut)
     );
-    assert_eq!(ask("0:still", TIMEOUT).await.unwrap(), "0:still");
+    assert_eq!(request("0:still", TIMEOUT).await.unwrap(), "0:still");
 }
 
 #[tokio::test]
 async fn request_size_is_limited_to_a_16_mib_frame() {
     let (one, _two) = pair();
-    let ask = |bytes: usize| {
+    let request = |bytes: usize| {
         one.links
             .request(NodeId(2), Bytes::from(vec![b'x'; bytes]), TIMEOUT)
     };
     assert_eq!(
-        ask(16 * 1024 * 1024).await,
+        request(16 * 1024 * 1024).await,
         Err(TransportError::Unreachable)
     );
     assert_eq!(
-        ask(16 * 1024 * 1024 - 13).await.unwrap().len(),
+        request(16 * 1024 * 1024 - 13).await.unwrap().len(),
         16 * 1024 * 1024 - 13
     );
 }
@@ -116,7 +116,7 @@ async fn link_failure_fails_pending_requests() {
         .request(NodeId(2), Bytes::from_static(b"0:"), TIMEOUT)
         .await
         .unwrap();
-    let asking = one.links.request(
+    let requesting = one.links.request(
         NodeId(2),
         Bytes::from_static(b"90000:"),
         Duration::from_secs(90),
@@ -127,7 +127,7 @@ async fn link_failure_fails_pending_requests() {
     };
     let begin = Instant::now();
     assert_eq!(
-        tokio::join!(asking, cutting).0,
+        tokio::join!(requesting, cutting).0,
         Err(TransportError::TimedOut)
     );
     assert!(begin.elapsed() < TIMEOUT);

@@ -59,9 +59,9 @@ fn live_node_declared_down_restores_its_sessions() {
     for_seeds(6, 3, |mut sim| async move {
         let ids = sim.ids();
         let leader = sim.leader_of(&ids).unwrap();
-        let away = *ids.iter().find(|id| **id != leader).unwrap();
-        let rest: Vec<u32> = ids.iter().copied().filter(|id| *id != away).collect();
-        let member = sim.member(away);
+        let isolated = *ids.iter().find(|id| **id != leader).unwrap();
+        let rest: Vec<u32> = ids.iter().copied().filter(|id| *id != isolated).collect();
+        let member = sim.member(isolated);
         let old_boot = member.this_node().1;
         let kept = jid("romeo@montague.example/orchard");
         let taken = jid("juliet@capulet.example/balcony");
@@ -71,7 +71,7 @@ fn live_node_declared_down_restores_its_sessions() {
             .presence(&kept, one, Presence::Willing)
             .await
             .unwrap();
-        sim.partition(&[away], &rest);
+        sim.partition(&[isolated], &rest);
         sim.within(Duration::from_secs(5), "session removal", |sim| {
             sim.member(leader).table().is_empty()
         })
@@ -81,13 +81,13 @@ fn live_node_declared_down_restores_its_sessions() {
         sleep(delay).await;
         sim.network.heal();
         sim.within(Duration::from_secs(10), "rejoin", |sim| {
-            !sim.events(away).returned.lock().is_empty()
+            !sim.events(isolated).returned.lock().is_empty()
         })
         .await;
-        let (boot, sessions) = sim.events(away).returned.lock()[0].clone();
+        let (boot, sessions) = sim.events(isolated).returned.lock()[0].clone();
         assert_eq!(sessions, [one]);
         assert_eq!(
-            *sim.events(away).replaced.lock(),
+            *sim.events(isolated).replaced.lock(),
             [two],
             "closed with conflict"
         );
@@ -99,7 +99,7 @@ fn live_node_declared_down_restores_its_sessions() {
             (found[0].session, found[0].presence),
             (one, Presence::Willing)
         );
-        assert_eq!(sim.member(away).find(&taken.bare())[0].session, new);
+        assert_eq!(sim.member(isolated).find(&taken.bare())[0].session, new);
         assert!(member.close(&kept, one).await.is_ok());
         assert!(member.find(&kept.bare()).is_empty());
         sim

@@ -26,11 +26,11 @@ fn run_node_crash(count: u32, seeds: u64) {
         .await;
         for id in sim.ids() {
             assert_eq!(sim.member(id).table().len(), 3 * (count as usize - 1));
-            let gone = sim.events(id).gone.lock().clone();
+            let lost = sim.events(id).lost.lock().clone();
             assert_eq!(
-                gone.iter().filter(|g| **g == (NodeId(dead), 3)).count(),
+                lost.iter().filter(|g| **g == (NodeId(dead), 3)).count(),
                 1,
-                "reported once: {gone:?}"
+                "reported once: {lost:?}"
             );
         }
         // The node restarts with a new boot and no sessions.

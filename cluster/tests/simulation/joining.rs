@@ -92,18 +92,18 @@ fn membership_records_a_changed_address() {
 #[test]
 fn node_removed_while_down_detects_its_removal() {
     for_seeds(4, 3, |mut sim| async move {
-        let away = sim.random_node();
-        let rest: Vec<u32> = sim.ids().into_iter().filter(|id| *id != away).collect();
-        sim.kill(away).await;
-        assert!(sim.member(rest[0]).remove(NodeId(away), LIMIT).await);
-        sim.start(away).await;
-        let member = sim.member(away);
+        let isolated = sim.random_node();
+        let rest: Vec<u32> = sim.ids().into_iter().filter(|id| *id != isolated).collect();
+        sim.kill(isolated).await;
+        assert!(sim.member(rest[0]).remove(NodeId(isolated), LIMIT).await);
+        sim.start(isolated).await;
+        let member = sim.member(isolated);
         assert!(!member.is_removed());
         sim.within(SOON, "removal notice", |sim| {
-            sim.member(away).status().is_removed
+            sim.member(isolated).status().is_removed
         })
         .await;
-        assert_eq!(*sim.events(away).removed.lock(), 1, "reported once");
+        assert_eq!(*sim.events(isolated).removed.lock(), 1, "reported once");
         let refused = member
             .open(
                 &jid("romeo@montague.example/orchard"),
@@ -127,19 +127,21 @@ fn node_removed_while_down_detects_its_removal() {
 #[test]
 fn running_node_detects_its_removal_and_loses_its_sessions() {
     for_seeds(4, 3, |mut sim| async move {
-        let gone = sim.random_node();
-        let asked = sim.random_node();
+        let victim = sim.random_node();
+        let target = sim.random_node();
         let romeo = jid("romeo@montague.example/orchard");
-        bind(&sim.member(gone), &romeo).await.unwrap();
-        assert!(sim.member(asked).remove(NodeId(gone), LIMIT).await);
-        sim.within(SOON, "removal notice", |sim| sim.member(gone).is_removed())
-            .await;
-        sim.kill(gone).await;
+        bind(&sim.member(victim), &romeo).await.unwrap();
+        assert!(sim.member(target).remove(NodeId(victim), LIMIT).await);
+        sim.within(SOON, "removal notice", |sim| {
+            sim.member(victim).is_removed()
+        })
+        .await;
+        sim.kill(victim).await;
         let rest = sim.ids();
         sim.within(SOON, "members", |sim| are_members(sim, &rest, 1))
             .await;
         assert!(sim.member(rest[0]).find(&romeo.bare()).is_empty());
-        assert!(!sim.member(rest[0]).nodes().contains(&NodeId(gone)));
+        assert!(!sim.member(rest[0]).nodes().contains(&NodeId(victim)));
         sim
     });
 }
@@ -281,13 +283,13 @@ fn leadership_is_transferred_to_the_requested_node() {
     for_seeds(4, 5, |mut sim| async move {
         for _ in 0..3 {
             let to = sim.random_node();
-            let asked = sim.random_node();
-            assert!(sim.member(asked).transfer_leader(NodeId(to), SOON).await);
+            let target = sim.random_node();
+            assert!(sim.member(target).transfer_leader(NodeId(to), SOON).await);
             let ids = sim.ids();
             sim.within(SOON, "leader", |sim| sim.leader_of(&ids) == Some(to))
                 .await;
             assert!(
-                bind(&sim.member(asked), &jid("romeo@montague.example/orchard"))
+                bind(&sim.member(target), &jid("romeo@montague.example/orchard"))
                     .await
                     .is_some()
             );
@@ -324,27 +326,27 @@ fn overflowing_presence_and_close_commands_are_applied_later() {
         let leader = sim.leader_of(&ids).unwrap();
         let alone = *ids.iter().find(|id| **id != leader).unwrap();
         let rest: Vec<u32> = ids.into_iter().filter(|id| *id != alone).collect();
-        let stays = jid("romeo@montague.example/orchard");
+        let survivor = jid("romeo@montague.example/orchard");
         let ends = jid("juliet@capulet.example/balcony");
         let member = sim.member(alone);
-        let one = bind(&member, &stays).await.unwrap();
+        let one = bind(&member, &survivor).await.unwrap();
         let two = bind(&member, &ends).await.unwrap();
         sim.partition(&[alone], &rest);
         let filler = member.next_session();
         let mut waiting = Vec::new();
         for _ in 0..20_000 {
-            let mut asked = member.presence(&stays, filler, Presence::Present);
-            if (&mut asked).now_or_never().is_none() {
-                waiting.push(asked);
+            let mut target = member.presence(&survivor, filler, Presence::Present);
+            if (&mut target).now_or_never().is_none() {
+                waiting.push(target);
             }
         }
         assert!(waiting.len() < 20_000, "the queue is bounded");
         assert_eq!(
-            member.presence(&stays, one, Presence::Present).await,
+            member.presence(&survivor, one, Presence::Present).await,
             Err(ClusterError::NoQuorum)
         );
         assert_eq!(
-            member.presence(&stays, one, Presence::Willing).await,
+            member.presence(&survivor, one, Presence::Willing).await,
             Err(ClusterError::NoQuorum)
         );
         assert_eq!(member.close(&ends, two).await, Err(ClusterError::NoQuorum));
@@ -352,7 +354,7 @@ fn overflowing_presence_and_close_commands_are_applied_later() {
         drop(waiting);
         sim.network.heal();
         sim.within(SOON, "agreement", |sim| {
-            let found = sim.member(leader).find(&stays.bare());
+            let found = sim.member(leader).find(&survivor.bare());
             found.len() == 1
                 && (found[0].session, found[0].presence) == (one, Presence::Willing)
                 && sim.member(leader).find(&ends.bare()).is_empty()

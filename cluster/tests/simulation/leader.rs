@@ -15,10 +15,10 @@ fn three_nodes_elect_a_leader_after_each_of_200_leader_crashes() {
             sim.kill(leader).await;
             let rest: Vec<u32> = ids.into_iter().filter(|id| *id != leader).collect();
             let limit = Duration::from_secs(5);
-            let took = sim
+            let elapsed = sim
                 .within(limit, "leader", |sim| sim.leader_of(&rest).is_some())
                 .await;
-            (longest, total) = (longest.max(took), total + took);
+            (longest, total) = (longest.max(elapsed), total + elapsed);
             sim.start(leader).await;
             let all = sim.ids();
             sim.within(limit, "common leader", |sim| {

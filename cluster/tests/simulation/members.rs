@@ -20,9 +20,9 @@ fn lagging_node_catches_up_from_a_snapshot() {
     for_seeds(3, 3, |mut sim| async move {
         let ids = sim.ids();
         let leader = sim.leader_of(&ids).unwrap();
-        let away = *ids.iter().find(|id| **id != leader).unwrap();
+        let isolated = *ids.iter().find(|id| **id != leader).unwrap();
         let member = sim.member(leader);
-        sim.kill(away).await;
+        sim.kill(isolated).await;
         // Write more entries than the log retains after a snapshot.
         for number in 0..400 {
             bind(&member, &jid(&format!("user{number}@example.org/a")))
@@ -35,13 +35,13 @@ fn lagging_node_catches_up_from_a_snapshot() {
             sim.member(leader).status().snapshot > 0
         })
         .await;
-        sim.start(away).await;
+        sim.start(isolated).await;
         sim.within(Duration::from_secs(10), "agreement", |sim| {
-            sim.member(away).table().len() == 400 && sim.tables_match()
+            sim.member(isolated).table().len() == 400 && sim.tables_match()
         })
         .await;
         assert!(
-            bind(&sim.member(away), &jid("late@example.org/a"))
+            bind(&sim.member(isolated), &jid("late@example.org/a"))
                 .await
                 .is_some()
         );
@@ -53,14 +53,17 @@ fn lagging_node_catches_up_from_a_snapshot() {
 fn voter_count_shrinks_as_nodes_are_removed() {
     for_seeds(2, 5, |mut sim| async move {
         let limit = Duration::from_secs(20);
-        for (gone, left) in [(5, 3), (4, 3), (3, 1)] {
-            let asked = sim.member(1);
-            assert!(asked.remove(NodeId(gone), limit).await, "{gone} is removed");
-            sim.kill(gone).await;
+        for (removed, left) in [(5, 3), (4, 3), (3, 1)] {
+            let member = sim.member(1);
+            assert!(
+                member.remove(NodeId(removed), limit).await,
+                "{removed} is removed"
+            );
+            sim.kill(removed).await;
             sim.within(limit, "other voters", |sim| voters(sim, 1) == left)
                 .await;
             assert!(
-                bind(&asked, &jid("romeo@montague.example/orchard"))
+                bind(&member, &jid("romeo@montague.example/orchard"))
                     .await
                     .is_some()
             );
@@ -126,23 +129,31 @@ fn cluster_recovers_from_a_full_restart_in_any_order() {
 #[test]
 fn two_node_cluster_stays_available_after_leader_handover() {
     for_seeds(8, 2, |mut sim| async move {
-        for (goes, stays) in [(1, 2), (2, 1)] {
-            assert!(sim.member(goes).give_up_leadership(NodeId(stays)).await);
-            sim.kill(goes).await;
-            let member = sim.member(stays);
-            assert_eq!(member.status().leader, Some(NodeId(stays)));
+        for (leaver, survivor) in [(1, 2), (2, 1)] {
+            assert!(
+                sim.member(leaver)
+                    .give_up_leadership(NodeId(survivor))
+                    .await
+            );
+            sim.kill(leaver).await;
+            let member = sim.member(survivor);
+            assert_eq!(member.status().leader, Some(NodeId(survivor)));
             assert!(
                 bind(&member, &jid("romeo@montague.example/orchard"))
                     .await
                     .is_some()
             );
             assert_eq!(
-                voters(&sim, stays),
+                voters(&sim, survivor),
                 1,
                 "the remaining node is the only voter"
             );
-            sim.start(goes).await;
-            assert!(sim.member(goes).is_up_within(Duration::from_secs(10)).await);
+            sim.start(leaver).await;
+            assert!(
+                sim.member(leaver)
+                    .is_up_within(Duration::from_secs(10))
+                    .await
+            );
         }
         sim
     });
@@ -156,12 +167,12 @@ fn leader_handover_does_not_wait_for_a_dead_target() {
         let leader = sim.leader_of(&ids).unwrap();
         let rest: Vec<u32> = ids.into_iter().filter(|id| *id != leader).collect();
         sim.kill(rest[0]).await;
-        let begun = tokio::time::Instant::now();
+        let started = tokio::time::Instant::now();
         assert!(sim.member(leader).give_up_leadership(NodeId(rest[0])).await);
         assert!(
-            begun.elapsed() < Duration::from_secs(3),
+            started.elapsed() < Duration::from_secs(3),
             "{:?}",
-            begun.elapsed()
+            started.elapsed()
         );
         assert_eq!(sim.member(leader).status().leader, Some(NodeId(rest[1])));
         sim
@@ -175,10 +186,10 @@ fn interrupted_voter_change_is_completed_after_restart() {
     for_seeds(24, 2, |mut sim| async move {
         let member = sim.member(1);
         let until = Duration::from_micros(sim.random_below(12_000));
-        let giving = tokio::spawn(async move { member.give_up_leadership(NodeId(2)).await });
+        let stepping_down = tokio::spawn(async move { member.give_up_leadership(NodeId(2)).await });
         tokio::time::sleep(until).await;
         sim.kill(1).await;
-        giving.abort();
+        stepping_down.abort();
         tokio::time::sleep(Duration::from_millis(sim.random_below(8_000))).await;
         sim.start(1).await;
         sim.within(Duration::from_secs(20), "single voter", |sim| {

@@ -79,8 +79,8 @@ fn assert_one_each(sim: &Sim) {
 fn find_unaccounted_session(sim: &Sim, bound: &[(u32, SessionId)]) -> Option<SessionId> {
     let is_wrong = |(id, session): &&(u32, SessionId)| {
         let of_node = sim.member(*id).table().sessions_of(cluster::NodeId(*id));
-        let is_there = of_node.iter().any(|e| e.session == *session);
-        !is_there && !sim.events(*id).replaced.lock().contains(session)
+        let is_present = of_node.iter().any(|e| e.session == *session);
+        !is_present && !sim.events(*id).replaced.lock().contains(session)
     };
     bound.iter().find(is_wrong).map(|(_, session)| *session)
 }

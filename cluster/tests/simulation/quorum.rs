@@ -17,10 +17,10 @@ fn minority_refuses_binds_but_serves_lookups() {
         let member = sim.member(alone);
         let session = bind(&member, &romeo).await.unwrap();
         sim.partition(&[alone], &others);
-        let begun = Instant::now();
+        let started = Instant::now();
         let refused = member.open(&juliet, member.next_session()).await;
         assert_eq!(refused, Err(ClusterError::NoQuorum));
-        assert!(begun.elapsed() <= sim.settings.quorum_wait + Duration::from_millis(100));
+        assert!(started.elapsed() <= sim.settings.quorum_wait + Duration::from_millis(100));
         assert_eq!(
             member.find(&romeo.bare())[0].session,
             session,

@@ -6,7 +6,7 @@ use std::panic::AssertUnwindSafe;
 use std::sync::Arc;
 use std::time::Duration;
 
-use cluster::transport::{MemoryNetwork, Weather};
+use cluster::transport::{MemoryNetwork, NetworkConditions};
 use cluster::wire::READS;
 use cluster::{
     Boot, Cluster, Disk, EncodedMessage, Entry, Events, LostSession, Member, MemberParts,
@@ -58,7 +58,7 @@ pub struct EventRecorder {
     pub removed: Mutex<u32>,
     pub replaced: Mutex<Vec<SessionId>>,
     pub returned: Mutex<Vec<(Boot, Vec<SessionId>)>>,
-    pub gone: Mutex<Vec<(NodeId, usize)>>,
+    pub lost: Mutex<Vec<(NodeId, usize)>>,
 }
 
 impl EventRecorder {
@@ -73,8 +73,8 @@ impl Events for EventRecorder {
         self.note(NodeEvent::Replaced(session));
     }
 
-    fn node_down(&self, node: NodeId, gone: &[LostSession]) {
-        self.gone.lock().push((node, gone.len()));
+    fn node_down(&self, node: NodeId, lost: &[LostSession]) {
+        self.lost.lock().push((node, lost.len()));
         self.note(NodeEvent::NodeDown);
     }
 
@@ -198,7 +198,7 @@ impl Sim {
     fn new(seed: u64, settings: Settings, reads: u8) -> Sim {
         let (happened, happenings) = mpsc::unbounded_channel();
         Sim {
-            network: MemoryNetwork::new(seed, Weather::calm()),
+            network: MemoryNetwork::new(seed, NetworkConditions::reliable()),
             settings,
             reads,
             happened,
@@ -254,14 +254,14 @@ impl Sim {
         self.starts += 1_000_000;
         let happened = self.happened.clone();
         let removed = Mutex::default();
-        let (replaced, returned, gone) = Default::default();
-        let told = Arc::new(EventRecorder {
+        let (replaced, returned, lost) = Default::default();
+        let recorder = Arc::new(EventRecorder {
             node: id,
             happened,
             removed,
             replaced,
             returned,
-            gone,
+            lost,
         });
         let table = Arc::new(SessionTable::seeded(self.seed).reading(self.reads));
         let parts = MemberParts {
@@ -274,7 +274,7 @@ impl Sim {
             seed: self.seed.wrapping_mul(1000) + self.starts,
             start: self.starts,
             table: table.clone(),
-            events: told.clone(),
+            events: recorder.clone(),
         };
         self.network
             .introduce(NodeId(id), move || (table.version(), table.reads()));
@@ -288,13 +288,13 @@ impl Sim {
                 .unwrap(),
         );
         self.network.attach(NodeId(id), &member.answers());
-        let receives: Arc<dyn MessageReceiver> = told.clone();
+        let receives: Arc<dyn MessageReceiver> = recorder.clone();
         self.network.receive(NodeId(id), &receives);
         self.nodes.insert(
             id,
             Node {
                 member,
-                events: told,
+                events: recorder,
                 _receives: receives,
             },
         );
@@ -340,7 +340,7 @@ impl Sim {
                     let lost_per_mille = self.random_below(60);
                     let delay = Duration::from_micros(100)
                         ..Duration::from_millis(1 + self.random_below(60));
-                    self.network.set_weather(Weather {
+                    self.network.set_conditions(NetworkConditions {
                         delay,
                         lost_per_mille,
                     });
@@ -369,7 +369,7 @@ impl Sim {
             }
         }
         self.network.heal();
-        self.network.set_weather(Weather::calm());
+        self.network.set_conditions(NetworkConditions::reliable());
         all.iter()
             .for_each(|id| self.disk(*id).set_flush_delay(Duration::ZERO));
         if let Some(joins) = newcomer {
@@ -437,14 +437,15 @@ impl Sim {
 
     /// Returns the leader that a majority of `ids` reports, if it is one of them.
     pub fn leader_of(&self, ids: &[u32]) -> Option<u32> {
-        let said = ids
+        let reported = ids
             .iter()
             .filter_map(|id| self.nodes.get(id))
             .filter_map(|n| n.member.status().leader);
         let mut votes: BTreeMap<u32, usize> = BTreeMap::new();
-        said.for_each(|leader| *votes.entry(leader.0).or_default() += 1);
-        let most = votes.into_iter().filter(|(_, votes)| votes * 2 > ids.len());
-        most.map(|(leader, _)| leader)
+        reported.for_each(|leader| *votes.entry(leader.0).or_default() += 1);
+        let majority = votes.into_iter().filter(|(_, votes)| votes * 2 > ids.len());
+        majority
+            .map(|(leader, _)| leader)
             .find(|leader| ids.contains(leader))
     }
 
@@ -453,20 +454,23 @@ impl Sim {
     pub async fn within(
         &self,
         limit: Duration,
-        what: &str,
+        description: &str,
         holds: impl Fn(&Sim) -> bool,
     ) -> Duration {
-        let begun = Instant::now();
+        let started = Instant::now();
         while !holds(self) {
-            if begun.elapsed() > limit {
+            if started.elapsed() > limit {
                 let all = self
                     .members()
                     .map(|(id, m)| format!("{id}: {:?}\n", m.status()));
-                panic!("no {what} within {limit:?}\n{}", all.collect::<String>());
+                panic!(
+                    "no {description} within {limit:?}\n{}",
+                    all.collect::<String>()
+                );
             }
             sleep(Duration::from_millis(10)).await;
         }
-        begun.elapsed()
+        started.elapsed()
     }
 
     /// Returns each node's table as text that is identical for equal tables.

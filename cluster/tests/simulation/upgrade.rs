@@ -21,9 +21,9 @@ async fn restart_with_version(sim: &mut Sim, id: u32, reads: u8) {
     assert!(sim.member(id).is_up_within(LIMIT).await, "{id}");
 }
 
-/// Returns the newest version that each member supports, as reported by the node `asked`.
-fn reads(sim: &Sim, asked: u32) -> Vec<u8> {
-    sim.member(asked)
+/// Returns the newest version that each member supports, as reported by the node `queried`.
+fn reads(sim: &Sim, queried: u32) -> Vec<u8> {
+    sim.member(queried)
         .status()
         .nodes
         .iter()
@@ -36,20 +36,20 @@ fn are_all_at(sim: &Sim, version: u8) -> bool {
         .all(|(_, member)| member.version() == version && !member.status().is_dead)
 }
 
-/// Returns the nodes that block an upgrade, as reported by the node `asked`.
-async fn upgrade_blockers(sim: &Sim, asked: u32) -> Vec<u32> {
-    match sim.member(asked).upgrade(SOON).await {
+/// Returns the nodes that block an upgrade, as reported by the node `queried`.
+async fn upgrade_blockers(sim: &Sim, queried: u32) -> Vec<u32> {
+    match sim.member(queried).upgrade(SOON).await {
         Err(UpgradeError::KeptBy(nodes)) => nodes.iter().map(|node| node.node.0).collect(),
         other => panic!("{other:?}"),
     }
 }
 
-async fn bind_everywhere(sim: &Sim, what: &str) {
+async fn bind_everywhere(sim: &Sim, description: &str) {
     for id in sim.ids() {
-        let address = jid(&format!("user{id}@example.org/{what}"));
+        let address = jid(&format!("user{id}@example.org/{description}"));
         assert!(
             bind(&sim.member(id), &address).await.is_some(),
-            "{what} on {id}"
+            "{description} on {id}"
         );
     }
 }
@@ -84,20 +84,20 @@ fn version_can_be_raised_after_the_last_node_is_upgraded() {
                 assert!(are_all_at(&sim, 1));
             }
         }
-        let asked = sim.random_node();
+        let node = sim.random_node();
         sim.within(SOON, "version announcement", |sim| {
-            reads(sim, asked) == [READS; 3]
+            reads(sim, node) == [READS; 3]
         })
         .await;
         assert!(are_all_at(&sim, 1), "no upgrade was requested yet");
-        let waits = sim.member(sim.ids()[0]);
-        let asks = sim.member(asked);
-        let (_, raised) = tokio::join!(waits.until_version(READS), asks.upgrade(SOON));
+        let member = sim.member(sim.ids()[0]);
+        let requester = sim.member(node);
+        let (_, raised) = tokio::join!(member.until_version(READS), requester.upgrade(SOON));
         assert_eq!(raised, Ok(READS));
         sim.within(SOON, "version", |sim| are_all_at(sim, READS))
             .await;
         assert_eq!(
-            sim.member(asked).upgrade(SOON).await,
+            sim.member(node).upgrade(SOON).await,
             Err(UpgradeError::Newest)
         );
         bind_everywhere(&sim, "later").await;
@@ -117,8 +117,8 @@ fn down_member_counts_with_its_last_announced_version() {
             sim.ids().iter().all(|id| reads(sim, *id) == [READS; 3])
         })
         .await;
-        let away = sim.random_node();
-        sim.kill(away).await;
+        let isolated = sim.random_node();
+        sim.kill(isolated).await;
         let rest = sim.ids();
         for id in &rest {
             sim.member(*id).snapshot().await;
@@ -142,8 +142,8 @@ fn down_member_counts_with_its_last_announced_version() {
         })
         .await;
         assert_eq!(sim.member(rest[0]).upgrade(SOON).await, Ok(READS));
-        sim.start(away).await;
-        assert!(sim.member(away).is_up_within(SOON).await);
+        sim.start(isolated).await;
+        assert!(sim.member(isolated).is_up_within(SOON).await);
         sim.within(SOON, "version", |sim| are_all_at(sim, READS))
             .await;
         sim.within(SOON, "agreement", Sim::tables_match).await;
@@ -154,22 +154,22 @@ fn down_member_counts_with_its_last_announced_version() {
 #[test]
 fn down_node_with_old_release_blocks_the_upgrade_until_removed() {
     for_seeds_at_version_1(4, 4, |mut sim| async move {
-        let away = sim.random_node();
-        let rest: Vec<u32> = sim.ids().into_iter().filter(|id| *id != away).collect();
+        let isolated = sim.random_node();
+        let rest: Vec<u32> = sim.ids().into_iter().filter(|id| *id != isolated).collect();
         for id in &rest {
             restart_with_version(&mut sim, *id, READS).await;
         }
-        sim.kill(away).await;
-        let asked = rest[sim.random_below(3) as usize];
+        sim.kill(isolated).await;
+        let node = rest[sim.random_below(3) as usize];
         sim.within(SOON, "version announcement", |sim| {
-            reads(sim, asked).iter().filter(|r| **r == READS).count() == 3
+            reads(sim, node).iter().filter(|r| **r == READS).count() == 3
         })
         .await;
-        assert_eq!(upgrade_blockers(&sim, asked).await, [away]);
-        assert!(sim.member(asked).remove(NodeId(away), LIMIT).await);
-        sim.within(SOON, "members", |sim| reads(sim, asked) == [READS; 3])
+        assert_eq!(upgrade_blockers(&sim, node).await, [isolated]);
+        assert!(sim.member(node).remove(NodeId(isolated), LIMIT).await);
+        sim.within(SOON, "members", |sim| reads(sim, node) == [READS; 3])
             .await;
-        assert_eq!(sim.member(asked).upgrade(SOON).await, Ok(READS));
+        assert_eq!(sim.member(node).upgrade(SOON).await, Ok(READS));
         sim.within(SOON, "version", |sim| are_all_at(sim, READS))
             .await;
         sim
@@ -223,12 +223,12 @@ fn upgrade_under_faults_converges_on_the_later_version() {
                 restart_with_version(&mut sim, id, READS).await;
             }
         }
-        let asked = sim.random_node();
+        let node = sim.random_node();
         sim.within(LIMIT, "version announcement", |sim| {
-            reads(sim, asked) == [READS; 3]
+            reads(sim, node) == [READS; 3]
         })
         .await;
-        assert_eq!(sim.member(asked).upgrade(LIMIT).await, Ok(READS));
+        assert_eq!(sim.member(node).upgrade(LIMIT).await, Ok(READS));
         sim.inject_faults(Duration::from_secs(5), FaultLevel::Kills)
             .await;
         sim.within(LIMIT, "version", |sim| are_all_at(sim, READS))
@@ -236,10 +236,10 @@ fn upgrade_under_faults_converges_on_the_later_version() {
         sim.within(SOON, "agreement", Sim::is_converged).await;
         for id in sim.ids() {
             let address = jid(&format!("user{id}@example.org/later"));
-            let begun = Instant::now();
+            let started = Instant::now();
             // A link may stay stalled for a few more seconds, during which clients must retry.
             while bind(&sim.member(id), &address).await.is_none() {
-                assert!(begun.elapsed() < LIMIT, "later on {id}");
+                assert!(started.elapsed() < LIMIT, "later on {id}");
             }
         }
         sim

@@ -73,9 +73,9 @@ impl Model {
         let Some(member) = self.member(node) else {
             return;
         };
-        let said = format!("{} {} {account}", session.node.0, session.number);
+        let text = format!("{} {} {account}", session.node.0, session.number);
         if member
-            .send(session.node, EncodedMessage(Bytes::from(said)))
+            .send(session.node, EncodedMessage(Bytes::from(text)))
             .is_err()
         {
             self.route_again(node, account);
@@ -143,7 +143,7 @@ impl Model {
         self.notify(node, entry.jid.bare_str(), entry.session);
     }
 
-    fn handle_peer_message(&self, node: u32, peer_message: &EncodedMessage, came_back: bool) {
+    fn handle_peer_message(&self, node: u32, peer_message: &EncodedMessage, returned: bool) {
         let text = std::str::from_utf8(&peer_message.0).unwrap();
         let mut words = text.split(' ');
         let mut number = || words.next().unwrap().parse::<u64>().unwrap();
@@ -152,7 +152,7 @@ impl Model {
             number: number(),
         };
         let account = words.next().unwrap();
-        if came_back {
+        if returned {
             self.route(node, account)
         } else {
             self.deliver_pending(node, account, session)
@@ -210,11 +210,11 @@ async fn run_client(model: Model, member: Arc<Member>, node: u32, client: u64) {
         if round == 5 && client.is_multiple_of(3) {
             return;
         }
-        let was_there = model.0.lock().live_sessions.remove(&session).is_some();
+        let existed = model.0.lock().live_sessions.remove(&session).is_some();
         if let Ok(Some(next)) = member.close(&address, session).await {
             model.notify(node, &account, next);
         }
-        if was_there {
+        if existed {
             model.route(node, &account);
         }
     }
@@ -258,10 +258,10 @@ fn run_with_faults(count: u32, seeds: u64) {
         for (account, messages) in &world.pending {
             let online = sim.member(1).find(&jid(account).bare());
             let is_willing = |e: &&Entry| e.presence == Presence::Willing;
-            let waits = online.iter().find(is_willing);
+            let receiver = online.iter().find(is_willing);
             assert!(
-                waits.is_none(),
-                "{waits:?} is online, but {messages:?} are undelivered"
+                receiver.is_none(),
+                "{receiver:?} is online, but {messages:?} are undelivered"
             );
         }
         drop(world);

@@ -23,7 +23,7 @@ fn one_thread() -> Runtime {
 
 #[test]
 fn message_flood_does_not_delay_heartbeats() {
-    let _turn = crate::TEST_LOCK.blocking_lock();
+    let _permit = crate::TEST_LOCK.blocking_lock();
     let raft = one_thread();
     let messages = one_thread();
     let with_threads = |number| LinksParts {
@@ -64,16 +64,16 @@ fn message_flood_does_not_delay_heartbeats() {
     let taken = flood.join().unwrap();
     delays.sort();
     let middle = delays[75];
-    let most = delays[149];
+    let max = delays[149];
     assert!(taken > 10_000, "{taken} messages are too few for a flood");
     // The limits are ten times the target, because this build is slow and the machine may be too.
     assert!(
-        most < Duration::from_millis(500),
-        "median {middle:?}, longest {most:?}"
+        max < Duration::from_millis(500),
+        "median {middle:?}, longest {max:?}"
     );
     assert!(
         middle < Duration::from_millis(50),
-        "median {middle:?}, longest {most:?}"
+        "median {middle:?}, longest {max:?}"
     );
     drop((one, two));
 }

@@ -8,7 +8,7 @@ use crate::mesh::{FaultProxy, node, parts, until};
 
 #[tokio::test]
 async fn unresponsive_peer_is_detected_within_5_s() {
-    let _turn = crate::TEST_LOCK.lock().await;
+    let _permit = crate::TEST_LOCK.lock().await;
     let one = node(parts(1));
     let two = node(parts(2));
     let between = FaultProxy::to(two.address()).await;

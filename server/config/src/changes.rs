@@ -36,13 +36,13 @@ pub fn reloaded(running: &Config, new: &Config) -> Config {
     config.keep_until_restart(running);
     // List entries are matched by position. A domain's authentication backend is matched by domain
     // name instead, so that it survives moving or removing entries.
-    let taken_away = running.domain.iter().filter(|old| {
+    let removed = running.domain.iter().filter(|old| {
         old.auth.directory.is_some() && new.domain.iter().all(|new| new.name != old.name)
     });
     config
         .domain
         .0
-        .extend(taken_away.map(|old| crate::DomainSettings {
+        .extend(removed.map(|old| crate::DomainSettings {
             name: old.name.clone(),
             ..Default::default()
         }));

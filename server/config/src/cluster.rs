@@ -208,16 +208,16 @@ impl FromStr for Seed {
     type Err = ();
 
     fn from_str(text: &str) -> Result<Self, ()> {
-        let Some((name, place)) = text.split_once('@') else {
+        let Some((name, address)) = text.split_once('@') else {
             return Ok(Seed {
                 name: None,
                 address: text.parse()?,
             });
         };
-        let place: HostPort = place.parse()?;
+        let address: HostPort = address.parse()?;
         Ok(Seed {
-            name: Some(format!("{name}@{}", place.host()).parse()?),
-            address: place,
+            name: Some(format!("{name}@{}", address.host()).parse()?),
+            address,
         })
     }
 }

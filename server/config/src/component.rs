@@ -17,7 +17,7 @@ settings! {
         /// The policy for several connections of this component: "share" distributes stanzas among
         /// them by the other party's bare JID, "standby" uses only the oldest, and "replace" closes
         /// the old connection when a new one authenticates.
-        now several: Several = Several::Share;
+        now several: ConnectionPolicy = ConnectionPolicy::Share;
         /// The time for which messages are queued while the component is disconnected. With 0,
         /// senders get an error immediately.
         now wait_seconds: u32 = 0, in 0..=2_592_000;
@@ -27,7 +27,7 @@ settings! {
         /// The IQ namespaces that the component handles in place of the server (Namespace
         /// Delegation, XEP-0355). If attribute names follow a namespace, as in "urn:xmpp:mam:2
         /// node", only requests with all of these attributes are delegated.
-        now delegate: Vec<Delegated> = vec![];
+        now delegate: Vec<DelegatedNamespace> = vec![];
         /// The maximum number of upload slots that the component may request in 24 hours. Requires
         /// `privileges.upload`.
         now upload_files_per_day: u64 = 10_000, in 1..=1_000_000;
@@ -67,7 +67,7 @@ settings! {
 
 words! {
     /// The policy for distributing stanzas among several connections of one component.
-    pub enum Several {
+    pub enum ConnectionPolicy {
         Share = "share",
         Standby = "standby",
         Replace = "replace",
@@ -103,26 +103,26 @@ words! {
 
 /// A delegated namespace with its filtering attributes (XEP-0355 section 4.1).
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Delegated {
+pub struct DelegatedNamespace {
     /// The namespace of the IQ payload.
     pub namespace: String,
     /// The attributes that a request must have to be delegated.
     pub attributes: Vec<String>,
 }
 
-impl FromStr for Delegated {
+impl FromStr for DelegatedNamespace {
     type Err = ();
 
-    fn from_str(text: &str) -> Result<Delegated, ()> {
+    fn from_str(text: &str) -> Result<DelegatedNamespace, ()> {
         let mut words = text.split_whitespace().map(str::to_owned);
-        Ok(Delegated {
+        Ok(DelegatedNamespace {
             namespace: words.next().ok_or(())?,
             attributes: words.collect(),
         })
     }
 }
 
-impl fmt::Display for Delegated {
+impl fmt::Display for DelegatedNamespace {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.namespace)?;
         self.attributes
@@ -146,12 +146,12 @@ impl Config {
     /// Returns the component whose name is the longest match for a domain. Served domains take
     /// precedence, which the caller must check.
     pub fn component(&self, domain: &str) -> Option<&Component> {
-        let has_it = |c: &&Component| {
+        let is_match = |c: &&Component| {
             c.name.as_str() == domain || (c.subdomains && c.name.is_ancestor_of(domain))
         };
         self.component
             .iter()
-            .filter(has_it)
+            .filter(is_match)
             .max_by_key(|component| component.name.len())
     }
 

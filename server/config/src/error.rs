@@ -160,7 +160,7 @@ pub enum ConfigErrorKind {
     #[error("\"{what}\" is given twice, first at {first}")]
     Duplicate {
         /// The duplicate value.
-        what: String,
+        name: String,
         /// The key of its first occurrence.
         first: String,
     },

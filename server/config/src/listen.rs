@@ -176,7 +176,7 @@ settings! {
         /// listener.
         restart port: u16 = 9100;
     }
-    noted {
+    source_flag {
         /// Whether the file or the environment sets `port`.
         port_is_written
     }

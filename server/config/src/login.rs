@@ -11,7 +11,7 @@ use crate::{Config, Domain, DomainPattern, Limit, Secret, Uri, words};
 
 words! {
     /// The authentication backend of a domain.
-    pub enum DirectoryKind {
+    pub enum AuthBackend {
         Internal = "internal",
         Http = "http",
         Ldap = "ldap",
@@ -22,14 +22,14 @@ words! {
 
 impl Config {
     /// Returns the authentication backend of a domain.
-    pub fn auth_backend(&self, domain: &str) -> DirectoryKind {
+    pub fn auth_backend(&self, domain: &str) -> AuthBackend {
         let own = self.domain.iter().find(|own| own.name.as_str() == domain);
         own.and_then(|own| own.auth.directory)
             .unwrap_or(self.auth.directory)
     }
 
     /// Whether this backend is the default or is configured for any domain.
-    pub fn uses_auth_backend(&self, kind: DirectoryKind) -> bool {
+    pub fn uses_auth_backend(&self, kind: AuthBackend) -> bool {
         self.auth.directory == kind
             || self
                 .domain
@@ -44,7 +44,7 @@ impl Config {
 
     /// Whether this is a served domain with anonymous login.
     pub fn allows_anonymous(&self, domain: &str) -> bool {
-        self.auth_backend(domain) == DirectoryKind::Anonymous && self.host(domain).is_some()
+        self.auth_backend(domain) == AuthBackend::Anonymous && self.host(domain).is_some()
     }
 }
 
@@ -84,7 +84,7 @@ settings! {
 
 settings! {
     /// The "http" authentication backend: a web service checks passwords.
-    pub struct HttpDirectory {
+    pub struct HttpAuthSettings {
         /// The base URL of the endpoints check_password and user_exists, which receive `user`,
         /// `server` and `pass`.
         restart url: Option<Uri> = None, like "\"https://accounts.example.com/xmpp\"";
@@ -144,7 +144,7 @@ impl Scalar for Uris {
 
 settings! {
     /// The "ldap" authentication backend: the server searches for the user's entry and binds as it.
-    pub struct LdapDirectory {
+    pub struct LdapSettings {
         /// The "ldaps://" or "ldap://" URL of the LDAP server, or a list of replicas in order of
         /// preference.
         restart url: Option<Uris> = None, like "\"ldaps://ldap.example.com\"";
@@ -177,7 +177,7 @@ settings! {
 settings! {
     /// The "jwt" authentication backend: the password is a JSON Web Token signed by another
     /// service.
-    pub struct JwtDirectory {
+    pub struct JwtSettings {
         /// The URL of the issuer's public keys (JWKS).
         restart jwks_url: Option<Uri> = None, like "\"https://login.example.com/.well-known/jwks.json\"";
         /// The shared secret for HS256, HS384 or HS512 signatures, as an alternative to `jwks_url`.
@@ -210,7 +210,7 @@ words! {
 settings! {
     /// The "anonymous" authentication backend: anyone can log in under a random name (SASL
     /// ANONYMOUS, XEP-0175).
-    pub struct Guests {
+    pub struct AnonymousSettings {
         /// The domains to which anonymous users may send stanzas. Default: their own domain and its
         /// MUC service.
         now may_reach: Option<Vec<DomainPattern>> = None, like "[\"conference.example.com\"]";

@@ -49,19 +49,22 @@ impl RedisUrl {
             _ => return None,
         };
         // A password may contain an unescaped `@`, so split at the last one.
-        let (who, place) = rest
+        let (userinfo, host_part) = rest
             .rsplit_once('@')
-            .map_or((None, rest), |(who, place)| (Some(who), place));
-        let (servers, database) = place.split_once('/').unwrap_or((place, ""));
+            .map_or((None, rest), |(userinfo, host_part)| {
+                (Some(userinfo), host_part)
+            });
+        let (servers, database) = host_part.split_once('/').unwrap_or((host_part, ""));
         let database = if database.is_empty() {
             0
         } else {
             database.parse().ok()?
         };
-        let (user, password) = match who.map(|who| who.split_once(':').unwrap_or((who, ""))) {
-            None => (None, None),
-            Some((user, password)) => (decode_credential(user)?, decode_credential(password)?),
-        };
+        let (user, password) =
+            match userinfo.map(|userinfo| userinfo.split_once(':').unwrap_or((userinfo, ""))) {
+                None => (None, None),
+                Some((user, password)) => (decode_credential(user)?, decode_credential(password)?),
+            };
         let servers: Option<Vec<(String, u16)>> =
             servers.split(',').map(|text| server(text, port)).collect();
         Some(RedisUrl {

@@ -133,7 +133,7 @@ impl TomlWriter {
 
     fn key(&mut self, key: &Key, value: Option<String>, explained: bool) {
         if self.reference && explained {
-            self.about(&format!("{} {}", key.description, remarks(key)));
+            self.about(&format!("{} {}", key.description, notes(key)));
         }
         let example = key.example.map(str::to_owned);
         let (value, commented) = match (self.commented, value) {
@@ -172,21 +172,21 @@ impl TomlWriter {
 }
 
 /// Formats a key's range and its reload behaviour, unless changes apply immediately.
-fn remarks(key: &Key) -> String {
+fn notes(key: &Key) -> String {
     let range = key.range.as_ref().map(|range| {
-        let (least, most) = range.clone().into_inner();
-        format!("{} to {}", grouped(least), grouped(most))
+        let (min, max) = range.clone().into_inner();
+        format!("{} to {}", grouped(min), grouped(max))
     });
     let when = match key.applies {
         Applies::Now => None,
         Applies::New => Some("new connections".to_owned()),
         Applies::Restart => Some("restart".to_owned()),
     };
-    let remarks: Vec<String> = range.into_iter().chain(when).collect();
-    if remarks.is_empty() {
+    let notes: Vec<String> = range.into_iter().chain(when).collect();
+    if notes.is_empty() {
         String::new()
     } else {
-        format!("({})", remarks.join("; "))
+        format!("({})", notes.join("; "))
     }
 }
 

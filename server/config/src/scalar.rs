@@ -7,7 +7,7 @@ use std::str::FromStr;
 use xmpp_core::BareJid;
 
 use crate::cluster::{HostPort, NodeName, Seed};
-use crate::component::Delegated;
+use crate::component::DelegatedNamespace;
 use crate::error::ConfigErrorKind;
 use crate::events::{Broker, TopicName};
 use crate::read::ConfigReader;
@@ -50,9 +50,9 @@ impl<T: Scalar> Setting for T {
         SettingView::Value(
             self.to_toml()
                 .zip(self.to_masked_toml())
-                .map(|(exact, shown)| Toml {
+                .map(|(exact, displayed)| Toml {
                     exact,
-                    masked: shown,
+                    masked: displayed,
                 }),
         )
     }
@@ -159,10 +159,10 @@ impl Scalar for bool {
     }
 }
 
-/// Parses a number within the key's range, or up to the type's maximum `most` if the key has no
+/// Parses a number within the key's range, or up to the type's maximum `max` if the key has no
 /// range.
-fn number(node: &Node, key: &Key, most: u64, path: &str, reader: &mut ConfigReader) -> Option<u64> {
-    let range = key.range.clone().unwrap_or(0..=most);
+fn number(node: &Node, key: &Key, max: u64, path: &str, reader: &mut ConfigReader) -> Option<u64> {
+    let range = key.range.clone().unwrap_or(0..=max);
     let found = match &node.content {
         Content::Integer(number) => number.and_then(|number| u64::try_from(number).ok()),
         Content::Text(text) => match text.replace('_', "").parse::<i128>() {
@@ -209,8 +209,8 @@ macro_rules! numbers {
             }
 
             fn from_node(node: &Node, key: &Key, path: &str, reader: &mut ConfigReader) -> Option<Self> {
-                let most = <$Type>::MAX as u64;
-                number(node, key, most, path, reader).and_then(|number| number.try_into().ok())
+                let max = <$Type>::MAX as u64;
+                number(node, key, max, path, reader).and_then(|number| number.try_into().ok())
             }
 
             fn to_toml(&self) -> Option<String> {
@@ -369,7 +369,7 @@ from_text! {
     Domain: "a domain name",
     BareJid: "a bare JID, such as \"juliet@example.com\"",
     DomainPattern: "a domain name, or \"*.\" followed by a domain name",
-    Delegated: "a namespace, optionally followed by attribute names",
+    DelegatedNamespace: "a namespace, optionally followed by attribute names",
     LogFilter: "a log target and a level, such as \"server::c2s=debug\"",
     Uri: "a URI, such as \"mailto:abuse@example.com\"",
     Broker: "a host and a port, such as \"127.0.0.1:19094\"",

@@ -101,7 +101,7 @@ pub(crate) enum SettingView<'a> {
 /// Each key is declared as `APPLIES NAME: TYPE = DEFAULT, in RANGE, like
 /// EXAMPLE;`. APPLIES is `now`, `new` or `restart` (when a change takes effect), `required` (no default), or `section`
 /// (a subtable). RANGE limits a number. EXAMPLE is TOML that the reference file shows for a key
-/// that is unset by default. A final `noted { NAME }` adds a [`SourceFlag`] field, which is not a
+/// that is unset by default. A final `source_flag { NAME }` adds a [`SourceFlag`] field, which is not a
 /// key and changes only on restart.
 ///
 /// The doc comment of a key is its description in the reference file, and must end with a period.
@@ -114,25 +114,25 @@ macro_rules! settings {
                 $applies:ident $key:ident : $Type:ty = $default:expr $(, in $range:expr)? $(, like $example:literal)? ;
             )*
         }
-        $( noted { $(#[doc = $noted_doc:literal])+ $noted:ident } )?
+        $( source_flag { $(#[doc = $source_flag_doc:literal])+ $source_flag:ident } )?
     ) => {
         $(#[doc = $about])+
         #[derive(Debug, Clone, PartialEq)]
         pub struct $Name {
             $( $(#[doc = $doc])+ pub $key: $Type, )*
-            $( $(#[doc = $noted_doc])+ pub(super) $noted: $crate::schema::SourceFlag, )?
+            $( $(#[doc = $source_flag_doc])+ pub(super) $source_flag: $crate::schema::SourceFlag, )?
         }
 
         impl Default for $Name {
             fn default() -> Self {
-                $Name { $( $key: $default, )* $( $noted: Default::default(), )? }
+                $Name { $( $key: $default, )* $( $source_flag: Default::default(), )? }
             }
         }
 
         impl $crate::schema::Reload for $Name {
             fn keep_until_restart(&mut self, running: &Self) {
                 $( settings!(@keep $applies self.$key, running.$key); )*
-                $( self.$noted = running.$noted; )?
+                $( self.$source_flag = running.$source_flag; )?
             }
         }
 

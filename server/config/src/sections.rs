@@ -4,9 +4,9 @@ use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 
 use crate::{
-    Acme, Cluster, Component, DirectoryKind, Domain, Fast, Guests, HttpDirectory, JwtDirectory,
-    LdapDirectory, Limit, Limits, Listen, LogFilter, Modules, OutboxSettings, S2s, Secret, Storage,
-    Tables, Tracing, Uri, words,
+    Acme, AnonymousSettings, AuthBackend, Cluster, Component, Domain, Fast, HttpAuthSettings,
+    JwtSettings, LdapSettings, Limit, Limits, Listen, LogFilter, Modules, OutboxSettings, S2s,
+    Secret, Storage, Tables, Tracing, Uri, words,
 };
 
 settings! {
@@ -238,7 +238,7 @@ settings! {
         new sasl2: bool = true;
         /// The authentication backend: "internal", "http", "ldap", "jwt" or "anonymous". See
         /// docs/configure/authentication.md.
-        restart directory: DirectoryKind = DirectoryKind::Internal;
+        restart directory: AuthBackend = AuthBackend::Internal;
         /// With the "ldap" and "http" backends, the interval at which accounts with sessions are
         /// checked again, or "none". A disabled or deleted account loses its sessions and push
         /// registrations.
@@ -268,16 +268,16 @@ settings! {
         /// FAST (XEP-0484): tokens with which devices log in without the password.
         section fast: Fast = Fast::default();
         /// The "http" authentication backend: a web service checks passwords.
-        section http: HttpDirectory = HttpDirectory::default();
+        section http: HttpAuthSettings = HttpAuthSettings::default();
         /// The "ldap" authentication backend: the server searches for the user's entry and binds as
         /// it.
-        section ldap: LdapDirectory = LdapDirectory::default();
+        section ldap: LdapSettings = LdapSettings::default();
         /// The "jwt" authentication backend: the password is a JSON Web Token signed by another
         /// service.
-        section jwt: JwtDirectory = JwtDirectory::default();
+        section jwt: JwtSettings = JwtSettings::default();
         /// The "anonymous" authentication backend: anyone can log in under a random name (SASL
         /// ANONYMOUS, XEP-0175).
-        section anonymous: Guests = Guests::default();
+        section anonymous: AnonymousSettings = AnonymousSettings::default();
     }
 }
 
@@ -396,6 +396,6 @@ settings! {
         /// Overrides `auth.downgrade_protection`.
         new downgrade_protection: Option<bool> = None, like "false";
         /// Overrides `auth.directory`.
-        restart directory: Option<DirectoryKind> = None, like "\"internal\"";
+        restart directory: Option<AuthBackend> = None, like "\"internal\"";
     }
 }

@@ -43,7 +43,7 @@ settings! {
         /// The event stream: publishes server events to Apache Kafka topics.
         section kafka: Kafka = Kafka::default();
     }
-    noted {
+    source_flag {
         /// Whether `postgres.url` is set and `main` is not.
         main_is_implied
     }

@@ -14,12 +14,12 @@ pub(crate) fn nearest_key<'a>(unknown: &str, known: &'a [String]) -> &'a str {
             && name
                 .strip_suffix(candidate_name)
                 .is_some_and(|before| before.ends_with('_'));
-        let likeness = if is_prefixed {
+        let similarity = if is_prefixed {
             1.0
         } else {
             jaro_winkler(name, candidate_name)
         };
-        likeness + 0.2 * jaro_winkler(section, candidate_section)
+        similarity + 0.2 * jaro_winkler(section, candidate_section)
     };
     known
         .iter()

@@ -79,8 +79,11 @@ mod tests {
             "http://a:b@tempo",
             "http://tempo?a",
         ] {
-            let said = read(&format!("endpoint = '{wrong}'")).unwrap_err();
-            assert!(said.starts_with("m.toml:2: tracing.endpoint: "), "{said}");
+            let message = read(&format!("endpoint = '{wrong}'")).unwrap_err();
+            assert!(
+                message.starts_with("m.toml:2: tracing.endpoint: "),
+                "{message}"
+            );
         }
     }
 
@@ -94,10 +97,10 @@ mod tests {
                 ("authorization", "Basic YQ==")
             );
         }
-        let said = read("headers = ['a=b', 'Bearer hidden']").unwrap_err();
+        let message = read("headers = ['a=b', 'Bearer hidden']").unwrap_err();
         assert!(
-            said.starts_with("m.toml:2: tracing.headers[1]: ") && !said.contains("hidden"),
-            "{said}"
+            message.starts_with("m.toml:2: tracing.headers[1]: ") && !message.contains("hidden"),
+            "{message}"
         );
     }
 }

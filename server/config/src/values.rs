@@ -19,14 +19,14 @@ pub enum Limit {
 impl Limit {
     /// Whether `count` is within the limit.
     pub fn allows(self, count: u64) -> bool {
-        self.at_most().is_none_or(|most| count <= most)
+        self.at_most().is_none_or(|max| count <= max)
     }
 
     /// Returns the maximum, or `None` if unlimited.
     pub fn at_most(self) -> Option<u64> {
         match self {
             Limit::None => None,
-            Limit::AtMost(most) => Some(most),
+            Limit::AtMost(max) => Some(max),
         }
     }
 }
@@ -269,19 +269,22 @@ impl fmt::Display for Secret {
             .split_once('?')
             .map_or((rest, ""), |(rest, _)| (rest, "?***"));
         // A password may contain an unescaped `@`, so split at the last one.
-        let (who, place) = rest
+        let (userinfo, host_part) = rest
             .rsplit_once('@')
-            .map_or((None, rest), |(who, place)| (Some(who), place));
+            .map_or((None, rest), |(userinfo, host_part)| {
+                (Some(userinfo), host_part)
+            });
         write!(f, "{scheme}://")?;
-        match who.map(|who| {
-            who.split_once(':')
-                .map_or((who, false), |(user, _)| (user, true))
+        match userinfo.map(|userinfo| {
+            userinfo
+                .split_once(':')
+                .map_or((userinfo, false), |(user, _)| (user, true))
         }) {
             Some((user, true)) => write!(f, "{user}:{MASK}@")?,
             Some((user, false)) => write!(f, "{user}@")?,
             None => {}
         }
-        write!(f, "{place}{query}")
+        write!(f, "{host_part}{query}")
     }
 }
 
@@ -357,7 +360,7 @@ mod tests {
 
     #[test]
     fn secret_is_masked_when_formatted() {
-        for (secret, shown) in [
+        for (secret, printed) in [
             ("hunter2", "***"),
             ("", "***"),
             (
@@ -375,8 +378,8 @@ mod tests {
             ("redis://127.0.0.1:16379", "redis://127.0.0.1:16379"),
         ] {
             let secret = Secret::new(secret);
-            assert_eq!(secret.to_string(), shown);
-            assert_eq!(format!("{secret:?}"), format!("Secret({shown})"));
+            assert_eq!(secret.to_string(), printed);
+            assert_eq!(format!("{secret:?}"), format!("Secret({printed})"));
         }
         assert_eq!(Secret::new("hunter2").reveal(), "hunter2");
     }

@@ -31,13 +31,13 @@ impl OnSent for AnonymousUsers {
         routed: &'a mut RoutedStanza,
         _: &'a Arc<Router>,
     ) -> MaybeReady<'a, Verdict> {
-        let guest = routed
+        let user = routed
             .sender_account
             .as_ref()
             .filter(|account| account.is_guest());
-        let refusal = guest.and_then(|guest| self.refusal(&routed.stanza, guest.jid.domain()));
-        MaybeReady::Now(refusal.map_or(Verdict::Pass, |why| {
-            Verdict::Refuse(StanzaError::not_allowed().with_text(why))
+        let refusal = user.and_then(|user| self.refusal(&routed.stanza, user.jid.domain()));
+        MaybeReady::Now(refusal.map_or(Verdict::Pass, |reason| {
+            Verdict::Refuse(StanzaError::not_allowed().with_text(reason))
         }))
     }
 }

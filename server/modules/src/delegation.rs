@@ -7,7 +7,7 @@ use std::time::Duration;
 use ahash::HashMap;
 use arc_swap::ArcSwap;
 use futures_util::future::join_all;
-use meerkat_config::{Component, Config, Delegated};
+use meerkat_config::{Component, Config, DelegatedNamespace};
 use meerkat_router::federation::{Destination, RouteEvent};
 use meerkat_router::hooks::registry::{Module, RegistryBuilder};
 use meerkat_router::hooks::{MaybeReady, OnReceived, OnRemote, RoutedStanza, Verdict};
@@ -114,7 +114,7 @@ impl Delegation {
             (ns::DISCO_ITEMS, false) => BARE_ITEMS,
             (namespace, _) => namespace,
         };
-        let is_for = |delegated: &Delegated| {
+        let is_for = |delegated: &DelegatedNamespace| {
             delegated.namespace == namespace
                 && delegated
                     .attributes
@@ -173,7 +173,7 @@ impl Delegation {
         parts.extend(
             is_domain.then(|| Element::new("feature", ns::DISCO_INFO).attr("var", ns::DELEGATION)),
         );
-        let asked: Vec<_> = delegated
+        let requested: Vec<_> = delegated
             .iter()
             .map(|(manager, namespace)| {
                 self.nested_info(
@@ -186,7 +186,7 @@ impl Delegation {
                 )
             })
             .collect();
-        for part in join_all(asked).await.into_iter().flatten() {
+        for part in join_all(requested).await.into_iter().flatten() {
             if !parts.contains(&part) {
                 parts.push(part);
             }
@@ -234,10 +234,10 @@ impl Delegation {
 }
 
 fn announcement(
-    Delegated {
+    DelegatedNamespace {
         namespace,
         attributes,
-    }: &Delegated,
+    }: &DelegatedNamespace,
 ) -> Element {
     let filters = attributes
         .iter()
@@ -296,7 +296,7 @@ fn forward(request: Stanza, host: Jid, manager: Jid, router: &Arc<Router>) -> Op
 /// Returns whether `answer` matches `request`. A component may use another entity's JID only to
 /// answer a forwarded request.
 fn is_answer_to(request: &Stanza, answer: &Stanza) -> bool {
-    let asked = request
+    let requested = request
         .to
         .clone()
         .or(request.from.as_ref().map(Jid::to_bare));
@@ -304,5 +304,5 @@ fn is_answer_to(request: &Stanza, answer: &Stanza) -> bool {
         (answer.kind, answer.type_),
         (Kind::Iq, Type::Result | Type::Error)
     ) && (&answer.id, &answer.to) == (&request.id, &request.from)
-        && (answer.from.is_none() || answer.from == asked)
+        && (answer.from.is_none() || answer.from == requested)
 }

@@ -62,14 +62,14 @@ impl OnSent for Events {
 
 impl OnDelivered for Events {
     fn on_delivered(&self, delivered: &Delivered<'_>, router: &Arc<Router>) {
-        let is_told_here = delivered.entered_here && !delivered.delivered_to.is_empty();
-        let Some(account) = delivered.recipient.account.filter(|_| is_told_here) else {
+        let is_reported_locally = delivered.entered_here && !delivered.delivered_to.is_empty();
+        let Some(account) = delivered.recipient.account.filter(|_| is_reported_locally) else {
             return;
         };
         let sessions: SmallVec<_> = delivered
             .delivered_to
             .iter()
-            .map(|given| given.jid.clone())
+            .map(|recipient| recipient.jid.clone())
             .collect();
         let saved = delivered.recipient.owner.zip(delivered.saved);
         let message = message_event(delivered.stanza, account.clone());

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use arc_swap::ArcSwap;
 use meerkat_base::future::Fut;
-use meerkat_config::{Config, DirectoryKind, Inviters};
+use meerkat_config::{AuthBackend, Config, Inviters};
 use meerkat_router::Router;
 use meerkat_router::hooks::ad_hoc::{CommandInfo, CommandResult, Commands};
 use meerkat_router::hooks::registry::{Module, RegistryBuilder};
@@ -115,7 +115,7 @@ impl OnAccountRemoval for InvitesModule {
 impl InvitesModule {
     fn may_invite_new_accounts(&self, iq: &Iq<'_>) -> bool {
         let config = self.live.load();
-        config.auth_backend(iq.to()) == DirectoryKind::Internal
+        config.auth_backend(iq.to()) == AuthBackend::Internal
             && (config.modules.invites.who == Inviters::Everybody || iq.is_from_admin(&config))
     }
 }

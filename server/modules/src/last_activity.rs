@@ -114,13 +114,13 @@ impl OnReceived for LastActivity {
         router: &'a Arc<Router>,
     ) -> MaybeReady<'a, Verdict> {
         let stanza = &routed.stanza;
-        let asks =
+        let is_query =
             stanza.kind == Kind::Iq && stanza.type_ == Type::Get && stanza.payload.has_ns(ns::LAST);
         let (Some(from), Some(to), Some(account)) = (&stanza.from, &stanza.to, &routed.recipient)
         else {
             return MaybeReady::Now(Verdict::Pass);
         };
-        if !asks || !to.is_full() || account.shows_presence_to(&from.bare()) {
+        if !is_query || !to.is_full() || account.shows_presence_to(&from.bare()) {
             return MaybeReady::Now(Verdict::Pass);
         }
         let directed = router
@@ -164,11 +164,11 @@ impl LastActivity {
         while status.len() > STATUS_MAX_BYTES {
             status.pop();
         }
-        let mut said = self.statuses.lock();
+        let mut statuses = self.statuses.lock();
         if status.is_empty() {
-            said.remove(&session)
+            statuses.remove(&session)
         } else {
-            said.insert(session, status)
+            statuses.insert(session, status)
         };
     }
 }
@@ -178,9 +178,9 @@ impl OnSession for LastActivity {
         self.statuses.lock().get(&session.id).cloned()
     }
 
-    fn on_transfer_in(&self, session: &Arc<Session>, said: Option<&str>, _: &Arc<Router>) {
-        if let Some(said) = said {
-            self.statuses.lock().insert(session.id, said.to_owned());
+    fn on_transfer_in(&self, session: &Arc<Session>, status: Option<&str>, _: &Arc<Router>) {
+        if let Some(status) = status {
+            self.statuses.lock().insert(session.id, status.to_owned());
         }
     }
 

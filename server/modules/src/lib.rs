@@ -52,7 +52,7 @@ mod xmpp_uri;
 use std::sync::Arc;
 
 use arc_swap::ArcSwap;
-use meerkat_config::{Config, DirectoryKind};
+use meerkat_config::{AuthBackend, Config};
 use meerkat_router::hooks::registry::{Module, ModuleConflict, ModuleRegistry, RegistryBuilder};
 use meerkat_services::accounts::AccountManager;
 use meerkat_services::bytestreams::Proxy;
@@ -114,7 +114,7 @@ pub fn install(parts: &ModuleDependencies) -> Result<ModuleRegistry, Vec<ModuleC
 
     // Guards.
     add(
-        parts.config.uses_auth_backend(DirectoryKind::Anonymous),
+        parts.config.uses_auth_backend(AuthBackend::Anonymous),
         Arc::new(anonymous::AnonymousUsers { live: live() }),
     );
     add(

@@ -12,7 +12,7 @@ use meerkat_router::hooks::{AnswerIq, Iq, IqResult, MaybeReady};
 use meerkat_router::{Router, retry_later_error, stanza_error};
 use meerkat_storage::refusal::KEY_BYTES;
 use meerkat_storage::{AccountNumber, StoreError, Write};
-use meerkat_telemetry::limit::Bound;
+use meerkat_telemetry::limit::LimitKind;
 use xmpp_core::{Element, StanzaError, ns};
 
 use crate::pubsub::{Pubsub, Request};
@@ -72,7 +72,7 @@ impl PrivateXml {
             .values()
             .any(|element| element.xml.len() > limit_bytes)
         {
-            router.metrics().limit_reached(Bound::PrivateBytes);
+            router.metrics().limit_reached(LimitKind::PrivateBytes);
             return Err(limit_error(format!(
                 "a private element is limited to {limit_bytes} bytes"
             )));
@@ -95,7 +95,7 @@ impl PrivateXml {
             )));
         }
         if stored.len() + elements.iter().filter(is_new).count() > limit_elements {
-            router.metrics().limit_reached(Bound::PrivateElements);
+            router.metrics().limit_reached(LimitKind::PrivateElements);
             return Err(limit_error(format!(
                 "an account can have at most {limit_elements} private elements"
             )));
@@ -224,8 +224,8 @@ fn is_bookmark_list(element: &Element) -> bool {
     element.is("storage", ns::BOOKMARKS_LEGACY)
 }
 
-fn limit_error(why: String) -> StanzaError {
-    StanzaError::not_acceptable().with_text(why)
+fn limit_error(reason: String) -> StanzaError {
+    StanzaError::not_acceptable().with_text(reason)
 }
 
 #[cfg(test)]

@@ -169,8 +169,8 @@ fn send_iq(
     Ok(())
 }
 
-fn forbidden(why: &str) -> StanzaError {
-    StanzaError::forbidden().with_text(why)
+fn forbidden(reason: &str) -> StanzaError {
+    StanzaError::forbidden().with_text(reason)
 }
 
 impl OnRemote for Privilege {
@@ -287,7 +287,7 @@ fn send_session_presence(
     access: PresenceAccess,
     router: &Arc<Router>,
 ) {
-    let _turn = session.presence_lock.lock();
+    let _permit = session.presence_lock.lock();
     let (Some(presence), Some(own)) = (session.presence(), session.info.load_full()) else {
         return;
     };
@@ -338,15 +338,15 @@ impl OnSession for Privilege {
 
     fn on_node_down<'a>(
         &'a self,
-        gone: &'a [LostSession],
+        lost: &'a [LostSession],
         router: &'a Arc<Router>,
     ) -> MaybeReady<'a, ()> {
-        let shown = gone
+        let visible = lost
             .iter()
-            .map(|gone| &gone.entry)
+            .map(|lost| &lost.entry)
             .filter(|entry| entry.presence != Presence::None);
         for entry in
-            shown.filter(|entry| router.cluster().owner_node(&entry.jid.bare()) == router.node())
+            visible.filter(|entry| router.cluster().owner_node(&entry.jid.bare()) == router.node())
         {
             if router.available_on(&entry.jid).is_none() {
                 self.forward_presence(&unavailable_from(&entry.jid), None, router);

@@ -11,7 +11,7 @@ use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
 use meerkat_router::hooks::{AnswerIq, Iq, IqResult, MaybeReady, Target};
 use meerkat_router::{Router, retry_later_error, stanza_error};
 use meerkat_storage::{StoreError, Write};
-use meerkat_telemetry::limit::Bound;
+use meerkat_telemetry::limit::LimitKind;
 use xmpp_core::{Element, StanzaError, ns};
 
 use crate::pubsub::{Pubsub, Request};

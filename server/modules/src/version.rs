@@ -66,10 +66,10 @@ mod tests {
         let mut config = (*server.live.load_full()).clone();
         config.modules.version.os_info = true;
         server.live.store(std::sync::Arc::new(config));
-        let told = juliet.send_iq("get", Some("example.com"), QUERY).await;
+        let response = juliet.send_iq("get", Some("example.com"), QUERY).await;
         assert!(
-            told.contains(&format!("<os>{}</os>", std::env::consts::OS)),
-            "{told}"
+            response.contains(&format!("<os>{}</os>", std::env::consts::OS)),
+            "{response}"
         );
     }
 

@@ -13,7 +13,7 @@ use meerkat_storage::subscription::{Effect, RosterDelta, SubscriptionType};
 use meerkat_storage::{
     AccountNumber, InDoubtCommit, RosterItem, RosterVersion, StoreError, Write, WriteResult,
 };
-use meerkat_telemetry::limit::Bound;
+use meerkat_telemetry::limit::LimitKind;
 use xmpp_core::{BareJid, Element, Payload, Stanza, Type, ns};
 
 use crate::Router;
@@ -182,7 +182,7 @@ impl Router {
                     self.send_account_presence(from, to, false).await
                 }
                 Effect::RequestLimitReached { .. } => {
-                    self.metrics.limit_reached(Bound::SubscriptionRequests)
+                    self.metrics.limit_reached(LimitKind::SubscriptionRequests)
                 }
             }
         }

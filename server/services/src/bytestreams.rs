@@ -11,7 +11,7 @@ use ahash::HashMap;
 use arc_swap::ArcSwap;
 use meerkat_base::rate_limit::token_bucket::TokenBucket;
 use meerkat_config::Config;
-use meerkat_telemetry::limit::Bound;
+use meerkat_telemetry::limit::LimitKind;
 use meerkat_telemetry::metrics::Metrics;
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
@@ -131,7 +131,7 @@ impl Proxy {
         if active.iter().filter(|other| **other == requester).count()
             >= settings.streams_per_account as usize
         {
-            self.metrics.limit_reached(Bound::StreamsPerAccount);
+            self.metrics.limit_reached(LimitKind::StreamsPerAccount);
             return Activation::TooMany;
         }
         let [one, other]: [Side; 2] = match std::mem::take(sides).try_into() {

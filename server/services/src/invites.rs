@@ -8,7 +8,7 @@ use std::time::Duration;
 use arc_swap::ArcSwap;
 use meerkat_base::random::random_id;
 use meerkat_base::time::{DAY, Millis};
-use meerkat_config::{Config, DirectoryKind};
+use meerkat_config::{AuthBackend, Config};
 use meerkat_router::peers::NodeCommand;
 use meerkat_router::{Router, stanza_error};
 use meerkat_storage::invites::Invite;
@@ -112,14 +112,14 @@ impl Invites {
             .inviter
             .as_ref()
             .is_some_and(|inviter| !config.general.admins.contains(inviter));
-        let refuse = |why: String| Err(StanzaError::not_allowed().with_text(why));
+        let refuse = |reason: String| Err(StanzaError::not_allowed().with_text(reason));
         if !settings.enabled {
             return refuse("modules.invites is not enabled".to_owned());
         }
         if config.host(domain).is_none() {
             return refuse(format!("this server does not serve the domain {domain}"));
         }
-        if invite.registers && config.auth_backend(domain) != DirectoryKind::Internal {
+        if invite.registers && config.auth_backend(domain) != AuthBackend::Internal {
             return refuse(format!(
                 "the accounts of {domain} are managed by an external backend"
             ));
@@ -216,16 +216,19 @@ impl Invites {
     }
 
     /// Deletes the selected invitations and returns their number.
-    pub async fn remove(&self, goes: impl Fn(&str, &Invite) -> bool) -> Result<usize, StoreError> {
+    pub async fn remove(
+        &self,
+        should_remove: impl Fn(&str, &Invite) -> bool,
+    ) -> Result<usize, StoreError> {
         let Some(all) = self.collection().await? else {
             return Ok(0);
         };
-        let mut going = all.read_all().await?;
-        going.retain(|(id, invite)| goes(id, invite));
-        for (id, _) in &going {
+        let mut expired = all.read_all().await?;
+        expired.retain(|(id, invite)| should_remove(id, invite));
+        for (id, _) in &expired {
             all.remove(id).await?;
         }
-        Ok(going.len())
+        Ok(expired.len())
     }
 
     async fn collection(&self) -> Result<Option<Collection<'_>>, StoreError> {

@@ -34,13 +34,13 @@ pub fn report(config: &Config, file: Option<&Path>, data_dir: &Path) -> io::Resu
     };
     writeln!(out, "{settings}")?;
     let prefix = if is_terminal { "" } else { "# " };
-    let remarks = warnings
+    let notes = warnings
         .iter()
         .map(|warning| format!("warning: {warning}"))
         .chain([verdict]);
-    for remark in remarks {
+    for note in notes {
         // A file name must not end the comment.
-        writeln!(out, "{prefix}{}", remark.replace(char::is_control, " "))?;
+        writeln!(out, "{prefix}{}", note.replace(char::is_control, " "))?;
     }
     out.flush()
 }

@@ -103,12 +103,12 @@ pub fn main() -> ExitCode {
     match ended {
         Ok(ExitReason::Stopped) => ExitCode::SUCCESS,
         Ok(ExitReason::Restart) => restart(),
-        Ok(ExitReason::Refused(why)) => {
-            eprintln!("meerkat: {why}");
+        Ok(ExitReason::Refused(reason)) => {
+            eprintln!("meerkat: {reason}");
             REFUSED.into()
         }
-        Ok(ExitReason::Failed(why)) => {
-            eprintln!("meerkat: {why}");
+        Ok(ExitReason::Failed(reason)) => {
+            eprintln!("meerkat: {reason}");
             ExitCode::FAILURE
         }
         Err(error) => {
@@ -125,9 +125,9 @@ pub fn main() -> ExitCode {
 /// process alive.
 fn finish(runtime: tokio::runtime::Runtime) {
     const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(10);
-    let begun = Instant::now();
+    let started = Instant::now();
     runtime.shutdown_timeout(SHUTDOWN_TIMEOUT);
-    if begun.elapsed() >= SHUTDOWN_TIMEOUT {
+    if started.elapsed() >= SHUTDOWN_TIMEOUT {
         tracing::warn!("a task did not stop in time; exiting anyway");
     }
 }
@@ -221,12 +221,12 @@ async fn serve(
     let mut ended = ExitReason::Stopped;
     loop {
         tokio::select! {
-            why = node.membership.until_refused() => {
-                ended = ExitReason::Refused(why);
+            reason = node.membership.until_refused() => {
+                ended = ExitReason::Refused(reason);
                 break;
             }
-            why = node.membership.until_dead() => {
-                ended = ExitReason::Failed(why);
+            reason = node.membership.until_dead() => {
+                ended = ExitReason::Failed(reason);
                 break;
             }
             task = node.until_task_panics() => {

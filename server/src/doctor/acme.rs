@@ -8,7 +8,7 @@ use crate::node::Node;
 
 const CHECK: &str = "acme";
 
-pub async fn examine(config: &Config, node: Option<&Node>) -> Vec<Finding> {
+pub async fn diagnose(config: &Config, node: Option<&Node>) -> Vec<Finding> {
     if !config.tls.acme.enabled {
         return Vec::new();
     }

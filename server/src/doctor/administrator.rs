@@ -9,7 +9,7 @@ use crate::node::Node;
 const CHECK: &str = "administrator";
 const MAX_ADMINS: usize = 32;
 
-pub async fn examine(config: &Config, node: Option<&Node>) -> Vec<Finding> {
+pub async fn diagnose(config: &Config, node: Option<&Node>) -> Vec<Finding> {
     let general = &config.general;
     if general.admins.is_empty() {
         let public = general

@@ -3,7 +3,7 @@
 //! password.
 
 use meerkat_base::finding::Finding;
-use meerkat_config::{Config, DirectoryKind};
+use meerkat_config::{AuthBackend, Config};
 use meerkat_services::accounts::external::REQUEST_TIMEOUT;
 use meerkat_storage::authenticator::Authenticator;
 
@@ -11,7 +11,7 @@ const CHECK: &str = "authentication";
 /// The user to look up. It need not exist, because either result shows that the backend works.
 const USER: &str = "meerkat-doctor";
 
-pub(super) async fn examine(config: &Config) -> Vec<Finding> {
+pub(super) async fn diagnose(config: &Config) -> Vec<Finding> {
     let backends = match meerkat_backends::open_authenticators(config, REQUEST_TIMEOUT) {
         Ok(backends) => backends,
         Err(error) => {
@@ -29,7 +29,7 @@ pub(super) async fn examine(config: &Config) -> Vec<Finding> {
             .hosts
             .iter()
             .find(|host| config.auth_backend(host.as_str()) == kind);
-        let Some(host) = host.filter(|_| kind != DirectoryKind::Jwt) else {
+        let Some(host) = host.filter(|_| kind != AuthBackend::Jwt) else {
             continue;
         };
         let finding =
@@ -45,7 +45,7 @@ pub(super) async fn examine(config: &Config) -> Vec<Finding> {
     findings
 }
 
-async fn query(kind: DirectoryKind, backend: &dyn Authenticator, domain: &str) -> Finding {
+async fn query(kind: AuthBackend, backend: &dyn Authenticator, domain: &str) -> Finding {
     if let Err(error) = backend.exists(USER, domain).await {
         return Finding::failed(
             CHECK,

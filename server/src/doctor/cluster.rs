@@ -14,7 +14,7 @@ use crate::membership::{self, ClusterPlan, PeerNode, Plan, Role};
 const CHECK: &str = "cluster";
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
 
-pub async fn examine(config: &Config, data_dir: &Path) -> Vec<Finding> {
+pub async fn diagnose(config: &Config, data_dir: &Path) -> Vec<Finding> {
     let Plan {
         name,
         cluster: part,
@@ -78,10 +78,10 @@ async fn check_advertised_address(part: &ClusterPlan) -> Option<Finding> {
             ));
         }
     };
-    let is_here_alone = found
+    let is_only_member = found
         .iter()
         .all(|address| address.is_loopback() || address.is_unspecified());
-    is_here_alone.then(|| {
+    is_only_member.then(|| {
         Finding::warning(
             CHECK,
             format!(

@@ -3,7 +3,7 @@
 use meerkat_base::finding::Finding;
 use meerkat_config::{Config, Environment};
 
-pub fn examine(config: &Config) -> Vec<Finding> {
+pub fn diagnose(config: &Config) -> Vec<Finding> {
     let keys = meerkat_config::well_known_credentials(config);
     if keys.is_empty() {
         return vec![Finding::ok(

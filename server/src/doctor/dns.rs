@@ -24,7 +24,7 @@ struct Names<'a> {
     config: &'a Config,
 }
 
-pub async fn examine(config: &Config) -> Vec<Finding> {
+pub async fn diagnose(config: &Config) -> Vec<Finding> {
     let resolver = match Dns::new(config) {
         Ok(resolver) => resolver,
         Err(error) => {
@@ -70,7 +70,7 @@ impl Names<'_> {
             )];
         }
         let ascii = idna::domain_to_ascii(host).unwrap_or_else(|_| host.to_owned());
-        let mut findings = match self.examine(&check, &ascii).await {
+        let mut findings = match self.diagnose(&check, &ascii).await {
             Ok(findings) => findings,
             Err(error) => vec![Finding::failed(
                 check.as_str(),
@@ -87,7 +87,7 @@ impl Names<'_> {
         findings
     }
 
-    async fn examine(&self, check: &str, host: &str) -> Result<Vec<Finding>, DnsError> {
+    async fn diagnose(&self, check: &str, host: &str) -> Result<Vec<Finding>, DnsError> {
         let starttls =
             self.ports(|mode| matches!(mode, TlsMode::Starttls | TlsMode::StarttlsOptional));
         let direct = self.ports(|mode| mode == TlsMode::Direct);
@@ -152,7 +152,7 @@ impl Names<'_> {
         let mut findings = Vec::new();
         let mut is_denied = false;
         let mut unlisted_direct = None;
-        for (tls, whom) in [
+        for (tls, peers) in [
             (S2sTls::Starttls, "other servers"),
             (S2sTls::Direct, "other servers using direct TLS"),
         ] {
@@ -161,14 +161,14 @@ impl Names<'_> {
                     findings.push(Finding::warning(
                         check,
                         format!(
-                            "{whom} are sent to {}, and this server does not listen for servers",
+                            "{peers} are sent to {}, and this server does not listen for servers",
                             list(&targets)
                         ),
                         format!("remove {}._tcp.{host} from the zone", tls.service()),
                     ))
                 }
                 SrvLookup::Targets(targets) => {
-                    findings.extend(self.targets(check, whom, &targets, &ports(tls)).await?)
+                    findings.extend(self.targets(check, peers, &targets, &ports(tls)).await?)
                 }
                 SrvLookup::NotOffered => is_denied = true,
                 SrvLookup::NoRecords if tls == S2sTls::Direct => {
@@ -214,7 +214,7 @@ impl Names<'_> {
     async fn targets(
         &self,
         check: &str,
-        whom: &str,
+        peers: &str,
         targets: &[(String, u16)],
         ports: &[u16],
     ) -> Result<Vec<Finding>, DnsError> {
@@ -224,20 +224,20 @@ impl Names<'_> {
             if addresses.is_empty() {
                 findings.push(Finding::failed(
                     check,
-                    format!("{whom} are sent to {target}:{port}, and {target} has no address"),
+                    format!("{peers} are sent to {target}:{port}, and {target} has no address"),
                     format!("add an A or AAAA record for {target}"),
                 ));
             } else if !ports.contains(port) {
                 findings.push(Finding::warning(
                     check,
-                    format!("{whom} are sent to {target}:{port}, and this server does not listen for them on port {port}"),
+                    format!("{peers} are sent to {target}:{port}, and this server does not listen for them on port {port}"),
                     "correct the record or [listen]; ignore this if a proxy or NAT forwards the port",
                 ));
             } else {
                 findings.push(Finding::ok(
                     check,
                     format!(
-                        "{whom} are sent to {target}:{port} ({})",
+                        "{peers} are sent to {target}:{port} ({})",
                         addresses.join(", ")
                     ),
                 ));

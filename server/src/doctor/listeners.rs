@@ -11,7 +11,7 @@ use tokio::time::Instant;
 use super::probe_client;
 use crate::node::Listening;
 
-pub async fn examine(config: &Config, listening: Option<&Listening>) -> Vec<Finding> {
+pub async fn diagnose(config: &Config, listening: Option<&Listening>) -> Vec<Finding> {
     match listening {
         Some(listening) => of_server(config, listening).await,
         None => of_configuration(config),
@@ -27,30 +27,30 @@ async fn of_server(config: &Config, listening: &Listening) -> Vec<Finding> {
         .unwrap_or("localhost");
     let mut findings = Vec::new();
     for (index, (address, tls)) in listening.c2s.iter().enumerate() {
-        let what = format!("c2s {address}");
-        let asks_proxy = config.listen.c2s.get(index).is_some_and(|settings| {
+        let description = format!("c2s {address}");
+        let expects_proxy_header = config.listen.c2s.get(index).is_some_and(|settings| {
             settings
                 .proxy_protocol_from
                 .iter()
                 .any(|from| from.contains(local_address(*address).ip()))
         });
-        if asks_proxy {
+        if expects_proxy_header {
             findings.push(Finding::ok(
-                what,
+                description,
                 "listening; not tested, because it requires the PROXY protocol",
             ));
             continue;
         }
         findings.push(
             timed_finding(
-                what,
+                description,
                 &format!("listen.c2s[{index}]"),
                 clients(local_address(*address), *tls, host),
             )
             .await,
         );
     }
-    findings.extend(super::s2s::examine(config, listening).await);
+    findings.extend(super::s2s::diagnose(config, listening).await);
     for (index, (address, tls)) in listening.http.iter().enumerate() {
         let key = format!("listen.http[{index}]");
         if config
@@ -104,11 +104,11 @@ async fn timed_finding(
     key: &str,
     talking: impl Future<Output = io::Result<String>>,
 ) -> Finding {
-    let begun = Instant::now();
+    let started = Instant::now();
     match talking.await {
         Ok(seen) => Finding::ok(
             check,
-            format!("{seen}, in {} ms", begun.elapsed().as_millis()),
+            format!("{seen}, in {} ms", started.elapsed().as_millis()),
         ),
         Err(error) => Finding::failed(
             check,

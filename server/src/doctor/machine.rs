@@ -16,7 +16,7 @@ const INODES_FAILED: u64 = 1_000;
 const MEMORY_WARNING: u64 = 256 * MEGABYTE;
 const OPEN_FILES_FAILED: u64 = 256;
 
-pub fn examine(config: &Config, data_dir: &Path, is_server: bool) -> Vec<Finding> {
+pub fn diagnose(config: &Config, data_dir: &Path, is_server: bool) -> Vec<Finding> {
     let ignored = config.storage.ignored_postgres_url(data_dir);
     let mut findings = Vec::from_iter(
         ignored
@@ -128,13 +128,13 @@ fn memory() -> Option<Finding> {
 fn open_files(config: &Config, is_server: bool) -> Finding {
     let (budget, Limits { soft, hard }) = (Budget::of(config), Limits::current());
     // The server raises its soft limit to the hard limit at start-up.
-    let (who, limit) = if is_server {
+    let (subject, limit) = if is_server {
         ("this server", soft)
     } else {
         ("a server started from this shell", hard)
     };
     let seen = format!(
-        "{who} can open {limit} files, enough for about {} connections; limits.connections = {}",
+        "{subject} can open {limit} files, enough for about {} connections; limits.connections = {}",
         budget.capacity(limit),
         config.limits.connections
     );

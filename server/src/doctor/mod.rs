@@ -75,22 +75,22 @@ pub async fn check_running_server(
         listening: Some(listening),
         node: Some(node),
     };
-    findings.extend(Box::pin(examine(&subject)).await);
+    findings.extend(Box::pin(diagnose(&subject)).await);
     findings.extend(node.examine_shared_directories().await);
     Report::new(findings)
 }
 
 /// Runs the checks in `meerkatctl`, when no server is running. Fails only if the async runtime
 /// cannot be started.
-pub fn check_offline(place: &ConfigArgs) -> std::io::Result<Report> {
+pub fn check_offline(config_args: &ConfigArgs) -> std::io::Result<Report> {
     // Install the process-wide default TLS provider.
     let _ = rustls::crypto::aws_lc_rs::default_provider().install_default();
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_all()
         .build()?;
-    let (config, mut findings) = settings::of_file(place);
+    let (config, mut findings) = settings::of_file(config_args);
     if let Some(config) = config {
-        let data_dir: PathBuf = place.data_dir(&config);
+        let data_dir: PathBuf = config_args.data_dir(&config);
         let mut config = config;
         meerkat_backends::resolve_paths(&mut config, data_dir.clone());
         let subject = Subject {
@@ -100,12 +100,12 @@ pub fn check_offline(place: &ConfigArgs) -> std::io::Result<Report> {
             listening: None,
             node: None,
         };
-        findings.extend(runtime.block_on(examine(&subject)));
+        findings.extend(runtime.block_on(diagnose(&subject)));
     }
     Ok(Report::new(findings))
 }
 
-async fn examine(subject: &Subject<'_>) -> Vec<Finding> {
+async fn diagnose(subject: &Subject<'_>) -> Vec<Finding> {
     let Subject {
         config,
         configured,
@@ -130,19 +130,19 @@ async fn examine(subject: &Subject<'_>) -> Vec<Finding> {
             })
         });
     let (names, ports, services, cluster, collector, backends, features, admins) = tokio::join!(
-        dns::examine(config),
-        listeners::examine(config, *listening),
+        dns::diagnose(config),
+        listeners::diagnose(config, *listening),
         join_all(services),
-        cluster::examine(config, data_dir),
-        tracing::examine(&config.tracing),
-        Box::pin(authentication::examine(config)),
-        Box::pin(features::examine(subject)),
-        Box::pin(administrator::examine(config, *node))
+        cluster::diagnose(config, data_dir),
+        tracing::diagnose(&config.tracing),
+        Box::pin(authentication::diagnose(config)),
+        Box::pin(features::diagnose(subject)),
+        Box::pin(administrator::diagnose(config, *node))
     );
     let now = SystemTime::now()
         .duration_since(UNIX_EPOCH)
         .unwrap_or_default();
-    let mut findings = credentials::examine(config);
+    let mut findings = credentials::diagnose(config);
     findings.extend(names);
     findings.extend(tls::diagnose_certificates(
         &config.tls,
@@ -150,7 +150,7 @@ async fn examine(subject: &Subject<'_>) -> Vec<Finding> {
         data_dir,
         now,
     ));
-    findings.extend(acme::examine(config, *node).await);
+    findings.extend(acme::diagnose(config, *node).await);
     findings.extend(ports);
     findings.extend(features);
     findings.extend(admins);
@@ -158,7 +158,7 @@ async fn examine(subject: &Subject<'_>) -> Vec<Finding> {
     findings.extend(backends);
     findings.extend(cluster);
     findings.extend(collector);
-    findings.extend(machine::examine(config, data_dir, listening.is_some()));
+    findings.extend(machine::diagnose(config, data_dir, listening.is_some()));
     findings
 }
 

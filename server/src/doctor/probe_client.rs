@@ -160,9 +160,9 @@ pub async fn send_and_expect(
             return Ok(text.into_owned());
         }
         if read == 0 || answer.len() > ANSWER_MAX_BYTES {
-            let said: String = text.chars().take(120).collect();
+            let excerpt: String = text.chars().take(120).collect();
             return Err(io::Error::other(format!(
-                "unexpected response {said:?}: expected {wanted:?}"
+                "unexpected response {excerpt:?}: expected {wanted:?}"
             )));
         }
     }

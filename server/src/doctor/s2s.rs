@@ -12,7 +12,7 @@ use super::listeners;
 use super::probe_client::{self, Peer};
 use crate::node::Listening;
 
-pub async fn examine(config: &Config, listening: &Listening) -> Vec<Finding> {
+pub async fn diagnose(config: &Config, listening: &Listening) -> Vec<Finding> {
     let mut findings = Vec::new();
     let lacks_s2s = listening.s2s.len() < config.listen.s2s.len();
     let lacks_component =
@@ -93,6 +93,10 @@ async fn certificate(
 ) -> io::Result<Result<String, TrustError>> {
     let chain =
         probe_client::xmpp_chain(address, Peer::Server, tls == S2sTls::Direct, host).await?;
-    let shown = trust.inspect(Some(&chain));
-    Ok(shown.and_then(|shown| shown.check(host).map(|()| shown.description)))
+    let peer_certificate = trust.inspect(Some(&chain));
+    Ok(peer_certificate.and_then(|peer_certificate| {
+        peer_certificate
+            .check(host)
+            .map(|()| peer_certificate.description)
+    }))
 }

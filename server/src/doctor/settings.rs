@@ -49,8 +49,8 @@ pub fn of_server(
 }
 
 /// Checks the file that a server would read.
-pub fn of_file(place: &ConfigArgs) -> (Option<Config>, Vec<Finding>) {
-    let (file, config) = read(place.config_option(), place.data_option());
+pub fn of_file(config_args: &ConfigArgs) -> (Option<Config>, Vec<Finding>) {
+    let (file, config) = read(config_args.config_option(), config_args.data_option());
     match config {
         Ok(config) => {
             let seen = format!(

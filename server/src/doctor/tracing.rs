@@ -4,7 +4,7 @@ use meerkat_base::finding::Finding;
 use meerkat_config::Tracing;
 use meerkat_telemetry::otlp::Collector;
 
-pub(super) async fn examine(settings: &Tracing) -> Option<Finding> {
+pub(super) async fn diagnose(settings: &Tracing) -> Option<Finding> {
     let collector = match Collector::of(settings) {
         Ok(collector) => collector?,
         Err(error) => {

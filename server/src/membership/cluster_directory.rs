@@ -30,7 +30,8 @@ pub struct NodeFile {
 #[serde(rename_all = "lowercase")]
 pub enum JoinState {
     /// The node is creating the cluster.
-    Begins,
+    #[serde(rename = "begins")]
+    Bootstrapping,
     /// The node has requested to join.
     Joining,
     /// The node has been admitted.
@@ -156,43 +157,43 @@ mod tests {
     #[test]
     fn node_identity_persists_until_cleared() {
         let folder = tempfile::TempDir::new().unwrap();
-        let place = ClusterDirectory::of(folder.path());
-        assert_eq!(place.read().unwrap(), None);
+        let cluster_directory = ClusterDirectory::of(folder.path());
+        assert_eq!(cluster_directory.read().unwrap(), None);
         let marker = NodeFile {
             id: 7,
             name: "a@b".into(),
             identity: "00ff".into(),
             state: JoinState::Joining,
         };
-        place.write(&marker).unwrap();
-        std::fs::create_dir_all(place.log(6)).unwrap();
-        std::fs::create_dir_all(place.log(7)).unwrap();
-        place.clear_logs(Some(7)).unwrap();
-        assert!(place.log(7).exists() && !place.log(6).exists());
+        cluster_directory.write(&marker).unwrap();
+        std::fs::create_dir_all(cluster_directory.log(6)).unwrap();
+        std::fs::create_dir_all(cluster_directory.log(7)).unwrap();
+        cluster_directory.clear_logs(Some(7)).unwrap();
+        assert!(cluster_directory.log(7).exists() && !cluster_directory.log(6).exists());
         let joined = NodeFile {
             state: JoinState::Member,
             ..marker
         };
-        place.write(&joined).unwrap();
+        cluster_directory.write(&joined).unwrap();
         assert_eq!(
             ClusterDirectory::of(folder.path()).read().unwrap(),
             Some(joined)
         );
-        place.clear().unwrap();
-        assert_eq!(place.read().unwrap(), None);
-        assert!(!place.log(7).exists());
+        cluster_directory.clear().unwrap();
+        assert_eq!(cluster_directory.read().unwrap(), None);
+        assert!(!cluster_directory.log(7).exists());
     }
 
     #[test]
     fn join_target_is_persisted() {
         let folder = tempfile::TempDir::new().unwrap();
-        let place = ClusterDirectory::of(folder.path());
-        assert_eq!(place.join_target().unwrap(), None);
+        let cluster_directory = ClusterDirectory::of(folder.path());
+        assert_eq!(cluster_directory.join_target().unwrap(), None);
         let with: NodeName = "meerkat@one".parse().unwrap();
-        place.set_join_target(Some(&with)).unwrap();
-        assert_eq!(place.join_target().unwrap(), Some(with));
-        place.set_join_target(None).unwrap();
-        place.set_join_target(None).unwrap();
-        assert_eq!(place.join_target().unwrap(), None);
+        cluster_directory.set_join_target(Some(&with)).unwrap();
+        assert_eq!(cluster_directory.join_target().unwrap(), Some(with));
+        cluster_directory.set_join_target(None).unwrap();
+        cluster_directory.set_join_target(None).unwrap();
+        assert_eq!(cluster_directory.join_target().unwrap(), None);
     }
 }

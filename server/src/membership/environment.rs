@@ -116,14 +116,18 @@ mod tests {
             .map(|(name, value)| (name.into(), value.into()))
             .collect();
         let folder = tempfile::TempDir::new().unwrap();
-        let around = read_environment(&environment, folder.path()).unwrap();
-        let names: Vec<&str> = around.variables.keys().map(String::as_str).collect();
+        let host_environment = read_environment(&environment, folder.path()).unwrap();
+        let names: Vec<&str> = host_environment
+            .variables
+            .keys()
+            .map(String::as_str)
+            .collect();
         assert_eq!(names, ["CLUSTER_COOKIE", "NODE_NAME"]);
         let with = "meerkat@one".parse().unwrap();
         ClusterDirectory::of(folder.path())
             .set_join_target(Some(&with))
             .unwrap();
-        let around = read_environment(&environment, folder.path()).unwrap();
-        assert_eq!(around.variables["CLUSTER_WITH"], "meerkat@one");
+        let host_environment = read_environment(&environment, folder.path()).unwrap();
+        assert_eq!(host_environment.variables["CLUSTER_WITH"], "meerkat@one");
     }
 }

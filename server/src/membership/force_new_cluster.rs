@@ -81,7 +81,7 @@ impl ClusterNode {
 
     /// Returns whether this node was admitted to a cluster that was re-created before the admission
     /// was recorded.
-    pub(super) async fn has_log_of_another(&self, identity: &str) -> Result<bool, StoreError> {
+    pub(super) async fn has_foreign_log(&self, identity: &str) -> Result<bool, StoreError> {
         let marker = self
             .directory
             .read()
@@ -96,27 +96,27 @@ impl ClusterNode {
     ) -> Result<(), StoreError> {
         // As with the first bootstrap, a node that is configured to join another never creates a
         // cluster.
-        if matches!(self.part.role, Role::Joins(_)) || !self.is_deserted(cluster).await? {
+        if matches!(self.part.role, Role::Joins(_)) || !self.is_abandoned(cluster).await? {
             return Ok(());
         }
         tracing::warn!(
             "all former cluster members have lost their disks: this node is about to re-create the cluster"
         );
         tokio::time::sleep(REMOVAL_NOTICE_DELAY).await;
-        if self.is_deserted(cluster).await? {
+        if self.is_abandoned(cluster).await? {
             self.replace_cluster_identity(&cluster.identity).await?;
         }
         Ok(())
     }
 
-    async fn is_deserted(&self, cluster: &ClusterRow) -> Result<bool, StoreError> {
+    async fn is_abandoned(&self, cluster: &ClusterRow) -> Result<bool, StoreError> {
         // The node that creates a cluster is recorded as a member only a moment later.
-        let is_gone = |row: &NodeRow| match row.state {
+        let is_removed = |row: &NodeRow| match row.state {
             NodeState::Member => false,
             NodeState::Joining => row.id != cluster.begun_by,
             NodeState::Removed => true,
         };
-        Ok(self.store.nodes().await?.iter().all(is_gone))
+        Ok(self.store.nodes().await?.iter().all(is_removed))
     }
 
     /// Re-creates the cluster at an operator's request, although the database lists members that
@@ -129,11 +129,11 @@ impl ClusterNode {
         let is_other = |row: &&NodeRow| row.id != self.id.0 && row.state == NodeState::Member;
         let others: Vec<&NodeRow> = rows.iter().filter(is_other).collect();
         for other in &others {
-            let is_there = match self.links.probe(&other.address, PROBE_TIMEOUT).await {
-                Ok(met) => met.id == Some(NodeId(other.id)),
+            let is_reachable = match self.links.probe(&other.address, PROBE_TIMEOUT).await {
+                Ok(peer) => peer.id == Some(NodeId(other.id)),
                 Err(error) => matches!(error, ConnectError::Refused(_)),
             };
-            if is_there {
+            if is_reachable {
                 return Err(ActionError::OtherHasDisk(other.name.clone()));
             }
         }
@@ -153,7 +153,7 @@ impl ClusterNode {
         let identity = random_identity();
         // Record the identity locally first, so that this node recognizes the database row as its
         // own after a crash.
-        self.save_state(JoinState::Begins, &identity)?;
+        self.save_state(JoinState::Bootstrapping, &identity)?;
         self.store
             .force_new_cluster(was, &identity, self.id.0)
             .await
@@ -171,7 +171,7 @@ pub async fn force_new_cluster(
     let Some(part) = &plan.cluster else {
         return Err(ActionError::SingleNode(name.clone()));
     };
-    let place = ClusterDirectory::of(data_dir);
+    let cluster_directory = ClusterDirectory::of(data_dir);
     let others = store.nodes().await?;
     for other in others
         .iter()
@@ -184,8 +184,8 @@ pub async fn force_new_cluster(
             });
         }
     }
-    record_forced_cluster(&place, name.as_str(), store, force).await?;
-    finish_forced_cluster(&place, &part.address, store).await?;
+    record_forced_cluster(&cluster_directory, name.as_str(), store, force).await?;
+    finish_forced_cluster(&cluster_directory, &part.address, store).await?;
     Ok(format!(
         "{name} has re-created the cluster as its only member: start it, then let the other nodes join"
     ))
@@ -193,25 +193,26 @@ pub async fn force_new_cluster(
 
 /// Checks that this node may re-create the cluster, and records the intent.
 async fn record_forced_cluster(
-    place: &ClusterDirectory,
+    cluster_directory: &ClusterDirectory,
     name: &str,
     store: &dyn Store,
     force: bool,
 ) -> Result<(), ActionError> {
-    let failed = |error| ActionError::directory(place, error);
-    let marker = place.read().map_err(failed)?;
+    let failed = |error| ActionError::directory(cluster_directory, error);
+    let marker = cluster_directory.read().map_err(failed)?;
     let marker = marker.filter(|marker| marker.state == JoinState::Member && marker.name == name);
-    let Some(marker) = marker.filter(|marker| place.log(marker.id).join("raft.redb").exists())
+    let Some(marker) =
+        marker.filter(|marker| cluster_directory.log(marker.id).join("raft.redb").exists())
     else {
         return Err(ActionError::NoLog {
             name: name.to_owned(),
-            directory: place.path().into(),
+            directory: cluster_directory.path().into(),
         });
     };
     let cluster = store.cluster().await?;
     if cluster.is_none_or(|row| row.identity != marker.identity) {
         return Err(ActionError::OtherDatabase {
-            directory: place.path().into(),
+            directory: cluster_directory.path().into(),
         });
     }
     let rows = store.nodes().await?;
@@ -225,20 +226,24 @@ async fn record_forced_cluster(
         let is_other = |row: &&NodeRow| row.id != marker.id && row.state == NodeState::Member;
         return Err(would_remove(
             name,
-            place,
+            cluster_directory,
             &rows.iter().filter(is_other).collect::<Vec<_>>(),
         ));
     }
-    place
+    cluster_directory
         .set_forced_cluster(Some(&random_identity()))
         .map_err(failed)
 }
 
 /// Returns the warning that is shown without `--force`.
-fn would_remove(name: &str, place: &ClusterDirectory, others: &[&NodeRow]) -> ActionError {
+fn would_remove(
+    name: &str,
+    cluster_directory: &ClusterDirectory,
+    others: &[&NodeRow],
+) -> ActionError {
     ActionError::NeedsForce {
         name: name.to_owned(),
-        directory: place.path().into(),
+        directory: cluster_directory.path().into(),
         others: others.iter().map(|row| row.name.clone()).collect(),
     }
 }
@@ -246,15 +251,15 @@ fn would_remove(name: &str, place: &ClusterDirectory, others: &[&NodeRow]) -> Ac
 /// Completes a recorded re-creation of the cluster, if there is one. Must be called before the Raft
 /// log is opened.
 pub(super) async fn finish_forced_cluster(
-    place: &ClusterDirectory,
+    cluster_directory: &ClusterDirectory,
     address: &str,
     store: &dyn Store,
 ) -> Result<(), OpenError> {
-    let failed = |error| OpenError::directory(place, error);
-    let Some(identity) = place.forced_cluster().map_err(failed)? else {
+    let failed = |error| OpenError::directory(cluster_directory, error);
+    let Some(identity) = cluster_directory.forced_cluster().map_err(failed)? else {
         return Ok(());
     };
-    if let Some(marker) = place.read().map_err(failed)?
+    if let Some(marker) = cluster_directory.read().map_err(failed)?
         && marker.identity != identity
     {
         if !store
@@ -262,9 +267,9 @@ pub(super) async fn finish_forced_cluster(
             .await?
         {
             tracing::error!("not re-creating the cluster: another node has already done so");
-            return place.set_forced_cluster(None).map_err(failed);
+            return cluster_directory.set_forced_cluster(None).map_err(failed);
         }
-        let disk = Disk::Folder(place.log(marker.id));
+        let disk = Disk::Folder(cluster_directory.log(marker.id));
         let id = NodeId(marker.id);
         let peer = NodeAddress {
             name: marker.name.clone(),
@@ -272,11 +277,11 @@ pub(super) async fn finish_forced_cluster(
         };
         if !cluster::force_new_cluster(disk, id, peer).await? {
             return Err(OpenError::EmptyLog {
-                log: place.log(marker.id),
-                directory: place.path().into(),
+                log: cluster_directory.log(marker.id),
+                directory: cluster_directory.path().into(),
             });
         }
-        place
+        cluster_directory
             .write(&NodeFile {
                 identity,
                 ..marker.clone()
@@ -288,5 +293,5 @@ pub(super) async fn finish_forced_cluster(
             "re-created the cluster with this node as its only member: all other nodes were removed, and must rejoin as new nodes"
         );
     }
-    place.set_forced_cluster(None).map_err(failed)
+    cluster_directory.set_forced_cluster(None).map_err(failed)
 }

@@ -33,7 +33,7 @@ const REJOIN_TIMEOUT: Duration = Duration::from_secs(5);
 /// Joins the cluster and tracks its membership, until this node is removed or stops.
 pub async fn run(inner: Arc<ClusterNode>) {
     let stopped = inner.until_over();
-    let life = async {
+    let running = async {
         match join(&inner).await {
             Joined::Yes => watch_membership(&inner).await,
             // An operator must fix the cause and restart the node.
@@ -42,7 +42,7 @@ pub async fn run(inner: Arc<ClusterNode>) {
     };
     tokio::select! {
         () = stopped => {}
-        () = life => {}
+        () = running => {}
     }
 }
 
@@ -97,12 +97,12 @@ async fn join(inner: &ClusterNode) -> Joined {
             }
             Ok(JoinAttempt::Waiting) if inner.progress.borrow().is_over() => return Joined::Yes,
             Ok(JoinAttempt::Waiting) => {
-                let why = waits_for(&members);
+                let message = waits_for(&members);
                 // Log once, if the wait drags on.
                 if pause < RETRY_DELAY.1 && pause * 2 >= RETRY_DELAY.1 {
-                    tracing::warn!("{why}");
+                    tracing::warn!("{message}");
                 }
-                inner.condition.bad(why);
+                inner.condition.bad(message);
             }
             Err(error) => inner.condition.bad(format!("joining the cluster: {error}")),
         }
@@ -113,13 +113,13 @@ async fn join(inner: &ClusterNode) -> Joined {
 
 /// Describes the members that have not responded, and what to do if none of them will return.
 fn waits_for(members: &[NodeRow]) -> String {
-    let waits = "joining the cluster: no member has responded yet";
+    let waiting = "joining the cluster: no member has responded yet";
     if members.is_empty() {
-        return waits.to_owned();
+        return waiting.to_owned();
     }
     let names: Vec<&str> = members.iter().map(|row| row.name.as_str()).collect();
     format!(
-        "{waits} ({}); if all their disks are lost, run `meerkatctl cluster bootstrap` here to re-create the cluster",
+        "{waiting} ({}); if all their disks are lost, run `meerkatctl cluster bootstrap` here to re-create the cluster",
         names.join(", ")
     )
 }
@@ -127,31 +127,31 @@ fn waits_for(members: &[NodeRow]) -> String {
 /// Creates the cluster if that falls to this node. Otherwise sends one join request to each known
 /// node.
 async fn attempt(inner: &ClusterNode) -> Result<JoinAttempt, StoreError> {
-    let standing = match inner.store.cluster().await? {
+    let record = match inner.store.cluster().await? {
         None if matches!(inner.part.role, Role::Joins(_)) => return Ok(JoinAttempt::Waiting),
         None => {
             let identity = match inner.joined_as.state {
-                JoinState::Begins => inner.joined_as.identity.clone(),
+                JoinState::Bootstrapping => inner.joined_as.identity.clone(),
                 _ => random_identity(),
             };
             // Record the identity locally first, so that this node recognizes the database row as
             // its own after a crash.
-            inner.save_state(JoinState::Begins, &identity)?;
+            inner.save_state(JoinState::Bootstrapping, &identity)?;
             inner.store.create_cluster(&identity, inner.id.0).await?
         }
         Some(row) => row,
     };
-    if inner.has_log_of_another(&standing.identity).await? {
+    if inner.has_foreign_log(&record.identity).await? {
         inner.mark_removed("was joining a cluster that has since been re-created,");
         return Ok(JoinAttempt::Waiting);
     }
-    inner.links.set_identity(standing.identity.clone().into());
-    if standing.begun_by == inner.id.0 {
-        return bootstrap(inner, &standing.identity).await;
+    inner.links.set_identity(record.identity.clone().into());
+    if record.begun_by == inner.id.0 {
+        return bootstrap(inner, &record.identity).await;
     }
-    let tried = try_known_nodes(inner, &standing.identity).await?;
+    let tried = try_known_nodes(inner, &record.identity).await?;
     if matches!(tried, JoinAttempt::Waiting) {
-        inner.replace_abandoned_cluster(&standing).await?;
+        inner.replace_abandoned_cluster(&record).await?;
     }
     Ok(tried)
 }
@@ -159,11 +159,11 @@ async fn attempt(inner: &ClusterNode) -> Result<JoinAttempt, StoreError> {
 async fn bootstrap(inner: &ClusterNode, identity: &str) -> Result<JoinAttempt, StoreError> {
     inner.first_term.get_or_init(|| inner.member.status().term);
     let member = inner.member.clone();
-    let begun = inner.thread.run(async move {
-        let is_begun = member.is_in_cluster().await || member.create_cluster().await.is_ok();
-        is_begun && member.is_up_within(JOIN_TIMEOUT).await
+    let bootstrapped = inner.thread.run(async move {
+        let is_bootstrapped = member.is_in_cluster().await || member.create_cluster().await.is_ok();
+        is_bootstrapped && member.is_up_within(JOIN_TIMEOUT).await
     });
-    if begun.await != Some(true) {
+    if bootstrapped.await != Some(true) {
         return Ok(JoinAttempt::Waiting);
     }
     tracing::info!(id = inner.id.0, "this node created the cluster");
@@ -198,7 +198,7 @@ async fn record_joined(
 /// waiting to join too.
 async fn try_known_nodes(inner: &ClusterNode, identity: &str) -> Result<JoinAttempt, StoreError> {
     let mut refused = None;
-    let mut is_heard = false;
+    let mut has_response = false;
     let is_forming = has_joining_nodes(inner).await?;
     let members = members(inner).await?;
     for other in join_candidates(inner, &members).await {
@@ -207,7 +207,7 @@ async fn try_known_nodes(inner: &ClusterNode, identity: &str) -> Result<JoinAtte
             Ok(ProbeReply {
                 id: Some(id), name, ..
             }) if members.iter().any(|row| row.id == id.0) => {
-                is_heard = true;
+                has_response = true;
                 // Persist this node's id before the request, so that the id survives a crash.
                 inner.save_state(JoinState::Joining, identity)?;
                 // The member may redirect the request to the leader.
@@ -226,7 +226,7 @@ async fn try_known_nodes(inner: &ClusterNode, identity: &str) -> Result<JoinAtte
                 }
             }
             // That node is not a member yet either.
-            Ok(_) => is_heard = true,
+            Ok(_) => has_response = true,
             Err(ConnectError::Refused(reason)) if is_final(reason, is_forming) => {
                 tracing::error!(
                     node = display_name(&other), address = other.address, %reason, check = reason.check(),
@@ -239,7 +239,7 @@ async fn try_known_nodes(inner: &ClusterNode, identity: &str) -> Result<JoinAtte
             }
         }
     }
-    if let (Some((with, reason)), false) = (refused, is_heard)
+    if let (Some((with, reason)), false) = (refused, has_response)
         // Otherwise the cluster was re-created during the probes.
         && inner.is_current_cluster(identity).await?
     {
@@ -307,11 +307,11 @@ async fn rejoin(inner: &ClusterNode) {
 /// Probes the other nodes to find out whether this node was removed or is rejected.
 async fn check_still_member(inner: &ClusterNode) -> Result<(), StoreError> {
     let mut refused = None;
-    let mut is_heard = false;
+    let mut has_response = false;
     let is_forming = has_joining_nodes(inner).await?;
     for other in join_candidates(inner, &members(inner).await?).await {
         match inner.links.probe(&other.address, PROBE_TIMEOUT).await {
-            Ok(met) => is_heard |= met.incarnation != inner.incarnation,
+            Ok(peer) => has_response |= peer.incarnation != inner.incarnation,
             Err(ConnectError::Refused(Reason::Removed)) => {
                 inner.mark_removed("was removed from the cluster")
             }
@@ -321,7 +321,7 @@ async fn check_still_member(inner: &ClusterNode) -> Result<(), StoreError> {
             Err(_) => {}
         }
     }
-    if let (Some((with, reason)), false) = (refused, is_heard) {
+    if let (Some((with, reason)), false) = (refused, has_response) {
         inner.mark_refused(&with, reason).await;
     }
     Ok(())
@@ -453,10 +453,10 @@ impl ClusterNode {
             identity: identity.to_owned(),
             state,
         };
-        let place = self.directory.path().display();
+        let path = self.directory.path().display();
         self.directory
             .write(&marker)
-            .map_err(|error| StoreError::Unavailable(format!("{place}: {error}")))
+            .map_err(|error| StoreError::Unavailable(format!("{path}: {error}")))
     }
 
     fn mark_up(&self) {
@@ -485,13 +485,13 @@ impl ClusterNode {
                 tracing::warn!(error, "failed to clean up after the join attempt");
             }
         }
-        let why = format!(
+        let message = format!(
             "{} cannot join {with}: {reason}; {}",
             self.name,
             reason.check()
         );
-        self.condition.bad(&why);
-        self.progress.send_replace(JoinProgress::Refused(why));
+        self.condition.bad(&message);
+        self.progress.send_replace(JoinProgress::Refused(message));
     }
 
     /// Records a fatal Raft failure. A single disk error is enough: "the Raft core has stopped and
@@ -502,26 +502,26 @@ impl ClusterNode {
             return;
         }
         let folder = self.directory.path().display();
-        let why = format!(
+        let reason = format!(
             "{} has stopped taking part in the cluster: its Raft log in {folder} failed",
             self.name
         );
-        tracing::error!("{why}");
-        self.condition.bad(&why);
-        self.progress.send_replace(JoinProgress::Dead(why));
+        tracing::error!("{reason}");
+        self.condition.bad(&reason);
+        self.progress.send_replace(JoinProgress::Dead(reason));
     }
 
     /// Records that this node is not a member any more, and logs it once.
-    pub(super) fn mark_removed(&self, how: &str) {
+    pub(super) fn mark_removed(&self, cause: &str) {
         if self.progress.borrow().is_over() {
             return;
         }
-        let why = format!(
-            "{} {how} and will not rejoin automatically: run `meerkatctl cluster join` to add it again",
+        let reason = format!(
+            "{} {cause} and will not rejoin automatically: run `meerkatctl cluster join` to add it again",
             self.name
         );
-        tracing::error!("{why}");
-        self.condition.bad(&why);
-        self.progress.send_replace(JoinProgress::Out(why));
+        tracing::error!("{reason}");
+        self.condition.bad(&reason);
+        self.progress.send_replace(JoinProgress::Out(reason));
     }
 }

@@ -31,7 +31,7 @@ impl LogPosition {
     pub async fn record(&mut self, inner: &ClusterNode) {
         if self
             .last_checked
-            .is_some_and(|looked| looked.elapsed() < RECORD_INTERVAL)
+            .is_some_and(|recorded_at| recorded_at.elapsed() < RECORD_INTERVAL)
         {
             return;
         }
@@ -73,10 +73,10 @@ async fn write(inner: &ClusterNode, position: u64) -> Result<(), StoreError> {
 /// Returns whether a node's log exists and has reached its recorded position.
 pub async fn has_whole_log(
     store: &dyn Store,
-    place: &ClusterDirectory,
+    cluster_directory: &ClusterDirectory,
     id: u32,
 ) -> Result<bool, OpenError> {
-    let folder = place.log(id);
+    let folder = cluster_directory.log(id);
     if !folder.join("raft.redb").exists() {
         return Ok(false);
     }
@@ -92,7 +92,7 @@ pub async fn has_whole_log(
             last,
             recorded,
             "{} was restored from a backup: its Raft log is older than recorded, so this node joins as a new node",
-            place.path().display()
+            cluster_directory.path().display()
         );
     }
     Ok(last >= recorded)

@@ -67,7 +67,7 @@ enum ClusterMode {
 
 /// A node that was removed while it was down.
 struct RemovedSelf {
-    why: String,
+    reason: String,
 }
 
 /// A node that is a cluster member or is joining.
@@ -133,8 +133,8 @@ impl Membership {
 
     /// Resolves with the reason when the cluster rejects this node. The process must then exit.
     pub async fn until_refused(&self) -> String {
-        self.until(|standing| match standing {
-            JoinProgress::Refused(why) => Some(why.clone()),
+        self.until(|progress| match progress {
+            JoinProgress::Refused(reason) => Some(reason.clone()),
             _ => None,
         })
         .await
@@ -143,8 +143,8 @@ impl Membership {
     /// Resolves with the reason when Raft has failed permanently on this node. The process must
     /// then exit.
     pub async fn until_dead(&self) -> String {
-        self.until(|standing| match standing {
-            JoinProgress::Dead(why) => Some(why.clone()),
+        self.until(|progress| match progress {
+            JoinProgress::Dead(reason) => Some(reason.clone()),
             _ => None,
         })
         .await
@@ -153,8 +153,8 @@ impl Membership {
     /// Resolves with the reason when this node ceases to be a member. Its sessions must then be
     /// closed.
     pub async fn until_out(&self) -> String {
-        self.until(|standing| match standing {
-            JoinProgress::Out(why) => Some(why.clone()),
+        self.until(|progress| match progress {
+            JoinProgress::Out(reason) => Some(reason.clone()),
             _ => None,
         })
         .await
@@ -164,12 +164,12 @@ impl Membership {
         let ClusterMode::In(inner) = &self.kind else {
             return std::future::pending().await;
         };
-        let mut standing = inner.progress.subscribe();
+        let mut progress = inner.progress.subscribe();
         loop {
-            if let Some(why) = pick(&standing.borrow_and_update()) {
-                return why;
+            if let Some(reason) = pick(&progress.borrow_and_update()) {
+                return reason;
             }
-            if standing.changed().await.is_err() {
+            if progress.changed().await.is_err() {
                 return std::future::pending().await;
             }
         }

@@ -32,16 +32,16 @@ impl AwaitedAddresses {
         let addresses: Vec<&String> = addresses.collect();
         self.0.retain(|known, _| addresses.contains(&known));
         for address in addresses {
-            let (since, is_told) = self
+            let (since, is_logged) = self
                 .0
                 .entry(address.clone())
                 .or_insert((Instant::now(), false));
-            if *is_told || since.elapsed() < GRACE_PERIOD {
+            if *is_logged || since.elapsed() < GRACE_PERIOD {
                 continue;
             }
-            *is_told = true;
-            if let Some(why) = resolution_error(address).await {
-                tracing::warn!("{why}");
+            *is_logged = true;
+            if let Some(reason) = resolution_error(address).await {
+                tracing::warn!("{reason}");
             }
         }
     }

@@ -29,7 +29,7 @@ pub fn decide_identity(
     let Some(marker) = marker else {
         return NodeIdentity::New { before: None };
     };
-    let is_of = |row: &ClusterRow| row.identity == marker.identity;
+    let has_same_identity = |row: &ClusterRow| row.identity == marker.identity;
     let is_row = |row: &&NodeRow| row.id == marker.id && row.name == marker.name;
     let known = |state| {
         nodes
@@ -38,14 +38,14 @@ pub fn decide_identity(
             .is_some_and(|row| row.state == state)
     };
     match (marker.state, cluster) {
-        (JoinState::Begins, None) => return NodeIdentity::Known(marker.clone()),
+        (JoinState::Bootstrapping, None) => return NodeIdentity::Known(marker.clone()),
         // Another node created the cluster first, so this one was never a member.
-        (JoinState::Begins, Some(row)) if !is_of(row) => {
+        (JoinState::Bootstrapping, Some(row)) if !has_same_identity(row) => {
             return NodeIdentity::New {
                 before: Some(marker.id),
             };
         }
-        (_, Some(row)) if is_of(row) => {}
+        (_, Some(row)) if has_same_identity(row) => {}
         // Another node re-created the cluster. Former members were removed, and nodes that were
         // joining start over.
         (JoinState::Member, Some(_)) if known(NodeState::Removed) => {
@@ -146,19 +146,19 @@ mod tests {
             decide_identity(Some(&member), true, Some(&other), &removed, "a@b"),
             NodeIdentity::Removed(7)
         );
-        let begins = marker(JoinState::Begins);
+        let bootstrapping = marker(JoinState::Bootstrapping);
         let joins = marker(JoinState::Joining);
         let joining = [node(NodeState::Joining)];
         assert_eq!(
-            decide_identity(Some(&begins), false, None, &joining, "a@b"),
-            NodeIdentity::Known(begins.clone())
+            decide_identity(Some(&bootstrapping), false, None, &joining, "a@b"),
+            NodeIdentity::Known(bootstrapping.clone())
         );
         assert_eq!(
-            decide_identity(Some(&begins), false, Some(&ours), &joining, "a@b"),
-            NodeIdentity::Known(begins.clone())
+            decide_identity(Some(&bootstrapping), false, Some(&ours), &joining, "a@b"),
+            NodeIdentity::Known(bootstrapping.clone())
         );
         assert_eq!(
-            decide_identity(Some(&begins), false, Some(&other), &joining, "a@b"),
+            decide_identity(Some(&bootstrapping), false, Some(&other), &joining, "a@b"),
             new(Some(7))
         );
         assert_eq!(

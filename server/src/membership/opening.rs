@@ -50,7 +50,7 @@ impl Membership {
     pub async fn open(opening: MembershipParts<'_>) -> Result<Arc<Membership>, OpenError> {
         let name = opening.plan.name.clone();
         let part = opening.plan.cluster.clone();
-        let place = ClusterDirectory::of(opening.data_dir);
+        let cluster_directory = ClusterDirectory::of(opening.data_dir);
         let opened = Membership::open_planned(opening).await;
         if let (Err(error), Some(part)) = (&opened, part)
             && error.is_refusal()
@@ -60,7 +60,7 @@ impl Membership {
                 join_target_name(&part)
             ));
             // Undo a `cluster join`, so that the next start does not retry it.
-            if let Err(error) = place.set_join_target(None) {
+            if let Err(error) = cluster_directory.set_join_target(None) {
                 tracing::warn!(%error, "failed to clear the join target in the data directory");
             }
         }
@@ -84,12 +84,12 @@ impl Membership {
         }
         let condition = opening.health.condition("cluster");
         condition.bad("about to join the cluster");
-        let place = ClusterDirectory::of(opening.data_dir);
-        let known = identify(&opening, &part, &place).await?;
+        let cluster_directory = ClusterDirectory::of(opening.data_dir);
+        let known = identify(&opening, &part, &cluster_directory).await?;
         let kind = match known {
             ResolvedIdentity::Out(id) => ClusterMode::Out(outside(&name, id, &condition)),
             ResolvedIdentity::In(marker) => {
-                ClusterMode::In(open(&opening, part, place, marker, condition).await?)
+                ClusterMode::In(open(&opening, part, cluster_directory, marker, condition).await?)
             }
             ResolvedIdentity::Standalone(members) => {
                 tracing::warn!(
@@ -177,18 +177,19 @@ enum ResolvedIdentity {
 async fn identify(
     opening: &MembershipParts<'_>,
     part: &ClusterPlan,
-    place: &ClusterDirectory,
+    cluster_directory: &ClusterDirectory,
 ) -> Result<ResolvedIdentity, OpenError> {
     let name = &opening.plan.name;
     let store = &opening.store;
-    super::force_new_cluster::finish_forced_cluster(place, &part.address, &**store).await?;
-    let marker = place
+    super::force_new_cluster::finish_forced_cluster(cluster_directory, &part.address, &**store)
+        .await?;
+    let marker = cluster_directory
         .read()
-        .map_err(|error| OpenError::directory(place, error))?;
+        .map_err(|error| OpenError::directory(cluster_directory, error))?;
     let cluster = store.cluster().await?;
     let nodes = store.nodes().await?;
     let has_log = match &marker {
-        Some(marker) => log_position::has_whole_log(&**store, place, marker.id).await?,
+        Some(marker) => log_position::has_whole_log(&**store, cluster_directory, marker.id).await?,
         None => false,
     };
     let before = match decide_identity(
@@ -202,7 +203,7 @@ async fn identify(
         NodeIdentity::Removed(id) => return Ok(ResolvedIdentity::Out(id)),
         NodeIdentity::OtherCluster => {
             return Err(OpenError::OtherCluster {
-                directory: place.path().into(),
+                directory: cluster_directory.path().into(),
             });
         }
         NodeIdentity::New { before } => before,
@@ -214,23 +215,23 @@ async fn identify(
     if part.role == Role::NeverJoins && !members.is_empty() {
         return Ok(ResolvedIdentity::Standalone(members.join(", ")));
     }
-    let of_name = nodes
+    let same_name = nodes
         .iter()
         .find(|row| row.name == name.as_str() && row.state == NodeState::Member);
-    if let Some(twin) = of_name
-        && accepts_connections(&twin.address).await
+    if let Some(existing) = same_name
+        && accepts_connections(&existing.address).await
     {
         return Err(OpenError::DuplicateName {
             name: name.clone(),
-            address: twin.address.clone(),
+            address: existing.address.clone(),
         });
     }
     if let Some(before) = before {
         store.update_node(before, "", NodeState::Removed).await?;
     }
-    place
+    cluster_directory
         .clear_logs(None)
-        .map_err(|error| OpenError::directory(place, error))?;
+        .map_err(|error| OpenError::directory(cluster_directory, error))?;
     let id = store.register_node(name.as_str(), &part.address).await?;
     let identity = cluster.map(|row| row.identity).unwrap_or_default();
     Ok(ResolvedIdentity::In(NodeFile {
@@ -252,19 +253,19 @@ pub(super) async fn accepts_connections(address: &str) -> bool {
 }
 
 fn outside(name: &meerkat_config::NodeName, id: u32, condition: &Condition) -> super::RemovedSelf {
-    let why = format!(
+    let reason = format!(
         "{name} was removed from the cluster (it was node {id}), and will not rejoin automatically: run `meerkatctl cluster join` to add it \
          again"
     );
-    tracing::error!("{why}");
-    condition.bad(&why);
-    super::RemovedSelf { why }
+    tracing::error!("{reason}");
+    condition.bad(&reason);
+    super::RemovedSelf { reason }
 }
 
 async fn open(
     opening: &MembershipParts<'_>,
     part: ClusterPlan,
-    place: ClusterDirectory,
+    cluster_directory: ClusterDirectory,
     marker: NodeFile,
     condition: Condition,
 ) -> Result<Arc<ClusterNode>, OpenError> {
@@ -308,7 +309,7 @@ async fn open(
             name: plan.name.to_string(),
             address: part.address.clone(),
         },
-        disk: Disk::Folder(place.log(marker.id)),
+        disk: Disk::Folder(cluster_directory.log(marker.id)),
         transport: links.clone(),
         sender: links.clone(),
         settings: config.cluster.settings(),
@@ -329,7 +330,7 @@ async fn open(
         id,
         incarnation,
         part,
-        directory: place,
+        directory: cluster_directory,
         store: store.clone(),
         member,
         links,

@@ -70,17 +70,21 @@ impl Membership {
         self.would_join(config, with)?;
         self.check_reachable(store, with, config.listen.port())
             .await?;
-        let place = super::ClusterDirectory::of(data_dir);
+        let cluster_directory = super::ClusterDirectory::of(data_dir);
         let is_out = match &self.kind {
             ClusterMode::Alone => false,
             ClusterMode::In(inner) => inner.progress.borrow().is_over(),
             ClusterMode::Out(_) => true,
         };
         // Discard the previous identity, so that the node joins as a new one.
-        let cleared = if is_out { place.clear() } else { Ok(()) };
+        let cleared = if is_out {
+            cluster_directory.clear()
+        } else {
+            Ok(())
+        };
         cleared
-            .and_then(|()| place.set_join_target(Some(with)))
-            .map_err(|error| ActionError::directory(&place, error))?;
+            .and_then(|()| cluster_directory.set_join_target(Some(with)))
+            .map_err(|error| ActionError::directory(&cluster_directory, error))?;
         let message = format!("{} is restarting to join {with}", self.name);
         Ok(JoinOutcome {
             message,
@@ -94,8 +98,9 @@ impl Membership {
         config: &meerkat_config::Cluster,
         with: &NodeName,
     ) -> Result<(), ActionError> {
-        let around = read_environment_with(&meerkat_config::environment(), Some(with.clone()))?;
-        match plan::plan(&around, config) {
+        let host_environment =
+            read_environment_with(&meerkat_config::environment(), Some(with.clone()))?;
+        match plan::plan(&host_environment, config) {
             Ok(Plan {
                 cluster: Some(part),
                 ..
@@ -116,21 +121,25 @@ impl Membership {
     ) -> Result<(), ActionError> {
         let mut rows = store.nodes().await?;
         rows.retain(|row| row.state == NodeState::Member && row.name != self.name.as_str());
-        let places: Vec<String> = if rows.iter().any(|row| row.name == with.as_str()) {
+        let addresses: Vec<String> = if rows.iter().any(|row| row.name == with.as_str()) {
             rows.into_iter().map(|row| row.address).collect()
         } else {
             vec![meerkat_config::address(with.host(), port)]
         };
-        if join_all(places.iter().map(|place| accepts_connections(place)))
-            .await
-            .contains(&true)
+        if join_all(
+            addresses
+                .iter()
+                .map(|cluster_directory| accepts_connections(cluster_directory)),
+        )
+        .await
+        .contains(&true)
         {
             Ok(())
         } else {
             Err(ActionError::TargetUnreachable {
                 name: self.name.clone(),
                 with: with.clone(),
-                addresses: places,
+                addresses,
             })
         }
     }
@@ -151,21 +160,21 @@ impl Membership {
         }
         let member = inner.member.clone();
         let id = inner.id;
-        let is_whole = inner
+        let is_complete = inner
             .thread
             .run(async move { member.remove(id, CHANGE_TIMEOUT).await })
             .await
             == Some(true);
         // The id may be retired although the rest of the removal timed out. The leader then
         // completes it, based on the database.
-        if !is_whole && !inner.member.is_removed() {
+        if !is_complete && !inner.member.is_removed() {
             return Err(ActionError::NoQuorum);
         }
         inner.forget(id).await?;
-        let place = &inner.directory;
-        let forgotten = place
+        let cluster_directory = &inner.directory;
+        let forgotten = cluster_directory
             .set_join_target(None)
-            .and_then(|()| std::fs::remove_file(place.path().join("node.json")));
+            .and_then(|()| std::fs::remove_file(cluster_directory.path().join("node.json")));
         if let Err(error) = forgotten {
             tracing::warn!(%error, "failed to remove the node's identity from the data directory");
         }
@@ -205,20 +214,20 @@ impl Membership {
         Ok(format!("{name} was removed from the cluster"))
     }
 
-    /// Transfers leadership to one of the available nodes in `there`. Without a name, prefers a
+    /// Transfers leadership to one of the available nodes in `candidates`. Without a name, prefers a
     /// voter.
-    pub async fn transfer_leader(&self, to: Option<&str>, there: &[NodeId]) -> Done {
+    pub async fn transfer_leader(&self, to: Option<&str>, candidates: &[NodeId]) -> Done {
         let inner = self.inner()?;
         let status = inner.member.status();
         let leader = status.leader.ok_or(ActionError::NoQuorum)?;
         let found = match to {
             Some(to) => find_node(&status, to)?,
-            None => next_leader(&status, there).ok_or(ActionError::NoCandidate)?,
+            None => next_leader(&status, candidates).ok_or(ActionError::NoCandidate)?,
         };
         let member = inner.member.clone();
         let id = found.node;
         let name = &found.peer.name;
-        if id != leader && !there.contains(&id) {
+        if id != leader && !candidates.contains(&id) {
             return Err(ActionError::CandidateUnavailable(name.clone()));
         }
         if inner
@@ -239,9 +248,10 @@ impl Membership {
 
     /// Transfers leadership before this node stops. If no other node is available, there is no
     /// leader until it returns.
-    pub async fn give_up_leadership(&self, there: &[NodeId]) {
+    pub async fn give_up_leadership(&self, candidates: &[NodeId]) {
         let Ok(inner) = self.inner() else { return };
-        let Some(next) = next_leader(&inner.member.status(), there).map(|node| node.node) else {
+        let Some(next) = next_leader(&inner.member.status(), candidates).map(|node| node.node)
+        else {
             return tracing::info!(
                 "stopping while leader: no other node is available to take over"
             );
@@ -271,13 +281,13 @@ impl Membership {
     pub(super) fn inner(&self) -> Result<&ClusterNode, ActionError> {
         match &self.kind {
             ClusterMode::In(inner) => match &*inner.progress.borrow() {
-                JoinProgress::Out(why) | JoinProgress::Refused(why) | JoinProgress::Dead(why) => {
-                    Err(ActionError::NotMember(why.clone()))
-                }
+                JoinProgress::Out(reason)
+                | JoinProgress::Refused(reason)
+                | JoinProgress::Dead(reason) => Err(ActionError::NotMember(reason.clone())),
                 _ => Ok(inner),
             },
             ClusterMode::Alone => Err(ActionError::SingleNode(self.name.clone())),
-            ClusterMode::Out(out) => Err(ActionError::NotMember(out.why.clone())),
+            ClusterMode::Out(out) => Err(ActionError::NotMember(out.reason.clone())),
         }
     }
 }
@@ -297,13 +307,13 @@ impl ClusterNode {
 }
 
 /// Chooses the next leader among the available nodes, preferring a voter.
-fn next_leader<'a>(status: &'a ClusterStatus, there: &[NodeId]) -> Option<&'a NodeStatus> {
+fn next_leader<'a>(status: &'a ClusterStatus, candidates: &[NodeId]) -> Option<&'a NodeStatus> {
     let others = status
         .nodes
         .iter()
         .filter(|node| status.leader != Some(node.node));
     others
-        .filter(|node| there.contains(&node.node))
+        .filter(|node| candidates.contains(&node.node))
         .min_by_key(|node| node.role == Role::Learner)
 }
 

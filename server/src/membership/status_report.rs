@@ -115,13 +115,13 @@ impl Membership {
 
     pub fn local_report(&self) -> ClusterReport {
         match &self.kind {
-            ClusterMode::In(inner) => inner.here(),
+            ClusterMode::In(inner) => inner.local(),
             ClusterMode::Alone => self.outside("alone", None),
-            ClusterMode::Out(out) => self.outside("out", Some(out.why.clone())),
+            ClusterMode::Out(out) => self.outside("out", Some(out.reason.clone())),
         }
     }
 
-    /// Like `here`, with the advice and the fields that need a database query.
+    /// Like `local`, with the advice and the fields that need a database query.
     pub async fn status(&self) -> ClusterReport {
         let advice = self.inner().ok().and_then(ClusterNode::advice);
         ClusterReport {
@@ -191,25 +191,25 @@ impl Membership {
 
     /// Returns the values for the cluster metrics.
     pub fn metrics_reading(&self) -> ClusterReading {
-        let here = self.local_report();
+        let local = self.local_report();
         let links = self.links();
         let sum = |of: fn(&LinkStatus) -> u64| links.iter().map(of).sum();
         ClusterReading {
-            nodes: here.nodes,
-            nodes_up: here.nodes_up,
-            is_joined: matches!(here.state.as_str(), "up" | "alone"),
-            has_quorum: here.quorum,
-            is_leader: here.leader.as_ref() == Some(&here.node),
-            term: here.term,
-            log: here.log,
-            applied: here.applied,
-            snapshot: here.snapshot,
-            leader_changes: here.leader_changes,
-            elections: here.elections,
+            nodes: local.nodes,
+            nodes_up: local.nodes_up,
+            is_joined: matches!(local.state.as_str(), "up" | "alone"),
+            has_quorum: local.quorum,
+            is_leader: local.leader.as_ref() == Some(&local.node),
+            term: local.term,
+            log: local.log,
+            applied: local.applied,
+            snapshot: local.snapshot,
+            leader_changes: local.leader_changes,
+            elections: local.elections,
             links: LinkTotals {
                 up: sum(|link| u64::from(link.is_raft_connected && link.is_message_link_connected)),
-                queued_messages: here.queued_messages,
-                queued_bytes: here.queued_bytes,
+                queued_messages: local.queued_messages,
+                queued_bytes: local.queued_bytes,
                 sent: sum(|link| link.sent),
                 confirmed: sum(|link| link.confirmed),
                 received: sum(|link| link.received),
@@ -283,16 +283,16 @@ pub(super) fn matches_name_or_id(node: &cluster::NodeStatus, text: &str) -> bool
 }
 
 impl ClusterNode {
-    fn here(&self) -> ClusterReport {
+    fn local(&self) -> ClusterReport {
         let status = self.member.status();
         let links = self.links.status();
-        let standing = self.progress.borrow().clone();
-        let (state, reason) = match standing {
+        let progress = self.progress.borrow().clone();
+        let (state, reason) = match progress {
             JoinProgress::Joining => ("joining", None),
             JoinProgress::Up => ("up", None),
-            JoinProgress::Refused(why) => ("refused", Some(why)),
-            JoinProgress::Dead(why) => ("dead", Some(why)),
-            JoinProgress::Out(why) => ("out", Some(why)),
+            JoinProgress::Refused(message) => ("refused", Some(message)),
+            JoinProgress::Dead(message) => ("dead", Some(message)),
+            JoinProgress::Out(message) => ("out", Some(message)),
             JoinProgress::Stopped => ("stopped", None),
         };
         let is_member = status.nodes.iter().any(|node| node.node == self.id);
@@ -376,7 +376,7 @@ impl ClusterNode {
             .map(|node| {
                 let own = node.node == self.id;
                 let link = links.iter().find(|link| link.node == node.node);
-                let met = link
+                let peer = link
                     .map(|link| link.software.clone())
                     .filter(|version| !version.is_empty());
                 let last_contact = link.and_then(|link| link.last_contact);
@@ -394,7 +394,7 @@ impl ClusterNode {
                     version: if own {
                         Some(env!("CARGO_PKG_VERSION").to_owned())
                     } else {
-                        met
+                        peer
                     },
                     boot: node.boot.0,
                     last_contact_ms: last_contact

@@ -180,7 +180,7 @@ pub(super) fn directory(
     live: &Arc<ArcSwap<Config>>,
 ) -> Result<Arc<AccountManager>, StartError> {
     let config = live.load();
-    if config.uses_auth_backend(meerkat_config::DirectoryKind::Anonymous) {
+    if config.uses_auth_backend(meerkat_config::AuthBackend::Anonymous) {
         let _ = router.accounts().guests.set(live.clone());
     }
     let passwords = HashingPool::new(

@@ -15,18 +15,18 @@ pub struct Addresses {
     pub public: Vec<IpAddr>,
     /// Whether there may be a public IPv4 address that this machine cannot detect, as behind NAT.
     pub needs_ipv4: bool,
-    is_given: bool,
+    is_explicit: bool,
 }
 
 impl Addresses {
-    /// Uses the `given` addresses or, if there are none, the source addresses of the default
+    /// Uses the `explicit` addresses or, if there are none, the source addresses of the default
     /// routes.
-    pub fn new(given: &[IpAddr]) -> Addresses {
-        if !given.is_empty() {
+    pub fn new(explicit: &[IpAddr]) -> Addresses {
+        if !explicit.is_empty() {
             return Addresses {
-                public: given.to_vec(),
+                public: explicit.to_vec(),
                 needs_ipv4: false,
-                is_given: true,
+                is_explicit: true,
             };
         }
         let own: Vec<_> = ROUTE_PROBES
@@ -42,19 +42,19 @@ impl Addresses {
         Addresses {
             needs_ipv4: !is_ipv6_only && !public.iter().any(IpAddr::is_ipv4),
             public,
-            is_given: false,
+            is_explicit: false,
         }
     }
 
     /// Returns whether an address from DNS may belong to this machine. If that cannot be
     /// determined, the CA's validation decides.
     pub fn may_be_own(&self, address: IpAddr) -> bool {
-        let knows_family = self
+        let has_family = self
             .public
             .iter()
             .any(|own| own.is_ipv4() == address.is_ipv4());
         let is_local = || UdpSocket::bind((address, 0)).is_ok() && !address.is_loopback();
-        self.public.contains(&address) || !self.is_given && (!knows_family || is_local())
+        self.public.contains(&address) || !self.is_explicit && (!has_family || is_local())
     }
 }
 

@@ -2,7 +2,7 @@
 //!
 //! A timeout alone is not enough: the holder may stall in the middle of the job and resume after
 //! another process has taken over. Each lease therefore has an epoch, which serves as a fencing
-//! token. Every transaction of the job checks it first ([`Write::Under`](crate::Write)), so late
+//! token. Every transaction of the job checks it first ([`Write::WithLease`](crate::Write)), so late
 //! writes of a former holder are rejected.
 
 use std::collections::BTreeMap;

@@ -64,7 +64,8 @@ pub use in_doubt::InDoubtCommit;
 pub use leases::{Job, Lease, Leases};
 pub use nodes::{ClusterRow, NodeRow, NodeState, Nodes};
 pub use observer::{
-    NoopObserver, Operation, Plugin, PoolState, PoolStateGuard, QueueFull, StoreObserver, observe,
+    BackendKind, NoopObserver, Operation, PoolState, PoolStateGuard, QueueFull, StoreObserver,
+    observe,
 };
 pub use outbox::{Outbox, OutboxDeletion, OutboxPosition, OutboxRow, OutboxSize};
 pub use pubsub::PubsubStore;

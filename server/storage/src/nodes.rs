@@ -196,7 +196,7 @@ fn now() -> Millis {
 
 /// Implements [`Nodes`] for a single-process store that has an [`LocalNodes`] in its field `nodes`.
 #[macro_export]
-macro_rules! has_own_nodes {
+macro_rules! impl_local_nodes {
     ($Store:ty) => {
         impl $crate::Nodes for $Store {
             fn is_shared(&self) -> bool {

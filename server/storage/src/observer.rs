@@ -24,7 +24,7 @@ pub trait StoreObserver: Send + Sync + std::fmt::Debug {
     /// Records the duration and success of a completed operation.
     fn operation_finished(&self, _operation: Operation, _took: Duration, _well: bool) {}
     /// Records the number of items in one transaction or request.
-    fn batched(&self, _plugin: Plugin, _items: usize) {}
+    fn batched(&self, _backend: BackendKind, _items: usize) {}
     /// Records a commit that was reported as in doubt.
     fn in_doubt(&self) {}
     /// Records that the database has lost commits that this node acknowledged.
@@ -32,7 +32,7 @@ pub trait StoreObserver: Send + Sync + std::fmt::Debug {
     /// Records the current size of the cold archive.
     fn cold(&self, _usage: ColdUsage) {}
     /// Adjusts the number of connections in a state, or of callers waiting for a connection.
-    fn pooled(&self, _plugin: Plugin, _state: PoolState, _change: i64) {}
+    fn pooled(&self, _backend: BackendKind, _state: PoolState, _change: i64) {}
 }
 
 /// The queue limit that caused a write to be rejected.
@@ -73,22 +73,22 @@ impl PoolState {
 
 /// Declares the backends and their operations, each with its metric label.
 macro_rules! operations {
-    ($( $Plugin:ident = $plugin:literal { $( $Operation:ident = $operation:literal, )* } )*) => {
+    ($( $Backend:ident = $backend:literal { $( $Operation:ident = $operation:literal, )* } )*) => {
         /// A backend that reports metrics.
         #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-        pub enum Plugin { $( $Plugin, )* }
+        pub enum BackendKind { $( $Backend, )* }
 
         /// A backend operation that is counted and timed.
         #[derive(Debug, Clone, Copy, PartialEq, Eq)]
         pub enum Operation { $( $( $Operation, )* )* }
 
-        impl Plugin {
+        impl BackendKind {
             /// All backends.
-            pub const ALL: &'static [Plugin] = &[$( Plugin::$Plugin, )*];
+            pub const ALL: &'static [BackendKind] = &[$( BackendKind::$Backend, )*];
 
             /// Returns the value of the metric label.
             pub fn as_str(self) -> &'static str {
-                match self { $( Plugin::$Plugin => $plugin, )* }
+                match self { $( BackendKind::$Backend => $backend, )* }
             }
         }
 
@@ -97,8 +97,8 @@ macro_rules! operations {
             pub const ALL: &'static [Operation] = &[$( $( Operation::$Operation, )* )*];
 
             /// Returns the backend that this operation belongs to.
-            pub fn plugin(self) -> Plugin {
-                match self { $( $( Operation::$Operation => Plugin::$Plugin, )* )* }
+            pub fn backend(self) -> BackendKind {
+                match self { $( $( Operation::$Operation => BackendKind::$Backend, )* )* }
             }
 
             /// Returns the value of the metric label.
@@ -182,17 +182,21 @@ pub async fn observe<T, E>(
 /// A guard that counts one connection or waiting caller in a pool state until it is dropped.
 pub struct PoolStateGuard {
     watch: Arc<dyn StoreObserver>,
-    plugin: Plugin,
+    backend: BackendKind,
     state: PoolState,
 }
 
 impl PoolStateGuard {
     /// Increments the gauge of `state`.
-    pub fn new(watch: &Arc<dyn StoreObserver>, plugin: Plugin, state: PoolState) -> PoolStateGuard {
-        watch.pooled(plugin, state, 1);
+    pub fn new(
+        watch: &Arc<dyn StoreObserver>,
+        backend: BackendKind,
+        state: PoolState,
+    ) -> PoolStateGuard {
+        watch.pooled(backend, state, 1);
         PoolStateGuard {
             watch: watch.clone(),
-            plugin,
+            backend,
             state,
         }
     }
@@ -200,6 +204,6 @@ impl PoolStateGuard {
 
 impl Drop for PoolStateGuard {
     fn drop(&mut self) {
-        self.watch.pooled(self.plugin, self.state, -1);
+        self.watch.pooled(self.backend, self.state, -1);
     }
 }

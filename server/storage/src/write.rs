@@ -271,7 +271,7 @@ pub enum Write {
 
     /// Applies a write only if a lease is still held. Otherwise fails with `Conflict` and changes
     /// nothing.
-    Under {
+    WithLease {
         /// The lease of the job that the write belongs to.
         lease: Lease,
         /// The write to apply.

@@ -4,7 +4,7 @@
 use std::fmt;
 use std::time::Duration;
 
-use meerkat_storage::{Operation, Plugin, PoolState};
+use meerkat_storage::{BackendKind, Operation, PoolState};
 use prometheus_client::registry::Unit;
 
 use crate::instruments::{Counter, Gauge, Histogram, Per};
@@ -16,11 +16,11 @@ pub struct BackendMetrics {
     operations: Per<Operation, Counter>,
     errors: Per<Operation, Counter>,
     durations: Per<Operation, Histogram>,
-    batches: Per<Plugin, Histogram>,
-    connections: Per<(Plugin, PoolState), Gauge>,
+    batches: Per<BackendKind, Histogram>,
+    connections: Per<(BackendKind, PoolState), Gauge>,
     /// The number of observations per backend. A backend without any is not configured, and is
     /// omitted from the output.
-    observations: Per<Plugin, Counter>,
+    observations: Per<BackendKind, Counter>,
 }
 
 impl Default for BackendMetrics {
@@ -37,27 +37,27 @@ impl Default for BackendMetrics {
 }
 
 impl BackendMetrics {
-    pub fn record_operation(&self, operation: Operation, took: Duration, well: bool) {
-        self.observations.of(operation.plugin()).add(1);
+    pub fn record_operation(&self, operation: Operation, elapsed: Duration, succeeded: bool) {
+        self.observations.of(operation.backend()).add(1);
         self.operations.of(operation).add(1);
-        self.errors.of(operation).add(u64::from(!well));
-        self.durations.of(operation).observe_duration(took);
+        self.errors.of(operation).add(u64::from(!succeeded));
+        self.durations.of(operation).observe_duration(elapsed);
     }
 
-    pub fn record_batch(&self, plugin: Plugin, items: usize) {
-        self.observations.of(plugin).add(1);
-        self.batches.of(plugin).observe(items as u64);
+    pub fn record_batch(&self, backend: BackendKind, items: usize) {
+        self.observations.of(backend).add(1);
+        self.batches.of(backend).observe(items as u64);
     }
 
-    pub fn record_pool_change(&self, plugin: Plugin, state: PoolState, change: i64) {
-        self.observations.of(plugin).add(1);
-        self.connections.of((plugin, state)).add(change);
+    pub fn record_pool_change(&self, backend: BackendKind, state: PoolState, change: i64) {
+        self.observations.of(backend).add(1);
+        self.connections.of((backend, state)).add(change);
     }
 
     pub(crate) fn write_metrics(&self, page: &mut Page) -> fmt::Result {
-        let used = |plugin: Plugin| self.observations.of(plugin).value() > 0;
-        let operation = |operation: Operation| used(operation.plugin());
-        if !Plugin::ALL.iter().any(|plugin| used(*plugin)) {
+        let used = |backend: BackendKind| self.observations.of(backend).value() > 0;
+        let operation = |operation: Operation| used(operation.backend());
+        if !BackendKind::ALL.iter().any(|backend| used(*backend)) {
             return Ok(());
         }
         let family = (
@@ -81,7 +81,7 @@ impl BackendMetrics {
             "meerkat_plugin_connections",
             "Connections in a backend's pool, and callers waiting for a connection.",
         );
-        page.gauges_of(family, &self.connections, |(plugin, _)| used(plugin))
+        page.gauges_of(family, &self.connections, |(backend, _)| used(backend))
     }
 }
 
@@ -100,9 +100,9 @@ mod tests {
         assert!(!metrics.exposition().contains("plugin=\""));
         metrics.operation_finished(Operation::PostgresSave, Duration::from_millis(3), true);
         metrics.operation_finished(Operation::PostgresSave, Duration::from_millis(3), false);
-        metrics.batched(Plugin::Postgres, 30);
-        metrics.pooled(Plugin::Postgres, PoolState::InUse, 2);
-        metrics.pooled(Plugin::Postgres, PoolState::InUse, -1);
+        metrics.batched(BackendKind::Postgres, 30);
+        metrics.pooled(BackendKind::Postgres, PoolState::InUse, 2);
+        metrics.pooled(BackendKind::Postgres, PoolState::InUse, -1);
         let text = metrics.exposition();
         let expected = [
             "meerkat_plugin_operations_total{plugin=\"postgres\",operation=\"save\"} 2",

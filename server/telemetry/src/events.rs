@@ -68,11 +68,12 @@ impl Default for EventMetrics {
 
 impl EventMetrics {
     /// Records an error. Returns true if it is new in this outage and should be logged.
-    pub fn record_error(&self, why: &str) -> bool {
-        let mut told = self.logged_errors.lock();
-        let is_new = told.len() < MAX_LOGGED_ERRORS && !told.iter().any(|known| known == why);
+    pub fn record_error(&self, reason: &str) -> bool {
+        let mut logged = self.logged_errors.lock();
+        let is_new =
+            logged.len() < MAX_LOGGED_ERRORS && !logged.iter().any(|known| known == reason);
         if is_new {
-            told.push(why.to_owned());
+            logged.push(reason.to_owned());
         }
         is_new
     }

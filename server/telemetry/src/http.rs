@@ -36,17 +36,17 @@ pub struct MetricsSource {
 }
 
 /// Serves the endpoints on `listener` until the future is dropped.
-pub async fn serve(listener: TcpListener, shown: MetricsSource, health: Health) -> io::Result<()> {
+pub async fn serve(listener: TcpListener, source: MetricsSource, health: Health) -> io::Result<()> {
     let listener = LimitedListener {
         listener,
         permits: Arc::new(Semaphore::new(CONNECTIONS)),
     };
-    axum::serve(listener, router(shown, health)).await
+    axum::serve(listener, router(source, health)).await
 }
 
-fn router(shown: MetricsSource, health: Health) -> Router {
+fn router(source: MetricsSource, health: Health) -> Router {
     Router::new()
-        .route("/metrics", get(exposition).with_state(shown))
+        .route("/metrics", get(exposition).with_state(source))
         // Any response proves liveness. Readiness has its own endpoint.
         .route("/healthz", get(|| async { "alive\n" }))
         .route("/readyz", get(readiness).with_state(health))
@@ -174,7 +174,7 @@ mod tests {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let address = listener.local_addr().unwrap();
         let metrics = Arc::new(Metrics::default());
-        let look = {
+        let poll_state = {
             let metrics = metrics.clone();
             Arc::new(move || metrics.connections.set(7))
         };
@@ -182,7 +182,7 @@ mod tests {
             listener,
             MetricsSource {
                 metrics,
-                refresh: look,
+                refresh: poll_state,
             },
             health.clone(),
         ));
@@ -259,13 +259,13 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn idle_connection_is_closed() {
         let address = start(&Health::default()).await;
-        let begun = Instant::now();
+        let started = Instant::now();
         let mut stream = TcpStream::connect(address).await.unwrap();
         stream.write_all(b"GET /healthz HT").await.unwrap();
         // No response is expected, since the request was incomplete.
         let read = stream.read(&mut [0; 64]).await;
         assert!(matches!(read, Ok(0) | Err(_)), "{read:?}");
-        assert!(begun.elapsed() >= IDLE && begun.elapsed() < 2 * IDLE);
+        assert!(started.elapsed() >= IDLE && started.elapsed() < 2 * IDLE);
     }
 
     #[tokio::test(start_paused = true)]
@@ -275,11 +275,11 @@ mod tests {
         for _ in 0..CONNECTIONS {
             silent.push(TcpStream::connect(address).await.unwrap());
         }
-        let begun = Instant::now();
+        let started = Instant::now();
         let (head, _) = get(address, "/healthz").await;
         assert!(head.starts_with("http/1.1 200 "));
         assert!(
-            begun.elapsed() >= IDLE,
+            started.elapsed() >= IDLE,
             "the request was served before another connection was closed"
         );
     }

@@ -2,7 +2,7 @@
 
 use meerkat_config::words;
 use meerkat_storage::cache::{CacheAction, CacheOutcome};
-use meerkat_storage::{Operation, Plugin, PoolState};
+use meerkat_storage::{BackendKind, Operation, PoolState};
 use xmpp_core::{Condition, Kind, StreamCondition};
 
 /// A label, or a combination of labels, with a fixed set of values.
@@ -80,7 +80,7 @@ words! {
 
 words! {
     /// The result of a login attempt.
-    pub enum Login {
+    pub enum LoginResult {
         Success = "success",
         /// The password or proof was wrong, or the user does not exist.
         NotAuthorized = "not-authorized",
@@ -129,7 +129,7 @@ words! {
     }
 }
 
-label!(Login, "result", Login::ALL, Login::as_str);
+label!(LoginResult, "result", LoginResult::ALL, LoginResult::as_str);
 label!(
     SessionState,
     "state",
@@ -158,7 +158,7 @@ label!(
     StreamCondition::as_str
 );
 label!(Condition, "condition", Condition::ALL, Condition::as_str);
-label!(Plugin, "plugin", Plugin::ALL, Plugin::as_str);
+label!(BackendKind, "plugin", BackendKind::ALL, BackendKind::as_str);
 label!(PoolState, "state", PoolState::ALL, PoolState::as_str);
 label!(
     Kind,
@@ -185,7 +185,7 @@ impl Label for Operation {
 
     fn pairs(self) -> Vec<(&'static str, &'static str)> {
         vec![
-            ("plugin", self.plugin().as_str()),
+            ("plugin", self.backend().as_str()),
             ("operation", self.as_str()),
         ]
     }
@@ -197,7 +197,7 @@ mod tests {
 
     use super::*;
     use crate::blobs::{BlobDirection, BlobOperation, BlobResult};
-    use crate::limit::Bound;
+    use crate::limit::LimitKind;
 
     fn holds<L: Label>() {
         let all = L::all();
@@ -213,7 +213,7 @@ mod tests {
 
     #[test]
     fn each_label_value_has_a_unique_index() {
-        holds::<Login>();
+        holds::<LoginResult>();
         holds::<SessionState>();
         holds::<Queue>();
         holds::<StoreFailure>();
@@ -222,11 +222,11 @@ mod tests {
         holds::<StreamCondition>();
         holds::<Condition>();
         holds::<Kind>();
-        holds::<Bound>();
-        holds::<(Mechanism, Login)>();
+        holds::<LimitKind>();
+        holds::<(Mechanism, LoginResult)>();
         holds::<(BlobKind, (BlobOperation, BlobResult))>();
         holds::<(BlobKind, BlobDirection)>();
         holds::<Operation>();
-        holds::<(Plugin, PoolState)>();
+        holds::<(BackendKind, PoolState)>();
     }
 }

@@ -7,7 +7,7 @@ use crate::labels::label;
 
 words! {
     /// A limit. Its name is the last part of its configuration key.
-    pub enum Bound {
+    pub enum LimitKind {
         // limits
         Connections = "connections",
         ConnectionsPerAddress = "connections_per_address",
@@ -87,16 +87,16 @@ words! {
     }
 }
 
-label!(Bound, "bound", Bound::ALL, Bound::as_str);
+label!(LimitKind, "bound", LimitKind::ALL, LimitKind::as_str);
 
-impl From<Exceeded> for Bound {
-    fn from(exceeded: Exceeded) -> Bound {
+impl From<Exceeded> for LimitKind {
+    fn from(exceeded: Exceeded) -> LimitKind {
         match exceeded {
-            Exceeded::Bytes => Bound::StanzaBytes,
-            Exceeded::Elements => Bound::StanzaElements,
-            Exceeded::Depth => Bound::StanzaDepth,
-            Exceeded::Attributes => Bound::StanzaAttributes,
-            Exceeded::Logins => Bound::AttemptsPerStream,
+            Exceeded::Bytes => LimitKind::StanzaBytes,
+            Exceeded::Elements => LimitKind::StanzaElements,
+            Exceeded::Depth => LimitKind::StanzaDepth,
+            Exceeded::Attributes => LimitKind::StanzaAttributes,
+            Exceeded::Logins => LimitKind::AttemptsPerStream,
         }
     }
 }
@@ -130,7 +130,7 @@ mod tests {
         for key in limits {
             // The burst size is part of the rate limit.
             assert!(
-                key == "burst_bytes" || key.parse::<Bound>().is_ok(),
+                key == "burst_bytes" || key.parse::<LimitKind>().is_ok(),
                 "no limit label is named {key}"
             );
         }
@@ -157,10 +157,10 @@ mod tests {
             &meerkat_base::testing::workspace().join("server"),
             &mut text,
         );
-        for bound in Bound::ALL {
+        for limit in LimitKind::ALL {
             assert!(
-                text.contains(&format!("::{bound:?}")),
-                "{bound} is not counted"
+                text.contains(&format!("::{limit:?}")),
+                "{limit} is not counted"
             );
         }
     }
@@ -168,12 +168,12 @@ mod tests {
     #[test]
     fn every_limit_label_is_a_configuration_key() {
         let reference = reference_toml();
-        for bound in Bound::ALL
+        for limit in LimitKind::ALL
             .iter()
-            .filter(|bound| **bound != Bound::OpenFiles)
+            .filter(|limit| **limit != LimitKind::OpenFiles)
         {
-            let is_key = |line: &str| line.split(" = ").next() == Some(bound.as_str());
-            assert!(reference.lines().any(is_key), "no key is named {bound}");
+            let is_key = |line: &str| line.split(" = ").next() == Some(limit.as_str());
+            assert!(reference.lines().any(is_key), "no key is named {limit}");
         }
     }
 }

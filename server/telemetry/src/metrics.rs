@@ -8,7 +8,8 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use meerkat_storage::cache::{CacheAction, CacheOutcome};
 use meerkat_storage::{
-    CacheObserver, ColdUsage, Operation, Plugin, PoolState, QueueFull, StoreError, StoreObserver,
+    BackendKind, CacheObserver, ColdUsage, Operation, PoolState, QueueFull, StoreError,
+    StoreObserver,
 };
 use parking_lot::Mutex;
 use prometheus_client::collector::Collector;
@@ -24,8 +25,8 @@ use crate::cluster::ClusterMetrics;
 use crate::events::EventMetrics;
 use crate::federation::RemoteMetrics;
 use crate::instruments::{Counter, Gauge, Histogram, Per};
-use crate::labels::{Login, Mechanism, Queue, SessionState, StoreFailure};
-use crate::limit::Bound;
+use crate::labels::{LoginResult, Mechanism, Queue, SessionState, StoreFailure};
+use crate::limit::LimitKind;
 use crate::page::{self, Page};
 use crate::pubsub::PubsubMetrics;
 use crate::push::PushMetrics;
@@ -51,7 +52,7 @@ pub struct Metrics {
     /// Bytes sent to clients, before TLS encryption.
     pub bytes_sent: Counter,
     /// Login attempts, by mechanism and result.
-    pub logins: Per<(Mechanism, Login), Counter>,
+    pub logins: Per<(Mechanism, LoginResult), Counter>,
     /// Accounts created by clients and operators.
     pub accounts_created: Counter,
     /// The time from reading a client's stanza until it is handled.
@@ -73,7 +74,7 @@ pub struct Metrics {
     /// The lengths of the server-wide queues.
     pub queue_length: Per<Queue, Gauge>,
     /// Operations rejected or throttled, by limit.
-    pub refusals: Per<Bound, Counter>,
+    pub refusals: Per<LimitKind, Counter>,
     /// Stream errors that were sent.
     pub stream_errors: Per<StreamCondition, Counter>,
     /// Stanza errors that the server itself returned.
@@ -200,23 +201,23 @@ impl Metrics {
     }
 
     /// Records the time that handling a stanza took.
-    pub fn routed(&self, took: Duration) {
-        self.route_duration.observe_duration(took);
+    pub fn routed(&self, elapsed: Duration) {
+        self.route_duration.observe_duration(elapsed);
     }
 
     /// Counts a login attempt.
-    pub fn login(&self, mechanism: Mechanism, result: Login) {
+    pub fn login(&self, mechanism: Mechanism, result: LoginResult) {
         self.logins.of((mechanism, result)).add(1);
     }
 
     /// Counts an operation that a limit rejected or throttled.
-    pub fn limit_reached(&self, bound: Bound) {
-        self.refusals.of(bound).add(1);
+    pub fn limit_reached(&self, limit: LimitKind) {
+        self.refusals.of(limit).add(1);
     }
 
     /// Counts a session that was throttled for exceeding its rate limit.
     pub fn throttled(&self) {
-        self.limit_reached(Bound::BytesPerSecond);
+        self.limit_reached(LimitKind::BytesPerSecond);
     }
 
     /// Counts a sent stream error, and the exceeded limit that caused it, if any.
@@ -255,9 +256,9 @@ impl Metrics {
 }
 
 impl StoreObserver for Metrics {
-    fn committed(&self, writes: usize, took: Duration) {
+    fn committed(&self, writes: usize, elapsed: Duration) {
         self.store_batch_writes.observe(writes as u64);
-        self.store_batch_duration.observe_duration(took);
+        self.store_batch_duration.observe_duration(elapsed);
     }
 
     fn failed(&self, error: &StoreError) {
@@ -272,18 +273,19 @@ impl StoreObserver for Metrics {
 
     fn queue_full(&self, queue: QueueFull) {
         self.limit_reached(match queue {
-            QueueFull::Writes => Bound::WaitingWrites,
-            QueueFull::Bytes => Bound::WaitingBytes,
-            QueueFull::Outbox => Bound::MaxBytes,
+            QueueFull::Writes => LimitKind::WaitingWrites,
+            QueueFull::Bytes => LimitKind::WaitingBytes,
+            QueueFull::Outbox => LimitKind::MaxBytes,
         });
     }
 
-    fn operation_finished(&self, operation: Operation, took: Duration, well: bool) {
-        self.backends.record_operation(operation, took, well);
+    fn operation_finished(&self, operation: Operation, elapsed: Duration, succeeded: bool) {
+        self.backends
+            .record_operation(operation, elapsed, succeeded);
     }
 
-    fn batched(&self, plugin: Plugin, items: usize) {
-        self.backends.record_batch(plugin, items);
+    fn batched(&self, backend: BackendKind, items: usize) {
+        self.backends.record_batch(backend, items);
     }
 
     fn in_doubt(&self) {
@@ -301,8 +303,8 @@ impl StoreObserver for Metrics {
         self.cold_messages.set(number(usage.messages));
     }
 
-    fn pooled(&self, plugin: Plugin, state: PoolState, change: i64) {
-        self.backends.record_pool_change(plugin, state, change);
+    fn pooled(&self, backend: BackendKind, state: PoolState, change: i64) {
+        self.backends.record_pool_change(backend, state, change);
     }
 }
 
@@ -568,12 +570,12 @@ impl Metrics {
             None,
             usage.open_files,
         )?;
-        if let Some(most) = usage.max_open_files {
+        if let Some(max) = usage.max_open_files {
             page.gauge(
                 "process_max_fds",
                 "Maximum number of open file descriptors.",
                 None,
-                most,
+                max,
             )?;
         }
         Ok(())
@@ -592,8 +594,8 @@ mod tests {
         metrics.bytes_out(300);
         metrics.sessions.of(SessionState::Resumable).add(3);
         metrics.sessions.of(SessionState::Resumable).add(-1);
-        metrics.login(Mechanism::ScramSha1Plus, Login::NotAuthorized);
-        metrics.limit_reached(Bound::RosterItems);
+        metrics.login(Mechanism::ScramSha1Plus, LoginResult::NotAuthorized);
+        metrics.limit_reached(LimitKind::RosterItems);
         metrics.throttled();
         metrics.routed(Duration::from_micros(20));
         metrics.committed(64, Duration::from_millis(3));

@@ -83,15 +83,15 @@ impl Page<'_> {
         self.gauges_of((name, help), gauges, |_| true)
     }
 
-    /// Writes the counters whose labels `shown` selects.
+    /// Writes the counters whose labels `is_listed` selects.
     pub fn counters_of<L: Label>(
         &mut self,
         (name, help): (&str, &str),
         counters: &Per<L, Counter>,
-        shown: impl Fn(L) -> bool,
+        is_listed: impl Fn(L) -> bool,
     ) -> fmt::Result {
         let mut family = self.family(name, help, None, MetricType::Counter)?;
-        for (label, counter) in counters.iter().filter(|(label, _)| shown(*label)) {
+        for (label, counter) in counters.iter().filter(|(label, _)| is_listed(*label)) {
             let value = counter.value();
             family
                 .encode_family(&label.pairs())?
@@ -104,10 +104,10 @@ impl Page<'_> {
         &mut self,
         (name, help): (&str, &str),
         gauges: &Per<L, Gauge>,
-        shown: impl Fn(L) -> bool,
+        is_listed: impl Fn(L) -> bool,
     ) -> fmt::Result {
         let mut family = self.family(name, help, None, MetricType::Gauge)?;
-        for (label, gauge) in gauges.iter().filter(|(label, _)| shown(*label)) {
+        for (label, gauge) in gauges.iter().filter(|(label, _)| is_listed(*label)) {
             family
                 .encode_family(&label.pairs())?
                 .encode_gauge(&gauge.value())?;
@@ -120,11 +120,11 @@ impl Page<'_> {
         (name, help): (&str, &str),
         unit: Option<Unit>,
         histograms: &Per<L, Histogram>,
-        shown: impl Fn(L) -> bool,
+        is_listed: impl Fn(L) -> bool,
     ) -> fmt::Result {
         let divisor = if unit.is_some() { 1e9 } else { 1.0 };
         let mut family = self.family(name, help, unit.as_ref(), MetricType::Histogram)?;
-        for (label, histogram) in histograms.iter().filter(|(label, _)| shown(*label)) {
+        for (label, histogram) in histograms.iter().filter(|(label, _)| is_listed(*label)) {
             let (sum, count, buckets) = histogram.read(divisor);
             let labels = label.pairs();
             let mut one = family.encode_family(&labels)?;

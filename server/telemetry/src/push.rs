@@ -10,7 +10,7 @@ use crate::page::Page;
 
 words! {
     /// The result of an attempt to send a push notification.
-    pub enum WakeUp {
+    pub enum NotificationResult {
         Sent = "sent",
         /// The push service does not know the device, so its registration is deleted.
         Gone = "gone",
@@ -21,13 +21,18 @@ words! {
     }
 }
 
-label!(WakeUp, "result", WakeUp::ALL, WakeUp::as_str);
+label!(
+    NotificationResult,
+    "result",
+    NotificationResult::ALL,
+    NotificationResult::as_str
+);
 
 /// Counts of sent and pending push notifications.
 #[derive(Debug, Default)]
 pub struct PushMetrics {
     /// Attempts to send a notification, by result.
-    pub notifications: Per<WakeUp, Counter>,
+    pub notifications: Per<NotificationResult, Counter>,
     /// Devices with a message that may require a notification.
     pub due: Gauge,
 }

@@ -203,11 +203,11 @@ impl Span {
     }
 
     /// Sets the span's status to an error with this message.
-    pub fn fail(&self, why: &dyn Display) {
+    pub fn fail(&self, reason: &dyn Display) {
         if let Some(open) = &self.0 {
             open.data.lock().status = Some(Status {
                 code: StatusCode::Error.into(),
-                message: why.to_string(),
+                message: reason.to_string(),
             });
         }
     }

@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use cluster::{Presence, SessionId};
 use meerkat_base::random::random_id;
-use meerkat_config::{Component, Config, Several};
+use meerkat_config::{Component, Config, ConnectionPolicy};
 use meerkat_net::socket::Socket;
 use meerkat_net::xml_stream::{
     NEGOTIATION_TIMEOUT, SENDING_TIMEOUT, StreamEnd, XmlStream, set_tcp_timeout,
@@ -63,12 +63,12 @@ impl Components {
         set_tcp_timeout(&stream, SENDING_TIMEOUT);
         let mut xml = XmlStream::new(Socket::Plain(stream), ns::COMPONENT);
         let id = random_id();
-        let shaken = timeout(
+        let handshake = timeout(
             NEGOTIATION_TIMEOUT,
             self.handshake(&mut xml, &id, address.ip()),
         )
         .await;
-        let claimed = match shaken.unwrap_or_else(|_| Err(StreamEnd::unauthenticated())) {
+        let claimed = match handshake.unwrap_or_else(|_| Err(StreamEnd::unauthenticated())) {
             Ok(component) => self.claim(&component).await.map(|route| (component, route)),
             Err(end) => Err(end),
         };
@@ -117,8 +117,8 @@ impl Components {
         })?;
         let handshake = xml.negotiate().await?;
         let account = known.name.jid().bare();
-        if let Err(bound) = self.admission.may_log_in(address, &account).await {
-            self.router.metrics().limit_reached(bound);
+        if let Err(limit) = self.admission.may_log_in(address, &account).await {
+            self.router.metrics().limit_reached(limit);
             return Err(StreamEnd::fault(
                 StreamCondition::PolicyViolation,
                 "too many failed handshakes",
@@ -138,10 +138,10 @@ impl Components {
 
     async fn claim(&self, component: &Component) -> Result<Arc<Route>, StreamEnd> {
         let router = &self.router;
-        let not_now =
-            |why: &'static str| StreamEnd::fault(StreamCondition::ResourceConstraint, why);
+        let temporary_error =
+            |reason: &'static str| StreamEnd::fault(StreamCondition::ResourceConstraint, reason);
         if router.cluster().version() < WIRE_VERSION {
-            return Err(not_now("this server is being upgraded"));
+            return Err(temporary_error("this server is being upgraded"));
         }
         let session = router.cluster().next_session();
         let address = instance_address(&component.name, router.now(), session);
@@ -162,7 +162,7 @@ impl Components {
         {
             route.queue(|queue| queue.remove_live(|_| true));
             router.federation().end_route(&route).await;
-            return Err(not_now("this server's cluster has no quorum"));
+            return Err(temporary_error("this server's cluster has no quorum"));
         }
         Ok(route)
     }
@@ -322,14 +322,14 @@ impl Components {
         let mut is_flowing = true;
         // The first connection reads the stored stanzas now, and again later for nodes that had not
         // learned of it.
-        let mut looks = if known.first() == Some(&route.session) {
+        let mut attempts = if known.first() == Some(&route.session) {
             vec![PROPAGATION_DELAY, Duration::ZERO]
         } else {
             Vec::new()
         };
         loop {
             let before = std::mem::replace(&mut known, instances());
-            if looks
+            if attempts
                 .pop_if(|after| route.since.elapsed() >= *after)
                 .is_some()
                 || before.iter().any(|other| !known.contains(other))
@@ -351,7 +351,7 @@ impl Components {
                     StreamCondition::NotAuthorized,
                     "the component's secret was changed",
                 )),
-                Some(now) if now.several == Several::Replace && is_replaced => Some((
+                Some(now) if now.several == ConnectionPolicy::Replace && is_replaced => Some((
                     StreamCondition::Conflict,
                     "replaced by a new connection of the component",
                 )),

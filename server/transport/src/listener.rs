@@ -207,24 +207,24 @@ impl AcceptedConnection {
             peer,
             accepting,
         } = self;
-        let refuse = |peer: SocketAddr, bound| {
-            metrics.limit_reached(bound);
-            tracing::debug!(%peer, ?bound, "a connection was refused");
+        let refuse = |peer: SocketAddr, limit| {
+            metrics.limit_reached(limit);
+            tracing::debug!(%peer, ?limit, "a connection was refused");
         };
-        let place = admission
+        let admitted = admission
             .admit_without_address()
             .and_then(|permit| permit.with_listener(&accepting.port));
-        let place = place.map_err(|bound| refuse(peer, bound)).ok()?;
+        let admitted = admitted.map_err(|limit| refuse(peer, limit)).ok()?;
         let received = proxy_protocol::receive(stream, peer, &accepting.proxies).await;
         let (stream, peer) = received
             .map_err(|error| tracing::debug!(%peer, %error, "failed to read the PROXY header"))
             .ok()?;
         if proxies.iter().any(|network| network.contains(peer.ip())) {
-            return Some((stream, peer, place));
+            return Some((stream, peer, admitted));
         }
         let permit = admission
-            .count_address(place, peer.ip())
-            .map_err(|bound| refuse(peer, bound))
+            .count_address(admitted, peer.ip())
+            .map_err(|limit| refuse(peer, limit))
             .ok()?;
         Some((stream, peer, permit))
     }

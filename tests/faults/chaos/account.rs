@@ -11,7 +11,7 @@ use meerkat_storage::{Archive, Store, Users};
 use meerkat_tests::client::PASSWORD;
 use xmpp_core::{BareJid, Stanza, ns};
 
-use crate::clients::{Book, numbered};
+use crate::clients::{Ledger, numbered};
 use crate::nodes::Nodes;
 
 /// Message totals and violations for one fault.
@@ -36,7 +36,7 @@ pub fn make_accounts(nodes: &Nodes, folder: &Path, pairs: usize) {
         .collect();
     let file = folder.join("accounts.csv");
     std::fs::write(&file, lines).expect("failed to write the accounts file");
-    let made = nodes.tell(
+    let created = nodes.control(
         0,
         &[
             "account",
@@ -45,7 +45,8 @@ pub fn make_accounts(nodes: &Nodes, folder: &Path, pairs: usize) {
             &file.to_string_lossy(),
         ],
     );
-    let count = made.map(|made| made["data"]["account"]["importUsers"]["created"].as_u64());
+    let count =
+        created.map(|created| created["data"]["account"]["importUsers"]["created"].as_u64());
     assert_eq!(
         count,
         Ok(Some(pairs as u64 * 2 + 1)),
@@ -53,18 +54,18 @@ pub fn make_accounts(nodes: &Nodes, folder: &Path, pairs: usize) {
     );
 }
 
-pub async fn account(database: &str, books: &[Arc<Book>]) -> Account {
+pub async fn account(database: &str, ledgers: &[Arc<Ledger>]) -> Account {
     let store = Postgres::open(Options::new(database).expect("invalid URL"))
         .await
         .expect("failed to open the database");
     let mut account = Account::default();
-    for (pair, book) in books.iter().enumerate() {
+    for (pair, ledger) in ledgers.iter().enumerate() {
         // `h` also counts rejected messages (delivery: handled-once), which need not be delivered.
-        let refused = book.refused.lock().clone();
-        let acknowledged = book.acknowledged.lock().clone();
+        let refused = ledger.refused.lock().clone();
+        let acknowledged = ledger.acknowledged.lock().clone();
         let promised: Vec<u64> = acknowledged.difference(&refused).copied().collect();
-        let arrived = book.arrived.lock().clone();
-        account.sent += book.sent.load(std::sync::atomic::Ordering::Relaxed);
+        let arrived = ledger.arrived.lock().clone();
+        account.sent += ledger.sent.load(std::sync::atomic::Ordering::Relaxed);
         account.acknowledged += promised.len();
         account.refused += refused.len();
         account.arrived += arrived.len();
@@ -100,7 +101,8 @@ pub async fn account(database: &str, books: &[Arc<Book>]) -> Account {
             }
         }
         account.faults.extend(
-            book.faults
+            ledger
+                .faults
                 .lock()
                 .iter()
                 .map(|fault| format!("pair {pair}: {fault}")),

@@ -20,11 +20,11 @@ const PACE: Duration = Duration::from_millis(10);
 /// Idle time after which a sender expects no further replies.
 const QUIET: Duration = Duration::from_secs(2);
 /// Time after which a client abandons a server that does not respond.
-const PATIENCE: Duration = Duration::from_secs(4);
+const TIMEOUT: Duration = Duration::from_secs(4);
 
 /// The delivery record of one pair during one fault.
 #[derive(Default)]
-pub struct Book {
+pub struct Ledger {
     /// The first message number. Messages from earlier faults have lower numbers.
     pub first: u64,
     pub sent: AtomicU64,
@@ -66,12 +66,12 @@ impl World {
 }
 
 /// Sends numbered messages until `stop_sending` is set.
-pub async fn send(world: Arc<World>, pair: usize, book: Arc<Book>) {
+pub async fn send(world: Arc<World>, pair: usize, ledger: Arc<Ledger>) {
     let mut node = pair;
     let mut out_since = None;
     while !world.stop_sending.load(Ordering::Relaxed) {
         let address = world.addresses[node % world.addresses.len()];
-        let client = timeout(PATIENCE, Client::login(address, &format!("sender{pair}"))).await;
+        let client = timeout(TIMEOUT, Client::login(address, &format!("sender{pair}"))).await;
         let Ok(Some(client)) = client else {
             out_since.get_or_insert_with(Instant::now);
             node += 1;
@@ -80,27 +80,27 @@ pub async fn send(world: Arc<World>, pair: usize, book: Arc<Book>) {
         };
         world.is_in_again(out_since.take());
         world.binds.fetch_add(1, Ordering::Relaxed);
-        send_on(client, &world, pair, &book).await;
+        send_on(client, &world, pair, &ledger).await;
         node += 1;
     }
 }
 
 /// Sends on one connection. Messages that are unacknowledged when it closes may or may not arrive.
-async fn send_on(mut client: Client, world: &World, pair: usize, book: &Book) {
+async fn send_on(mut client: Client, world: &World, pair: usize, ledger: &Ledger) {
     let mut outstanding: BTreeMap<u64, u64> = BTreeMap::new();
     let mut count = 0;
     let mut handled = 0;
-    let mut last_heard = Instant::now();
-    let life = book.lives.fetch_add(1, Ordering::Relaxed);
+    let mut last_received = Instant::now();
+    let life = ledger.lives.fetch_add(1, Ordering::Relaxed);
     loop {
         let stops = world.stop_sending.load(Ordering::Relaxed);
         // A message's error reply may arrive after its acknowledgement.
-        let is_over = stops && outstanding.is_empty() && last_heard.elapsed() > QUIET;
-        if is_over || last_heard.elapsed() > PATIENCE {
+        let is_over = stops && outstanding.is_empty() && last_received.elapsed() > QUIET;
+        if is_over || last_received.elapsed() > TIMEOUT {
             return;
         }
         if outstanding.len() < WINDOW && !stops {
-            let number = book.first + book.sent.fetch_add(1, Ordering::Relaxed);
+            let number = ledger.first + ledger.sent.fetch_add(1, Ordering::Relaxed);
             count += 1;
             outstanding.insert(count, number);
             let message = format!(
@@ -114,7 +114,7 @@ async fn send_on(mut client: Client, world: &World, pair: usize, book: &Book) {
         let Ok(frame) = timeout(PACE, client.next()).await else {
             continue;
         };
-        last_heard = Instant::now();
+        last_received = Instant::now();
         match frame {
             Some(Frame::Element(element)) if element.is("a", ns::SM) => {
                 let h: u64 = element
@@ -122,7 +122,7 @@ async fn send_on(mut client: Client, world: &World, pair: usize, book: &Book) {
                     .and_then(|h| h.parse().ok())
                     .unwrap_or(0);
                 let later = outstanding.split_off(&(h + 1));
-                book.acknowledged.lock().extend(outstanding.into_values());
+                ledger.acknowledged.lock().extend(outstanding.into_values());
                 outstanding = later;
             }
             Some(Frame::Stanza(stanza)) => {
@@ -132,7 +132,7 @@ async fn send_on(mut client: Client, world: &World, pair: usize, book: &Book) {
                     .as_deref()
                     .and_then(|id| id.strip_prefix('n')?.parse().ok());
                 if let Some(number) = number.filter(|_| stanza.is_error()) {
-                    book.refused.lock().insert(number);
+                    ledger.refused.lock().insert(number);
                 }
             }
             Some(Frame::Element(element)) if element.is("r", ns::SM) => {
@@ -155,20 +155,20 @@ struct Held {
 }
 
 /// Receives until `stop` is set. Every second receiver tries to resume its session on another node.
-pub async fn receive(world: Arc<World>, pair: usize, book: Arc<Book>) {
+pub async fn receive(world: Arc<World>, pair: usize, ledger: Arc<Ledger>) {
     let mut node = pair + 1;
     let (mut held, mut out_since): (Option<Held>, Option<Instant>) = (None, None);
     while !world.stops() {
-        let there = node % world.addresses.len();
-        let entered = enter(&world, there, pair, held.take());
-        let Ok(Some((client, mut session))) = timeout(PATIENCE * 2, entered).await else {
+        let target = node % world.addresses.len();
+        let entered = enter(&world, target, pair, held.take());
+        let Ok(Some((client, mut session))) = timeout(TIMEOUT * 2, entered).await else {
             out_since.get_or_insert_with(Instant::now);
             node += 1;
             sleep(Duration::from_millis(100)).await;
             continue;
         };
         world.is_in_again(out_since.take());
-        receive_on(client, &world, &book, &mut session).await;
+        receive_on(client, &world, &ledger, &mut session).await;
         held = pair.is_multiple_of(2).then_some(session);
         node += 1;
     }
@@ -209,23 +209,23 @@ async fn enter(
     ))
 }
 
-async fn receive_on(mut client: Client, world: &World, book: &Book, session: &mut Held) {
-    let mut asked = false;
+async fn receive_on(mut client: Client, world: &World, ledger: &Ledger, session: &mut Held) {
+    let mut ack_requested = false;
     while !world.stops() {
-        let Ok(frame) = timeout(PATIENCE / 2, client.next()).await else {
+        let Ok(frame) = timeout(TIMEOUT / 2, client.next()).await else {
             // Check that the server is still responsive.
-            if asked || !client.send(&format!("<r xmlns='{}'/>", ns::SM)).await {
+            if ack_requested || !client.send(&format!("<r xmlns='{}'/>", ns::SM)).await {
                 return;
             }
-            asked = true;
+            ack_requested = true;
             continue;
         };
-        asked = false;
+        ack_requested = false;
         match frame {
             Some(Frame::Stanza(stanza)) => {
                 session.handled += 1;
                 if stanza.kind == Kind::Message {
-                    note(book, &stanza, session);
+                    note(ledger, &stanza, session);
                 } else if stanza.kind == Kind::Presence && stanza.is_error() {
                     // A node that was partitioned just after the bind returns an error of type
                     // `wait`.
@@ -255,19 +255,19 @@ pub fn numbered(body: &str) -> Option<(u64, u64)> {
     Some((number.parse().ok()?, life.parse().ok()?))
 }
 
-fn note(book: &Book, stanza: &Stanza, session: &mut Held) {
+fn note(ledger: &Ledger, stanza: &Stanza, session: &mut Held) {
     let body = stanza
         .payload
         .text_of("body", ns::CLIENT)
         .unwrap_or_default();
-    let Some((number, life)) = numbered(&body).filter(|(number, _)| *number >= book.first) else {
+    let Some((number, life)) = numbered(&body).filter(|(number, _)| *number >= ledger.first) else {
         return;
     };
     let id = stanza.payload.get("stanza-id", ns::STANZA_ID);
     let id = id
         .and_then(|id| id.attribute("id").map(str::to_owned))
         .unwrap_or_default();
-    let mut faults = book.faults.lock();
+    let mut faults = ledger.faults.lock();
     if id.is_empty() {
         faults.push(format!("{number} arrived without a stanza-id"));
     }
@@ -281,7 +281,7 @@ fn note(book: &Book, stanza: &Stanza, session: &mut Held) {
         }
         *last = number.max(*last);
     }
-    if let Some(before) = book.arrived.lock().insert(number, id.clone())
+    if let Some(before) = ledger.arrived.lock().insert(number, id.clone())
         && before != id
     {
         faults.push(format!(

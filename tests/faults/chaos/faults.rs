@@ -210,9 +210,9 @@ pub async fn happen(fault: Fault, nodes: &mut Nodes, lasts: Duration) -> Seen {
             for node in &all {
                 nodes.stop(*node).await;
                 nodes.start(*node);
-                if let Err(said) = nodes.agree(Duration::from_secs(60)).await {
+                if let Err(error) = nodes.agree(Duration::from_secs(60)).await {
                     seen.notes
-                        .push(format!("node {} did not rejoin: {said}", node + 1));
+                        .push(format!("node {} did not rejoin: {error}", node + 1));
                 }
             }
         }
@@ -223,12 +223,12 @@ pub async fn happen(fault: Fault, nodes: &mut Nodes, lasts: Duration) -> Seen {
 
 /// Waits until a login succeeds on one of the nodes in `at`.
 async fn bind_again(nodes: &Nodes, at: &[usize], seen: &mut Seen) {
-    let began = Instant::now();
-    while began.elapsed() < Duration::from_secs(30) {
+    let started = Instant::now();
+    while started.elapsed() < Duration::from_secs(30) {
         for node in at {
             let login = Client::login(nodes.client_address(*node), "prober");
             if let Ok(Some(_)) = timeout(Duration::from_secs(4), login).await {
-                seen.binds_again = Some(began.elapsed());
+                seen.binds_again = Some(started.elapsed());
                 return;
             }
         }

@@ -19,7 +19,7 @@ use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
 use account::Account;
-use clients::{Book, World};
+use clients::{Ledger, World};
 use faults::Fault;
 use nodes::Nodes;
 use tokio::task::JoinSet;
@@ -61,8 +61,8 @@ async fn main() {
             "chaos: {} nodes are one cluster after {seconds:.1} s",
             nodes.count
         ),
-        Err(said) => panic!(
-            "the nodes did not form a cluster: {said}; their logs are in {}",
+        Err(error) => panic!(
+            "the nodes did not form a cluster: {error}; their logs are in {}",
             folder.display()
         ),
     }
@@ -103,19 +103,19 @@ async fn act(number: u64, fault: Fault, nodes: &mut Nodes, lasts: Duration) -> b
         ..World::default()
     });
     let first = 1_000_000 * number;
-    let books: Vec<Arc<Book>> = (0..PAIRS)
+    let ledgers: Vec<Arc<Ledger>> = (0..PAIRS)
         .map(|_| {
-            Arc::new(Book {
+            Arc::new(Ledger {
                 first,
-                ..Book::default()
+                ..Ledger::default()
             })
         })
         .collect();
     let mut senders = JoinSet::new();
     let mut receivers = JoinSet::new();
-    for (pair, book) in books.iter().enumerate() {
-        senders.spawn(clients::send(world.clone(), pair, book.clone()));
-        receivers.spawn(clients::receive(world.clone(), pair, book.clone()));
+    for (pair, ledger) in ledgers.iter().enumerate() {
+        senders.spawn(clients::send(world.clone(), pair, ledger.clone()));
+        receivers.spawn(clients::receive(world.clone(), pair, ledger.clone()));
     }
     sleep(Duration::from_secs(3)).await;
     let seen = faults::happen(fault, nodes, lasts).await;
@@ -124,10 +124,10 @@ async fn act(number: u64, fault: Fault, nodes: &mut Nodes, lasts: Duration) -> b
     // The set of messages that must arrive is final only once the senders have stopped.
     world.stop_sending.store(true, Ordering::Relaxed);
     senders.join_all().await;
-    until_all_arrived(&books).await;
+    until_all_arrived(&ledgers).await;
     world.stop.store(true, Ordering::Relaxed);
     receivers.join_all().await;
-    let mut account = account::account(&nodes.database(), &books).await;
+    let mut account = account::account(&nodes.database(), &ledgers).await;
     account.faults.extend(seen.notes);
     if fault.is_planned() && account.refused > 0 {
         account.faults.push(format!(
@@ -144,10 +144,10 @@ async fn act(number: u64, fault: Fault, nodes: &mut Nodes, lasts: Duration) -> b
             }
             format!("{seconds:.1} s")
         }
-        Err(said) => {
+        Err(error) => {
             account
                 .faults
-                .push(format!("the nodes did not converge: {said}"));
+                .push(format!("the nodes did not converge: {error}"));
             "never".into()
         }
     };
@@ -188,18 +188,19 @@ fn report(
 
 /// Waits until every accepted message has arrived, or a timeout expires: a busy machine may have a
 /// backlog of minutes. The initial delay leaves time for duplicates, which arrive slightly later.
-async fn until_all_arrived(books: &[Arc<Book>]) {
-    let began = Instant::now();
+async fn until_all_arrived(ledgers: &[Arc<Ledger>]) {
+    let started = Instant::now();
     sleep(Duration::from_secs(5)).await;
-    while began.elapsed() < Duration::from_secs(120) {
-        let is_whole = |book: &Arc<Book>| {
-            let (arrived, refused) = (book.arrived.lock(), book.refused.lock());
-            book.acknowledged
+    while started.elapsed() < Duration::from_secs(120) {
+        let is_complete = |ledger: &Arc<Ledger>| {
+            let (arrived, refused) = (ledger.arrived.lock(), ledger.refused.lock());
+            ledger
+                .acknowledged
                 .lock()
                 .iter()
                 .all(|n| arrived.contains_key(n) || refused.contains(n))
         };
-        if books.iter().all(is_whole) {
+        if ledgers.iter().all(is_complete) {
             return;
         }
         sleep(Duration::from_millis(200)).await;
@@ -221,10 +222,9 @@ fn small_disk(folder: &Path) {
 }
 
 fn arguments() -> Arguments {
-    let mut given = std::env::args().skip(1);
+    let mut args = std::env::args().skip(1);
     let binary = PathBuf::from(
-        given
-            .next()
+        args.next()
             .expect("chaos BINARY [--nodes N] [--seconds N] [FAULT ...]"),
     );
     let mut arguments = Arguments {
@@ -239,12 +239,12 @@ fn arguments() -> Arguments {
         text.and_then(|text| text.parse().ok())
             .expect("expected a number")
     };
-    while let Some(word) = given.next() {
+    while let Some(word) = args.next() {
         match word.as_str() {
-            "--nodes" => arguments.nodes = number(given.next()) as usize,
-            "--seconds" => arguments.seconds = number(given.next()),
-            "--released" => arguments.released = given.next().map(PathBuf::from),
-            "--keep" => arguments.keep = given.next().map(PathBuf::from),
+            "--nodes" => arguments.nodes = number(args.next()) as usize,
+            "--seconds" => arguments.seconds = number(args.next()),
+            "--released" => arguments.released = args.next().map(PathBuf::from),
+            "--keep" => arguments.keep = args.next().map(PathBuf::from),
             name => {
                 let fault = Fault::named(name);
                 arguments

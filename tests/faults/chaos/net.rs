@@ -84,9 +84,9 @@ impl Net {
     /// Returns whether `from` can connect to `to`. Verifies that a partition is in effect.
     pub fn passes(&self, from: usize, to: usize) -> bool {
         let mut connect = self.within(from);
-        let there = format!("exec 3<>/dev/tcp/{}/4369", address(to));
+        let probe = format!("exec 3<>/dev/tcp/{}/4369", address(to));
         connect
-            .args(["timeout", "1", "bash", "-c", &there])
+            .args(["timeout", "1", "bash", "-c", &probe])
             .stderr(std::process::Stdio::null());
         connect.status().is_ok_and(|status| status.success())
     }

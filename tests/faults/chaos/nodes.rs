@@ -28,21 +28,21 @@ pub struct Nodes {
     /// The binary that each node runs.
     binaries: Vec<PathBuf>,
     processes: Vec<Option<Child>>,
-    database_is_there: Arc<AtomicBool>,
+    is_database_available: Arc<AtomicBool>,
     postgres: PostgresServer,
 }
 
 impl Nodes {
     pub fn new(count: usize, folder: &Path, today: &Path, released: Option<&Path>) -> Nodes {
         let postgres = PostgresServer::start("");
-        let database_is_there = Arc::new(AtomicBool::new(true));
+        let is_database_available = Arc::new(AtomicBool::new(true));
         let processes = (0..count).map(|_| None).collect();
         let folder = folder.to_owned();
         let today = today.to_owned();
         let released = released.map(Path::to_owned);
         let binaries = vec![released.clone().unwrap_or_else(|| today.clone()); count];
         let net = Net::new(count);
-        tokio::spawn(lead_to(postgres.port(), database_is_there.clone()));
+        tokio::spawn(lead_to(postgres.port(), is_database_available.clone()));
         Nodes {
             net,
             count,
@@ -51,7 +51,7 @@ impl Nodes {
             released,
             binaries,
             processes,
-            database_is_there,
+            is_database_available,
             postgres,
         }
     }
@@ -61,8 +61,9 @@ impl Nodes {
     }
 
     /// Makes the database reachable or unreachable for all nodes.
-    pub fn set_database(&self, is_there: bool) {
-        self.database_is_there.store(is_there, Ordering::SeqCst);
+    pub fn set_database(&self, is_available: bool) {
+        self.is_database_available
+            .store(is_available, Ordering::SeqCst);
     }
 
     /// Suspends or resumes the database with SIGSTOP or SIGCONT.
@@ -169,8 +170,8 @@ impl Nodes {
 
     /// Returns the node's exit status, or `None` if it does not exit on its own in time.
     pub async fn end(&mut self, node: usize, within: Duration) -> Option<ExitStatus> {
-        let began = Instant::now();
-        while began.elapsed() < within {
+        let started = Instant::now();
+        while started.elapsed() < within {
             let process = self.processes[node]
                 .as_mut()
                 .expect("the node is not running");
@@ -183,16 +184,16 @@ impl Nodes {
         None
     }
 
-    pub fn pause(&self, node: usize, goes_on: bool) {
+    pub fn pause(&self, node: usize, continues: bool) {
         let process = self.processes[node]
             .as_ref()
             .expect("the node is not running");
-        signal(process.id(), if goes_on { "CONT" } else { "STOP" });
+        signal(process.id(), if continues { "CONT" } else { "STOP" });
     }
 
     /// Runs `meerkatctl` and returns its JSON output, or `None` on failure.
-    pub fn ask(&self, node: usize, words: &[&str]) -> Option<Value> {
-        self.tell(node, words).ok()
+    pub fn query(&self, node: usize, words: &[&str]) -> Option<Value> {
+        self.control(node, words).ok()
     }
 
     /// Like `ask`, but returns the error. A timeout keeps an unresponsive server from blocking the
@@ -200,7 +201,7 @@ impl Nodes {
     ///
     /// The current `meerkatctl` is also used for servers of the released version, as after a
     /// package upgrade.
-    pub fn tell(&self, node: usize, words: &[&str]) -> Result<Value, String> {
+    pub fn control(&self, node: usize, words: &[&str]) -> Result<Value, String> {
         let mut command = Command::new("timeout");
         command
             .arg("10")
@@ -228,19 +229,22 @@ impl Nodes {
     pub fn finish_upgrade(&self, node: usize) -> Result<(), String> {
         let config = self.config_file(node);
         let data = self.data(node);
-        let place = [
+        let location = [
             "--config",
             &config.to_string_lossy(),
             "--data",
             &data.to_string_lossy(),
         ];
-        self.tell(node, &[&["db", "migrate", "--finish"][..], &place].concat())
-            .map(drop)
+        self.control(
+            node,
+            &[&["db", "migrate", "--finish"][..], &location].concat(),
+        )
+        .map(drop)
     }
 
     /// Returns one node's view of the cluster: each member's name, role, state and session count.
     pub fn list(&self, node: usize) -> Option<Vec<Seen>> {
-        let list = self.ask(node, &["cluster", "list"])?;
+        let list = self.query(node, &["cluster", "list"])?;
         let nodes = list.pointer("/data/cluster/list")?.as_array()?;
         let text = |node: &Value, key: &str| {
             node.get(key)
@@ -294,21 +298,21 @@ impl Nodes {
     /// Waits until all running nodes report the same membership, with all of them up. Returns the
     /// elapsed seconds, or their last views on timeout.
     pub async fn agree(&self, within: Duration) -> Result<f64, String> {
-        let began = Instant::now();
+        let started = Instant::now();
         loop {
             let running: Vec<usize> = (0..self.count)
                 .filter(|node| self.is_running(*node))
                 .collect();
             let lists: Vec<Option<Vec<Seen>>> =
                 running.iter().map(|node| self.list(*node)).collect();
-            let is_whole = |list: &Vec<Seen>| {
+            let is_complete = |list: &Vec<Seen>| {
                 list.iter().filter(|seen| seen.state == "up").count() == running.len()
             };
             let first = lists.first().cloned().flatten();
-            if first.as_ref().is_some_and(is_whole) && lists.iter().all(|list| *list == first) {
-                return Ok(began.elapsed().as_secs_f64());
+            if first.as_ref().is_some_and(is_complete) && lists.iter().all(|list| *list == first) {
+                return Ok(started.elapsed().as_secs_f64());
             }
-            if began.elapsed() > within {
+            if started.elapsed() > within {
                 return Err(format!("{lists:?}"));
             }
             sleep(Duration::from_millis(100)).await;
@@ -345,18 +349,18 @@ fn signal(process: u32, name: &str) {
     assert!(sent.is_ok_and(|status| status.success()), "SIG{name}");
 }
 
-/// Proxies the nodes' connections to the database, which listens only on loopback. While `is_there`
+/// Proxies the nodes' connections to the database, which listens only on loopback. While `is_available`
 /// is false, both open and new connections are closed.
-async fn lead_to(port: u16, is_there: Arc<AtomicBool>) {
+async fn lead_to(port: u16, is_available: Arc<AtomicBool>) {
     let listener = TcpListener::bind((OUTSIDE, DATABASE_PORT)).await;
     let listener = match listener {
         Ok(listener) => listener,
         Err(error) => panic!("{OUTSIDE}:{DATABASE_PORT}: {error}"),
     };
     while let Ok((mut client, _)) = listener.accept().await {
-        let is_there = is_there.clone();
+        let is_available = is_available.clone();
         tokio::spawn(async move {
-            if !is_there.load(Ordering::SeqCst) {
+            if !is_available.load(Ordering::SeqCst) {
                 return;
             }
             let Ok(mut server) = TcpStream::connect(("127.0.0.1", port)).await else {
@@ -367,14 +371,14 @@ async fn lead_to(port: u16, is_there: Arc<AtomicBool>) {
                 .and_then(|()| server.set_nodelay(true));
             tokio::select! {
                 _ = copy_bidirectional(&mut client, &mut server) => {}
-                () = until_away(&is_there) => {}
+                () = until_unavailable(&is_available) => {}
             }
         });
     }
 }
 
-async fn until_away(is_there: &AtomicBool) {
-    while is_there.load(Ordering::SeqCst) {
+async fn until_unavailable(is_available: &AtomicBool) {
+    while is_available.load(Ordering::SeqCst) {
         sleep(Duration::from_millis(20)).await;
     }
 }

@@ -12,7 +12,7 @@ use crate::faults::Seen;
 use crate::nodes::Nodes;
 
 /// Timeout for steps that the cluster performs automatically.
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 
 pub async fn upgrade(nodes: &mut Nodes, lasts: Duration, seen: &mut Seen) {
     let today = nodes.today.clone();
@@ -30,9 +30,9 @@ pub async fn upgrade(nodes: &mut Nodes, lasts: Duration, seen: &mut Seen) {
             nodes.stop(node).await;
             nodes.set_binary(node, binary);
             nodes.start(node);
-            if let Err(said) = nodes.agree(PATIENCE).await {
+            if let Err(error) = nodes.agree(TIMEOUT).await {
                 seen.notes.push(format!(
-                    "node {} did not rejoin with {name} version: {said}",
+                    "node {} did not rejoin with {name} version: {error}",
                     node + 1
                 ));
             }
@@ -49,25 +49,25 @@ pub async fn upgrade(nodes: &mut Nodes, lasts: Duration, seen: &mut Seen) {
 /// backward-incompatible migrations, and the cluster version rises to the current one, unless the
 /// release already had that version.
 async fn finish(nodes: &Nodes, seen: &mut Seen) {
-    let began = Instant::now();
-    while let Err(said) = nodes.finish_upgrade(0) {
-        if began.elapsed() > PATIENCE {
+    let started = Instant::now();
+    while let Err(error) = nodes.finish_upgrade(0) {
+        if started.elapsed() > TIMEOUT {
             return seen
                 .notes
-                .push(format!("failed to finalize the upgrade: {said}"));
+                .push(format!("failed to finalize the upgrade: {error}"));
         }
         sleep(Duration::from_secs(1)).await;
     }
     // The leader raises the cluster version within a minute.
-    let began = Instant::now();
+    let started = Instant::now();
     let version = |node| {
-        let status = nodes.ask(node, &["cluster", "status"])?;
+        let status = nodes.query(node, &["cluster", "status"])?;
         status
             .pointer("/data/cluster/status/clusterVersion")?
             .as_u64()
     };
     while !(0..nodes.count).all(|node| version(node) == Some(READS.into())) {
-        if began.elapsed() > PATIENCE * 2 {
+        if started.elapsed() > TIMEOUT * 2 {
             return seen
                 .notes
                 .push(format!("the cluster version did not reach {READS}"));
@@ -82,7 +82,7 @@ async fn is_refused(nodes: &mut Nodes, released: &Path, seen: &mut Seen) {
     nodes.stop(0).await;
     nodes.set_binary(0, released);
     nodes.start(0);
-    match nodes.end(0, PATIENCE).await {
+    match nodes.end(0, TIMEOUT).await {
         Some(status) if !status.success() => {}
         Some(_) => seen
             .notes

@@ -31,11 +31,11 @@ const WINDOW: u64 = 20;
 /// Idle time after which a receiver expects no further messages.
 const QUIET: Duration = Duration::from_secs(3);
 /// Timeout for a start, a login, or the next message of a backlog. Allows for a busy machine.
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// The delivery record of one pair, across all restarts of the server.
 #[derive(Default)]
-struct Book {
+struct Ledger {
     sent: AtomicU64,
     /// Numbers of the acknowledged messages.
     acknowledged: Mutex<Vec<u64>>,
@@ -44,11 +44,11 @@ struct Book {
     faults: Mutex<Vec<String>>,
 }
 
-impl Book {
+impl Ledger {
     /// Returns whether every acknowledged message has arrived.
     async fn is_whole(&self) -> bool {
-        let (numbers, here) = (self.acknowledged.lock().await, self.arrived.lock().await);
-        numbers.iter().all(|number| here.contains_key(number))
+        let (numbers, arrived) = (self.acknowledged.lock().await, self.arrived.lock().await);
+        numbers.iter().all(|number| arrived.contains_key(number))
     }
 }
 
@@ -76,25 +76,25 @@ async fn main() {
     make_accounts(folder.path(), database.as_deref()).await;
     let port = free_port();
     let config = write_config(folder.path(), port, database.as_deref());
-    let books: Vec<Arc<Book>> = (0..PAIRS).map(|_| Arc::default()).collect();
-    let mut chance = Chance(seed);
+    let ledgers: Vec<Arc<Ledger>> = (0..PAIRS).map(|_| Arc::default()).collect();
+    let mut rng = Random(seed);
     for life in 0..kills {
-        let acknowledged = acknowledged(&books).await;
+        let acknowledged = acknowledged(&ledgers).await;
         let mut server = start(binary, &config, port).await;
         let mut tasks = tokio::task::JoinSet::new();
-        for (pair, book) in books.iter().enumerate() {
-            tasks.spawn(send(port, pair, book.clone()));
+        for (pair, ledger) in ledgers.iter().enumerate() {
+            tasks.spawn(send(port, pair, ledger.clone()));
             // Some receivers stay offline during a run of the server, and some log in late.
-            if chance.below(4) > 0 {
-                tasks.spawn(receive(port, pair, book.clone(), chance.below(60)));
+            if rng.below(4) > 0 {
+                tasks.spawn(receive(port, pair, ledger.clone(), rng.below(60)));
             }
         }
         // Even runs are killed regardless of progress, possibly during logins. Odd runs first wait
         // for an acknowledgement, so that the test is meaningful on a busy machine.
         if life % 2 == 1 {
-            until_acknowledged(&books, acknowledged).await;
+            until_acknowledged(&ledgers, acknowledged).await;
         }
-        sleep(Duration::from_millis(100 + chance.below(350))).await;
+        sleep(Duration::from_millis(100 + rng.below(350))).await;
         server.kill().expect("failed to kill the server");
         server.wait().expect("failed to wait for the server");
         while tasks.join_next().await.is_some() {}
@@ -104,49 +104,52 @@ async fn main() {
     }
     let mut server = start(binary, &config, port).await;
     let mut tasks = tokio::task::JoinSet::new();
-    for (pair, book) in books.iter().enumerate() {
-        tasks.spawn(receive_rest(port, pair, book.clone()));
+    for (pair, ledger) in ledgers.iter().enumerate() {
+        tasks.spawn(receive_rest(port, pair, ledger.clone()));
     }
     while tasks.join_next().await.is_some() {}
     server.kill().expect("failed to kill the server");
     server.wait().expect("failed to wait for the server");
-    std::process::exit(report(&books).await);
+    std::process::exit(report(&ledgers).await);
 }
 
 /// Returns the number of messages acknowledged so far.
-async fn acknowledged(books: &[Arc<Book>]) -> usize {
+async fn acknowledged(ledgers: &[Arc<Ledger>]) -> usize {
     let mut count = 0;
-    for book in books {
-        count += book.acknowledged.lock().await.len();
+    for ledger in ledgers {
+        count += ledger.acknowledged.lock().await.len();
     }
     count
 }
 
-async fn until_acknowledged(books: &[Arc<Book>], before: usize) {
-    let began = Instant::now();
-    while acknowledged(books).await == before {
+async fn until_acknowledged(ledgers: &[Arc<Ledger>], before: usize) {
+    let started = Instant::now();
+    while acknowledged(ledgers).await == before {
         assert!(
-            began.elapsed() < PATIENCE,
+            started.elapsed() < TIMEOUT,
             "timed out waiting for an acknowledgement"
         );
         sleep(Duration::from_millis(10)).await;
     }
 }
 
-async fn report(books: &[Arc<Book>]) -> i32 {
+async fn report(ledgers: &[Arc<Ledger>]) -> i32 {
     let mut sent = 0;
     let mut acknowledged = 0;
     let mut arrived = 0;
     let mut lost = 0;
     let mut faults = Vec::new();
-    for (pair, book) in books.iter().enumerate() {
-        let (numbers, here) = (book.acknowledged.lock().await, book.arrived.lock().await);
-        sent += book.sent.load(Ordering::Relaxed);
+    for (pair, ledger) in ledgers.iter().enumerate() {
+        let (numbers, received) = (
+            ledger.acknowledged.lock().await,
+            ledger.arrived.lock().await,
+        );
+        sent += ledger.sent.load(Ordering::Relaxed);
         acknowledged += numbers.len();
-        arrived += here.len();
+        arrived += received.len();
         let missing: Vec<&u64> = numbers
             .iter()
-            .filter(|number| !here.contains_key(number))
+            .filter(|number| !received.contains_key(number))
             .collect();
         lost += missing.len();
         if !missing.is_empty() {
@@ -155,7 +158,8 @@ async fn report(books: &[Arc<Book>]) -> i32 {
             ));
         }
         faults.extend(
-            book.faults
+            ledger
+                .faults
                 .lock()
                 .await
                 .iter()
@@ -173,7 +177,7 @@ async fn report(books: &[Arc<Book>]) -> i32 {
 }
 
 /// Sends numbered messages and records their acknowledgements until the server dies.
-async fn send(port: u16, pair: usize, book: Arc<Book>) {
+async fn send(port: u16, pair: usize, ledger: Arc<Ledger>) {
     let Some(mut client) = Client::login(address(port), &format!("sender{pair}")).await else {
         return;
     };
@@ -181,7 +185,7 @@ async fn send(port: u16, pair: usize, book: Arc<Book>) {
     let mut count = 0;
     loop {
         while (outstanding.len() as u64) < WINDOW {
-            let number = book.sent.fetch_add(1, Ordering::Relaxed);
+            let number = ledger.sent.fetch_add(1, Ordering::Relaxed);
             count += 1;
             outstanding.insert(count, number);
             let message = format!(
@@ -199,14 +203,16 @@ async fn send(port: u16, pair: usize, book: Arc<Book>) {
                     .and_then(|h| h.parse().ok())
                     .unwrap_or(0);
                 let later = outstanding.split_off(&(h + 1));
-                book.acknowledged
+                ledger
+                    .acknowledged
                     .lock()
                     .await
                     .extend(outstanding.into_values());
                 outstanding = later;
             }
             Some(Frame::Stanza(stanza)) if stanza.is_error() => {
-                book.faults
+                ledger
+                    .faults
                     .lock()
                     .await
                     .push(format!("received an error: {:?}", stanza.error()));
@@ -218,20 +224,20 @@ async fn send(port: u16, pair: usize, book: Arc<Book>) {
 }
 
 /// Logs in, if possible, and receives until the server dies.
-async fn receive(port: u16, pair: usize, book: Arc<Book>, late_ms: u64) {
+async fn receive(port: u16, pair: usize, ledger: Arc<Ledger>, late_ms: u64) {
     sleep(Duration::from_millis(late_ms)).await;
     if let Some(client) = Client::login(address(port), &format!("receiver{pair}")).await {
-        receive_on(client, &book).await;
+        receive_on(client, &ledger).await;
     }
 }
 
 /// Receives the remaining messages. The last server run is not killed, so failed logins are
 /// retried.
-async fn receive_rest(port: u16, pair: usize, book: Arc<Book>) {
-    let began = Instant::now();
-    while began.elapsed() < PATIENCE {
+async fn receive_rest(port: u16, pair: usize, ledger: Arc<Ledger>) {
+    let started = Instant::now();
+    while started.elapsed() < TIMEOUT {
         if let Some(client) = Client::login(address(port), &format!("receiver{pair}")).await {
-            return receive_on(client, &book).await;
+            return receive_on(client, &ledger).await;
         }
         sleep(Duration::from_millis(500)).await;
     }
@@ -239,25 +245,25 @@ async fn receive_rest(port: u16, pair: usize, book: Arc<Book>) {
 
 /// Receives and acknowledges until all messages have arrived and the stream is idle, or the server
 /// dies.
-async fn receive_on(mut client: Client, book: &Book) {
+async fn receive_on(mut client: Client, ledger: &Ledger) {
     if !client.send("<presence/>").await {
         return;
     }
     let mut handled = 0;
     let mut last = None;
-    let mut last_came = Instant::now();
+    let mut last_arrival = Instant::now();
     loop {
         let frame = match timeout(QUIET, client.next()).await {
             Ok(Some(frame)) => frame,
-            Err(_) if last_came.elapsed() < PATIENCE && !book.is_whole().await => continue,
+            Err(_) if last_arrival.elapsed() < TIMEOUT && !ledger.is_whole().await => continue,
             Ok(None) | Err(_) => return,
         };
         match frame {
             Frame::Stanza(stanza) => {
                 handled += 1;
                 if stanza.kind == Kind::Message {
-                    last_came = Instant::now();
-                    note(book, &stanza, &mut last).await;
+                    last_arrival = Instant::now();
+                    note(ledger, &stanza, &mut last).await;
                 }
             }
             Frame::Element(element) if element.is("r", ns::SM) => {
@@ -271,7 +277,7 @@ async fn receive_on(mut client: Client, book: &Book) {
     }
 }
 
-async fn note(book: &Book, stanza: &Stanza, last: &mut Option<u64>) {
+async fn note(ledger: &Ledger, stanza: &Stanza, last: &mut Option<u64>) {
     let Some(number) = stanza
         .payload
         .text_of("body", ns::CLIENT)
@@ -283,7 +289,7 @@ async fn note(book: &Book, stanza: &Stanza, last: &mut Option<u64>) {
     let id = id
         .and_then(|id| id.attribute("id").map(str::to_owned))
         .unwrap_or_default();
-    let mut faults = book.faults.lock().await;
+    let mut faults = ledger.faults.lock().await;
     if id.is_empty() {
         faults.push(format!("{number} arrived without a stanza-id"));
     }
@@ -291,7 +297,7 @@ async fn note(book: &Book, stanza: &Stanza, last: &mut Option<u64>) {
         faults.push(format!("{number} arrived after {last:?} in one session"));
     }
     *last = Some(number);
-    if let Some(before) = book.arrived.lock().await.insert(number, id.clone())
+    if let Some(before) = ledger.arrived.lock().await.insert(number, id.clone())
         && before != id
     {
         faults.push(format!(
@@ -360,7 +366,7 @@ async fn start(binary: &str, config: &Path, port: u16) -> Child {
         .stdout(Stdio::null())
         .spawn()
         .expect("failed to start the server");
-    let began = Instant::now();
+    let started = Instant::now();
     loop {
         let Err(error) = TcpStream::connect(("127.0.0.1", port)).await else {
             return child;
@@ -369,7 +375,7 @@ async fn start(binary: &str, config: &Path, port: u16) -> Child {
             .try_wait()
             .expect("failed to poll the server")
             .is_some();
-        if has_ended || began.elapsed() > PATIENCE {
+        if has_ended || started.elapsed() > TIMEOUT {
             // Otherwise the server would outlive this program.
             let _ = child.kill();
             panic!("the server failed to start: {error}");
@@ -383,9 +389,9 @@ fn address(port: u16) -> SocketAddr {
 }
 
 /// A small deterministic random number generator, based on SplitMix64.
-struct Chance(u64);
+struct Random(u64);
 
-impl Chance {
+impl Random {
     fn below(&mut self, bound: u64) -> u64 {
         let mut x = self.0.wrapping_add(0x9E37_79B9_7F4A_7C15);
         self.0 = x;

@@ -35,8 +35,8 @@ fuzz_target!(|document: &str| {
                 .to_string()
                 .ends_with("unexpected data after the element");
             let before = trimmed.starts_with("<![CDATA[") || trimmed.starts_with("&#");
-            let meant = bounded || behind || before || oracle::has_names_beyond_ascii(trimmed);
-            assert!(meant, "rejected input that rxml accepts: {error}");
+            let expected = bounded || behind || before || oracle::has_names_beyond_ascii(trimmed);
+            assert!(expected, "rejected input that rxml accepts: {error}");
         }
     }
 });

@@ -23,7 +23,7 @@ fuzz_target!(|data: &[u8]| {
     scanner.feed(HEADER.as_bytes());
     assert!(matches!(scanner.next(), Ok(Some(Frame::Header(_)))));
     scanner.feed(original.as_bytes());
-    let meant = oracle::read(&format!("{HEADER}{original}</stream:stream>"));
+    let expected = oracle::read(&format!("{HEADER}{original}</stream:stream>"));
     match scanner.next() {
         Ok(Some(Frame::Stanza(stanza))) => {
             let mut canonical = Vec::new();
@@ -31,22 +31,22 @@ fuzz_target!(|data: &[u8]| {
             let canonical = String::from_utf8(canonical).expect("canonical bytes are UTF-8");
             assert_eq!(
                 oracle::read(&format!("{HEADER}{canonical}</stream:stream>")),
-                meant
+                expected
             );
             assert_eq!(
                 oracle::read(&format!("{OTHER_HEADER}{canonical}</s:stream>")),
-                meant
+                expected
             );
         }
         Err(error) => {
             let bounded = error.condition == xmpp_core::StreamCondition::PolicyViolation;
             assert!(
-                bounded || meant.is_none() || oracle::declares_twice(&original),
+                bounded || expected.is_none() || oracle::declares_twice(&original),
                 "rejected {original:?}: {error}"
             );
         }
         Ok(None) => assert!(
-            meant.is_none(),
+            expected.is_none(),
             "scanner still expects input after {original:?}"
         ),
         other => panic!("{original:?} gave {other:?}"),

@@ -7,8 +7,8 @@ use meerkat_tests::postgres::PostgresServer;
 use tempfile::TempDir;
 
 use crate::client::Client;
-use crate::crowd::{Crowd, stop, until, up};
-use crate::server::{Said, Server, tool};
+use crate::crowd::{ProcessCluster, stop, until, up};
+use crate::server::{CommandOutput, Server, tool};
 
 /// Returns the page's first block of commands that contains `word`.
 fn commands(word: &str) -> String {
@@ -33,7 +33,7 @@ fn folder() -> TempDir {
     folder
 }
 
-fn forget_cluster(server: &Server) -> Said {
+fn forget_cluster(server: &Server) -> CommandOutput {
     tool(
         &[
             "db",
@@ -47,12 +47,12 @@ fn forget_cluster(server: &Server) -> Said {
 
 #[test]
 fn cluster_recovers_from_a_dump_older_than_one_of_its_nodes() {
-    let mut crowd = Crowd::new(47);
-    let mut servers = crowd.joined(2);
+    let mut nodes = ProcessCluster::new(47);
+    let mut servers = nodes.joined(2);
     ["juliet", "romeo"]
         .iter()
         .for_each(|name| servers[0].account(name));
-    let say = |text: &str, at| {
+    let send = |text: &str, at| {
         let mut romeo = Client::login(at, "romeo", "orchard");
         romeo.send(&format!(
             "<message to='juliet@localhost' type='chat'><body>{text}</body></message>"
@@ -60,11 +60,11 @@ fn cluster_recovers_from_a_dump_older_than_one_of_its_nodes() {
         romeo.send("</stream:stream>");
         romeo.rest();
     };
-    say("saved", servers[0].client_port());
+    send("saved", servers[0].client_port());
     let folder = folder();
-    PostgresServer::shell(&commands("pg_dump"), folder.path(), &crowd.url);
-    say("too late", servers[1].client_port());
-    let third = crowd.start(2);
+    PostgresServer::shell(&commands("pg_dump"), folder.path(), &nodes.url);
+    send("too late", servers[1].client_port());
+    let third = nodes.start(2);
     third.started();
     servers.push(third);
     assert!(forget_cluster(&servers[0]).refused().contains("stop it"));
@@ -74,11 +74,11 @@ fn cluster_recovers_from_a_dump_older_than_one_of_its_nodes() {
         .enable_all()
         .build()
         .expect("a runtime");
-    crowd.url = runtime.block_on(PostgresServer::shared().database());
-    PostgresServer::shell(&commands("pg_restore"), folder.path(), &crowd.url);
+    nodes.url = runtime.block_on(PostgresServer::shared().database());
+    PostgresServer::shell(&commands("pg_restore"), folder.path(), &nodes.url);
     let config = format!(
         "[storage]\nmain = 'postgres'\n[storage.postgres]\nurl = '{}'\n",
-        crowd.url
+        nodes.url
     );
     let config = servers[0].file("restored.toml", &config);
     let accept = commands("meerkatctl db accept");
@@ -93,7 +93,7 @@ fn cluster_recovers_from_a_dump_older_than_one_of_its_nodes() {
     );
     for (number, server) in (0..).zip(&mut servers) {
         assert!(forget_cluster(server).done().starts_with("Deleted "));
-        crowd.run(server, number, &[]);
+        nodes.run(server, number, &[]);
     }
     for server in &servers {
         server.started();
@@ -101,11 +101,11 @@ fn cluster_recovers_from_a_dump_older_than_one_of_its_nodes() {
     }
     let mut juliet = Client::login(servers[2].client_port(), "juliet", "balcony");
     juliet.appear();
-    say("new", servers[1].client_port());
-    let heard = juliet.hear("new");
+    send("new", servers[1].client_port());
+    let received = juliet.read_until("new");
     assert!(
-        heard.contains("saved") && !heard.contains("too late"),
-        "{heard}"
+        received.contains("saved") && !received.contains("too late"),
+        "{received}"
     );
 }
 
@@ -113,31 +113,31 @@ fn cluster_recovers_from_a_dump_older_than_one_of_its_nodes() {
 /// The test uses a node with another database as the seed, because its identity stays different.
 #[test]
 fn another_identity_is_final_only_when_no_other_node_is_joining() {
-    let mut crowd = Crowd::new(48);
-    let _foreign = crowd.joined(1);
+    let mut nodes = ProcessCluster::new(48);
+    let _foreign = nodes.joined(1);
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_all()
         .build()
         .expect("a runtime");
-    crowd.url = runtime.block_on(PostgresServer::shared().database());
-    let seeds = crowd.address(0);
+    nodes.url = runtime.block_on(PostgresServer::shared().database());
+    let seeds = nodes.address(0);
     let plain = [("MASTER_ORDINAL", "1")];
     let seeded = [
         ("MASTER_ORDINAL", "1"),
         ("MEERKAT__CLUSTER__SEEDS", &*seeds),
     ];
     let [mut first, mut second, mut third] = [(); 3].map(|()| Server::absent());
-    crowd.run(&mut first, 1, &plain);
+    nodes.run(&mut first, 1, &plain);
     first.started();
     stop(&mut first);
 
-    crowd.run(&mut third, 3, &seeded);
+    nodes.run(&mut third, 3, &seeded);
     assert_eq!(third.wait(), Some(2), "{}", third.log());
-    crowd.run(&mut second, 2, &plain);
+    nodes.run(&mut second, 2, &plain);
     second.wait_for_log(" joining ");
-    crowd.run(&mut third, 3, &seeded);
+    nodes.run(&mut third, 3, &seeded);
     third.wait_for_log("no member has responded yet");
-    crowd.run(&mut first, 1, &plain);
+    nodes.run(&mut first, 1, &plain);
     until(&third, |server| {
         server.ctl(&["started", "--timeout", "1"]).code == 0 && up(server).len() == 3
     });

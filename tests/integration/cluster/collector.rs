@@ -15,7 +15,7 @@ use parking_lot::{Condvar, Mutex};
 use prost::Message;
 use tokio::runtime::Runtime;
 
-const PATIENCE: Duration = Duration::from_secs(30);
+const TIMEOUT: Duration = Duration::from_secs(30);
 
 pub struct Collector {
     url: String,
@@ -67,7 +67,7 @@ impl Collector {
     /// are sorted by name.
     #[track_caller]
     pub fn expect(&self, id: &str, wanted: &[&str]) {
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + TIMEOUT;
         let mut spans = self.received.spans.lock();
         loop {
             let root = spans

@@ -1,18 +1,18 @@
 //! Changing the cookie (docs/operate/cluster.md, "Changing the cookie").
 
 use crate::client::Client;
-use crate::crowd::{Crowd, stop, until, up};
+use crate::crowd::{ProcessCluster, stop, until, up};
 use crate::server::Server;
 
 #[test]
 fn the_cookie_changes_with_a_stop_of_all_nodes() {
-    let crowd = Crowd::new(73);
-    let mut servers = crowd.joined(3);
+    let nodes = ProcessCluster::new(73);
+    let mut servers = nodes.joined(3);
     servers[0].account("juliet");
     let members = up(&servers[0]);
     servers.iter_mut().for_each(stop);
     for (number, server) in (0..).zip(&mut servers) {
-        crowd.run(
+        nodes.run(
             server,
             number,
             &[("CLUSTER_COOKIE", "what all of them know from now on")],

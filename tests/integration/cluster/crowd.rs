@@ -13,9 +13,9 @@ use crate::server::Server;
 pub const COOKIE: &str = "what all of them know";
 
 /// Timeout for a condition that the cluster reaches on its own.
-const PATIENCE: Duration = Duration::from_secs(30);
+const TIMEOUT: Duration = Duration::from_secs(30);
 
-pub struct Crowd {
+pub struct ProcessCluster {
     /// The third octet of the nodes' addresses, chosen by each test.
     net: u8,
     /// The cluster port of all nodes.
@@ -23,22 +23,22 @@ pub struct Crowd {
     pub url: String,
     /// Allows one cluster at a time, because elections are unreliable when nodes compete for the
     /// CPU.
-    _turn: MutexGuard<'static, ()>,
+    _permit: MutexGuard<'static, ()>,
 }
 
-static TURN: Mutex<()> = Mutex::new(());
+static PERMITS: Mutex<()> = Mutex::new(());
 
-impl Crowd {
-    pub fn new(net: u8) -> Crowd {
+impl ProcessCluster {
+    pub fn new(net: u8) -> ProcessCluster {
         let runtime = tokio::runtime::Builder::new_current_thread()
             .enable_all()
             .build()
             .expect("a runtime");
-        let _turn = TURN.lock().unwrap_or_else(PoisonError::into_inner);
-        Crowd {
+        let _permit = PERMITS.lock().unwrap_or_else(PoisonError::into_inner);
+        ProcessCluster {
             net,
             port: free_port(),
-            _turn,
+            _permit,
             url: runtime.block_on(PostgresServer::shared().database()),
         }
     }
@@ -56,7 +56,7 @@ impl Crowd {
     /// are not in DNS.
     pub fn variables(&self, number: u8) -> Vec<(&'static str, String)> {
         let address = self.address(number);
-        let name = Crowd::name(number);
+        let name = ProcessCluster::name(number);
         vec![
             ("MEERKAT__STORAGE__MAIN", "postgres".to_owned()),
             ("MEERKAT__STORAGE__POSTGRES__URL", self.url.clone()),
@@ -142,7 +142,7 @@ pub fn leader(servers: &[Server]) -> usize {
     until(&servers[0], |server| status(server)["leader"].is_string());
     let name = status(&servers[0])["leader"].take();
     (0..servers.len())
-        .find(|number| name == Crowd::name(*number as u8))
+        .find(|number| name == ProcessCluster::name(*number as u8))
         .expect("one of the nodes is the leader")
 }
 
@@ -156,11 +156,11 @@ pub fn kill_and_lose_the_disk(server: &mut Server) {
 /// Waits until the condition holds.
 #[track_caller]
 pub fn until(server: &Server, is_so: impl Fn(&Server) -> bool) {
-    let begun = Instant::now();
+    let started = Instant::now();
     while !is_so(server) {
         let list = || server.ctl(&["cluster", "list"]).out;
         assert!(
-            begun.elapsed() < PATIENCE,
+            started.elapsed() < TIMEOUT,
             "timed out waiting for the condition:\n{}\n{}",
             list(),
             server.log()

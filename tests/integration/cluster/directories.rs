@@ -2,15 +2,15 @@
 
 use std::path::Path;
 
-use crate::crowd::{Crowd, kill_and_lose_the_disk, stop, until, up};
+use crate::crowd::{ProcessCluster, kill_and_lose_the_disk, stop, until, up};
 use crate::findings::finding;
-use crate::http::{ask, slot};
+use crate::http::{http_request, slot};
 use crate::server::Server;
 
 const COLD_ON_DISK: (&str, &str) = ("MEERKAT__MODULES__MAM__COLD__STORE", "disk");
 
-fn run_with(crowd: &Crowd, server: &mut Server, number: u8, uploads: &Path) {
-    crowd.run(
+fn run_with(nodes: &ProcessCluster, server: &mut Server, number: u8, uploads: &Path) {
+    nodes.run(
         server,
         number,
         &[(
@@ -23,15 +23,18 @@ fn run_with(crowd: &Crowd, server: &mut Server, number: u8, uploads: &Path) {
 
 #[test]
 fn separate_directories_are_reported() {
-    let crowd = Crowd::new(71);
+    let nodes = ProcessCluster::new(71);
     let mut servers = [Server::absent(), Server::absent()];
     for (number, server) in (0..).zip(&mut servers) {
-        crowd.run(server, number, &[COLD_ON_DISK]);
+        nodes.run(server, number, &[COLD_ON_DISK]);
     }
     servers.iter().for_each(Server::started);
     for (server, other) in servers.iter().zip([1, 0]) {
         for directory in ["uploads", "cold"] {
-            let warning = format!("{directory} is not shared with {}", Crowd::name(other));
+            let warning = format!(
+                "{directory} is not shared with {}",
+                ProcessCluster::name(other)
+            );
             until(server, |server| server.log().contains(&warning));
         }
     }
@@ -47,8 +50,8 @@ fn separate_directories_are_reported() {
 
     first.account("juliet");
     let (put, get) = slot(first, "a.txt", 6);
-    assert_eq!(ask(first, "PUT", &put, "tototo"), "201");
-    assert_eq!(ask(second, "GET", &get, ""), "503");
+    assert_eq!(http_request(first, "PUT", &put, "tototo"), "201");
+    assert_eq!(http_request(second, "GET", &get, ""), "503");
     let log = second.log();
     assert!(
         log.contains("the nodes do not share this directory") && !log.contains("damaged"),
@@ -58,36 +61,48 @@ fn separate_directories_are_reported() {
 
 #[test]
 fn a_shared_directory_stays_shared_until_a_node_gets_a_copy() {
-    let crowd = Crowd::new(72);
+    let nodes = ProcessCluster::new(72);
     let folder = tempfile::TempDir::new().expect("a directory");
     let shared = folder.path().join("shared");
     let copy = folder.path().join("copy");
     let mut first = Server::absent();
     let mut second = Server::absent();
-    run_with(&crowd, &mut first, 0, &shared);
+    run_with(&nodes, &mut first, 0, &shared);
     let sees = |server: &Server, text: &str| {
         until(server, |server| {
             up(server).len() == 2 && finding(server, "shared uploads").contains(text)
         });
     };
     // Like a node of an older release, this one publishes no marker.
-    crowd.run(
+    nodes.run(
         &mut second,
         1,
         &[("MEERKAT__MODULES__UPLOAD__ENABLED", "false")],
     );
     second.started();
-    sees(&first, &format!("not compared with {}", Crowd::name(1)));
+    sees(
+        &first,
+        &format!("not compared with {}", ProcessCluster::name(1)),
+    );
     first.ctl(&["upload", "test"]).done();
 
     stop(&mut second);
-    run_with(&crowd, &mut second, 1, &shared);
-    sees(&first, &format!("is shared with {}", Crowd::name(1)));
+    run_with(&nodes, &mut second, 1, &shared);
+    sees(
+        &first,
+        &format!("is shared with {}", ProcessCluster::name(1)),
+    );
 
     kill_and_lose_the_disk(&mut second);
-    run_with(&crowd, &mut second, 1, &shared);
-    sees(&second, &format!("is shared with {}", Crowd::name(0)));
-    sees(&first, &format!("is shared with {}", Crowd::name(1)));
+    run_with(&nodes, &mut second, 1, &shared);
+    sees(
+        &second,
+        &format!("is shared with {}", ProcessCluster::name(0)),
+    );
+    sees(
+        &first,
+        &format!("is shared with {}", ProcessCluster::name(1)),
+    );
     second.ctl(&["upload", "test"]).done();
     until(&second, |_| {
         std::fs::read_dir(shared.join(".nodes"))
@@ -110,6 +125,9 @@ fn a_shared_directory_stays_shared_until_a_node_gets_a_copy() {
             .expect("cp runs")
             .success()
     );
-    run_with(&crowd, &mut second, 1, &copy);
-    sees(&first, &format!("is not shared with {}", Crowd::name(1)));
+    run_with(&nodes, &mut second, 1, &copy);
+    sees(
+        &first,
+        &format!("is not shared with {}", ProcessCluster::name(1)),
+    );
 }

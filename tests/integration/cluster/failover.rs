@@ -5,7 +5,7 @@ use meerkat_tests::postgres::{PostgresServer, ReplicatedPair};
 use meerkat_tests::proxy::{Fault, Proxy, Route};
 
 use crate::client::Client;
-use crate::crowd::{Crowd, stop, until, up};
+use crate::crowd::{ProcessCluster, stop, until, up};
 use crate::server::Server;
 
 const URL: &str = "MEERKAT__STORAGE__POSTGRES__URL";
@@ -17,7 +17,7 @@ fn until_logged(server: &Server, text: &str) {
 fn managed(server: &Server, name: &str, resource: &str) -> Client {
     let mut client = Client::login(server.client_port(), name, resource);
     client.send("<enable xmlns='urn:xmpp:sm:3' resume='true'/>");
-    client.hear("<enabled");
+    client.read_until("<enabled");
     client
 }
 
@@ -31,21 +31,21 @@ fn message(body: &str) -> String {
 
 #[test]
 fn a_retry_that_another_node_acknowledged_is_kept_once() {
-    retry_on_another_node(Crowd::new(61), Fault::SwallowReply);
+    retry_on_another_node(ProcessCluster::new(61), Fault::SwallowReply);
 }
 
 #[test]
 fn a_save_that_never_arrived_is_not_repeated_after_its_retry() {
-    retry_on_another_node(Crowd::new(63), Fault::Delay);
+    retry_on_another_node(ProcessCluster::new(63), Fault::Delay);
 }
 
 /// The session of the retry has ended by the time the first node recovers.
-fn retry_on_another_node(crowd: Crowd, fault: Fault) {
+fn retry_on_another_node(nodes: ProcessCluster, fault: Fault) {
     let port = PostgresServer::shared().port();
     let proxy = Proxy::start(port);
-    let healthy = crowd.start(0);
+    let healthy = nodes.start(0);
     let mut cut_off = Server::absent();
-    crowd.run(&mut cut_off, 1, &[(URL, &proxy.url(&crowd.url))]);
+    nodes.run(&mut cut_off, 1, &[(URL, &proxy.url(&nodes.url))]);
     [&healthy, &cut_off].into_iter().for_each(Server::started);
     ["juliet", "romeo"]
         .iter()
@@ -53,37 +53,37 @@ fn retry_on_another_node(crowd: Crowd, fault: Fault) {
 
     let mut romeo = managed(&cut_off, "romeo", "first");
     romeo.send(&message("first"));
-    romeo.hear("h='1'");
+    romeo.read_until("h='1'");
     proxy.arm("unanswered", fault, Some(Route::Closed));
     romeo.send(&message("unanswered"));
-    let last_words = romeo.rest();
+    let final_error = romeo.rest();
     assert!(
-        !last_words.contains("h='2'") && !last_words.contains("type='error'"),
-        "{last_words}"
+        !final_error.contains("h='2'") && !final_error.contains("type='error'"),
+        "{final_error}"
     );
 
     let mut romeo = managed(&healthy, "romeo", "second");
     romeo.send(&message("unanswered"));
-    romeo.hear("h='1'");
+    romeo.read_until("h='1'");
     romeo.send("</stream:stream>");
     romeo.rest();
     proxy.route(Route::To(port));
     until_logged(&cut_off, "resolved an in-doubt commit");
     let mut romeo = managed(&cut_off, "romeo", "third");
     romeo.send(&message("the end"));
-    romeo.hear("h='1'");
+    romeo.read_until("h='1'");
 
     let mut juliet = Client::login(cut_off.client_port(), "juliet", "balcony");
     juliet.appear();
     assert_eq!(
-        juliet.hear("the end").matches("unanswered").count(),
+        juliet.read_until("the end").matches("unanswered").count(),
         1,
         "in the offline queue"
     );
     for mut client in [juliet, romeo] {
         client.send("<iq type='set' id='archive'><query xmlns='urn:xmpp:mam:2'/></iq>");
         assert_eq!(
-            client.hear("<fin").matches("unanswered").count(),
+            client.read_until("<fin").matches("unanswered").count(),
             1,
             "in the archive"
         );
@@ -92,14 +92,14 @@ fn retry_on_another_node(crowd: Crowd, fault: Fault) {
 
 #[test]
 fn a_node_that_finds_only_the_old_primary_is_not_ready() {
-    let mut crowd = Crowd::new(62);
+    let mut nodes = ProcessCluster::new(62);
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_all()
         .build()
         .expect("a runtime");
     let databases = runtime.block_on(ReplicatedPair::start());
-    crowd.url = databases.url();
-    let mut servers = crowd.joined(3);
+    nodes.url = databases.url();
+    let mut servers = nodes.joined(3);
     // This node misses the failover, and learns of it only from the cluster.
     stop(&mut servers[2]);
     runtime.block_on(databases.stop_replication());
@@ -107,9 +107,9 @@ fn a_node_that_finds_only_the_old_primary_is_not_ready() {
     servers[..2]
         .iter()
         .for_each(|server| until_logged(server, "timeline=2"));
-    databases.primary.tell("start");
+    databases.primary.control("start");
 
-    crowd.run(
+    nodes.run(
         &mut servers[2],
         2,
         &[(URL, &databases.primary.url("postgres"))],
@@ -127,7 +127,7 @@ fn a_node_that_finds_only_the_old_primary_is_not_ready() {
     );
     stop(&mut servers[2]);
 
-    crowd.run(&mut servers[2], 2, &[]);
+    nodes.run(&mut servers[2], 2, &[]);
     servers[2].started();
     until(&servers[2], |server| up(server).len() == 3);
     servers[2].account("juliet");
@@ -136,14 +136,14 @@ fn a_node_that_finds_only_the_old_primary_is_not_ready() {
 
 #[test]
 fn a_node_that_starts_on_a_physical_copy_does_not_switch_the_cluster_to_it() {
-    let mut crowd = Crowd::new(64);
+    let mut nodes = ProcessCluster::new(64);
     let original = PostgresServer::start("fsync = off");
-    crowd.url = original.url("postgres");
-    let mut servers = crowd.joined(3);
+    nodes.url = original.url("postgres");
+    let mut servers = nodes.joined(3);
     stop(&mut servers[2]);
     let copy = original.copy();
 
-    crowd.run(&mut servers[2], 2, &[(URL, &copy.url("postgres"))]);
+    nodes.run(&mut servers[2], 2, &[(URL, &copy.url("postgres"))]);
     until_logged(&servers[2], "may be a copy");
     let started = servers[2].ctl(&["started", "--timeout", "1"]);
     assert!(
@@ -157,12 +157,12 @@ fn a_node_that_starts_on_a_physical_copy_does_not_switch_the_cluster_to_it() {
 
     stop(&mut servers[2]);
     std::fs::remove_file(servers[2].data().join("database.json")).expect("it exists");
-    original.tell("stop");
-    original.tell("start");
-    crowd.run(&mut servers[2], 2, &[]);
+    original.control("stop");
+    original.control("start");
+    nodes.run(&mut servers[2], 2, &[]);
     servers[2].started();
     until(&servers[2], |server| up(server).len() == 3);
     let mut juliet = managed(&servers[2], "juliet", "balcony");
     juliet.send(&message("saved"));
-    assert!(!juliet.hear("h='1'").contains("type='error'"));
+    assert!(!juliet.read_until("h='1'").contains("type='error'"));
 }

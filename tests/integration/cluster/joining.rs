@@ -4,7 +4,7 @@ use std::fs;
 use std::time::{Duration, Instant};
 
 use crate::client::Client;
-use crate::crowd::{Crowd, lines, stop, until, up};
+use crate::crowd::{ProcessCluster, lines, stop, until, up};
 use crate::server::Server;
 
 /// Returns the exact list of all three nodes that node `own` should print.
@@ -16,7 +16,7 @@ fn list(own: u8) -> String {
     numbers.push(own);
     let names: Vec<String> = numbers
         .into_iter()
-        .map(|number| format!("'{}'", Crowd::name(number)))
+        .map(|number| format!("'{}'", ProcessCluster::name(number)))
         .collect();
     format!("[{}]\n", names.join(",\n "))
 }
@@ -25,27 +25,27 @@ fn list(own: u8) -> String {
 /// first, which varies between runs, so the lines are compared as a set.
 #[track_caller]
 fn is_list_of_three(server: &Server, own: u8) {
-    let said = server.ctl(&["mnesia", "running_db_nodes"]).done();
+    let output = server.ctl(&["mnesia", "running_db_nodes"]).done();
     let sorted = |text: &str| {
         let mut names: Vec<&str> = text.trim_matches(['[', ']', '\n']).split(",\n ").collect();
         names.sort_unstable();
         names.join(" ")
     };
-    assert_eq!(sorted(&said), sorted(&list(own)));
+    assert_eq!(sorted(&output), sorted(&list(own)));
     assert!(
-        said.ends_with(&format!("'{}']\n", Crowd::name(own))),
-        "{said}"
+        output.ends_with(&format!("'{}']\n", ProcessCluster::name(own))),
+        "{output}"
     );
-    assert_eq!(said.len(), list(own).len(), "{said}");
+    assert_eq!(output.len(), list(own).len(), "{output}");
 }
 
 #[test]
 fn three_nodes_join_in_any_order_and_keep_their_ids_across_restarts() {
-    let crowd = Crowd::new(1);
+    let nodes = ProcessCluster::new(1);
     // Start the primary last: the others wait for it.
     let mut servers: Vec<Server> = [2, 1]
         .into_iter()
-        .map(|number| crowd.start(number))
+        .map(|number| nodes.start(number))
         .collect();
     until(&servers[0], |server| server.socket().exists());
     assert_eq!(
@@ -53,28 +53,28 @@ fn three_nodes_join_in_any_order_and_keep_their_ids_across_restarts() {
         1,
         "a node is not ready before it has joined"
     );
-    servers.push(crowd.start(0));
+    servers.push(nodes.start(0));
     servers.reverse();
     for (number, server) in (0..).zip(&servers) {
         server.started();
         until(server, |server| up(server).len() == 3);
         is_list_of_three(server, number);
     }
-    let primary = Crowd::name(0);
-    let two = Crowd::name(2);
-    let said = lines(&servers[0]);
+    let primary = ProcessCluster::name(0);
+    let two = ProcessCluster::name(2);
+    let output = lines(&servers[0]);
     assert_eq!(
-        said,
+        output,
         [
             format!("Meerkat cluster primary node {primary}"),
             format!("Clustered {primary} with {primary}")
         ]
     );
-    let said = lines(&servers[2]);
-    assert_eq!(said[0], format!("Meerkat node {two} joining {primary}"));
+    let output = lines(&servers[2]);
+    assert_eq!(output[0], format!("Meerkat node {two} joining {primary}"));
     assert!(
-        said[1].starts_with(&format!("Clustered {two} with meerkat@meerkat-")),
-        "{said:?}"
+        output[1].starts_with(&format!("Clustered {two} with meerkat@meerkat-")),
+        "{output:?}"
     );
 
     // A session on one node is visible on all nodes.
@@ -84,7 +84,8 @@ fn three_nodes_join_in_any_order_and_keep_their_ids_across_restarts() {
         until(server, |server| {
             let sessions = server.json(&["cluster", "sessions"]);
             let session = &sessions["cluster"]["sessions"][0];
-            session["user"] == "juliet@localhost/balcony" && session["node"] == Crowd::name(1)
+            session["user"] == "juliet@localhost/balcony"
+                && session["node"] == ProcessCluster::name(1)
         });
     }
     drop(client);
@@ -94,13 +95,16 @@ fn three_nodes_join_in_any_order_and_keep_their_ids_across_restarts() {
     servers.iter_mut().for_each(stop);
     for (number, server) in [2, 0, 1].into_iter().zip([2, 0, 1]) {
         let server: &mut Server = &mut servers[server];
-        crowd.run(server, number, &[]);
+        nodes.run(server, number, &[]);
     }
     for (number, server) in (0..).zip(&servers) {
         server.started();
         until(server, |server| up(server) == before);
         is_list_of_three(server, number);
-        let already = format!("Meerkat node {} already clustered", Crowd::name(number));
+        let already = format!(
+            "Meerkat node {} already clustered",
+            ProcessCluster::name(number)
+        );
         assert_eq!(lines(server).last(), Some(&already));
     }
     let status = servers[1].json(&["status"]);
@@ -110,11 +114,11 @@ fn three_nodes_join_in_any_order_and_keep_their_ids_across_restarts() {
 /// Seeds that have not joined yet get no join request, because each would add a timeout.
 #[test]
 fn only_joined_seed_is_found_without_delay() {
-    let crowd = Crowd::new(5);
-    let seeds = [1, 2, 3, 0].map(|number| crowd.address(number)).join(",");
+    let nodes = ProcessCluster::new(5);
+    let seeds = [1, 2, 3, 0].map(|number| nodes.address(number)).join(",");
     let mut servers: Vec<Server> = (0..4).map(|_| Server::absent()).collect();
     for number in 1..4 {
-        crowd.run(
+        nodes.run(
             &mut servers[usize::from(number)],
             number,
             &[("MEERKAT__CLUSTER__SEEDS", &seeds)],
@@ -123,31 +127,31 @@ fn only_joined_seed_is_found_without_delay() {
     servers[1..]
         .iter()
         .for_each(|server| until(server, |server| server.socket().exists()));
-    let begun = Instant::now();
-    crowd.run(&mut servers[0], 0, &[]);
+    let started = Instant::now();
+    nodes.run(&mut servers[0], 0, &[]);
     servers.iter().for_each(Server::started);
     assert!(
-        begun.elapsed() < Duration::from_secs(20),
+        started.elapsed() < Duration::from_secs(20),
         "{:?}",
-        begun.elapsed()
+        started.elapsed()
     );
 }
 
 #[test]
 fn a_node_that_lost_its_disk_rejoins_with_a_new_id() {
-    let crowd = Crowd::new(2);
-    let mut servers = crowd.joined(3);
+    let cluster = ProcessCluster::new(2);
+    let mut servers = cluster.joined(3);
     let id = |server: &Server, number: u8| {
         let nodes = up(server);
         nodes
             .iter()
-            .find(|(_, name)| *name == Crowd::name(number))
+            .find(|(_, name)| *name == ProcessCluster::name(number))
             .map(|(id, _)| *id)
     };
     let before = id(&servers[0], 2).expect("the node is up");
     stop(&mut servers[2]);
     fs::remove_dir_all(servers[2].data()).expect("the directory exists");
-    crowd.run(&mut servers[2], 2, &[]);
+    cluster.run(&mut servers[2], 2, &[]);
     servers[2].started();
     for server in &servers {
         until(server, |server| {
@@ -164,25 +168,25 @@ fn a_node_that_lost_its_disk_rejoins_with_a_new_id() {
 
 #[test]
 fn standalone_server_becomes_the_first_node_of_a_cluster() {
-    let crowd = Crowd::new(3);
+    let nodes = ProcessCluster::new(3);
     let mut first = Server::absent();
-    crowd.run(
+    nodes.run(
         &mut first,
         0,
         &[("MEERKAT_CLUSTER_BY_HOSTNAME", ""), ("CLUSTER_COOKIE", "")],
     );
     first.started();
     first.account("romeo");
-    let own = Crowd::name(0);
+    let own = ProcessCluster::name(0);
     assert_eq!(
         first.ctl(&["mnesia", "running_db_nodes"]).done(),
         format!("['{own}']\n")
     );
     assert_eq!(lines(&first), [""; 0]);
     stop(&mut first);
-    crowd.run(&mut first, 0, &[]);
+    nodes.run(&mut first, 0, &[]);
     first.started();
-    let second = crowd.start(1);
+    let second = nodes.start(1);
     second.started();
     until(&second, |server| up(server).len() == 2);
     drop(Client::login(second.client_port(), "romeo", "orchard"));
@@ -191,12 +195,12 @@ fn standalone_server_becomes_the_first_node_of_a_cluster() {
 /// Follows the documentation of MongooseIM's container image.
 #[test]
 fn node_with_joining_disabled_accepts_nodes_that_join_it() {
-    let crowd = Crowd::new(47);
+    let nodes = ProcessCluster::new(47);
     let mut first = Server::absent();
     let mut second = Server::absent();
-    let one = Crowd::name(0);
-    let two = Crowd::name(1);
-    crowd.run(&mut first, 0, &[("JOIN_CLUSTER", "false")]);
+    let one = ProcessCluster::name(0);
+    let two = ProcessCluster::name(1);
+    nodes.run(&mut first, 0, &[("JOIN_CLUSTER", "false")]);
     first.started();
     assert_eq!(
         lines(&first),
@@ -205,7 +209,7 @@ fn node_with_joining_disabled_accepts_nodes_that_join_it() {
             format!("Clustered {one} with {one}")
         ]
     );
-    crowd.run(&mut second, 1, &[("CLUSTER_WITH", &one)]);
+    nodes.run(&mut second, 1, &[("CLUSTER_WITH", &one)]);
     second.started();
     for server in [&first, &second] {
         until(server, |server| up(server).len() == 2);
@@ -220,7 +224,7 @@ fn node_with_joining_disabled_accepts_nodes_that_join_it() {
     );
     // If a cluster already exists, the node stays outside it and logs that.
     let mut third = Server::absent();
-    crowd.run(&mut third, 2, &[("JOIN_CLUSTER", "false")]);
+    nodes.run(&mut third, 2, &[("JOIN_CLUSTER", "false")]);
     third.started();
     assert!(
         third.log().contains("runs outside that cluster"),
@@ -246,27 +250,28 @@ fn node_with_joining_disabled_accepts_nodes_that_join_it() {
 /// `meerkatctl cluster certificate` creates certificates that authenticate nodes without a cookie.
 #[test]
 fn nodes_with_certificates_from_one_ca_form_a_cluster() {
-    let crowd = Crowd::new(4);
+    let nodes = ProcessCluster::new(4);
     let folder = tempfile::TempDir::new().expect("a directory");
-    let place = folder.path().to_str().expect("UTF-8");
+    let path = folder.path().to_str().expect("UTF-8");
     let mut servers = Vec::new();
     for number in 0..2 {
-        let name = Crowd::name(number);
-        let made = Server::absent().ctl(&["cluster", "certificate", &name, "--folder", place]);
+        let name = ProcessCluster::name(number);
+        let created = Server::absent().ctl(&["cluster", "certificate", &name, "--folder", path]);
         assert!(
-            made.done()
+            created
+                .done()
                 .contains(&format!("{}.crt", name.trim_start_matches("meerkat@")))
         );
         let mut server = Server::absent();
         let file =
-            |suffix: &str| format!("{place}/{}.{suffix}", name.trim_start_matches("meerkat@"));
+            |suffix: &str| format!("{path}/{}.{suffix}", name.trim_start_matches("meerkat@"));
         let more = [
             ("CLUSTER_COOKIE", ""),
-            ("MEERKAT__CLUSTER__CA", &*format!("{place}/ca.crt")),
+            ("MEERKAT__CLUSTER__CA", &*format!("{path}/ca.crt")),
             ("MEERKAT__CLUSTER__CERTIFICATE", &*file("crt")),
             ("MEERKAT__CLUSTER__KEY", &*file("key")),
         ];
-        crowd.run(&mut server, number, &more);
+        nodes.run(&mut server, number, &more);
         servers.push(server);
     }
     servers.iter().for_each(Server::started);
@@ -278,18 +283,18 @@ fn nodes_with_certificates_from_one_ca_form_a_cluster() {
 /// Without the message, the join would hang with no explanation on either node.
 #[test]
 fn unresolvable_address_is_reported_on_both_nodes() {
-    let crowd = Crowd::new(45);
-    let first = crowd.start(0);
+    let nodes = ProcessCluster::new(45);
+    let first = nodes.start(0);
     first.started();
     let mut second = Server::absent();
-    crowd.run(
+    nodes.run(
         &mut second,
         1,
         &[("MEERKAT__CLUSTER__ADVERTISE", "meerkat-1.invalid:4369")],
     );
-    let says = "failed to resolve meerkat-1.invalid:4369";
+    let expected = "failed to resolve meerkat-1.invalid:4369";
     for server in [&first, &second] {
-        until(server, |server| server.log().contains(says));
+        until(server, |server| server.log().contains(expected));
     }
-    assert!(first.ctl(&["cluster", "list"]).done().contains(says));
+    assert!(first.ctl(&["cluster", "list"]).done().contains(expected));
 }

@@ -3,7 +3,7 @@
 use std::time::{Duration, Instant};
 
 use crate::client::Client;
-use crate::crowd::{Crowd, leader, stop, until, up, voters};
+use crate::crowd::{ProcessCluster, leader, stop, until, up, voters};
 use crate::server::Server;
 
 fn names(server: &Server) -> Vec<String> {
@@ -12,23 +12,26 @@ fn names(server: &Server) -> Vec<String> {
 
 #[test]
 fn a_node_leaves_and_joins_again_as_a_new_one() {
-    let crowd = Crowd::new(11);
-    let servers = crowd.joined(3);
+    let cluster = ProcessCluster::new(11);
+    let servers = cluster.joined(3);
     let before = up(&servers[0]);
-    let said = servers[2].ctl(&["leave_cluster", "-f"]).done();
-    assert_eq!(said, format!("{} has left the cluster\n", Crowd::name(2)));
+    let output = servers[2].ctl(&["leave_cluster", "-f"]).done();
+    assert_eq!(
+        output,
+        format!("{} has left the cluster\n", ProcessCluster::name(2))
+    );
     for server in &servers[..2] {
         until(server, |server| up(server).len() == 2);
     }
-    let said = servers[2].ctl(&["started", "--timeout", "1"]);
+    let output = servers[2].ctl(&["started", "--timeout", "1"]);
     assert!(
-        said.code == 1 && said.error.contains("has left the cluster"),
+        output.code == 1 && output.error.contains("has left the cluster"),
         "{}",
-        said.error
+        output.error
     );
 
     servers[2]
-        .ctl(&["join_cluster", "-f", &Crowd::name(0)])
+        .ctl(&["join_cluster", "-f", &ProcessCluster::name(0)])
         .done();
     until(&servers[2], |server| {
         server.ctl(&["started", "--timeout", "1"]).code == 0
@@ -39,7 +42,7 @@ fn a_node_leaves_and_joins_again_as_a_new_one() {
     let id = |nodes: &[(u64, String)]| {
         nodes
             .iter()
-            .find(|(_, name)| *name == Crowd::name(2))
+            .find(|(_, name)| *name == ProcessCluster::name(2))
             .map(|(id, _)| *id)
     };
     assert!(id(&up(&servers[0])) > id(&before), "the node has a new ID");
@@ -47,47 +50,50 @@ fn a_node_leaves_and_joins_again_as_a_new_one() {
 
 #[test]
 fn node_removed_while_down_detects_it_and_stays_out() {
-    let crowd = Crowd::new(12);
-    let mut servers = crowd.joined(3);
-    let said = servers[0].ctl(&["cluster", "remove", &Crowd::name(2)]);
+    let nodes = ProcessCluster::new(12);
+    let mut servers = nodes.joined(3);
+    let output = servers[0].ctl(&["cluster", "remove", &ProcessCluster::name(2)]);
     assert!(
-        said.code == 1 && said.error.contains("is up"),
+        output.code == 1 && output.error.contains("is up"),
         "{}",
-        said.error
+        output.error
     );
     stop(&mut servers[2]);
-    let said = servers[0]
-        .ctl(&["remove_from_cluster", "-f", &Crowd::name(2)])
+    let output = servers[0]
+        .ctl(&["remove_from_cluster", "-f", &ProcessCluster::name(2)])
         .done();
     assert_eq!(
-        said,
-        format!("{} was removed from the cluster\n", Crowd::name(2))
+        output,
+        format!("{} was removed from the cluster\n", ProcessCluster::name(2))
     );
     for server in &servers[..2] {
         until(server, |server| {
-            names(server) == [Crowd::name(0), Crowd::name(1)] || names(server).len() == 2
+            names(server) == [ProcessCluster::name(0), ProcessCluster::name(1)]
+                || names(server).len() == 2
         });
     }
-    crowd.run(&mut servers[2], 2, &[]);
+    nodes.run(&mut servers[2], 2, &[]);
     until(&servers[2], |server| server.socket().exists());
-    let said = servers[2].ctl(&["started", "--timeout", "2"]);
+    let output = servers[2].ctl(&["started", "--timeout", "2"]);
     assert!(
-        said.code == 1 && said.error.contains("was removed from the cluster"),
+        output.code == 1 && output.error.contains("was removed from the cluster"),
         "{}",
-        said.error
+        output.error
     );
     assert_eq!(
         servers[2].json(&["cluster", "status"])["cluster"]["status"]["state"],
         "out"
     );
     assert_eq!(up(&servers[0]).len(), 2);
-    let said = servers[0].ctl(&["cluster", "remove", "meerkat@nowhere"]);
+    let output = servers[0].ctl(&["cluster", "remove", "meerkat@nowhere"]);
     assert_eq!(
-        (said.code, said.error.as_str()),
+        (output.code, output.error.as_str()),
         (1, "there is no node meerkat@nowhere in the cluster\n")
     );
 
-    servers[2].ctl(&["cluster", "join", &Crowd::name(1)]).done();
+    servers[2]
+        .ctl(&["cluster", "join", &ProcessCluster::name(1)])
+        .done();
     until(&servers[2], |server| {
         server.ctl(&["started", "--timeout", "1"]).code == 0
     });
@@ -98,8 +104,8 @@ fn node_removed_while_down_detects_it_and_stays_out() {
 
 #[test]
 fn leader_transfers_leadership_and_leaves() {
-    let crowd = Crowd::new(13);
-    let servers = crowd.joined(3);
+    let nodes = ProcessCluster::new(13);
+    let servers = nodes.joined(3);
     let at = leader(&servers);
     // The third node becomes a voter shortly after it joins.
     until(&servers[at], |server| voters(server) == 3);
@@ -108,9 +114,12 @@ fn leader_transfers_leadership_and_leaves() {
         unknown.refused(),
         "there is no node meerkat@unknown in the cluster"
     );
-    let said = servers[at].ctl(&["cluster", "transfer-leader"]).done();
-    assert!(said.ends_with(" is the leader\n"), "{said}");
-    assert!(!said.starts_with(&Crowd::name(at as u8)), "{said}");
+    let output = servers[at].ctl(&["cluster", "transfer-leader"]).done();
+    assert!(output.ends_with(" is the leader\n"), "{output}");
+    assert!(
+        !output.starts_with(&ProcessCluster::name(at as u8)),
+        "{output}"
+    );
     let second = (at + 1) % 3;
     until(&servers[second], |_| leader(&servers) != at);
     servers[at].ctl(&["cluster", "leave"]).done();
@@ -119,22 +128,25 @@ fn leader_transfers_leadership_and_leaves() {
 
 #[test]
 fn either_of_two_nodes_accepts_logins_while_the_other_is_stopped() {
-    let crowd = Crowd::new(14);
-    let mut servers = crowd.joined(2);
+    let nodes = ProcessCluster::new(14);
+    let mut servers = nodes.joined(2);
     servers[0].account("juliet");
     for _ in 0..2 {
-        let goes = leader(&servers);
-        stop(&mut servers[goes]);
-        let stays = &servers[1 - goes];
-        let said = stays.ctl(&["cluster", "list"]).done();
+        let leaver = leader(&servers);
+        stop(&mut servers[leaver]);
+        let survivor = &servers[1 - leaver];
+        let output = survivor.ctl(&["cluster", "list"]).done();
         assert!(
-            said.contains(&format!("{}  leader", Crowd::name(1 - goes as u8))),
-            "{said}"
+            output.contains(&format!(
+                "{}  leader",
+                ProcessCluster::name(1 - leaver as u8)
+            )),
+            "{output}"
         );
-        drop(Client::login(stays.client_port(), "juliet", "balcony"));
-        crowd.run(&mut servers[goes], goes as u8, &[]);
-        servers[goes].started();
-        until(&servers[1 - goes], |server| up(server).len() == 2);
+        drop(Client::login(survivor.client_port(), "juliet", "balcony"));
+        nodes.run(&mut servers[leaver], leaver as u8, &[]);
+        servers[leaver].started();
+        until(&servers[1 - leaver], |server| up(server).len() == 2);
     }
 }
 
@@ -142,29 +154,29 @@ fn either_of_two_nodes_accepts_logins_while_the_other_is_stopped() {
 /// wait for that node, and its clients receive a stream error.
 #[test]
 fn a_leader_that_stops_after_another_node_does_not_wait_for_it() {
-    let crowd = Crowd::new(15);
-    let mut servers = crowd.joined(3);
+    let nodes = ProcessCluster::new(15);
+    let mut servers = nodes.joined(3);
     servers[0].account("juliet");
     until(&servers[0], |server| voters(server) == 3);
     let second = leader(&servers);
     let first = if second == 0 { 1 } else { 0 };
     let client = Client::login(servers[second].client_port(), "juliet", "balcony");
     stop(&mut servers[first]);
-    let begun = Instant::now();
+    let started = Instant::now();
     servers[second].signal("-TERM");
     assert!(client.rest().contains("<system-shutdown"));
     assert_eq!(servers[second].wait(), Some(0), "{}", servers[second].log());
     assert!(
-        begun.elapsed() < Duration::from_secs(15),
+        started.elapsed() < Duration::from_secs(15),
         "{:?}",
-        begun.elapsed()
+        started.elapsed()
     );
 }
 
 #[test]
 fn node_removal_requires_a_quorum() {
-    let crowd = Crowd::new(16);
-    let mut servers = crowd.joined(3);
+    let nodes = ProcessCluster::new(16);
+    let mut servers = nodes.joined(3);
     until(&servers[0], |server| voters(server) == 3);
     for server in &mut servers[1..] {
         server.signal("-KILL");
@@ -173,12 +185,12 @@ fn node_removal_requires_a_quorum() {
     until(&servers[0], |server| {
         server.json(&["cluster", "status"])["cluster"]["status"]["quorum"] == false
     });
-    let said = servers[0]
-        .ctl(&["cluster", "remove", "--force", &Crowd::name(2)])
+    let output = servers[0]
+        .ctl(&["cluster", "remove", "--force", &ProcessCluster::name(2)])
         .refused();
-    assert!(said.starts_with("the cluster has no quorum"), "{said}");
+    assert!(output.starts_with("the cluster has no quorum"), "{output}");
     for number in [1, 2] {
-        crowd.run(&mut servers[usize::from(number)], number, &[]);
+        nodes.run(&mut servers[usize::from(number)], number, &[]);
     }
     for server in &servers {
         server.started();

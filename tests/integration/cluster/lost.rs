@@ -4,18 +4,18 @@
 use meerkat_tests::failing_sync::FailingSync;
 
 use crate::client::Client;
-use crate::crowd::{Crowd, kill_and_lose_the_disk, status, until, up};
+use crate::crowd::{ProcessCluster, kill_and_lose_the_disk, status, until, up};
 use crate::server::Server;
 
 #[test]
 fn cluster_is_recreated_when_all_nodes_return_without_disks() {
-    let crowd = Crowd::new(41);
-    let mut servers = crowd.joined(3);
+    let nodes = ProcessCluster::new(41);
+    let mut servers = nodes.joined(3);
     servers[0].account("juliet");
     let before = status(&servers[0])["identity"].clone();
     servers.iter_mut().for_each(kill_and_lose_the_disk);
     for (number, server) in (0..).zip(&mut servers) {
-        crowd.run(server, number, &[]);
+        nodes.run(server, number, &[]);
     }
     for server in &servers {
         server.started();
@@ -28,28 +28,29 @@ fn cluster_is_recreated_when_all_nodes_return_without_disks() {
 /// The other nodes might still return with their disks, so an operator must decide.
 #[test]
 fn single_node_returning_without_a_disk_needs_a_manual_bootstrap() {
-    let crowd = Crowd::new(42);
-    let mut servers = crowd.joined(2);
+    let nodes = ProcessCluster::new(42);
+    let mut servers = nodes.joined(2);
     servers[0].account("juliet");
     servers.iter_mut().for_each(kill_and_lose_the_disk);
-    crowd.run(&mut servers[1], 1, &[]);
-    let waits = |said: &str| {
-        said.contains(&Crowd::name(0)) && said.contains("`meerkatctl cluster bootstrap`")
+    nodes.run(&mut servers[1], 1, &[]);
+    let waiting = |output: &str| {
+        output.contains(&ProcessCluster::name(0))
+            && output.contains("`meerkatctl cluster bootstrap`")
     };
     until(&servers[1], |server| {
-        waits(&server.ctl(&["started", "--timeout", "1"]).error)
+        waiting(&server.ctl(&["started", "--timeout", "1"]).error)
     });
-    let said = servers[1].ctl(&["cluster", "bootstrap"]).refused();
+    let output = servers[1].ctl(&["cluster", "bootstrap"]).refused();
     assert!(
-        said.contains(&Crowd::name(0)) && said.contains("--force"),
-        "{said}"
+        output.contains(&ProcessCluster::name(0)) && output.contains("--force"),
+        "{output}"
     );
     servers[1].ctl(&["cluster", "bootstrap", "--force"]).done();
     until(&servers[1], |server| {
         server.ctl(&["started", "--timeout", "1"]).code == 0
     });
     drop(Client::login(servers[1].client_port(), "juliet", "balcony"));
-    crowd.run(&mut servers[0], 0, &[]);
+    nodes.run(&mut servers[0], 0, &[]);
     servers[0].started();
     until(&servers[0], |server| up(server).len() == 2);
 }
@@ -60,8 +61,8 @@ fn single_node_returning_without_a_disk_needs_a_manual_bootstrap() {
 fn survivor_of_two_nodes_accepts_logins_again() {
     let mut advised = 0;
     for lost in 0..2 {
-        let crowd = Crowd::new(48 + lost);
-        let mut servers = crowd.joined(2);
+        let nodes = ProcessCluster::new(48 + lost);
+        let mut servers = nodes.joined(2);
         servers[0].account("juliet");
         kill_and_lose_the_disk(&mut servers[usize::from(lost)]);
         let left = &servers[usize::from(1 - lost)];
@@ -69,14 +70,14 @@ fn survivor_of_two_nodes_accepts_logins_again() {
             status(server)["quorum"] == false || status(server)["nodesUp"] == 1
         });
         if status(left)["quorum"] == false {
-            let said = left.ctl(&["cluster", "status"]).done();
+            let output = left.ctl(&["cluster", "status"]).done();
             assert!(
-                said.contains(&format!("restart {};", Crowd::name(lost))),
-                "{said}"
+                output.contains(&format!("restart {};", ProcessCluster::name(lost))),
+                "{output}"
             );
             assert!(
-                said.contains("`meerkatctl cluster bootstrap --force`"),
-                "{said}"
+                output.contains("`meerkatctl cluster bootstrap --force`"),
+                "{output}"
             );
             left.ctl(&["cluster", "bootstrap", "--force"]).done();
             advised += 1;
@@ -91,20 +92,20 @@ fn survivor_of_two_nodes_accepts_logins_again() {
 
 #[test]
 fn bootstrap_is_refused_while_a_node_with_its_disk_is_reachable() {
-    let crowd = Crowd::new(43);
-    let mut servers = crowd.joined(3);
+    let nodes = ProcessCluster::new(43);
+    let mut servers = nodes.joined(3);
     servers[1..].iter_mut().for_each(kill_and_lose_the_disk);
     until(&servers[0], |server| status(server)["quorum"] == false);
-    crowd.run(&mut servers[1], 1, &[]);
+    nodes.run(&mut servers[1], 1, &[]);
     until(&servers[1], |server| server.socket().exists());
-    let said = servers[1]
+    let output = servers[1]
         .ctl(&["cluster", "bootstrap", "--force"])
         .refused();
     assert_eq!(
-        said,
+        output,
         format!(
             "{} is responding and still has its disk: re-create the cluster on that node instead",
-            Crowd::name(0)
+            ProcessCluster::name(0)
         )
     );
 }
@@ -112,15 +113,15 @@ fn bootstrap_is_refused_while_a_node_with_its_disk_is_reachable() {
 /// A single I/O error stops Raft on the node, which must not keep serving clients without it.
 #[test]
 fn a_node_whose_log_fails_exits_and_rejoins() {
-    let crowd = Crowd::new(44);
+    let nodes = ProcessCluster::new(44);
     let disk = FailingSync::new();
-    let mut servers = crowd.joined(2);
+    let mut servers = nodes.joined(2);
     let mut third = Server::absent();
     let environment = disk.environment("raft.redb");
     let environment = environment
         .each_ref()
         .map(|(name, value)| (*name, value.as_str()));
-    crowd.run(&mut third, 2, &environment);
+    nodes.run(&mut third, 2, &environment);
     third.started();
     disk.fail();
     // A new session causes a write to the Raft log.
@@ -133,7 +134,7 @@ fn a_node_whose_log_fails_exits_and_rejoins() {
                 .log()
                 .contains("has stopped taking part in the cluster")
     );
-    crowd.run(&mut third, 2, &[]);
+    nodes.run(&mut third, 2, &[]);
     third.started();
     servers.push(third);
     servers

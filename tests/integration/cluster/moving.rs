@@ -8,20 +8,20 @@ use tokio::time::timeout;
 use xmpp_core::Type;
 use xmpp_core::xml::Frame;
 
-use crate::crowd::Crowd;
+use crate::crowd::ProcessCluster;
 
-const PATIENCE: Duration = Duration::from_secs(20);
+const TIMEOUT: Duration = Duration::from_secs(20);
 
 /// Waits until `client` receives presence of the given type from one of Romeo's resources.
-async fn until_shown(client: &mut Client, resource: &str, type_: Type) {
-    let is_it = |frame: &Frame| {
+async fn until_listed(client: &mut Client, resource: &str, type_: Type) {
+    let is_match = |frame: &Frame| {
         let Frame::Stanza(stanza) = frame else {
             return false;
         };
         stanza.type_ == type_
             && stanza.from.as_ref().and_then(|from| from.resource()) == Some(resource)
     };
-    let seen = timeout(PATIENCE, client.until(is_it)).await;
+    let seen = timeout(TIMEOUT, client.until(is_match)).await;
     assert!(
         matches!(seen, Ok(Some(()))),
         "{resource} sent no presence of type {type_:?}"
@@ -30,8 +30,8 @@ async fn until_shown(client: &mut Client, resource: &str, type_: Type) {
 
 #[test]
 fn closing_a_session_resumed_on_another_node_sends_presence_on_both() {
-    let crowd = Crowd::new(41);
-    let servers = crowd.joined(2);
+    let nodes = ProcessCluster::new(41);
+    let servers = nodes.joined(2);
     servers[0].account("romeo");
     let ports = [servers[0].client_port(), servers[1].client_port()];
     let runtime = tokio::runtime::Builder::new_current_thread()
@@ -55,7 +55,7 @@ fn closing_a_session_resumed_on_another_node_sends_presence_on_both() {
         let id = orchard.enable("resume='true'").await.expect("an id");
         orchard.send("<presence/>").await;
         for client in &mut watching {
-            until_shown(client, "orchard", Type::None).await;
+            until_listed(client, "orchard", Type::None).await;
         }
         let mut orchard = Client::authenticate(ports[1], "romeo")
             .await
@@ -66,7 +66,7 @@ fn closing_a_session_resumed_on_another_node_sends_presence_on_both() {
         );
         orchard.send("</stream:stream>").await;
         for client in &mut watching {
-            until_shown(client, "orchard", Type::Unavailable).await;
+            until_listed(client, "orchard", Type::Unavailable).await;
         }
     });
 }

@@ -7,15 +7,15 @@ use cluster::wire::READS;
 use serde_json::{Value, json};
 
 use crate::client::Client;
-use crate::crowd::{Crowd, kill_and_lose_the_disk, status, until, up};
-use crate::server::{Said, Server, binaries, run};
+use crate::crowd::{ProcessCluster, kill_and_lose_the_disk, status, until, up};
+use crate::server::{CommandOutput, Server, binaries, run};
 
 fn state(server: &Server, of: u8) -> Value {
     let list = server.json(&["cluster", "list"]);
     let nodes = list["cluster"]["list"].as_array().expect("a list");
     nodes
         .iter()
-        .find(|node| node["node"] == Crowd::name(of))
+        .find(|node| node["node"] == ProcessCluster::name(of))
         .map_or(Value::Null, |node| node["state"].clone())
 }
 
@@ -23,11 +23,11 @@ fn state(server: &Server, of: u8) -> Value {
 fn resumable(server: &Server, name: &str, resource: &str) -> (Client, String) {
     let mut client = Client::login(server.client_port(), name, resource);
     client.send("<enable xmlns='urn:xmpp:sm:3' resume='true'/>");
-    let enabled = client.hear("/>");
+    let enabled = client.read_until("/>");
     let enabled = if enabled.contains("<enabled") {
         enabled
     } else {
-        client.hear("/>")
+        client.read_until("/>")
     };
     let id = enabled
         .split("id='")
@@ -39,8 +39,8 @@ fn resumable(server: &Server, name: &str, resource: &str) -> (Client, String) {
 
 #[test]
 fn sessions_of_all_nodes_are_listed_kicked_and_drained() {
-    let crowd = Crowd::new(31);
-    let mut servers = crowd.joined(3);
+    let nodes = ProcessCluster::new(31);
+    let mut servers = nodes.joined(3);
     servers[0].account("juliet");
     servers[0].account("romeo");
     let mut balcony = Client::login(servers[0].client_port(), "juliet", "balcony");
@@ -57,33 +57,33 @@ fn sessions_of_all_nodes_are_listed_kicked_and_drained() {
     let listed = listed["session"]["listSessions"]
         .as_array()
         .expect("a list");
-    let shown: Vec<(&Value, &Value, &Value, &Value, &Value)> = listed
+    let visible: Vec<(&Value, &Value, &Value, &Value, &Value)> = listed
         .iter()
         .map(|s| (&s["user"], &s["node"], &s["own"], &s["ip"], &s["priority"]))
         .collect();
-    let here = |number| json!(Crowd::name(number));
+    let name_of = |number| json!(ProcessCluster::name(number));
     let null = Value::Null;
     let loopback = json!("127.0.0.1");
     assert_eq!(
-        shown,
+        visible,
         [
             (
                 &json!("juliet@localhost/balcony"),
-                &here(0),
+                &name_of(0),
                 &json!(false),
                 &loopback,
                 &json!(0)
             ),
             (
                 &json!("juliet@localhost/chamber"),
-                &here(1),
+                &name_of(1),
                 &json!(true),
                 &loopback,
                 &null
             ),
             (
                 &json!("romeo@localhost/orchard"),
-                &here(2),
+                &name_of(2),
                 &json!(false),
                 &loopback,
                 &null
@@ -95,7 +95,7 @@ fn sessions_of_all_nodes_are_listed_kicked_and_drained() {
         lines
             .lines()
             .next()
-            .is_some_and(|line| line.ends_with(&format!(", on {}", Crowd::name(0)))),
+            .is_some_and(|line| line.ends_with(&format!(", on {}", ProcessCluster::name(0)))),
         "{lines}"
     );
 
@@ -125,34 +125,35 @@ fn sessions_of_all_nodes_are_listed_kicked_and_drained() {
     );
     chamber.rest();
 
-    drains_and_stops(&crowd, &mut servers, orchard, &id);
+    drains_and_stops(&nodes, &mut servers, orchard, &id);
 }
 
 fn the_cluster_has_the_newest_version(servers: &[Server]) {
-    let said = status(&servers[1]);
+    let output = status(&servers[1]);
     assert_eq!(
-        (&said["clusterVersion"], &said["upgradeWaitsFor"]),
+        (&output["clusterVersion"], &output["upgradeWaitsFor"]),
         (&json!(READS), &json!([]))
     );
-    let mut members: Vec<Value> = said["members"].as_array().expect("a list").clone();
+    let mut members: Vec<Value> = output["members"].as_array().expect("a list").clone();
     members.sort_by_key(|member| member["node"].to_string());
-    let expected = [0, 1, 2].map(|number| json!({ "node": Crowd::name(number), "reads": READS }));
+    let expected =
+        [0, 1, 2].map(|number| json!({ "node": ProcessCluster::name(number), "reads": READS }));
     assert_eq!(members, expected);
-    let said = servers[2].ctl(&["cluster", "upgrade"]).done();
+    let output = servers[2].ctl(&["cluster", "upgrade"]).done();
     assert_eq!(
-        said,
+        output,
         format!("The cluster version is {READS}, and no member reads a later one\n")
     );
-    let said = servers[0].ctl(&["cluster", "status"]).done();
+    let output = servers[0].ctl(&["cluster", "status"]).done();
     assert!(
-        said.contains(&format!("{READS}, supported by all members\n")),
-        "{said}"
+        output.contains(&format!("{READS}, supported by all members\n")),
+        "{output}"
     );
 }
 
 /// Drains the third node while it has a resumable session, and resumes that session on another
 /// node.
-fn drains_and_stops(crowd: &Crowd, servers: &mut [Server], orchard: Client, id: &str) {
+fn drains_and_stops(nodes: &ProcessCluster, servers: &mut [Server], orchard: Client, id: &str) {
     let port = servers[2].client_port();
     std::thread::scope(|scope| {
         let draining = scope.spawn(|| servers[2].json(&["cluster", "drain"]));
@@ -162,7 +163,7 @@ fn drains_and_stops(crowd: &Crowd, servers: &mut [Server], orchard: Client, id: 
         resumed.send(&format!(
             "<resume xmlns='urn:xmpp:sm:3' previd='{id}' h='0'/>"
         ));
-        resumed.hear("<resumed");
+        resumed.read_until("<resumed");
         let drained = draining.join().expect("the drain finishes");
         let drained = &drained["cluster"]["drain"];
         assert_eq!(
@@ -174,26 +175,31 @@ fn drains_and_stops(crowd: &Crowd, servers: &mut [Server], orchard: Client, id: 
         std::net::TcpStream::connect(port).is_err(),
         "a drained node accepts no connections"
     );
-    let said = servers[2].ctl(&["started", "--timeout", "1"]);
+    let output = servers[2].ctl(&["started", "--timeout", "1"]);
     assert!(
-        said.code == 1 && said.error.contains("this node is drained"),
+        output.code == 1 && output.error.contains("this node is drained"),
         "{}",
-        said.error
+        output.error
     );
     for server in servers.iter() {
         until(server, |server| state(server, 2) == "drained");
     }
-    assert_ne!(status(&servers[2])["leader"], Crowd::name(2));
-    let said = servers[2].ctl(&["cluster", "drain", "--stop"]).done();
-    assert!(said.ends_with("The server has stopped\n"), "{said}");
+    assert_ne!(status(&servers[2])["leader"], ProcessCluster::name(2));
+    let output = servers[2].ctl(&["cluster", "drain", "--stop"]).done();
+    assert!(output.ends_with("The server has stopped\n"), "{output}");
     assert_eq!(servers[2].wait(), Some(0), "{}", servers[2].log());
-    crowd.run(&mut servers[2], 2, &[]);
+    nodes.run(&mut servers[2], 2, &[]);
     servers[2].started();
     until(&servers[0], |server| state(server, 2) == "up");
 }
 
 /// Runs `cluster bootstrap` for a stopped node, with that node's environment.
-fn bootstrap_stopped(crowd: &Crowd, server: &Server, number: u8, more: &[&str]) -> Said {
+fn bootstrap_stopped(
+    nodes: &ProcessCluster,
+    server: &Server,
+    number: u8,
+    more: &[&str],
+) -> CommandOutput {
     let mut command = Command::new(&binaries().tool);
     command
         .args(["cluster", "bootstrap", "--data"])
@@ -201,25 +207,28 @@ fn bootstrap_stopped(crowd: &Crowd, server: &Server, number: u8, more: &[&str]) 
         .args(more);
     command
         .env_remove("MEERKAT_CTL")
-        .envs(crowd.variables(number));
+        .envs(nodes.variables(number));
     run(command, "")
 }
 
 #[test]
 fn bootstrap_recreates_the_cluster_after_most_disks_are_lost() {
-    let crowd = Crowd::new(32);
-    let mut servers = crowd.joined(3);
+    let nodes = ProcessCluster::new(32);
+    let mut servers = nodes.joined(3);
     for name in ["juliet", "romeo"] {
         servers[0].account(name);
     }
     let mut romeo = Client::login(servers[0].client_port(), "romeo", "orchard");
     romeo.send("<message to='juliet@localhost' type='chat'><body>wait for me</body></message><iq type='get' id='p' to='localhost'><ping xmlns='urn:xmpp:ping'/></iq>");
-    romeo.hear("id='p'");
+    romeo.read_until("id='p'");
     until(&servers[0], |server| status(server)["voters"] == 3);
-    let said = servers[0]
+    let output = servers[0]
         .ctl(&["cluster", "bootstrap", "--force"])
         .refused();
-    assert!(said.starts_with("the cluster has quorum and "), "{said}");
+    assert!(
+        output.starts_with("the cluster has quorum and "),
+        "{output}"
+    );
     drop(romeo);
 
     let (left, lost) = servers.split_at_mut(1);
@@ -227,17 +236,17 @@ fn bootstrap_recreates_the_cluster_after_most_disks_are_lost() {
     let before = status(left)["identity"].clone();
     lost.iter_mut().for_each(kill_and_lose_the_disk);
     until(left, |server| status(server)["quorum"] == false);
-    let said = left.ctl(&["cluster", "bootstrap"]).refused();
+    let output = left.ctl(&["cluster", "bootstrap"]).refused();
     assert!(
-        said.contains("--force")
-            && said.contains(&Crowd::name(1))
-            && said.contains(&Crowd::name(2)),
-        "{said}"
+        output.contains("--force")
+            && output.contains(&ProcessCluster::name(1))
+            && output.contains(&ProcessCluster::name(2)),
+        "{output}"
     );
-    let said = left.ctl(&["cluster", "bootstrap", "--force"]).done();
+    let output = left.ctl(&["cluster", "bootstrap", "--force"]).done();
     assert!(
-        said.contains("is restarting to re-create the cluster as its only member"),
-        "{said}"
+        output.contains("is restarting to re-create the cluster as its only member"),
+        "{output}"
     );
     until(left, |server| {
         server
@@ -250,9 +259,9 @@ fn bootstrap_recreates_the_cluster_after_most_disks_are_lost() {
     assert_ne!(status(left)["identity"], before);
     let mut juliet = Client::login(left.client_port(), "juliet", "balcony");
     juliet.appear();
-    juliet.hear("wait for me");
+    juliet.read_until("wait for me");
     for (number, server) in (1..).zip(lost.iter_mut()) {
-        crowd.run(server, number, &[]);
+        nodes.run(server, number, &[]);
         server.started();
     }
     for server in lost.iter() {
@@ -263,17 +272,17 @@ fn bootstrap_recreates_the_cluster_after_most_disks_are_lost() {
     lost.iter_mut().for_each(kill_and_lose_the_disk);
     left.signal("-KILL");
     left.wait();
-    let said = bootstrap_stopped(&crowd, left, 0, &[]).refused();
-    assert!(said.contains("--force"), "{said}");
-    let said = bootstrap_stopped(&crowd, left, 0, &["--force"]).done();
+    let output = bootstrap_stopped(&nodes, left, 0, &[]).refused();
+    assert!(output.contains("--force"), "{output}");
+    let output = bootstrap_stopped(&nodes, left, 0, &["--force"]).done();
     assert!(
-        said.contains("has re-created the cluster as its only member"),
-        "{said}"
+        output.contains("has re-created the cluster as its only member"),
+        "{output}"
     );
-    crowd.run(left, 0, &[]);
+    nodes.run(left, 0, &[]);
     left.started();
     assert_eq!(up(left).len(), 1);
-    crowd.run(&mut lost[1], 2, &[]);
+    nodes.run(&mut lost[1], 2, &[]);
     lost[1].started();
     until(&lost[1], |server| up(server).len() == 2);
     let mut juliet = Client::login(lost[1].client_port(), "juliet", "balcony");

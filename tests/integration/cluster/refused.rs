@@ -1,16 +1,16 @@
 //! A node whose join is rejected logs the reason once and exits with code 2.
 
-use crate::crowd::{Crowd, lines, stop, until, up};
+use crate::crowd::{ProcessCluster, lines, stop, until, up};
 use crate::server::Server;
 
 #[test]
 fn a_wrong_cookie_is_refused_in_both_logs() {
-    let crowd = Crowd::new(21);
-    let servers = crowd.joined(1);
+    let nodes = ProcessCluster::new(21);
+    let servers = nodes.joined(1);
     let mut wrong = Server::absent();
-    crowd.run(&mut wrong, 1, &[("CLUSTER_COOKIE", "sesame")]);
+    nodes.run(&mut wrong, 1, &[("CLUSTER_COOKIE", "sesame")]);
     assert_eq!(wrong.wait(), Some(2), "{}", wrong.log());
-    let (name, primary) = (Crowd::name(1), Crowd::name(0));
+    let (name, primary) = (ProcessCluster::name(1), ProcessCluster::name(0));
     assert_eq!(
         lines(&wrong),
         [
@@ -31,19 +31,19 @@ fn a_wrong_cookie_is_refused_in_both_logs() {
         "a failed join leaves no marker"
     );
 
-    crowd.run(&mut wrong, 1, &[]);
+    nodes.run(&mut wrong, 1, &[]);
     wrong.started();
     until(&servers[0], |server| up(server).len() == 2);
 }
 
 #[test]
 fn with_sqlite_the_primary_runs_alone_and_cannot_be_joined() {
-    let crowd = Crowd::new(22);
+    let nodes = ProcessCluster::new(22);
     let sqlite = [("MEERKAT__STORAGE__MAIN", "sqlite")];
     let mut primary = Server::absent();
-    crowd.run(&mut primary, 0, &sqlite);
+    nodes.run(&mut primary, 0, &sqlite);
     primary.started();
-    let (name, own) = (Crowd::name(1), Crowd::name(0));
+    let (name, own) = (ProcessCluster::name(1), ProcessCluster::name(0));
     assert_eq!(
         lines(&primary),
         [
@@ -51,91 +51,91 @@ fn with_sqlite_the_primary_runs_alone_and_cannot_be_joined() {
             format!("Clustered {own} with {own}")
         ]
     );
-    let said = primary
+    let output = primary
         .ctl(&["join_cluster", "-f", "meerkat@elsewhere"])
         .refused();
     assert!(
-        said.contains("each node would keep its own accounts"),
-        "{said}"
+        output.contains("each node would keep its own accounts"),
+        "{output}"
     );
     primary.started();
     let mut other = Server::absent();
-    crowd.run(&mut other, 1, &sqlite);
+    nodes.run(&mut other, 1, &sqlite);
     assert_eq!(other.wait(), Some(2), "{}", other.log());
     assert_eq!(
         lines(&other),
         [format!("Failed clustering {name} with {own}")]
     );
     let log = other.log();
-    for said in [
+    for output in [
         "each node would keep its own accounts",
         "storage.postgres.url",
         "meerkatctl db copy",
     ] {
-        assert!(log.contains(said), "{log}");
+        assert!(log.contains(output), "{log}");
     }
 }
 
 #[test]
 fn two_nodes_cannot_have_one_name() {
-    let crowd = Crowd::new(23);
-    let servers = crowd.joined(2);
-    let mut twin = Server::absent();
-    let elsewhere = &*crowd.address(98);
-    crowd.run(
-        &mut twin,
+    let nodes = ProcessCluster::new(23);
+    let servers = nodes.joined(2);
+    let mut namesake_row = Server::absent();
+    let elsewhere = &*nodes.address(98);
+    nodes.run(
+        &mut namesake_row,
         1,
         &[
             ("MEERKAT__CLUSTER__LISTEN", elsewhere),
             ("MEERKAT__CLUSTER__ADVERTISE", elsewhere),
         ],
     );
-    assert_eq!(twin.wait(), Some(2), "{}", twin.log());
+    assert_eq!(namesake_row.wait(), Some(2), "{}", namesake_row.log());
     assert_eq!(
-        lines(&twin),
+        lines(&namesake_row),
         [format!(
             "Failed clustering {} with {}",
-            Crowd::name(1),
-            Crowd::name(0)
+            ProcessCluster::name(1),
+            ProcessCluster::name(0)
         )]
     );
     assert!(
-        twin.log().contains("node names must be unique"),
+        namesake_row.log().contains("node names must be unique"),
         "{}",
-        twin.log()
+        namesake_row.log()
     );
     assert_eq!(up(&servers[0]).len(), 2);
 }
 
 #[test]
 fn standalone_server_survives_a_failed_join() {
-    let crowd = Crowd::new(24);
-    let servers = crowd.joined(1);
+    let nodes = ProcessCluster::new(24);
+    let servers = nodes.joined(1);
     let mut single = Server::absent();
-    let (name, primary) = (Crowd::name(1), Crowd::name(0));
-    let by_itself = ("MEERKAT_CLUSTER_BY_HOSTNAME", "false");
+    let (name, primary) = (ProcessCluster::name(1), ProcessCluster::name(0));
+    let standalone = ("MEERKAT_CLUSTER_BY_HOSTNAME", "false");
     let wrong = ("CLUSTER_COOKIE", "sesame");
-    crowd.run(
+    nodes.run(
         &mut single,
         1,
-        &[by_itself, wrong, ("JOIN_CLUSTER", "false")],
+        &[standalone, wrong, ("JOIN_CLUSTER", "false")],
     );
     single.started();
-    let said = single.ctl(&["join_cluster", "-f", &primary]).refused();
-    assert!(said.contains("JOIN_CLUSTER=false"), "{said}");
+    let output = single.ctl(&["join_cluster", "-f", &primary]).refused();
+    assert!(output.contains("JOIN_CLUSTER=false"), "{output}");
     stop(&mut single);
 
     // An empty variable is treated as unset.
-    crowd.run(&mut single, 1, &[by_itself, wrong, ("CLUSTER_WITH", "")]);
+    nodes.run(&mut single, 1, &[standalone, wrong, ("CLUSTER_WITH", "")]);
     single.started();
-    let said = single
+    let output = single
         .ctl(&["join_cluster", "-f", "meerkat@127.9.24.77"])
         .refused();
     let expected = format!(
         "meerkat@127.9.24.77 is not responding at {}",
-        crowd.address(76)
+        nodes.address(76)
     );
-    assert!(said.starts_with(&expected), "{said}");
+    assert!(output.starts_with(&expected), "{output}");
     single.started();
     single.ctl(&["join_cluster", "-f", &primary]).done();
     assert_eq!(single.wait(), Some(2), "{}", single.log());
@@ -145,14 +145,14 @@ fn standalone_server_survives_a_failed_join() {
     );
 
     // The server is still standalone.
-    crowd.run(&mut single, 1, &[by_itself, wrong]);
+    nodes.run(&mut single, 1, &[standalone, wrong]);
     single.started();
     assert_eq!(
         single.json(&["cluster", "status"])["cluster"]["status"]["state"],
         "alone"
     );
     stop(&mut single);
-    crowd.run(&mut single, 1, &[by_itself, ("CLUSTER_WITH", "")]);
+    nodes.run(&mut single, 1, &[standalone, ("CLUSTER_WITH", "")]);
     single.started();
     single.ctl(&["join_cluster", "-f", &primary]).done();
     until(&servers[0], |server| up(server).len() == 2);

@@ -4,20 +4,20 @@
 use std::process::Command;
 
 use crate::client::Client;
-use crate::crowd::{Crowd, stop, until, up};
+use crate::crowd::{ProcessCluster, stop, until, up};
 use crate::server::Server;
 
 fn id(server: &Server, number: u8) -> Option<u64> {
     up(server)
         .into_iter()
-        .find(|(_, name)| *name == Crowd::name(number))
+        .find(|(_, name)| *name == ProcessCluster::name(number))
         .map(|(id, _)| id)
 }
 
 #[test]
 fn node_with_a_rolled_back_log_rejoins_with_a_new_id() {
-    let crowd = Crowd::new(46);
-    let mut servers = crowd.joined(3);
+    let nodes = ProcessCluster::new(46);
+    let mut servers = nodes.joined(3);
     let before = id(&servers[0], 2).expect("the node is up");
     servers[0].account("juliet");
     stop(&mut servers[2]);
@@ -32,7 +32,7 @@ fn node_with_a_rolled_back_log_rejoins_with_a_new_id() {
             .success()
     );
 
-    crowd.run(&mut servers[2], 2, &[]);
+    nodes.run(&mut servers[2], 2, &[]);
     servers[2].started();
     // A restart alone changes nothing.
     until(&servers[2], |server| id(server, 2) == Some(before));
@@ -43,7 +43,7 @@ fn node_with_a_rolled_back_log_rejoins_with_a_new_id() {
     std::fs::remove_dir_all(&folder).expect("the directory exists");
     std::fs::rename(&backup, &folder).expect("the backup exists");
 
-    crowd.run(&mut servers[2], 2, &[]);
+    nodes.run(&mut servers[2], 2, &[]);
     servers[2].started();
     assert!(
         servers[2].log().contains("was restored from a backup"),

@@ -4,7 +4,7 @@ use axum::http::StatusCode;
 
 use crate::client::Client;
 use crate::collector::Collector;
-use crate::crowd::{Crowd, stop, until};
+use crate::crowd::{ProcessCluster, stop, until};
 use crate::server::Server;
 
 fn message(id: &str, to: &str) -> String {
@@ -13,31 +13,31 @@ fn message(id: &str, to: &str) -> String {
 
 #[test]
 fn a_trace_follows_its_stanza_to_other_nodes() {
-    let crowd = Crowd::new(90);
+    let nodes = ProcessCluster::new(90);
     let collector = Collector::start();
-    let [here, there] = [0, 1].map(|number| {
+    let [local, remote] = [0, 1].map(|number| {
         let mut server = Server::absent();
-        crowd.run(&mut server, number, &collector.variables());
+        nodes.run(&mut server, number, &collector.variables());
         server.started();
         server
     });
-    here.account("romeo");
-    here.account("juliet");
-    let mut juliet = Client::login(there.client_port(), "juliet", "j");
+    local.account("romeo");
+    local.account("juliet");
+    let mut juliet = Client::login(remote.client_port(), "juliet", "j");
     juliet.send("<enable xmlns='urn:xmpp:sm:3' resume='true'/>");
-    let enabled = juliet.hear("/>");
+    let enabled = juliet.read_until("/>");
     let sm_id = enabled
         .split(" id='")
         .nth(1)
         .and_then(|rest| rest.split('\'').next())
         .expect("an id");
     // Once Romeo's node has applied his bind, it has also applied Juliet's earlier one.
-    let mut romeo = Client::login(here.client_port(), "romeo", "r");
+    let mut romeo = Client::login(local.client_port(), "romeo", "r");
 
     romeo.send(
         "<iq type='get' id='asks' to='juliet@localhost/j'><ping xmlns='urn:xmpp:ping'/></iq>",
     );
-    juliet.hear("id='asks'");
+    juliet.read_until("id='asks'");
     juliet.send("<a xmlns='urn:xmpp:sm:3' h='1'/>");
     collector.expect(
         "asks",
@@ -51,13 +51,13 @@ fn a_trace_follows_its_stanza_to_other_nodes() {
 
     // Juliet acknowledges the message only after she has resumed on Romeo's node.
     romeo.send(&message("moves", "juliet@localhost/j"));
-    juliet.hear("id='moves'");
+    juliet.read_until("id='moves'");
     drop(juliet);
-    let mut juliet = Client::authenticated(here.client_port(), "juliet");
+    let mut juliet = Client::authenticated(local.client_port(), "juliet");
     juliet.send(&format!(
         "<resume xmlns='urn:xmpp:sm:3' previd='{sm_id}' h='1'/>"
     ));
-    juliet.hear("id='moves'");
+    juliet.read_until("id='moves'");
     juliet.send("<a xmlns='urn:xmpp:sm:3' h='2'/>");
     collector.expect(
         "moves",

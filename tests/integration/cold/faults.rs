@@ -40,14 +40,21 @@ async fn s3_outage_never_yields_an_incomplete_page() {
         };
         let before = fixture.now - 60 * DAY;
         let moved = cold()
-            .move_before(&mut fixture.turn(), before, fixture.now)
+            .move_before(&mut fixture.job_lease(), before, fixture.now)
             .await
             .expect("moves");
         assert!(moved.is_some_and(|moved| moved.files >= 3));
-        server.tell("kill");
-        let away = cold();
+        server.control("kill");
+        let unavailable = cold();
         for end in [PageEnd::Oldest, PageEnd::Newest] {
-            let all = try_all(&*away, fixture.juliet, &ArchiveFilter::default(), end, 50).await;
+            let all = try_all(
+                &*unavailable,
+                fixture.juliet,
+                &ArchiveFilter::default(),
+                end,
+                50,
+            )
+            .await;
             assert!(
                 matches!(all, Err(StoreError::Unavailable(_))),
                 "{kind:?} {end:?}: {all:?}"
@@ -58,12 +65,12 @@ async fn s3_outage_never_yields_an_incomplete_page() {
             ..ArchiveFilter::default()
         };
         assert!(
-            all(&*away, fixture.juliet, &young, PageEnd::Oldest, 50)
+            all(&*unavailable, fixture.juliet, &young, PageEnd::Oldest, 50)
                 .await
                 .len()
                 > 50
         );
-        let newest = away
+        let newest = unavailable
             .archived(
                 fixture.juliet,
                 &ArchiveFilter::default(),
@@ -74,8 +81,12 @@ async fn s3_outage_never_yields_an_incomplete_page() {
         assert_eq!(newest.map(|page| page.len()), Ok(50));
         // A file that could not be uploaded is not added to the catalogue.
         let files = fixture.catalogue().await;
-        let moving = away
-            .move_before(&mut fixture.turn(), fixture.now - 10 * DAY, fixture.now)
+        let moving = unavailable
+            .move_before(
+                &mut fixture.job_lease(),
+                fixture.now - 10 * DAY,
+                fixture.now,
+            )
             .await;
         if kind == Kind::Sqlite {
             assert!(
@@ -84,10 +95,10 @@ async fn s3_outage_never_yields_an_incomplete_page() {
             );
         }
         assert_eq!(fixture.catalogue().await, files);
-        server.tell("start");
+        server.control("start");
         assert_eq!(
             all(
-                &*away,
+                &*unavailable,
                 fixture.juliet,
                 &ArchiveFilter::default(),
                 PageEnd::Oldest,
@@ -110,12 +121,15 @@ fn settings_of(server: &S3Server, bucket: &str) -> s3::Options {
 async fn a_flipped_byte_and_a_missing_file_are_found() {
     let fixture = Fixture::new(Kind::Sqlite).await;
     let moved = fixture.move_older(60).await;
-    let looked = fixture.cold.verify().await.expect("looks");
+    let verified = fixture.cold.verify().await.expect("looks");
     assert_eq!(
-        (looked.files, looked.entries, looked.bytes),
+        (verified.files, verified.entries, verified.bytes),
         (moved.files, moved.entries, moved.bytes)
     );
-    assert_eq!((looked.messages, looked.findings), (moved.messages, vec![]));
+    assert_eq!(
+        (verified.messages, verified.findings),
+        (moved.messages, vec![])
+    );
 
     let files = fixture.catalogue().await;
     let flipped = &files[0];
@@ -127,9 +141,9 @@ async fn a_flipped_byte_and_a_missing_file_are_found() {
         .remove(&name(missing))
         .await
         .expect("removes");
-    let looked = fixture.cold.verify().await.expect("looks");
-    let [first, second] = &looked.findings[..] else {
-        panic!("{:?}", looked.findings)
+    let verified = fixture.cold.verify().await.expect("looks");
+    let [first, second] = &verified.findings[..] else {
+        panic!("{:?}", verified.findings)
     };
     assert!(
         first.contains(&flipped.place) && first.ends_with("checksum mismatch"),
@@ -158,13 +172,13 @@ async fn a_flipped_byte_and_a_missing_file_are_found() {
 }
 
 async fn put(blobs: &dyn BlobStore, file: &meerkat_storage::ColdFile, bytes: Vec<u8>) {
-    let shown = BlobHeaders {
+    let headers = BlobHeaders {
         media_type: None,
         disposition: "attachment".to_owned(),
     };
     let content = Box::pin(futures_util::stream::iter([Ok(Bytes::from(bytes))]));
     blobs
-        .put(&name(file), file.bytes, &shown, content)
+        .put(&name(file), file.bytes, &headers, content)
         .await
         .expect("puts");
 }

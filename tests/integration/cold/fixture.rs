@@ -80,7 +80,7 @@ impl Fixture {
         }
     }
 
-    pub fn turn(&self) -> JobLease {
+    pub fn job_lease(&self) -> JobLease {
         JobLease::new(self.store.clone(), Job::Cold, "test".into())
     }
 
@@ -89,15 +89,15 @@ impl Fixture {
         let before = self.now - days * DAY;
         let moved = self
             .cold
-            .move_before(&mut self.turn(), before, self.now)
+            .move_before(&mut self.job_lease(), before, self.now)
             .await;
         moved.expect("moves").expect("the lease is free")
     }
 
     /// Removes and rewrites the files that are due within two hours.
-    pub async fn tidy(&self) -> meerkat_storage::cold_archive::CompactionReport {
+    pub async fn clean_up(&self) -> meerkat_storage::cold_archive::CompactionReport {
         self.cold
-            .compact(&mut self.turn(), self.now + 2 * 3_600_000)
+            .compact(&mut self.job_lease(), self.now + 2 * 3_600_000)
             .await
             .expect("tidies")
     }

@@ -50,12 +50,12 @@ async fn move_can_be_interrupted_at_any_step() {
                 .await,
             ));
         }
-        let mut given_up = 0;
+        let mut abandoned = 0;
         for steps in 1.. {
             // Use a new instance each time, with an empty cache like a new process.
             let cold = cold(&fixture.store, &fixture.bucket);
-            let mut turn = fixture.turn();
-            let moving = cold.move_before(&mut turn, fixture.now - 60 * DAY, fixture.now);
+            let mut job_lease = fixture.job_lease();
+            let moving = cold.move_before(&mut job_lease, fixture.now - 60 * DAY, fixture.now);
             let moved = Steps {
                 future: Box::pin(moving),
                 left: steps,
@@ -79,17 +79,17 @@ async fn move_can_be_interrupted_at_any_step() {
                 );
             }
             match moved {
-                None => given_up += 1,
+                None => abandoned += 1,
                 Some(moved) => {
                     moved.expect("moves").expect("the lease is free");
                     break;
                 }
             }
         }
-        assert!(given_up > 10, "{given_up}");
+        assert!(abandoned > 10, "{abandoned}");
         let files = fixture.catalogue().await.len();
         assert!(files >= 3, "{files}");
-        fixture.tidy().await;
+        fixture.clean_up().await;
         let (objects, known) = fixture.objects().await;
         assert_eq!(
             objects, known,
@@ -112,7 +112,7 @@ async fn node_without_the_lease_moves_nothing() {
     assert_eq!(
         fixture
             .cold
-            .move_before(&mut fixture.turn(), before, fixture.now)
+            .move_before(&mut fixture.job_lease(), before, fixture.now)
             .await,
         Ok(None)
     );
@@ -124,7 +124,7 @@ async fn node_without_the_lease_moves_nothing() {
     )
     .await;
     fixture
-        .turn()
+        .job_lease()
         .acquire()
         .await
         .expect("asks")

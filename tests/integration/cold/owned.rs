@@ -23,7 +23,7 @@ async fn remove(fixture: &Fixture, jid: &str) {
 async fn a_removed_account_leaves_no_entry_in_any_file() {
     for kind in BOTH {
         let fixture = Fixture::new(kind).await;
-        let hers = all(
+        let juliets = all(
             &*fixture.store,
             fixture.juliet,
             &ArchiveFilter::default(),
@@ -52,15 +52,19 @@ async fn a_removed_account_leaves_no_entry_in_any_file() {
             .await,
             []
         );
-        let tidied = fixture.tidy().await;
-        assert_eq!(tidied.rewritten, old.len() as u64, "{kind:?}");
+        let cleaned = fixture.clean_up().await;
+        assert_eq!(cleaned.rewritten, old.len() as u64, "{kind:?}");
         let entries = fixture.entries().await;
         assert!(entries.iter().all(|entry| entry.owner == fixture.juliet));
         // Romeo's messages to Juliet stay in her archive. His messages to others are deleted.
-        let said = |entry: &meerkat_storage::cold_archive::format::Entry, what: &str| {
-            String::from_utf8_lossy(&entry.stanza).contains(what)
+        let contains = |entry: &meerkat_storage::cold_archive::format::Entry, text: &str| {
+            String::from_utf8_lossy(&entry.stanza).contains(text)
         };
-        assert!(entries.iter().all(|entry| !said(entry, "only of Romeo")));
+        assert!(
+            entries
+                .iter()
+                .all(|entry| !contains(entry, "only of Romeo"))
+        );
         let (objects, known) = fixture.objects().await;
         assert_eq!(objects, known);
         assert!(objects.is_disjoint(&old), "the old files still exist");
@@ -73,7 +77,7 @@ async fn a_removed_account_leaves_no_entry_in_any_file() {
                 50
             )
             .await,
-            hers
+            juliets
         );
         assert_eq!(
             fixture.cold.verify().await.expect("looks").findings,
@@ -82,7 +86,7 @@ async fn a_removed_account_leaves_no_entry_in_any_file() {
 
         // Deleting Juliet removes the rest.
         remove(&fixture, JULIET).await;
-        fixture.tidy().await;
+        fixture.clean_up().await;
         let (objects, known) = fixture.objects().await;
         assert!(
             objects.is_empty() && known.is_empty(),
@@ -103,8 +107,8 @@ async fn purged_messages_are_removed_from_files() {
             };
             all(&*fixture.cold, owner, &filter, PageEnd::Oldest, 50).await
         };
-        let his = expected(fixture.romeo, Some(before)).await;
-        let hers = expected(fixture.juliet, None).await;
+        let romeos = expected(fixture.romeo, Some(before)).await;
+        let juliets = expected(fixture.juliet, None).await;
         let waiting = fixture
             .cold
             .count_queued(fixture.juliet)
@@ -119,35 +123,35 @@ async fn purged_messages_are_removed_from_files() {
         let dropped = retention::purge(&*fixture.cold, fixture.romeo, before)
             .await
             .expect("purges");
-        assert_eq!(dropped, all_his - his.len() as u64, "{kind:?}");
+        assert_eq!(dropped, all_his - romeos.len() as u64, "{kind:?}");
         for _ in 0..2 {
-            assert_eq!(expected(fixture.romeo, None).await, his, "{kind:?}");
-            assert_eq!(expected(fixture.juliet, None).await, hers, "{kind:?}");
+            assert_eq!(expected(fixture.romeo, None).await, romeos, "{kind:?}");
+            assert_eq!(expected(fixture.juliet, None).await, juliets, "{kind:?}");
             let count = fixture
                 .cold
                 .count_archived(fixture.romeo, &ArchiveFilter::default(), 9_999)
                 .await;
-            assert_eq!(count, Ok(his.len() as u64));
+            assert_eq!(count, Ok(romeos.len() as u64));
             assert_eq!(
                 fixture.cold.verify().await.expect("looks").findings,
                 Vec::<String>::new()
             );
-            fixture.tidy().await;
+            fixture.clean_up().await;
         }
-        let least = his.first().map(|seen| seen.0).expect("there are some");
+        let min = romeos.first().map(|seen| seen.0).expect("there are some");
         assert!(
             fixture
                 .entries()
                 .await
                 .iter()
-                .all(|entry| entry.owner != fixture.romeo || entry.id >= least)
+                .all(|entry| entry.owner != fixture.romeo || entry.id >= min)
         );
         // Purge past the boundary between the files and the database.
         let dropped = retention::purge(&*fixture.cold, fixture.romeo, fixture.now - 30 * DAY)
             .await
             .expect("purges");
         let left = expected(fixture.romeo, None).await;
-        assert_eq!(dropped as usize + left.len(), his.len());
+        assert_eq!(dropped as usize + left.len(), romeos.len());
         assert!(left.iter().all(|seen| seen.1 >= fixture.now - 30 * DAY));
         assert_eq!(fixture.cold.count_queued(fixture.juliet).await, Ok(waiting));
     }
@@ -200,7 +204,7 @@ async fn files_that_no_domain_retains_are_dropped_whole() {
             .await
             .expect("reads");
         assert!(first[0].id > files[1].last && first[0].id != MessageId(0));
-        assert_eq!(fixture.tidy().await.removed, 2);
+        assert_eq!(fixture.clean_up().await.removed, 2);
         let (objects, known) = fixture.objects().await;
         assert_eq!(objects, known);
     }
@@ -225,10 +229,10 @@ async fn a_message_that_is_retracted_in_its_file_is_read_as_its_tombstone() {
             .remove(0)
     };
     let fence = claim().await.fence;
-    let mut said = draft((fence.room, fence.room), 0, fixture.now - 1);
-    said.stanza = "<message type='groupchat'><body>Villain</body></message>".into();
+    let mut stanza = draft((fence.room, fence.room), 0, fixture.now - 1);
+    stanza.stanza = "<message type='groupchat'><body>Villain</body></message>".into();
     let id = cold
-        .save_for_room(fence, vec![said; 600])
+        .save_for_room(fence, vec![stanza; 600])
         .await
         .expect("saves")[0];
     let newest = claim().await.newest;

@@ -233,7 +233,7 @@ async fn second_server_reads_the_same_cold_pages() {
         .write(meerkat_storage::Write::RemoveAccount { jid })
         .await
         .expect("removes");
-    assert!(fixture.tidy().await.rewritten >= 3);
+    assert!(fixture.clean_up().await.rewritten >= 3);
     // The second server has cached blocks of deleted files, and must read the new files.
     assert_eq!(
         all(

@@ -12,7 +12,7 @@ const HOSTILE: &str =
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_conversation_is_read_by_a_consumer() {
-    let _turn = turn().await;
+    let _permit = acquire_permit().await;
     let kafka = prepared(KafkaServer::shared()).await;
     let server = server(&kafka, &[]);
     server.account("romeo");
@@ -24,24 +24,24 @@ async fn a_conversation_is_read_by_a_consumer() {
     romeo.send(&format!(
         "<message to='juliet@localhost' type='chat' id='m1'><body>{HOSTILE}</body></message>"
     ));
-    let heard = juliet.hear("</message>");
+    let received = juliet.read_until("</message>");
     juliet.send("<message to='romeo@localhost' type='chat' id='m2'><body>Who's there?</body></message><iq type='get' id='p'><ping xmlns='urn:xmpp:ping'/></iq>");
-    juliet.hear("id='p'");
+    juliet.read_until("id='p'");
     // A message close to the maximum size, in which every character is escaped in JSON.
     let large = "\"\\".repeat(130_000);
     romeo.send(&format!(
         "<message to='juliet@localhost' type='chat' id='m3'><body>{large}</body></message>"
     ));
-    juliet.hear("</message>");
+    juliet.read_until("</message>");
     // A chat state is not saved.
     romeo.send(
         "<message to='juliet@localhost' type='chat'><active xmlns='http://jabber.org/protocol/chatstates'/></message>",
     );
-    juliet.hear("</message>");
+    juliet.read_until("</message>");
     juliet.send("</stream:stream>");
     juliet.rest();
     romeo.send("<message to='juliet@localhost' type='chat' id='m4'><body>gone?</body></message><iq type='get' id='q'><ping xmlns='urn:xmpp:ping'/></iq>");
-    romeo.hear("id='q'");
+    romeo.read_until("id='q'");
     server
         .ctl(&[
             "account",
@@ -64,8 +64,8 @@ async fn a_conversation_is_read_by_a_consumer() {
     // The event has the stanza ID that the recipient saw.
     let id = accepted[0].1["id"].as_str().expect("an id");
     assert!(
-        heard.contains(&format!("by='juliet@localhost' id='{id}'")),
-        "{id} is not in {heard}"
+        received.contains(&format!("by='juliet@localhost' id='{id}'")),
+        "{id} is not in {received}"
     );
     assert_eq!(accepted[0].1["from"], "romeo@localhost/orchard");
 
@@ -145,25 +145,25 @@ async fn passing(kafka: &KafkaServer, first: &str) {
         json!(["juliet@localhost/balcony"])
     );
     assert_eq!(to_juliet[2].get("id"), None, "a chat state is not saved");
-    let told = |topic: &str, field: &str| -> Vec<Value> {
+    let published = |topic: &str, field: &str| -> Vec<Value> {
         let own = events(kafka, topic)
             .into_iter()
             .filter(|(key, _)| key == "juliet@localhost");
         own.map(|(_, mut event)| event[field].take()).collect()
     };
     assert_eq!(
-        told("meerkat.session", "action"),
+        published("meerkat.session", "action"),
         [json!("opened"), json!("closed")]
     );
     assert_eq!(
-        told("meerkat.presence", "available"),
+        published("meerkat.presence", "available"),
         [json!(true), json!(false)]
     );
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn missing_topic_is_reported_and_retried() {
-    let _turn = turn().await;
+    let _permit = acquire_permit().await;
     let kafka = KafkaServer::shared();
     let broker = kafka.broker();
     let server = server(
@@ -174,15 +174,15 @@ async fn missing_topic_is_reported_and_retried() {
     let status = until(&server, "in trouble", |status| {
         !status["trouble"].is_null() && status["rows"] != 0
     });
-    let trouble = status["trouble"].as_str().expect("an error message");
+    let error = status["trouble"].as_str().expect("an error message");
     for part in [
         "meerkat.account",
         broker.as_str(),
         "storage.kafka.topics.account",
     ] {
-        assert!(trouble.contains(part), "{part} is not in {trouble}");
+        assert!(error.contains(part), "{part} is not in {error}");
     }
-    until(&server, "logged", |_| server.log().contains(trouble));
+    until(&server, "logged", |_| server.log().contains(error));
     let [archived, others @ ..] = [ARCHIVED, ACCEPTED, ACCOUNT];
     kafka.create_topics(&others).await;
     drained(&server);
@@ -191,7 +191,7 @@ async fn missing_topic_is_reported_and_retried() {
     // A topic with an empty name is disabled and need not exist.
     let mut romeo = Client::login(server.client_port(), "romeo", "orchard");
     romeo.send("<message to='romeo@localhost' type='chat'><body>I</body></message><presence/>");
-    romeo.hear("</message>");
+    romeo.read_until("</message>");
     drained(&server);
     assert_eq!(events(&kafka, ACCEPTED).len(), 1);
     assert!(!server.log().contains(archived), "{}", server.log());

@@ -32,9 +32,9 @@ static SCHEMA: LazyLock<jsonschema::Validator> = LazyLock::new(|| {
 
 /// Limits the suite to two tests at a time. Each runs a server and most run a broker, which is a
 /// lot for a small machine, but they are mostly idle.
-pub async fn turn() -> tokio::sync::SemaphorePermit<'static> {
-    static TURNS: tokio::sync::Semaphore = tokio::sync::Semaphore::const_new(2);
-    TURNS
+pub async fn acquire_permit() -> tokio::sync::SemaphorePermit<'static> {
+    static PERMITS: tokio::sync::Semaphore = tokio::sync::Semaphore::const_new(2);
+    PERMITS
         .acquire()
         .await
         .expect("the semaphore is never closed")
@@ -80,7 +80,7 @@ pub fn status(server: &Server) -> Value {
 
 /// Polls the event stream's status until `is` accepts it.
 #[track_caller]
-pub fn until(server: &Server, what: &str, is: impl Fn(&Value) -> bool) -> Value {
+pub fn until(server: &Server, description: &str, is: impl Fn(&Value) -> bool) -> Value {
     let end = Instant::now() + Duration::from_secs(90);
     loop {
         let status = status(server);
@@ -89,7 +89,7 @@ pub fn until(server: &Server, what: &str, is: impl Fn(&Value) -> bool) -> Value 
         }
         assert!(
             Instant::now() < end,
-            "never {what}: {status}\n{}",
+            "never {description}: {status}\n{}",
             server.log()
         );
         std::thread::sleep(Duration::from_millis(100));

@@ -45,11 +45,11 @@ fn number(body: &str) -> usize {
 
 /// Checks that the reported error names the broker and the configuration key, and that the failure
 /// is logged.
-fn says_where(server: &Server, kafka: &KafkaServer) {
+fn assert_error_names_broker(server: &Server, kafka: &KafkaServer) {
     let status = until(server, "in trouble", |status| !status["trouble"].is_null());
-    let trouble = status["trouble"].as_str().expect("an error message");
+    let error = status["trouble"].as_str().expect("an error message");
     for part in [kafka.broker().as_str(), "storage.kafka.brokers"] {
-        assert!(trouble.contains(part), "{part} is not in {trouble}");
+        assert!(error.contains(part), "{part} is not in {error}");
     }
     until(server, "logged", |_| {
         server
@@ -60,11 +60,11 @@ fn says_where(server: &Server, kafka: &KafkaServer) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn drop_policy_discards_the_oldest_events_and_chat_continues() {
-    let _turn = turn().await;
+    let _permit = acquire_permit().await;
     let (kafka, server, mut romeo, mut juliet) = alone("drop");
     for n in 0..MESSAGES {
         romeo.send(&message(n));
-        juliet.hear(&format!("<body>{n} "));
+        juliet.read_until(&format!("<body>{n} "));
         // Send about as fast as the outbox size is checked.
         if n % 50 == 49 {
             until(&server, "within its limit", |status| {
@@ -72,7 +72,7 @@ async fn drop_policy_discards_the_oldest_events_and_chat_continues() {
             });
         }
     }
-    says_where(&server, &kafka);
+    assert_error_names_broker(&server, &kafka);
     let status = until(&server, "within its limit", |status| {
         status["bytes"].as_u64() <= Some(65_536)
     });
@@ -97,7 +97,7 @@ async fn drop_policy_discards_the_oldest_events_and_chat_continues() {
             && status["lost"].as_f64() == Some(metric(&server, "meerkat_events_lost_total"))
     });
 
-    kafka.tell("start");
+    kafka.control("start");
     kafka.create_topics(&TOPICS).await;
     drained(&server);
     // The newest events arrive in order and without a gap.
@@ -118,7 +118,7 @@ async fn drop_policy_discards_the_oldest_events_and_chat_continues() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn wait_policy_rejects_messages_and_loses_no_events() {
-    let _turn = turn().await;
+    let _permit = acquire_permit().await;
     let (kafka, server, mut romeo, mut juliet) = alone("wait");
     let mut saved = Vec::new();
     let mut refused = 0;
@@ -127,15 +127,15 @@ async fn wait_policy_rejects_messages_and_loses_no_events() {
         romeo.send(&format!(
             "<iq type='get' id='p{n}'><ping xmlns='urn:xmpp:ping'/></iq>"
         ));
-        let heard = romeo.hear(&format!("id='p{n}'"));
-        if heard.contains(&format!("id='n{n}'")) {
+        let received = romeo.read_until(&format!("id='p{n}'"));
+        if received.contains(&format!("id='n{n}'")) {
             assert!(
-                heard.contains("type='wait'") && heard.contains("resource-constraint"),
-                "{heard}"
+                received.contains("type='wait'") && received.contains("resource-constraint"),
+                "{received}"
             );
             refused += 1;
         } else {
-            juliet.hear(&format!("<body>{n} "));
+            juliet.read_until(&format!("<body>{n} "));
             saved.push(n);
         }
     }
@@ -144,7 +144,7 @@ async fn wait_policy_rejects_messages_and_loses_no_events() {
         "{refused} refused, {} saved",
         saved.len()
     );
-    says_where(&server, &kafka);
+    assert_error_names_broker(&server, &kafka);
     let status = until(&server, "full", |status| {
         status["bytes"].as_u64() >= Some(60_000)
     });
@@ -153,13 +153,13 @@ async fn wait_policy_rejects_messages_and_loses_no_events() {
         "{status}"
     );
 
-    kafka.tell("start");
+    kafka.control("start");
     kafka.create_topics(&TOPICS).await;
     drained(&server);
     // The store notices deletions by others only when it measures the outbox again.
     tokio::time::sleep(Duration::from_millis(1_500)).await;
     romeo.send(&message(MESSAGES));
-    juliet.hear(&format!("<body>{MESSAGES} "));
+    juliet.read_until(&format!("<body>{MESSAGES} "));
     saved.push(MESSAGES);
     drained(&server);
     let found: Vec<usize> = first_seen(events(&kafka, ACCEPTED).into_iter())
@@ -172,16 +172,16 @@ async fn wait_policy_rejects_messages_and_loses_no_events() {
 /// An account's events from before its deletion are still published, and then leave the outbox.
 #[tokio::test(flavor = "multi_thread")]
 async fn events_of_a_deleted_account_are_still_published() {
-    let _turn = turn().await;
+    let _permit = acquire_permit().await;
     let (kafka, server, mut romeo, mut juliet) = alone("drop");
     romeo.send(&message(0));
-    juliet.hear("<body>0 ");
+    juliet.read_until("<body>0 ");
     server
         .ctl(&["account", "removeUser", "--user", "romeo@localhost"])
         .done();
     let waiting = until(&server, "kept", |status| status["rows"].as_u64() >= Some(4));
     assert_eq!(waiting["dropped"], 0);
-    kafka.tell("start");
+    kafka.control("start");
     kafka.create_topics(&TOPICS).await;
     drained(&server);
     assert_eq!(events(&kafka, ACCEPTED).len(), 1);

@@ -31,24 +31,24 @@ fn killing() -> Duration {
 
 /// One sender's record, across server restarts.
 #[derive(Default)]
-struct Book {
+struct Ledger {
     sent: AtomicU64,
     acknowledged: Mutex<Vec<u64>>,
 }
 
 /// The address that senders connect to, or `None` while the server is down.
-type Door = Mutex<Option<SocketAddr>>;
+type Gate = Mutex<Option<SocketAddr>>;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn one_server_on_sqlite() {
-    let _turn = turn().await;
+    let _permit = acquire_permit().await;
     kill(&[]).await;
 }
 
 /// Two relays, one of which holds the lease when it is killed.
 #[tokio::test(flavor = "multi_thread")]
 async fn two_servers_on_postgres() {
-    let _turn = turn().await;
+    let _permit = acquire_permit().await;
     let postgres = PostgresServer::start("");
     let url = postgres.database().await;
     kill(&[
@@ -74,22 +74,22 @@ async fn kill(store: &[(&str, &str)]) {
     if !store.is_empty() {
         servers.push(Server::start_with(&variables));
     }
-    let doors: Vec<Arc<Door>> = servers
+    let gates: Vec<Arc<Gate>> = servers
         .iter()
         .map(|server| Arc::new(Mutex::new(Some(server.client_port()))))
         .collect();
-    let books: Vec<Arc<Book>> = (0..PAIRS).map(|_| Arc::default()).collect();
+    let ledgers: Vec<Arc<Ledger>> = (0..PAIRS).map(|_| Arc::default()).collect();
     let stop = Arc::new(AtomicBool::new(false));
     let senders: Vec<_> = (0..PAIRS)
         .map(|pair| {
-            let door = doors[pair % doors.len()].clone();
-            let book = books[pair].clone();
+            let gate = gates[pair % gates.len()].clone();
+            let ledger = ledgers[pair].clone();
             let stop = stop.clone();
             thread::spawn(move || {
                 while !stop.load(Ordering::Relaxed) {
-                    let port = *door.lock().expect("no panic");
+                    let port = *gate.lock().expect("no panic");
                     // Returns when the server dies.
-                    let _ = port.map(|port| send(port, pair, &book, &stop));
+                    let _ = port.map(|port| send(port, pair, &ledger, &stop));
                     thread::sleep(Duration::from_millis(20));
                 }
             })
@@ -98,16 +98,16 @@ async fn kill(store: &[(&str, &str)]) {
 
     let seed = std::time::UNIX_EPOCH.elapsed().expect("now").as_nanos() as u64;
     println!("seed {seed}");
-    let mut chance = seed;
+    let mut rng = seed;
     let mut below = |bound: u64| {
-        chance = chance
+        rng = rng
             .wrapping_mul(6_364_136_223_846_793_005)
             .wrapping_add(1_442_695_040_888_963_407);
-        (chance >> 33) % bound
+        (rng >> 33) % bound
     };
-    let begun = Instant::now();
+    let started = Instant::now();
     let mut kills = [0; 3];
-    while begun.elapsed() < killing() || kills.contains(&0) {
+    while started.elapsed() < killing() || kills.contains(&0) {
         thread::sleep(Duration::from_millis(300 + below(1_500)));
         // Inject each fault at least once, however slow the machine is.
         let next = kills
@@ -116,26 +116,26 @@ async fn kill(store: &[(&str, &str)]) {
             .map_or_else(|| below(3), |never| never as u64);
         match next {
             0 => {
-                kafka.tell("kill");
+                kafka.control("kill");
                 thread::sleep(Duration::from_millis(below(2_000)));
-                kafka.tell("start");
+                kafka.control("start");
                 kills[0] += 1;
             }
             1 => {
-                kafka.tell("pause");
+                kafka.control("pause");
                 thread::sleep(Duration::from_millis(below(1_500)));
-                kafka.tell("resume");
+                kafka.control("resume");
                 kills[1] += 1;
             }
             _ => {
-                let which = below(servers.len() as u64) as usize;
-                let server = &mut servers[which];
-                *doors[which].lock().expect("no panic") = None;
+                let victim = below(servers.len() as u64) as usize;
+                let server = &mut servers[victim];
+                *gates[victim].lock().expect("no panic") = None;
                 server.signal("-KILL");
                 server.wait();
                 server.run(&variables);
                 server.started();
-                *doors[which].lock().expect("no panic") = Some(server.client_port());
+                *gates[victim].lock().expect("no panic") = Some(server.client_port());
                 kills[2] += 1;
             }
         }
@@ -145,41 +145,42 @@ async fn kill(store: &[(&str, &str)]) {
         .into_iter()
         .for_each(|sender| sender.join().expect("a sender"));
     drained(&servers[0]);
-    account_for(&kafka, &books, kills);
+    account_for(&kafka, &ledgers, kills);
 }
 
-fn account_for(kafka: &KafkaServer, books: &[Arc<Book>], kills: [u32; 3]) {
+fn account_for(kafka: &KafkaServer, ledgers: &[Arc<Ledger>], kills: [u32; 3]) {
     let all = events(kafka, ACCEPTED);
     let count = all.len();
-    let mut told = HashMap::<String, Vec<u64>>::new();
+    let mut published = HashMap::<String, Vec<u64>>::new();
     for (key, event) in first_seen(all.into_iter()) {
-        told.entry(key)
+        published
+            .entry(key)
             .or_default()
             .push(body(&event).parse().expect("a number"));
     }
     let mut acknowledged = 0;
     let mut once = 0;
-    for (pair, book) in books.iter().enumerate() {
-        let told = told
+    for (pair, ledger) in ledgers.iter().enumerate() {
+        let published = published
             .remove(&format!("receiver{pair}@localhost sender{pair}@localhost"))
             .unwrap_or_default();
         assert!(
-            told.is_sorted_by(|one, next| one < next),
-            "pair {pair} is out of order: {told:?}"
+            published.is_sorted_by(|one, next| one < next),
+            "pair {pair} is out of order: {published:?}"
         );
-        let known = book.acknowledged.lock().expect("no panic");
+        let known = ledger.acknowledged.lock().expect("no panic");
         let missing: Vec<&u64> = known
             .iter()
-            .filter(|number| told.binary_search(number).is_err())
+            .filter(|number| published.binary_search(number).is_err())
             .collect();
         assert!(
             missing.is_empty(),
             "pair {pair}: acknowledged and never published: {missing:?}"
         );
         acknowledged += known.len();
-        once += told.len();
+        once += published.len();
     }
-    assert!(told.is_empty(), "{:?}", told.keys());
+    assert!(published.is_empty(), "{:?}", published.keys());
     println!(
         "broker killed {} and paused {} times, server killed {} times; {acknowledged} acknowledged, {once} published, \
          {} repeated",
@@ -197,47 +198,48 @@ fn account_for(kafka: &KafkaServer, books: &[Arc<Book>], kills: [u32; 3]) {
 }
 
 /// Sends numbered messages and records which are acknowledged, until the server dies.
-fn send(port: SocketAddr, pair: usize, book: &Book, stop: &AtomicBool) -> Option<()> {
+fn send(port: SocketAddr, pair: usize, ledger: &Ledger, stop: &AtomicBool) -> Option<()> {
     let mut stream = Stream::connect(port)?;
     let header = "<stream:stream xmlns='jabber:client' xmlns:stream='http://etherx.jabber.org/streams' \
                   to='localhost' version='1.0'>";
     let login = BASE64.encode(format!("\0sender{pair}\0secret"));
-    stream.say(header)?;
-    stream.hear("</stream:features>")?;
-    stream.say(&format!(
+    stream.send(header)?;
+    stream.read_until("</stream:features>")?;
+    stream.send(&format!(
         "<auth xmlns='urn:ietf:params:xml:ns:xmpp-sasl' mechanism='PLAIN'>{login}</auth>"
     ))?;
-    stream.hear("<success")?;
-    stream.say(header)?;
-    stream.hear("</stream:features>")?;
-    stream.say("<iq type='set' id='b'><bind xmlns='urn:ietf:params:xml:ns:xmpp-bind'/></iq>")?;
-    stream.hear("</iq>")?;
-    stream.say("<enable xmlns='urn:xmpp:sm:3'/>")?;
-    stream.hear("<enabled")?;
+    stream.read_until("<success")?;
+    stream.send(header)?;
+    stream.read_until("</stream:features>")?;
+    stream.send("<iq type='set' id='b'><bind xmlns='urn:ietf:params:xml:ns:xmpp-bind'/></iq>")?;
+    stream.read_until("</iq>")?;
+    stream.send("<enable xmlns='urn:xmpp:sm:3'/>")?;
+    stream.read_until("<enabled")?;
     let mut numbers = Vec::new();
     let mut acknowledged = 0;
     while !stop.load(Ordering::Relaxed) {
         while ((numbers.len() - acknowledged) as u64) < WINDOW {
-            let number = book.sent.fetch_add(1, Ordering::Relaxed);
+            let number = ledger.sent.fetch_add(1, Ordering::Relaxed);
             numbers.push(number);
-            stream.say(&format!(
+            stream.send(&format!(
                 "<message to='receiver{pair}@localhost' type='chat'><body>{number}</body></message>"
             ))?;
         }
-        stream.say("<r xmlns='urn:xmpp:sm:3'/>")?;
-        let heard = stream.hear_answer()?;
-        book.acknowledged
+        stream.send("<r xmlns='urn:xmpp:sm:3'/>")?;
+        let received = stream.read_response()?;
+        ledger
+            .acknowledged
             .lock()
             .ok()?
-            .extend(numbers.get(acknowledged..heard)?);
-        acknowledged = heard;
+            .extend(numbers.get(acknowledged..received)?);
+        acknowledged = received;
     }
     Some(())
 }
 
 struct Stream {
     stream: TcpStream,
-    heard: String,
+    received: String,
 }
 
 impl Stream {
@@ -248,20 +250,20 @@ impl Stream {
             .ok()?;
         Some(Stream {
             stream,
-            heard: String::new(),
+            received: String::new(),
         })
     }
 
-    fn say(&mut self, xml: &str) -> Option<()> {
+    fn send(&mut self, xml: &str) -> Option<()> {
         self.stream.write_all(xml.as_bytes()).ok()
     }
 
-    /// Reads up to and including `what`, and returns the consumed text.
-    fn hear(&mut self, what: &str) -> Option<String> {
+    /// Reads up to and including `expected`, and returns the consumed text.
+    fn read_until(&mut self, expected: &str) -> Option<String> {
         loop {
-            if let Some(at) = self.heard.find(what) {
-                let behind = self.heard.split_off(at + what.len());
-                return Some(std::mem::replace(&mut self.heard, behind));
+            if let Some(at) = self.received.find(expected) {
+                let after = self.received.split_off(at + expected.len());
+                return Some(std::mem::replace(&mut self.received, after));
             }
             let mut buffer = [0; 4096];
             let read = self
@@ -269,16 +271,16 @@ impl Stream {
                 .read(&mut buffer)
                 .ok()
                 .filter(|read| *read > 0)?;
-            self.heard
+            self.received
                 .push_str(std::str::from_utf8(&buffer[..read]).ok()?);
         }
     }
 
     /// Returns the server's `h`. A rejected message would be counted too, so errors fail the test.
-    fn hear_answer(&mut self) -> Option<usize> {
-        let before = self.hear("<a ")?;
+    fn read_response(&mut self) -> Option<usize> {
+        let before = self.read_until("<a ")?;
         assert!(!before.contains("type='error'"), "{before}");
-        let answer = self.hear("/>")?;
+        let answer = self.read_until("/>")?;
         let (_, h) = answer.split_once("h='")?;
         h.split_once('\'')?.0.parse().ok()
     }

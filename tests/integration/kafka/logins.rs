@@ -43,8 +43,9 @@ fn start(kafka: &KafkaServer, settings: &[(&str, &str)]) -> Server {
 }
 
 fn doctor(server: &Server) -> String {
-    let said = server.ctl(&["doctor"]).out;
-    said.lines()
+    let output = server.ctl(&["doctor"]).out;
+    output
+        .lines()
         .filter(|line| line.contains(" kafka "))
         .collect::<Vec<_>>()
         .join("\n")
@@ -57,7 +58,7 @@ fn fails_with(server: &Server, words: &str) {
     until(server, words, |status| {
         status["trouble"]
             .as_str()
-            .is_some_and(|trouble| trouble.contains(words))
+            .is_some_and(|error| error.contains(words))
     });
     let found = doctor(server);
     assert!(
@@ -68,7 +69,7 @@ fn fails_with(server: &Server, words: &str) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn client_certificate_authenticates_to_the_broker() {
-    let _turn = turn().await;
+    let _permit = acquire_permit().await;
     let ours = KafkaServer::authority_alone();
     let stranger = KafkaServer::authority_alone();
     let file = |folder: &TempDir, name: &str| folder.path().join(name).display().to_string();
@@ -194,7 +195,7 @@ impl Provider {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn tokens_are_refreshed_and_an_endpoint_outage_does_not_block_chat() {
-    let _turn = turn().await;
+    let _permit = acquire_permit().await;
     let provider = Arc::new(Provider::new());
     let folder = TempDir::new().expect("a folder");
     let kafka = provider.broker(&folder).await;
@@ -219,14 +220,14 @@ async fn tokens_are_refreshed_and_an_endpoint_outage_does_not_block_chat() {
     server.account("romeo");
     let mut romeo = Client::login(server.client_port(), "romeo", "orchard");
     romeo.appear();
-    let mut say = |text: &str| {
-        let begun = Instant::now();
+    let mut send = |text: &str| {
+        let started = Instant::now();
         romeo.send(&format!(
             "<message to='romeo@localhost' type='chat'><body>{text}</body></message>"
         ));
-        romeo.hear("</message>");
+        romeo.read_until("</message>");
         assert!(
-            begun.elapsed() < Duration::from_secs(3),
+            started.elapsed() < Duration::from_secs(3),
             "chat waits for the token endpoint"
         );
     };
@@ -234,7 +235,7 @@ async fn tokens_are_refreshed_and_an_endpoint_outage_does_not_block_chat() {
     until(&server, "refreshed twice", |_| {
         provider.issued.load(SeqCst) >= 3
     });
-    say("refreshed");
+    send("refreshed");
     drained(&server);
     let found = doctor(&server);
     assert!(
@@ -247,11 +248,11 @@ async fn tokens_are_refreshed_and_an_endpoint_outage_does_not_block_chat() {
     );
 
     provider.hangs.store(true, SeqCst);
-    let is_named = |trouble: &str| trouble.contains("storage.kafka.oauth.token_url");
+    let is_named = |error: &str| error.contains("storage.kafka.oauth.token_url");
     until(&server, "without a token", |status| {
         status["trouble"].as_str().is_some_and(is_named)
     });
-    say("outage");
+    send("outage");
     assert!(is_named(&doctor(&server)));
     provider.hangs.store(false, SeqCst);
     drained(&server);
@@ -274,7 +275,7 @@ async fn tokens_are_refreshed_and_an_endpoint_outage_does_not_block_chat() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_token_file_is_read_again() {
-    let _turn = turn().await;
+    let _permit = acquire_permit().await;
     let provider = Provider::new();
     let folder = TempDir::new().expect("a folder");
     let kafka = provider.broker(&folder).await;
@@ -287,7 +288,7 @@ async fn a_token_file_is_read_again() {
     let server = start(&kafka, &settings);
     server.account("romeo");
     drained(&server);
-    let has_expired = |trouble: &str| trouble.contains("contains an expired token");
+    let has_expired = |error: &str| error.contains("contains an expired token");
     until(&server, "expired", |status| {
         status["trouble"].as_str().is_some_and(has_expired)
     });

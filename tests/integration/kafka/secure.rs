@@ -6,7 +6,7 @@ use meerkat_tests::kafka::{KafkaServer, USER};
 
 use crate::client::Client;
 use crate::fixture::*;
-use crate::server::{Said, Server, binaries, run};
+use crate::server::{CommandOutput, Server, binaries, run};
 
 const MECHANISMS: [&str; 3] = ["PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512"];
 
@@ -46,7 +46,7 @@ impl Settings {
         variables.into_iter().chain(topics).collect()
     }
 
-    fn doctor(&self, server: &Server) -> Said {
+    fn doctor(&self, server: &Server) -> CommandOutput {
         let mut command = Command::new(&binaries().tool);
         command
             .arg("doctor")
@@ -63,7 +63,7 @@ fn text(kafka: &KafkaServer) -> String {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn every_mechanism_over_tls() {
-    let _turn = turn().await;
+    let _permit = acquire_permit().await;
     let kafka = prepared(KafkaServer::shared()).await;
     for mechanism in MECHANISMS {
         let settings = Settings {
@@ -73,17 +73,17 @@ async fn every_mechanism_over_tls() {
         let server = Server::start_with(&settings.variables());
         server.account("romeo");
         drained(&server);
-        let said = settings.doctor(&server).out;
-        let found = said
+        let output = settings.doctor(&server).out;
+        let found = output
             .lines()
             .find(|line| line.contains(" kafka "))
             .unwrap_or_default();
         assert!(
             found.starts_with("ok ") && found.contains(&settings.broker),
-            "{said}"
+            "{output}"
         );
         assert!(
-            !server.log().contains(USER.1) && !said.contains(USER.1),
+            !server.log().contains(USER.1) && !output.contains(USER.1),
             "the password is leaked"
         );
     }
@@ -147,31 +147,31 @@ fn wrong_settings(kafka: &KafkaServer) {
         mercutio.send(&format!(
             "<message to='mercutio@localhost' type='chat'><body>{number}</body></message>"
         ));
-        mercutio.hear("</message>");
-        let names = |told: &str| {
+        mercutio.read_until("</message>");
+        let names = |published: &str| {
             [&*settings.broker, key]
                 .iter()
-                .all(|part| told.contains(part))
+                .all(|part| published.contains(part))
         };
         until(&server, "in trouble for that reason", |status| {
             status["trouble"].as_str().is_some_and(names)
         });
         // The driver has several messages for one error, and only the first is logged.
-        let is_said = |log: &str| {
+        let is_logged = |log: &str| {
             log.lines()
                 .any(|line| line.contains("event stream unavailable") && names(line))
         };
         until(&server, "logged", |_| {
-            server.log().get(before..).is_some_and(is_said)
+            server.log().get(before..).is_some_and(is_logged)
         });
-        let said = settings.doctor(&server);
-        let failed = said
+        let output = settings.doctor(&server);
+        let failed = output
             .out
             .lines()
             .any(|line| line.starts_with("FAILED ") && line.contains(" kafka ") && names(line));
-        assert!(failed, "{key}: {}", said.out);
+        assert!(failed, "{key}: {}", output.out);
         assert!(
-            !server.log().contains(USER.1) && !said.out.contains(USER.1),
+            !server.log().contains(USER.1) && !output.out.contains(USER.1),
             "the password is leaked"
         );
         server.signal("-TERM");
@@ -180,9 +180,9 @@ fn wrong_settings(kafka: &KafkaServer) {
     server.run(&right.variables());
     server.started();
     drained(&server);
-    let told: Vec<String> = events(kafka, ACCEPTED)
+    let published: Vec<String> = events(kafka, ACCEPTED)
         .iter()
         .map(|(_, event)| body(event))
         .collect();
-    assert_eq!(told, ["0", "1", "2", "3", "4", "5"]);
+    assert_eq!(published, ["0", "1", "2", "3", "4", "5"]);
 }

@@ -10,12 +10,12 @@ fn account_is_created_changed_banned_and_removed() {
     let ctl = |arguments: &[&str]| server.ctl(arguments);
     let juliet = ["--user", "juliet@localhost"];
 
-    let made = ctl(&[
+    let created = ctl(&[
         &REGISTER[..],
         &["--username", "Juliet", "--password", "art thou"],
     ]
     .concat());
-    assert_eq!(made.done(), "The account juliet@localhost was created\n");
+    assert_eq!(created.done(), "The account juliet@localhost was created\n");
     let again = ctl(&[&REGISTER[..], &["--username", "juliet", "--password", "x"]].concat());
     assert_eq!(
         again.refused(),
@@ -87,18 +87,18 @@ fn account_is_created_changed_banned_and_removed() {
         ctl(&remove).done(),
         "The account juliet@localhost was removed\n"
     );
-    let gone = "there is no account juliet@localhost";
-    assert_eq!(ctl(&remove).refused(), gone);
-    assert_eq!(ctl(&change).refused(), gone);
-    assert_eq!(ctl(&ban).refused(), gone);
+    let no_account = "there is no account juliet@localhost";
+    assert_eq!(ctl(&remove).refused(), no_account);
+    assert_eq!(ctl(&change).refused(), no_account);
+    assert_eq!(ctl(&ban).refused(), no_account);
     assert_eq!(
         ctl(&["account", "unbanUser", juliet[0], juliet[1]]).refused(),
-        gone
+        no_account
     );
-    assert_eq!(check("wherefore").refused(), gone);
-    let said = ctl(&["account", "checkUser", juliet[0], juliet[1]]);
+    assert_eq!(check("wherefore").refused(), no_account);
+    let output = ctl(&["account", "checkUser", juliet[0], juliet[1]]);
     assert_eq!(
-        said.refused(),
+        output.refused(),
         "The account juliet@localhost does not exist"
     );
 }
@@ -110,23 +110,24 @@ fn account_commands_print_json() {
         let arguments = [&["account", command, "--user", "juliet@localhost"], more].concat();
         server.json(&arguments)["account"][command].take()
     };
-    let made = server.json(&[&REGISTER[..], &["--username", "juliet", "--password", "a"]].concat());
-    let told = |message: &str| json!({ "jid": "juliet@localhost", "message": message });
+    let created =
+        server.json(&[&REGISTER[..], &["--username", "juliet", "--password", "a"]].concat());
+    let result_with = |message: &str| json!({ "jid": "juliet@localhost", "message": message });
     assert_eq!(
-        made,
-        json!({ "account": { "registerUser": told("The account juliet@localhost was created") } })
+        created,
+        json!({ "account": { "registerUser": result_with("The account juliet@localhost was created") } })
     );
     assert_eq!(of("checkUser", &[])["exist"], true);
     assert_eq!(of("checkPassword", &["--password", "a"])["correct"], true);
-    let changed = told("The password of juliet@localhost was changed");
+    let changed = result_with("The password of juliet@localhost was changed");
     assert_eq!(of("changeUserPassword", &["--newPassword", "b"]), changed);
     assert_eq!(
         of("banUser", &["--reason", "r"]),
-        told("The account juliet@localhost was banned")
+        result_with("The account juliet@localhost was banned")
     );
     assert_eq!(
         of("unbanUser", &[]),
-        told("The account juliet@localhost is not banned")
+        result_with("The account juliet@localhost is not banned")
     );
 
     // A negative check returns data, not an error object, and exit code 1.
@@ -139,35 +140,35 @@ fn account_commands_print_json() {
         "a",
         "--json",
     ];
-    let said = server.ctl(&wrong);
-    assert_eq!(said.code, 1);
+    let output = server.ctl(&wrong);
+    assert_eq!(output.code, 1);
     let message = "This is not the password of juliet@localhost";
     let no = json!({ "data": { "account": { "checkPassword": { "correct": false, "message": message } } } });
     assert_eq!(
-        serde_json::from_str::<serde_json::Value>(&said.out).expect("JSON"),
+        serde_json::from_str::<serde_json::Value>(&output.out).expect("JSON"),
         no
     );
-    assert_eq!(said.error, format!("{message}\n"));
+    assert_eq!(output.error, format!("{message}\n"));
 
     assert_eq!(
         of("removeUser", &[]),
-        told("The account juliet@localhost was removed")
+        result_with("The account juliet@localhost was removed")
     );
-    let said = server.ctl(&[
+    let output = server.ctl(&[
         "account",
         "removeUser",
         "--user",
         "juliet@localhost",
         "--json",
     ]);
-    assert_eq!(said.code, 1);
+    assert_eq!(output.code, 1);
     let message = "there is no account juliet@localhost";
     let error = json!({
         "message": message, "path": ["account", "removeUser"], "extensions": { "code": "notFound" }
     });
-    let errors: serde_json::Value = serde_json::from_str(&said.out).expect("JSON");
+    let errors: serde_json::Value = serde_json::from_str(&output.out).expect("JSON");
     assert_eq!(errors, json!({ "errors": [error] }));
-    assert_eq!(said.error, format!("{message}\n"));
+    assert_eq!(output.error, format!("{message}\n"));
 }
 
 #[test]
@@ -303,15 +304,15 @@ fn invalid_account_jids_are_rejected() {
 fn missing_username_is_generated() {
     let server = Server::start();
     let arguments = [&REGISTER[..], &["--password", "x"]].concat();
-    let made = server.json(&arguments)["account"]["registerUser"]["jid"]
+    let created = server.json(&arguments)["account"]["registerUser"]["jid"]
         .as_str()
         .expect("an address")
         .to_owned();
     assert!(
-        made.ends_with("@localhost") && made.len() > "@localhost".len() + 8,
-        "{made}"
+        created.ends_with("@localhost") && created.len() > "@localhost".len() + 8,
+        "{created}"
     );
     server
-        .ctl(&["account", "checkUser", "--user", &made])
+        .ctl(&["account", "checkUser", "--user", &created])
         .done();
 }

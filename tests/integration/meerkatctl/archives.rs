@@ -6,7 +6,7 @@ use crate::client::Client;
 use crate::server::Server;
 
 /// Sends Juliet three messages from Romeo while she is online, and a fourth after she logs out.
-pub fn talk(server: &Server) {
+pub fn exchange_messages(server: &Server) {
     server.account("juliet");
     server.account("romeo");
     let mut juliet = Client::login(server.client_port(), "juliet", "balcony");
@@ -17,7 +17,7 @@ pub fn talk(server: &Server) {
             "<message to='juliet@localhost' type='chat'><body>{body} &lt;3</body></message>"
         );
         romeo.send(&message);
-        juliet.hear(body);
+        juliet.read_until(body);
     }
     juliet.send("</stream:stream>");
     juliet.rest();
@@ -29,7 +29,7 @@ pub fn talk(server: &Server) {
 #[test]
 fn archives_are_counted_verified_and_purged() {
     let server = Server::start_with(&[("MEERKAT__GENERAL__HOSTS", "localhost,capulet.example")]);
-    talk(&server);
+    exchange_messages(&server);
     let count = ["mam", "count"];
     let all = "juliet@localhost  4\nromeo@localhost  4\nlocalhost  8 in total\ncapulet.example  0 in total\n";
     assert_eq!(server.ctl(&count).done(), all);
@@ -47,33 +47,37 @@ fn archives_are_counted_verified_and_purged() {
     let expected = "4 messages, 8 entries in archives, 1 in offline queues\n\
                     Every entry has its message, and every message an entry\n";
     assert_eq!(verified, expected);
-    let looked = &server.json(&["mam", "verify"])["mam"]["verify"];
+    let verification = &server.json(&["mam", "verify"])["mam"]["verify"];
     assert_eq!(
-        (&looked["messages"], &looked["archived"], &looked["faults"]),
+        (
+            &verification["messages"],
+            &verification["archived"],
+            &verification["faults"]
+        ),
         (&json!(4), &json!(8), &json!(0))
     );
 
     let purge =
         |of: [&str; 2], more: &[&str]| server.ctl(&[&["mam", "purge"], &of[..], more].concat());
     let romeo = ["--user", "romeo@localhost"];
-    let said = purge(romeo, &["--older-than-days", "1"]).done();
+    let output = purge(romeo, &["--older-than-days", "1"]).done();
     assert_eq!(
-        said,
+        output,
         "0 messages removed from the archives of romeo@localhost\n"
     );
-    let said = purge(
+    let output = purge(
         ["--domain", "localhost"],
         &["--before", "2100-01-01", "--dry-run"],
     )
     .done();
     assert_eq!(
-        said,
+        output,
         "8 messages would be removed from the archives of localhost; nothing was removed\n"
     );
     assert_eq!(server.ctl(&count).done(), all);
-    let said = purge(romeo, &["--before", "2100-01-01T00:00:00Z"]).done();
+    let output = purge(romeo, &["--before", "2100-01-01T00:00:00Z"]).done();
     assert_eq!(
-        said,
+        output,
         "4 messages removed from the archives of romeo@localhost\n"
     );
     let purged = server.json(&[
@@ -96,7 +100,7 @@ fn archives_are_counted_verified_and_purged() {
     assert_eq!(server.ctl(&["mam", "verify"]).done(), expected);
     let mut juliet = Client::login(server.client_port(), "juliet", "balcony");
     juliet.appear();
-    juliet.hear("<body>four</body>");
+    juliet.read_until("<body>four</body>");
 }
 
 #[test]
@@ -104,7 +108,7 @@ fn invalid_purge_and_count_arguments_are_rejected() {
     let server = Server::start();
     let refused = |arguments: &[&str]| server.ctl(arguments).refused();
     let purge =
-        |of: &str, whose: &str| refused(&["mam", "purge", of, whose, "--before", "2100-01-01"]);
+        |of: &str, owner: &str| refused(&["mam", "purge", of, owner, "--before", "2100-01-01"]);
     assert_eq!(
         purge("--user", "nobody@localhost"),
         "there is no account nobody@localhost"
@@ -115,7 +119,7 @@ fn invalid_purge_and_count_arguments_are_rejected() {
         refused(&["mam", "count", "--domain", "elsewhere.example"]),
         elsewhere
     );
-    let said = refused(&[
+    let output = refused(&[
         "mam",
         "purge",
         "--domain",
@@ -124,7 +128,7 @@ fn invalid_purge_and_count_arguments_are_rejected() {
         "yesterday",
     ]);
     assert_eq!(
-        said,
+        output,
         "yesterday is not a valid time: use the format 2026-01-31 or 2026-01-31T12:00:00Z"
     );
     for wrong in [
@@ -158,7 +162,7 @@ fn invalid_purge_and_count_arguments_are_rejected() {
 #[test]
 fn export_contains_all_data_of_an_account() {
     let server = Server::start();
-    talk(&server);
+    exchange_messages(&server);
     let mut juliet = Client::login(server.client_port(), "juliet", "balcony");
     for (id, query) in [
         (
@@ -179,7 +183,7 @@ fn export_contains_all_data_of_an_account() {
         ),
     ] {
         juliet.send(&format!("<iq type='set' id='{id}'>{query}</iq>"));
-        juliet.hear(&format!("id='{id}'"));
+        juliet.read_until(&format!("id='{id}'"));
     }
     let contact = [
         "roster",
@@ -259,8 +263,8 @@ fn export_contains_all_data_of_an_account() {
             .contains("failed to create ")
     );
 
-    let nobody = server.folder().join("nobody.json");
-    let nobody_name = nobody.to_str().expect("UTF-8");
+    let unknown_file = server.folder().join("nobody.json");
+    let nobody_name = unknown_file.to_str().expect("UTF-8");
     let refused = [
         "account",
         "exportData",
@@ -273,5 +277,5 @@ fn export_contains_all_data_of_an_account() {
         server.ctl(&refused).refused(),
         "there is no account nobody@localhost"
     );
-    assert!(!nobody.exists());
+    assert!(!unknown_file.exists());
 }

@@ -85,7 +85,7 @@ fn put_url(juliet: &mut Client) -> String {
     juliet.send(
         "<iq type='get' id='s' to='upload.localhost'><request xmlns='urn:xmpp:http:upload:0' filename='a' size='6'/></iq>",
     );
-    let answer = juliet.hear("</iq>");
+    let answer = juliet.read_until("</iq>");
     let url = answer
         .split("<put url='")
         .nth(1)

@@ -6,8 +6,8 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use crate::client::Client;
-use crate::server::{Said, Server, binaries, run, tool};
-use crate::uploads::{ask, slot};
+use crate::server::{CommandOutput, Server, binaries, run, tool};
+use crate::uploads::{http_request, slot};
 
 const COLD: [(&str, &str); 1] = [("MEERKAT__MODULES__MAM__COLD__STORE", "disk")];
 
@@ -15,14 +15,14 @@ fn text(path: &Path) -> &str {
     path.to_str().expect("UTF-8")
 }
 
-fn back_up(server: &Server, to: &Path) -> Said {
+fn back_up(server: &Server, to: &Path) -> CommandOutput {
     tool(
         &["db", "backup", text(to), "--data", text(&server.data())],
         "",
     )
 }
 
-fn restore(server: &Server, from: &Path) -> Said {
+fn restore(server: &Server, from: &Path) -> CommandOutput {
     tool(
         &["db", "restore", text(from), "--data", text(&server.data())],
         "",
@@ -33,10 +33,10 @@ fn message(to: &str, body: &str) -> String {
     format!("<message to='{to}@localhost' type='chat'><body>{body}</body></message>")
 }
 
-/// Returns the stanza ID of the last message in `heard`.
-fn stanza_id(heard: &str) -> String {
-    let behind = heard.split("<stanza-id ").last().expect("an id");
-    behind
+/// Returns the stanza ID of the last message in `received`.
+fn stanza_id(received: &str) -> String {
+    let after = received.split("<stanza-id ").last().expect("an id");
+    after
         .split("id='")
         .nth(1)
         .and_then(|id| id.split('\'').next())
@@ -48,11 +48,11 @@ fn roster(client: &mut Client, version: &str) -> String {
     client.send(&format!(
         "<iq type='get' id='r'><query xmlns='jabber:iq:roster' ver='{version}'/></iq>"
     ));
-    let head = client.hear("id='r'") + &client.hear(">");
+    let head = client.read_until("id='r'") + &client.read_until(">");
     if head.ends_with("/>") {
         head
     } else {
-        head + &client.hear("</iq>")
+        head + &client.read_until("</iq>")
     }
 }
 
@@ -73,42 +73,42 @@ fn restored_server_keeps_acknowledged_data_without_redelivery() {
         ])
         .done();
     let (put, get) = slot(&server, "a.txt", 6);
-    assert_eq!(ask(&server, "PUT", &put, "tototo"), "201");
+    assert_eq!(http_request(&server, "PUT", &put, "tototo"), "201");
     let mut romeo = Client::login(server.client_port(), "romeo", "orchard");
     let mut juliet = Client::login(server.client_port(), "juliet", "balcony");
     juliet.appear();
     romeo.send(&message("juliet", "long ago"));
-    juliet.hear("long ago");
+    juliet.read_until("long ago");
     server
         .ctl(&["mam", "cold", "move", "--before", "2100-01-01"])
         .done();
 
     // The last message is acknowledged just before the backup.
     juliet.send("<enable xmlns='urn:xmpp:sm:3'/>");
-    juliet.hear("<enabled");
+    juliet.read_until("<enabled");
     romeo.send(&message("juliet", "acknowledged"));
-    juliet.hear("acknowledged");
+    juliet.read_until("acknowledged");
     juliet.send(
         "<a xmlns='urn:xmpp:sm:3' h='1'/><iq type='get' id='p'><ping xmlns='urn:xmpp:ping'/></iq>",
     );
-    juliet.hear("id='p'");
+    juliet.read_until("id='p'");
     let backups = server.folder().join("my backups");
     fs::create_dir(&backups).expect("a directory");
     let backup = backups.join("of today");
-    let said = back_up(&server, &backup).done();
+    let output = back_up(&server, &backup).done();
     for part in [
         "database      2 accounts, 1 MB\n",
         "uploads       1 files, 1 MB\n",
         "cold archive  1 files",
     ] {
-        assert!(said.contains(part), "{part} is not in {said}");
+        assert!(output.contains(part), "{part} is not in {output}");
     }
     assert!(
-        said.contains(&format!(
+        output.contains(&format!(
             "The backup was written to {} in ",
             backup.display()
         )),
-        "{said}"
+        "{output}"
     );
     assert_eq!(
         backup.metadata().expect("a directory").permissions().mode() & 0o777,
@@ -122,7 +122,7 @@ fn restored_server_keeps_acknowledged_data_without_redelivery() {
 
     // Later changes are lost with the server, although clients have seen them.
     romeo.send(&message("juliet", "too late"));
-    let lost = stanza_id(&(juliet.hear("too late") + &juliet.hear("</message>")));
+    let lost = stanza_id(&(juliet.read_until("too late") + &juliet.read_until("</message>")));
     server
         .ctl(&[
             "roster",
@@ -143,10 +143,10 @@ fn restored_server_keeps_acknowledged_data_without_redelivery() {
     drop(server);
 
     let mut server = Server::absent();
-    let said = restore(&server, &backup).done();
+    let output = restore(&server, &backup).done();
     assert!(
-        said.ends_with(". Start the server.\n") && said.contains("2 accounts"),
-        "{said}"
+        output.ends_with(". Start the server.\n") && output.contains("2 accounts"),
+        "{output}"
     );
     server.run(&COLD);
     server.started();
@@ -154,12 +154,12 @@ fn restored_server_keeps_acknowledged_data_without_redelivery() {
     let mut juliet = Client::login(server.client_port(), "juliet", "balcony");
     juliet.appear();
     romeo.send(&message("juliet", "new"));
-    let heard = juliet.hear("new") + &juliet.hear("</message>");
+    let received = juliet.read_until("new") + &juliet.read_until("</message>");
     assert!(
-        !heard.contains("acknowledged") && !heard.contains("too late"),
-        "{heard}"
+        !received.contains("acknowledged") && !received.contains("too late"),
+        "{received}"
     );
-    assert_ne!(stanza_id(&heard), lost, "a stanza ID was reused");
+    assert_ne!(stanza_id(&received), lost, "a stanza ID was reused");
     // Make as many roster changes as the old server did, so that a plain counter would give the
     // same version.
     server
@@ -177,9 +177,9 @@ fn restored_server_keeps_acknowledged_data_without_redelivery() {
         "the client's cached roster is stale"
     );
 
-    assert_eq!(ask(&server, "GET", &get, ""), "200");
+    assert_eq!(http_request(&server, "GET", &get, ""), "200");
     juliet.send("<iq type='set' id='page'><query xmlns='urn:xmpp:mam:2'/></iq>");
-    let page = juliet.hear("id='page'");
+    let page = juliet.read_until("id='page'");
     let found = ["long ago", "acknowledged", "too late", ">new<"].map(|body| page.contains(body));
     assert_eq!(found, [true, true, false, true], "{page}");
     server.ctl(&["mam", "verify"]).done();
@@ -220,7 +220,7 @@ fn restored_server_delivers_offline_messages() {
     server.started();
     let mut juliet = Client::login(server.client_port(), "juliet", "balcony");
     juliet.appear();
-    juliet.hear("waits");
+    juliet.read_until("waits");
 }
 
 #[test]
@@ -229,9 +229,9 @@ fn backup_is_complete_or_absent() {
     let folder = server.folder().to_owned();
     let backup = folder.join("backup");
     back_up(&server, &backup).done();
-    let there = back_up(&server, &backup).refused();
+    let refusal = back_up(&server, &backup).refused();
     assert_eq!(
-        there,
+        refusal,
         format!(
             "{} already exists and will not be overwritten: choose another path",
             backup.display()

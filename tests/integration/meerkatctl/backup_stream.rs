@@ -7,12 +7,12 @@ use std::process::{Command, Stdio};
 use meerkat_tests::files::files_below;
 
 use crate::client::Client;
-use crate::server::{Said, Server, binaries, on_terminal, run};
-use crate::uploads::{ask, slot};
+use crate::server::{CommandOutput, Server, binaries, on_terminal, run};
+use crate::uploads::{http_request, slot};
 
 /// Runs a script in the server's directory. `ctl` runs `meerkatctl` on the server's data directory,
 /// with a `TMPDIR` that does not exist.
-fn shell(server: &Server, script: &str) -> Said {
+fn shell(server: &Server, script: &str) -> CommandOutput {
     let mut shell = Command::new("bash");
     let script =
         format!("set -o pipefail; ctl() {{ TMPDIR=/absent \"$0\" \"$@\" --data data; }}; {script}");
@@ -24,12 +24,19 @@ fn shell(server: &Server, script: &str) -> Said {
 }
 
 fn back_up(server: &Server) -> PathBuf {
-    let said = shell(server, "ctl db backup - | cat > backup.tar");
-    assert_eq!((said.code, said.out.as_str()), (0, ""), "{}", said.error);
-    assert!(
-        said.error.contains("The backup was written to the archive"),
+    let output = shell(server, "ctl db backup - | cat > backup.tar");
+    assert_eq!(
+        (output.code, output.out.as_str()),
+        (0, ""),
         "{}",
-        said.error
+        output.error
+    );
+    assert!(
+        output
+            .error
+            .contains("The backup was written to the archive"),
+        "{}",
+        output.error
     );
     server.folder().join("backup.tar")
 }
@@ -45,7 +52,7 @@ fn data(server: &Server) -> Vec<(PathBuf, Vec<u8>)> {
         .collect()
 }
 
-fn restore(server: &Server, archive: &Path, options: &str) -> Said {
+fn restore(server: &Server, archive: &Path, options: &str) -> CommandOutput {
     shell(
         server,
         &format!("ctl db restore {options} - < {}", archive.display()),
@@ -57,7 +64,7 @@ fn an_archive_of_a_running_server_is_restored() {
     let mut server = Server::start();
     server.account("juliet");
     let (put, get) = slot(&server, "a.txt", 6);
-    assert_eq!(ask(&server, "PUT", &put, "tototo"), "201");
+    assert_eq!(http_request(&server, "PUT", &put, "tototo"), "201");
     // Left by a backup that was killed.
     let staging = server.data().join("meerkat.db.backup.unfinished");
     fs::create_dir(&staging).expect("a directory");
@@ -80,7 +87,7 @@ fn an_archive_of_a_running_server_is_restored() {
     other.run(&[]);
     other.started();
     drop(Client::login(other.client_port(), "juliet", "balcony"));
-    assert_eq!(ask(&other, "GET", &get, ""), "200");
+    assert_eq!(http_request(&other, "GET", &get, ""), "200");
 
     server.account("romeo");
     assert!(
@@ -108,7 +115,7 @@ fn an_archive_of_a_running_server_is_restored() {
             .done()
             .contains("accounts  1\n")
     );
-    assert_eq!(ask(&server, "GET", &get, ""), "200");
+    assert_eq!(http_request(&server, "GET", &get, ""), "200");
 }
 
 #[test]
@@ -129,8 +136,11 @@ fn a_bad_archive_changes_nothing() {
         whole.len() - 1,
     ] {
         fs::write(&bad, &whole[..length]).expect("a file");
-        let why = restore(&server, &bad, "--replace").refused();
-        assert!(why.contains("empty or truncated"), "{length} bytes: {why}");
+        let reason = restore(&server, &bad, "--replace").refused();
+        assert!(
+            reason.contains("empty or truncated"),
+            "{length} bytes: {reason}"
+        );
     }
     shell(
         &server,
@@ -149,8 +159,11 @@ fn a_bad_archive_changes_nothing() {
             &format!("cp backup.tar bad.tar; tar -rPf bad.tar {entries}"),
         )
         .done();
-        let why = restore(&server, &bad, "--replace").refused();
-        assert!(why.starts_with("the archive contains "), "{entries}: {why}");
+        let reason = restore(&server, &bad, "--replace").refused();
+        assert!(
+            reason.starts_with("the archive contains "),
+            "{entries}: {reason}"
+        );
     }
     assert!(
         shell(&server, "yes | ctl db restore --replace -")
@@ -171,11 +184,11 @@ fn an_archive_that_cannot_arrive_intact_is_an_error() {
     for command in ["backup", "restore"] {
         let mut tool = Command::new(&binaries().tool);
         tool.args(["db", command, "-", "--data"]).arg(server.data());
-        let said = on_terminal(&tool);
+        let output = on_terminal(&tool);
         assert!(
-            said.code == 2 && said.out.contains(" a terminal: redirect "),
+            output.code == 2 && output.out.contains(" a terminal: redirect "),
             "{}",
-            said.out
+            output.out
         );
     }
     assert_eq!(shell(&server, "ctl db backup - --json").code, 2);

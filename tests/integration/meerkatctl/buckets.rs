@@ -106,10 +106,10 @@ fn upload_test_reports_object_lock_and_versioning() {
         server.ctl(&["upload", "test"]).done()
     };
     assert_eq!(test(&[]).lines().count(), 1);
-    let said = test(&[("versioning", VERSIONED)]);
+    let output = test(&[("versioning", VERSIONED)]);
     assert!(
-        said.contains("has versioning enabled") && said.contains("a lifecycle rule"),
-        "{said}"
+        output.contains("has versioning enabled") && output.contains("a lifecycle rule"),
+        "{output}"
     );
     assert_eq!(
         test(&[("versioning", VERSIONED), ("lifecycle", EXPIRING)])
@@ -117,10 +117,10 @@ fn upload_test_reports_object_lock_and_versioning() {
             .count(),
         1
     );
-    let said = test(&[("object-lock", LOCKED)]);
+    let output = test(&[("object-lock", LOCKED)]);
     assert!(
-        said.contains("has Object Lock") && said.contains("storage.s3.bucket"),
-        "{said}"
+        output.contains("has Object Lock") && output.contains("storage.s3.bucket"),
+        "{output}"
     );
 
     bucket.lock().expect("no panic").takes_no_object = true;

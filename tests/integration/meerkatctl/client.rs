@@ -8,12 +8,12 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD as BASE64;
 
 /// Read timeout, long enough for a heavily loaded machine.
-const PATIENCE: Duration = Duration::from_secs(30);
+const TIMEOUT: Duration = Duration::from_secs(30);
 
 pub struct Client {
     stream: TcpStream,
     /// Received text that has not been consumed yet.
-    heard: String,
+    received: String,
 }
 
 impl Client {
@@ -24,17 +24,17 @@ impl Client {
             "<iq type='set' id='bind'><bind xmlns='urn:ietf:params:xml:ns:xmpp-bind'>\
              <resource>{resource}</resource></bind></iq>"
         ));
-        client.hear("</iq>");
+        client.read_until("</iq>");
         client
     }
 
     /// Opens a stream to one of the server's domains and reads the first stream features.
     pub fn connected(server: SocketAddr, domain: &str) -> Client {
         let stream = TcpStream::connect(server).expect("a connection");
-        stream.set_read_timeout(Some(PATIENCE)).expect("a timeout");
+        stream.set_read_timeout(Some(TIMEOUT)).expect("a timeout");
         let mut client = Client {
             stream,
-            heard: String::new(),
+            received: String::new(),
         };
         client.open(domain);
         client
@@ -47,7 +47,7 @@ impl Client {
         client.send(&format!(
             "<auth xmlns='urn:ietf:params:xml:ns:xmpp-sasl' mechanism='PLAIN'>{message}</auth>"
         ));
-        client.hear("<success");
+        client.read_until("<success");
         client.open("localhost");
         client
     }
@@ -55,7 +55,7 @@ impl Client {
     /// Fetches the roster and sends initial presence.
     pub fn appear(&mut self) {
         self.send("<iq type='get' id='roster'><query xmlns='jabber:iq:roster'/></iq><presence/>");
-        self.hear("id='roster'");
+        self.read_until("id='roster'");
     }
 
     fn open(&mut self, domain: &str) {
@@ -63,29 +63,29 @@ impl Client {
             "<?xml version='1.0'?><stream:stream xmlns='jabber:client' \
              xmlns:stream='http://etherx.jabber.org/streams' to='{domain}' version='1.0'>"
         ));
-        self.hear("</stream:features>");
+        self.read_until("</stream:features>");
     }
 
     pub fn send(&mut self, xml: &str) {
         self.stream.write_all(xml.as_bytes()).expect("sent");
     }
 
-    /// Reads until `what` arrives, and returns the text up to and including it.
+    /// Reads until `expected` arrives, and returns the text up to and including it.
     #[track_caller]
-    pub fn hear(&mut self, what: &str) -> String {
+    pub fn read_until(&mut self, expected: &str) -> String {
         loop {
-            if let Some(at) = self.heard.find(what) {
-                let behind = self.heard.split_off(at + what.len());
-                return std::mem::replace(&mut self.heard, behind);
+            if let Some(at) = self.received.find(expected) {
+                let after = self.received.split_off(at + expected.len());
+                return std::mem::replace(&mut self.received, after);
             }
             let mut buffer = [0; 4096];
             let read = self.stream.read(&mut buffer).expect("something to read");
             assert_ne!(
                 read, 0,
-                "the stream ended with {:?}, without {what}",
-                self.heard
+                "the stream ended with {:?}, without {expected}",
+                self.received
             );
-            self.heard
+            self.received
                 .push_str(std::str::from_utf8(&buffer[..read]).expect("UTF-8"));
         }
     }
@@ -93,8 +93,8 @@ impl Client {
     /// Returns the remaining text once the server closes the connection.
     pub fn rest(mut self) -> String {
         self.stream
-            .read_to_string(&mut self.heard)
+            .read_to_string(&mut self.received)
             .expect("the end");
-        self.heard
+        self.received
     }
 }

@@ -3,7 +3,7 @@
 use meerkat_tests::s3::{ACCESS_KEY, S3Server, SECRET_KEY};
 use serde_json::{Value, json};
 
-use crate::archives::talk;
+use crate::archives::exchange_messages;
 use crate::client::Client;
 use crate::server::Server;
 
@@ -13,7 +13,7 @@ const QUERY: &str = "<iq type='set' id='page'><query xmlns='urn:xmpp:mam:2'/></i
 fn page(server: &Server, name: &str) -> String {
     let mut client = Client::login(server.client_port(), name, "reader");
     client.send(QUERY);
-    client.hear("id='page'") + &client.hear("</iq>")
+    client.read_until("id='page'") + &client.read_until("</iq>")
 }
 
 /// Starts or restarts the server with the cold archive in `bucket`.
@@ -36,7 +36,7 @@ fn old_messages_are_moved_read_and_verified() {
     let bucket = s3.bucket();
     let mut server = Server::absent();
     run(&mut server, &s3, &bucket);
-    talk(&server);
+    exchange_messages(&server);
     let before = page(&server, "romeo");
     assert_eq!(before.matches("<result").count(), 4, "{before}");
 
@@ -47,14 +47,14 @@ fn old_messages_are_moved_read_and_verified() {
         "4 messages would be moved, in 1 file; nothing was moved\n"
     );
     assert_eq!(s3.objects(&bucket), []);
-    let said = server.ctl(&moving).done();
+    let output = server.ctl(&moving).done();
     let objects = s3.objects(&bucket);
     let [(key, bytes)] = &objects[..] else {
         panic!("{objects:?}")
     };
     assert!(key.starts_with("cold/"), "{key}");
     assert_eq!(
-        said,
+        output,
         format!("4 messages moved, in 1 file of {bytes} bytes\n")
     );
     let again = &server.json(&moving)["mam"]["cold"];
@@ -87,7 +87,7 @@ fn old_messages_are_moved_read_and_verified() {
     );
 
     // Cached data is served without S3. A restart empties the cache.
-    s3.tell("kill");
+    s3.control("kill");
     assert_eq!(page(&server, "romeo"), before);
     server.ctl(&["stop"]).done();
     server.wait();
@@ -98,20 +98,21 @@ fn old_messages_are_moved_read_and_verified() {
         "{refused}"
     );
     assert!(!refused.contains("<result"), "{refused}");
-    let said = server.ctl(&verify);
-    assert_eq!((said.code, &*said.error), (1, "Found 1 error\n"));
+    let output = server.ctl(&verify);
+    assert_eq!((output.code, &*output.error), (1, "Found 1 error\n"));
     assert!(
-        said.out
+        output
+            .out
             .starts_with(&seen.replace("4 messages, 8", "0 messages, 0")),
         "{}",
-        said.out
+        output.out
     );
     assert!(
-        said.out.lines().count() == 2 && said.out.contains("storage.s3"),
+        output.out.lines().count() == 2 && output.out.contains("storage.s3"),
         "{}",
-        said.out
+        output.out
     );
-    s3.tell("start");
+    s3.control("start");
     assert_eq!(page(&server, "romeo"), before);
 
     // Removing both accounts deletes the file.
@@ -120,9 +121,13 @@ fn old_messages_are_moved_read_and_verified() {
             .ctl(&["account", "removeUser", "--user", user])
             .done();
     }
-    let begun = std::time::Instant::now();
+    let started = std::time::Instant::now();
     while !s3.objects(&bucket).is_empty() {
-        assert!(begun.elapsed().as_secs() < 60, "{:?}", s3.objects(&bucket));
+        assert!(
+            started.elapsed().as_secs() < 60,
+            "{:?}",
+            s3.objects(&bucket)
+        );
         std::thread::sleep(std::time::Duration::from_millis(50));
     }
 }
@@ -130,7 +135,7 @@ fn old_messages_are_moved_read_and_verified() {
 fn page_error(server: &Server) -> String {
     let mut client = Client::login(server.client_port(), "romeo", "reader");
     client.send(QUERY);
-    client.hear("</iq>")
+    client.read_until("</iq>")
 }
 
 /// After a restart without the setting, messages in files on disk are still found, but no more are
@@ -138,7 +143,7 @@ fn page_error(server: &Server) -> String {
 #[test]
 fn cold_messages_stay_readable_after_the_setting_is_removed() {
     let mut server = Server::start_with(&[("MEERKAT__MODULES__MAM__COLD__STORE", "disk")]);
-    talk(&server);
+    exchange_messages(&server);
     let before = page(&server, "romeo");
     let unset = "modules.mam.cold.after_days is \"none\": specify the time with --before";
     assert_eq!(server.ctl(&["mam", "cold", "move"]).refused(), unset);

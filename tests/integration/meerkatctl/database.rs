@@ -6,10 +6,10 @@ use serde_json::Value;
 use sqlx::sqlite::SqliteConnectOptions;
 use sqlx::{AssertSqlSafe, ConnectOptions, Connection};
 
-use crate::server::{Said, Server, binaries, run};
+use crate::server::{CommandOutput, Server, binaries, run};
 
 /// Runs `meerkatctl db` on the server's data directory, with the given environment variables.
-fn db(server: &Server, variables: &[(&str, &str)], arguments: &[&str]) -> Said {
+fn db(server: &Server, variables: &[(&str, &str)], arguments: &[&str]) -> CommandOutput {
     let mut command = std::process::Command::new(&binaries().tool);
     command
         .args(["db"])
@@ -25,8 +25,8 @@ fn db(server: &Server, variables: &[(&str, &str)], arguments: &[&str]) -> Said {
 
 /// Returns `db status` for the server's SQLite file.
 fn status(server: &Server) -> Value {
-    let said = db(server, &[], &["status", "--json"]).done();
-    serde_json::from_str::<Value>(&said).expect("JSON")["data"]["db"]["status"].take()
+    let output = db(server, &[], &["status", "--json"]).done();
+    serde_json::from_str::<Value>(&output).expect("JSON")["data"]["db"]["status"].take()
 }
 
 #[test]
@@ -39,11 +39,11 @@ fn sqlite_file_is_created_inspected_and_checked() {
         "{}",
         missing.error
     );
-    let made = db(&server, &[], &["migrate"]).done();
+    let created = db(&server, &[], &["migrate"]).done();
     let newest = status(&server)["newestSchema"].take();
     assert!(
-        made.contains(&format!("schema    {newest}, the newest\n")),
-        "{made}"
+        created.contains(&format!("schema    {newest}, the newest\n")),
+        "{created}"
     );
     server.run(&[]);
     server.started();
@@ -107,11 +107,11 @@ fn an_upgrade_is_reported_and_finished_while_the_server_runs() {
     server.run(&[]);
     server.started();
     server.account("juliet");
-    let sentence =
+    let message =
         format!("9; {newest} is prepared, and not finished: older servers may use it too\n");
     let prepared = db(&server, &[], &["status"]).done();
     assert!(
-        prepared.contains(&format!("schema    {sentence}")),
+        prepared.contains(&format!("schema    {message}")),
         "{prepared}"
     );
     assert!(
@@ -121,7 +121,7 @@ fn an_upgrade_is_reported_and_finished_while_the_server_runs() {
     let checked = db(&server, &[], &["check"]).done();
     assert_eq!(
         checked,
-        format!("no inconsistencies found\nthe schema is {sentence}")
+        format!("no inconsistencies found\nthe schema is {message}")
     );
 
     let finished = db(&server, &[], &["migrate", "--finish"]).done();
@@ -278,11 +278,11 @@ fn a_server_waits_for_its_database_and_logs_it() {
         ("MEERKAT__STORAGE__MAIN", "postgres"),
         ("MEERKAT__STORAGE__POSTGRES__URL", &url),
     ]);
-    let place = format!(
+    let location = format!(
         "127.0.0.1:{} (storage.postgres.url) cannot be reached",
         postgres.port()
     );
-    while !server.log().contains(&place) {
+    while !server.log().contains(&location) {
         std::thread::sleep(std::time::Duration::from_millis(20));
     }
     assert!(
@@ -292,6 +292,6 @@ fn a_server_waits_for_its_database_and_logs_it() {
         "{}",
         server.log()
     );
-    postgres.tell("start");
+    postgres.control("start");
     server.started();
 }

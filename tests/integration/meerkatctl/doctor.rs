@@ -10,10 +10,10 @@ use meerkat_tests::postgres::PostgresServer;
 use rcgen::{BasicConstraints, CertificateParams, CertifiedIssuer, DnType, IsCa, KeyPair};
 use serde_json::Value;
 
-use crate::server::{Said, Server, binaries, run};
+use crate::server::{CommandOutput, Server, binaries, run};
 
 /// Runs `meerkatctl doctor` on the server's data directory, with the given environment variables.
-pub fn doctor(server: &Server, variables: &[(&str, &str)], arguments: &[&str]) -> Said {
+pub fn doctor(server: &Server, variables: &[(&str, &str)], arguments: &[&str]) -> CommandOutput {
     let mut command = std::process::Command::new(&binaries().tool);
     command
         .arg("doctor")
@@ -45,13 +45,14 @@ pub fn of<'a>(report: &'a Value, check: &str) -> Vec<String> {
 pub fn expect(report: &Value, check: &str, expected: &str) {
     let found = of(report, check);
     assert!(
-        found.iter().any(|said| said.contains(expected)),
+        found.iter().any(|output| output.contains(expected)),
         "{check}: {expected}\nis not in\n{report:#}"
     );
 }
 
-pub fn json(said: &Said) -> Value {
-    serde_json::from_str(&said.out).unwrap_or_else(|_| panic!("{:?} {}", said.out, said.error))
+pub fn json(output: &CommandOutput) -> Value {
+    serde_json::from_str(&output.out)
+        .unwrap_or_else(|_| panic!("{:?} {}", output.out, output.error))
 }
 
 /// Creates a certificate signed by a new CA. Returns the paths of the certificate and its key. The
@@ -263,17 +264,17 @@ fn healthy_deployment_passes() {
     );
 
     // The database becomes unavailable.
-    postgres.tell("stop");
+    postgres.control("stop");
     let without = doctor(&server, &variables, &[]);
     assert_eq!(without.code, 1);
-    let place = format!(
+    let location = format!(
         "127.0.0.1:{} (storage.postgres.url) cannot be reached",
         postgres.port()
     );
     let line = without
         .out
         .lines()
-        .find(|line| line.starts_with("FAILED") && line.contains(&place));
+        .find(|line| line.starts_with("FAILED") && line.contains(&location));
     assert!(
         line.is_some_and(|line| line.contains("is PostgreSQL running")),
         "{}",
@@ -313,9 +314,9 @@ fn misconfigured_deployment_reports_every_problem() {
         ),
     );
     let config = file.to_str().expect("UTF-8");
-    let said = doctor(&server, &[], &["--config", config, "--json"]);
-    let report = json(&said);
-    assert_eq!(said.code, 1);
+    let output = doctor(&server, &[], &["--config", config, "--json"]);
+    let report = json(&output);
+    assert_eq!(output.code, 1);
     expect(
         &report,
         "dns denied.test",
@@ -353,16 +354,16 @@ fn misconfigured_deployment_reports_every_problem() {
         &format!("c2s 127.0.0.1:{port}"),
         "failed Address already in use",
     );
-    let place = format!(
+    let location = format!(
         "failed the database postgres at 127.0.0.1:{} (storage.postgres.url) cannot be used",
         postgres.port()
     );
-    expect(&report, "postgres", &place);
+    expect(&report, "postgres", &location);
     expect(&report, "postgres", "check the URL's user and password");
     assert!(
-        !said.out.contains("wrong@"),
+        !output.out.contains("wrong@"),
         "a password is shown: {}",
-        said.out
+        output.out
     );
 
     // An invalid configuration: each error is reported with its location.
@@ -370,19 +371,21 @@ fn misconfigured_deployment_reports_every_problem() {
         "meerkat.toml",
         "[general]\nhost = []\n[storage.postgres]\nurl = \"postgres://meerkat:meerkat@db.test/meerkat\"\n",
     );
-    let said = doctor(&server, &[], &["--config", config]);
-    assert_eq!(said.code, 1);
+    let output = doctor(&server, &[], &["--config", config]);
+    assert_eq!(output.code, 1);
     assert!(
-        said.out
+        output
+            .out
             .contains("meerkat.toml:2: general.host: unknown key"),
         "{}",
-        said.out
+        output.out
     );
     assert!(
-        said.out
+        output
+            .out
             .contains("meerkat.toml:4: storage.postgres.url: has a well-known password"),
         "{}",
-        said.out
+        output.out
     );
     let allowed = doctor(
         &server,
@@ -403,10 +406,10 @@ fn well_known_password_is_rejected() {
     )];
     let mut refused = server.command(&url);
     refused.arg("--check");
-    let said = run(refused, "");
-    assert_eq!(said.code, 1);
+    let output = run(refused, "");
+    assert_eq!(output.code, 1);
     assert_eq!(
-        said.error,
+        output.error,
         "MEERKAT__STORAGE__POSTGRES__URL: storage.postgres.url: has a well-known password for a service that \
          is not local: change the password; general.environment = \"development\" allows it\n"
     );
@@ -422,7 +425,7 @@ fn well_known_password_is_rejected() {
     ] {
         let mut command = server.command(&allowed);
         command.arg("--check");
-        let said = run(command, "");
-        assert_eq!((said.code, said.error.as_str()), (0, ""));
+        let output = run(command, "");
+        assert_eq!((output.code, output.error.as_str()), (0, ""));
     }
 }

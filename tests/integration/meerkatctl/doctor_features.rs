@@ -88,7 +88,7 @@ impl Deployment {
     }
 
     /// Starts the server. Returns the exit code and the report of `doctor`.
-    fn examine(&self) -> (i32, Value) {
+    fn diagnose(&self) -> (i32, Value) {
         let Deployment {
             c2s, s2s, machine, ..
         } = self;
@@ -141,8 +141,8 @@ impl Deployment {
             .collect();
         server.run(&variables);
         server.started();
-        let said = doctor(&server, &[], &["--json"]);
-        (said.code, json(&said))
+        let output = doctor(&server, &[], &["--json"]);
+        (output.code, json(&output))
     }
 }
 
@@ -179,7 +179,7 @@ fn web_site(status: u16) -> u16 {
 #[test]
 fn a_domain_without_an_address_has_dead_urls() {
     let deployment = Deployment::minimal();
-    let (code, report) = deployment.examine();
+    let (code, report) = deployment.diagnose();
     assert_eq!(code, 1);
     let advice = format!(
         "set general.http_url = \"{}\" and add xmpp.example.test to the certificate",
@@ -246,7 +246,7 @@ fn a_domain_without_an_address_has_dead_urls() {
 fn a_domain_whose_address_is_another_machine_fails() {
     let (code, report) = Deployment::minimal()
         .record("example.test. 60 IN A 127.0.0.2")
-        .examine();
+        .diagnose();
     assert_eq!(code, 1);
     for check in WEB {
         expect(
@@ -261,7 +261,7 @@ fn a_domain_whose_address_is_another_machine_fails() {
 fn development_has_only_warnings() {
     let (code, report) = Deployment::minimal()
         .set("MEERKAT__GENERAL__ENVIRONMENT", "development")
-        .examine();
+        .diagnose();
     assert_eq!(code, 0, "{report:#}");
     expect(
         &report,
@@ -302,7 +302,7 @@ fn localhost_has_no_failure() {
 
 #[test]
 fn a_host_beside_a_web_site_passes() {
-    let (code, report) = Deployment::complete().examine();
+    let (code, report) = Deployment::complete().diagnose();
     assert_eq!(code, 0, "{report:#}");
     for check in WEB
         .into_iter()
@@ -321,7 +321,7 @@ fn the_host_of_the_urls_must_be_in_the_certificate() {
             certificate_names: vec!["example.test"],
             ..Deployment::complete()
         };
-        let (code, report) = deployment.examine();
+        let (code, report) = deployment.diagnose();
         assert_eq!(code, 1);
         let seen = format!(
             "failed {}: the certificate lacks the name xmpp.example.test",
@@ -337,7 +337,7 @@ fn nat_without_hairpinning_has_only_warnings() {
         machine: "127.0.0.3",
         ..Deployment::complete()
     }
-    .examine();
+    .diagnose();
     assert_eq!(code, 0, "{report:#}");
     for check in WEB.into_iter().chain([
         "chat example.test",
@@ -356,7 +356,7 @@ fn a_url_that_leads_to_a_web_site_fails() {
     let (code, report) = Deployment::complete()
         .set("MEERKAT__GENERAL__HTTP_URL", &pages)
         .set("MEERKAT__MODULES__UPLOAD__BASE_URL", &uploads)
-        .examine();
+        .diagnose();
     assert_eq!(code, 1);
     expect(
         &report,
@@ -382,7 +382,7 @@ fn a_url_that_leads_to_another_meerkat_fails() {
     let url = format!("http://xmpp.example.test:{port}");
     let (code, report) = Deployment::complete()
         .set("MEERKAT__MODULES__UPLOAD__BASE_URL", &url)
-        .examine();
+        .diagnose();
     assert_eq!(code, 1);
     expect(
         &report,

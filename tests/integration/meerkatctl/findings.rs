@@ -5,10 +5,10 @@ use crate::server::Server;
 /// Returns the first line that `doctor` prints for a check.
 #[track_caller]
 pub fn finding(server: &Server, check: &str) -> String {
-    let said = server.ctl(&["doctor"]).out;
-    let line = said
+    let output = server.ctl(&["doctor"]).out;
+    let line = output
         .lines()
         .find(|line| line.contains(&format!(" {check} ")));
-    line.unwrap_or_else(|| panic!("no {check} in {said}"))
+    line.unwrap_or_else(|| panic!("no {check} in {output}"))
         .to_owned()
 }

@@ -9,25 +9,25 @@ fn startup_output_is_short_and_its_command_works_as_printed() {
     // No warning about the open-file limit of this machine.
     let server = Server::start_with(&[("MEERKAT__LIMITS__CONNECTIONS", "100")]);
     let log = server.log();
-    let said: Vec<&str> = log
+    let output: Vec<&str> = log
         .lines()
         .filter(|line| !line.contains("Z  INFO "))
         .collect();
-    assert!(said.len() <= 13, "{log}");
+    assert!(output.len() <= 13, "{log}");
     assert!(log.contains("`meerkatctl setup DOMAIN`"), "{log}");
     let version = env!("CARGO_PKG_VERSION");
-    assert_eq!(said[0], format!("Meerkat {version} serves localhost"));
+    assert_eq!(output[0], format!("Meerkat {version} serves localhost"));
     let port = server.client_port().port();
     assert!(
-        said.contains(&format!("  clients   127.0.0.1:{port} (no TLS)").as_str()),
+        output.contains(&format!("  clients   127.0.0.1:{port} (no TLS)").as_str()),
         "{log}"
     );
     assert!(
-        said.contains(&format!("  data      {}", server.data().display()).as_str()),
+        output.contains(&format!("  data      {}", server.data().display()).as_str()),
         "{log}"
     );
 
-    let command = said
+    let command = output
         .iter()
         .find(|line| line.contains("registerUser"))
         .expect("the command");

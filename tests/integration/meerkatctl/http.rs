@@ -7,7 +7,7 @@ use crate::client::Client;
 use crate::server::Server;
 
 /// Sends an HTTP request and returns the response's status code.
-pub fn ask(server: &Server, method: &str, path: &str, body: &str) -> String {
+pub fn http_request(server: &Server, method: &str, path: &str, body: &str) -> String {
     let http = server.json(&["status"])["server"]["status"]["http"][0]["address"].clone();
     let mut stream = TcpStream::connect(http.as_str().expect("an address")).expect("a connection");
     let length = body.len();
@@ -27,13 +27,13 @@ pub fn slot(server: &Server, file: &str, size: u64) -> (String, String) {
         "<iq type='get' id='s' to='upload.localhost'>\
          <request xmlns='urn:xmpp:http:upload:0' filename='{file}' size='{size}'/></iq>"
     ));
-    let answer = juliet.hear("</iq>");
+    let answer = juliet.read_until("</iq>");
     let url = |name: &str| {
-        let behind = answer
+        let after = answer
             .split(&format!("<{name} url='"))
             .nth(1)
             .expect("a URL");
-        let url = behind
+        let url = after
             .split('\'')
             .next()
             .expect("its end")

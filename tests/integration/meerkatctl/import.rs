@@ -32,14 +32,14 @@ line 9: a quoted field must end with a quote, followed by a comma or a line brea
 fn invalid_lines_are_reported_and_valid_lines_are_imported() {
     let server = Server::start();
     let file = server.file("users.csv", CSV);
-    let said = server.ctl(&[
+    let output = server.ctl(&[
         "account",
         "importUsers",
         "--filename",
         file.to_str().expect("UTF-8"),
     ]);
     assert_eq!(
-        (said.code, said.out.as_str(), said.error.as_str()),
+        (output.code, output.out.as_str(), output.error.as_str()),
         (1, "3 accounts were created\n", REFUSED)
     );
     let users = server
@@ -57,23 +57,23 @@ fn invalid_lines_are_reported_and_valid_lines_are_imported() {
 fn import_reads_standard_input_and_prints_json() {
     let server = Server::start();
     let import = ["account", "importUsers", "--filename", "-", "--json"];
-    let said = server.ctl_with_input(&import, "romeo@localhost,a\n");
+    let output = server.ctl_with_input(&import, "romeo@localhost,a\n");
     let result = json!({ "status": "Completed", "created": 1, "refused": [] });
-    let value: serde_json::Value = serde_json::from_str(&said.done()).expect("JSON");
+    let value: serde_json::Value = serde_json::from_str(&output.done()).expect("JSON");
     assert_eq!(
         value,
         json!({ "data": { "account": { "importUsers": result } } })
     );
 
-    let said = server.ctl_with_input(&import, "romeo@localhost,a\njuliet@localhost,b\n");
-    assert_eq!(said.code, 1);
+    let output = server.ctl_with_input(&import, "romeo@localhost,a\njuliet@localhost,b\n");
+    assert_eq!(output.code, 1);
     let message = "the account romeo@localhost exists already";
     let refused = json!([{ "line": 1, "message": message }]);
     let result = json!({ "status": "Completed with errors", "created": 1, "refused": refused });
-    let value: serde_json::Value = serde_json::from_str(&said.out).expect("JSON");
+    let value: serde_json::Value = serde_json::from_str(&output.out).expect("JSON");
     assert_eq!(value["data"]["account"]["importUsers"], result);
     assert_eq!(
-        said.error,
+        output.error,
         format!("line 1: {message}\n1 line was rejected\n")
     );
 }
@@ -83,24 +83,24 @@ fn unreadable_file_imports_nothing() {
     let server = Server::start();
     let missing = server.folder().join("missing.csv");
     let missing = missing.to_str().expect("UTF-8");
-    let said = server
+    let output = server
         .ctl(&["account", "importUsers", "--filename", missing])
         .wrong_usage();
     assert!(
-        said.starts_with(&format!("failed to read {missing}: ")),
-        "{said}"
+        output.starts_with(&format!("failed to read {missing}: ")),
+        "{output}"
     );
 
     let file = server.file("latin1.csv", "");
     std::fs::write(&file, b"a@localhost,x\nb@localhost,\xe9t\xe9\n").expect("written");
-    let said = server.ctl(&[
+    let output = server.ctl(&[
         "account",
         "importUsers",
         "--filename",
         file.to_str().expect("UTF-8"),
     ]);
     assert_eq!(
-        said.wrong_usage(),
+        output.wrong_usage(),
         "line 2 is not UTF-8; nothing was imported\n"
     );
     assert_eq!(
@@ -121,11 +121,11 @@ fn large_file_is_imported_in_batches() {
     csv.push_str("bad\n");
     csv.push_str(&format!("giant@localhost,{}\n", "x".repeat(1 << 20)));
     csv.push_str("last@localhost,x\n");
-    let said = server.ctl_with_input(&["account", "importUsers"], &csv);
-    assert_eq!(said.out, "201 accounts were created\n");
+    let output = server.ctl_with_input(&["account", "importUsers"], &csv);
+    assert_eq!(output.out, "201 accounts were created\n");
     let refused = "line 201: a row is jid,password or user,domain,password; this one has 1 fields\n\
                    line 202: this row is too long\n2 lines were rejected\n";
-    assert_eq!(said.error, refused);
+    assert_eq!(output.error, refused);
 }
 
 #[test]
@@ -184,12 +184,12 @@ fn hundreds_of_accounts_are_imported_with_credentials_or_passwords() {
         "100 accounts were created\n"
     );
 
-    let said = server.ctl_with_input(&import, &list(400));
+    let output = server.ctl_with_input(&import, &list(400));
     assert_eq!(
-        (said.code, said.out.as_str()),
+        (output.code, output.out.as_str()),
         (1, "300 accounts were created\n")
     );
-    let refused: Vec<&str> = said.error.lines().collect();
+    let refused: Vec<&str> = output.error.lines().collect();
     assert_eq!(refused.len(), 101);
     for (number, line) in refused[..100].iter().enumerate() {
         assert_eq!(
@@ -229,16 +229,16 @@ fn mechanisms_without_credentials_are_reported() {
         [secret.salt, secret.stored_key, secret.server_key].map(|part| BASE64.encode(part));
     let names = "username;server_host;password;serverkey;salt;iterationcount\n";
     let row = |name| format!("{names}{name};localhost;{stored_key};{server_key};{salt};4096\n");
-    let said = server.ctl_with_input(&["account", "importUsers"], &row("romeo"));
+    let output = server.ctl_with_input(&["account", "importUsers"], &row("romeo"));
     assert_eq!(
-        (said.code, said.out.as_str()),
+        (output.code, output.out.as_str()),
         (0, "1 account was created\n")
     );
     let missing = "1 account has no credentials for SCRAM-SHA-256, which the domain offers: see auth.mechanisms\n\
                    1 account has no credentials for SCRAM-SHA-512, which the domain offers: see auth.mechanisms\n";
-    assert_eq!(said.error, missing);
-    let said = server.ctl_with_input(&["account", "importUsers", "--json"], &row("juliet"));
-    let value: serde_json::Value = serde_json::from_str(&said.out).expect("JSON");
+    assert_eq!(output.error, missing);
+    let output = server.ctl_with_input(&["account", "importUsers", "--json"], &row("juliet"));
+    let value: serde_json::Value = serde_json::from_str(&output.out).expect("JSON");
     let result = &value["data"]["account"]["importUsers"];
     assert_eq!(result["withoutKeys"], json!({ "SHA-256": 1, "SHA-512": 1 }));
 
@@ -258,14 +258,14 @@ fn white_space_never_enters_a_password_silently() {
     let server = Server::start();
     let csv = "anna, localhost, secret1\nben, localhost, \"a, b\" \ncara,localhost,\" kept \"\n\
                dan@localhost, unclear\neve,localhost,unclear \nfay,localhost,unclear\u{a0}\ngus, localhost,  unclear\n";
-    let said = server.ctl_with_input(&["account", "importUsers"], csv);
+    let output = server.ctl_with_input(&["account", "importUsers"], csv);
     assert_eq!(
-        (said.code, said.out.as_str()),
+        (output.code, output.out.as_str()),
         (1, "3 accounts were created\n")
     );
     for line in 4..=7 {
         let message = format!("line {line}: the password begins or ends with white space");
-        assert!(said.error.contains(&message), "{}", said.error);
+        assert!(output.error.contains(&message), "{}", output.error);
     }
     let reordered = "Domain; Password; User\nlocalhost; secret2; hal\n";
     server

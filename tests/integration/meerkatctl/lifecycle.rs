@@ -17,10 +17,10 @@ fn started_waits_for_a_server_that_starts_later() {
     thread::sleep(Duration::from_millis(300));
     assert!(!waiting.is_finished());
     server.run(&[]);
-    let said = waiting.join().expect("the thread finishes");
+    let output = waiting.join().expect("the thread finishes");
     assert!(
-        said.starts_with("The server meerkat@") && said.ends_with(" is ready\n"),
-        "{said}"
+        output.starts_with("The server meerkat@") && output.ends_with(" is ready\n"),
+        "{output}"
     );
     assert_eq!(
         server.json(&["started"])["server"]["started"]["ready"],
@@ -94,9 +94,9 @@ fn stop_closes_the_streams_and_waits() {
     assert!(!server.socket().exists(), "the socket file still exists");
     assert_eq!(server.wait(), Some(0));
     for client in [one, other] {
-        let last_words = client.rest();
-        assert!(last_words.contains("<system-shutdown "), "{last_words}");
-        assert!(last_words.ends_with("</stream:stream>"), "{last_words}");
+        let final_error = client.rest();
+        assert!(final_error.contains("<system-shutdown "), "{final_error}");
+        assert!(final_error.ends_with("</stream:stream>"), "{final_error}");
     }
     assert_eq!(server.ctl(&["stop"]).code, 3);
 

@@ -5,7 +5,7 @@ use std::io::{Read, Write};
 use std::net::TcpStream;
 
 use crate::client::Client;
-use crate::http::ask;
+use crate::http::http_request;
 use crate::server::Server;
 
 const LOGIN: &str =
@@ -139,8 +139,8 @@ fn only_a_local_page_gets_plain_urls() {
             .expect("the page's origin")
             .to_owned()
     };
-    assert_eq!(ask(&server, "PUT", &path(&put), "tototo"), "201");
-    assert_eq!(ask(&server, "GET", &path(&get), ""), "200");
+    assert_eq!(http_request(&server, "PUT", &path(&put), "tototo"), "201");
+    assert_eq!(http_request(&server, "GET", &path(&get), ""), "200");
     assert_below(
         &over_websocket(&server, "[::1]:5280", "localhost"),
         "http://[::1]:5280/upload/",
@@ -161,7 +161,7 @@ fn only_a_local_page_gets_plain_urls() {
     );
     let mut native = Client::login(server.client_port(), "juliet", "balcony");
     native.send(&slot_request("localhost"));
-    assert_below(&urls(&native.hear("</slot>")), "https://localhost:");
+    assert_below(&urls(&native.read_until("</slot>")), "https://localhost:");
 }
 
 #[test]

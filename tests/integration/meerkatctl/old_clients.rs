@@ -20,8 +20,8 @@ fn log_in(server: &Server, domain: &str) -> Result<(), String> {
     client.send(&format!(
         "<auth xmlns='urn:ietf:params:xml:ns:xmpp-sasl' mechanism='SCRAM-SHA-256'>{first}</auth>"
     ));
-    client.hear("<challenge xmlns='urn:ietf:params:xml:ns:xmpp-sasl'>");
-    let challenge = client.hear("</challenge>");
+    client.read_until("<challenge xmlns='urn:ietf:params:xml:ns:xmpp-sasl'>");
+    let challenge = client.read_until("</challenge>");
     let challenge = BASE64
         .decode(challenge.trim_end_matches("</challenge>"))
         .expect("base64");
@@ -37,7 +37,7 @@ fn log_in(server: &Server, domain: &str) -> Result<(), String> {
     client.send(&format!(
         "<response xmlns='urn:ietf:params:xml:ns:xmpp-sasl'>{proof}</response>"
     ));
-    client.hear("<success");
+    client.read_until("<success");
     Ok(())
 }
 

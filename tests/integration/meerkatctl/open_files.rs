@@ -9,7 +9,7 @@ use std::time::Duration;
 use crate::client::Client;
 use crate::server::{Server, run};
 
-const PATIENCE: Duration = Duration::from_secs(30);
+const TIMEOUT: Duration = Duration::from_secs(30);
 const REFUSING: &str = "refusing new connections: the open-file limit is almost reached";
 
 fn start(limits: &str, variables: &[(&str, &str)]) -> Server {
@@ -21,7 +21,7 @@ fn start(limits: &str, variables: &[(&str, &str)]) -> Server {
 
 fn connect(address: SocketAddr) -> TcpStream {
     let stream = TcpStream::connect(address).expect("a connection");
-    stream.set_read_timeout(Some(PATIENCE)).expect("a timeout");
+    stream.set_read_timeout(Some(TIMEOUT)).expect("a timeout");
     stream
 }
 
@@ -138,7 +138,7 @@ fn a_full_server_refuses_connections_and_answers_probes() {
     }
     let mut romeo = Client::login(address, "romeo", "orchard");
     romeo.appear();
-    romeo.hear("saved");
+    romeo.read_until("saved");
 }
 
 #[test]

@@ -26,10 +26,10 @@ fn reload_reports_applied_changes_and_required_restarts() {
         "[general]\nlog_level = \"debug\"\nhosts = [\"localhost\", \"capulet.example\"]\n\
          [limits]\nroster_items = 7\nstanza_depth = 8\n",
     );
-    let said = server.ctl(&RELOAD).done();
+    let output = server.ctl(&RELOAD).done();
     let expected = "Applied:\n  general.log_level: \"info\" -> \"debug\"\n  limits.roster_items: 5000 -> 7\n\
                     Applied to new connections:\n  limits.stanza_depth: 100 -> 8\nNeeds a restart:\n  general.hosts: [\"localhost\"] -> [\"localhost\", \"capulet.example\"]\n";
-    assert_eq!(said, expected);
+    assert_eq!(output, expected);
     assert_eq!(server.ctl(&["server", "getLoglevel"]).done(), "debug\n");
     // A second reload still reports the change that needs a restart.
     let host = json!({
@@ -50,21 +50,25 @@ fn all_errors_are_reported_and_nothing_is_applied() {
         "meerkat.toml",
         "[general]\nlog_level = \"loud\"\nhots = []\n",
     );
-    let said = server.ctl(&RELOAD).refused();
-    let lines: Vec<&str> = said.lines().collect();
-    assert_eq!(lines.len(), 2, "{said}");
+    let output = server.ctl(&RELOAD).refused();
+    let lines: Vec<&str> = output.lines().collect();
+    assert_eq!(lines.len(), 2, "{output}");
     assert!(
         lines[0].contains("meerkat.toml:2: general.log_level: "),
-        "{said}"
+        "{output}"
     );
     assert!(
         lines[1].contains("meerkat.toml:3: general.hots: unknown key"),
-        "{said}"
+        "{output}"
     );
     assert_eq!(server.ctl(&["server", "getLoglevel"]).done(), "warn\n");
-    let said = server.ctl(&[&RELOAD[..], &["--json"]].concat());
-    assert_eq!(said.code, 1);
-    assert!(said.out.contains("\"badConfiguration\""), "{}", said.out);
+    let output = server.ctl(&[&RELOAD[..], &["--json"]].concat());
+    assert_eq!(output.code, 1);
+    assert!(
+        output.out.contains("\"badConfiguration\""),
+        "{}",
+        output.out
+    );
 }
 
 #[test]
@@ -74,14 +78,14 @@ fn certificates_that_cannot_be_used_are_refused() {
         "meerkat.toml",
         "[[tls.certificates]]\ncertificate = \"/nowhere/tls.crt\"\nkey = \"/nowhere/tls.key\"\n",
     );
-    let said = server.ctl(&RELOAD);
-    assert_eq!(said.code, 1);
+    let output = server.ctl(&RELOAD);
+    assert_eq!(output.code, 1);
     assert!(
-        said.out.contains("tls.certificates[0]: (unset) -> "),
+        output.out.contains("tls.certificates[0]: (unset) -> "),
         "{}",
-        said.out
+        output.out
     );
-    assert!(said.error.contains("/nowhere/tls."), "{}", said.error);
+    assert!(output.error.contains("/nowhere/tls."), "{}", output.error);
 }
 
 /// `--data` overrides `general.data_dir`, so a change to that key has no effect. Only changes that
@@ -159,14 +163,14 @@ fn log_level_is_read_set_and_reset_by_reload() {
     };
     assert_eq!(set("DEBUG"), "The log level is debug\n");
     assert_eq!(level(), "debug\n");
-    for (word, meant) in [
+    for (word, expected) in [
         ("warning", "warn\n"),
         ("ALL", "trace\n"),
         ("none", "none\n"),
         ("error", "error\n"),
     ] {
         set(word);
-        assert_eq!(level(), meant);
+        assert_eq!(level(), expected);
     }
     assert_eq!(
         server.json(&["server", "setLoglevel", "--level", "warn"])["server"]["setLoglevel"],

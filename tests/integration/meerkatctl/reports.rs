@@ -9,7 +9,7 @@ fn report(client: &mut Client, jid: &str, report: &str) {
     client.send(&format!(
         "<iq type='set' id='block'><block xmlns='urn:xmpp:blocking'><item jid='{jid}'>{report}</item></block></iq>"
     ));
-    let answer = client.hear("/>");
+    let answer = client.read_until("/>");
     assert!(answer.contains("type='result'"), "{answer}");
 }
 

@@ -1,7 +1,7 @@
 use crate::client::Client;
 use crate::server::Server;
 
-const HALL: &str = "hall@conference.localhost";
+const ROOM_JID: &str = "hall@conference.localhost";
 
 #[test]
 fn room_is_created_configured_moderated_and_destroyed() {
@@ -10,14 +10,14 @@ fn room_is_created_configured_moderated_and_destroyed() {
     server.account("juliet");
     let muc = |words: &str| {
         server.ctl(
-            &format!("muc {words} --room {HALL}")
+            &format!("muc {words} --room {ROOM_JID}")
                 .split(' ')
                 .collect::<Vec<_>>(),
         )
     };
     assert_eq!(
         muc("listRoomUsers").refused(),
-        format!("the room {HALL} does not exist")
+        format!("the room {ROOM_JID} does not exist")
     );
     let long_nick = "r".repeat(200);
     assert!(
@@ -30,7 +30,7 @@ fn room_is_created_configured_moderated_and_destroyed() {
     muc("createInstantRoom --owner romeo@localhost").done();
     assert_eq!(
         muc("createInstantRoom --owner juliet@localhost").refused(),
-        format!("the room {HALL} already exists")
+        format!("the room {ROOM_JID} already exists")
     );
     muc("changeRoomConfiguration --set membersonly=1 --set roomname=Feast").done();
     assert!(
@@ -59,7 +59,7 @@ fn room_is_created_configured_moderated_and_destroyed() {
         !server
             .ctl(&["account", "listUsers", "--domain", "localhost"])
             .done()
-            .contains(HALL)
+            .contains(ROOM_JID)
     );
 
     muc("inviteUser --sender romeo@localhost --recipient juliet@localhost").done();
@@ -70,7 +70,7 @@ fn room_is_created_configured_moderated_and_destroyed() {
     );
     let mut juliet = Client::login(server.client_port(), "juliet", "balcony");
     juliet.appear();
-    juliet.hear("<invite from='romeo@localhost'");
+    juliet.read_until("<invite from='romeo@localhost'");
     for (command, sign) in [
         ("sendMessageToRoom --body Welcome", "<body>Welcome"),
         ("setUserRole --nick rose --role visitor", "role='visitor'"),
@@ -82,18 +82,18 @@ fn room_is_created_configured_moderated_and_destroyed() {
         ("deleteRoom --reason Day", "<destroy><reason>Day"),
     ] {
         juliet.send(&format!(
-            "<presence to='{HALL}/rose'><x xmlns='http://jabber.org/protocol/muc'/></presence>"
+            "<presence to='{ROOM_JID}/rose'><x xmlns='http://jabber.org/protocol/muc'/></presence>"
         ));
-        juliet.hear("<subject");
+        juliet.read_until("<subject");
         assert!(
             muc("listRoomUsers")
                 .done()
                 .contains("juliet@localhost/balcony")
         );
         muc(command).done();
-        juliet.hear(sign);
+        juliet.read_until(sign);
     }
-    assert!(!server.ctl(&["muc", "listRooms"]).done().contains(HALL));
+    assert!(!server.ctl(&["muc", "listRooms"]).done().contains(ROOM_JID));
 }
 
 /// XEP-0045 section 11.2.
@@ -103,9 +103,9 @@ fn occupants_are_notified_when_the_server_stops() {
     server.account("juliet");
     let mut juliet = Client::login(server.client_port(), "juliet", "balcony");
     juliet.send(&format!(
-        "<presence to='{HALL}/rose'><x xmlns='http://jabber.org/protocol/muc'/></presence>"
+        "<presence to='{ROOM_JID}/rose'><x xmlns='http://jabber.org/protocol/muc'/></presence>"
     ));
-    juliet.hear("<subject");
+    juliet.read_until("<subject");
     server.ctl(&["stop"]).done();
-    juliet.hear("code='332'");
+    juliet.read_until("code='332'");
 }

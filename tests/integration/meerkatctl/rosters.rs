@@ -45,7 +45,7 @@ fn contacts_are_listed_added_changed_and_deleted() {
         added,
         "romeo@localhost is in the roster of juliet@localhost\n"
     );
-    let push = juliet.hear("</query>");
+    let push = juliet.read_until("</query>");
     assert!(
         push.contains("jid='romeo@localhost'") && push.contains("name='My love'"),
         "{push}"
@@ -82,7 +82,7 @@ fn contacts_are_listed_added_changed_and_deleted() {
         deleted,
         "romeo@localhost is no longer in the roster of juliet@localhost\n"
     );
-    juliet.hear("subscription='remove'");
+    juliet.read_until("subscription='remove'");
     let refused = of("deleteContact", "romeo@localhost", &[]).refused();
     assert_eq!(refused, "there is no item romeo@localhost in the roster");
     assert_eq!(server.ctl(&list).done(), "friar.example  subscription to\n");
@@ -109,7 +109,7 @@ fn pending_subscription_requests_are_listed() {
     let mut romeo = Client::login(server.client_port(), "romeo", "orchard");
     romeo.appear();
     romeo.send("<presence type='subscribe' to='juliet@localhost'/>");
-    romeo.hear("ask='subscribe'");
+    romeo.read_until("ask='subscribe'");
     let list = |user| {
         server
             .ctl(&["roster", "listContacts", "--user", user])
@@ -179,6 +179,6 @@ fn invalid_roster_items_are_rejected() {
         add("juliet@localhost", "b@localhost", &[]),
         "a roster may have at most 1 items"
     );
-    let nobody = server.ctl(&["roster", "listContacts", "--user", "romeo@localhost"]);
-    assert_eq!(nobody.refused(), "there is no account romeo@localhost");
+    let unknown = server.ctl(&["roster", "listContacts", "--user", "romeo@localhost"]);
+    assert_eq!(unknown.refused(), "there is no account romeo@localhost");
 }

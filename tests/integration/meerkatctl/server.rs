@@ -17,7 +17,7 @@ pub struct Server {
 }
 
 /// The exit code and output of a command.
-pub struct Said {
+pub struct CommandOutput {
     pub code: i32,
     pub out: String,
     pub error: String,
@@ -42,8 +42,8 @@ impl Server {
     /// Waits until the server is ready.
     #[track_caller]
     pub fn started(&self) {
-        let said = self.ctl(&["started", "--timeout", "60"]);
-        assert_eq!(said.code, 0, "{}\n{}", said.error, self.log());
+        let output = self.ctl(&["started", "--timeout", "60"]);
+        assert_eq!(output.code, 0, "{}\n{}", output.error, self.log());
     }
 
     /// Creates the server's directory without starting the process.
@@ -108,11 +108,11 @@ impl Server {
         wrap(wrapper, &self.command(variables))
     }
 
-    pub fn ctl(&self, arguments: &[&str]) -> Said {
+    pub fn ctl(&self, arguments: &[&str]) -> CommandOutput {
         self.ctl_with_input(arguments, "")
     }
 
-    pub fn ctl_with_input(&self, arguments: &[&str], input: &str) -> Said {
+    pub fn ctl_with_input(&self, arguments: &[&str], input: &str) -> CommandOutput {
         tool(
             &[
                 &["--socket", self.socket().to_str().expect("UTF-8")],
@@ -125,8 +125,8 @@ impl Server {
 
     /// Runs a command with `--json`, asserts success and returns the `data` member.
     pub fn json(&self, arguments: &[&str]) -> Value {
-        let said = self.ctl(&[arguments, &["--json"]].concat());
-        let mut value: Value = serde_json::from_str(&said.done()).expect("one line of JSON");
+        let output = self.ctl(&[arguments, &["--json"]].concat());
+        let mut value: Value = serde_json::from_str(&output.done()).expect("one line of JSON");
         value["data"].take()
     }
 
@@ -178,10 +178,10 @@ impl Server {
 
     #[track_caller]
     pub fn wait_for_log(&self, text: &str) {
-        let begun = Instant::now();
+        let started = Instant::now();
         while !self.log().contains(text) {
             assert!(
-                begun.elapsed() < Duration::from_secs(60),
+                started.elapsed() < Duration::from_secs(60),
                 "{text} is not in {}",
                 self.log()
             );
@@ -224,7 +224,7 @@ impl Drop for Server {
     }
 }
 
-impl Said {
+impl CommandOutput {
     /// Asserts that the command succeeded, and returns its standard output.
     #[track_caller]
     pub fn done(self) -> String {
@@ -253,7 +253,7 @@ impl Said {
 }
 
 /// Runs `meerkatctl` without the inherited environment variables that select a server.
-pub fn tool(arguments: &[&str], input: &str) -> Said {
+pub fn tool(arguments: &[&str], input: &str) -> CommandOutput {
     let mut command = Command::new(&binaries().tool);
     command
         .args(arguments)
@@ -263,7 +263,7 @@ pub fn tool(arguments: &[&str], input: &str) -> Said {
     run(command, input)
 }
 
-pub fn run(mut command: Command, input: &str) -> Said {
+pub fn run(mut command: Command, input: &str) -> CommandOutput {
     command
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())
@@ -281,7 +281,7 @@ pub fn run(mut command: Command, input: &str) -> Said {
         stderr,
     } = child.wait_with_output().expect("the process exits");
     let text = |bytes| String::from_utf8(bytes).expect("UTF-8");
-    Said {
+    CommandOutput {
         code: status.code().expect("an exit code"),
         out: text(stdout),
         error: text(stderr),
@@ -289,7 +289,7 @@ pub fn run(mut command: Command, input: &str) -> Said {
 }
 
 /// Runs a command on a pseudo-terminal. Both of its outputs are in `out`.
-pub fn on_terminal(command: &Command) -> Said {
+pub fn on_terminal(command: &Command) -> CommandOutput {
     let spawn = "import os, pty, sys; sys.exit(os.waitstatus_to_exitcode(pty.spawn(sys.argv[1:])))";
     run(wrap(&["python3", "-c", spawn], command), "")
 }
@@ -357,10 +357,10 @@ fn build() -> Binaries {
         .filter_map(|line| serde_json::from_slice(line).ok())
         .collect();
     let built = |name: &str| {
-        let mut made = messages
+        let mut artifacts = messages
             .iter()
             .filter(|message| message["target"]["name"] == name);
-        let path = made
+        let path = artifacts
             .find_map(|message| message["executable"].as_str())
             .expect("an executable");
         PathBuf::from(path)

@@ -33,8 +33,8 @@ fn each_error_names_its_key() {
     ] {
         let mut command = server.command(&[]);
         command.arg("--check").arg("--config").arg(server.file("checked.toml", &text));
-        let said = run(command, "");
-        assert_eq!(said.code == 0, key.is_empty(), "{text}{}", said.error);
-        assert!(key.is_empty() || said.error.contains(&format!("{key}: ")), "{text}{}", said.error);
+        let output = run(command, "");
+        assert_eq!(output.code == 0, key.is_empty(), "{text}{}", output.error);
+        assert!(key.is_empty() || output.error.contains(&format!("{key}: ")), "{text}{}", output.error);
     }
 }

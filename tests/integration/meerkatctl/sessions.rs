@@ -16,7 +16,7 @@ fn sessions_are_listed_counted_and_kicked() {
         "<presence><priority>5</priority></presence><iq type='get' id='p' to='localhost'>\
                   <ping xmlns='urn:xmpp:ping'/></iq>",
     );
-    balcony.hear("id='p'");
+    balcony.read_until("id='p'");
 
     let listed = server.ctl(&["session", "listSessions"]).done();
     let lines: Vec<&str> = listed.lines().collect();
@@ -76,12 +76,12 @@ fn sessions_are_listed_counted_and_kicked() {
         server.ctl(&kick).done(),
         "The session juliet@localhost/chamber was closed\n"
     );
-    let last_words = chamber.rest();
+    let final_error = chamber.rest();
     assert!(
-        last_words.contains("<policy-violation ") && last_words.contains(">late</text>"),
-        "{last_words}"
+        final_error.contains("<policy-violation ") && final_error.contains(">late</text>"),
+        "{final_error}"
     );
-    assert!(last_words.ends_with("</stream:stream>"), "{last_words}");
+    assert!(final_error.ends_with("</stream:stream>"), "{final_error}");
     assert_eq!(count(&[]).done(), "2\n");
     assert_eq!(
         server.ctl(&kick).refused(),
@@ -104,8 +104,8 @@ fn sessions_are_listed_counted_and_kicked() {
         server.ctl(&kick).refused(),
         "romeo@localhost has no session"
     );
-    let nobody = server.ctl(&["session", "kickUser", "--user", "nobody@localhost"]);
-    assert_eq!(nobody.refused(), "there is no account nobody@localhost");
+    let unknown = server.ctl(&["session", "kickUser", "--user", "nobody@localhost"]);
+    assert_eq!(unknown.refused(), "there is no account nobody@localhost");
     let long = "x".repeat(2000);
     let long = [
         "session",

@@ -18,20 +18,20 @@ fn messages_and_stanzas_arrive() {
         "--body",
     ];
     let sent = server.ctl(&[&send[..], &["a < b & \"c\""]].concat()).done();
-    let heard = juliet.hear("</message>");
+    let received = juliet.read_until("</message>");
     assert!(
-        heard.contains("<body>a &lt; b &amp; \"c\"</body>"),
-        "{heard}"
+        received.contains("<body>a &lt; b &amp; \"c\"</body>"),
+        "{received}"
     );
     assert!(
-        heard.contains("from='romeo@localhost'") && heard.contains("type='chat'"),
-        "{heard}"
+        received.contains("from='romeo@localhost'") && received.contains("type='chat'"),
+        "{received}"
     );
     let id = sent
         .trim_end()
         .strip_prefix("Sent, with id ")
         .expect("an id");
-    assert!(heard.contains(&format!("id='{id}'")), "{heard}");
+    assert!(received.contains(&format!("id='{id}'")), "{received}");
 
     let from_server = [
         "stanza",
@@ -47,7 +47,11 @@ fn messages_and_stanzas_arrive() {
     let id = result["stanza"]["sendMessage"]["id"]
         .as_str()
         .expect("an id");
-    assert!(juliet.hear("</message>").contains(&format!("id='{id}'")));
+    assert!(
+        juliet
+            .read_until("</message>")
+            .contains(&format!("id='{id}'"))
+    );
 
     let stanza = "<message from='romeo@localhost' to='juliet@localhost/balcony' id='n' type='headline'>\
                   <subject>News</subject></message>";
@@ -59,7 +63,7 @@ fn messages_and_stanzas_arrive() {
     );
     assert!(
         juliet
-            .hear("</message>")
+            .read_until("</message>")
             .contains("<subject>News</subject>")
     );
 }
@@ -74,7 +78,7 @@ fn message_sent_for_an_account_is_carbon_copied_and_archived() {
     let mut romeo = Client::login(server.client_port(), "romeo", "orchard");
     romeo.appear();
     romeo.send("<iq type='set' id='c'><enable xmlns='urn:xmpp:carbons:2'/></iq>");
-    romeo.hear("id='c'");
+    romeo.read_until("id='c'");
     let send = [
         "stanza",
         "sendMessage",
@@ -85,14 +89,14 @@ fn message_sent_for_an_account_is_carbon_copied_and_archived() {
         "--body",
     ];
     server.ctl(&[&send[..], &["- first point"]].concat()).done();
-    let copy = romeo.hear("</message>");
+    let copy = romeo.read_until("</message>");
     assert!(
         copy.contains("<sent xmlns='urn:xmpp:carbons:2'>")
             && copy.contains("<body>- first point</body>"),
         "{copy}"
     );
     romeo.send("<iq type='set' id='m'><query xmlns='urn:xmpp:mam:2'/></iq>");
-    let archive = romeo.hear("</fin>");
+    let archive = romeo.read_until("</fin>");
     assert!(archive.contains("<body>- first point</body>"), "{archive}");
 }
 
@@ -114,7 +118,11 @@ fn message_to_an_offline_user_is_queued() {
     server.ctl(&send).done();
     let mut juliet = Client::login(server.client_port(), "juliet", "balcony");
     juliet.appear();
-    assert!(juliet.hear("</message>").contains("<body>later</body>"));
+    assert!(
+        juliet
+            .read_until("</message>")
+            .contains("<body>later</body>")
+    );
 }
 
 #[test]
@@ -145,7 +153,7 @@ fn the_operator_gets_the_error_that_a_client_would() {
     juliet.send(
         "<iq type='set' id='b'><block xmlns='urn:xmpp:blocking'><item jid='romeo@localhost'/></block></iq>",
     );
-    juliet.hear("id='b'");
+    juliet.read_until("id='b'");
     let send = [
         "stanza",
         "sendMessage",
@@ -178,14 +186,14 @@ fn invalid_stanzas_and_jids_are_rejected() {
             body,
         ])
     };
-    let nobody = "there is no account nobody@localhost";
+    let unknown = "there is no account nobody@localhost";
     assert_eq!(
         message("nobody@localhost", "juliet@localhost", "b").refused(),
-        nobody
+        unknown
     );
     assert_eq!(
         message("juliet@localhost", "nobody@localhost", "b").refused(),
-        nobody
+        unknown
     );
     let nowhere = "this server does not serve the domain nowhere";
     assert_eq!(
@@ -245,8 +253,8 @@ fn a_client_answers_an_iq() {
             "type='result'><query xmlns='jabber:iq:version'><name>c</name></query></iq>",
             "type='error'/>",
         ] {
-            let asked = juliet.hear("</iq>");
-            let id = asked
+            let request = juliet.read_until("</iq>");
+            let id = request
                 .split("id='")
                 .nth(1)
                 .and_then(|rest| rest.split('\'').next())
@@ -255,20 +263,20 @@ fn a_client_answers_an_iq() {
         }
         juliet
     });
-    let said = server
+    let output = server
         .ctl(&["stanza", "sendStanza", "--stanza", &iq])
         .done();
     assert!(
-        said.contains("type='result'") && said.contains("<name>c</name>"),
-        "{said}"
+        output.contains("type='result'") && output.contains("<name>c</name>"),
+        "{output}"
     );
     assert!(
-        said.contains("id='v'") && said.contains("from='juliet@localhost/balcony'"),
-        "{said}"
+        output.contains("id='v'") && output.contains("from='juliet@localhost/balcony'"),
+        "{output}"
     );
-    let said = server.json(&["stanza", "sendStanza", "--stanza", &iq]);
-    assert_eq!(said["stanza"]["sendStanza"]["id"], "v");
-    let answer = said["stanza"]["sendStanza"]["answer"]
+    let output = server.json(&["stanza", "sendStanza", "--stanza", &iq]);
+    assert_eq!(output["stanza"]["sendStanza"]["id"], "v");
+    let answer = output["stanza"]["sendStanza"]["answer"]
         .as_str()
         .expect("an answer");
     assert!(answer.contains("type='error'"), "{answer}");

@@ -53,11 +53,11 @@ fn only_a_configured_metrics_port_has_to_be_free() {
             .any(|line| line.starts_with("warning  metrics [::]:9100")),
         "{report}"
     );
-    let said = run(server.wrapped(&PORT_TAKEN, &[(METRICS_PORT, "9100")]), "");
+    let output = run(server.wrapped(&PORT_TAKEN, &[(METRICS_PORT, "9100")]), "");
     assert!(
-        said.code == 1 && said.error.contains("cannot listen on [::]:9100"),
+        output.code == 1 && output.error.contains("cannot listen on [::]:9100"),
         "{}",
-        said.error
+        output.error
     );
 }
 
@@ -80,16 +80,16 @@ fn a_permission_error_names_the_owner_and_the_user() {
             server.data().display()
         )
     };
-    let said = run(server.wrapped(&user, &[]), "");
+    let output = run(server.wrapped(&user, &[]), "");
     assert!(
-        said.code == 1 && said.error.contains(&expected("", "0755")),
+        output.code == 1 && output.error.contains(&expected("", "0755")),
         "{}",
-        said.error
+        output.error
     );
     assert!(
-        said.error.contains("chown -R 4321:4322") && said.error.contains("fsGroup"),
+        output.error.contains("chown -R 4321:4322") && output.error.contains("fsGroup"),
         "{}",
-        said.error
+        output.error
     );
     let mut migrate = Command::new(user[0]);
     migrate
@@ -97,17 +97,17 @@ fn a_permission_error_names_the_owner_and_the_user() {
         .arg(&binaries().tool)
         .args(["db", "migrate", "--data"])
         .arg(server.data());
-    let why = run(migrate, "").refused();
-    assert!(why.contains(&expected("", "0755")), "{why}");
+    let reason = run(migrate, "").refused();
+    assert!(reason.contains(&expected("", "0755")), "{reason}");
 
     chown(server.data(), Some(4321), None).expect("the tests run as root");
     let database = server.file("data/meerkat.db", "");
     fs::set_permissions(database, Permissions::from_mode(0o600)).expect("our file");
-    let said = run(server.wrapped(&user, &[]), "");
+    let output = run(server.wrapped(&user, &[]), "");
     assert!(
-        said.code == 1 && said.error.contains(&expected("/meerkat.db", "0600")),
+        output.code == 1 && output.error.contains(&expected("/meerkat.db", "0600")),
         "{}",
-        said.error
+        output.error
     );
 }
 
@@ -128,13 +128,13 @@ fn check_reports_unreadable_files_and_prints_a_summary_on_a_terminal() {
             .arg(server.file("meerkat.toml", &text));
         command
     };
-    let said = run(check(), "");
+    let output = run(check(), "");
     let warnings = format!(
         "# warning: tls.certificates[0].certificate: cannot read missing.crt: No such file or directory (os error 2)\n\
          # warning: tls.certificates[0].key: cannot read {}: is a directory\n",
         folder.display()
     );
-    let out = said.done();
+    let out = output.done();
     assert!(
         out.contains("\n[limits]\n") && out.contains(&warnings),
         "{out}"
@@ -146,23 +146,24 @@ fn check_reports_unreadable_files_and_prints_a_summary_on_a_terminal() {
         "{out}"
     );
 
-    let said = on_terminal(&check());
+    let output = on_terminal(&check());
     assert!(
-        said.code == 0 && said.out.lines().count() < 12,
+        output.code == 0 && output.out.lines().count() < 12,
         "{}",
-        said.out
+        output.out
     );
     assert!(
-        said.out.contains("general.hosts = [\"example.org\"]"),
+        output.out.contains("general.hosts = [\"example.org\"]"),
         "{}",
-        said.out
+        output.out
     );
     assert!(
-        said.out
+        output
+            .out
             .trim_end()
             .ends_with("meerkat.toml) is valid, with 2 warnings."),
         "{}",
-        said.out
+        output.out
     );
 }
 
@@ -205,8 +206,11 @@ fn offline_commands_do_not_change_the_cluster_of_a_starting_server() {
         &["db", "forgetCluster"][..],
         &["cluster", "bootstrap", "--force"],
     ] {
-        let said = offline(words).refused();
-        assert!(said.contains("a server is starting or running"), "{said}");
+        let output = offline(words).refused();
+        assert!(
+            output.contains("a server is starting or running"),
+            "{output}"
+        );
     }
     server.signal("-KILL");
     server.wait();

@@ -5,13 +5,13 @@ use std::process::Command;
 
 use meerkat_tests::postgres::PostgresServer;
 
-use crate::server::{Said, Server, binaries, run};
+use crate::server::{CommandOutput, Server, binaries, run};
 
 const URL: &str = "MEERKAT__STORAGE__POSTGRES__URL";
 const MAIN: &str = "MEERKAT__STORAGE__MAIN";
 const WARNING: &str = "storage.postgres.url is NOT used";
 
-fn tool(server: &Server, variables: &[(&str, &str)], arguments: &[&str]) -> Said {
+fn tool(server: &Server, variables: &[(&str, &str)], arguments: &[&str]) -> CommandOutput {
     let mut command = Command::new(&binaries().tool);
     command
         .args(arguments)
@@ -21,7 +21,7 @@ fn tool(server: &Server, variables: &[(&str, &str)], arguments: &[&str]) -> Said
     run(command, "")
 }
 
-fn check(server: &Server, variables: &[(&str, &str)]) -> Said {
+fn check(server: &Server, variables: &[(&str, &str)]) -> CommandOutput {
     let mut command = server.command(variables);
     command.arg("--check");
     run(command, "")

@@ -1,14 +1,14 @@
 use meerkat_tests::s3::{ACCESS_KEY, S3Server, SECRET_KEY};
 use serde_json::json;
 
-pub use crate::http::{ask, slot};
+pub use crate::http::{http_request, slot};
 use crate::server::Server;
 
 #[test]
 fn uploads_are_tested_listed_counted_and_removed() {
     let server = Server::start();
-    let place = server.data().join("uploads");
-    go_through(&server, &place.display().to_string(), &|_| {});
+    let location = server.data().join("uploads");
+    go_through(&server, &location.display().to_string(), &|_| {});
 }
 
 #[test]
@@ -23,12 +23,12 @@ fn uploads_in_s3_are_tested_listed_counted_and_removed() {
         ("MEERKAT__STORAGE__S3__ACCESS_KEY", ACCESS_KEY),
         ("MEERKAT__STORAGE__S3__SECRET_KEY", SECRET_KEY),
     ]);
-    let place = format!("the bucket {bucket} of S3 at {endpoint} (storage.s3)");
-    go_through(&server, &place, &|files| {
+    let location = format!("the bucket {bucket} of S3 at {endpoint} (storage.s3)");
+    go_through(&server, &location, &|files| {
         assert_eq!(s3.objects(&bucket).len(), files)
     });
 
-    s3.tell("kill");
+    s3.control("kill");
     let refused = server.ctl(&["upload", "test"]).refused();
     for part in [endpoint.as_str(), "storage.s3.endpoint"] {
         assert!(refused.contains(part), "{part} is not in {refused}");
@@ -39,13 +39,13 @@ fn uploads_in_s3_are_tested_listed_counted_and_removed() {
     );
 }
 
-/// Exercises the upload commands. `place` is the expected description of the upload store; `holds`
+/// Exercises the upload commands. `location` is the expected description of the upload store; `holds`
 /// asserts the number of stored files.
-fn go_through(server: &Server, place: &str, holds: &dyn Fn(usize)) {
+fn go_through(server: &Server, location: &str, holds: &dyn Fn(usize)) {
     server.account("juliet");
     let tested = server.ctl(&["upload", "test"]).done();
     assert!(
-        tested.starts_with(&format!("Uploads in {place} can be written")),
+        tested.starts_with(&format!("Uploads in {location} can be written")),
         "{tested}"
     );
     holds(0);
@@ -56,10 +56,10 @@ fn go_through(server: &Server, place: &str, holds: &dyn Fn(usize)) {
     assert_eq!(server.ctl(&["upload", "list"]).done(), "");
 
     let (put, get) = slot(server, "a.txt", 6);
-    let ask = |method: &str, path: &str, body: &str| ask(server, method, path, body);
-    assert_eq!(ask("PUT", &put, "tototo"), "201");
+    let request = |method: &str, path: &str, body: &str| http_request(server, method, path, body);
+    assert_eq!(request("PUT", &put, "tototo"), "201");
     holds(1);
-    assert_eq!(ask("GET", &get, ""), "200");
+    assert_eq!(request("GET", &get, ""), "200");
 
     let listed = server.json(&["upload", "list", "--user", "juliet@localhost"]);
     let file = &listed["upload"]["list"][0];
@@ -91,7 +91,7 @@ fn go_through(server: &Server, place: &str, holds: &dyn Fn(usize)) {
         server.ctl(&["upload", "remove", "--name", name]).refused(),
         format!("there is no file {name}")
     );
-    assert_eq!(ask("GET", &get, ""), "404");
+    assert_eq!(request("GET", &get, ""), "404");
     holds(0);
     slot(server, "b.txt", 6);
     let all = server

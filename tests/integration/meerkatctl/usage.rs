@@ -48,10 +48,10 @@ fn usage_errors_have_their_own_exit_code() {
         &["started", "--timeout", "soon"],
     ];
     for arguments in wrong {
-        let said = server.ctl(arguments).wrong_usage();
+        let output = server.ctl(arguments).wrong_usage();
         assert!(
-            said.contains("Usage:") || said.contains("--help"),
-            "{arguments:?}: {said}"
+            output.contains("Usage:") || output.contains("--help"),
+            "{arguments:?}: {output}"
         );
     }
 }
@@ -62,11 +62,11 @@ fn usage_errors_are_printed_as_json() {
         &["--json", "account", "checkUser"][..],
         &["nothing", "--json"],
     ] {
-        let said = tool(arguments, "");
-        assert_eq!(said.code, 2, "{arguments:?}");
-        let value: Value = serde_json::from_str(&said.out).expect("JSON");
+        let output = tool(arguments, "");
+        assert_eq!(output.code, 2, "{arguments:?}");
+        let value: Value = serde_json::from_str(&output.out).expect("JSON");
         assert_eq!(value["errors"][0]["extensions"], json!({ "code": "usage" }));
-        assert!(!said.error.is_empty());
+        assert!(!output.error.is_empty());
     }
 }
 
@@ -92,21 +92,21 @@ fn commands_report_that_no_server_is_running() {
         &["version"],
     ];
     for arguments in commands {
-        let said = server.ctl(arguments);
-        assert_eq!(said.code, 3, "{arguments:?}: {}", said.error);
+        let output = server.ctl(arguments);
+        assert_eq!(output.code, 3, "{arguments:?}: {}", output.error);
         let expected = format!(
             "no server is listening on {}: start one",
             server.socket().display()
         );
         assert!(
-            said.error.starts_with(&expected),
+            output.error.starts_with(&expected),
             "{arguments:?}: {}",
-            said.error
+            output.error
         );
     }
-    let said = server.ctl(&["status", "--json"]);
-    assert_eq!(said.code, 3);
-    let value: Value = serde_json::from_str(&said.out).expect("JSON");
+    let output = server.ctl(&["status", "--json"]);
+    assert_eq!(output.code, 3);
+    let value: Value = serde_json::from_str(&output.out).expect("JSON");
     assert_eq!(
         value["errors"][0]["extensions"],
         json!({ "code": "noServer" })
@@ -152,15 +152,15 @@ fn completions_for_three_shells() {
     let script = tool(&["completions", "bash"], "").done();
     let mut bash = Command::new("bash");
     bash.args(["-c", "source /dev/stdin && complete -p meerkatctl"]);
-    let said = run(bash, &script);
-    assert!(said.done().contains("meerkatctl"));
+    let output = run(bash, &script);
+    assert!(output.done().contains("meerkatctl"));
 }
 
 /// `meerkatctl` derives the socket path from the environment in the same way as the server.
 #[test]
 fn the_server_is_found_without_the_socket_option() {
     let server = Server::start();
-    let ask = |name: &str, value: &str| {
+    let run_with = |name: &str, value: &str| {
         let mut command = Command::new(&binaries().tool);
         command.arg("status").current_dir(server.folder());
         command
@@ -171,11 +171,11 @@ fn the_server_is_found_without_the_socket_option() {
     };
     let data = server.data();
     let socket = server.socket();
-    assert_eq!(ask("MEERKAT_CTL", socket.to_str().expect("UTF-8")), 0);
-    assert_eq!(ask("MEERKAT_DATA", data.to_str().expect("UTF-8")), 0);
+    assert_eq!(run_with("MEERKAT_CTL", socket.to_str().expect("UTF-8")), 0);
+    assert_eq!(run_with("MEERKAT_DATA", data.to_str().expect("UTF-8")), 0);
     assert_eq!(
-        ask("MEERKAT__GENERAL__DATA_DIR", data.to_str().expect("UTF-8")),
+        run_with("MEERKAT__GENERAL__DATA_DIR", data.to_str().expect("UTF-8")),
         0
     );
-    assert_eq!(ask("MEERKAT_CTL", "/nowhere/ctl.sock"), 3);
+    assert_eq!(run_with("MEERKAT_CTL", "/nowhere/ctl.sock"), 3);
 }

@@ -11,9 +11,9 @@ async fn service_resumes_after_a_database_crash() {
     let postgres = PostgresServer::start("");
     let live = Live::start(&postgres.url("postgres")).await;
     let load = Load::start(&live).await;
-    postgres.tell("kill");
+    postgres.control("kill");
     sleep(outage()).await;
-    postgres.tell("start");
+    postgres.control("start");
     let resumed = load.until_flowing(SECONDS).await;
     let account = load.settle(&live).await;
     println!(

@@ -15,7 +15,7 @@ use xmpp_core::xml::Frame;
 use crate::live::{GATEWAY, GATEWAY_SECRET, Live, next_with};
 use crate::pair::login;
 
-const PATIENCE: Duration = Duration::from_secs(30);
+const TIMEOUT: Duration = Duration::from_secs(30);
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_committed_message_from_a_component_is_delivered_once() {
@@ -92,7 +92,7 @@ async fn until_in_doubt(live: &Live) {
             sleep(Duration::from_millis(50)).await;
         }
     };
-    timeout(PATIENCE, reported)
+    timeout(TIMEOUT, reported)
         .await
         .expect("a commit is reported as in doubt");
 }
@@ -172,7 +172,7 @@ impl Component {
                 return before;
             }
             let mut buffer = [0; 4096];
-            match timeout(PATIENCE, self.stream.read(&mut buffer)).await {
+            match timeout(TIMEOUT, self.stream.read(&mut buffer)).await {
                 Ok(Ok(read @ 1..)) => self
                     .unread
                     .push_str(&String::from_utf8_lossy(&buffer[..read])),

@@ -20,12 +20,12 @@ async fn connections_killed_in_mid_transaction() {
     let live = Live::start(&url).await;
     let load = Load::start(&live).await;
     let mut killer = PgConnection::connect(&url).await.expect("connects");
-    let begun = Instant::now();
+    let started = Instant::now();
     let mut killed = 0;
     let mut arrived = load.arrived();
     let mut in_a_row = 0;
     // Allow more time on a busy machine.
-    while begun.elapsed() < LONG || (killed < 10 && begun.elapsed() < 8 * LONG) {
+    while started.elapsed() < LONG || (killed < 10 && started.elapsed() < 8 * LONG) {
         sleep(Duration::from_millis(30)).await;
         // A commit is attempted eight times. A slow one would be killed every time and correctly
         // rejected.
@@ -85,11 +85,11 @@ async fn deadlocks_and_serialisation_failures() {
         )
         .await;
     let mut rival = PgConnection::connect(&url).await.expect("connects");
-    let begun = Instant::now();
+    let started = Instant::now();
     let mut count = (0, 0);
     let is_enough = |(provoked, deadlocks)| provoked > 5 && deadlocks > 5;
     // Allow more time on a busy machine.
-    while begun.elapsed() < LONG || (!is_enough(count) && begun.elapsed() < 8 * LONG) {
+    while started.elapsed() < LONG || (!is_enough(count) && started.elapsed() < 8 * LONG) {
         let sql = "BEGIN; LOCK TABLE waiting IN SHARE ROW EXCLUSIVE MODE; SELECT pg_sleep(0.01);
                    SELECT pg_advisory_xact_lock(19819, 1); ROLLBACK";
         if sqlx::raw_sql(sql).execute(&mut rival).await.is_err() {

@@ -69,12 +69,12 @@ async fn service_resumes_after_a_full_wal_disk() {
     };
     let live = Live::start(&postgres.url("postgres")).await;
     let load = Load::start(&live).await;
-    postgres.tell("fill");
+    postgres.control("fill");
     // PostgreSQL can still write to its existing WAL segments, so force it to allocate a new one.
-    let begun = Instant::now();
+    let started = Instant::now();
     while live.store().health().await.is_ok() {
         assert!(
-            begun.elapsed() < Duration::from_secs(30),
+            started.elapsed() < Duration::from_secs(30),
             "the store is still healthy with a full disk"
         );
         let switched = PgConnection::connect(&postgres.url("postgres")).await;
@@ -87,9 +87,9 @@ async fn service_resumes_after_a_full_wal_disk() {
         sleep(Duration::from_millis(200)).await;
     }
     sleep(Duration::from_secs(3)).await;
-    postgres.tell("free");
+    postgres.control("free");
     // Restart PostgreSQL if it has stopped, as its supervisor would.
-    let stopped = postgres.try_tell("start");
+    let stopped = postgres.try_control("start");
     load.until_flowing(SECONDS).await;
     let account = load.settle(&live).await;
     println!(

@@ -19,16 +19,16 @@ async fn get(address: SocketAddr, path: &str) -> Option<String> {
     Some(answer)
 }
 
-async fn until(address: SocketAddr, path: &str, says: &str, limit: Duration) {
-    let begun = Instant::now();
+async fn until(address: SocketAddr, path: &str, expected: &str, limit: Duration) {
+    let started = Instant::now();
     loop {
         let answer = get(address, path).await.unwrap_or_default();
-        if answer.contains(says) {
+        if answer.contains(expected) {
             return;
         }
         assert!(
-            begun.elapsed() < limit,
-            "{path}: {answer:?}, and not {says:?}"
+            started.elapsed() < limit,
+            "{path}: {answer:?}, and not {expected:?}"
         );
         sleep(Duration::from_millis(50)).await;
     }
@@ -67,7 +67,7 @@ async fn a_server_is_alive_while_it_waits_for_its_database_and_ready_after_it() 
             .await
             .is_some_and(|answer| answer.contains(" 503 "))
     );
-    postgres.tell("start");
+    postgres.control("start");
     let node = starting.await.expect("no panic").expect("it starts");
     node.listen().expect("it listens");
     until(address, "/readyz", " 200 ", Duration::from_secs(10)).await;

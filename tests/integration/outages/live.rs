@@ -104,24 +104,24 @@ impl Live {
         }
     }
 
-    /// Waits until the store's health check fails with an error that contains `what`. Panics after
+    /// Waits until the store's health check fails with an error that contains `expected`. Panics after
     /// 30 seconds.
-    pub async fn until_health(&self, what: &str) {
-        let begun = tokio::time::Instant::now();
+    pub async fn until_health(&self, expected: &str) {
+        let started = tokio::time::Instant::now();
         loop {
-            let said = self
+            let output = self
                 .store()
                 .health()
                 .await
                 .err()
                 .map(|error| error.to_string())
                 .unwrap_or_default();
-            if said.contains(what) {
+            if output.contains(expected) {
                 return;
             }
             assert!(
-                begun.elapsed() < Duration::from_secs(30),
-                "unexpected store health: {said}"
+                started.elapsed() < Duration::from_secs(30),
+                "unexpected store health: {output}"
             );
             tokio::time::sleep(Duration::from_millis(100)).await;
         }

@@ -105,19 +105,19 @@ impl Load {
     }
 
     /// Waits until 50 more messages have arrived, and returns how long that took.
-    pub async fn until_flowing(&self, patience: Duration) -> Duration {
-        let begun = Instant::now();
+    pub async fn until_flowing(&self, time_limit: Duration) -> Duration {
+        let started = Instant::now();
         let before = self.arrived();
         while self.arrived() < before + 50 {
             assert!(
-                begun.elapsed() < patience,
-                "the service does not resume within {patience:?}"
+                started.elapsed() < time_limit,
+                "the service does not resume within {time_limit:?}"
             );
             sleep(Duration::from_millis(20)).await;
         }
-        let took = begun.elapsed();
+        let elapsed = started.elapsed();
         sleep(Duration::from_secs(1)).await;
-        took
+        elapsed
     }
 
     /// Stops all clients, and compares their records with each other and with the store.
@@ -158,17 +158,17 @@ impl Load {
             faults.extend(sent.faults.iter().chain(&arrived.faults).cloned());
             let acknowledged = sent.acknowledged();
             let archived = archived(live, self.owners[pair], &mut faults).await;
-            for (place, there) in [("arrived", &arrived.numbers), ("archived", &archived)] {
-                let lost: Vec<u64> = (&acknowledged - there).into_iter().collect();
-                let kept: Vec<u64> = (there - &acknowledged).into_iter().collect();
+            for (name, numbers) in [("arrived", &arrived.numbers), ("archived", &archived)] {
+                let lost: Vec<u64> = (&acknowledged - numbers).into_iter().collect();
+                let kept: Vec<u64> = (numbers - &acknowledged).into_iter().collect();
                 if !lost.is_empty() {
                     let sent = sent.sent;
                     faults.push(format!(
-                        "pair {pair}: acknowledged and not {place}: {lost:?} of {sent}"
+                        "pair {pair}: acknowledged and not {name}: {lost:?} of {sent}"
                     ));
                 }
                 if !kept.is_empty() {
-                    faults.push(format!("pair {pair}: refused and {place}: {kept:?}"));
+                    faults.push(format!("pair {pair}: refused and {name}: {kept:?}"));
                 }
             }
         }
@@ -207,7 +207,7 @@ async fn stand_by(mut client: Client, stop: watch::Receiver<bool>) -> Seen {
     client.send("<presence/>").await;
     let mut handled = 0;
     while !*stop.borrow() {
-        let begun = Instant::now();
+        let started = Instant::now();
         let id = format!("p{}", seen.pings);
         let ping = format!(
             "<message to='bystander@localhost/r' type='headline'><body>{id}</body></message>\
@@ -240,7 +240,7 @@ async fn stand_by(mut client: Client, stop: watch::Receiver<bool>) -> Seen {
             .send(&format!("<a xmlns='{}' h='{handled}'/>", ns::SM))
             .await;
         seen.pings += 1;
-        seen.slowest = seen.slowest.max(begun.elapsed());
+        seen.slowest = seen.slowest.max(started.elapsed());
         sleep(Duration::from_millis(100)).await;
     }
     seen

@@ -15,7 +15,7 @@ use xmpp_core::{ErrorType, Kind, Stanza, ns};
 /// Maximum number of unacknowledged messages per sender.
 const WINDOW: usize = 10;
 /// Timeout for messages in flight. `QUIET` is the idle time after which a stopping client finishes.
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 const QUIET: Duration = Duration::from_secs(2);
 
 /// The outcomes of a sender's messages.
@@ -83,12 +83,15 @@ impl Resumable {
 
 /// Authenticates, retrying while the database is down.
 async fn authenticate(address: SocketAddr, name: &str) -> Client {
-    let began = tokio::time::Instant::now();
+    let started = tokio::time::Instant::now();
     loop {
         if let Some(client) = Client::authenticate(address, name).await {
             return client;
         }
-        assert!(began.elapsed() < 2 * PATIENCE, "{name} cannot authenticate");
+        assert!(
+            started.elapsed() < 2 * TIMEOUT,
+            "{name} cannot authenticate"
+        );
         tokio::time::sleep(Duration::from_millis(200)).await;
     }
 }
@@ -102,7 +105,7 @@ fn message(pair: usize, number: u64) -> String {
 
 /// Sends until `stop` is set, then waits for the outcome of every message.
 pub async fn send(mut stream: Resumable, pair: usize, mut stop: watch::Receiver<bool>) -> Sent {
-    let mut said = Sent::default();
+    let mut sent = Sent::default();
     // Maps the stream's stanza count to the message's number.
     let mut outstanding: BTreeMap<u64, u64> = BTreeMap::new();
     let mut refusals = 0;
@@ -111,19 +114,19 @@ pub async fn send(mut stream: Resumable, pair: usize, mut stop: watch::Receiver<
         let client = &mut stream.client;
         let stops = *stop.borrow_and_update();
         while !stops && outstanding.len() < WINDOW {
-            let number = said.sent;
-            said.sent += 1;
-            outstanding.insert(said.sent, number);
+            let number = sent.sent;
+            sent.sent += 1;
+            outstanding.insert(sent.sent, number);
             client.send(&message(pair, number)).await;
         }
         // An error may arrive after the acknowledgement that counts its message.
-        let patience = if stops && outstanding.is_empty() {
+        let time_limit = if stops && outstanding.is_empty() {
             QUIET
         } else {
-            PATIENCE
+            TIMEOUT
         };
         let frame = tokio::select! {
-            frame = timeout(patience, client.next()) => frame,
+            frame = timeout(time_limit, client.next()) => frame,
             _ = stop.changed(), if !stops => continue,
         };
         match frame {
@@ -132,7 +135,7 @@ pub async fn send(mut stream: Resumable, pair: usize, mut stop: watch::Receiver<
                     .attribute("h")
                     .and_then(|h| h.parse().ok())
                     .unwrap_or(0);
-                said.count(h, &mut outstanding);
+                sent.count(h, &mut outstanding);
             }
             Ok(Some(Frame::Element(element))) if element.is("r", ns::SM) => {
                 client
@@ -142,7 +145,7 @@ pub async fn send(mut stream: Resumable, pair: usize, mut stop: watch::Receiver<
             Ok(Some(Frame::Stanza(stanza))) if !stanza.is_error() => handled += 1,
             Ok(Some(Frame::Stanza(stanza))) => {
                 handled += 1;
-                said.refuse(&stanza);
+                sent.refuse(&stanza);
                 refusals += 1;
                 // Back off, as a client would after a temporary error.
                 if refusals % WINDOW == 0 {
@@ -152,21 +155,21 @@ pub async fn send(mut stream: Resumable, pair: usize, mut stop: watch::Receiver<
             Ok(Some(_)) => {}
             Ok(None) => {
                 let Some(h) = stream.resume(handled).await else {
-                    said.faults
+                    sent.faults
                         .push(format!("sender {pair}: its session ended"));
-                    return said;
+                    return sent;
                 };
-                said.resumptions += 1;
-                said.count(h, &mut outstanding);
+                sent.resumptions += 1;
+                sent.count(h, &mut outstanding);
                 for number in outstanding.values() {
                     stream.client.send(&message(pair, *number)).await;
                 }
             }
-            Err(_) if stops && outstanding.is_empty() => return said,
+            Err(_) if stops && outstanding.is_empty() => return sent,
             Err(_) => {
-                said.faults
-                    .push(format!("sender {pair}: received nothing for {PATIENCE:?}"));
-                return said;
+                sent.faults
+                    .push(format!("sender {pair}: received nothing for {TIMEOUT:?}"));
+                return sent;
             }
         }
     }
@@ -215,7 +218,7 @@ pub async fn receive(
     stop: watch::Receiver<bool>,
     arrivals: Arc<AtomicU64>,
 ) -> Arrived {
-    let mut got = Arrived::default();
+    let mut received = Arrived::default();
     client.send("<presence/>").await;
     let mut handled = 0;
     let mut last = None;
@@ -224,7 +227,7 @@ pub async fn receive(
             Ok(Some(Frame::Stanza(stanza))) => {
                 handled += 1;
                 if stanza.kind == Kind::Message {
-                    got.note(pair, &stanza, &mut last);
+                    received.note(pair, &stanza, &mut last);
                     arrivals.fetch_add(1, Ordering::SeqCst);
                 }
             }
@@ -235,11 +238,12 @@ pub async fn receive(
             }
             Ok(Some(_)) => {}
             Ok(None) => {
-                got.faults
+                received
+                    .faults
                     .push(format!("receiver {pair}: its session ended"));
-                return got;
+                return received;
             }
-            Err(_) if *stop.borrow() => return got,
+            Err(_) if *stop.borrow() => return received,
             Err(_) => {}
         }
     }

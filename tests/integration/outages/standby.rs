@@ -17,11 +17,11 @@ async fn a_failover_to_a_streaming_replica() {
     let ReplicatedPair { primary, standby } = &databases;
     let live = Live::start(&databases.url()).await;
     let load = Load::start(&live).await;
-    primary.tell("kill");
+    primary.control("kill");
     live.until_health("read-only").await;
     // Longer than the store tries to look up the outcome of an unanswered commit.
     sleep(Duration::from_secs(7)).await;
-    standby.tell("promote");
+    standby.control("promote");
     let resumed = load.until_flowing(SECONDS).await;
     let account = load.settle(&live).await;
     println!("served again {resumed:?} after the replica's promotion");

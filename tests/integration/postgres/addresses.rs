@@ -10,7 +10,7 @@ use tokio::net::{TcpListener, TcpStream};
 use crate::fixture::open;
 
 /// Timeout for opening the store, which retries an unreachable database indefinitely.
-const PATIENCE: Duration = Duration::from_secs(30);
+const TIMEOUT: Duration = Duration::from_secs(30);
 
 /// The brackets are URL syntax and must not be passed to the resolver.
 #[tokio::test]
@@ -21,19 +21,19 @@ async fn ipv6_literal_works_alone_and_in_a_host_list() {
         return;
     };
     let port = listener.local_addr().expect("bound").port();
-    let behind = server.port();
+    let server_port = server.port();
     tokio::spawn(async move {
         while let Ok((mut client, _)) = listener.accept().await {
             tokio::spawn(async move {
-                let mut server = TcpStream::connect(("127.0.0.1", behind)).await?;
+                let mut server = TcpStream::connect(("127.0.0.1", server_port)).await?;
                 tokio::io::copy_bidirectional(&mut client, &mut server).await
             });
         }
     });
     let url = server.database().await;
-    let direct = format!("127.0.0.1:{behind}");
+    let direct = format!("127.0.0.1:{server_port}");
     for hosts in [format!("[::1]:{port}"), format!("127.0.0.1:1,[::1]:{port}")] {
-        let opened = tokio::time::timeout(PATIENCE, open(&url.replacen(&direct, &hosts, 1))).await;
+        let opened = tokio::time::timeout(TIMEOUT, open(&url.replacen(&direct, &hosts, 1))).await;
         opened.expect("it is reached").close().await;
     }
 }

@@ -14,7 +14,7 @@ use meerkat_storage::{
     RemoteJidHash, Role, RosterLimits, Store, StoreError, UploadedFile, Users, Write, WriteResult,
 };
 use meerkat_tests::postgres::PostgresServer;
-use meerkat_tests::pubsub::furnished_node;
+use meerkat_tests::pubsub::populated_node;
 use sqlx::{Connection, SqliteConnection};
 use tempfile::TempDir;
 use tokio::sync::Notify;
@@ -43,7 +43,7 @@ async fn copy_transfers_all_data_and_resumes_after_interruption() {
     let to = options(&url);
     for cut_at in [300, 700] {
         let reached = Notify::new();
-        let mut tell = |thousandths| {
+        let mut report = |thousandths| {
             if thousandths >= cut_at {
                 reached.notify_one();
             }
@@ -51,29 +51,29 @@ async fn copy_transfers_all_data_and_resumes_after_interruption() {
         tokio::select! {
             biased;
             () = reached.notified() => {}
-            copied = copy(&from, &to, &mut tell) => panic!("the copy was not interrupted: {copied:?}"),
+            copied = copy(&from, &to, &mut report) => panic!("the copy was not interrupted: {copied:?}"),
         }
         let refused = Postgres::open(to.clone()).await.map(|_| ());
-        let Err(StoreError::Unavailable(said)) = refused else {
+        let Err(StoreError::Unavailable(message)) = refused else {
             panic!("{refused:?}")
         };
         assert!(
-            said.contains("has an unfinished copy of another store"),
-            "{said}"
+            message.contains("has an unfinished copy of another store"),
+            "{message}"
         );
     }
     let copied = copy(&from, &to, &mut |_| {}).await.expect("copies");
     assert_eq!(copied.len(), 18, "{copied:?}");
     let again = copy(&from, &to, &mut |_| {}).await;
-    let Err(StoreError::Conflict(said)) = again else {
+    let Err(StoreError::Conflict(message)) = again else {
         panic!("{again:?}")
     };
-    assert!(said.contains("is not empty"), "{said}");
+    assert!(message.contains("is not empty"), "{message}");
 
     let one = Sqlite::open(from).await.expect("opens");
     let other = open(&url).await;
     compare(&one, &*other).await;
-    new_ones_come_behind(&one, &*other).await;
+    new_ids_follow_copied_ones(&one, &*other).await;
     one.close().await;
     other.close().await;
     let findings = meerkat_backends::postgres::tools::check(&to)
@@ -157,13 +157,13 @@ async fn fill(store: &Sqlite) {
             .expect("derives");
         let jid = bare(&name(number));
         let secrets = vec![secret];
-        let made = store.write(Write::CreateAccount {
+        let created = store.write(Write::CreateAccount {
             jid,
             secrets,
             time: 1_000 + number,
             roster_epoch: u64::MAX,
         });
-        let WriteResult::Account(owner) = made.await.expect("creates") else {
+        let WriteResult::Account(owner) = created.await.expect("creates") else {
             panic!("no account")
         };
         owners.push(owner);
@@ -231,7 +231,7 @@ async fn fill(store: &Sqlite) {
 
 async fn fill_account(store: &Sqlite, owner: AccountNumber, number: u64) {
     store
-        .write(furnished_node(&bare(&name(number)), owner, "mood"))
+        .write(populated_node(&bare(&name(number)), owner, "mood"))
         .await
         .expect("publishes");
     let value = Bytes::from(vec![0, 1, 2, 254, 255]);
@@ -242,7 +242,7 @@ async fn fill_account(store: &Sqlite, owner: AccountNumber, number: u64) {
         items: 100,
         requests: 100,
     };
-    let ask = |from: u64, to: u64, verb| Write::Subscribe {
+    let subscribe = |from: u64, to: u64, verb| Write::Subscribe {
         from: bare(&name(from)),
         to: bare(&name(to)),
         verb,
@@ -293,7 +293,7 @@ async fn fill_account(store: &Sqlite, owner: AccountNumber, number: u64) {
             contact: bare("y@example.net"),
             contact_is_local: false,
         },
-        ask(number, friend, SubscriptionType::Subscribe),
+        subscribe(number, friend, SubscriptionType::Subscribe),
         Write::GrantFile {
             file: file(owner, number),
             quota: FileQuota {
@@ -317,7 +317,7 @@ async fn fill_account(store: &Sqlite, owner: AccountNumber, number: u64) {
     }
     if number.is_multiple_of(2) && number > 0 {
         store
-            .write(ask(friend, number, SubscriptionType::Subscribed))
+            .write(subscribe(friend, number, SubscriptionType::Subscribed))
             .await
             .expect("approves");
     }
@@ -355,7 +355,7 @@ async fn compare(one: &dyn Store, other: &dyn Store) {
     );
     let at = &last[0].0.at;
     other
-        .write(furnished_node(
+        .write(populated_node(
             &at.service,
             at.account.expect("an account"),
             "new",
@@ -438,23 +438,23 @@ async fn compare(one: &dyn Store, other: &dyn Store) {
         other.shared_secret("key", vec![9]).await,
         Ok(vec![0, 1, 255])
     );
-    let told = one
+    let reported = one
         .outbox(OutboxPosition(0), u64::MAX, 100_000)
         .await
         .expect("reads");
-    assert!(told.len() as u64 > ACCOUNTS, "{}", told.len());
+    assert!(reported.len() as u64 > ACCOUNTS, "{}", reported.len());
     assert_eq!(
         other
             .outbox(OutboxPosition(0), u64::MAX, 100_000)
             .await
             .expect("reads"),
-        told
+        reported
     );
 }
 
 /// Checks that new IDs and account numbers continue after those of the SQLite file, including
 /// deleted ones.
-async fn new_ones_come_behind(one: &dyn Store, other: &dyn Store) {
+async fn new_ids_follow_copied_ones(one: &dyn Store, other: &dyn Store) {
     let jid = bare("new@example.com");
     let write = Write::CreateAccount {
         jid,

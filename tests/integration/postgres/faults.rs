@@ -24,7 +24,7 @@ async fn open_waits_for_a_database_that_starts_late() {
     let opening = tokio::spawn(async move { open(&url).await });
     tokio::time::sleep(Duration::from_millis(500)).await;
     assert!(!opening.is_finished());
-    server.tell("start");
+    server.control("start");
     let store = tokio::time::timeout(Duration::from_secs(20), opening)
         .await
         .expect("in time")
@@ -57,14 +57,14 @@ async fn killed_connections_cause_no_loss_or_duplicates() {
         .expect("kills");
         killed += ended;
     }
-    let said = load.stop().await;
-    println!("{killed} connections killed, {said}");
+    let report = load.stop().await;
+    println!("{killed} connections killed, {report}");
     assert!(killed > 20, "{killed} connections");
-    said.check(&store).await;
-    assert!(said.saved.len() > 20, "{said}");
+    report.check(&store).await;
+    assert!(report.saved.len() > 20, "{report}");
     assert!(
-        said.refused.is_empty(),
-        "the store should reconnect: {said}"
+        report.refused.is_empty(),
+        "the store should reconnect: {report}"
     );
 }
 
@@ -75,59 +75,64 @@ async fn database_restart_causes_no_loss_or_duplicates() {
     let load = Load::start(&store, 8).await;
     for word in ["stop", "kill"] {
         load.saves(30).await;
-        tell(&server, word).await;
+        control(&server, word).await;
         // Longer than the store tries to look up the outcome of a commit.
         tokio::time::sleep(Duration::from_secs(7)).await;
-        let began = Instant::now();
+        let started = Instant::now();
         let refused = save(&store, &[load.owner], "while it is away").await;
         assert!(
             matches!(refused, Err(StoreError::Unavailable(_))),
             "{refused:?}"
         );
         assert!(
-            began.elapsed() < Duration::from_secs(1),
+            started.elapsed() < Duration::from_secs(1),
             "the save should fail fast: {:?}",
-            began.elapsed()
+            started.elapsed()
         );
-        let said = refused
+        let report = refused
             .map_err(|error| error.to_string())
             .expect_err("see above");
         assert!(
-            said.contains(&format!(
+            report.contains(&format!(
                 "127.0.0.1:{} (storage.postgres.url)",
                 server.port()
             )),
-            "{said}"
+            "{report}"
         );
         assert!(matches!(
             store.health().await,
             Err(StoreError::Unavailable(_))
         ));
-        tell(&server, "start").await;
-        let began = Instant::now();
+        control(&server, "start").await;
+        let started = Instant::now();
         while store.health().await.is_err()
-            || save(&store, &[load.owner], &word_of(began)).await.is_err()
+            || save(&store, &[load.owner], &resumed_after(started))
+                .await
+                .is_err()
         {
             assert!(
-                began.elapsed() < Duration::from_secs(10),
+                started.elapsed() < Duration::from_secs(10),
                 "the store does not recover"
             );
             tokio::time::sleep(Duration::from_millis(50)).await;
         }
     }
-    let said = load.stop().await;
-    println!("{said}");
-    said.check(&store).await;
-    assert!(said.saved.len() > 50 && !said.refused.is_empty(), "{said}");
+    let report = load.stop().await;
+    println!("{report}");
+    report.check(&store).await;
+    assert!(
+        report.saved.len() > 50 && !report.refused.is_empty(),
+        "{report}"
+    );
 }
 
-fn word_of(began: Instant) -> String {
-    format!("resumed {:?}", began.elapsed())
+fn resumed_after(started: Instant) -> String {
+    format!("resumed {:?}", started.elapsed())
 }
 
-async fn tell(server: &Arc<PostgresServer>, word: &'static str) {
+async fn control(server: &Arc<PostgresServer>, word: &'static str) {
     let server = server.clone();
-    tokio::task::spawn_blocking(move || server.tell(word))
+    tokio::task::spawn_blocking(move || server.control(word))
         .await
         .expect("it does");
 }
@@ -154,10 +159,10 @@ async fn hung_connections_cause_no_loss_or_duplicates() {
         signal(&pids, "CONT");
         tokio::time::sleep(Duration::from_millis(500)).await;
     }
-    let said = load.stop().await;
-    println!("{said}");
-    said.check(&store).await;
-    assert!(said.saved.len() > 50, "{said}");
+    let report = load.stop().await;
+    println!("{report}");
+    report.check(&store).await;
+    assert!(report.saved.len() > 50, "{report}");
 }
 
 fn signal(pids: &[i32], name: &str) {
@@ -189,10 +194,10 @@ async fn read_only_database_rejects_writes_and_recovers() {
         create(&store, "juliet@example.com").await.map(|_| ()),
         store.health().await,
     ] {
-        let Err(StoreError::Unavailable(said)) = refused else {
+        let Err(StoreError::Unavailable(report)) = refused else {
             panic!("{refused:?}")
         };
-        assert!(said.contains("read-only"), "{said}");
+        assert!(report.contains("read-only"), "{report}");
     }
     server.execute("postgres", "ALTER SYSTEM RESET ALL").await;
     server.execute("postgres", "SELECT pg_reload_conf()").await;
@@ -252,8 +257,8 @@ async fn full_disk_rejects_writes_until_space_is_freed() {
         panic!("{refused:?}")
     };
     assert!(
-        said.contains("no disk space is left") && said.contains("storage.postgres.url"),
-        "{said}"
+        report.contains("no disk space is left") && report.contains("storage.postgres.url"),
+        "{report}"
     );
     assert_eq!(
         waiting(&store, romeo)
@@ -273,11 +278,11 @@ struct Load {
     owner: AccountNumber,
     saved: Arc<AtomicUsize>,
     over: Arc<AtomicBool>,
-    senders: tokio::task::JoinSet<Said>,
+    senders: tokio::task::JoinSet<Report>,
 }
 
 #[derive(Default)]
-struct Said {
+struct Report {
     owner: Option<AccountNumber>,
     saved: BTreeSet<String>,
     refused: BTreeSet<String>,
@@ -311,27 +316,27 @@ impl Load {
     /// Waits until `more` further messages are saved, so that a fault happens under load even on a
     /// slow machine.
     async fn saves(&self, more: usize) {
-        let began = Instant::now();
+        let started = Instant::now();
         let wanted = self.saved.load(Ordering::SeqCst) + more;
         while self.saved.load(Ordering::SeqCst) < wanted {
             assert!(
-                began.elapsed() < Duration::from_secs(30),
+                started.elapsed() < Duration::from_secs(30),
                 "nothing is saved"
             );
             tokio::time::sleep(Duration::from_millis(10)).await;
         }
     }
 
-    async fn stop(self) -> Said {
+    async fn stop(self) -> Report {
         self.over.store(true, Ordering::SeqCst);
-        let mut all = Said {
+        let mut all = Report {
             owner: Some(self.owner),
-            ..Said::default()
+            ..Report::default()
         };
-        for said in self.senders.join_all().await {
-            all.saved.extend(said.saved);
-            all.refused.extend(said.refused);
-            all.accounts.extend(said.accounts);
+        for report in self.senders.join_all().await {
+            all.saved.extend(report.saved);
+            all.refused.extend(report.refused);
+            all.accounts.extend(report.accounts);
         }
         all
     }
@@ -343,8 +348,8 @@ async fn send(
     sender: usize,
     saved: Arc<AtomicUsize>,
     over: Arc<AtomicBool>,
-) -> Said {
-    let mut said = Said::default();
+) -> Report {
+    let mut report = Report::default();
     for number in 0.. {
         if over.load(Ordering::SeqCst) {
             break;
@@ -353,42 +358,42 @@ async fn send(
         match save(&store, &[owner], &body).await {
             Ok(_) => {
                 saved.fetch_add(1, Ordering::SeqCst);
-                said.saved.insert(body)
+                report.saved.insert(body)
             }
-            Err(StoreError::Unavailable(_)) => said.refused.insert(body),
+            Err(StoreError::Unavailable(_)) => report.refused.insert(body),
             Err(StoreError::InDoubt(doubt)) => match doubt.outcome().await {
-                Outcome::Committed(_) => said.saved.insert(body),
-                Outcome::Aborted => said.refused.insert(body),
+                Outcome::Committed(_) => report.saved.insert(body),
+                Outcome::Aborted => report.refused.insert(body),
                 Outcome::Unknown => panic!("{body} was not resolved"),
             },
             Err(error) => panic!("{error:?}"),
         };
         let jid = format!("user{sender}-{number}@example.com");
         match create(&store, &jid).await {
-            Ok(_) => drop(said.accounts.insert(jid)),
+            Ok(_) => drop(report.accounts.insert(jid)),
             Err(StoreError::Unavailable(_) | StoreError::InDoubt(_)) => {
                 tokio::time::sleep(Duration::from_millis(20)).await;
             }
             Err(error) => panic!("{error:?}"),
         }
     }
-    said
+    report
 }
 
-impl Said {
+impl Report {
     async fn check(&self, store: &Postgres) {
         let owner = self.owner.expect("set");
-        let there = waiting(store, owner).await;
+        let pending = waiting(store, owner).await;
         let lost: Vec<&String> = self
             .saved
             .iter()
-            .filter(|body| !there.contains_key(*body))
+            .filter(|body| !pending.contains_key(*body))
             .collect();
         assert!(lost.is_empty(), "{lost:?} were acknowledged, and are lost");
         let kept: Vec<&String> = self
             .refused
             .iter()
-            .filter(|body| there.contains_key(*body))
+            .filter(|body| pending.contains_key(*body))
             .collect();
         assert!(kept.is_empty(), "{kept:?} were rejected, but are stored");
         for jid in &self.accounts {
@@ -407,7 +412,7 @@ impl Said {
     }
 }
 
-impl std::fmt::Display for Said {
+impl std::fmt::Display for Report {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         let saved = self.saved.len();
         let refused = self.refused.len();

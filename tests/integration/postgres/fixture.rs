@@ -71,11 +71,11 @@ pub async fn waiting(store: &Postgres, owner: AccountNumber) -> BTreeMap<String,
 pub async fn eventually<T, E: std::fmt::Debug>(
     mut attempt: impl AsyncFnMut() -> Result<T, E>,
 ) -> T {
-    let began = std::time::Instant::now();
+    let started = std::time::Instant::now();
     loop {
         match attempt().await {
             Ok(value) => return value,
-            Err(error) => assert!(began.elapsed() < Duration::from_secs(20), "{error:?}"),
+            Err(error) => assert!(started.elapsed() < Duration::from_secs(20), "{error:?}"),
         }
         tokio::time::sleep(Duration::from_millis(20)).await;
     }

@@ -47,7 +47,7 @@ async fn make_months(store: &Postgres) -> Result<Vec<String>, meerkat_storage::S
     store
         .maintain_archives(&lease, &RetentionPolicy::default())
         .await
-        .map(|tended| tended.created)
+        .map(|maintained| maintained.created)
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -76,19 +76,19 @@ async fn creating_a_late_partition_does_not_block_saves() {
             let mut longest = Duration::ZERO;
             let mut bodies = 0_usize;
             while !over.load(Ordering::Relaxed) {
-                let begun = Instant::now();
+                let started = Instant::now();
                 save(&store, &[romeo], &format!("meanwhile {bodies}"))
                     .await
                     .expect("saves");
-                (longest, bodies) = (longest.max(begun.elapsed()), bodies + 1);
+                (longest, bodies) = (longest.max(started.elapsed()), bodies + 1);
             }
             (longest, bodies)
         }
     });
-    let begun = Instant::now();
-    let made = make_months(&store).await.expect("the months are made");
+    let started = Instant::now();
+    let created = make_months(&store).await.expect("the months are made");
     assert!(
-        begun.elapsed() > Duration::from_secs(READING),
+        started.elapsed() > Duration::from_secs(READING),
         "the partition was not scanned"
     );
     over.store(true, Ordering::Relaxed);
@@ -104,7 +104,7 @@ async fn creating_a_late_partition_does_not_block_saves() {
     for table in ["message", "archive", "message_text"] {
         let proven = format!(
             "partition constraint for table \"{table}_{}\" is implied by existing constraints",
-            made[0]
+            created[0]
         );
         assert!(log.contains(&proven), "{proven}");
     }

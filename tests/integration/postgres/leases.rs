@@ -18,7 +18,7 @@ fn write(lease: &Lease, jid: &str) -> Write {
         time: 1,
         roster_epoch: 7,
     };
-    Write::Under {
+    Write::WithLease {
         lease: lease.clone(),
         write: Box::new(write),
     }
@@ -106,20 +106,24 @@ async fn free_lease_is_granted_to_one_requester() {
     let stores = [open(&url).await, open(&url).await];
     let mut epoch = 0;
     for _ in 0..20 {
-        let mut asking = tokio::task::JoinSet::new();
-        for asker in 0..8 {
-            let store = stores[asker % 2].clone();
-            asking.spawn(async move {
+        let mut attempts = tokio::task::JoinSet::new();
+        for requester in 0..8 {
+            let store = stores[requester % 2].clone();
+            attempts.spawn(async move {
                 store
-                    .lease(Job::Retention, &asker.to_string(), Duration::from_secs(60))
+                    .lease(
+                        Job::Retention,
+                        &requester.to_string(),
+                        Duration::from_secs(60),
+                    )
                     .await
                     .expect("asks")
             });
         }
-        let given: Vec<Lease> = asking.join_all().await.into_iter().flatten().collect();
-        assert_eq!(given.len(), 1, "{given:?}");
-        assert!(given[0].epoch > epoch);
-        epoch = given[0].epoch;
-        stores[0].release(&given[0]).await.expect("releases");
+        let granted: Vec<Lease> = attempts.join_all().await.into_iter().flatten().collect();
+        assert_eq!(granted.len(), 1, "{granted:?}");
+        assert!(granted[0].epoch > epoch);
+        epoch = granted[0].epoch;
+        stores[0].release(&granted[0]).await.expect("releases");
     }
 }

@@ -81,7 +81,7 @@ async fn ten_years_of_archives_support_concurrent_readers() {
     }
     store.close().await;
 
-    let setting = |said: &str| said.contains("max_locks_per_transaction is 10");
+    let setting = |error_text: &str| error_text.contains("max_locks_per_transaction is 10");
     let findings = diagnose::examine(&options).await;
     let finding = findings
         .iter()

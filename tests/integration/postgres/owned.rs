@@ -8,7 +8,7 @@ use meerkat_storage::{
     RemoteJidHash, Role, RosterLimits, Store, UploadedFile, Write,
 };
 use meerkat_tests::postgres::PostgresServer;
-use meerkat_tests::pubsub::furnished_node;
+use meerkat_tests::pubsub::populated_node;
 use sqlx::postgres::PgConnection;
 use sqlx::{AssertSqlSafe, Connection};
 use xmpp_core::Jid;
@@ -140,7 +140,7 @@ async fn fill(store: &Postgres, juliet: AccountNumber, romeo: AccountNumber) {
     let secret = ScramSecret::derive(ScramHash::Sha256, "pencil", b"0123456789abcdef", 1)
         .expect("a password");
     store
-        .write(furnished_node(&bare(JULIET), juliet, "mood"))
+        .write(populated_node(&bare(JULIET), juliet, "mood"))
         .await
         .expect("publishes");
     let nurse = bare("nurse@example.com");
@@ -230,18 +230,18 @@ async fn fill(store: &Postgres, juliet: AccountNumber, romeo: AccountNumber) {
         archived: true,
         sent: false,
     };
-    let hers = "<message><body>wherefore</body></message>";
-    let his = "<message><body>he alone</body></message>";
+    let juliets = "<message><body>wherefore</body></message>";
+    let romeos = "<message><body>he alone</body></message>";
     let draft = |owners: &[Owner], stanza: &'static str| NewMessage {
         time: 1,
         owners: owners.into(),
         stanza: stanza.into(),
     };
     let drafts = vec![
-        draft(&[own(juliet, archived)], hers),
-        draft(&[Owner::queued(juliet)], hers),
-        draft(&[own(romeo, archived)], his),
-        draft(&[own(romeo, archived), own(juliet, archived)], his),
+        draft(&[own(juliet, archived)], juliets),
+        draft(&[Owner::queued(juliet)], juliets),
+        draft(&[own(romeo, archived)], romeos),
+        draft(&[own(romeo, archived), own(juliet, archived)], romeos),
     ];
     let ids = store.save(drafts).await.expect("saves");
     // Register the message as if it were in a cold archive file.

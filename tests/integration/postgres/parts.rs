@@ -23,7 +23,7 @@ const ARCHIVED: Role = Role {
     archived: true,
     sent: false,
 };
-const WAITS: Role = Role {
+const QUEUED: Role = Role {
     waits: true,
     archived: true,
     sent: false,
@@ -170,7 +170,7 @@ async fn messages_without_a_partition_are_saved_and_get_one_later() {
         );
         execute(&url, &clock).await;
         let drafts = (0..20)
-            .map(|n| draft(n, &[(romeo, ARCHIVED), (juliet, WAITS)]))
+            .map(|n| draft(n, &[(romeo, ARCHIVED), (juliet, QUEUED)]))
             .collect();
         ids.extend(store.save(drafts).await.expect("saves"));
     }
@@ -186,12 +186,12 @@ async fn messages_without_a_partition_are_saved_and_get_one_later() {
     );
     assert_eq!(archive(&store, romeo).await, ids);
 
-    let tended = store
+    let maintained = store
         .maintain_archives(&lease(&store).await, &RetentionPolicy::default())
         .await
         .expect("tends");
     // The first partition holds the saved rows and the following month.
-    assert_eq!(tended.created.len(), 2, "{tended:?}");
+    assert_eq!(maintained.created.len(), 2, "{maintained:?}");
     assert_eq!(number(&url, "SELECT count(*) FROM message_rest").await, 0);
     assert_eq!(names(&url).await.len(), 6);
     ids.push(save(&store, &[romeo], "<message/>").await.expect("saves"));
@@ -230,14 +230,14 @@ async fn expired_partition_is_dropped_but_its_offline_messages_are_kept() {
 
     // The cutoff is one day into the fourth month, so three months can be dropped.
     let three = keep(month(&url, 2).await + 86_400_000);
-    let tended = store
+    let maintained = store
         .maintain_archives(&lease(&store).await, &three)
         .await
         .expect("tends");
     assert_eq!(
-        (tended.dropped.len(), tended.still_queued),
+        (maintained.dropped.len(), maintained.still_queued),
         (3, 90),
-        "{tended:?}"
+        "{maintained:?}"
     );
     let names = names(&url).await;
     assert_eq!((names.len(), names[0].as_str()), (7, "kept"), "{names:?}");
@@ -271,14 +271,14 @@ async fn expired_partition_is_dropped_but_its_offline_messages_are_kept() {
     );
 
     // Drop one more month: the messages kept earlier must stay.
-    let tended = store
+    let maintained = store
         .maintain_archives(&lease(&store).await, &keep(month(&url, 1).await))
         .await
         .expect("tends");
     assert_eq!(
-        (tended.dropped.len(), tended.still_queued),
+        (maintained.dropped.len(), maintained.still_queued),
         (1, 30),
-        "{tended:?}"
+        "{maintained:?}"
     );
     for message in store
         .waiting(juliet, MessageId(0), 999)
@@ -337,8 +337,8 @@ async fn partition_is_kept_while_any_of_its_messages_is_retained() {
         SELECT behind FROM part ORDER BY first OFFSET 1 LIMIT 1))",
     )
     .await;
-    let tended = store.maintain_archives(&held, &both).await.expect("tends");
-    assert_eq!(tended.dropped.len(), 1, "{tended:?}");
+    let maintained = store.maintain_archives(&held, &both).await.expect("tends");
+    assert_eq!(maintained.dropped.len(), 1, "{maintained:?}");
     assert_eq!(archive(&store, romeo).await.len(), 40);
 
     // A node that has lost the lease drops nothing, even if it was about to.
@@ -355,7 +355,7 @@ async fn partition_is_kept_while_any_of_its_messages_is_retained() {
     );
     assert_eq!(archive(&store, romeo).await.len(), 40);
     // The current month is kept, even if a wrong clock puts it far in the past.
-    let tended = store
+    let maintained = store
         .maintain_archives(
             &lease(&store).await,
             &RetentionPolicy {
@@ -364,7 +364,7 @@ async fn partition_is_kept_while_any_of_its_messages_is_retained() {
             },
         )
         .await;
-    assert_eq!(tended.map(|tended| tended.dropped.len()), Ok(2));
+    assert_eq!(maintained.map(|maintained| maintained.dropped.len()), Ok(2));
     save(&store, &[juliet], "<message/>").await.expect("saves");
 }
 
@@ -386,14 +386,14 @@ async fn partition_without_archived_messages_is_dropped() {
         SELECT meerkat_sweep(array_agg(id)) FROM message",
     )
     .await;
-    let tended = store
+    let maintained = store
         .maintain_archives(&lease(&store).await, &RetentionPolicy::default())
         .await
         .expect("tends");
     assert_eq!(
-        (tended.dropped.len(), tended.still_queued),
+        (maintained.dropped.len(), maintained.still_queued),
         (2, 60),
-        "{tended:?}"
+        "{maintained:?}"
     );
     assert_eq!(
         store
@@ -432,7 +432,7 @@ async fn saves_and_reads_continue_while_partitions_are_created_and_dropped() {
                         .await
                         .expect("reads");
                 } else {
-                    let drafts = vec![draft(1, &[(romeo, ARCHIVED), (juliet, WAITS)])];
+                    let drafts = vec![draft(1, &[(romeo, ARCHIVED), (juliet, QUEUED)])];
                     store.save(drafts).await.expect("saves");
                 }
                 rounds += 1;
@@ -446,20 +446,20 @@ async fn saves_and_reads_continue_while_partitions_are_created_and_dropped() {
         months.push(month(&url, age).await);
     }
     for before in months {
-        let tended = store
+        let maintained = store
             .maintain_archives(&held, &keep(before))
             .await
             .expect("tends");
-        assert_eq!(tended.dropped.len(), 1);
+        assert_eq!(maintained.dropped.len(), 1);
         // Take the lock that saves use, because a save in progress would set the clock back.
         let clock = "SELECT pg_advisory_xact_lock(19819, 1);
             SELECT setval('message_id', (meerkat_month(meerkat_now(), 1)).first)";
         execute(&url, clock).await;
-        let tended = store
+        let maintained = store
             .maintain_archives(&held, &RetentionPolicy::default())
             .await
             .expect("tends");
-        assert_eq!(tended.created.len(), 1, "{tended:?}");
+        assert_eq!(maintained.created.len(), 1, "{maintained:?}");
     }
     stop.store(true, std::sync::atomic::Ordering::Relaxed);
     let rounds: Vec<u64> = busy.join_all().await;

@@ -85,10 +85,10 @@ impl Filled {
         }
     }
 
-    /// Returns the plans logged since the last call to `look`, each with its statement.
+    /// Returns the plans logged since the last call to `check_plans`, each with its statement.
     fn plans(&self) -> Vec<String> {
         let log = self.server.log();
-        let log = log.rsplit(LOOKED).next().unwrap_or_default();
+        let log = log.rsplit(CHECKED).next().unwrap_or_default();
         let plans = log.split("LOG:  duration:").skip(1);
         plans
             .filter(|plan| plan.contains("Query Text:"))
@@ -96,8 +96,8 @@ impl Filled {
             .collect()
     }
 
-    async fn look(&self) {
-        self.execute(&format!("DO $$ BEGIN RAISE LOG '{LOOKED}'; END $$"))
+    async fn check_plans(&self) {
+        self.execute(&format!("DO $$ BEGIN RAISE LOG '{CHECKED}'; END $$"))
             .await;
     }
 
@@ -119,7 +119,7 @@ async fn open(url: &str, full_text: bool) -> Postgres {
 }
 
 /// Marker in the PostgreSQL log that separates two queries.
-const LOOKED: &str = "looked at until here";
+const CHECKED: &str = "looked at until here";
 
 /// Returns how many rows of `table` the plan read, over all partitions and loops.
 fn read(plan: &str, table: &str) -> u64 {
@@ -267,9 +267,9 @@ async fn page_query_seeks_and_reads_only_its_rows() {
     // First a new statement, then one that has run often enough to get a generic plan.
     for attempt in 0..2 {
         let store = open(&filled.url, false).await;
-        for (name, filter, most) in page_questions(&filled.ids) {
+        for (name, filter, max) in page_questions(&filled.ids) {
             for end in [PageEnd::Oldest, PageEnd::Newest] {
-                filled.look().await;
+                filled.check_plans().await;
                 let page = store
                     .archived(filled.owner, &filter, end, PAGE)
                     .await
@@ -287,12 +287,12 @@ async fn page_query_seeks_and_reads_only_its_rows() {
                     "{name}, {end:?}, {attempt}: {plan}"
                 );
                 assert!(
-                    read(plan, "message") <= most,
-                    "{name}, {end:?}: more than {most} messages\n{plan}"
+                    read(plan, "message") <= max,
+                    "{name}, {end:?}: more than {max} messages\n{plan}"
                 );
                 assert!(
-                    read(plan, "archive") <= most,
-                    "{name}, {end:?}: more than {most} entries\n{plan}"
+                    read(plan, "archive") <= max,
+                    "{name}, {end:?}: more than {max} entries\n{plan}"
                 );
                 for plan in plans
                     .iter()
@@ -319,7 +319,7 @@ async fn count_queue_and_purge_queries_use_bounded_index_scans() {
         ..all.clone()
     };
     for (name, filter) in [("all", &all), ("of a peer", &peer)] {
-        filled.look().await;
+        filled.check_plans().await;
         assert_eq!(store.count_archived(owner, filter, 100).await, Ok(100));
         let plans = filled.plans();
         is_by_index(name, &plans[0]);
@@ -330,7 +330,7 @@ async fn count_queue_and_purge_queries_use_bounded_index_scans() {
             plans[0]
         );
     }
-    filled.look().await;
+    filled.check_plans().await;
     let middle = filled.ids[filled.ids.len() / 2];
     let waiting = store.waiting(owner, middle, 20).await.expect("reads");
     assert_eq!(waiting.len(), 20);
@@ -341,7 +341,7 @@ async fn count_queue_and_purge_queries_use_bounded_index_scans() {
         "{plan}"
     );
 
-    filled.look().await;
+    filled.check_plans().await;
     let before = filled.ids[30].0 >> 20;
     store
         .write(Write::PurgeArchive {
@@ -359,7 +359,7 @@ async fn count_queue_and_purge_queries_use_bounded_index_scans() {
     );
 
     // Half of these messages have been purged from the archive.
-    filled.look().await;
+    filled.check_plans().await;
     filled.ids[..40]
         .iter()
         .for_each(|id| store.acknowledged(owner, *id));
@@ -377,7 +377,7 @@ async fn count_queue_and_purge_queries_use_bounded_index_scans() {
 async fn verification_runs_in_batches() {
     let filled = Filled::new().await;
     let store = open(&filled.url, false).await;
-    filled.look().await;
+    filled.check_plans().await;
     let seen = store.verify_archives().await.expect("reads");
     assert_eq!(
         (seen.messages as i64, seen.waiting as i64),
@@ -415,7 +415,7 @@ async fn full_text_search_uses_an_index() {
     }
     // Autovacuum would do this within a minute. Until then PostgreSQL plans for empty tables.
     filled.execute("VACUUM ANALYZE message_text").await;
-    filled.look().await;
+    filled.check_plans().await;
     let found = store
         .archived(filled.owner, &filter, PageEnd::Newest, 10)
         .await

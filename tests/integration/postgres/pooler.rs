@@ -8,7 +8,7 @@ use meerkat_tests::postgres::PostgresServer;
 use crate::fixture::{create, open, save, waiting};
 
 /// Allows for PgBouncer retrying an unreachable server only every 15 seconds.
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// By default PgBouncer rejects the startup parameters that most drivers send. It also returns its
 /// own errors while the database restarts.
@@ -20,30 +20,30 @@ async fn store_survives_a_database_restart_behind_pgbouncer() {
     let romeo = create(&store, "romeo@example.com").await.expect("creates");
     save(&store, &[romeo], "before").await.expect("saves");
 
-    server.tell("stop");
+    server.control("stop");
     let url = pooler.url("postgres");
     let second = tokio::spawn(async move { open(&url).await });
-    let begun = Instant::now();
+    let started = Instant::now();
     while !pooler.log().contains("server login has been failing") {
         assert!(
-            begun.elapsed() < PATIENCE,
+            started.elapsed() < TIMEOUT,
             "PgBouncer has not rejected a login: {}",
             pooler.log()
         );
         tokio::time::sleep(Duration::from_millis(100)).await;
     }
     assert!(!second.is_finished());
-    server.tell("start");
-    let second = tokio::time::timeout(PATIENCE, second)
+    server.control("start");
+    let second = tokio::time::timeout(TIMEOUT, second)
         .await
         .expect("it is there again")
         .expect("it opens");
     save(&second, &[romeo], "by the second")
         .await
         .expect("saves");
-    let begun = Instant::now();
+    let started = Instant::now();
     while let Err(error) = save(&store, &[romeo], "by the first").await {
-        assert!(begun.elapsed() < PATIENCE, "{error}");
+        assert!(started.elapsed() < TIMEOUT, "{error}");
         tokio::time::sleep(Duration::from_millis(100)).await;
     }
     let bodies = waiting(&second, romeo).await.into_keys();

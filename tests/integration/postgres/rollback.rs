@@ -12,7 +12,7 @@ use meerkat_storage::{
     StoreObserver, Write, WriteResult,
 };
 use meerkat_tests::postgres::{PostgresServer, ReplicatedPair};
-use meerkat_tests::pubsub::furnished_node;
+use meerkat_tests::pubsub::populated_node;
 use tempfile::TempDir;
 
 use crate::fixture::{bare, create, eventually, options, save, waiting};
@@ -74,7 +74,7 @@ async fn take_identifiers(
     let contact = format!("{name}@example.com");
     let account = create(store, &contact).await.expect("creates");
     let message = save(store, &[owner], name).await.expect("saves");
-    let Ok(WriteResult::Nodes(nodes)) = store.write(furnished_node(&romeo, owner, name)).await
+    let Ok(WriteResult::Nodes(nodes)) = store.write(populated_node(&romeo, owner, name)).await
     else {
         panic!("no PubSub node")
     };
@@ -180,13 +180,13 @@ async fn a_restarted_node_detects_the_rollback_and_skips_the_old_primary() {
     node.open(&databases.url()).await.close().await;
     assert_eq!(node.rollbacks(), 1);
 
-    databases.primary.tell("start");
+    databases.primary.control("start");
     let store = node.open(&databases.url()).await;
     assert!(
         waiting(&store, romeo).await.is_empty(),
         "it reads from the old primary"
     );
-    databases.standby.tell("stop");
+    databases.standby.control("stop");
     eventually(async || match store.health().await {
         Err(error)
             if error
@@ -270,7 +270,7 @@ async fn a_restart_does_not_move_a_node_to_an_unpromoted_copy() {
     );
     idle.health().await.expect("probes");
 
-    original.tell("stop");
+    original.control("stop");
     for store in [&store, &idle] {
         eventually(async || match store.health().await {
             Err(error) if error.to_string().contains("an outdated copy") => Ok(()),
@@ -278,7 +278,7 @@ async fn a_restart_does_not_move_a_node_to_an_unpromoted_copy() {
         })
         .await;
     }
-    original.tell("start");
+    original.control("start");
     for store in [&store, &idle] {
         eventually(async || store.health().await).await;
         assert_eq!(
@@ -300,7 +300,7 @@ async fn writes_without_a_synchronous_standby_do_not_exhaust_connections() {
         let names = [0, 1, 2, 3].map(|number| format!("user{round}.{number}@example.com"));
         futures_util::future::join_all(names.iter().map(|name| create(&store, name))).await
     };
-    databases.standby.tell("stop");
+    databases.standby.control("stop");
 
     let first = create_four(1).await;
     assert!(
@@ -316,7 +316,7 @@ async fn writes_without_a_synchronous_standby_do_not_exhaust_connections() {
             .all(|created| matches!(created, Err(StoreError::Unavailable(_)))),
         "{second:?}"
     );
-    databases.standby.tell("start");
+    databases.standby.control("start");
     eventually(async || create(&store, "juliet@example.com").await).await;
 }
 
@@ -329,7 +329,7 @@ async fn a_second_promoted_standby_is_refused() {
     databases.stop_replication().await;
     let second = databases.primary.standby();
     databases.fail_over();
-    second.tell("promote");
+    second.control("promote");
     node.open(&databases.url()).await.close().await;
     let findings = examine(&node.options(&second.url("postgres"))).await;
     assert!(
@@ -356,6 +356,6 @@ async fn doctor_reports_the_replication_mode() {
         .expect("reported");
     databases.make_synchronous().await;
     mode(Level::Ok, "synchronous").await.expect("reported");
-    databases.standby.tell("stop");
+    databases.standby.control("stop");
     eventually(async || mode(Level::Failed, "synchronous").await).await;
 }

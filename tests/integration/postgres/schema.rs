@@ -45,20 +45,23 @@ async fn a_newer_schema_stops_the_start() {
     let url = server.database().await;
     let newest = open(&url).await.schema().await.expect("reads").newest;
     execute(&url, "UPDATE meerkat_schema SET version = 999").await;
-    let said = refused(&url).await;
+    let message = refused(&url).await;
     let expected = format!(
         "schema 999, created by a newer Meerkat; this release supports schemas up to {newest}: start the newer one"
     );
-    assert!(said.contains(&expected), "{said}");
-    assert!(said.contains("storage.postgres.url"), "{said}");
+    assert!(message.contains(&expected), "{message}");
+    assert!(message.contains("storage.postgres.url"), "{message}");
 }
 
 #[tokio::test]
 async fn another_programs_tables_are_left_alone() {
     let url = PostgresServer::shared().database().await;
     execute(&url, "CREATE TABLE account (name text)").await;
-    let said = refused(&url).await;
-    assert!(said.contains("holds tables of another program"), "{said}");
+    let message = refused(&url).await;
+    assert!(
+        message.contains("holds tables of another program"),
+        "{message}"
+    );
     assert_eq!(
         rows(
             &url,
@@ -73,20 +76,23 @@ async fn another_programs_tables_are_left_alone() {
 async fn wrong_credentials_and_a_wrong_database_stop_the_start() {
     let server = PostgresServer::shared();
     let url = server.database().await;
-    let said = refused(&url.replace("secret", "sesame")).await;
-    assert!(said.contains("password authentication failed"), "{said}");
+    let message = refused(&url.replace("secret", "sesame")).await;
     assert!(
-        said.contains(&format!(
+        message.contains("password authentication failed"),
+        "{message}"
+    );
+    assert!(
+        message.contains(&format!(
             "127.0.0.1:{} (storage.postgres.url)",
             server.port()
         )),
-        "{said}"
+        "{message}"
     );
-    assert!(!said.contains("sesame"), "{said}");
-    let said = refused(&server.url("nowhere")).await;
+    assert!(!message.contains("sesame"), "{message}");
+    let message = refused(&server.url("nowhere")).await;
     assert!(
-        said.contains("database \"nowhere\" does not exist"),
-        "{said}"
+        message.contains("database \"nowhere\" does not exist"),
+        "{message}"
     );
 }
 
@@ -98,16 +104,16 @@ async fn certificate_from_an_unknown_ca_is_rejected() {
     let (url, _) = url
         .split_once("&sslrootcert")
         .expect("it names the authority");
-    let said = refused(url).await;
+    let message = refused(url).await;
     assert!(
-        said.contains("TLS") && said.contains("storage.postgres.url"),
-        "{said}"
+        message.contains("TLS") && message.contains("storage.postgres.url"),
+        "{message}"
     );
 }
 
 async fn refused(url: &str) -> String {
     match Postgres::open(options(url)).await.map(|_| ()) {
-        Err(StoreError::Unavailable(said)) => said,
+        Err(StoreError::Unavailable(message)) => message,
         other => panic!("{other:?}"),
     }
 }
@@ -134,13 +140,13 @@ async fn database_created_with_psql_is_identical_and_accepted() {
     let server = PostgresServer::shared();
     let by_psql = server.database().await;
     let by_server = server.database().await;
-    let made = Command::new("psql")
+    let created = Command::new("psql")
         .args(["-X", "-q", "-v", "ON_ERROR_STOP=1", "-f"])
         .arg(in_priv("pgsql.sql"))
         .arg(&by_psql)
         .stdout(Stdio::null())
         .status();
-    assert!(made.expect("psql starts").success());
+    assert!(created.expect("psql starts").success());
     drop(open(&by_server).await);
     let one = catalogue(&by_psql).await;
     let other = catalogue(&by_server).await;

@@ -9,7 +9,7 @@ use meerkat_base::finding::Level;
 use meerkat_tests::postgres::PostgresServer;
 
 /// Returns the text of the doctor finding for an unusable database.
-async fn said(url: &str) -> String {
+async fn error_message(url: &str) -> String {
     let mut options = Options::new(url).expect("a URL");
     options.connect_timeout = Duration::from_secs(5);
     let findings = examine(&options).await;
@@ -23,11 +23,11 @@ async fn said(url: &str) -> String {
 async fn errors_name_the_host_port_and_configuration_key() {
     let server = PostgresServer::shared();
     let port = server.port();
-    let place = |database: &str, port: u16| {
+    let location = |database: &str, port: u16| {
         format!("the database {database} at 127.0.0.1:{port} (storage.postgres.url)")
     };
 
-    let wrong = said(&format!(
+    let wrong = error_message(&format!(
         "postgres://meerkat:wrong@127.0.0.1:{port}/postgres?sslmode=disable"
     ))
     .await;
@@ -36,27 +36,27 @@ async fn errors_name_the_host_port_and_configuration_key() {
         format!(
             "{} cannot be used: password authentication failed for user \"meerkat\" (28P01): check the URL's user and \
              password",
-            place("postgres", port)
+            location("postgres", port)
         )
     );
-    let unknown = said(&server.url("nothing")).await;
+    let unknown = error_message(&server.url("nothing")).await;
     assert_eq!(
         unknown,
         format!(
             "{} cannot be used: database \"nothing\" does not exist (3D000): create it with CREATE DATABASE, or correct the \
              URL",
-            place("nothing", port)
+            location("nothing", port)
         )
     );
-    let refused = said("postgres://meerkat:secret@127.0.0.1:1/postgres").await;
+    let refused = error_message("postgres://meerkat:secret@127.0.0.1:1/postgres").await;
     assert_eq!(
         refused,
         format!(
             "{} cannot be reached: Connection refused (os error 111): is PostgreSQL running, and is that its port?",
-            place("postgres", 1)
+            location("postgres", 1)
         )
     );
-    let nameless = said("postgres://meerkat:secret@db.invalid:5432/postgres").await;
+    let nameless = error_message("postgres://meerkat:secret@db.invalid:5432/postgres").await;
     assert!(
         nameless.starts_with(
             "the database postgres at db.invalid:5432 (storage.postgres.url) cannot be reached: "
@@ -80,7 +80,7 @@ async fn tls_mismatch_errors_mention_sslmode() {
             .expect("its own");
     }
     let insists = PostgresServer::start(&format!("hba_file = '{}'", rules.display()));
-    let plain = said(&insists.url("postgres")).await;
+    let plain = error_message(&insists.url("postgres")).await;
     assert!(
         plain.contains("no encryption")
             && plain.ends_with("append ?sslmode=require, or better verify-full, to the URL"),
@@ -92,7 +92,7 @@ async fn tls_mismatch_errors_mention_sslmode() {
     );
 
     let without = PostgresServer::start("ssl = off");
-    let wanted = said(&without.url_over_tls("postgres")).await;
+    let wanted = error_message(&without.url_over_tls("postgres")).await;
     assert!(
         wanted.contains(&format!("127.0.0.1:{}", without.port())),
         "{wanted}"

@@ -28,18 +28,18 @@ async fn forgetful(to: SocketAddr) -> SocketAddr {
 
 async fn pass(mut client: TcpStream, to: SocketAddr) {
     let mut server = TcpStream::connect(to).await.expect("it is there");
-    let mut there = vec![0; 65_536];
+    let mut buffer = vec![0; 65_536];
     let mut back = vec![0; 65_536];
     let both = async {
         loop {
             let passed = timeout(FORGOTTEN_AFTER, async {
                 tokio::select! {
-                    read = client.read(&mut there) => (read, true),
+                    read = client.read(&mut buffer) => (read, true),
                     read = server.read(&mut back) => (read, false),
                 }
             });
             match passed.await {
-                Ok((Ok(length), true)) if length > 0 => server.write_all(&there[..length]).await?,
+                Ok((Ok(length), true)) if length > 0 => server.write_all(&buffer[..length]).await?,
                 Ok((Ok(length), false)) if length > 0 => client.write_all(&back[..length]).await?,
                 Ok(_) => return Ok(()),
                 // Keep both sockets open without reading from them.
@@ -66,14 +66,14 @@ async fn save_after_an_idle_period_is_not_delayed() {
     let romeo = create(&store, "romeo@example.com").await.expect("creates");
     save(&store, &[romeo], "before").await.expect("saves");
     tokio::time::sleep(3 * FORGOTTEN_AFTER).await;
-    let began = Instant::now();
+    let started = Instant::now();
     save(&store, &[romeo], "after").await.expect("saves");
-    let saved = began.elapsed();
+    let saved = started.elapsed();
     store
         .account(&bare("romeo@example.com"))
         .await
         .expect("reads");
-    let read = began.elapsed() - saved;
+    let read = started.elapsed() - saved;
     assert!(
         saved < Duration::from_secs(1) && read < Duration::from_secs(2),
         "{saved:?}, {read:?}"

@@ -102,11 +102,11 @@ async fn acknowledgements_and_the_sweep_of_removed_accounts_do_not_starve_each_o
     let store = open(&url).await;
     let other = open(&url).await;
     let romeo = create(&store, "romeo@example.com").await.expect("creates");
-    let began = Instant::now();
+    let started = Instant::now();
     let mut acknowledged_during_sweep = 0;
     while acknowledged_during_sweep < 5 {
         assert!(
-            began.elapsed() < Duration::from_secs(60),
+            started.elapsed() < Duration::from_secs(60),
             "the sweep does not start"
         );
         store.acknowledged(romeo, save(&store, &[romeo], "read").await.expect("saves"));

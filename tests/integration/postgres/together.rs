@@ -141,9 +141,11 @@ async fn unwritten_acknowledgements_can_be_passed_to_another_server() {
         ids.push(save(&one, &[romeo], body).await.expect("saves"));
     }
     ids[..2].iter().for_each(|id| one.acknowledged(romeo, *id));
-    let told = one.unwritten_acks(romeo);
-    assert_eq!(told, ids[..2]);
-    told.iter().for_each(|id| other.acknowledged(romeo, *id));
+    let reported = one.unwritten_acks(romeo);
+    assert_eq!(reported, ids[..2]);
+    reported
+        .iter()
+        .for_each(|id| other.acknowledged(romeo, *id));
     assert_eq!(
         waiting(&other, romeo).await.into_keys().collect::<Vec<_>>(),
         ["third"]
@@ -200,7 +202,7 @@ async fn concurrent_subscriptions_become_mutual() {
         stores[0].write(part).await.expect("removes");
     }
     for _ in 0..20 {
-        let (removed, asked) = tokio::join!(
+        let (removed, subscribed) = tokio::join!(
             stores[0].write(Write::RemoveAccount {
                 jid: bare(names[0])
             }),
@@ -211,7 +213,7 @@ async fn concurrent_subscriptions_become_mutual() {
             )
         );
         removed.expect("removes");
-        asked.expect("asks");
+        subscribed.expect("asks");
         create(&stores[0], names[0]).await.expect("creates");
     }
 }

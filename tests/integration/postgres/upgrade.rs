@@ -68,19 +68,19 @@ async fn migration_waits_for_table_locks_and_can_be_aborted() {
         let url = url.clone();
         async move { open(&url).await }
     });
-    let mut beside = connect(&url).await;
-    let waits =
+    let mut second = connect(&url).await;
+    let is_blocked =
         "SELECT EXISTS (SELECT FROM pg_locks WHERE NOT granted AND relation = 'meerkat_schema'::regclass
         AND database = (SELECT oid FROM pg_database WHERE datname = current_database()))";
-    while !sqlx::query_scalar::<_, bool>(waits)
-        .fetch_one(&mut beside)
+    while !sqlx::query_scalar::<_, bool>(is_blocked)
+        .fetch_one(&mut second)
         .await
         .expect("reads")
     {
         tokio::task::yield_now().await;
     }
     // Readers get through between the attempts to take the lock.
-    assert_eq!(version(&mut beside).await, 9);
+    assert_eq!(version(&mut second).await, 9);
     start.abort();
     assert!(start.await.is_err_and(|error| error.is_cancelled()));
     execute(&mut backup, "COMMIT").await;
@@ -117,15 +117,18 @@ async fn upgrade_cannot_be_finished_while_an_older_server_runs() {
     {
         tokio::task::yield_now().await;
     }
-    let Err(StoreError::Conflict(said)) = store.finish_schema(Finish::Now).await else {
+    let Err(StoreError::Conflict(message)) = store.finish_schema(Finish::Now).await else {
         panic!("the upgrade was finished despite an older server")
     };
     assert!(
-        said.contains("an older Meerkat on chat2, which supports schemas up to 9"),
-        "{said}"
+        message.contains("an older Meerkat on chat2, which supports schemas up to 9"),
+        "{message}"
     );
-    let said = tools::finish(&options(&url)).await;
-    assert!(matches!(said, Err(StoreError::Conflict(_))), "{said:?}");
+    let message = tools::finish(&options(&url)).await;
+    assert!(
+        matches!(message, Err(StoreError::Conflict(_))),
+        "{message:?}"
+    );
 
     older.abort();
     assert!(older.await.is_err_and(|error| error.is_cancelled()));

@@ -14,7 +14,7 @@ const ARCHIVED: Role = Role {
     archived: true,
     sent: false,
 };
-const WAITS: Role = Role {
+const QUEUED: Role = Role {
     waits: true,
     archived: true,
     sent: false,
@@ -31,7 +31,7 @@ async fn each_inconsistency_is_reported_once() {
         role,
         peer: RemoteJidHash(1),
     };
-    let both = [own(romeo, ARCHIVED), own(juliet, WAITS)];
+    let both = [own(romeo, ARCHIVED), own(juliet, QUEUED)];
     for n in 0..10 {
         let draft = |owners: &[Owner]| NewMessage {
             time: n,

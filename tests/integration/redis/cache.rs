@@ -38,12 +38,12 @@ fn options(url: &str, cluster: bool, authority: Option<&RedisServer>) -> Options
 
 /// Waits for the connection and returns the cache's identity.
 async fn identity(redis: &Redis) -> CacheIdentity {
-    let began = Instant::now();
+    let started = Instant::now();
     loop {
         if let Some(identity) = redis.identity() {
             return identity;
         }
-        assert!(began.elapsed() < Duration::from_secs(30), "no connection");
+        assert!(started.elapsed() < Duration::from_secs(30), "no connection");
         tokio::time::sleep(Duration::from_millis(20)).await;
     }
 }
@@ -84,7 +84,7 @@ async fn documented_acl_rights_are_sufficient() {
             .into_iter()
             .chain(rights.split(' '))
             .collect();
-        assert_eq!(server.ask(&words), "OK");
+        assert_eq!(server.query(&words), "OK");
         options(
             &server
                 .url()
@@ -100,8 +100,8 @@ async fn documented_acl_rights_are_sufficient() {
         findings.iter().all(|finding| finding.level == Level::Ok),
         "{findings:?}"
     );
-    let said = format!("{:?}", examine(&user("other", "~meerkat:* +ping")).await);
-    assert!(said.contains(needs), "{said}");
+    let output = format!("{:?}", examine(&user("other", "~meerkat:* +ping")).await);
+    assert!(output.contains(needs), "{output}");
 }
 
 /// The client finds the writable server regardless of the order in the URL, and again after a role
@@ -112,27 +112,27 @@ async fn replica_is_not_used_as_the_cache() {
         RedisServer::start(Kind::Plain),
         RedisServer::start(Kind::Plain),
     ];
-    let place = |server: &RedisServer| server.url().replace("redis://", "");
+    let location = |server: &RedisServer| server.url().replace("redis://", "");
     let follow = |replica: &RedisServer, primary: &RedisServer| {
-        let place = place(primary);
-        let (host, port) = place.split_once(':').expect("a host and a port");
-        assert_eq!(replica.ask(&["REPLICAOF", host, port]), "OK");
+        let location = location(primary);
+        let (host, port) = location.split_once(':').expect("a host and a port");
+        assert_eq!(replica.query(&["REPLICAOF", host, port]), "OK");
     };
     follow(&one, &other);
     let redis = open(
-        &format!("redis://{},{}", place(&one), place(&other)),
+        &format!("redis://{},{}", location(&one), location(&other)),
         false,
         None,
     );
     let of = identity(&redis).await;
     assert_eq!(of, identity(&open(&other.url(), false, None)).await);
-    assert_eq!(one.ask(&["REPLICAOF", "NO", "ONE"]), "OK");
+    assert_eq!(one.query(&["REPLICAOF", "NO", "ONE"]), "OK");
     follow(&other, &one);
-    let began = Instant::now();
+    let started = Instant::now();
     while identity(&redis).await == of {
         let _ = redis.lookup(of, EPOCH, "account", None).await;
         assert!(
-            began.elapsed() < Duration::from_secs(30),
+            started.elapsed() < Duration::from_secs(30),
             "the client still uses the demoted primary"
         );
         tokio::time::sleep(Duration::from_millis(50)).await;
@@ -160,16 +160,16 @@ async fn a_redis_cluster() {
         cluster
             .servers
             .iter()
-            .map(|server| server.ask(&["DBSIZE"]).parse().expect("a number"))
+            .map(|server| server.query(&["DBSIZE"]).parse().expect("a number"))
             .collect()
     };
     assert!(sizes().iter().all(|size| *size > 0), "{:?}", sizes());
     redis.clear(of).await.expect("clears");
     for number in 0..100 {
-        let look = redis
+        let lookup = redis
             .lookup(of, Token(9), &format!("account{number}"), None)
             .await;
-        assert!(matches!(look, Ok(Lookup::Absent(_))), "{look:?}");
+        assert!(matches!(lookup, Ok(Lookup::Absent(_))), "{lookup:?}");
     }
     // The keys of a stopped server cannot be looked up.
     let keys = cluster.servers[1].ask(&["KEYS", "meerkat:test:a:account*"]);
@@ -182,10 +182,10 @@ async fn a_redis_cluster() {
     assert!(lost.is_err(), "{lost:?}");
     // Restarting one server changes the identity of the whole cluster.
     cluster.servers[1].start_again();
-    let began = Instant::now();
+    let started = Instant::now();
     while identity(&redis).await == of {
         assert!(
-            began.elapsed() < Duration::from_secs(30),
+            started.elapsed() < Duration::from_secs(30),
             "the identity has not changed"
         );
         tokio::time::sleep(Duration::from_millis(50)).await;
@@ -268,7 +268,7 @@ async fn values(redis: &Redis, of: CacheIdentity) {
 }
 
 async fn changes(redis: &Redis, of: CacheIdentity) {
-    let look = async || redis.lookup(of, EPOCH, "romeo", None).await;
+    let lookup = async || redis.lookup(of, EPOCH, "romeo", None).await;
     let put = async |token| {
         redis
             .put(of, EPOCH, "romeo", token, Some("old".into()), LIFETIME)
@@ -286,7 +286,7 @@ async fn changes(redis: &Redis, of: CacheIdentity) {
             .await
             .expect("ends")
     };
-    let absent = async || match look().await {
+    let absent = async || match lookup().await {
         Ok(Lookup::Absent(token)) => token,
         other => panic!("{other:?}"),
     };
@@ -301,13 +301,13 @@ async fn changes(redis: &Redis, of: CacheIdentity) {
             }
             match step {
                 0 => begin(1).await,
-                1 => assert_eq!(look().await, Ok(Lookup::Changing)),
+                1 => assert_eq!(lookup().await, Ok(Lookup::Changing)),
                 2 => end(1).await,
                 _ => {}
             }
         }
         assert!(
-            matches!(look().await, Ok(Lookup::Absent(now)) if now != token),
+            matches!(lookup().await, Ok(Lookup::Absent(now)) if now != token),
             "{moment}"
         );
     }
@@ -315,11 +315,11 @@ async fn changes(redis: &Redis, of: CacheIdentity) {
     begin(1).await;
     begin(2).await;
     end(1).await;
-    assert_eq!(look().await, Ok(Lookup::Changing));
+    assert_eq!(lookup().await, Ok(Lookup::Changing));
     end(2).await;
     let token = absent().await;
     put(token).await.expect("puts");
-    assert!(matches!(look().await, Ok(Lookup::Value(..))));
+    assert!(matches!(lookup().await, Ok(Lookup::Value(..))));
     // An end without a begin, as for an account that was identified only during the commit.
     // Repeating it is harmless.
     end(3).await;
@@ -328,7 +328,7 @@ async fn changes(redis: &Redis, of: CacheIdentity) {
     // Clearing removes everything except the markers of changes in progress.
     begin(4).await;
     redis.clear(of).await.expect("clears");
-    assert_eq!(look().await, Ok(Lookup::Changing));
+    assert_eq!(lookup().await, Ok(Lookup::Changing));
     end(4).await;
     absent().await;
 }
@@ -347,10 +347,10 @@ async fn lifetimes(redis: &Redis, of: CacheIdentity) {
         .await
         .expect("begins");
     tokio::time::sleep(2 * short).await;
-    let look = redis.lookup(of, EPOCH, "nurse", Some(token)).await;
+    let lookup = redis.lookup(of, EPOCH, "nurse", Some(token)).await;
     assert!(
-        matches!(look, Ok(Lookup::Absent(now)) if now != token),
-        "{look:?}"
+        matches!(lookup, Ok(Lookup::Absent(now)) if now != token),
+        "{lookup:?}"
     );
     assert!(matches!(
         redis.lookup(of, EPOCH, "tybalt", None).await,
@@ -434,18 +434,18 @@ async fn paused_redis_adds_little_latency() {
     });
     let of = identity(&redis).await;
     server.pause();
-    let began = Instant::now();
+    let started = Instant::now();
     for _ in 0..1_000 {
-        let look = redis.lookup(of, EPOCH, "juliet", None).await;
+        let lookup = redis.lookup(of, EPOCH, "juliet", None).await;
         assert!(
-            matches!(look, Err(CacheError::Timeout | CacheError::Unavailable)),
-            "{look:?}"
+            matches!(lookup, Err(CacheError::Timeout | CacheError::Unavailable)),
+            "{lookup:?}"
         );
     }
     assert!(
-        began.elapsed() < Duration::from_millis(500),
+        started.elapsed() < Duration::from_millis(500),
         "{:?}",
-        began.elapsed()
+        started.elapsed()
     );
     assert_eq!(redis.identity(), None);
     server.resume();

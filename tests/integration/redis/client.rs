@@ -6,12 +6,12 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD as BASE64;
 use meerkat_net::socket::memory::MemorySocket;
 use meerkat_tests::actor::Connection;
-use meerkat_tests::xml::{Heard, Node, STREAM};
+use meerkat_tests::xml::{Node, Received, STREAM};
 
 const SASL: &str = "urn:ietf:params:xml:ns:xmpp-sasl";
 const BIND: &str = "urn:ietf:params:xml:ns:xmpp-bind";
 /// Timeout that is long enough for a busy machine.
-const PATIENCE: Duration = Duration::from_secs(30);
+const TIMEOUT: Duration = Duration::from_secs(30);
 
 pub struct Client {
     connection: Connection,
@@ -26,7 +26,7 @@ impl Client {
         }
     }
 
-    pub async fn say(&self, xml: &str) {
+    pub async fn send(&self, xml: &str) {
         self.connection
             .send(xml.as_bytes())
             .await
@@ -34,7 +34,7 @@ impl Client {
     }
 
     /// Returns the next element, or `None` on timeout.
-    pub async fn hear(&mut self, within: Duration) -> Option<Node> {
+    pub async fn read_until(&mut self, within: Duration) -> Option<Node> {
         loop {
             match self
                 .connection
@@ -42,8 +42,8 @@ impl Client {
                 .await
                 .expect("well-formed XML")?
             {
-                Heard::Header(_) => {}
-                Heard::Element(node) => return Some(node),
+                Received::Header(_) => {}
+                Received::Element(node) => return Some(node),
                 other => panic!("the stream ended: {other:?}"),
             }
         }
@@ -52,7 +52,7 @@ impl Client {
     /// Returns the next element that matches, skipping the others.
     pub async fn until(&mut self, is: impl Fn(&Node) -> bool) -> Node {
         loop {
-            let node = self.hear(PATIENCE).await.expect("something comes");
+            let node = self.read_until(TIMEOUT).await.expect("something comes");
             if is(&node) {
                 return node;
             }
@@ -63,7 +63,7 @@ impl Client {
     pub async fn log_in(&mut self, name: &str, password: &str) -> Result<(), String> {
         self.open_stream().await;
         let plain = BASE64.encode(format!("\0{name}\0{password}"));
-        self.say(&format!(
+        self.send(&format!(
             "<auth xmlns='{SASL}' mechanism='PLAIN'>{plain}</auth>"
         ))
         .await;
@@ -79,7 +79,7 @@ impl Client {
 
     async fn open_stream(&mut self) {
         self.connection.restart();
-        self.say(&format!(
+        self.send(&format!(
             "<stream:stream xmlns='jabber:client' xmlns:stream='{STREAM}' to='localhost' version='1.0'>"
         ))
         .await;
@@ -98,7 +98,7 @@ impl Client {
     pub async fn request(&mut self, type_: &str, payload: &str) {
         self.requests += 1;
         let id = format!("request{}", self.requests);
-        self.say(&format!("<iq type='{type_}' id='{id}'>{payload}</iq>"))
+        self.send(&format!("<iq type='{type_}' id='{id}'>{payload}</iq>"))
             .await;
         let answer = self
             .until(|node| node.name == "iq" && node.attribute("id") == Some(&id))

@@ -13,8 +13,8 @@ use crate::fixture::{Fixture, PASSWORD};
 const PAIRS: usize = 4;
 /// Longest time a change may take while Redis is down: until every node stops using Redis, plus a
 /// margin for a busy machine.
-const CHANGE_MOST: Duration = Duration::from_secs(4);
-const MESSAGE_MOST: Duration = Duration::from_secs(4);
+const CHANGE_TIME_MAX: Duration = Duration::from_secs(4);
+const MESSAGE_TIME_MAX: Duration = Duration::from_secs(4);
 
 /// Operation counts, and the worst latencies in milliseconds.
 #[derive(Default)]
@@ -40,7 +40,12 @@ async fn redis_outages_cause_no_wrong_results() {
     let over = Arc::new(AtomicBool::new(false));
     let mut tasks = tokio::task::JoinSet::new();
     for pair in 0..PAIRS {
-        tasks.spawn(quarrel(fixture.clone(), pair, done.clone(), over.clone()));
+        tasks.spawn(toggle_blocking(
+            fixture.clone(),
+            pair,
+            done.clone(),
+            over.clone(),
+        ));
     }
     tasks.spawn(log_in_again(fixture.clone(), done.clone(), over.clone()));
 
@@ -92,62 +97,71 @@ async fn redis_outages_cause_no_wrong_results() {
     );
     assert!(count(&done.blocked) > 20 && count(&done.delivered) > 20 && count(&done.logins) > 20);
     assert!(hits > 0.0, "the cache had no hits");
-    assert!(Duration::from_millis(count(&done.slowest_change) as u64) < CHANGE_MOST);
-    assert!(Duration::from_millis(count(&done.slowest_message) as u64) < MESSAGE_MOST);
+    assert!(Duration::from_millis(count(&done.slowest_change) as u64) < CHANGE_TIME_MAX);
+    assert!(Duration::from_millis(count(&done.slowest_message) as u64) < MESSAGE_TIME_MAX);
 }
 
-async fn off_the_reactor(redis: &Arc<RedisServer>, what: fn(&RedisServer)) {
+async fn off_the_reactor(redis: &Arc<RedisServer>, action: fn(&RedisServer)) {
     let redis = redis.clone();
-    tokio::task::spawn_blocking(move || what(&redis))
+    tokio::task::spawn_blocking(move || action(&redis))
         .await
         .expect("done");
 }
 
 /// Juliet blocks and unblocks Romeo while he writes to her, and both alternate between the nodes.
 /// Messages sent while he is blocked must never arrive; later ones must.
-async fn quarrel(fixture: Arc<Fixture>, pair: usize, done: Arc<Done>, over: Arc<AtomicBool>) {
-    let his_name = format!("romeo{pair}");
-    let her_name = format!("juliet{pair}");
-    let mut his = [
-        fixture.log_in(0, &his_name, "a").await,
-        fixture.log_in(1, &his_name, "b").await,
+async fn toggle_blocking(
+    fixture: Arc<Fixture>,
+    pair: usize,
+    done: Arc<Done>,
+    over: Arc<AtomicBool>,
+) {
+    let romeo_name = format!("romeo{pair}");
+    let juliet_name = format!("juliet{pair}");
+    let mut romeos = [
+        fixture.log_in(0, &romeo_name, "a").await,
+        fixture.log_in(1, &romeo_name, "b").await,
     ];
-    let mut hers = [
-        fixture.log_in(0, &her_name, "a").await,
-        fixture.log_in(1, &her_name, "b").await,
+    let mut juliets = [
+        fixture.log_in(0, &juliet_name, "a").await,
+        fixture.log_in(1, &juliet_name, "b").await,
     ];
     let block =
-        format!("<block xmlns='urn:xmpp:blocking'><item jid='{his_name}@localhost'/></block>");
+        format!("<block xmlns='urn:xmpp:blocking'><item jid='{romeo_name}@localhost'/></block>");
     let unblock = "<unblock xmlns='urn:xmpp:blocking'/>";
     let mut round = 0;
     while !over.load(Ordering::SeqCst) {
         round += 1;
         let changing = round % 2;
         let writing = round / 2 % 2;
-        timed(&done.slowest_change, hers[changing].request("set", &block)).await;
+        timed(
+            &done.slowest_change,
+            juliets[changing].request("set", &block),
+        )
+        .await;
         let id = format!("blocked{round}");
         timed(
             &done.slowest_message,
-            write(&mut his[writing], &her_name, &id, true),
+            write(&mut romeos[writing], &juliet_name, &id, true),
         )
         .await;
         done.blocked.fetch_add(1, Ordering::SeqCst);
         timed(
             &done.slowest_change,
-            hers[1 - changing].request("set", unblock),
+            juliets[1 - changing].request("set", unblock),
         )
         .await;
         let id = format!("open{round}");
         let arrived = async {
-            write(&mut his[writing], &her_name, &id, false).await;
+            write(&mut romeos[writing], &juliet_name, &id, false).await;
             // A new session may receive an earlier message again, from the offline queue.
             let is_again = |before: &str| before.starts_with("open") && before != id;
-            hers[writing]
+            juliets[writing]
                 .until(|node| node.name == "message" && !node.attribute("id").is_some_and(is_again))
                 .await
         };
-        let heard = timed(&done.slowest_message, arrived).await;
-        assert_eq!(heard.attribute("id"), Some(id.as_str()), "{heard}");
+        let received = timed(&done.slowest_message, arrived).await;
+        assert_eq!(received.attribute("id"), Some(id.as_str()), "{received}");
         done.delivered.fetch_add(1, Ordering::SeqCst);
     }
 }
@@ -155,7 +169,7 @@ async fn quarrel(fixture: Arc<Fixture>, pair: usize, done: Arc<Done>, over: Arc<
 /// Sends a message. If `refused` is true, waits for its error.
 async fn write(client: &mut Client, to: &str, id: &str, refused: bool) {
     client
-        .say(&format!(
+        .send(&format!(
             "<message to='{to}@localhost' type='chat' id='{id}'><body>{id}</body></message>"
         ))
         .await;
@@ -183,9 +197,9 @@ async fn log_in_again(fixture: Arc<Fixture>, done: Arc<Done>, over: Arc<AtomicBo
     }
 }
 
-async fn timed<T>(slowest: &AtomicUsize, what: impl Future<Output = T>) -> T {
-    let began = Instant::now();
-    let result = what.await;
-    slowest.fetch_max(began.elapsed().as_millis() as usize, Ordering::SeqCst);
+async fn timed<T>(slowest: &AtomicUsize, action: impl Future<Output = T>) -> T {
+    let started = Instant::now();
+    let result = action.await;
+    slowest.fetch_max(started.elapsed().as_millis() as usize, Ordering::SeqCst);
     result
 }

@@ -83,7 +83,7 @@ impl Fixture {
             .await
             .expect("the right password");
         client.bind(resource).await;
-        client.say("<presence/>").await;
+        client.send("<presence/>").await;
         client
     }
 

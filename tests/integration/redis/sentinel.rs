@@ -30,10 +30,10 @@ fn options(primary: &RedisServer, sentinels: &str) -> Options {
     }
 }
 
-async fn until(what: &str, is_so: impl Fn() -> bool) {
+async fn until(description: &str, is_so: impl Fn() -> bool) {
     let end = Instant::now() + Duration::from_secs(90);
     while !is_so() {
-        assert!(Instant::now() < end, "timed out waiting for: {what}");
+        assert!(Instant::now() < end, "timed out waiting for: {description}");
         tokio::time::sleep(Duration::from_millis(100)).await;
     }
 }
@@ -50,7 +50,7 @@ async fn identity_other_than(cache: &Redis, old: Option<CacheIdentity>) -> Optio
 
 fn has_synced(replica: &RedisServer) -> bool {
     replica
-        .ask(&["INFO", "replication"])
+        .query(&["INFO", "replication"])
         .contains("master_link_status:up")
 }
 
@@ -58,7 +58,7 @@ fn has_synced(replica: &RedisServer) -> bool {
 async fn sentinels_have_their_own_password_and_the_newest_view_wins() {
     let old = RedisServer::start(Kind::Secure);
     let new = old.replica();
-    assert_eq!(new.ask(&["REPLICAOF", "NO", "ONE"]), "OK");
+    assert_eq!(new.query(&["REPLICAOF", "NO", "ONE"]), "OK");
     // Sentinels of unrelated primaries never discover each other, as in a network partition.
     let sentinels = [old.sentinel(1, 0), new.sentinel(1, 3), old.sentinel(1, 0)];
     let right = options(&old, &sentinel_url(&sentinels));
@@ -70,7 +70,9 @@ async fn sentinels_have_their_own_password_and_the_newest_view_wins() {
             found.level == Level::Warning && found.seen.contains("different primaries")
         };
         if found.iter().any(is_reported)
-            && new.ask(&["INFO", "commandstats"]).contains("cmdstat_set:")
+            && new
+                .query(&["INFO", "commandstats"])
+                .contains("cmdstat_set:")
         {
             break;
         }
@@ -114,7 +116,7 @@ async fn old_primary_is_abandoned_although_it_still_accepts_writes() {
     sentinels[1].start_again();
     identity_other_than(&cache, first).await;
     assert!(
-        new.ask(&["INFO", "commandstats"])
+        new.query(&["INFO", "commandstats"])
             .contains("cmdstat_script|load")
     );
 }
@@ -128,14 +130,14 @@ async fn primary_that_was_briefly_a_replica_gets_a_new_identity() {
     let first = identity_other_than(&cache, None).await;
     let other = RedisServer::start(Kind::Plain).address();
     let (host, port) = other.split_once(':').expect("an address");
-    assert_eq!(primary.ask(&["REPLICAOF", host, port]), "OK");
-    assert_eq!(primary.ask(&["REPLICAOF", "NO", "ONE"]), "OK");
+    assert_eq!(primary.query(&["REPLICAOF", host, port]), "OK");
+    assert_eq!(primary.query(&["REPLICAOF", "NO", "ONE"]), "OK");
     identity_other_than(&cache, first).await;
 }
 
 async fn write(romeo: &Client, id: &str) {
     romeo
-        .say(&format!(
+        .send(&format!(
             "<message to='juliet@localhost' type='chat' id='{id}'><body>hi</body></message>"
         ))
         .await;
@@ -173,7 +175,7 @@ async fn stays_blocked_until_used(
         if hits_when_written.is_some_and(|then: [f64; 2]| now[0] > then[0] && now[1] > then[1]) {
             return;
         }
-        let is_primary = primary.ask(&["ROLE"]).starts_with("master");
+        let is_primary = primary.query(&["ROLE"]).starts_with("master");
         let stored = primary.everything();
         if hits_when_written.is_none() && is_primary && stored != before && stored.contains("\nv\n")
         {
@@ -214,11 +216,14 @@ async fn failover_to_a_stale_replica_causes_no_wrong_results() {
     .await;
 
     // The replica keeps the old block list.
-    assert_eq!(second.ask(&["CONFIG", "SET", "masterauth", "wrong"]), "OK");
-    second.ask(&["CLIENT", "KILL", "TYPE", "master"]);
+    assert_eq!(
+        second.query(&["CONFIG", "SET", "masterauth", "wrong"]),
+        "OK"
+    );
+    second.query(&["CLIENT", "KILL", "TYPE", "master"]);
     juliet.request("set", BLOCK).await;
     until("a failover", || {
-        sentinels[0].ask(&["SENTINEL", "FAILOVER", PRIMARY]) == "OK"
+        sentinels[0].query(&["SENTINEL", "FAILOVER", PRIMARY]) == "OK"
     })
     .await;
     stays_blocked_until_used(&fixture, &mut romeos, &second).await;

@@ -22,20 +22,20 @@ async fn block_list_change_applies_on_the_other_node_immediately() {
     for round in 0..30 {
         let item = format!("<block xmlns='{BLOCKING}'><item jid='romeo@localhost'/></block>");
         juliet[0].request("set", &item).await;
-        romeo.say(&message(&format!("blocked{round}"))).await;
+        romeo.send(&message(&format!("blocked{round}"))).await;
         romeo
             .until(|node| node.attribute("type") == Some("error"))
             .await;
         juliet[0]
             .request("set", &format!("<unblock xmlns='{BLOCKING}'/>"))
             .await;
-        romeo.say(&message(&format!("open{round}"))).await;
+        romeo.send(&message(&format!("open{round}"))).await;
         // The blocked message did not arrive first.
-        let heard = juliet[1].until(|node| node.name == "message").await;
+        let received = juliet[1].until(|node| node.name == "message").await;
         assert_eq!(
-            heard.attribute("id"),
+            received.attribute("id"),
             Some(format!("open{round}").as_str()),
-            "{heard}"
+            "{received}"
         );
     }
     // Both nodes get hits from the shared cache.
@@ -53,9 +53,9 @@ async fn block_list_change_applies_on_the_other_node_immediately() {
             .sum();
         assert!(hits > 20.0, "node {node}: {hits} hits, {failed} failed");
     }
-    let looks =
+    let lookups =
         "meerkat_plugin_operation_duration_seconds_count{plugin=\"redis\",operation=\"look\"}";
-    assert!(fixture.metric(1, looks) > 20.0);
+    assert!(fixture.metric(1, lookups) > 20.0);
     assert_eq!(
         fixture.metric(
             1,
@@ -110,19 +110,21 @@ async fn account_changes_reach_both_nodes_and_deletion_leaves_no_trace() {
             .expect("lifts it");
         assert!(!find(1, &juliet).await.expect("there is one").banned);
         // They become contacts, each through a different node.
-        let mut his = fixture.log_in(0, "romeo", "x").await;
-        let mut hers = fixture.log_in(1, "juliet", "x").await;
-        for client in [&mut his, &mut hers] {
+        let mut romeos = fixture.log_in(0, "romeo", "x").await;
+        let mut juliets = fixture.log_in(1, "juliet", "x").await;
+        for client in [&mut romeos, &mut juliets] {
             client
                 .request("get", "<query xmlns='jabber:iq:roster'/>")
                 .await;
         }
-        his.say("<presence type='subscribe' to='juliet@localhost'/>")
+        romeos
+            .send("<presence type='subscribe' to='juliet@localhost'/>")
             .await;
-        his.until(|node| node.name == "iq").await;
-        hers.say("<presence type='subscribed' to='romeo@localhost'/>")
+        romeos.until(|node| node.name == "iq").await;
+        juliets
+            .send("<presence type='subscribed' to='romeo@localhost'/>")
             .await;
-        hers.until(|node| node.name == "iq").await;
+        juliets.until(|node| node.name == "iq").await;
         for node in [0, 1] {
             let contact = find(node, &romeo)
                 .await
@@ -135,11 +137,12 @@ async fn account_changes_reach_both_nodes_and_deletion_leaves_no_trace() {
             );
         }
         let mam = "urn:xmpp:mam:2";
-        hers.request(
-            "set",
-            &format!("<prefs xmlns='{mam}' default='never'><always/><never/></prefs>"),
-        )
-        .await;
+        juliets
+            .request(
+                "set",
+                &format!("<prefs xmlns='{mam}' default='never'><always/><never/></prefs>"),
+            )
+            .await;
         let peer = romeo.jid();
         let archived = find(0, &juliet)
             .await
@@ -171,11 +174,12 @@ async fn account_changes_reach_both_nodes_and_deletion_leaves_no_trace() {
             );
         }
         let item = "<item jid='juliet@localhost' subscription='remove'/>";
-        his.request(
-            "set",
-            &format!("<query xmlns='jabber:iq:roster'>{item}</query>"),
-        )
-        .await;
+        romeos
+            .request(
+                "set",
+                &format!("<query xmlns='jabber:iq:roster'>{item}</query>"),
+            )
+            .await;
         let left = redis.everything();
         assert!(!left.contains("juliet"), "{left}");
         // The account's absence is cached as well, without storing its JID.
@@ -201,16 +205,16 @@ async fn failed_logins_count_for_both_servers_together() {
     let attempt = async |node: usize, address: &str, name: &str, password: &str| {
         fixture.connect(node, address).log_in(name, password).await
     };
-    let here = "192.0.2.1";
+    let client_address = "192.0.2.1";
     let elsewhere = "192.0.2.2";
     for failed in 0..6 {
-        let answer = attempt(failed % 2, here, "romeo", "wrong")
+        let answer = attempt(failed % 2, client_address, "romeo", "wrong")
             .await
             .expect_err("a wrong password");
         assert!(answer.contains("not-authorized"), "{failed}: {answer}");
         // Other users at the same IP address can still log in, and so can the owner from another
         // address.
-        attempt(failed % 2, here, "juliet", PASSWORD)
+        attempt(failed % 2, client_address, "juliet", PASSWORD)
             .await
             .expect("her own password");
         attempt(1 - failed % 2, elsewhere, "romeo", PASSWORD)
@@ -218,7 +222,7 @@ async fn failed_logins_count_for_both_servers_together() {
             .expect("his own password");
     }
     for node in [0, 1] {
-        let answer = attempt(node, here, "romeo", PASSWORD)
+        let answer = attempt(node, client_address, "romeo", PASSWORD)
             .await
             .expect_err("too many failed");
         assert!(answer.contains("temporary-auth-failure"), "{answer}");
@@ -233,19 +237,19 @@ async fn failed_logins_count_for_both_servers_together() {
     // Without Redis, each node uses its own count, which is three.
     redis.stop();
     for node in [0, 1] {
-        attempt(node, here, "romeo", PASSWORD)
+        attempt(node, client_address, "romeo", PASSWORD)
             .await
             .expect("three of six failed here");
         for _ in 0..6 {
-            attempt(node, here, "romeo", "wrong")
+            attempt(node, client_address, "romeo", "wrong")
                 .await
                 .expect_err("a wrong password");
         }
-        let answer = attempt(node, here, "romeo", PASSWORD)
+        let answer = attempt(node, client_address, "romeo", PASSWORD)
             .await
             .expect_err("six of six failed here");
         assert!(answer.contains("temporary-auth-failure"), "{answer}");
-        attempt(node, here, "juliet", PASSWORD)
+        attempt(node, client_address, "juliet", PASSWORD)
             .await
             .expect("her own password");
     }

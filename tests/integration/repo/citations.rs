@@ -57,20 +57,23 @@ fn referenced_pages_and_files_exist() {
         .iter()
         .map(|file| format!("/{}", file.strip_prefix(root()).expect("below").display()))
         .collect();
-    let is_there = |name: &str| all.iter().any(|file| file.ends_with(&format!("/{name}")));
+    let is_present = |name: &str| all.iter().any(|file| file.ends_with(&format!("/{name}")));
     let mut missing = Vec::new();
     for (file, text) in texts(&["rs", "scenario", "md"]) {
         let is_word = |c: char| c.is_alphanumeric() || "_-./".contains(c);
         for word in text.split(|c| !is_word(c)) {
             let name = word.trim_start_matches("../").trim_end_matches('.');
             // Skip URLs.
-            if name.ends_with(".md") && name.len() > 3 && !name.starts_with('/') && !is_there(name)
+            if name.ends_with(".md")
+                && name.len() > 3
+                && !name.starts_with('/')
+                && !is_present(name)
             {
                 missing.push(format!("{file}: {name}"));
             }
         }
         for quoted in text.split('`').skip(1).step_by(2) {
-            if quoted.ends_with(".rs") && quoted.chars().all(is_word) && !is_there(quoted) {
+            if quoted.ends_with(".rs") && quoted.chars().all(is_word) && !is_present(quoted) {
                 missing.push(format!("{file}: {quoted}"));
             }
         }
@@ -103,24 +106,24 @@ fn troubleshooting_page_quotes_existing_messages() {
         let quote = ["store: ", "cluster: ", "listeners: "]
             .iter()
             .fold(quote, |quote, name| quote.trim_start_matches(name));
-        let is_said = |part: &str| part.chars().filter(|c| c.is_alphabetic()).count() > 1;
+        let is_in_source = |part: &str| part.chars().filter(|c| c.is_alphabetic()).count() > 1;
         quote
             .split("...")
             .map(|part| part.trim().to_owned())
-            .filter(|part| is_said(part))
+            .filter(|part| is_in_source(part))
             .collect()
     };
-    let is_said = |quote: &&str| {
+    let is_in_source = |quote: &&str| {
         let parts = parts(quote);
         !parts.is_empty()
             && code
                 .iter()
                 .any(|text| parts.iter().all(|part| text.contains(part.as_str())))
     };
-    let gone: Vec<&&str> = quoted.iter().filter(|quote| !is_said(quote)).collect();
+    let missing: Vec<&&str> = quoted.iter().filter(|quote| !is_in_source(quote)).collect();
     assert!(
-        gone.is_empty(),
-        "docs/operate/troubleshooting.md quotes messages that are not in the code: {gone:#?}"
+        missing.is_empty(),
+        "docs/operate/troubleshooting.md quotes messages that are not in the code: {missing:#?}"
     );
 }
 

@@ -12,7 +12,7 @@ struct Rule {
     layer: &'static str,
     except: &'static [&'static str],
     never: &'static [&'static str],
-    why: &'static str,
+    reason: &'static str,
 }
 
 const RULES: &[Rule] = &[
@@ -30,7 +30,7 @@ const RULES: &[Rule] = &[
             "rand::",
             "std::thread",
         ],
-        why: "xmpp-core knows no sockets, tasks, clock, chance or files",
+        reason: "xmpp-core knows no sockets, tasks, clock, chance or files",
     },
     Rule {
         layer: "cluster/src",
@@ -42,13 +42,13 @@ const RULES: &[Rule] = &[
             "xmpp_core::xml",
             "xmpp_core::stanza",
         ],
-        why: "cluster knows addresses and sessions, never what a peer message holds",
+        reason: "cluster knows addresses and sessions, never what a peer message holds",
     },
     Rule {
         layer: "cluster/src",
         except: &["cluster/src/raft"],
         never: &["openraft::", "redb::"],
-        why: "openraft's API is not settled: one folder follows it",
+        reason: "openraft's API is not settled: one folder follows it",
     },
     Rule {
         layer: "server/modules/src",
@@ -58,31 +58,31 @@ const RULES: &[Rule] = &[
             "meerkat_net::xml_stream",
             "tokio::net",
         ],
-        why: "modules use no sockets",
+        reason: "modules use no sockets",
     },
     Rule {
         layer: "server/transport/src/http",
         except: &[],
         never: &["meerkat_router"],
-        why: "the HTTP routes handle no stanzas",
+        reason: "the HTTP routes handle no stanzas",
     },
     Rule {
         layer: "server/transport/src/s2s",
         except: &[],
         never: &["crate::c2s"],
-        why: "server streams are independent of client streams",
+        reason: "server streams are independent of client streams",
     },
     Rule {
         layer: "server/services/src/acme",
         except: &[],
         never: &["meerkat_router::session"],
-        why: "ACME uses no sessions",
+        reason: "ACME uses no sessions",
     },
     Rule {
         layer: "server/src/setup",
         except: &[],
         never: &["crate::node", "meerkat_router", "meerkat_storage"],
-        why: "setup runs in meerkatctl, outside the server",
+        reason: "setup runs in meerkatctl, outside the server",
     },
     Rule {
         layer: "server/src/ctl",
@@ -99,25 +99,25 @@ const RULES: &[Rule] = &[
             "meerkat_storage",
             "tokio::",
         ],
-        why: "meerkatctl reaches a running server only through the control socket",
+        reason: "meerkatctl reaches a running server only through the control socket",
     },
     Rule {
         layer: "server/src/admin/commands",
         except: &[],
         never: &["admin::socket", "admin::ad_hoc", "crate::ctl"],
-        why: "a command must work through every front end",
+        reason: "a command must work through every front end",
     },
     Rule {
         layer: "server/src/daemon",
         except: &[],
         never: &["crate::ctl"],
-        why: "the server does not depend on meerkatctl",
+        reason: "the server does not depend on meerkatctl",
     },
     Rule {
         layer: "server/backends/src",
         except: &["server/backends/src/sqlite", "server/backends/src/postgres"],
         never: &["sqlx::"],
-        why: "only the two database backends use sqlx",
+        reason: "only the two database backends use sqlx",
     },
 ];
 
@@ -218,7 +218,11 @@ fn directories_use_nothing_that_their_rule_forbids() {
             let text = fs::read_to_string(&file).expect("a source file");
             for (number, line) in code(&text) {
                 if rule.never.iter().any(|word| line.contains(word)) {
-                    broken.push(format!("{name}:{number}: {} ({})", line.trim(), rule.why));
+                    broken.push(format!(
+                        "{name}:{number}: {} ({})",
+                        line.trim(),
+                        rule.reason
+                    ));
                 }
             }
         }

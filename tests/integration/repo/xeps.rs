@@ -8,7 +8,7 @@ use std::time::Duration;
 use meerkat_config::TlsMode;
 use meerkat_tests::actor::Connection;
 use meerkat_tests::test_server::TestServer;
-use meerkat_tests::xml::{Heard, Node, STREAM, elements};
+use meerkat_tests::xml::{Node, Received, STREAM, elements};
 use xmpp_core::{BareJid, ns};
 
 use crate::{assert_generated, root};
@@ -179,8 +179,8 @@ async fn exchange(client: &mut Connection, xml: &str, name: &str) -> Node {
         .expect("an open connection");
     loop {
         match client.next(Duration::from_secs(5)).await.expect("XML") {
-            Some(Heard::Element(element)) if element.name == name => return element,
-            Some(Heard::Element(_) | Heard::Header(_)) => {}
+            Some(Received::Element(element)) if element.name == name => return element,
+            Some(Received::Element(_) | Received::Header(_)) => {}
             other => panic!("expected <{name}/> after {xml}, got {other:?}"),
         }
     }

@@ -257,48 +257,48 @@ async fn a_shared_secret_is_the_first_one_proposed(fixture: Fixture) {
 }
 
 async fn writes_for_a_missing_account_are_rejected(fixture: Fixture) {
-    let nobody = bare("nobody@example.com");
-    let gone = fixture.create("gone@example.com").await;
+    let unknown = bare("nobody@example.com");
+    let removed = fixture.create("gone@example.com").await;
     fixture.remove("gone@example.com").await;
     for write in [
         Write::SetSecrets {
-            jid: nobody.clone(),
+            jid: unknown.clone(),
             secrets: vec![],
         },
         Write::SwapSecrets {
-            jid: nobody.clone(),
+            jid: unknown.clone(),
             expected: vec![],
             secrets: vec![],
         },
         Write::SetBan {
-            jid: nobody.clone(),
+            jid: unknown.clone(),
             reason: None,
         },
         Write::RemoveAccount {
-            jid: nobody.clone(),
+            jid: unknown.clone(),
         },
         Write::SetLastLogout {
-            owner: gone,
+            owner: removed,
             time: 0,
             status: String::new(),
         },
         Write::Block {
-            owner: gone,
-            jids: vec![nobody.jid()],
+            owner: removed,
+            jids: vec![unknown.jid()],
             limit: 9,
         },
         Write::Unblock {
-            owner: gone,
+            owner: removed,
             jids: vec![],
         },
         Write::RemoveItem {
-            owner: gone,
+            owner: removed,
             collection: String::new(),
             key: String::new(),
         },
         Write::SetRosterItem {
-            owner: gone,
-            contact: nobody,
+            owner: removed,
+            contact: unknown,
             name: String::new(),
             groups: vec![],
             limit: 9,

@@ -36,42 +36,42 @@ async fn postgres_matches_the_memory_store() {
 
 async fn agree(seed: u64, mut durable: Fixture) {
     let memory = Fixture::memory();
-    let mut chance = Chance::new(seed);
+    let mut rng = Random::new(seed);
     for step in 0..STEPS {
-        let write = chance.write();
+        let write = rng.write();
         let expected = memory.write(write.clone()).await.map_err(kind);
         let done = durable.write(write.clone()).await.map_err(kind);
         assert_eq!(done, expected, "seed {seed}, step {step}: {write:?}");
         if let WriteResult::Account(number) = expected.unwrap_or(WriteResult::Done) {
-            chance.owners.push(number);
+            rng.owners.push(number);
         }
-        let owner = chance.owner();
-        if chance.owners.contains(&owner) {
+        let owner = rng.owner();
+        if rng.owners.contains(&owner) {
             let body = step.to_string();
             memory.queue(owner, &body).await;
             durable.queue(owner, &body).await;
         }
         // Acknowledge one of the first messages. Each store has its own ID for it.
-        let place = chance.below(3) as usize;
-        let owner = chance.owner();
+        let index = rng.below(3) as usize;
+        let owner = rng.owner();
         for fixture in [&memory, &durable] {
-            if let Some(message) = fixture.waiting(owner).await.get(place) {
+            if let Some(message) = fixture.waiting(owner).await.get(index) {
                 fixture.store.acknowledged(owner, message.id);
             }
         }
-        if chance.below(100) == 0 {
+        if rng.below(100) == 0 {
             durable = durable.restarted().await;
             // The server never creates a draft for an account that was deleted before it started.
-            chance.owners = living(&memory).await;
+            rng.owners = existing_accounts(&memory).await;
         }
         if step % 50 == 0 {
-            compare(&memory, &durable, &chance).await;
+            compare(&memory, &durable, &rng).await;
         }
     }
-    compare(&memory, &durable, &chance).await;
+    compare(&memory, &durable, &rng).await;
 }
 
-async fn living(fixture: &Fixture) -> Vec<AccountNumber> {
+async fn existing_accounts(fixture: &Fixture) -> Vec<AccountNumber> {
     let accounts = fixture
         .store
         .accounts("example.com", None, 100)
@@ -81,7 +81,7 @@ async fn living(fixture: &Fixture) -> Vec<AccountNumber> {
 }
 
 /// Compares all readable state of the two stores.
-async fn compare(memory: &Fixture, durable: &Fixture, chance: &Chance) {
+async fn compare(memory: &Fixture, durable: &Fixture, rng: &Random) {
     let one = &memory.store;
     let other = &durable.store;
     for name in NAMES {
@@ -90,7 +90,7 @@ async fn compare(memory: &Fixture, durable: &Fixture, chance: &Chance) {
             other.account(&bare(name)).await
         );
     }
-    for owner in chance.owners.iter().copied().chain([AccountNumber(999)]) {
+    for owner in rng.owners.iter().copied().chain([AccountNumber(999)]) {
         assert_eq!(
             memory.bodies(owner).await,
             durable.bodies(owner).await,
@@ -157,14 +157,14 @@ fn kind(error: StoreError) -> &'static str {
 }
 
 /// A deterministic random generator (xorshift64*).
-struct Chance {
+struct Random {
     state: u64,
     owners: Vec<AccountNumber>,
 }
 
-impl Chance {
-    fn new(seed: u64) -> Chance {
-        Chance {
+impl Random {
+    fn new(seed: u64) -> Random {
+        Random {
             state: seed,
             owners: Vec::new(),
         }

@@ -173,7 +173,7 @@ async fn queries_match_a_reference_list(fixture: Fixture) {
 fn questions(known: &[Known]) -> Vec<ArchiveFilter> {
     let all = ArchiveFilter::default();
     let nurse = Some(RemoteJidHash::of(&bare("nurse@example.com")));
-    let nobody = Some(RemoteJidHash::of(&bare("paris@example.com")));
+    let unknown = Some(RemoteJidHash::of(&bare("paris@example.com")));
     let at = |n: usize| Some(known[n].id);
     let time = |n: u64| Some(NOON + n * 1_000);
     let some = vec![
@@ -189,7 +189,7 @@ fn questions(known: &[Known]) -> Vec<ArchiveFilter> {
             ..all.clone()
         },
         ArchiveFilter {
-            with: nobody,
+            with: unknown,
             ..all.clone()
         },
         ArchiveFilter {

@@ -150,9 +150,9 @@ async fn quota_counts_grants_within_its_window(fixture: Fixture) {
         fixture.store.files_granted(romeo, 1_000, 1).await,
         Ok(vec![(1_000, 60)])
     );
-    let nobody = AccountNumber(999);
+    let unknown = AccountNumber(999);
     assert!(matches!(
-        fixture.write(grant("e", nobody, 1, 1_700)).await,
+        fixture.write(grant("e", unknown, 1, 1_700)).await,
         Err(StoreError::Conflict(_))
     ));
 }

@@ -23,16 +23,16 @@ use xmpp_core::BareJid;
 use xmpp_core::sasl::{ScramHash, ScramSecret};
 
 /// Timeout that is long enough for a busy database.
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 
 pub struct Fixture {
     pub store: Arc<dyn Store>,
-    home: Home,
+    location: Location,
     outbox: Option<OutboxLimits>,
 }
 
 /// Location of the store's data.
-enum Home {
+enum Location {
     Memory,
     Sqlite(TempDir),
     Postgres { url: String },
@@ -42,14 +42,14 @@ impl Fixture {
     pub fn memory() -> Fixture {
         Fixture {
             store: Arc::new(MemoryStore::new()),
-            home: Home::Memory,
+            location: Location::Memory,
             outbox: None,
         }
     }
 
     pub async fn sqlite() -> Fixture {
         Fixture::at(
-            Home::Sqlite(TempDir::new().expect("a temporary folder")),
+            Location::Sqlite(TempDir::new().expect("a temporary folder")),
             (false, None),
         )
         .await
@@ -57,7 +57,7 @@ impl Fixture {
 
     pub async fn postgres() -> Fixture {
         Fixture::at(
-            Home::Postgres {
+            Location::Postgres {
                 url: PostgresServer::prepared().await,
             },
             (false, None),
@@ -69,38 +69,38 @@ impl Fixture {
     pub async fn released_sqlite() -> Fixture {
         let folder = TempDir::new().expect("a temporary folder");
         execute_sqlite(folder.path(), &released::sqlite()).await;
-        Fixture::at(Home::Sqlite(folder), (false, None)).await
+        Fixture::at(Location::Sqlite(folder), (false, None)).await
     }
 
     /// Opens a PostgreSQL database created by the first release.
     pub async fn released_postgres() -> Fixture {
         let url = PostgresServer::shared().database().await;
         execute_postgres(&url, &released::postgres()).await;
-        Fixture::at(Home::Postgres { url }, (false, None)).await
+        Fixture::at(Location::Postgres { url }, (false, None)).await
     }
 
     /// Runs SQL directly, bypassing the store as another program would. Does nothing for the memory
     /// store.
     pub async fn execute(&self, postgres: &str, sqlite: &str) {
-        match &self.home {
-            Home::Memory => {}
-            Home::Sqlite(folder) => execute_sqlite(folder.path(), sqlite).await,
-            Home::Postgres { url } => execute_postgres(url, postgres).await,
+        match &self.location {
+            Location::Memory => {}
+            Location::Sqlite(folder) => execute_sqlite(folder.path(), sqlite).await,
+            Location::Postgres { url } => execute_postgres(url, postgres).await,
         }
     }
 
     /// Returns the schema version, using the first release's query.
     pub async fn version_for_released(&self) -> i64 {
-        match &self.home {
-            Home::Memory => 0,
-            Home::Sqlite(folder) => {
+        match &self.location {
+            Location::Memory => 0,
+            Location::Sqlite(folder) => {
                 let mut connection = connect_sqlite(folder.path()).await;
                 let version = sqlx::query_scalar("PRAGMA user_version")
                     .fetch_one(&mut connection)
                     .await;
                 version.expect("reads")
             }
-            Home::Postgres { url } => {
+            Location::Postgres { url } => {
                 let mut connection = PgConnection::connect(url).await.expect("connects");
                 let version = sqlx::query_scalar("SELECT version FROM meerkat_schema");
                 let version: i32 = version.fetch_one(&mut connection).await.expect("reads");
@@ -112,7 +112,7 @@ impl Fixture {
     /// Opens a PostgreSQL store over TLS, with certificate verification.
     pub async fn postgres_over_tls() -> Fixture {
         Fixture::at(
-            Home::Postgres {
+            Location::Postgres {
                 url: PostgresServer::shared().database_over_tls().await,
             },
             (false, None),
@@ -120,11 +120,11 @@ impl Fixture {
         .await
     }
 
-    async fn at(home: Home, (full_text, outbox): (bool, Option<OutboxLimits>)) -> Fixture {
+    async fn at(location: Location, (full_text, outbox): (bool, Option<OutboxLimits>)) -> Fixture {
         let gate = outbox.map(|bounds| Arc::new(OutboxGate::new(bounds)));
-        let store: Arc<dyn Store> = match &home {
-            Home::Memory => Arc::new(MemoryStore::with_outbox(gate)),
-            Home::Sqlite(folder) => {
+        let store: Arc<dyn Store> = match &location {
+            Location::Memory => Arc::new(MemoryStore::with_outbox(gate)),
+            Location::Sqlite(folder) => {
                 // Small batches, so that a test has messages both in the unindexed tail and before
                 // it.
                 let options = sqlite::Options::new(folder.path().join("meerkat.db"));
@@ -136,21 +136,21 @@ impl Fixture {
                 };
                 Arc::new(Sqlite::open(options).await.expect("the store opens"))
             }
-            Home::Postgres { url } => {
+            Location::Postgres { url } => {
                 let mut options = postgres::Options::new(url).expect("a URL");
                 options.full_text = full_text;
                 options.outbox = gate;
                 // These tests check results, however busy the machine is. Timeout tests set their
                 // own limits.
-                options.acquire_timeout = PATIENCE;
-                options.connect_timeout = PATIENCE;
-                options.statement_timeout = PATIENCE;
+                options.acquire_timeout = TIMEOUT;
+                options.connect_timeout = TIMEOUT;
+                options.statement_timeout = TIMEOUT;
                 Arc::new(Postgres::open(options).await.expect("the store opens"))
             }
         };
         Fixture {
             store,
-            home,
+            location,
             outbox,
         }
     }
@@ -158,7 +158,7 @@ impl Fixture {
     /// Restarts the store with an outbox. The memory store loses its contents.
     pub async fn with_outbox(self, bounds: OutboxLimits) -> Fixture {
         self.store.close().await;
-        Fixture::at(self.home, (false, Some(bounds))).await
+        Fixture::at(self.location, (false, Some(bounds))).await
     }
 
     /// Restarts the store. Does nothing for the memory store.
@@ -169,11 +169,11 @@ impl Fixture {
     /// Restarts the store with full-text search enabled or disabled. The memory store always has it
     /// enabled.
     pub async fn searchable(self, full_text: bool) -> Fixture {
-        if matches!(self.home, Home::Memory) {
+        if matches!(self.location, Location::Memory) {
             return self;
         }
         self.store.close().await;
-        Fixture::at(self.home, (full_text, self.outbox)).await
+        Fixture::at(self.location, (full_text, self.outbox)).await
     }
 
     pub async fn write(&self, write: Write) -> Result<WriteResult, StoreError> {

@@ -72,7 +72,7 @@ async fn writes_under_a_lost_lease_are_rejected(fixture: Fixture) {
         .await
         .expect("the lease is free");
     let done = fixture
-        .done(Write::Under {
+        .done(Write::WithLease {
             lease: first.clone(),
             write: write("romeo@example.com"),
         })
@@ -83,7 +83,7 @@ async fn writes_under_a_lost_lease_are_rejected(fixture: Fixture) {
         if taken {
             lease(&fixture, "another", LONG).await.expect("it is free");
         }
-        let late = Write::Under {
+        let late = Write::WithLease {
             lease: first.clone(),
             write: write("juliet@example.com"),
         };
@@ -102,7 +102,7 @@ async fn writes_under_a_lost_lease_are_rejected(fixture: Fixture) {
         epoch: 1,
     };
     let refused = fixture
-        .write(Write::Under {
+        .write(Write::WithLease {
             lease: never,
             write: write("juliet@example.com"),
         })

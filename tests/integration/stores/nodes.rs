@@ -19,14 +19,17 @@ async fn one_node_bootstraps_and_ids_are_never_reused(fixture: Fixture) {
         .expect("draws");
     assert!(first < second);
 
-    let begun = store.create_cluster("00aa", second).await.expect("begins");
-    assert_eq!((begun.identity.as_str(), begun.begun_by), ("00aa", second));
+    let created = store.create_cluster("00aa", second).await.expect("begins");
+    assert_eq!(
+        (created.identity.as_str(), created.begun_by),
+        ("00aa", second)
+    );
     assert_eq!(
         store.create_cluster("00bb", first).await,
-        Ok(begun.clone()),
+        Ok(created.clone()),
         "the first bootstrap wins"
     );
-    assert_eq!(store.cluster().await, Ok(Some(begun)));
+    assert_eq!(store.cluster().await, Ok(Some(created)));
 
     assert_eq!(
         store.update_node(first, "a:99", NodeState::Member).await,

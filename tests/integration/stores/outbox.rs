@@ -55,7 +55,7 @@ async fn rows(fixture: &Fixture) -> Vec<OutboxRow> {
 
 /// Returns the message events (body and ID) and the account events (JID and change), in outbox
 /// order.
-async fn told(fixture: &Fixture) -> (Vec<(String, MessageId)>, Vec<(String, AccountChange)>) {
+async fn published(fixture: &Fixture) -> (Vec<(String, MessageId)>, Vec<(String, AccountChange)>) {
     let mut messages = Vec::new();
     let mut accounts = Vec::new();
     for item in rows(fixture)
@@ -124,7 +124,7 @@ async fn saved_messages_produce_events_in_id_order(fixture: Fixture) {
                 .await,
         );
     }
-    let (messages, _) = told(&fixture).await;
+    let (messages, _) = published(&fixture).await;
     let expected: Vec<(String, MessageId)> = bodies.into_iter().zip(ids).collect();
     assert_eq!(messages, expected);
     let items = rows(&fixture)
@@ -178,11 +178,11 @@ async fn account_changes_produce_events(fixture: Fixture) {
         .await;
     fixture.remove("romeo@example.com").await;
     fixture.create("romeo@example.com").await;
-    let changes: Vec<AccountChange> = told(&fixture)
+    let changes: Vec<AccountChange> = published(&fixture)
         .await
         .1
         .into_iter()
-        .map(|told| told.1)
+        .map(|reported| reported.1)
         .collect();
     use AccountChange::*;
     assert_eq!(
@@ -225,7 +225,7 @@ async fn rejected_writes_produce_no_events(fixture: Fixture) {
         ));
     }
     assert_eq!(
-        told(&fixture).await.1,
+        published(&fixture).await.1,
         [("romeo@example.com".to_owned(), AccountChange::Created)]
     );
 }
@@ -281,7 +281,7 @@ async fn outbox_survives_a_restart(fixture: Fixture) {
     let before = rows(&fixture).await;
     let fixture = fixture.restarted().await;
     assert_eq!(rows(&fixture).await, before);
-    assert_eq!(told(&fixture).await.0, [("hi".to_owned(), id)]);
+    assert_eq!(published(&fixture).await.0, [("hi".to_owned(), id)]);
 }
 
 async fn rows_are_read_up_to_a_limit(fixture: Fixture) {
@@ -315,12 +315,12 @@ async fn rows_are_read_up_to_a_limit(fixture: Fixture) {
         },
     )
     .await;
-    let behind = fixture
+    let later = fixture
         .store
         .outbox(all[3].position, u64::MAX, 100)
         .await
         .expect("reads");
-    assert_eq!(behind, all[4..]);
+    assert_eq!(later, all[4..]);
 }
 
 async fn oldest_rows_are_discarded_first(fixture: Fixture) {
@@ -341,7 +341,7 @@ async fn oldest_rows_are_discarded_first(fixture: Fixture) {
     )
     .await;
     assert_eq!(none, OutboxDeletion::default());
-    let gone = deleted(
+    let removed = deleted(
         &fixture,
         Write::DiscardEvents {
             bytes: 3_000,
@@ -350,12 +350,12 @@ async fn oldest_rows_are_discarded_first(fixture: Fixture) {
         },
     )
     .await;
-    assert_eq!((gone.rows, gone.events), (4, 4));
-    let left: Vec<char> = told(&fixture)
+    assert_eq!((removed.rows, removed.events), (4, 4));
+    let left: Vec<char> = published(&fixture)
         .await
         .0
         .iter()
-        .filter_map(|told| told.0.chars().next())
+        .filter_map(|reported| reported.0.chars().next())
         .collect();
     assert_eq!(left, ['3', '4', '5']);
     // Discard by age, with a cutoff far in the future.
@@ -422,11 +422,11 @@ async fn large_save_is_split_into_several_rows(fixture: Fixture) {
     let ids = fixture.save(drafts).await;
     assert_eq!(rows(&fixture).await.len(), 1 + 3);
     assert_eq!(
-        told(&fixture)
+        published(&fixture)
             .await
             .0
             .iter()
-            .map(|told| told.1)
+            .map(|reported| reported.1)
             .collect::<Vec<_>>(),
         ids
     );
@@ -452,12 +452,15 @@ async fn concurrent_saves_produce_one_event_per_message(fixture: Fixture) {
     for saver in savers {
         saver.await.expect("saves");
     }
-    let (messages, accounts) = told(&fixture).await;
+    let (messages, accounts) = published(&fixture).await;
     assert!(
-        messages.is_sorted_by_key(|told| told.1),
+        messages.is_sorted_by_key(|reported| reported.1),
         "in the order of ids"
     );
-    let mut bodies: Vec<&str> = messages.iter().map(|told| told.0.as_str()).collect();
+    let mut bodies: Vec<&str> = messages
+        .iter()
+        .map(|reported| reported.0.as_str())
+        .collect();
     bodies.sort_unstable();
     bodies.dedup();
     assert_eq!(

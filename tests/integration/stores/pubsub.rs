@@ -3,7 +3,7 @@
 use futures_util::future::join_all;
 use meerkat_storage::pubsub::*;
 use meerkat_storage::{RosterItem, StoreError, Subscription, Write, WriteResult};
-use meerkat_tests::pubsub::{QUOTA, furnished_node};
+use meerkat_tests::pubsub::{QUOTA, populated_node};
 use rand::prelude::*;
 
 use crate::fixture::{Fixture, bare};
@@ -27,24 +27,24 @@ async fn node(fixture: &Fixture, name: &str) -> Option<StoredNode> {
         .pop()
 }
 
-fn random_change(at: NodeRef, time: u64, chance: &mut StdRng) -> NodeChange {
-    let mut change = NodeChange::of(at, chance.random_range(2..5));
+fn random_change(at: NodeRef, time: u64, rng: &mut StdRng) -> NodeChange {
+    let mut change = NodeChange::of(at, rng.random_range(2..5));
     let mut ids = ["a", "b", "17", "é\"", "e"].map(String::from);
-    ids.shuffle(chance);
-    change.config = (change.at.number == 0 || chance.random_bool(0.1)).then(|| StoredConfig {
+    ids.shuffle(rng);
+    change.config = (change.at.number == 0 || rng.random_bool(0.1)).then(|| StoredConfig {
         json: time.to_string(),
-        sends_last: chance.random(),
-        expires: chance.random(),
+        sends_last: rng.random(),
+        expires: rng.random(),
     });
-    match chance.random_range(0..12) {
+    match rng.random_range(0..12) {
         0 if change.at.number > 0 => {
             change.removal =
-                [Removal::Items, Removal::Contents, Removal::Node][chance.random_range(0..3)]
+                [Removal::Items, Removal::Contents, Removal::Node][rng.random_range(0..3)]
         }
         1 if change.at.number > 0 => change.at.version -= 1,
         2 => change.expected_sequence = Some(0),
         3..6 => {
-            let relation = if chance.random() {
+            let relation = if rng.random() {
                 Relation::Affiliation
             } else {
                 Relation::Subscription
@@ -52,16 +52,16 @@ fn random_change(at: NodeRef, time: u64, chance: &mut StdRng) -> NodeChange {
             change.entities.push(Entity {
                 relation,
                 jid: bare(ROMEO).jid(),
-                state: chance.random_bool(0.7).then(|| time.to_string()),
+                state: rng.random_bool(0.7).then(|| time.to_string()),
             })
         }
         _ => {
-            let payload = vec![b'x'; chance.random_range(0..80)];
-            change.publish = ids[..chance.random_range(0..3)]
+            let payload = vec![b'x'; rng.random_range(0..80)];
+            change.publish = ids[..rng.random_range(0..3)]
                 .iter()
                 .map(|id| PubsubItem::new(id.clone(), ROMEO, payload.clone().into(), time))
                 .collect();
-            change.retract = ids[chance.random_range(3..6)..].to_vec();
+            change.retract = ids[rng.random_range(3..6)..].to_vec();
         }
     }
     change
@@ -74,20 +74,20 @@ async fn history(fixture: Fixture) -> Vec<String> {
     let romeo = bare(ROMEO);
     let account = fixture.create(JULIET).await;
     let store = fixture.store.pubsub();
-    let mut chance = StdRng::seed_from_u64(1);
+    let mut rng = StdRng::seed_from_u64(1);
     let mut lines = Vec::new();
     for time in 5..120 {
         let mut changes = Vec::new();
-        let first = chance.random_range(0..4);
+        let first = rng.random_range(0..4);
         for name in
-            (first..first + chance.random_range(1..3)).map(|number| format!("node{}", number % 4))
+            (first..first + rng.random_range(1..3)).map(|number| format!("node{}", number % 4))
         {
             let at = node(&fixture, &name)
                 .await
                 .map_or(NodeRef::new(&juliet[0], &name, Some(account)), |node| {
                     node.at
                 });
-            changes.push(random_change(at, time, &mut chance));
+            changes.push(random_change(at, time, &mut rng));
         }
         // The memory store does not credit a removal to the quota of a node created in the same
         // write.
@@ -134,9 +134,9 @@ async fn history(fixture: Fixture) -> Vec<String> {
         {
             let ids = ["17", "a"].map(String::from);
             let filter = ItemFilter {
-                ids: chance.random_bool(0.3).then_some(&ids),
-                newest: chance.random(),
-                with_payloads: chance.random(),
+                ids: rng.random_bool(0.3).then_some(&ids),
+                newest: rng.random(),
+                with_payloads: rng.random(),
                 limit: 2,
                 ..ItemFilter::all(at.number)
             };
@@ -146,7 +146,7 @@ async fn history(fixture: Fixture) -> Vec<String> {
                     .count_items(at.number, time / 2, counters.sequence)
                     .await,
                 store
-                    .subscriptions(at.number, chance.random_bool(0.5).then_some(&romeo))
+                    .subscriptions(at.number, rng.random_bool(0.5).then_some(&romeo))
                     .await,
             );
             lines.push(format!(
@@ -179,7 +179,7 @@ async fn random_changes_match_the_memory_store(fixture: Fixture) {
 }
 
 async fn concurrent_publishers_get_distinct_sequence_numbers(fixture: Fixture) {
-    let create = furnished_node(&bare(JULIET), fixture.create(JULIET).await, "feed");
+    let create = populated_node(&bare(JULIET), fixture.create(JULIET).await, "feed");
     fixture.done(create.clone()).await;
     let at = node(&fixture, "feed").await.expect("it was made").at;
     let write = |change| {

@@ -16,7 +16,7 @@ crate::on_every_store![
     tombstone_replaces_its_message
 ];
 
-const HALL: &str = "hall@conference.example.com";
+const ROOM_JID: &str = "hall@conference.example.com";
 const ROMEO: &str = "romeo@example.com";
 
 fn item(collection: &str, key: &str) -> ItemChange {
@@ -51,10 +51,10 @@ async fn create(fixture: &Fixture, jid: &str, more: ItemChange) -> Fence {
 }
 
 async fn claim_returns_the_stored_room(fixture: Fixture) {
-    let fence = create(&fixture, HALL, item(AFFILIATION, "tybalt@example.com")).await;
+    let fence = create(&fixture, ROOM_JID, item(AFFILIATION, "tybalt@example.com")).await;
     let again = fixture
         .write(Write::Room(RoomWrite::Create {
-            jid: bare(HALL),
+            jid: bare(ROOM_JID),
             time: 2,
             items: vec![],
         }))
@@ -75,7 +75,7 @@ async fn claim_returns_the_stored_room(fixture: Fixture) {
         .expect("saves");
 
     let fixture = fixture.restarted().await;
-    let wanted = [bare("none@conference.example.com"), bare(HALL)];
+    let wanted = [bare("none@conference.example.com"), bare(ROOM_JID)];
     let [mut claimed] = fixture
         .store
         .claim_rooms(&wanted)
@@ -135,8 +135,8 @@ async fn rooms_are_found_by_domain_and_by_member(fixture: Fixture) {
             .room,
         );
     }
-    let found = |which: &[usize], value: &'static str| {
-        Ok(which
+    let found = |indices: &[usize], value: &'static str| {
+        Ok(indices
             .iter()
             .map(|one| (rooms[*one], bare(names[*one]), value.into()))
             .collect())
@@ -170,7 +170,7 @@ async fn rooms_are_found_by_domain_and_by_member(fixture: Fixture) {
 
 async fn tombstone_replaces_its_message(fixture: Fixture) {
     let fixture = fixture.searchable(true).await;
-    let fence = create(&fixture, HALL, item(LISTING, "")).await;
+    let fence = create(&fixture, ROOM_JID, item(LISTING, "")).await;
     // Enough messages that some have left SQLite's unindexed tail.
     let mut ids = Vec::new();
     for _ in 0..5 {
@@ -227,9 +227,9 @@ async fn tombstone_replaces_its_message(fixture: Fixture) {
 #[tokio::test]
 async fn stale_fence_rejects_writes_of_its_room_only() {
     for fixture in [Fixture::memory(), Fixture::postgres().await] {
-        let old = create(&fixture, HALL, item(LISTING, "")).await;
+        let old = create(&fixture, ROOM_JID, item(LISTING, "")).await;
         let store = &fixture.store;
-        let new = store.claim_rooms(&[bare(HALL)]).await.expect("claims")[0].fence;
+        let new = store.claim_rooms(&[bare(ROOM_JID)]).await.expect("claims")[0].fence;
         let save = |fence| store.save_for_room(fence, vec![message(fence, "words")]);
         let other = create(&fixture, "b@rooms.example", item(LISTING, "")).await;
         let saved = tokio::join!(save(other), save(old), save(other));
@@ -244,7 +244,7 @@ async fn stale_fence_rejects_writes_of_its_room_only() {
             },
             RoomWrite::Remove {
                 fence: old,
-                jid: bare(HALL),
+                jid: bare(ROOM_JID),
             },
         ] {
             assert!(matches!(

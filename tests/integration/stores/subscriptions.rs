@@ -55,7 +55,7 @@ const JULIET: &str = "juliet@example.com";
 async fn two_accounts_subscribe_mutually_and_unsubscribe(fixture: Fixture) {
     let romeo = fixture.create(ROMEO).await;
     let juliet = fixture.create(JULIET).await;
-    let asked = effects(&fixture, send(ROMEO, SubscriptionType::Subscribe, JULIET)).await;
+    let subscribed = effects(&fixture, send(ROMEO, SubscriptionType::Subscribe, JULIET)).await;
     let from = bare(ROMEO);
     let to = bare(JULIET);
     let version = RosterVersion {
@@ -73,7 +73,7 @@ async fn two_accounts_subscribe_mutually_and_unsubscribe(fixture: Fixture) {
         stanza: Some(REQUEST),
     };
     assert_eq!(
-        asked,
+        subscribed,
         [
             Effect::Push {
                 owner: from,
@@ -140,9 +140,13 @@ async fn two_accounts_subscribe_mutually_and_unsubscribe(fixture: Fixture) {
 
 async fn pending_request_survives_a_restart_and_is_not_listed(fixture: Fixture) {
     let juliet = fixture.create(JULIET).await;
-    for asker in [ROMEO, "paris@example.com"] {
-        fixture.create(asker).await;
-        effects(&fixture, send(asker, SubscriptionType::Subscribe, JULIET)).await;
+    for requester in [ROMEO, "paris@example.com"] {
+        fixture.create(requester).await;
+        effects(
+            &fixture,
+            send(requester, SubscriptionType::Subscribe, JULIET),
+        )
+        .await;
     }
     // Adding the requester to the roster does not answer the request.
     let name = "Paris".to_owned();
@@ -265,10 +269,13 @@ async fn requests_are_bounded_apart_from_the_roster(fixture: Fixture) {
 async fn remote_subscription_updates_only_the_local_side(fixture: Fixture) {
     let romeo = fixture.create(ROMEO).await;
     let remote = "juliet@example.net";
-    let asked = effects(&fixture, send(ROMEO, SubscriptionType::Subscribe, remote)).await;
+    let subscribed = effects(&fixture, send(ROMEO, SubscriptionType::Subscribe, remote)).await;
     assert!(
-        matches!(asked[..], [Effect::Push { .. }, Effect::Deliver { .. }]),
-        "{asked:?}"
+        matches!(
+            subscribed[..],
+            [Effect::Push { .. }, Effect::Deliver { .. }]
+        ),
+        "{subscribed:?}"
     );
     let granted = effects(&fixture, send(remote, SubscriptionType::Subscribed, ROMEO)).await;
     assert!(
@@ -297,8 +304,8 @@ async fn a_removed_account_leaves_the_rosters_of_others(fixture: Fixture) {
         send(ROMEO, SubscriptionType::Subscribe, "paris@example.net"),
     )
     .await;
-    let told = effects(&fixture, Write::RemoveAccount { jid: bare(ROMEO) }).await;
-    let delivered = told.iter().filter_map(|effect| match effect {
+    let removal = effects(&fixture, Write::RemoveAccount { jid: bare(ROMEO) }).await;
+    let delivered = removal.iter().filter_map(|effect| match effect {
         Effect::Deliver { to, verb, .. } => Some((to.to_string(), *verb)),
         _ => None,
     });
@@ -336,12 +343,15 @@ async fn subscription_stanzas_of_missing_accounts_are_ignored(fixture: Fixture) 
         .await,
         []
     );
-    let asked = effects(
+    let subscribed = effects(
         &fixture,
         send(ROMEO, SubscriptionType::Subscribe, "nobody@example.com"),
     )
     .await;
-    assert!(matches!(asked[..], [Effect::Push { .. }]), "{asked:?}");
+    assert!(
+        matches!(subscribed[..], [Effect::Push { .. }]),
+        "{subscribed:?}"
+    );
     assert_eq!(
         effects(
             &fixture,

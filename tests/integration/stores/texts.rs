@@ -103,10 +103,10 @@ impl Filled {
     /// message `from`.
     fn expected(&self, owner: AccountNumber, bodies: &[u64], from: u64) -> Vec<MessageId> {
         let own = |n: &u64| !n.is_multiple_of(13) && (owner == self.romeo || !n.is_multiple_of(7));
-        let said = (from..MESSAGES)
+        let texts = (from..MESSAGES)
             .filter(own)
             .filter(|n| bodies.contains(&(n % 5)));
-        said.map(|n| self.ids[n as usize]).collect()
+        texts.map(|n| self.ids[n as usize]).collect()
     }
 
     async fn found(

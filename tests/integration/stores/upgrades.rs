@@ -65,10 +65,13 @@ async fn let_a_day_pass(fixture: &Fixture) {
 }
 
 async fn new_store_has_a_finished_schema(fixture: Fixture) {
-    let begun = status(&fixture).await;
-    assert!(begun.is_finished() && !begun.can_be_finished(), "{begun:?}");
-    assert_eq!(begun.prepared, begun.version);
-    assert_eq!(fixture.store.finish_schema(Finish::Now).await, Ok(begun));
+    let initial = status(&fixture).await;
+    assert!(
+        initial.is_finished() && !initial.can_be_finished(),
+        "{initial:?}"
+    );
+    assert_eq!(initial.prepared, initial.version);
+    assert_eq!(fixture.store.finish_schema(Finish::Now).await, Ok(initial));
 }
 
 async fn both_releases_can_run_until_the_upgrade_is_finished(fixture: Fixture) {

@@ -4,7 +4,7 @@ use meerkat_config::Limit;
 use tokio::io::AsyncReadExt;
 use tokio::net::TcpStream;
 
-use crate::client::ask;
+use crate::client::http_request;
 use crate::fixture::Fixture;
 
 #[tokio::test]
@@ -12,12 +12,19 @@ async fn headers_are_limited() {
     let fixture = Fixture::new().await;
     let long = format!("X-Long: {}", "x".repeat(20_000));
     assert_eq!(
-        ask(fixture.plain, "GET", "/", &[&long], b"").await.status,
+        http_request(fixture.plain, "GET", "/", &[&long], b"")
+            .await
+            .status,
         431
     );
     let many: Vec<String> = (0..100).map(|n| format!("X-{n}: 1")).collect();
     let many: Vec<&str> = many.iter().map(String::as_str).collect();
-    assert_eq!(ask(fixture.plain, "GET", "/", &many, b"").await.status, 431);
+    assert_eq!(
+        http_request(fixture.plain, "GET", "/", &many, b"")
+            .await
+            .status,
+        431
+    );
 }
 
 #[tokio::test]
@@ -74,21 +81,21 @@ async fn stalled_connection_times_out() {
         "PUT {} HTTP/1.1\r\nHost: x\r\nContent-Length: 4\r\n\r\nto",
         slot.put
     );
-    for (said, seconds) in [("", 30), ("GET / HT", 30), (put.as_str(), 75)] {
-        let begun = tokio::time::Instant::now();
+    for (request, seconds) in [("", 30), ("GET / HT", 30), (put.as_str(), 75)] {
+        let started = tokio::time::Instant::now();
         let mut stream = TcpStream::connect(fixture.plain)
             .await
             .expect("a connection");
-        tokio::io::AsyncWriteExt::write_all(&mut stream, said.as_bytes())
+        tokio::io::AsyncWriteExt::write_all(&mut stream, request.as_bytes())
             .await
             .expect("sent");
         let mut answer = Vec::new();
         // The connection is closed, with or without an error response.
         let _ = stream.read_to_end(&mut answer).await;
-        let took = begun.elapsed().as_secs();
+        let elapsed = started.elapsed().as_secs();
         assert!(
-            (seconds..seconds + 30).contains(&took),
-            "{said:?}: {took} s"
+            (seconds..seconds + 30).contains(&elapsed),
+            "{request:?}: {elapsed} s"
         );
         assert!(!answer.starts_with(b"HTTP/1.1 2"));
     }
@@ -115,11 +122,11 @@ async fn keep_alive_outlasts_the_idle_timeout_of_load_balancers() {
     }
     // An incomplete request head has a shorter timeout.
     stream.write_all(b"GET / HT").await.expect("sent");
-    let begun = tokio::time::Instant::now();
+    let started = tokio::time::Instant::now();
     let _ = stream.read_to_end(&mut Vec::new()).await;
     assert!(
-        (30..40).contains(&begun.elapsed().as_secs()),
+        (30..40).contains(&started.elapsed().as_secs()),
         "{:?}",
-        begun.elapsed()
+        started.elapsed()
     );
 }

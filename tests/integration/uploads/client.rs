@@ -45,7 +45,7 @@ impl Answer {
 }
 
 /// Sends a request. `path` includes the query; `headers` are lines without line endings.
-pub async fn ask(
+pub async fn http_request(
     at: SocketAddr,
     method: &str,
     path: &str,
@@ -53,10 +53,10 @@ pub async fn ask(
     body: &[u8],
 ) -> Answer {
     let stream = TcpStream::connect(at).await.expect("a connection");
-    ask_over(stream, method, path, headers, body).await
+    http_request_over(stream, method, path, headers, body).await
 }
 
-pub async fn ask_over(
+pub async fn http_request_over(
     mut stream: impl AsyncRead + AsyncWrite + Unpin,
     method: &str,
     path: &str,

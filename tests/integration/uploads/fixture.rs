@@ -14,7 +14,7 @@ use server::node::{ClusterParts, Node};
 use tempfile::TempDir;
 use xmpp_core::BareJid;
 
-use crate::client::{Answer, ask};
+use crate::client::{Answer, http_request};
 
 pub struct Fixture {
     pub node: Arc<Node>,
@@ -43,7 +43,7 @@ impl Fixture {
     }
 
     /// Starts another node with the same store and directory.
-    pub async fn beside(&self, configure: impl FnOnce(&mut Config)) -> Fixture {
+    pub async fn second_node(&self, configure: impl FnOnce(&mut Config)) -> Fixture {
         Fixture::build(self.store.clone(), self.folder.clone(), configure).await
     }
 
@@ -52,8 +52,8 @@ impl Fixture {
         folder: Arc<TempDir>,
         configure: impl FnOnce(&mut Config),
     ) -> Fixture {
-        let here = |port| ([127, 0, 0, 1].into(), port);
-        let (ip, port) = here(0);
+        let loopback = |port| ([127, 0, 0, 1].into(), port);
+        let (ip, port) = loopback(0);
         let mut config = Config::default();
         config.listen.c2s = Tables(vec![C2sListener {
             ip,
@@ -152,7 +152,7 @@ impl Fixture {
 
     pub async fn put(&self, path: &str, headers: &[&str], body: &[u8]) -> Answer {
         let length = format!("Content-Length: {}", body.len());
-        ask(
+        http_request(
             self.plain,
             "PUT",
             path,
@@ -163,7 +163,7 @@ impl Fixture {
     }
 
     pub async fn get(&self, path: &str, headers: &[&str]) -> Answer {
-        ask(self.plain, "GET", path, headers, b"").await
+        http_request(self.plain, "GET", path, headers, b"").await
     }
 
     /// Uploads a file and returns its download path.

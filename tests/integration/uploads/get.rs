@@ -1,4 +1,4 @@
-use crate::client::ask;
+use crate::client::http_request;
 use crate::fixture::Fixture;
 
 #[tokio::test]
@@ -41,7 +41,7 @@ async fn head_returns_the_headers_of_get_without_a_body() {
         .uploaded("a.txt", Some("text/plain"), b"0123456789")
         .await;
     let get = fixture.get(&path, &[]).await;
-    let head = ask(fixture.plain, "HEAD", &path, &[], b"").await;
+    let head = http_request(fixture.plain, "HEAD", &path, &[], b"").await;
     assert_eq!((head.status, head.body.len()), (200, 0));
     let without_date = |headers: &[(String, String)]| {
         let mut headers: Vec<_> = headers
@@ -55,7 +55,7 @@ async fn head_returns_the_headers_of_get_without_a_body() {
     assert_eq!(without_date(&head.headers), without_date(&get.headers));
     assert_eq!(head.header("content-length"), Some("10"));
     assert_eq!(
-        ask(
+        http_request(
             fixture.plain,
             "HEAD",
             &path.replace("a.txt", "b.txt"),
@@ -80,7 +80,7 @@ async fn range_and_conditional_requests_are_supported() {
         .header("etag")
         .expect("a tag")
         .to_owned();
-    for (range, status, shown, body) in [
+    for (range, status, content_range, body) in [
         ("bytes=2-4", 206, Some("bytes 2-4/10"), "234"),
         ("bytes=7-", 206, Some("bytes 7-9/10"), "789"),
         ("bytes=-3", 206, Some("bytes 7-9/10"), "789"),
@@ -92,7 +92,7 @@ async fn range_and_conditional_requests_are_supported() {
         let answer = fixture.get(&path, &[&format!("Range: {range}")]).await;
         answer.check_security();
         assert_eq!((answer.status, answer.text()), (status, body), "{range}");
-        assert_eq!(answer.header("content-range"), shown, "{range}");
+        assert_eq!(answer.header("content-range"), content_range, "{range}");
         assert_eq!(
             answer.header("content-length"),
             Some(body.len().to_string().as_str()),
@@ -131,7 +131,7 @@ async fn cross_origin_requests_are_allowed() {
         "Origin: https://chat.example",
         "Access-Control-Request-Method: PUT",
     ];
-    let answer = ask(fixture.plain, "OPTIONS", &slot.put, &preflight, b"").await;
+    let answer = http_request(fixture.plain, "OPTIONS", &slot.put, &preflight, b"").await;
     assert_eq!(answer.status, 204);
     answer.check_security();
     assert_eq!(
@@ -143,7 +143,7 @@ async fn cross_origin_requests_are_allowed() {
             .header("access-control-allow-headers")
             .is_some_and(|text| text.contains("Content-Type"))
     );
-    let post = ask(
+    let post = http_request(
         fixture.plain,
         "POST",
         &slot.put,

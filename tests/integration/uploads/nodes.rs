@@ -10,7 +10,7 @@ use crate::s3::in_bucket;
 /// serve its content.
 async fn one_of_two_wins(configure: impl Fn(&mut Config)) {
     let one = Fixture::configured(&configure).await;
-    let two = one.beside(&configure).await;
+    let two = one.second_node(&configure).await;
     for round in 0..5 {
         let slot = one.slot("a.bin", 1 << 16, None).await;
         let ours = vec![1; 1 << 16];
@@ -58,10 +58,12 @@ async fn files_stay_in_their_backend_when_the_setting_changes() {
     let on_disk = before
         .uploaded("a.txt", Some("text/plain"), b"on disk")
         .await;
-    let after = before.beside(in_bucket(server.settings(&bucket))).await;
+    let after = before
+        .second_node(in_bucket(server.settings(&bucket)))
+        .await;
     assert_eq!(after.get(&on_disk, &[]).await.text(), "on disk");
     let in_s3 = after.uploaded("b.txt", Some("text/plain"), b"in s3").await;
-    let back = before.beside(|config| {
+    let back = before.second_node(|config| {
         in_bucket(server.settings(&bucket))(config);
         config.modules.upload.store = UploadStore::Disk;
     });

@@ -3,7 +3,7 @@ use std::time::Duration;
 use tokio::io::AsyncWriteExt;
 use tokio::net::TcpStream;
 
-use crate::client::{ask, read};
+use crate::client::{http_request, read};
 use crate::fixture::Fixture;
 
 #[tokio::test]
@@ -41,7 +41,7 @@ async fn upload_that_does_not_match_its_slot_is_rejected() {
     let other_path = other.put.split_once('?').expect("a query").0;
     let other_title = path.replace("a.txt", "b.txt");
     let flipped = signature.replace(['0', '1'], "2");
-    for (what, path, headers, body, status) in [
+    for (description, path, headers, body, status) in [
         (
             "longer",
             slot.put.clone(),
@@ -110,12 +110,16 @@ async fn upload_that_does_not_match_its_slot_is_rejected() {
         ),
     ] {
         let answer = fixture.put(&path, headers, body).await;
-        assert_eq!(answer.status, status, "{what}: {}", answer.text());
+        assert_eq!(answer.status, status, "{description}: {}", answer.text());
         if status != 404 {
             answer.check_security();
         }
-        assert!(fixture.files().is_empty(), "{what}");
-        assert_eq!(fixture.get(&slot.get, &[]).await.status, 404, "{what}");
+        assert!(fixture.files().is_empty(), "{description}");
+        assert_eq!(
+            fixture.get(&slot.get, &[]).await.status,
+            404,
+            "{description}"
+        );
     }
     // The slot can still be used, once.
     assert_eq!(
@@ -132,7 +136,7 @@ async fn an_upload_without_a_length_is_refused() {
     let fixture = Fixture::new().await;
     let slot = fixture.slot("a.txt", 6, None).await;
     let body = b"6\r\ntototo\r\n0\r\n\r\n";
-    let answer = ask(
+    let answer = http_request(
         fixture.plain,
         "PUT",
         &slot.put,
@@ -202,7 +206,7 @@ async fn expect_continue_is_answered_before_the_body() {
     let slot = fixture.slot("a.bin", 4, None).await;
     let expect = ["Content-Length: 100000", "Expect: 100-continue"];
     assert_eq!(
-        ask(fixture.plain, "PUT", &slot.put, &expect, b"")
+        http_request(fixture.plain, "PUT", &slot.put, &expect, b"")
             .await
             .status,
         413

@@ -9,7 +9,7 @@ use tokio::io::AsyncWriteExt;
 use tokio::net::TcpStream;
 use xmpp_core::BareJid;
 
-use crate::client::ask;
+use crate::client::http_request;
 use crate::fixture::Fixture;
 use crate::put::until;
 
@@ -28,7 +28,7 @@ pub async fn curl(arguments: &[&str]) -> Output {
 }
 
 /// Runs curl and returns its output, followed by the HTTP status code.
-pub async fn said(arguments: &[&str]) -> String {
+pub async fn curl_output(arguments: &[&str]) -> String {
     let output = curl(&[&["-w", " %{http_code}"], arguments].concat()).await;
     assert!(
         output.status.success(),
@@ -64,12 +64,12 @@ async fn file_uploaded_with_curl_is_stored_and_served() {
         let file = file.display().to_string();
         let type_ = "Content-Type: text/plain";
         assert_eq!(
-            said(&["-T", &file, "-H", type_, &put]).await,
+            curl_output(&["-T", &file, "-H", type_, &put]).await,
             "Upload complete\n 201"
         );
-        assert_eq!(said(&[&get]).await, format!("{text} 200"));
-        assert_eq!(said(&["-r", "4-7", &get]).await, "soft 206");
-        let head = said(&["-I", &get]).await;
+        assert_eq!(curl_output(&[&get]).await, format!("{text} 200"));
+        assert_eq!(curl_output(&["-r", "4-7", &get]).await, "soft 206");
+        let head = curl_output(&["-I", &get]).await;
         assert!(
             head.contains(&format!("content-length: {}\r\n", text.len())),
             "{head}"
@@ -79,7 +79,7 @@ async fn file_uploaded_with_curl_is_stored_and_served() {
             "{head}"
         );
         assert_eq!(
-            said(&["-T", &file, "-H", type_, &put]).await,
+            curl_output(&["-T", &file, "-H", type_, &put]).await,
             "The slot was already used; request a new one\n 409"
         );
         let objects = server.objects(bucket);
@@ -101,7 +101,7 @@ async fn upload_that_does_not_match_its_slot_never_reaches_the_bucket() {
     let slot = fixture.slot("a.txt", 6, Some("text/plain")).await;
     let plain = "Content-Type: text/plain";
     let (path, query) = slot.put.split_once('?').expect("a query");
-    for (what, path, headers, body, status) in [
+    for (description, path, headers, body, status) in [
         (
             "longer",
             slot.put.clone(),
@@ -129,10 +129,14 @@ async fn upload_that_does_not_match_its_slot_never_reaches_the_bucket() {
         assert_eq!(
             fixture.put(&path, headers, body).await.status,
             status,
-            "{what}"
+            "{description}"
         );
-        assert_eq!(server.objects(&bucket), [], "{what}");
-        assert_eq!(fixture.get(&slot.get, &[]).await.status, 404, "{what}");
+        assert_eq!(server.objects(&bucket), [], "{description}");
+        assert_eq!(
+            fixture.get(&slot.get, &[]).await.status,
+            404,
+            "{description}"
+        );
     }
     assert_eq!(
         fixture.put(&slot.put, &[plain], b"tototo").await.status,
@@ -256,27 +260,38 @@ async fn download_is_redirected_to_a_signed_url() {
             "{url}"
         );
         let get = fixture.url(&path);
-        assert_eq!(said(&["-L", "--cacert", &ca, &get]).await, "<script> 200");
         assert_eq!(
-            said(&["-L", "--cacert", &ca, "-r", "1-3", &get]).await,
+            curl_output(&["-L", "--cacert", &ca, &get]).await,
+            "<script> 200"
+        );
+        assert_eq!(
+            curl_output(&["-L", "--cacert", &ca, "-r", "1-3", &get]).await,
             "scr 206"
         );
-        let head = said(&["-D", "-", "-o", "/dev/null", "--cacert", &ca, &url])
+        let head = curl_output(&["-D", "-", "-o", "/dev/null", "--cacert", &ca, &url])
             .await
             .to_ascii_lowercase();
         assert!(head.contains("content-type: text/html\r\n"), "{head}");
         assert!(head.contains("content-disposition: attachment; "), "{head}");
         assert_eq!(
-            ask(fixture.plain, "HEAD", &path, &[], b"")
+            http_request(fixture.plain, "HEAD", &path, &[], b"")
                 .await
                 .header("content-length"),
             Some("8")
         );
         // S3 rejects the URL without its signature, or with another object key.
         let bare = url.split_once('?').expect("a query").0;
-        assert!(said(&["--cacert", &ca, bare]).await.ends_with(" 403"));
+        assert!(
+            curl_output(&["--cacert", &ca, bare])
+                .await
+                .ends_with(" 403")
+        );
         let other = url.replace("/uploads/", "/uploads/0");
-        assert!(said(&["--cacert", &ca, &other]).await.ends_with(" 403"));
+        assert!(
+            curl_output(&["--cacert", &ca, &other])
+                .await
+                .ends_with(" 403")
+        );
     }
 }
 
@@ -297,7 +312,7 @@ async fn download_is_redirected_to_a_public_url() {
     let answer = fixture.get(&path, &[]).await;
     let url = answer.header("location").expect("a Location header");
     assert!(answer.status == 302 && !url.contains('?'), "{url}");
-    let head = said(&["-D", "-", url]).await.to_ascii_lowercase();
+    let head = curl_output(&["-D", "-", url]).await.to_ascii_lowercase();
     assert!(
         head.contains("content-disposition: attachment; ") && head.ends_with("<script> 200"),
         "{head}"
@@ -306,11 +321,11 @@ async fn download_is_redirected_to_a_public_url() {
         public_url: "https://cdn.example.com/x/".parse().ok(),
         ..public
     };
-    let beside = fixture.beside(in_bucket(proxied)).await;
-    let answer = beside.get(&path, &[]).await;
-    let place = answer.header("location").expect("a Location header");
+    let second = fixture.second_node(in_bucket(proxied)).await;
+    let answer = second.get(&path, &[]).await;
+    let location = answer.header("location").expect("a Location header");
     assert!(
-        place.starts_with("https://cdn.example.com/x/uploads/"),
-        "{place}"
+        location.starts_with("https://cdn.example.com/x/uploads/"),
+        "{location}"
     );
 }

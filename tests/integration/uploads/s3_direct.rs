@@ -9,7 +9,7 @@ use tokio::io::AsyncWriteExt;
 use tokio::net::TcpStream;
 
 use crate::fixture::Fixture;
-use crate::s3::{in_bucket, said};
+use crate::s3::{curl_output, in_bucket};
 
 fn direct(settings: S3) -> S3 {
     S3 {
@@ -25,14 +25,14 @@ fn path(url: &str) -> &str {
 }
 
 /// Wakes the node's background job repeatedly until the condition holds.
-async fn looked_until(fixture: &Fixture, mut holds: impl AsyncFnMut() -> bool) {
-    let look = async {
+async fn poll_until(fixture: &Fixture, mut holds: impl AsyncFnMut() -> bool) {
+    let probe = async {
         while !holds().await {
             fixture.node.directory.removals.notify_one();
             tokio::time::sleep(Duration::from_millis(50)).await;
         }
     };
-    tokio::time::timeout(Duration::from_secs(30), look)
+    tokio::time::timeout(Duration::from_secs(30), probe)
         .await
         .expect("in time");
 }
@@ -71,7 +71,7 @@ async fn direct_upload_is_served_by_the_server() {
             "Content-Type: text/plain",
             &slot.put,
         ];
-        assert_eq!(said(&put).await, " 200");
+        assert_eq!(curl_output(&put).await, " 200");
         let answer = fixture.get(get, &[]).await;
         assert_eq!((answer.status, answer.text()), (200, "tototo"));
         assert_eq!(answer.header("content-type"), Some("text/plain"));
@@ -88,9 +88,9 @@ async fn direct_upload_is_served_by_the_server() {
         // S3 accepts a second PUT to a used slot. The served file stays unchanged, and the new
         // object is deleted.
         std::fs::write(&file, "TOTOTO").expect("written");
-        assert_eq!(said(&put).await, " 200");
+        assert_eq!(curl_output(&put).await, " 200");
         assert_eq!(fixture.get(get, &[]).await.text(), "tototo");
-        looked_until(&fixture, async || server.objects(bucket) == kept).await;
+        poll_until(&fixture, async || server.objects(bucket) == kept).await;
     }
 }
 
@@ -115,28 +115,28 @@ async fn upload_that_does_not_match_its_slot_is_rejected_by_s3() {
     let name = |url: &str| path(url).split('/').nth(2).expect("a name").to_owned();
     let elsewhere = slot.put.replace(&name(&slot.get), &name(&other.get));
     let escape = slot.put.replace("/incoming/", "/incoming/..%2F..%2F");
-    for (what, url, type_, file) in [
+    for (description, url, type_, file) in [
         ("longer", &slot.put, plain, &long),
         ("shorter", &slot.put, plain, &short),
         ("another type", &slot.put, html, &right),
         ("another slot", &elsewhere, plain, &right),
         ("a path escape", &escape, plain, &right),
     ] {
-        let answer = said(&["-T", file, "-H", type_, url]).await;
+        let answer = curl_output(&["-T", file, "-H", type_, url]).await;
         assert!(
             answer.ends_with(" 403") || answer.ends_with(" 400"),
-            "{what}: {answer}"
+            "{description}: {answer}"
         );
-        assert_eq!(server.objects(&bucket), [], "{what}");
+        assert_eq!(server.objects(&bucket), [], "{description}");
     }
     // S3 checks expiry with its own clock, which the test cannot advance.
-    let hasty = fixture.beside(|config| {
+    let hasty = fixture.second_node(|config| {
         in_bucket(direct(server.settings(&bucket)))(config);
         config.modules.upload.slot_seconds = 1;
     });
     let late = hasty.await.grant("a.txt", 6, Some("text/plain")).await;
     tokio::time::sleep(Duration::from_millis(2_500)).await;
-    let late = said(&["-T", &right, "-H", plain, &late.put]).await;
+    let late = curl_output(&["-T", &right, "-H", plain, &late.put]).await;
     assert!(late.ends_with(" 403"), "an expired slot: {late}");
     assert_eq!(server.objects(&bucket), []);
     assert_eq!(fixture.get(path(&slot.get), &[]).await.status, 404);
@@ -152,15 +152,15 @@ async fn direct_upload_is_detected_without_a_download() {
     std::fs::write(&file, "png").expect("written");
     let file = file.display().to_string();
     let slot = fixture.grant("a.png", 3, None).await;
-    let gone = fixture.grant("b.png", 3, None).await;
+    let deleted = fixture.grant("b.png", 3, None).await;
     let unused = fixture.grant("c.png", 3, None).await;
-    for slot in [&slot, &gone] {
+    for slot in [&slot, &deleted] {
         assert_eq!(
-            said(&["-T", &file, "-H", "Content-Type: image/png", &slot.put]).await,
+            curl_output(&["-T", &file, "-H", "Content-Type: image/png", &slot.put]).await,
             " 200"
         );
     }
-    let name = path(&gone.get).split('/').nth(2).expect("a name");
+    let name = path(&deleted.get).split('/').nth(2).expect("a name");
     assert_eq!(fixture.node.uploads.remove_file(name).await, Ok(true));
     assert_eq!(
         server.objects(&bucket).len(),
@@ -176,7 +176,7 @@ async fn direct_upload_is_detected_without_a_download() {
             .expect("a store")
             .expect("a row")
     };
-    looked_until(&fixture, async || row().await.stored).await;
+    poll_until(&fixture, async || row().await.stored).await;
     assert_eq!(row().await.media_type.as_deref(), Some("image/png"));
     assert_eq!(
         fixture.store.file_usage(None).await,
@@ -202,7 +202,7 @@ async fn interrupted_direct_upload_is_discarded() {
     stream.write_all(&[7; 1 << 19]).await.expect("sent");
     assert_eq!(fixture.get(path(&slot.get), &[]).await.status, 404);
     drop(stream);
-    looked_until(&fixture, async || server.objects(&bucket).is_empty()).await;
+    poll_until(&fixture, async || server.objects(&bucket).is_empty()).await;
     assert_eq!(fixture.get(path(&slot.get), &[]).await.status, 404);
 }
 
@@ -216,13 +216,13 @@ async fn a_removed_account_leaves_no_incoming_objects() {
     std::fs::write(&file, "hi").expect("written");
     let slot = fixture.grant("a", 2, None).await;
     assert_eq!(
-        said(&["-T", &file.display().to_string(), &slot.put]).await,
+        curl_output(&["-T", &file.display().to_string(), &slot.put]).await,
         " 200"
     );
     let jid = xmpp_core::BareJid::parse("juliet@localhost").expect("an address");
     fixture.node.directory.remove(&jid).await.expect("removed");
     assert_eq!(fixture.get(path(&slot.get), &[]).await.status, 404);
     let rows = async || fixture.store.files(None, "", 9).await.expect("a store");
-    looked_until(&fixture, async || rows().await.is_empty()).await;
+    poll_until(&fixture, async || rows().await.is_empty()).await;
     assert_eq!(server.objects(&bucket), []);
 }

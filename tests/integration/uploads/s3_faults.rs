@@ -31,7 +31,7 @@ async fn a_wrong_setting_is_named() {
     let tls = S3Server::over_tls();
     let bucket = server.bucket();
     let right = server.settings(&bucket);
-    let nobody = format!("http://127.0.0.1:{}", free_port());
+    let closed_port = format!("http://127.0.0.1:{}", free_port());
     let ahead: fn() -> SystemTime = || SystemTime::now() + Duration::from_secs(7_200);
     let is_right: fn() -> SystemTime = SystemTime::now;
     for (settings, clock, words) in [
@@ -61,11 +61,11 @@ async fn a_wrong_setting_is_named() {
         ),
         (
             S3 {
-                endpoint: nobody.parse().ok(),
+                endpoint: closed_port.parse().ok(),
                 ..right.clone()
             },
             is_right,
-            [&nobody, "storage.s3.endpoint"],
+            [&closed_port, "storage.s3.endpoint"],
         ),
         (
             S3 {
@@ -81,23 +81,23 @@ async fn a_wrong_setting_is_named() {
             clock,
             ..Options::configured(&settings).expect("complete settings")
         };
-        let begun = Instant::now();
+        let started = Instant::now();
         let error = s3::S3::open(options)
             .expect("an S3 client")
             .health()
             .await
             .expect_err("the setting is wrong");
-        assert!(begun.elapsed() < Duration::from_secs(5));
+        assert!(started.elapsed() < Duration::from_secs(5));
         let endpoint = settings.endpoint.expect("a URL").to_string();
-        let StoreError::Unavailable(sentence) = &error else {
+        let StoreError::Unavailable(message) = &error else {
             panic!("{error:?}")
         };
         for word in words.into_iter().chain([endpoint.as_str()]) {
-            assert!(sentence.contains(word), "{word}: {sentence}");
+            assert!(message.contains(word), "{word}: {message}");
         }
         assert!(
-            !sentence.contains("not-so-secret") && !sentence.contains("wrong\""),
-            "{sentence}"
+            !message.contains("not-so-secret") && !message.contains("wrong\""),
+            "{message}"
         );
     }
     assert_eq!(
@@ -148,16 +148,16 @@ async fn requests_fail_promptly_while_s3_is_down_or_unresponsive() {
         ..server.settings(&bucket)
     };
     let fixture = Fixture::configured(in_bucket(settings)).await;
-    let there = fixture.uploaded("a.txt", None, b"hi").await;
-    for (away, back) in [("kill", "start"), ("pause", "resume")] {
+    let stored = fixture.uploaded("a.txt", None, b"hi").await;
+    for (fail, back) in [("kill", "start"), ("pause", "resume")] {
         let slot = fixture.slot("b.txt", 2, None).await;
-        server.tell(away);
-        let begun = Instant::now();
+        server.control(fail);
+        let started = Instant::now();
         let put = fixture.put(&slot.put, &[], b"hi").await;
         assert_eq!(
             (put.status, put.header("retry-after")),
             (503, Some("10")),
-            "{away}"
+            "{fail}"
         );
         let refused = fixture
             .node
@@ -166,20 +166,20 @@ async fn requests_fail_promptly_while_s3_is_down_or_unresponsive() {
             .await;
         assert!(
             matches!(refused, Err(SlotError::Store(StoreError::Unavailable(_)))),
-            "{away}: {refused:?}"
+            "{fail}: {refused:?}"
         );
-        assert_eq!(fixture.get(&there, &[]).await.status, 503, "{away}");
+        assert_eq!(fixture.get(&stored, &[]).await.status, 503, "{fail}");
         assert_eq!(
             fixture.get("/.well-known/host-meta", &[]).await.status,
             200,
-            "{away}"
+            "{fail}"
         );
         assert!(
-            begun.elapsed() < Duration::from_secs(15),
-            "{away}: {:?}",
-            begun.elapsed()
+            started.elapsed() < Duration::from_secs(15),
+            "{fail}: {:?}",
+            started.elapsed()
         );
-        server.tell(back);
+        server.control(back);
         let granted = async {
             while fixture
                 .node
@@ -197,14 +197,14 @@ async fn requests_fail_promptly_while_s3_is_down_or_unresponsive() {
         assert_eq!(
             fixture.get(&slot.get, &[]).await.status,
             404,
-            "{away}: nothing was stored"
+            "{fail}: nothing was stored"
         );
         assert_eq!(
             fixture.put(&slot.put, &[], b"ho").await.status,
             201,
-            "{away}"
+            "{fail}"
         );
-        assert_eq!(fixture.get(&there, &[]).await.text(), "hi", "{away}");
+        assert_eq!(fixture.get(&stored, &[]).await.text(), "hi", "{fail}");
     }
     let metrics = fixture.node.metrics.text();
     for line in [
@@ -233,7 +233,7 @@ async fn s3_failure_during_an_upload_leaves_no_object() {
     };
     let fixture = Fixture::configured(in_bucket(settings)).await;
     let slot = fixture.slot("a.bin", 64 << 20, None).await;
-    for (away, back) in [("kill", "start"), ("pause", "resume")] {
+    for (fail, back) in [("kill", "start"), ("pause", "resume")] {
         let (mut sender, body) = tokio::io::duplex(1 << 16);
         let head = format!(
             "PUT {} HTTP/1.1\r\nHost: x\r\nConnection: close\r\nContent-Length: {}\r\n\r\n",
@@ -242,7 +242,7 @@ async fn s3_failure_during_an_upload_leaves_no_object() {
         );
         let upload = tokio::spawn(pass(fixture.plain, head, body));
         sender.write_all(&[7; 1 << 20]).await.expect("sent");
-        server.tell(away);
+        server.control(fail);
         let rest = tokio::spawn(async move {
             let part = vec![7; 1 << 20];
             for _ in 0..63 {
@@ -255,12 +255,12 @@ async fn s3_failure_during_an_upload_leaves_no_object() {
             .await
             .expect("in time")
             .expect("no panic");
-        assert_eq!(answer.status, 503, "{away}: {}", answer.text());
+        assert_eq!(answer.status, 503, "{fail}: {}", answer.text());
         rest.abort();
-        server.tell(back);
-        assert_eq!(fixture.get(&slot.get, &[]).await.status, 404, "{away}");
+        server.control(back);
+        assert_eq!(fixture.get(&slot.get, &[]).await.status, 404, "{fail}");
         tokio::time::sleep(Duration::from_millis(500)).await;
         until(|| server.objects(&bucket).is_empty()).await;
-        assert_eq!(fixture.get(&slot.get, &[]).await.status, 404, "{away}");
+        assert_eq!(fixture.get(&slot.get, &[]).await.status, 404, "{fail}");
     }
 }

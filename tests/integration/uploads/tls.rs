@@ -6,7 +6,7 @@ use rustls::{ClientConfig, RootCertStore};
 use tokio::net::TcpStream;
 use tokio_rustls::TlsConnector;
 
-use crate::client::ask_over;
+use crate::client::http_request_over;
 use crate::fixture::Fixture;
 
 /// The HTTPS port uses the certificate of the client ports, and offers only HTTP/1.1 through ALPN.
@@ -37,14 +37,16 @@ async fn uploads_go_over_tls_with_the_domains_certificate() {
     let stream = connect(config.clone()).await.expect("TLS");
     assert_eq!(stream.get_ref().1.alpn_protocol(), Some(&b"http/1.1"[..]));
     assert_eq!(
-        ask_over(stream, "PUT", &slot.put, &["Content-Length: 2"], b"hi")
+        http_request_over(stream, "PUT", &slot.put, &["Content-Length: 2"], b"hi")
             .await
             .status,
         201
     );
     let stream = connect(config.clone()).await.expect("TLS");
     assert_eq!(
-        ask_over(stream, "GET", &slot.get, &[], b"").await.text(),
+        http_request_over(stream, "GET", &slot.get, &[], b"")
+            .await
+            .text(),
         "hi"
     );
     // A client that offers only XMPP through ALPN is rejected.

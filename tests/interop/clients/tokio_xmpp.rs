@@ -59,7 +59,7 @@ async fn main() -> Result<(), Box<dyn std::error::Error>> {
     loop {
         tokio::select! {
             event = stream.next() => match event {
-                Some(event) => tell(&event)?,
+                Some(event) => print_event(&event)?,
                 None => return Err("the stream ended unexpectedly".into()),
             },
             line = commands.next_line() => match line? {
@@ -84,8 +84,8 @@ fn stanza(line: &str) -> Result<Stanza, Box<dyn std::error::Error>> {
     Ok(xso::from_bytes(xml.as_bytes())?)
 }
 
-fn tell(event: &Event) -> Result<(), Box<dyn std::error::Error>> {
-    let told = match event {
+fn print_event(event: &Event) -> Result<(), Box<dyn std::error::Error>> {
+    let line = match event {
         Event::Stream(StreamEvent::Reset { bound_jid, .. }) => {
             json!({"event": "online", "jid": bound_jid.as_str()})
         }
@@ -95,7 +95,7 @@ fn tell(event: &Event) -> Result<(), Box<dyn std::error::Error>> {
             json!({"event": "stanza", "xml": String::from_utf8(xso::to_vec(stanza)?)?})
         }
     };
-    println!("{told}");
+    println!("{line}");
     Ok(())
 }
 

@@ -93,15 +93,15 @@ async fn send(client: &MemorySocket, text: &str) {
 
 /// Reads until `mark` has occurred `times` times.
 async fn until(client: &MemorySocket, mark: &str, times: usize) {
-    let mut heard = Vec::new();
+    let mut received = Vec::new();
     let mut buffer = vec![0; 16 * 1024];
-    while memchr::memmem::find_iter(&heard, mark.as_bytes()).count() < times {
+    while memchr::memmem::find_iter(&received, mark.as_bytes()).count() < times {
         match client.try_read(&mut buffer) {
             Ok(0) => panic!(
                 "the server closed the connection: {}",
-                String::from_utf8_lossy(&heard)
+                String::from_utf8_lossy(&received)
             ),
-            Ok(read) => heard.extend_from_slice(&buffer[..read]),
+            Ok(read) => received.extend_from_slice(&buffer[..read]),
             Err(e) if e.kind() == ErrorKind::WouldBlock => {
                 client.readable().await.expect("socket error")
             }

@@ -52,9 +52,9 @@ async fn main() {
     if folder.starts_with("postgres") {
         return in_postgres(&folder, messages).await;
     }
-    let made = Path::new(&folder).join("meerkat.db");
-    if made.exists() {
-        let store = Sqlite::open(Options::new(made))
+    let created = Path::new(&folder).join("meerkat.db");
+    if created.exists() {
+        let store = Sqlite::open(Options::new(created))
             .await
             .expect("failed to open the store");
         pages(&store, messages, (MessageId(0), MessageId(messages))).await;
@@ -80,10 +80,10 @@ async fn in_postgres(url: &str, messages: u64) {
         .await
         .expect("failed to open the store");
     let mut connection = PgConnection::connect(url).await.expect("failed to connect");
-    let made = sqlx::query_as("SELECT min(id), max(id) FROM message")
+    let created = sqlx::query_as("SELECT min(id), max(id) FROM message")
         .fetch_one(&mut connection)
         .await;
-    let ids = match made.expect("failed to read the ID range") {
+    let ids = match created.expect("failed to read the ID range") {
         (Some(first), Some(last)) => (
             MessageId(i64::cast_unsigned(first)),
             MessageId(i64::cast_unsigned(last)),
@@ -150,13 +150,13 @@ async fn fill(
                 .lease(Job::Partitions, "measuring", Duration::from_secs(60))
                 .await
                 .expect("failed to request the lease");
-            let tended = store
+            let maintained = store
                 .maintain_archives(
                     &lease.expect("the lease is taken"),
                     &RetentionPolicy::default(),
                 )
                 .await;
-            tended.expect("failed to create a partition");
+            maintained.expect("failed to create a partition");
         }
         let drafts = (first..first + BATCH).map(draft).collect();
         let ids = store.save(drafts).await.expect("failed to save messages");
@@ -218,7 +218,7 @@ type Question<'a> = Box<dyn Fn(u64) -> (ArchiveFilter, PageEnd) + 'a>;
 
 async fn pages(store: &dyn Store, messages: u64, (first, last): (MessageId, MessageId)) {
     let at = |n: u64| n.wrapping_mul(0x9e37_79b9_7f4a_7c15) % messages;
-    let place = |n: u64| {
+    let id_at = |n: u64| {
         MessageId(first.0 + ((last.0 - first.0) as f64 * (at(n) as f64 / messages as f64)) as u64)
     };
     let all = ArchiveFilter::default();
@@ -232,7 +232,7 @@ async fn pages(store: &dyn Store, messages: u64, (first, last): (MessageId, Mess
             Box::new(|n| {
                 (
                     ArchiveFilter {
-                        after: Some(place(n)),
+                        after: Some(id_at(n)),
                         ..all.clone()
                     },
                     PageEnd::Oldest,
@@ -244,7 +244,7 @@ async fn pages(store: &dyn Store, messages: u64, (first, last): (MessageId, Mess
             Box::new(|n| {
                 (
                     ArchiveFilter {
-                        before: Some(place(n)),
+                        before: Some(id_at(n)),
                         ..all.clone()
                     },
                     PageEnd::Newest,
@@ -254,7 +254,7 @@ async fn pages(store: &dyn Store, messages: u64, (first, last): (MessageId, Mess
         (
             "behind an id, with one peer",
             Box::new(|n| {
-                let after = Some(place(n));
+                let after = Some(id_at(n));
                 (
                     ArchiveFilter {
                         after,
@@ -268,7 +268,7 @@ async fn pages(store: &dyn Store, messages: u64, (first, last): (MessageId, Mess
         (
             "with a peer of few messages",
             Box::new(|n| {
-                let before = Some(place(n));
+                let before = Some(id_at(n));
                 (
                     ArchiveFilter {
                         before,

@@ -61,11 +61,12 @@ async fn main() {
             .sum::<u64>();
         store.save(drafts).await.expect("failed to save messages");
     }
-    let places: Vec<Arc<dyn BlobStore>> = vec![Arc::new(Disk::new(folder.path().join("cold")))];
+    let blob_stores: Vec<Arc<dyn BlobStore>> =
+        vec![Arc::new(Disk::new(folder.path().join("cold")))];
     let cold = || {
         TieredStore::new(
             store.clone(),
-            places.clone(),
+            blob_stores.clone(),
             Arc::new(NoopObserver),
             ColdFileLimits::default(),
         )
@@ -80,14 +81,14 @@ async fn main() {
         .expect("failed to find the cold border");
     let size = || path.metadata().map_or(0, |metadata| metadata.len());
     let full = size();
-    let begun = Instant::now();
-    let mut turn = JobLease::new(store.clone(), Job::Cold, "measuring".into());
+    let started = Instant::now();
+    let mut job_lease = JobLease::new(store.clone(), Job::Cold, "measuring".into());
     let moved = mover
-        .move_before(&mut turn, before, before)
+        .move_before(&mut job_lease, before, before)
         .await
         .expect("failed to move messages")
         .expect("the lease is taken");
-    let took = begun.elapsed();
+    let elapsed = started.elapsed();
     let each = |bytes: u64| bytes / messages;
     println!(
         "{messages} messages of {} bytes: {} bytes each in the store, {} each in {} files; moved in {:.1} s ({:.0}/s)",
@@ -95,8 +96,8 @@ async fn main() {
         each(full),
         each(moved.bytes),
         moved.files,
-        took.as_secs_f64(),
-        messages as f64 / took.as_secs_f64()
+        elapsed.as_secs_f64(),
+        messages as f64 / elapsed.as_secs_f64()
     );
     for (name, remembers) in [
         ("a page of 50, nothing remembered", false),
@@ -114,12 +115,12 @@ async fn main() {
                     .expect("failed to read a page");
                 filter.before = page.first().map(|message| message.id);
             }
-            let begun = Instant::now();
+            let started = Instant::now();
             let page = reader
                 .archived(owner, &filter, PageEnd::Newest, 50)
                 .await
                 .expect("failed to read a page");
-            times.push(begun.elapsed());
+            times.push(started.elapsed());
             assert_eq!(page.len(), 50);
         }
         times.sort_unstable();

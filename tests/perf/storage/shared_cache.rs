@@ -137,7 +137,7 @@ async fn one_by_one(
     reads: u64,
 ) {
     let pick = |read: u64| (read % ACCOUNTS) as usize;
-    let line = |what: &str| format!("{name}: {what}, {contacts} contacts");
+    let line = |description: &str| format!("{name}: {description}, {contacts} contacts");
     measure(&line("existence"), service, reads, async |read| {
         store
             .account(&jid(read % ACCOUNTS, contacts))
@@ -209,7 +209,7 @@ async fn shared(store: Arc<dyn Store>, contacts: u64, reads: u64) {
     let remembering = Accounts::new(store.clone(), 100_000, Some(remembering));
     let forgetful = Accounts::new(store.clone(), 1, Some(forgetful));
     let alone = Accounts::new(store.clone(), 1, None);
-    let line = |what: &str| format!("{what}, {contacts} contacts");
+    let line = |description: &str| format!("{description}, {contacts} contacts");
     let find = async |accounts: &Accounts, read: u64| {
         accounts
             .find(&jid(read % ACCOUNTS, contacts))
@@ -241,7 +241,7 @@ async fn shared(store: Arc<dyn Store>, contacts: u64, reads: u64) {
         async |read| find(&remembering, read).await,
     )
     .await;
-    let nobody = async |accounts: &Accounts, read: u64| {
+    let read_unknown = async |accounts: &Accounts, read: u64| {
         let jid =
             BareJid::parse(&format!("nobody{}@localhost", read % ACCOUNTS)).expect("invalid JID");
         assert!(
@@ -254,34 +254,38 @@ async fn shared(store: Arc<dyn Store>, contacts: u64, reads: u64) {
         );
     };
     measure("nobody, database alone", service, reads, async |read| {
-        nobody(&alone, read).await
+        read_unknown(&alone, read).await
     })
     .await;
     measure(
         "nobody, database, then put",
         service,
         ACCOUNTS,
-        async |read| nobody(&forgetful, read).await,
+        async |read| read_unknown(&forgetful, read).await,
     )
     .await;
     measure("nobody, Redis", service, reads, async |read| {
-        nobody(&forgetful, read).await
+        read_unknown(&forgetful, read).await
     })
     .await;
 }
 
-async fn measure(what: &str, service: u32, reads: u64, ask: impl AsyncFn(u64)) {
+async fn measure(description: &str, service: u32, reads: u64, read_one: impl AsyncFn(u64)) {
     let used = cpu(service);
-    let mut took = Vec::new();
+    let mut elapsed = Vec::new();
     for read in 0..reads {
-        let began = Instant::now();
-        ask(read).await;
-        took.push(began.elapsed().as_secs_f64() * 1e6);
+        let started = Instant::now();
+        read_one(read).await;
+        elapsed.push(started.elapsed().as_secs_f64() * 1e6);
     }
     let used = (cpu(service) - used).as_secs_f64() * 1e6 / reads as f64;
-    took.sort_by(f64::total_cmp);
-    let at = |share: f64| took[((took.len() - 1) as f64 * share) as usize];
-    println!("{what:<44}{:>10.0}{:>10.0}{used:>14.0}", at(0.5), at(0.99));
+    elapsed.sort_by(f64::total_cmp);
+    let at = |share: f64| elapsed[((elapsed.len() - 1) as f64 * share) as usize];
+    println!(
+        "{description:<44}{:>10.0}{:>10.0}{used:>14.0}",
+        at(0.5),
+        at(0.99)
+    );
 }
 
 /// Returns the CPU time of a process and its children.

@@ -68,7 +68,7 @@ enum Taken {
 async fn play(folder: &str, name: &str, messages: u64, batch: u64, taken: Taken) {
     let folder = TempDir::new_in(folder).expect("failed to create a directory");
     let store = open(&folder).await;
-    let mut given = std::collections::VecDeque::new();
+    let mut pending = std::collections::VecDeque::new();
     let mut sizes = Vec::new();
     let start = Measure::start();
     let mut sent = 0;
@@ -77,14 +77,14 @@ async fn play(folder: &str, name: &str, messages: u64, batch: u64, taken: Taken)
         let owners: Vec<AccountNumber> =
             drafts.iter().map(|draft| draft.owners[0].account).collect();
         let ids = store.save(drafts).await.expect("failed to save messages");
-        given.extend(owners.into_iter().zip(ids));
+        pending.extend(owners.into_iter().zip(ids));
         let keep = match taken {
             Taken::AtOnce => 0,
             Taken::Later(number) => number,
             Taken::Never => usize::MAX,
         };
-        while given.len() > keep
-            && let Some((owner, id)) = given.pop_front()
+        while pending.len() > keep
+            && let Some((owner, id)) = pending.pop_front()
         {
             store.acknowledged(owner, id);
         }
@@ -93,7 +93,7 @@ async fn play(folder: &str, name: &str, messages: u64, batch: u64, taken: Taken)
             sizes.push(size(&folder));
         }
     }
-    start.say(name, sent);
+    start.print(name, sent);
     store.close().await;
     println!(
         "    file after each quarter: {sizes:?} KiB; closed: {} KiB",
@@ -123,7 +123,7 @@ async fn senders(folder: &str, messages: u64) {
         });
     }
     tasks.join_all().await;
-    start.say(
+    start.print(
         &format!("{SENDERS} senders of one message at a time"),
         messages,
     );
@@ -188,7 +188,7 @@ impl Measure {
         }
     }
 
-    fn say(&self, name: &str, messages: u64) {
+    fn print(&self, name: &str, messages: u64) {
         let time = self.start.elapsed();
         let cpu = cpu() - self.cpu;
         let each = cpu.as_secs_f64() * 1e6 / messages as f64;

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use meerkat_net::socket::memory::MemorySocket;
 
-use crate::xml::{Heard, Node, StreamReader};
+use crate::xml::{Node, Received, StreamReader};
 
 pub const SM: &str = "urn:xmpp:sm:3";
 
@@ -15,7 +15,7 @@ pub struct Connection {
     pipe: MemorySocket,
     reader: StreamReader,
     /// Items returned by `put_back`, which are read again before new input.
-    heard: VecDeque<Heard>,
+    received: VecDeque<Received>,
     ended: bool,
 }
 
@@ -33,7 +33,7 @@ impl Connection {
         Connection {
             pipe,
             reader: StreamReader::default(),
-            heard: VecDeque::new(),
+            received: VecDeque::new(),
             ended: false,
         }
     }
@@ -61,35 +61,35 @@ impl Connection {
     }
 
     /// Returns the next item, or `None` on timeout.
-    pub async fn next(&mut self, within: Duration) -> Result<Option<Heard>, String> {
-        if let Some(heard) = self.heard.pop_front() {
-            return Ok(Some(heard));
+    pub async fn next(&mut self, within: Duration) -> Result<Option<Received>, String> {
+        if let Some(received) = self.received.pop_front() {
+            return Ok(Some(received));
         }
         match tokio::time::timeout(within, self.read()).await {
-            Ok(heard) => heard.map(Some),
+            Ok(received) => received.map(Some),
             Err(_) => Ok(None),
         }
     }
 
-    pub fn put_back(&mut self, heard: Heard) {
-        self.heard.push_front(heard);
+    pub fn put_back(&mut self, received: Received) {
+        self.received.push_front(received);
     }
 
-    async fn read(&mut self) -> Result<Heard, String> {
+    async fn read(&mut self) -> Result<Received, String> {
         loop {
-            let heard = self
+            let received = self
                 .reader
                 .poll()
                 .map_err(|error| format!("the server wrote bad XML: {error}"))?;
-            if let Some(heard) = heard {
-                return Ok(heard);
+            if let Some(received) = received {
+                return Ok(received);
             }
             let mut buffer = [0; 4096];
             match self.pipe.try_read(&mut buffer) {
                 Ok(0) if self.ended => std::future::pending().await,
                 Ok(0) => {
                     self.ended = true;
-                    return Ok(Heard::End);
+                    return Ok(Received::End);
                 }
                 Ok(read) => self.reader.feed(&buffer[..read]),
                 Err(e) if e.kind() == ErrorKind::WouldBlock => {
@@ -103,8 +103,8 @@ impl Connection {
 
 /// Returns whether this is an acknowledgement request (`<r/>`), which the server may send at any
 /// time.
-pub fn asks_for_acknowledgement(heard: &Heard) -> bool {
-    matches!(heard, Heard::Element(node) if node.is("r", SM))
+pub fn asks_for_acknowledgement(received: &Received) -> bool {
+    matches!(received, Received::Element(node) if node.is("r", SM))
 }
 
 /// Returns whether this is available or unavailable presence, as opposed to a subscription stanza,

@@ -197,8 +197,8 @@ pub fn is_presigned(
             .to_vec()
     };
     let value = |name: &str| parameter(url, name).unwrap_or_else(|| panic!("no {name} in {url}"));
-    let (place, query) = url.split_once('?').expect("the URL has no query");
-    let path = place.splitn(4, '/').nth(3).expect("the URL has no path");
+    let (base, query) = url.split_once('?').expect("the URL has no query");
+    let path = base.splitn(4, '/').nth(3).expect("the URL has no path");
     let mut pairs: Vec<&str> = query
         .split('&')
         .filter(|pair| !pair.starts_with("X-Amz-Signature="))

@@ -75,7 +75,7 @@ impl KafkaServer {
     /// Starts a broker. `settings` holds additional lines for `server.properties`.
     pub fn start_with(settings: &str) -> KafkaServer {
         let server = KafkaServer::stopped(settings);
-        server.tell("start");
+        server.control("start");
         server
     }
 
@@ -102,7 +102,7 @@ impl KafkaServer {
             .expect("failed to run bash");
         let mut keeper = Keeper::new(child);
         assert!(
-            Path::new(&keeper.hear()).is_absolute(),
+            Path::new(&keeper.read_reply()).is_absolute(),
             "failed to create Kafka's directory"
         );
         KafkaServer {
@@ -116,15 +116,15 @@ impl KafkaServer {
     }
 
     /// Runs a keeper command: `start`, `stop`, `kill`, `pause` or `resume`.
-    pub fn tell(&self, word: &str) {
-        let answer = self.keeper().ask(word);
+    pub fn control(&self, word: &str) {
+        let answer = self.keeper().query(word);
         assert_eq!(answer, "done", "Kafka: {word}: {}", self.log());
     }
 
     pub fn log(&self) -> String {
         let mut keeper = self.keeper();
-        let lines = keeper.ask("log").parse().unwrap_or(0);
-        (0..lines).map(|_| keeper.hear() + "\n").collect()
+        let lines = keeper.query("log").parse().unwrap_or(0);
+        (0..lines).map(|_| keeper.read_reply() + "\n").collect()
     }
 
     fn keeper(&self) -> MutexGuard<'_, Keeper> {
@@ -178,12 +178,12 @@ impl KafkaServer {
             .map(|name| NewTopic::new(name, PARTITIONS, TopicReplication::Fixed(1)))
             .collect();
         let options = AdminOptions::new().operation_timeout(Some(Duration::from_secs(30)));
-        for made in admin
+        for created in admin
             .create_topics(&topics, &options)
             .await
             .expect("Kafka did not respond")
         {
-            made.expect("failed to create a topic");
+            created.expect("failed to create a topic");
         }
     }
 
@@ -197,21 +197,21 @@ impl KafkaServer {
             .create()
             .expect("failed to create a consumer");
         let mut ends: BTreeMap<i32, i64> = BTreeMap::new();
-        let mut places = TopicPartitionList::new();
+        let mut partitions = TopicPartitionList::new();
         for partition in 0..PARTITIONS {
-            let ask = || consumer.fetch_watermarks(topic, partition, Duration::from_secs(30));
-            let (_, end) = ask()
-                .or_else(|_| ask())
+            let fetch = || consumer.fetch_watermarks(topic, partition, Duration::from_secs(30));
+            let (_, end) = fetch()
+                .or_else(|_| fetch())
                 .expect("failed to fetch watermarks");
             if end > 0 {
                 ends.insert(partition, end);
-                places
+                partitions
                     .add_partition_offset(topic, partition, Offset::Beginning)
                     .expect("failed to set the partition offset");
             }
         }
         consumer
-            .assign(&places)
+            .assign(&partitions)
             .expect("failed to assign partitions");
         let mut found: BTreeMap<i32, Vec<Consumed>> = BTreeMap::new();
         let until = Instant::now() + Duration::from_secs(60);

@@ -23,15 +23,15 @@ impl Keeper {
         }
     }
 
-    pub fn ask(&mut self, word: &str) -> String {
+    pub fn query(&mut self, word: &str) -> String {
         let stdin = self.stdin.as_mut().expect("stdin is piped");
         stdin
             .write_all(format!("{word}\n").as_bytes())
             .expect("failed to write to the keeper");
-        self.hear()
+        self.read_reply()
     }
 
-    pub fn hear(&mut self) -> String {
+    pub fn read_reply(&mut self) -> String {
         self.lines.next().and_then(Result::ok).unwrap_or_default()
     }
 }

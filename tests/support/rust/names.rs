@@ -81,7 +81,7 @@ impl NameServer {
         // An A query for `test.`. Any response will do.
         let question =
             b"\x12\x34\x01\x00\x00\x01\x00\x00\x00\x00\x00\x00\x04test\x00\x00\x01\x00\x01";
-        let begun = Instant::now();
+        let started = Instant::now();
         loop {
             let sent = socket.send_to(question, self.address);
             if sent.is_ok() && socket.recv_from(&mut [0; 512]).is_ok() {
@@ -91,7 +91,7 @@ impl NameServer {
                 return false;
             }
             assert!(
-                begun.elapsed() < Duration::from_secs(30),
+                started.elapsed() < Duration::from_secs(30),
                 "timed out waiting for unbound"
             );
             std::thread::sleep(Duration::from_millis(20));

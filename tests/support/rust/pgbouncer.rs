@@ -43,7 +43,10 @@ impl PgBouncer {
             .spawn()
             .expect("failed to run bash as an unprivileged user");
         let mut keeper = Keeper::new(child);
-        assert!(keeper.hear().starts_with('/'), "failed to set up PgBouncer");
+        assert!(
+            keeper.read_reply().starts_with('/'),
+            "failed to set up PgBouncer"
+        );
         PgBouncer {
             port,
             keeper: Mutex::new(keeper),
@@ -59,7 +62,7 @@ impl PgBouncer {
 
     pub fn log(&self) -> String {
         let mut keeper = self.keeper.lock().expect("lock poisoned");
-        let lines = keeper.ask("log").parse().unwrap_or(0);
-        (0..lines).map(|_| keeper.hear() + "\n").collect()
+        let lines = keeper.query("log").parse().unwrap_or(0);
+        (0..lines).map(|_| keeper.read_reply() + "\n").collect()
     }
 }

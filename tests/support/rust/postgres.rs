@@ -53,7 +53,7 @@ impl PostgresServer {
     /// Starts a server. `settings` holds additional lines for `postgresql.conf`.
     pub fn start(settings: &str) -> PostgresServer {
         let server = PostgresServer::stopped(settings);
-        server.tell("start");
+        server.control("start");
         server
     }
 
@@ -66,17 +66,17 @@ impl PostgresServer {
     /// permitted.
     pub fn with_small_disk(folder: &Path, megabytes: u32) -> Option<PostgresServer> {
         let server = PostgresServer::kept_by(on_small_disk(folder, megabytes, "true"), "", "")?;
-        server.tell("start");
+        server.control("start");
         Some(server)
     }
 
     /// Starts a server with all its files, including the write-ahead log, on a small tmpfs. The
     /// command `fill` uses up the remaining space, and `free` releases it.
     pub fn on_small_disk(folder: &Path, megabytes: u32, settings: &str) -> Option<PostgresServer> {
-        let there = format!("export TMPDIR={}", folder.display());
+        let export = format!("export TMPDIR={}", folder.display());
         let server =
-            PostgresServer::kept_by(on_small_disk(folder, megabytes, &there), settings, "")?;
-        server.tell("start");
+            PostgresServer::kept_by(on_small_disk(folder, megabytes, &export), settings, "")?;
+        server.control("start");
         Some(server)
     }
 
@@ -84,7 +84,7 @@ impl PostgresServer {
     pub fn standby(&self) -> PostgresServer {
         let server = PostgresServer::kept_by(keeper(), "", &self.url("postgres"));
         let server = server.expect("failed to take a base backup");
-        server.tell("start");
+        server.control("start");
         server
     }
 
@@ -93,8 +93,8 @@ impl PostgresServer {
     pub fn copy(&self) -> PostgresServer {
         let server = PostgresServer::kept_by(keeper(), "", &self.url("postgres"))
             .expect("failed to take a base backup");
-        server.tell("detach");
-        server.tell("start");
+        server.control("detach");
+        server.control("start");
         server
     }
 
@@ -133,9 +133,9 @@ impl PostgresServer {
             .spawn()
             .expect("failed to run bash as an unprivileged user");
         let mut keeper = Keeper::new(child);
-        let folder = keeper.hear();
-        let is_made = PathBuf::from(&folder).is_absolute();
-        is_made.then(|| PostgresServer {
+        let folder = keeper.read_reply();
+        let is_created = PathBuf::from(&folder).is_absolute();
+        is_created.then(|| PostgresServer {
             port,
             keeper: Some(Mutex::new(keeper)),
             authority: authority.path().join("authority.pem"),
@@ -155,30 +155,30 @@ impl PostgresServer {
         assert!(sent.is_ok(), "failed to run kill");
     }
 
-    /// Like `tell`, but returns whether the command succeeded.
-    pub fn try_tell(&self, word: &str) -> bool {
-        self.ask(word) == "done"
+    /// Like `control`, but returns whether the command succeeded.
+    pub fn try_control(&self, word: &str) -> bool {
+        self.query(word) == "done"
     }
 
     /// Runs a keeper command: `start`, `stop`, `kill`, `promote`, `fill` or `free`.
-    pub fn tell(&self, word: &str) {
-        let answer = self.ask(word);
+    pub fn control(&self, word: &str) {
+        let answer = self.query(word);
         assert_eq!(answer, "done", "PostgreSQL: {word}: {}", self.log());
     }
 
     /// Returns the postmaster's process ID.
     pub fn pid(&self) -> u32 {
-        self.ask("pid").parse().expect("invalid process ID")
+        self.query("pid").parse().expect("invalid process ID")
     }
 
     pub fn log(&self) -> String {
         let mut keeper = self.keeper();
-        let lines = keeper.ask("log").parse().unwrap_or(0);
-        (0..lines).map(|_| keeper.hear() + "\n").collect()
+        let lines = keeper.query("log").parse().unwrap_or(0);
+        (0..lines).map(|_| keeper.read_reply() + "\n").collect()
     }
 
-    fn ask(&self, word: &str) -> String {
-        self.keeper().ask(word)
+    fn query(&self, word: &str) -> String {
+        self.keeper().query(word)
     }
 
     fn keeper(&self) -> MutexGuard<'_, Keeper> {
@@ -340,21 +340,21 @@ impl ReplicatedPair {
     pub async fn stop_replication(&self) {
         self.until_standby("flush_lsn >= pg_current_wal_flush_lsn()")
             .await;
-        self.standby.tell("stop");
+        self.standby.control("stop");
     }
 
     /// Kills the primary and promotes the standby, after `stop_replication`.
     pub fn fail_over(&self) {
-        self.primary.tell("kill");
-        self.standby.tell("start");
-        self.standby.tell("promote");
+        self.primary.control("kill");
+        self.standby.control("start");
+        self.standby.control("promote");
     }
 
     async fn until_standby(&self, condition: &str) {
         let mut connection = PgConnection::connect(&self.primary.url("postgres"))
             .await
             .expect("failed to connect");
-        let began = std::time::Instant::now();
+        let started = std::time::Instant::now();
         loop {
             let query = AssertSqlSafe(format!("SELECT FROM pg_stat_replication WHERE {condition}"));
             if sqlx::query(query)
@@ -366,7 +366,7 @@ impl ReplicatedPair {
                 return;
             }
             assert!(
-                began.elapsed().as_secs() < 30,
+                started.elapsed().as_secs() < 30,
                 "the standby did not reach {condition}"
             );
             tokio::time::sleep(std::time::Duration::from_millis(20)).await;

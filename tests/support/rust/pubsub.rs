@@ -10,7 +10,7 @@ pub const QUOTA: PubsubUsage = PubsubUsage {
 };
 
 /// Returns a write that creates a PubSub node with an item and a subscriber.
-pub fn furnished_node(jid: &BareJid, account: AccountNumber, name: &str) -> Write {
+pub fn populated_node(jid: &BareJid, account: AccountNumber, name: &str) -> Write {
     let change = NodeChange {
         config: Some(StoredConfig {
             json: "{}".into(),

@@ -26,10 +26,10 @@ pub fn sqlite() -> String {
 
 /// Returns migrations 1 to 9. Released migrations never change (a test in
 /// `server/backends/src/sql/migrations.rs` checks this).
-fn migrations(plugin: &str) -> String {
+fn migrations(backend: &str) -> String {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR"))
         .join("../server/backends/src")
-        .join(plugin);
+        .join(backend);
     let file = |number: u32| folder.join(format!("migrations/{number:04}.sql"));
     (1..=9)
         .map(|number| std::fs::read_to_string(file(number)).expect("failed to read a migration"))

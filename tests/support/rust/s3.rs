@@ -35,8 +35,8 @@ impl S3Server {
     /// not stop it.
     pub fn shared() -> &'static S3Server {
         static SHARED: LazyLock<S3Server> = LazyLock::new(|| match shared::service("S3") {
-            Some(place) => {
-                let (port, folder) = place
+            Some(path) => {
+                let (port, folder) = path
                     .split_once(' ')
                     .expect("expected a port and a directory");
                 S3Server {
@@ -108,17 +108,17 @@ impl S3Server {
             keeper,
             buckets: AtomicU64::new(0),
         };
-        server.tell("start");
+        server.control("start");
         server
     }
 
     /// Runs a keeper command: `start`, `kill`, `pause` or `resume`.
-    pub fn tell(&self, word: &str) {
+    pub fn control(&self, word: &str) {
         let keeper = self
             .keeper
             .as_ref()
             .expect("a test must not control the shared server");
-        let answer = keeper.lock().expect("lock poisoned").ask(word);
+        let answer = keeper.lock().expect("lock poisoned").query(word);
         let log = std::fs::read_to_string(self.folder.join("log")).unwrap_or_default();
         assert_eq!(
             answer,

@@ -21,8 +21,8 @@ pub(crate) fn authority() -> PathBuf {
 /// missing.
 pub(crate) fn installed(name: &str) -> PathBuf {
     let variable = format!("MEERKAT_TESTS_{}", name.to_uppercase());
-    if let Some(place) = std::env::var_os(variable) {
-        return place.into();
+    if let Some(path) = std::env::var_os(variable) {
+        return path.into();
     }
     let install = Path::new(env!("CARGO_MANIFEST_DIR")).join("install");
     let output = Command::new(install)

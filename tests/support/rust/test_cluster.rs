@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use cluster::transport::{MemoryNetwork, Weather};
+use cluster::transport::{MemoryNetwork, NetworkConditions};
 use cluster::{
     Cluster, Disk, Member, MemberParts, MemoryDisk, MessageReceiver, NodeAddress, NodeId,
     SessionTable, Settings,
@@ -12,7 +12,7 @@ use meerkat_router::peers::{PeerReceiver, on_server_runtime};
 use server::node::ClusterParts;
 
 /// Timeout for forming the cluster.
-const PATIENCE: Duration = Duration::from_secs(20);
+const TIMEOUT: Duration = Duration::from_secs(20);
 
 pub struct TestCluster {
     network: MemoryNetwork,
@@ -24,7 +24,7 @@ pub struct TestCluster {
 impl Default for TestCluster {
     fn default() -> TestCluster {
         TestCluster {
-            network: MemoryNetwork::new(1, Weather::calm()),
+            network: MemoryNetwork::new(1, NetworkConditions::reliable()),
             members: Vec::new(),
             arrivals: Vec::new(),
         }
@@ -61,9 +61,9 @@ impl TestCluster {
         self.network.receive(id, &receives);
         let is_in = match self.members.first() {
             None => member.create_cluster().await.is_ok(),
-            Some(first) => member.join(first.this_node().0, PATIENCE).await,
+            Some(first) => member.join(first.this_node().0, TIMEOUT).await,
         };
-        if !is_in || !member.is_up_within(PATIENCE).await {
+        if !is_in || !member.is_up_within(TIMEOUT).await {
             return Err(format!("node {} failed to start", id.0));
         }
         self.members.push(member.clone());
@@ -83,7 +83,7 @@ impl TestCluster {
                 tokio::time::sleep(Duration::from_millis(50)).await;
             }
         };
-        tokio::time::timeout(PATIENCE, known)
+        tokio::time::timeout(TIMEOUT, known)
             .await
             .map_err(|_| "timed out waiting for membership to converge".to_owned())
     }

@@ -32,7 +32,7 @@ pub enum Child {
 
 /// An item read from a stream.
 #[derive(Debug, Clone, PartialEq)]
-pub enum Heard {
+pub enum Received {
     /// `<stream:stream>`.
     Header(Node),
     /// A stanza or any other first-level element.
@@ -129,12 +129,12 @@ impl fmt::Display for Node {
     }
 }
 
-impl fmt::Display for Heard {
+impl fmt::Display for Received {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Heard::Header(node) | Heard::Element(node) => node.fmt(f),
-            Heard::Close => f.write_str("</stream:stream>"),
-            Heard::End => f.write_str("the end of the connection"),
+            Received::Header(node) | Received::Element(node) => node.fmt(f),
+            Received::Close => f.write_str("</stream:stream>"),
+            Received::End => f.write_str("the end of the connection"),
         }
     }
 }
@@ -168,7 +168,7 @@ impl StreamReader {
 
     /// Returns the next header, first-level element or closing tag, or `None` if more input is
     /// needed.
-    pub fn poll(&mut self) -> Result<Option<Heard>, String> {
+    pub fn poll(&mut self) -> Result<Option<Received>, String> {
         loop {
             let mut rest = self.bytes.as_slice();
             let event = self.parser.parse(&mut rest, false);
@@ -176,8 +176,8 @@ impl StreamReader {
             self.bytes.drain(..consumed);
             match event {
                 Ok(Some(event)) => {
-                    if let Some(heard) = self.take(event) {
-                        return Ok(Some(heard));
+                    if let Some(received) = self.take(event) {
+                        return Ok(Some(received));
                     }
                 }
                 Ok(None) | Err(EndOrError::NeedMoreData) => return Ok(None),
@@ -186,7 +186,7 @@ impl StreamReader {
         }
     }
 
-    fn take(&mut self, event: Event) -> Option<Heard> {
+    fn take(&mut self, event: Event) -> Option<Received> {
         match event {
             Event::XmlDeclaration(..) => None,
             Event::StartElement(_, (ns, name), attributes) => {
@@ -203,7 +203,7 @@ impl StreamReader {
                     attributes,
                     children: Vec::new(),
                 };
-                let header = self.open.is_empty().then(|| Heard::Header(node.clone()));
+                let header = self.open.is_empty().then(|| Received::Header(node.clone()));
                 self.open.push(node);
                 header
             }
@@ -217,8 +217,8 @@ impl StreamReader {
             Event::EndElement(_) => {
                 let node = self.open.pop()?;
                 match self.open.len() {
-                    0 => Some(Heard::Close),
-                    1 => Some(Heard::Element(node)),
+                    0 => Some(Received::Close),
+                    1 => Some(Received::Element(node)),
                     _ => {
                         self.open.last_mut()?.children.push(Child::Element(node));
                         None
@@ -238,9 +238,9 @@ pub fn elements(text: &str) -> Result<Vec<Node>, String> {
     let mut elements = Vec::new();
     loop {
         match reader.poll()? {
-            Some(Heard::Element(node)) => elements.push(node),
-            Some(Heard::Header(_)) => {}
-            Some(Heard::Close | Heard::End) => return Ok(elements),
+            Some(Received::Element(node)) => elements.push(node),
+            Some(Received::Header(_)) => {}
+            Some(Received::Close | Received::End) => return Ok(elements),
             None => return Err("an element is not closed".into()),
         }
     }
@@ -257,11 +257,11 @@ mod tests {
              <message><body>a &amp; b</body></message></stream:stream>"
         );
         let mut reader = StreamReader::default();
-        let mut heard = Vec::new();
+        let mut received = Vec::new();
         for byte in stream.as_bytes() {
             reader.feed(&[*byte]);
             while let Some(next) = reader.poll().expect("invalid XML") {
-                heard.push(next.to_string());
+                received.push(next.to_string());
             }
         }
         let expected = [
@@ -269,14 +269,14 @@ mod tests {
             "<message><body>a &amp; b</body></message>",
             "</stream:stream>",
         ];
-        assert_eq!(heard, expected);
+        assert_eq!(received, expected);
     }
 
     #[test]
     fn malformed_xml_is_rejected() {
         let mut reader = StreamReader::default();
         reader.feed(b"<a><b></a>");
-        assert!(matches!(reader.poll(), Ok(Some(Heard::Header(_)))));
+        assert!(matches!(reader.poll(), Ok(Some(Received::Header(_)))));
         assert!(reader.poll().is_err());
     }
 }

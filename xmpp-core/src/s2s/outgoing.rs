@@ -243,11 +243,12 @@ impl Outgoing {
             {
                 verdict
             }
-            (Dialback::VerifyAnswer { pair, id, verdict }, Purpose::Verify { id: asked, .. })
-                if pair == self.pair && id == *asked =>
-            {
-                verdict
-            }
+            (
+                Dialback::VerifyAnswer { pair, id, verdict },
+                Purpose::Verify {
+                    id: requested_id, ..
+                },
+            ) if pair == self.pair && id == *requested_id => verdict,
             _ => return Err(Failure::Protocol(unsolicited())),
         };
         match verdict {

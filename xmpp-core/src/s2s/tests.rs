@@ -162,7 +162,7 @@ fn tls_is_required_in_both_directions() {
 
 #[test]
 fn dialback_response_must_match_the_request() {
-    let ask = |answer: &str| {
+    let verify = |answer: &str| {
         let purpose = Purpose::Verify {
             id: "7".into(),
             key: "key".into(),
@@ -175,7 +175,7 @@ fn dialback_response_must_match_the_request() {
         .0
     };
     assert!(matches!(
-        ask("verify from='capulet.lit' id='7'"),
+        verify("verify from='capulet.lit' id='7'"),
         Ok(outgoing::Step::Done(_))
     ));
     for other in [
@@ -183,7 +183,7 @@ fn dialback_response_must_match_the_request() {
         "verify from='verona.lit' id='7'",
         "result from='capulet.lit'",
     ] {
-        assert_eq!(ask(other), Err(Failure::Protocol(unsolicited())));
+        assert_eq!(verify(other), Err(Failure::Protocol(unsolicited())));
     }
 }
 

@@ -7,7 +7,7 @@ use sasl::server::{Mechanism, MechanismError, ProviderError, Response, Validator
 use crate::sasl::{AuthError, Exchange, Offer, ScramSecret, Step};
 
 /// An exchange with synchronous secret lookup. `lookup` returns a user's secret, or a fake one.
-pub struct InHand<L, C> {
+pub struct MechanismAdapter<L, C> {
     exchange: Exchange,
     offer: Offer,
     username: String,
@@ -15,14 +15,18 @@ pub struct InHand<L, C> {
     chance: C,
 }
 
-impl<L, C> InHand<L, C>
+/// The former name of [`MechanismAdapter`].
+#[deprecated(note = "renamed to `MechanismAdapter`")]
+pub type InHand<L, C> = MechanismAdapter<L, C>;
+
+impl<L, C> MechanismAdapter<L, C>
 where
     L: FnMut(&str) -> ScramSecret,
     C: FnMut(&mut [u8]),
 {
     /// Wraps an exchange. `chance` fills its argument with random bytes.
-    pub fn new(exchange: Exchange, offer: Offer, lookup: L, chance: C) -> InHand<L, C> {
-        InHand {
+    pub fn new(exchange: Exchange, offer: Offer, lookup: L, chance: C) -> MechanismAdapter<L, C> {
+        MechanismAdapter {
             exchange,
             offer,
             username: String::new(),
@@ -58,7 +62,7 @@ where
     }
 }
 
-impl<L, C> Mechanism for InHand<L, C>
+impl<L, C> Mechanism for MechanismAdapter<L, C>
 where
     L: FnMut(&str) -> ScramSecret,
     C: FnMut(&mut [u8]),

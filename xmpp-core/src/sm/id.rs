@@ -23,14 +23,14 @@ impl SmId {
     /// Generates the ID of a session. `chance` fills its argument with random bytes.
     pub fn new(node: u32, boot: u64, number: u64, chance: &mut dyn FnMut(&mut [u8])) -> SmId {
         let mut bytes = [0; BYTES];
-        let (place, random) = bytes.split_at_mut(BYTES - RANDOM_BYTES);
+        let (prefix, random) = bytes.split_at_mut(BYTES - RANDOM_BYTES);
         chance(random);
         let fields = node
             .to_be_bytes()
             .into_iter()
             .chain(boot.to_be_bytes())
             .chain(number.to_be_bytes());
-        for (byte, field) in place.iter_mut().zip(fields) {
+        for (byte, field) in prefix.iter_mut().zip(fields) {
             *byte = field;
         }
         SmId { bytes }

@@ -94,9 +94,9 @@ impl<T> Outgoing<T> {
     pub fn acked(&mut self, h: u32) -> Result<Vec<T>, HandledTooHigh> {
         let newly = h.wrapping_sub(self.acknowledged) as usize;
         if newly > self.queue.len() {
-            let behind = self.acknowledged.wrapping_sub(h);
+            let distance_back = self.acknowledged.wrapping_sub(h);
             // Counts wrap, so a value up to half the range earlier is treated as old.
-            let is_old = u64::from(behind) <= self.ever_acknowledged.min(1 << 31);
+            let is_old = u64::from(distance_back) <= self.ever_acknowledged.min(1 << 31);
             return if is_old {
                 Ok(Vec::new())
             } else {
@@ -265,14 +265,16 @@ mod tests {
 
     #[test]
     fn transferred_queue_keeps_its_numbering() {
-        let mut here = outgoing(&[1, 2, 3]);
-        assert_eq!(here.resume(1), Ok(vec![1]));
-        let mut there = Outgoing::continued(10, 1_000, here.counts());
-        here.into_items().for_each(|item| _ = there.push(item, 10));
-        assert_eq!(there.sent(), 3);
-        assert_eq!(there.acked(0), Ok(vec![]), "an older one");
-        assert_eq!(there.acked(2), Ok(vec![2]));
-        assert!(there.acked(4).is_err());
+        let mut original = outgoing(&[1, 2, 3]);
+        assert_eq!(original.resume(1), Ok(vec![1]));
+        let mut continued = Outgoing::continued(10, 1_000, original.counts());
+        original
+            .into_items()
+            .for_each(|item| _ = continued.push(item, 10));
+        assert_eq!(continued.sent(), 3);
+        assert_eq!(continued.acked(0), Ok(vec![]), "an older one");
+        assert_eq!(continued.acked(2), Ok(vec![2]));
+        assert!(continued.acked(4).is_err());
     }
 
     #[test]

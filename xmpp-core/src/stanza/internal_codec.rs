@@ -47,12 +47,12 @@ impl Stanza {
             self.id.as_deref(),
             self.lang.as_deref(),
         ];
-        let there = texts
+        let present = texts
             .iter()
             .rev()
             .fold(0, |bits, text| bits << 1 | u8::from(text.is_some()));
         out.reserve(self.payload.len_bytes() + 256);
-        out.extend_from_slice(&[(self.kind as u8) << TYPE_BITS | self.type_ as u8, there]);
+        out.extend_from_slice(&[(self.kind as u8) << TYPE_BITS | self.type_ as u8, present]);
         for text in texts.into_iter().flatten() {
             put_number(out, text.len() as u32);
             out.extend_from_slice(text.as_bytes());
@@ -71,34 +71,34 @@ impl Stanza {
     /// Use it only for trusted input: it checks the children's offsets and UTF-8, but not that they
     /// are well-formed XML.
     pub fn decode_internal(mut bytes: Bytes) -> Option<Stanza> {
-        let what = bytes.try_get_u8().ok()?;
-        let there = bytes.try_get_u8().ok()?;
-        let kind = *KINDS.get(usize::from(what >> TYPE_BITS))?;
-        let type_ = *TYPES.get(usize::from(what & ((1 << TYPE_BITS) - 1)))?;
-        if there >> 4 != 0
+        let tag = bytes.try_get_u8().ok()?;
+        let present = bytes.try_get_u8().ok()?;
+        let kind = *KINDS.get(usize::from(tag >> TYPE_BITS))?;
+        let type_ = *TYPES.get(usize::from(tag & ((1 << TYPE_BITS) - 1)))?;
+        if present >> 4 != 0
             || type_
                 .as_str()
                 .is_some_and(|name| Type::of(kind, name).is_none())
         {
             return None;
         }
-        let is_there = |place: u8| there & 1 << place != 0;
-        let from = if is_there(0) {
+        let is_present = |index: u8| present & 1 << index != 0;
+        let from = if is_present(0) {
             Some(address(&mut bytes)?)
         } else {
             None
         };
-        let to = if is_there(1) {
+        let to = if is_present(1) {
             Some(address(&mut bytes)?)
         } else {
             None
         };
-        let id = if is_there(2) {
+        let id = if is_present(2) {
             Some(text(&mut bytes, |text| Some(Arc::from(text)))?)
         } else {
             None
         };
-        let lang = if is_there(3) {
+        let lang = if is_present(3) {
             Some(text(&mut bytes, |text| Some(Arc::from(text)))?)
         } else {
             None
@@ -197,11 +197,11 @@ mod tests {
 
     #[test]
     fn table_indices_match_discriminants() {
-        for (place, type_) in TYPES.into_iter().enumerate() {
-            assert_eq!(place, type_ as usize);
+        for (index, type_) in TYPES.into_iter().enumerate() {
+            assert_eq!(index, type_ as usize);
         }
-        for (place, kind) in KINDS.into_iter().enumerate() {
-            assert_eq!(place, kind as usize);
+        for (index, kind) in KINDS.into_iter().enumerate() {
+            assert_eq!(index, kind as usize);
         }
     }
 
@@ -209,10 +209,10 @@ mod tests {
     fn corrupt_input_never_panics() {
         for xml in STANZAS {
             let bytes = encoded(&Stanza::read(xml.as_bytes()).unwrap());
-            for place in 0..bytes.len() {
+            for index in 0..bytes.len() {
                 for value in [0, 1, 0x20, 0x7f, 0x80, 0xff] {
                     let mut wrong = bytes.to_vec();
-                    wrong[place] = value;
+                    wrong[index] = value;
                     if let Some(mut stanza) = Stanza::decode_internal(wrong.into()) {
                         written(&stanza);
                         stanza

@@ -84,9 +84,9 @@ impl Child {
             INHERITS => 0,
             length => u64::from(length) + " xmlns=''".len() as u64,
         };
-        let least =
+        let min =
             u64::from(self.start) + "</>".len() as u64 + u64::from(self.name_length) + namespace;
-        (start <= self.start && least <= u64::from(self.end)).then_some(self.end)
+        (start <= self.start && min <= u64::from(self.end)).then_some(self.end)
     }
 
     fn raw<'p>(&self, bytes: &'p [u8]) -> &'p [u8] {
@@ -320,11 +320,11 @@ impl Builder {
             .iter()
             .position(|byte| matches!(byte, b' ' | b'/' | b'>'))
             .unwrap_or(name.len());
-        let behind = name
+        let after = name
             .get(name_length..)
             .unwrap_or_default()
             .strip_prefix(b" xmlns='");
-        let namespace_length = behind.and_then(|uri| uri.iter().position(|byte| *byte == b'\''));
+        let namespace_length = after.and_then(|uri| uri.iter().position(|byte| *byte == b'\''));
         let mut child = Child::new(start, name_length, namespace_length);
         child.set_end(self.bytes.len());
         self.children.push(child);

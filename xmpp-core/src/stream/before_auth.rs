@@ -40,7 +40,7 @@ pub(super) struct ExpectAuth {
     pub claimed: Option<BareJid>,
     pub lang: Option<String>,
     /// The localpart that the client gets if it logs in anonymously.
-    pub guest: String,
+    pub anonymous_name: String,
 }
 
 impl ExpectHeader {
@@ -58,15 +58,15 @@ impl ExpectHeader {
         };
         core.header_seen = true;
         let claimed = header.from.as_deref().map(Jid::parse);
-        core.greeting = ResponseHeader::of(&core.settings.hosts.default().name);
-        core.greeting.to = claimed
+        core.response_header = ResponseHeader::of(&core.settings.hosts.default().name);
+        core.response_header.to = claimed
             .as_ref()
             .and_then(|from| from.as_ref().ok())
             .map(Jid::bare);
         let lang = language_tag(header.lang.as_deref());
-        core.greeting.set_lang(lang);
+        core.response_header.set_lang(lang);
         let host = self.find_host(&header, core)?;
-        core.greeting.from.clone_from(&host.name);
+        core.response_header.from.clone_from(&host.name);
         if !is_supported_version(header.version.as_deref()) {
             return Err(StreamCondition::UnsupportedVersion.into());
         }
@@ -143,18 +143,18 @@ fn offer(
     let claimed = claimed
         .map(|from| from.bare())
         .filter(|from| core.tls.is_some() && !from.is_domain());
-    let mut guest = String::new();
+    let mut anonymous_name = String::new();
     if host.credentials == Credentials::Anonymous {
         let mut bytes = [0; 16];
         chance(&mut bytes);
-        guest = crate::hex(&bytes);
+        anonymous_name = crate::hex(&bytes);
     }
     State::ExpectAuth(ExpectAuth {
         host,
         offer,
         claimed,
         lang: lang.map(str::to_owned),
-        guest,
+        anonymous_name,
     })
 }
 
@@ -197,8 +197,8 @@ impl ExpectAuth {
                     .registration
                     .or(self.host.invitations.then_some(INVITED_REQUESTS))
                 {
-                    Some(most) => {
-                        core.count_registration(most)?;
+                    Some(max) => {
+                        core.count_registration(max)?;
                         core.act(Action::Register {
                             host: self.host.clone(),
                             request,

@@ -211,11 +211,11 @@ pub(super) fn sanitize_resource(account: &BareJid, resource: &str) -> String {
     let mut conforming = String::new();
     for character in resource.chars() {
         let mut bytes = [0; 4];
-        let is_fine = character == ' '
+        let is_allowed = character == ' '
             || account
                 .with_resource(character.encode_utf8(&mut bytes))
                 .is_ok();
-        if is_fine && conforming.len() + character.len_utf8() <= MAX_RESOURCE_BYTES {
+        if is_allowed && conforming.len() + character.len_utf8() <= MAX_RESOURCE_BYTES {
             conforming.push(character);
         }
     }

@@ -27,7 +27,7 @@ pub(super) struct Core {
     pub tls: Option<TlsInfo>,
     pub actions: VecDeque<Action>,
     /// The contents of the next response header.
-    pub greeting: ResponseHeader,
+    pub response_header: ResponseHeader,
     /// The next stream ID. It is generated in advance, so that closing a stream needs no random
     /// source.
     next_id: u64,
@@ -47,12 +47,12 @@ pub(super) struct Core {
 
 impl Core {
     pub(super) fn new(settings: Arc<Settings>, tls: Option<TlsInfo>, chance: Chance<'_>) -> Core {
-        let greeting = ResponseHeader::of(&settings.hosts.default().name);
+        let response_header = ResponseHeader::of(&settings.hosts.default().name);
         Core {
             settings,
             tls,
             actions: VecDeque::new(),
-            greeting,
+            response_header,
             next_id: random_id(chance),
             is_open: false,
             header_seen: false,
@@ -89,7 +89,7 @@ impl Core {
     /// Sends the response header and the features in one write.
     pub(super) fn open(&mut self, features: &Element, chance: Chance<'_>) {
         let mut out = Vec::new();
-        self.greeting.write(self.next_id, &mut out);
+        self.response_header.write(self.next_id, &mut out);
         self.next_id = random_id(chance);
         self.is_open = true;
         crate::stream::features::write(features, &mut out);
@@ -99,7 +99,7 @@ impl Core {
     /// Prepares for a stream restart, which needs a new response header (RFC 6120 section 4.3.3).
     pub(super) fn restart(&mut self) {
         self.is_open = false;
-        self.greeting = ResponseHeader::of(&self.settings.hosts.default().name);
+        self.response_header = ResponseHeader::of(&self.settings.hosts.default().name);
     }
 
     pub(super) fn tls_established(&mut self, tls: TlsInfo) {
@@ -120,13 +120,13 @@ impl Core {
     /// sent yet (RFC 6120 section 4.9.1.2).
     pub(super) fn fail(&mut self, error: &StreamError) -> State {
         let mut out = Vec::new();
-        let is_no_stream = !self.header_seen && error.condition == StreamCondition::NotWellFormed;
+        let is_not_xmpp = !self.header_seen && error.condition == StreamCondition::NotWellFormed;
         if !self.is_open {
             // Health checks compare these bytes, and expect no `xml:lang`.
-            self.greeting.lang = self.greeting.lang.take().filter(|_| !is_no_stream);
-            self.greeting.write(self.next_id, &mut out);
+            self.response_header.lang = self.response_header.lang.take().filter(|_| !is_not_xmpp);
+            self.response_header.write(self.next_id, &mut out);
         }
-        if is_no_stream {
+        if is_not_xmpp {
             out.extend_from_slice(no_stream(self.settings.rfc3920_error_name));
         } else {
             out.extend_from_slice(&error.to_xml());
@@ -167,9 +167,9 @@ impl Core {
         }
     }
 
-    pub(super) fn count_registration(&mut self, most: u32) -> Result<(), StreamError> {
+    pub(super) fn count_registration(&mut self, max: u32) -> Result<(), StreamError> {
         self.registrations += 1;
-        if self.registrations > most {
+        if self.registrations > max {
             Err(too_many("too many registrations on one stream"))
         } else {
             Ok(())

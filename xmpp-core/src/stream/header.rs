@@ -101,7 +101,7 @@ mod tests {
     #[test]
     fn languages() {
         let mut header = ResponseHeader::of("localhost");
-        for (preferred, said) in [
+        for (preferred, expected) in [
             (Some("en-GB"), "en-GB"),
             (Some("EN"), "EN"),
             (Some("de"), "en"),
@@ -110,7 +110,7 @@ mod tests {
             (None, "en"),
         ] {
             header.set_lang(preferred);
-            assert_eq!(header.lang.as_deref(), Some(said), "{preferred:?}");
+            assert_eq!(header.lang.as_deref(), Some(expected), "{preferred:?}");
         }
     }
 }

@@ -201,8 +201,8 @@ impl Attempt {
         let question = match self.exchange.mechanism() {
             Mechanism::Token(_) => self.read_token(message),
             Mechanism::OAuthBearer => self.refusal.map_or_else(|| self.read_bearer(message), Err),
-            Mechanism::Anonymous => match self.account_named(&self.auth.guest) {
-                Ok(guest) => return Ok(self.succeed(guest, &[], core)),
+            Mechanism::Anonymous => match self.account_named(&self.auth.anonymous_name) {
+                Ok(anonymous_jid) => return Ok(self.succeed(anonymous_jid, &[], core)),
                 Err(error) => Err(error),
             },
             Mechanism::Scram { .. } | Mechanism::Plain => {

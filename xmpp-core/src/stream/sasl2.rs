@@ -117,7 +117,8 @@ impl Inline {
             enable: bind.find("enable", ns::SM).map(Enable::parse),
             inactive: bind.find("inactive", ns::CSI).is_some(),
         });
-        let of_fast = |name, attribute| authenticate.find(name, ns::FAST)?.attribute(attribute);
+        let fast_attribute =
+            |name, attribute| authenticate.find(name, ns::FAST)?.attribute(attribute);
         // A malformed request is answered like one for an unknown session.
         let resume = |resume| {
             Resume::parse(resume).unwrap_or(Resume {
@@ -129,8 +130,9 @@ impl Inline {
             agent,
             bind,
             resume: authenticate.find("resume", ns::SM).map(resume),
-            token: of_fast("request-token", "mechanism").and_then(|name| offer.find_token(name)),
-            invalidate: of_fast("fast", "invalidate").and_then(parse_boolean) == Some(true),
+            token: fast_attribute("request-token", "mechanism")
+                .and_then(|name| offer.find_token(name)),
+            invalidate: fast_attribute("fast", "invalidate").and_then(parse_boolean) == Some(true),
             secrets: Vec::new(),
             upgrades: upgrade::requested(authenticate, offer),
         }

@@ -80,7 +80,7 @@ pub fn read(
         ..StreamHeader::default()
     };
     for attribute in &tokens.attributes {
-        let place = match attribute.name {
+        let slot = match attribute.name {
             _ if attribute.is_lang() => &mut header.lang,
             _ if attribute.namespace.is_some() => continue,
             "to" => &mut header.to,
@@ -89,7 +89,7 @@ pub fn read(
             "version" => &mut header.version,
             _ => continue,
         };
-        *place = Some(attribute.value.as_ref().to_owned());
+        *slot = Some(attribute.value.as_ref().to_owned());
     }
     let name = tag.get(1..).unwrap_or_default();
     let name = name

@@ -4,7 +4,7 @@
 use crate::stream_error::{StreamCondition, StreamError};
 
 #[derive(Default)]
-pub struct Inbox {
+pub struct InputBuffer {
     text: String,
     /// Offset of the frame being scanned. Earlier text has been processed.
     frame_at: usize,
@@ -17,7 +17,7 @@ pub struct Inbox {
 }
 
 /// Accessors.
-impl Inbox {
+impl InputBuffer {
     /// Returns the scanned part of the current frame.
     pub fn frame(&self) -> &str {
         self.text
@@ -60,7 +60,7 @@ impl Inbox {
 }
 
 /// Mutation.
-impl Inbox {
+impl InputBuffer {
     pub fn push(&mut self, bytes: &[u8]) {
         if self.tail.is_empty() {
             return self.append(bytes);
@@ -102,7 +102,7 @@ impl Inbox {
     pub fn take_rest(&mut self) -> Vec<u8> {
         let mut rest = self.text.split_off(self.frame_at).into_bytes();
         rest.append(&mut self.tail);
-        *self = Inbox::default();
+        *self = InputBuffer::default();
         rest
     }
 

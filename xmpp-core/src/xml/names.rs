@@ -21,9 +21,8 @@ fn contains(ranges: &[(u16, u16)], character: char) -> bool {
     let Ok(code) = u16::try_from(u32::from(character)) else {
         return false;
     };
-    let behind = ranges.partition_point(|(first, _)| *first <= code);
-    behind
-        .checked_sub(1)
+    let next = ranges.partition_point(|(first, _)| *first <= code);
+    next.checked_sub(1)
         .and_then(|at| ranges.get(at))
         .is_some_and(|(_, last)| code <= *last)
 }

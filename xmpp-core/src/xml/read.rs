@@ -96,7 +96,7 @@ pub fn second_header() -> StreamError {
 pub(crate) fn read_stanza(xml: &[u8]) -> Result<Stanza, StreamError> {
     let mut scope = Scope::new(usize::MAX);
     scope.declare("", Value::plain(ns::CLIENT))?;
-    let text = standing_alone(xml)?;
+    let text = standalone_text(xml)?;
     let read = frame(text, scope, ns::CLIENT, Limits::TRUSTED, &mut Vec::new())?;
     if read.length != text.len() {
         return Err(StreamError::not_well_formed(
@@ -114,7 +114,7 @@ pub(crate) fn read_stanza(xml: &[u8]) -> Result<Stanza, StreamError> {
 }
 
 /// Validates the UTF-8 of a standalone element, and trims surrounding white space.
-pub fn standing_alone(xml: &[u8]) -> Result<&str, StreamError> {
+pub fn standalone_text(xml: &[u8]) -> Result<&str, StreamError> {
     let text = str::from_utf8(xml)
         .map_err(|error| not_utf8(xml.get(error.valid_up_to()..).unwrap_or_default()))?;
     let text = text.trim_matches(chars::SPACE);

@@ -159,12 +159,12 @@ impl<'a> Value<'a> {
 
 /// Returns the name in a start tag, skipping the check of its first `at_least` bytes.
 pub fn tag_name(tag: &str, at_least: usize) -> &str {
-    let behind = tag.get(1..).unwrap_or_default();
-    let rest = behind.as_bytes().get(at_least..).unwrap_or_default();
+    let after = tag.get(1..).unwrap_or_default();
+    let rest = after.as_bytes().get(at_least..).unwrap_or_default();
     let more = rest
         .iter()
         .position(|byte| chars::is_space(*byte) || matches!(byte, b'/' | b'>'));
-    behind
+    after
         .get(..at_least + more.unwrap_or(rest.len()))
         .unwrap_or_default()
 }
@@ -183,11 +183,11 @@ fn normalised(raw: &str) -> Result<Cow<'_, str>, StreamError> {
         match character {
             '<' => return Err(StreamError::not_well_formed("'<' in an attribute value")),
             '&' => {
-                let (name, behind) = rest
+                let (name, after) = rest
                     .split_once(';')
                     .ok_or_else(|| StreamError::not_well_formed("a reference that does not end"))?;
                 value.push(reference(name)?);
-                rest = behind;
+                rest = after;
             }
             '\r' => {
                 // Line ends are normalised first: both characters are one line end, hence one

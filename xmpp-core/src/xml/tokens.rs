@@ -244,9 +244,9 @@ fn same_attribute(scope: &Scope, left: &Attribute, right: &Attribute) -> bool {
 }
 
 /// Strips the given numbers of bytes from the start and the end.
-fn inside(raw: &str, before: usize, behind: usize) -> &str {
+fn inside(raw: &str, before: usize, after: usize) -> &str {
     raw.len()
-        .checked_sub(behind)
+        .checked_sub(after)
         .and_then(|end| raw.get(before..end))
         .unwrap_or_default()
 }

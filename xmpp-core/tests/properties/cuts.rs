@@ -39,8 +39,8 @@ proptest! {
         prop_assert_eq!(&frames(limits, stream.chunks(1)), &whole, "byte by byte");
         let mut rest = &*stream;
         let pieces = cuts.iter().cycle().map_while(|length| {
-            let (piece, behind) = rest.split_at((*length).min(rest.len()));
-            rest = behind;
+            let (piece, after) = rest.split_at((*length).min(rest.len()));
+            rest = after;
             (!piece.is_empty()).then_some(piece)
         });
         prop_assert_eq!(&frames(limits, pieces), &whole, "cut");

@@ -53,16 +53,16 @@ proptest! {
         let content = with_line_feeds(&tape::content(&mut Tape(&tape)));
         let original = format!("<message xmlns:p='urn:p' xmlns:q='urn:q' xmlns:x='urn:x'>{content}</message>");
         let Some(stanza) = read(&original) else {
-            let meant = oracle(&format!("{HEADER}{original}</stream:stream>"));
-            prop_assert!(meant.is_none() || declares_twice(&original), "{original:?}");
+            let expected = oracle(&format!("{HEADER}{original}</stream:stream>"));
+            prop_assert!(expected.is_none() || declares_twice(&original), "{original:?}");
             return Ok(());
         };
         let mut canonical = Vec::new();
         stanza.write(&mut canonical);
         let canonical = String::from_utf8(canonical).expect("UTF-8");
         for header in [HEADER, "<stream:stream xmlns='jabber:client' xmlns:stream='http://etherx.jabber.org/streams' xmlns:p='urn:other'>"] {
-            let meant = oracle(&format!("{HEADER}{original}</stream:stream>"));
-            prop_assert_eq!(&meant, &oracle(&format!("{header}{canonical}</stream:stream>")), "{:?}", original);
+            let expected = oracle(&format!("{HEADER}{original}</stream:stream>"));
+            prop_assert_eq!(&expected, &oracle(&format!("{header}{canonical}</stream:stream>")), "{:?}", original);
         }
         let again = Stanza::read(canonical.as_bytes()).expect("what was written is read");
         prop_assert_eq!(&again.payload, &stanza.payload);

@@ -39,7 +39,7 @@ pub fn tree(element: &Element) -> Tree {
 pub fn read(document: &str) -> Option<Vec<Tree>> {
     let mut bytes = document.as_bytes();
     let mut parser = Parser::new();
-    let mut around: Vec<Tree> = Vec::new();
+    let mut ancestors: Vec<Tree> = Vec::new();
     let mut trees = Vec::new();
     loop {
         match parser.parse(&mut bytes, true).ok()? {
@@ -56,7 +56,7 @@ pub fn read(document: &str) -> Option<Vec<Tree>> {
                 attributes.sort();
                 let name = name.to_string();
                 let namespace = namespace.to_string();
-                around.push(Tree::Element {
+                ancestors.push(Tree::Element {
                     name,
                     namespace,
                     attributes,
@@ -64,13 +64,13 @@ pub fn read(document: &str) -> Option<Vec<Tree>> {
                 });
             }
             Some(Event::EndElement(_)) => {
-                let tree = around.pop()?;
-                match around.last_mut() {
+                let tree = ancestors.pop()?;
+                match ancestors.last_mut() {
                     Some(Tree::Element { children, .. }) => children.push(tree),
                     _ => trees.push(tree),
                 }
             }
-            Some(Event::Text(_, text)) => push_text(around.last_mut()?, &text),
+            Some(Event::Text(_, text)) => push_text(ancestors.last_mut()?, &text),
         }
     }
 }

@@ -202,7 +202,7 @@ impl Server {
     /// Returns the output since the last call, with `#` in place of each stream ID.
     pub fn take_output(&mut self) -> String {
         let mut rest = String::from_utf8(std::mem::take(&mut self.out)).expect("text");
-        let mut said = String::new();
+        let mut output = String::new();
         while let Some(header) = rest.find("<?xml") {
             let from = header + rest[header..].find(" id='").expect("a header has an id") + 5;
             let to = from + rest[from..].find('\'').expect("a quote ends it");
@@ -215,11 +215,11 @@ impl Server {
                 "duplicate stream ID"
             );
             self.ids.push(rest[from..to].to_owned());
-            said.push_str(&rest[..from]);
-            said.push('#');
+            output.push_str(&rest[..from]);
+            output.push('#');
             rest = rest[to..].to_owned();
         }
-        said + &rest
+        output + &rest
     }
 
     /// Takes the unprocessed input.

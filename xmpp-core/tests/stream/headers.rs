@@ -48,12 +48,12 @@ fn error_after_a_header_uses_the_rfc_6120_name() {
     server.feed(CLIENT_HEADER.as_bytes());
     server.take_output();
     server.feed(b"<a></b>");
-    let said = server.take_output();
+    let output = server.take_output();
     assert!(
-        said.starts_with("<stream:error><not-well-formed "),
-        "{said}"
+        output.starts_with("<stream:error><not-well-formed "),
+        "{output}"
     );
-    assert!(said.ends_with("</stream:error></stream:stream>") && server.closed);
+    assert!(output.ends_with("</stream:error></stream:stream>") && server.closed);
 
     // The header was on this connection, though not on this stream.
     let mut server = Server::new(&Setup::default_config());
@@ -61,10 +61,10 @@ fn error_after_a_header_uses_the_rfc_6120_name() {
     server.feed(STARTTLS.as_bytes());
     server.take_output();
     server.feed(b"\x04");
-    let said = server.take_output();
+    let output = server.take_output();
     assert!(
-        said.starts_with(&format!("{HEADER}<stream:error><not-well-formed ")),
-        "{said}"
+        output.starts_with(&format!("{HEADER}<stream:error><not-well-formed ")),
+        "{output}"
     );
 }
 
@@ -198,10 +198,10 @@ fn headers_that_are_refused() {
 fn a_restricted_feature_is_an_error_in_place_of_a_header() {
     let mut server = Server::new(&Setup::default_config());
     server.feed(b"<!DOCTYPE x>");
-    let said = server.take_output();
+    let output = server.take_output();
     assert!(
-        said.starts_with(&format!("{HEADER}<stream:error><restricted-xml ")),
-        "{said}"
+        output.starts_with(&format!("{HEADER}<stream:error><restricted-xml ")),
+        "{output}"
     );
 }
 
@@ -301,10 +301,10 @@ fn plaintext_injected_after_starttls_is_rejected() {
     server.feed(CLIENT_HEADER.as_bytes());
     server.take_output();
     server.feed(injected.as_bytes());
-    let said = server.take_output();
+    let output = server.take_output();
     assert!(
-        said.starts_with("<stream:error><policy-violation "),
-        "{said}"
+        output.starts_with("<stream:error><policy-violation "),
+        "{output}"
     );
     assert!(server.closed && server.events.is_empty());
     assert_eq!(server.rest(), "");

@@ -73,7 +73,7 @@ fn a_whole_login_in_one_segment() {
         format!("{CLIENT_HEADER}{ROMEO}{CLIENT_HEADER}{bind}<presence/><r xmlns='urn:xmpp:sm:3'/>");
     let mut server = Server::new(&Setup::open());
     server.feed(all.as_bytes());
-    let said = server.take_output();
+    let output = server.take_output();
     let jid = server
         .established
         .as_ref()
@@ -84,7 +84,7 @@ fn a_whole_login_in_one_segment() {
         "<iq id='b1' type='result'><bind xmlns='urn:ietf:params:xml:ns:xmpp-bind'><jid>{jid}</jid></bind></iq>"
     );
     assert_eq!(
-        said,
+        output,
         format!("{HEADER}{MECHANISMS}{SUCCESS}{HEADER}{FEATURES}{bound}")
     );
     assert_eq!(
@@ -106,40 +106,48 @@ fn each_failure_has_its_condition() {
         );
         assert!(!server.closed);
     };
-    let nobody = |text: &str| format!("nobody: {text}");
+    let anonymize = |text: &str| format!("nobody: {text}");
     fails(
         &auth("DIGEST-MD5", ""),
         "invalid-mechanism",
-        &nobody("invalid mechanism"),
+        &anonymize("invalid mechanism"),
     );
     fails(
         &auth("SCRAM-SHA-1", "biws"),
         "invalid-mechanism",
-        &nobody("invalid mechanism"),
+        &anonymize("invalid mechanism"),
     );
     fails(
         "<auth xmlns='urn:ietf:params:xml:ns:xmpp-sasl'/>",
         "invalid-mechanism",
-        &nobody("invalid mechanism"),
+        &anonymize("invalid mechanism"),
     );
     for bad in ["=AAA", "A", "AAA", "AAAA ", "AA\nAA", "A=AA", "AAB=", "é"] {
         fails(
             &auth("PLAIN", bad),
             "incorrect-encoding",
-            &nobody("bad encoding"),
+            &anonymize("bad encoding"),
         );
     }
     fails(
         &auth("PLAIN", "="),
         "malformed-request",
-        &nobody("malformed"),
+        &anonymize("malformed"),
     );
-    fails(&plain("romeo"), "malformed-request", &nobody("malformed"));
-    fails(&response("AAAA"), "malformed-request", &nobody("malformed"));
+    fails(
+        &plain("romeo"),
+        "malformed-request",
+        &anonymize("malformed"),
+    );
+    fails(
+        &response("AAAA"),
+        "malformed-request",
+        &anonymize("malformed"),
+    );
     fails(
         "<abort xmlns='urn:ietf:params:xml:ns:xmpp-sasl'/>",
         "aborted",
-        &nobody("aborted"),
+        &anonymize("aborted"),
     );
     fails(
         &plain("\0romeo\0wrong"),
@@ -159,12 +167,12 @@ fn each_failure_has_its_condition() {
     fails(
         &plain("\0romeo@localhost\0pencil"),
         "not-authorized",
-        &nobody("bad username"),
+        &anonymize("bad username"),
     );
     fails(
         &plain("\0a b\0pencil"),
         "not-authorized",
-        &nobody("bad username"),
+        &anonymize("bad username"),
     );
     for authzid in [
         "juliet@localhost",

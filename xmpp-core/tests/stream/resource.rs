@@ -27,9 +27,9 @@ fn server_generates_a_missing_resource() {
     ] {
         let mut server = with_romeo(&Setup::open(), &[]);
         server.feed(bind("1", nothing).as_bytes());
-        let said = server.take_output();
+        let output = server.take_output();
         let jid = server.established.expect("established").jid;
-        assert!(said.contains(&format!("<jid>{jid}</jid>")), "{said}");
+        assert!(output.contains(&format!("<jid>{jid}</jid>")), "{output}");
         assert_eq!(jid.bare_str(), "romeo@localhost");
     }
 }
@@ -43,10 +43,10 @@ fn invalid_resource_is_sanitized() {
         (long.as_str(), longest.as_str()),
         ("My phone \u{2764}\u{fe0f}\u{200d}", "My phone \u{2764}"),
     ];
-    for (wanted, given) in all {
+    for (wanted, expected) in all {
         let bound = format!(
             "<iq id='1' type='result'><bind xmlns='urn:ietf:params:xml:ns:xmpp-bind'>\
-             <jid>romeo@localhost/{given}</jid></bind></iq>"
+             <jid>romeo@localhost/{expected}</jid></bind></iq>"
         );
         with_romeo(
             &Setup::open(),
@@ -91,13 +91,13 @@ fn ten_binds_may_be_refused() {
 
 #[test]
 fn header_after_login_must_match_the_account() {
-    let second = |header: &str, said: &str| {
+    let second = |header: &str, output: &str| {
         let mut server = Server::new(&Setup::open());
         server.feed(CLIENT_HEADER.as_bytes());
         server.feed(ROMEO.as_bytes());
         server.take_output();
         server.feed_by_byte(header.as_bytes());
-        assert_eq!(server.take_output(), said, "{header}");
+        assert_eq!(server.take_output(), output, "{header}");
         server
     };
     let with = |attributes: &str| CLIENT_HEADER.replace(" to='localhost'", attributes);

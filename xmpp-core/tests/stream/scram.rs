@@ -19,14 +19,14 @@ fn response(message: &[u8]) -> String {
     format!("<response xmlns='urn:ietf:params:xml:ns:xmpp-sasl'>{data}</response>")
 }
 
-fn content(said: &str, name: &str) -> Vec<u8> {
-    let inside = said
+fn content(output: &str, name: &str) -> Vec<u8> {
+    let inside = output
         .strip_prefix(&format!(
             "<{name} xmlns='urn:ietf:params:xml:ns:xmpp-sasl'>"
         ))
         .and_then(|rest| rest.strip_suffix(&format!("</{name}>")));
     BASE64
-        .decode(inside.unwrap_or_else(|| panic!("no {name}: {said}")))
+        .decode(inside.unwrap_or_else(|| panic!("no {name}: {output}")))
         .expect("base64")
 }
 
@@ -45,21 +45,21 @@ fn log_in(server: &mut Server, client: &mut dyn Mechanism) -> String {
     let message = client.initial();
     let first = auth(client.name(), &message);
     server.feed_by_byte(first.as_bytes());
-    let said = server.take_output();
-    if said.starts_with("<failure") {
-        return said;
+    let output = server.take_output();
+    if output.starts_with("<failure") {
+        return output;
     }
     let last = client
-        .response(&content(&said, "challenge"))
+        .response(&content(&output, "challenge"))
         .expect("a valid challenge");
     server.feed_by_byte(response(&last).as_bytes());
-    let said = server.take_output();
-    if said.starts_with("<success") {
+    let output = server.take_output();
+    if output.starts_with("<success") {
         client
-            .success(&content(&said, "success"))
+            .success(&content(&output, "success"))
             .expect("the server has the password too");
     }
-    said
+    output
 }
 
 fn client(name: &str, password: &str) -> Scram<Sha256> {
@@ -129,9 +129,9 @@ fn unsupported_bindings_are_not_counted() {
 #[test]
 fn downgrade_is_detected() {
     let mut server = tls_server();
-    let fooled = ChannelBinding::Unsupported;
+    let downgraded = ChannelBinding::Unsupported;
     let mut client =
-        Scram::<Sha256>::new("romeo", "pencil", fooled).expect("randomness is available");
+        Scram::<Sha256>::new("romeo", "pencil", downgraded).expect("randomness is available");
     assert_eq!(log_in(&mut server, &mut client), failure("not-authorized"));
     assert_eq!(
         server.events.last().map(String::as_str),

@@ -20,7 +20,7 @@ const NOT_FOUND_ADVICE: &str =
     "check auth.http.url and auth.http.method; answer \"false\" for an unknown user";
 
 pub struct HttpAuth {
-    settings: HttpDirectory,
+    settings: HttpAuthSettings,
     client: HttpClient,
     has_logged_not_found: AtomicBool,
 }

@@ -7,7 +7,7 @@ use std::sync::atomic::Ordering::Relaxed;
 use std::time::Instant;
 
 use meerkat_storage::events::StreamStatus;
-use meerkat_storage::{Operation, Plugin, PoolState, PoolStateGuard, StoreObserver};
+use meerkat_storage::{BackendKind, Operation, PoolState, PoolStateGuard, StoreObserver};
 use parking_lot::Mutex;
 use rdkafka::client::OAuthToken;
 use rdkafka::config::RDKafkaLogLevel;
@@ -206,7 +206,7 @@ impl Connections {
             .values()
             .filter(|broker| broker.state == "UP")
             .count();
-        let in_use = || PoolStateGuard::new(&self.watch, Plugin::Kafka, PoolState::InUse);
+        let in_use = || PoolStateGuard::new(&self.watch, BackendKind::Kafka, PoolState::InUse);
         self.open.lock().resize_with(up, in_use);
     }
 }

@@ -270,7 +270,7 @@ impl EventStream for Kafka {
     fn publish<'a>(&'a self, batch: &'a mut EventBatch) -> Fut<'a, Result<(), PublishError>> {
         self.options
             .watch
-            .batched(Plugin::Kafka, batch.pending().count());
+            .batched(BackendKind::Kafka, batch.pending().count());
         Box::pin(observe(
             &self.options.watch,
             Operation::KafkaPublish,

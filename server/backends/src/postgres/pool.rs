@@ -6,7 +6,7 @@
 
 use std::sync::Arc;
 
-use meerkat_storage::{Operation, Plugin, PoolState, PoolStateGuard, StoreError, observe};
+use meerkat_storage::{BackendKind, Operation, PoolState, PoolStateGuard, StoreError, observe};
 use parking_lot::Mutex;
 use sqlx::FromRow;
 use sqlx::postgres::{PgArguments, PgConnection, PgRow};
@@ -111,7 +111,7 @@ impl Pool {
     }
 
     fn counted(&self, state: PoolState) -> PoolStateGuard {
-        PoolStateGuard::new(&self.options.context.watch, Plugin::Postgres, state)
+        PoolStateGuard::new(&self.options.context.watch, BackendKind::Postgres, state)
     }
 
     pub fn release(&self, taken: PooledConnection) {

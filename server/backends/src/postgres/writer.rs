@@ -19,7 +19,7 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use meerkat_base::time::Millis;
 use meerkat_storage::in_doubt::Outcome;
 use meerkat_storage::{
-    AccountNumber, Fence, InDoubtCommit, MessageId, NewMessage, Operation, Plugin, QueueFull,
+    AccountNumber, BackendKind, Fence, InDoubtCommit, MessageId, NewMessage, Operation, QueueFull,
     StoreError,
 };
 use sqlx::postgres::PgConnection;
@@ -425,7 +425,7 @@ impl Writer {
             let took = begun.elapsed();
             watch.committed(batch.len(), took);
             watch.operation_finished(Operation::PostgresSave, took, true);
-            watch.batched(Plugin::Postgres, batch.len());
+            watch.batched(BackendKind::Postgres, batch.len());
             let (rows, bytes) = batch.outbox_usage();
             options
                 .outbox

@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use meerkat_config::redis_url::RedisUrl;
 use meerkat_storage::cache::CacheIdentity;
-use meerkat_storage::{Plugin, PoolState, PoolStateGuard, StoreObserver};
+use meerkat_storage::{BackendKind, PoolState, PoolStateGuard, StoreObserver};
 use redis::aio::MultiplexedConnection;
 use redis::{
     AsyncConnectionConfig, Client, ConnectionAddr, ConnectionInfo, FromRedisValue, InfoDict,
@@ -76,7 +76,8 @@ impl Link {
             match with_server(host, *port, CONNECT_LIMIT, Box::pin(connected)).await {
                 Ok(mut link) => {
                     let watch: Arc<dyn StoreObserver> = options.watch.clone();
-                    let counted = |_| PoolStateGuard::new(&watch, Plugin::Redis, PoolState::InUse);
+                    let counted =
+                        |_| PoolStateGuard::new(&watch, BackendKind::Redis, PoolState::InUse);
                     link._counted = link.servers.iter().map(counted).collect();
                     return Ok(link);
                 }

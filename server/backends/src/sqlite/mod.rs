@@ -213,7 +213,7 @@ impl Store for Sqlite {
     fn write<'a>(&'a self, write: Write) -> StoreFut<'a, WriteResult> {
         Box::pin(async move {
             let mut write = write;
-            while let Write::Under {
+            while let Write::WithLease {
                 lease,
                 write: inner,
             } = write

@@ -1,7 +1,7 @@
 //! Validation of the settings for authentication backends, push services and web clients.
 
 use super::Check;
-use crate::{Config, ConfigErrorKind, DirectoryKind, Uri};
+use crate::{AuthBackend, Config, ConfigErrorKind, Uri};
 
 const WEB: (&[&str], &str) = (
     &["https://", "http://"],
@@ -22,17 +22,17 @@ impl Check<'_> {
         for (key, is_missing, by) in [
             (
                 "auth.http.url",
-                uses(DirectoryKind::Http) && auth.http.url.is_none(),
+                uses(AuthBackend::Http) && auth.http.url.is_none(),
                 "the \"http\" authentication backend",
             ),
             (
                 "auth.ldap.url",
-                uses(DirectoryKind::Ldap) && auth.ldap.url.is_none(),
+                uses(AuthBackend::Ldap) && auth.ldap.url.is_none(),
                 "the \"ldap\" authentication backend",
             ),
             (
                 "auth.ldap.base",
-                uses(DirectoryKind::Ldap) && auth.ldap.base.is_none(),
+                uses(AuthBackend::Ldap) && auth.ldap.base.is_none(),
                 "the \"ldap\" authentication backend",
             ),
             (
@@ -42,7 +42,7 @@ impl Check<'_> {
             ),
             (
                 "auth.jwt.jwks_url",
-                uses(DirectoryKind::Jwt) && !has_jwks && auth.jwt.secret.is_none(),
+                uses(AuthBackend::Jwt) && !has_jwks && auth.jwt.secret.is_none(),
                 "the \"jwt\" authentication backend without a secret",
             ),
             (

@@ -71,11 +71,11 @@ impl Check<'_> {
             self.served(config, &domain.name, format!("domain[{index}].name"));
         }
         for (index, certificate) in config.tls.certificates.iter().enumerate() {
-            for (place, host) in certificate.hosts.iter().flatten().enumerate() {
+            for (position, host) in certificate.hosts.iter().flatten().enumerate() {
                 self.served(
                     config,
                     host,
-                    format!("tls.certificates[{index}].hosts[{place}]"),
+                    format!("tls.certificates[{index}].hosts[{position}]"),
                 );
             }
         }
@@ -107,7 +107,7 @@ impl Check<'_> {
                 .position(|host| *host == component.name)
             {
                 let fault = ConfigErrorKind::Duplicate {
-                    what: component.name.to_string(),
+                    name: component.name.to_string(),
                     first: format!("general.hosts[{host}]"),
                 };
                 self.report(format!("component[{at}].name"), fault);
@@ -153,7 +153,7 @@ impl Check<'_> {
             match seen.iter().find(|(_, other)| *other == value) {
                 Some((first, _)) => {
                     let fault = ConfigErrorKind::Duplicate {
-                        what: value.to_owned(),
+                        name: value.to_owned(),
                         first: first.clone(),
                     };
                     self.report(key, fault);
@@ -329,14 +329,17 @@ impl Check<'_> {
             ("certificate", &cluster.certificate),
             ("key", &cluster.key),
         ];
-        let given = files.iter().filter(|(_, file)| file.is_some()).count();
-        for (key, _) in files.iter().filter(|(_, file)| given > 0 && file.is_none()) {
+        let configured = files.iter().filter(|(_, file)| file.is_some()).count();
+        for (key, _) in files
+            .iter()
+            .filter(|(_, file)| configured > 0 && file.is_none())
+        {
             let fault = ConfigErrorKind::RequiredBy {
                 by: "cluster.ca, cluster.certificate or cluster.key",
             };
             self.report(format!("cluster.{key}"), fault);
         }
-        if given > 0 && cluster.cookie.is_some() {
+        if configured > 0 && cluster.cookie.is_some() {
             self.report(
                 "cluster.cookie".into(),
                 ConfigErrorKind::Malformed {

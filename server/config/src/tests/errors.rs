@@ -185,8 +185,8 @@ fn s3_requires_a_bucket_and_https_for_clients() {
 #[test]
 fn s3_is_rejected_without_its_feature() {
     let found = error_lines("[modules.upload]\nstore = \"s3\"\n", &[]);
-    let sentence = "m.toml:2: modules.upload.store: this binary was built without it; build with `--features s3`";
-    assert!(found.contains(&sentence.to_owned()), "{found:?}");
+    let message = "m.toml:2: modules.upload.store: this binary was built without it; build with `--features s3`";
+    assert!(found.contains(&message.to_owned()), "{found:?}");
 }
 
 #[test]
@@ -259,12 +259,12 @@ fn postgres_requires_a_valid_url() {
 fn password_is_masked() {
     let config =
         read("[storage.postgres]\nurl = \"postgres://meerkat:sesame@db:5432/meerkat\"\n").unwrap();
-    let shown = crate::resolved_toml(&config);
+    let printed = crate::resolved_toml(&config);
     assert!(
-        shown.contains("url = \"postgres://meerkat:***@db:5432/meerkat\""),
-        "{shown}"
+        printed.contains("url = \"postgres://meerkat:***@db:5432/meerkat\""),
+        "{printed}"
     );
-    assert!(!shown.contains("sesame") && !format!("{config:?}").contains("sesame"));
+    assert!(!printed.contains("sesame") && !format!("{config:?}").contains("sesame"));
 }
 
 #[test]
@@ -320,7 +320,7 @@ fn redis_url_must_match_cluster_mode() {
         format!("[storage.redis]\nurl = \"{url}\"\ncluster = {cluster}\n")
     };
     let built = cfg!(feature = "redis");
-    for (url, cluster, said) in [
+    for (url, cluster, message) in [
         ("redis://:rPr2vq0Yt8@a:6379/3", false, ""),
         ("rediss://a,b:7000", true, ""),
         (
@@ -340,7 +340,7 @@ fn redis_url_must_match_cluster_mode() {
         ),
     ] {
         let toml = toml(url, cluster);
-        if built && said.is_empty() {
+        if built && message.is_empty() {
             assert!(read(&toml).is_ok(), "{url}");
             continue;
         }
@@ -352,15 +352,15 @@ fn redis_url_must_match_cluster_mode() {
                 "{without}"
             );
         }
-        let said =
-            (!said.is_empty()).then(|| format!("m.toml:2: storage.redis.url: must be {said}"));
-        assert_eq!(found, said.into_iter().collect::<Vec<_>>(), "{url}");
+        let message = (!message.is_empty())
+            .then(|| format!("m.toml:2: storage.redis.url: must be {message}"));
+        assert_eq!(found, message.into_iter().collect::<Vec<_>>(), "{url}");
     }
 }
 
 #[test]
 fn cluster_credentials_and_timeouts_are_validated() {
-    for (toml, said) in [
+    for (toml, message) in [
         (
             "cookie = \"x\"\nca = \"a\"\ncertificate = \"b\"\nkey = \"c\"",
             "m.toml:2: cluster.cookie: must be unset when certificates are configured",
@@ -393,7 +393,7 @@ fn cluster_credentials_and_timeouts_are_validated() {
     ] {
         let found = error_lines(&format!("[cluster]\n{toml}\n"), &[]);
         assert_eq!(found.len(), 1, "{found:?}");
-        assert!(found[0].contains(said), "{found:?}");
+        assert!(found[0].contains(message), "{found:?}");
     }
     let good = read("[cluster]\ncookie = \"x\"\nseeds = [\"meerkat@a:4369\", \"b\"]\n").unwrap();
     assert_eq!(good.cluster.seeds.len(), 2);

@@ -55,16 +55,16 @@ fn changes_report_when_they_apply() {
 fn changed_added_and_removed_entries_are_reported() {
     let old = "[[listen.c2s]]\nport = 1\n[[listen.c2s]]\nport = 2\n";
     let new = "[[listen.c2s]]\nport = 3\n[[domain]]\nname = \"localhost\"\nmessages.save = \"unless-delivered\"\n";
-    let gone = "{ ip = \"::\", port = 2, tls = \"starttls\", proxy_protocol_from = [], max_connections = \"none\", \
+    let removed = "{ ip = \"::\", port = 2, tls = \"starttls\", proxy_protocol_from = [], max_connections = \"none\", \
                 backlog = 1024 }";
-    let came = "{ name = \"localhost\", strict_iq = false, messages = { save = \"unless-delivered\" }, auth = {}, \
+    let added = "{ name = \"localhost\", strict_iq = false, messages = { save = \"unless-delivered\" }, auth = {}, \
                 modules = { mam = {} } }";
     assert_eq!(
         changes(old, new),
         [
             change("listen.c2s[0].port", Some("1"), Some("3"), Applies::Restart),
-            change("listen.c2s[1]", Some(gone), None, Applies::Restart),
-            change("domain[0]", None, Some(came), Applies::Now),
+            change("listen.c2s[1]", Some(removed), None, Applies::Restart),
+            change("domain[0]", None, Some(added), Applies::Now),
         ]
     );
 }

@@ -31,14 +31,14 @@ fn secrets_are_masked_in_output() {
     let service = read("url = \"postgres://a:hunter2@b/c\"\nkey = \"hunter2\"\n");
     assert_eq!(service.url.reveal(), "postgres://a:hunter2@b/c");
     let settings = service.settings();
-    let shown: Vec<String> = settings
+    let printed: Vec<String> = settings
         .iter()
         .filter_map(|setting| match setting.view() {
             SettingView::Value(value) => value.map(|value| value.masked),
             SettingView::Section(_) | SettingView::Sections { .. } => None,
         })
         .collect();
-    assert_eq!(shown, ["\"postgres://a:***@b/c\"", "\"***\""]);
+    assert_eq!(printed, ["\"postgres://a:***@b/c\"", "\"***\""]);
     assert!(!format!("{:?}", Tables(vec![service.clone()])).contains("hunter2"));
 }
 

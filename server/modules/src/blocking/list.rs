@@ -10,7 +10,7 @@ use meerkat_router::session::{Delivery, PutResult, Session, Wants};
 use meerkat_router::{Router, stanza_error};
 use meerkat_storage::refusal::KEY_BYTES;
 use meerkat_storage::{AccountNumber, StoreError, Write};
-use meerkat_telemetry::limit::Bound;
+use meerkat_telemetry::limit::LimitKind;
 use xmpp_core::{Element, Jid, Payload, StanzaError, ns};
 
 /// Returns the block list, and subscribes the session to later changes (section 3.2).
@@ -23,29 +23,29 @@ pub async fn get(account: &AccountInfo, iq: &Iq<'_>, router: &Arc<Router>) -> Iq
         let session = session.clone();
         let router = router.clone();
         let owner = account.number;
-        let told = blocked.clone().unwrap_or_default();
-        iq.then(async move { catch_up(&session, &router, owner, told).await });
+        let pushed = blocked.clone().unwrap_or_default();
+        iq.then(async move { catch_up(&session, &router, owner, pushed).await });
     }
     let blocked = blocked.map_err(|error| stanza_error(&error))?;
     Ok(Some(element("blocklist", &blocked)))
 }
 
 /// Pushes the changes that were made since the list was read.
-async fn catch_up(session: &Session, router: &Router, owner: AccountNumber, told: Vec<Jid>) {
-    let mut told: BTreeSet<Jid> = told.into_iter().collect();
+async fn catch_up(session: &Session, router: &Router, owner: AccountNumber, pushed: Vec<Jid>) {
+    let mut pushed: BTreeSet<Jid> = pushed.into_iter().collect();
     while !session.end_list(Wants::Blocklist) {
-        match push_stored_changes(session, router, owner, told).await {
-            Some(now) => told = now,
+        match push_stored_changes(session, router, owner, pushed).await {
+            Some(now) => pushed = now,
             None => return,
         }
     }
 }
 
 /// Pushes the difference between two lists, after the push of a change was lost (section 3.3).
-pub fn push_changes(session: &Session, told: &[Jid], now: &[Jid], router: &Router) {
+pub fn push_changes(session: &Session, pushed: &[Jid], now: &[Jid], router: &Router) {
     for push in difference(
         session,
-        &told.iter().collect(),
+        &pushed.iter().collect(),
         &now.iter().collect(),
         router,
     ) {
@@ -59,15 +59,15 @@ async fn push_stored_changes(
     session: &Session,
     router: &Router,
     owner: AccountNumber,
-    told: BTreeSet<Jid>,
+    pushed: BTreeSet<Jid>,
 ) -> Option<BTreeSet<Jid>> {
     let Ok(now) = router.store().blocked(owner).await else {
-        return Some(told);
+        return Some(pushed);
     };
     let now: BTreeSet<Jid> = now.into_iter().collect();
     for push in difference(
         session,
-        &told.iter().collect(),
+        &pushed.iter().collect(),
         &now.iter().collect(),
         router,
     ) {
@@ -109,9 +109,9 @@ pub async fn block(
         return Err(StanzaError::bad_request());
     }
     if jids.iter().any(|jid| jid.as_str().len() > KEY_BYTES) {
-        let why =
+        let reason =
             format!("a blocked JID is limited to {KEY_BYTES} bytes: block it without its resource");
-        return Err(StanzaError::not_acceptable().with_text(why));
+        return Err(StanzaError::not_acceptable().with_text(reason));
     }
     let write = Write::Block {
         owner: account.number,
@@ -149,7 +149,7 @@ async fn change(
     (query, effect): (&Element, Effect<'_>),
     router: &Arc<Router>,
 ) -> IqResult {
-    let _turn = router
+    let _permit = router
         .lock_accounts(std::slice::from_ref(&account.jid))
         .await;
     let read = || async {

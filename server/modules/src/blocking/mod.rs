@@ -89,8 +89,8 @@ impl OnSession for Blocking {
         session: &'a Arc<Session>,
         router: &'a Arc<Router>,
     ) -> MaybeReady<'a, ()> {
-        if let Some((told, now)) = session.begin_blocks() {
-            list::push_changes(session, &told.blocked, &now.blocked, router);
+        if let Some((pushed, now)) = session.begin_blocks() {
+            list::push_changes(session, &pushed.blocked, &now.blocked, router);
         }
         MaybeReady::Now(())
     }

@@ -224,10 +224,10 @@ async fn blocking_hides_presence_and_unblocking_restores_it() {
     for client in [&mut juliet, &mut mercutio] {
         client.received().await;
     }
-    let gone =
+    let unavailable =
         "<presence from='romeo@example.com/orchard' to='juliet@example.com' type='unavailable'/>";
     change(&mut romeo, "block", &[JULIET]).await;
-    assert_eq!(juliet.received().await, [gone]);
+    assert_eq!(juliet.received().await, [unavailable]);
     // Blocking the same contact again by its domain sends no further presence.
     change(&mut romeo, "block", &["example.com"]).await;
     assert_eq!(juliet.received().await, [""; 0]);
@@ -257,7 +257,7 @@ async fn blocking_hides_presence_and_unblocking_restores_it() {
     let back = "<presence from='romeo@example.com/orchard' to='juliet@example.com'><show>dnd</show></presence>";
     assert_eq!(juliet.received().await, [back]);
     change(&mut romeo, "block", &["juliet@example.com/balcony"]).await;
-    assert_eq!(juliet.received().await, [gone]);
+    assert_eq!(juliet.received().await, [unavailable]);
     let seen = change(&mut romeo, "unblock", &[]).await.concat();
     assert_eq!(juliet.received().await, [back]);
     assert!(
@@ -265,7 +265,7 @@ async fn blocking_hides_presence_and_unblocking_restores_it() {
         "the account itself was not blocked"
     );
     romeo.end().await;
-    assert_eq!(juliet.received().await, [gone]);
+    assert_eq!(juliet.received().await, [unavailable]);
 }
 
 /// The account that unblocks a contact receives the contact's presence again.

@@ -51,11 +51,11 @@ impl Capabilities {
     /// Returns the features of the session's client, or `None` if they are not known yet.
     pub fn session_features(&self, session: SessionId) -> Option<Arc<ClientFeatures>> {
         let mut sessions = self.sessions.lock();
-        let said = sessions.get_mut(&session)?;
-        if said.info.is_none() {
-            said.info = self.find(&said.key);
+        let session_caps = sessions.get_mut(&session)?;
+        if session_caps.info.is_none() {
+            session_caps.info = self.find(&session_caps.key);
         }
-        said.info.clone()
+        session_caps.info.clone()
     }
 
     /// Returns the maximum number of cached hashes.
@@ -72,13 +72,13 @@ impl Capabilities {
         let mut sessions = self.sessions.lock();
         if sessions
             .get(&session.id)
-            .is_some_and(|said| said.key == *key)
+            .is_some_and(|session_caps| session_caps.key == *key)
             || session.ended().is_some()
         {
             return CapsStatus::Known;
         }
         let info = self.find(key);
-        let heard = if info.is_some() {
+        let status = if info.is_some() {
             CapsStatus::Known
         } else {
             CapsStatus::Unverified
@@ -90,7 +90,7 @@ impl Capabilities {
                 info,
             },
         );
-        heard
+        status
     }
 
     /// Caches verified features, which apply to every entity that announces `key`.
@@ -101,10 +101,10 @@ impl Capabilities {
     /// Records unverifiable features. They apply only to this session, and only while it announces
     /// `key`.
     pub fn insert_for_session(&self, session: SessionId, key: &str, info: Arc<ClientFeatures>) {
-        if let Some(said) = self.sessions.lock().get_mut(&session)
-            && *said.key == *key
+        if let Some(session_caps) = self.sessions.lock().get_mut(&session)
+            && *session_caps.key == *key
         {
-            said.info = Some(info);
+            session_caps.info = Some(info);
         }
     }
 

@@ -22,7 +22,7 @@ use meerkat_router::hooks::{
 };
 use meerkat_router::session::Session;
 use meerkat_storage::Write;
-use meerkat_telemetry::limit::Bound;
+use meerkat_telemetry::limit::LimitKind;
 use parking_lot::Mutex;
 use xmpp_core::{BareJid, Element, Jid, Kind, Stanza, Type, ns};
 
@@ -195,12 +195,12 @@ impl OnRemote for Caps {
         };
         let contact = Announcer::Contact(contact.clone(), account.clone());
         // Half of the queries are reserved for local sessions.
-        let most = self.live.load().modules.caps.pending_queries.div_ceil(2) as usize;
+        let max = self.live.load().modules.caps.pending_queries.div_ceil(2) as usize;
         match self.resolver.capabilities.find(&announced.key) {
             Some(info) => contact.run_hooks(&info, router),
             None => self
                 .resolver
-                .start_resolving(contact, announced, most, router),
+                .start_resolving(contact, announced, max, router),
         }
     }
 }
@@ -351,7 +351,7 @@ impl CapsResolver {
         self: &Arc<Self>,
         session: &Arc<Session>,
         presence: &Stanza,
-        most: usize,
+        max: usize,
         router: &Arc<Router>,
     ) {
         let Some(announced) = Announcement::read(presence, session) else {
@@ -362,14 +362,14 @@ impl CapsResolver {
             .record_announcement(session, &announced.key)
         {
             CapsStatus::Unverified => {
-                self.start_resolving(Announcer::Session(session.clone()), announced, most, router)
+                self.start_resolving(Announcer::Session(session.clone()), announced, max, router)
             }
             CapsStatus::Known => run_session_hooks(session, router),
         }
     }
 
-    fn process_postponed(self: &Arc<Self>, most: usize, router: &Arc<Router>) {
-        while self.pending.lock().len() < most {
+    fn process_postponed(self: &Arc<Self>, max: usize, router: &Arc<Router>) {
+        while self.pending.lock().len() < max {
             let Some(session) = self.postponed.lock().pop_front() else {
                 return;
             };
@@ -378,7 +378,7 @@ impl CapsResolver {
                 .filter(|session| session.ended().is_none())
                 && let Some(presence) = session.presence()
             {
-                self.handle_presence(&session, &presence.stanza, most, router);
+                self.handle_presence(&session, &presence.stanza, max, router);
             }
         }
     }
@@ -388,18 +388,18 @@ impl CapsResolver {
         self: &Arc<Self>,
         announcer: Announcer,
         announced: Announcement,
-        most: usize,
+        max: usize,
         router: &Arc<Router>,
     ) {
-        let mut asking = self.pending.lock();
-        let under_way = asking.len();
-        match asking.get_mut(&announced.key) {
+        let mut pending = self.pending.lock();
+        let in_flight = pending.len();
+        match pending.get_mut(&announced.key) {
             Some(waiting)
                 if waiting.len() >= MAX_PENDING_REMOTE
                     && matches!(announcer, Announcer::Contact(..)) => {}
             Some(waiting) => _ = waiting.insert(announcer.key(), announcer),
-            None if under_way >= most => {
-                router.metrics().limit_reached(Bound::PendingQueries);
+            None if in_flight >= max => {
+                router.metrics().limit_reached(LimitKind::PendingQueries);
                 if let Announcer::Session(session) = announcer {
                     self.capabilities.remove_session(session.id);
                     let mut postponed = self.postponed.lock();
@@ -409,12 +409,12 @@ impl CapsResolver {
                 }
             }
             None => {
-                asking.insert(announced.key.clone(), PendingAnnouncers::default());
+                pending.insert(announced.key.clone(), PendingAnnouncers::default());
                 let this = self.clone();
                 let router = router.clone();
                 tokio::spawn(async move {
                     this.resolve(announcer, &announced, &router).await;
-                    this.process_postponed(most, &router);
+                    this.process_postponed(max, &router);
                 });
             }
         }
@@ -423,23 +423,23 @@ impl CapsResolver {
     /// Resolves a hash, and then runs the hooks for all entities that announced it.
     async fn resolve(&self, first: Announcer, announced: &Announcement, router: &Arc<Router>) {
         let mut info = self.load_stored(announced, router).await;
-        let mut asked = vec![first];
+        let mut queried = vec![first];
         let waiting = loop {
-            if let (None, Some(announcer)) = (&info, asked.last()) {
+            if let (None, Some(announcer)) = (&info, queried.last()) {
                 info = self.query_and_verify(announcer, announced, router).await;
             }
-            let mut asking = self.pending.lock();
+            let mut pending = self.pending.lock();
             // Section 5.4, item 3.9: query another entity that announces the same hash.
-            let others = asking
+            let others = pending
                 .get_mut(&announced.key)
-                .filter(|_| info.is_none() && asked.len() <= MAX_FALLBACK_QUERIES);
+                .filter(|_| info.is_none() && queried.len() <= MAX_FALLBACK_QUERIES);
             match others.and_then(|others| others.extract_if(|_, _| true).next()) {
-                Some((_, substitute)) => asked.push(substitute),
-                None => break asking.remove(&announced.key).unwrap_or_default(),
+                Some((_, substitute)) => queried.push(substitute),
+                None => break pending.remove(&announced.key).unwrap_or_default(),
             }
         };
         info.inspect(|info| {
-            asked
+            queried
                 .iter()
                 .chain(waiting.values())
                 .for_each(|announcer| announcer.run_hooks(info, router))

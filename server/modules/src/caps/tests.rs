@@ -45,10 +45,10 @@ async fn announce(caps: &Caps, client: &Client, server: &TestServer, xml: &str) 
 /// Checks the received disco query, and responds to it.
 async fn answer(client: &mut Client, info: &str) {
     let stanzas = client.stanzas().await;
-    let asked = stanzas.last().expect("a query");
-    let query = asked.payload.get("query", ns::DISCO_INFO).expect("disco");
+    let request = stanzas.last().expect("a query");
+    let query = request.payload.get("query", ns::DISCO_INFO).expect("disco");
     assert_eq!(query.attribute("node"), Some(NODE_AND_VER));
-    let id = asked.id.as_deref().expect("an id");
+    let id = request.id.as_deref().expect("an id");
     let query = format!("<query xmlns='http://jabber.org/protocol/disco#info'>{info}</query>");
     client
         .send(&format!(
@@ -296,7 +296,7 @@ async fn client_over_query_limit_is_queried_later() {
         .await
         .into_iter()
         .find(is_question)
-        .and_then(|asked| asked.id)
+        .and_then(|query| query.id)
         .expect("a query");
     first
         .send(&format!(

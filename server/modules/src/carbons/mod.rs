@@ -87,7 +87,7 @@ impl OnDelivered for Carbons {
 /// The fast path for a message between two accounts with one session each.
 fn has_no_other_sessions(delivered: &Delivered<'_>) -> bool {
     let recipient_has_none = match (delivered.recipient.sessions, delivered.delivered_to) {
-        ([only], [given]) => only.session == given.session,
+        ([only], [recipient]) => only.session == recipient.session,
         (sessions, _) => sessions.is_empty(),
     };
     let sender_has_none = match (delivered.sender.sessions, delivered.sender.session) {
@@ -119,22 +119,22 @@ impl Carbons {
             // The room sends a separate message to each of the occupant's clients.
             return from_itself;
         }
-        let waits = delivered.saved.is_some() && delivered.delivered_to.is_empty();
+        let is_queued = delivered.saved.is_some() && delivered.delivered_to.is_empty();
         let mut copies = copies_for(delivered.recipient.sessions, router, |session| {
-            let has_it = delivered
+            let is_match = delivered
                 .delivered_to
                 .iter()
-                .any(|given| given.session == session);
-            let sent_it = from_itself
+                .any(|delivered_to| delivered_to.session == session);
+            let is_sender = from_itself
                 && delivered
                     .sender
                     .session
                     .is_some_and(|(sender, _)| sender == session);
-            !has_it && !sent_it
+            !is_match && !is_sender
         });
         // A session that is not available yet gets the message from the offline queue later.
         copies.retain(|session| {
-            (!waits || session.wants(Wants::Presence))
+            (!is_queued || session.wants(Wants::Presence))
                 && !session.privacy_list_denies(delivered.sent)
         });
         deliver_carbons(

@@ -156,10 +156,11 @@ async fn message_to_self_reaches_each_client_once() {
     let server = TestServer::new().await;
     let mut orchard = with_carbons(&server, "romeo@example.com/orchard").await;
     let mut garden = with_carbons(&server, "romeo@example.com/garden").await;
-    let mut shy = with_carbons(&server, "romeo@example.com/shy").await;
-    shy.send("<presence><priority>-1</priority></presence>")
+    let mut negative = with_carbons(&server, "romeo@example.com/shy").await;
+    negative
+        .send("<presence><priority>-1</priority></presence>")
         .await;
-    for client in [&mut orchard, &mut garden, &mut shy] {
+    for client in [&mut orchard, &mut garden, &mut negative] {
         client.received().await;
     }
     orchard
@@ -169,18 +170,19 @@ async fn message_to_self_reaches_each_client_once() {
         .await;
     assert_eq!(messages(&mut orchard).await, ["original"]);
     assert_eq!(messages(&mut garden).await, ["original"]);
-    assert_eq!(messages(&mut shy).await, ["received"]);
+    assert_eq!(messages(&mut negative).await, ["received"]);
     orchard
         .send("<message type='chat' to='romeo@example.com/garden'><body>x</body></message>")
         .await;
     assert_eq!(messages(&mut orchard).await, NONE);
     assert_eq!(messages(&mut garden).await, ["original"]);
-    assert_eq!(messages(&mut shy).await, ["received"]);
-    shy.send(&format!(
-        "<message type='chat' to='{ROMEO}'><body>x</body></message>"
-    ))
-    .await;
-    assert_eq!(messages(&mut shy).await, NONE);
+    assert_eq!(messages(&mut negative).await, ["received"]);
+    negative
+        .send(&format!(
+            "<message type='chat' to='{ROMEO}'><body>x</body></message>"
+        ))
+        .await;
+    assert_eq!(messages(&mut negative).await, NONE);
     assert_eq!(messages(&mut orchard).await, ["original"]);
     assert_eq!(messages(&mut garden).await, ["original"]);
     assert_eq!(server.store.count_messages(), 0);
@@ -194,10 +196,11 @@ async fn offline_message_is_delivered_once() {
     let mut new = server.bind("juliet@example.com/new").await;
     new.send("<iq type='set' id='e'><enable xmlns='urn:xmpp:carbons:2'/></iq>")
         .await;
-    let mut shy = with_carbons(&server, "juliet@example.com/shy").await;
-    shy.send("<presence><priority>-1</priority></presence>")
+    let mut negative = with_carbons(&server, "juliet@example.com/shy").await;
+    negative
+        .send("<presence><priority>-1</priority></presence>")
         .await;
-    shy.received().await;
+    negative.received().await;
     romeo
         .send(&format!(
             "<message type='chat' to='{JULIET}'><body>1</body></message>"
@@ -205,9 +208,9 @@ async fn offline_message_is_delivered_once() {
         .await;
     assert_eq!(messages(&mut new).await, NONE);
     // Acknowledging the carbon acknowledges the message (delivery: session-end).
-    assert_eq!(messages(&mut shy).await, ["received"]);
+    assert_eq!(messages(&mut negative).await, ["received"]);
     assert_eq!(server.store.count_messages(), 0);
-    shy.end().await;
+    negative.end().await;
     romeo
         .send(&format!(
             "<message type='chat' to='{JULIET}'><body>2</body></message>"

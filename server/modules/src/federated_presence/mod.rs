@@ -78,7 +78,7 @@ impl OnRemote for FederatedPresence {
         let Some(pair) = pair_with(session, from.domain(), router) else {
             return;
         };
-        let sight = match presence.payload.get("x", ns::MUC_USER) {
+        let tracked = match presence.payload.get("x", ns::MUC_USER) {
             None => TrackedPresence::Available(Instant::now()),
             Some(x)
                 if x.elements()
@@ -92,7 +92,7 @@ impl OnRemote for FederatedPresence {
         let mut seen = self.seen.lock();
         match presence.type_ {
             _ if session.ended().is_some() => {}
-            Type::None => seen.insert(&pair, session.id, from, sight),
+            Type::None => seen.insert(&pair, session.id, from, tracked),
             Type::Unavailable => {
                 _ = seen.remove(&pair, session.id, |jid, _| {
                     jid == from || jid.bare_str() == from.as_str()
@@ -114,10 +114,10 @@ impl OnSession for FederatedPresence {
     }
 
     fn on_transfer_out(&self, session: &Session) -> Option<String> {
-        let line = |(jid, sight): (&Jid, &TrackedPresence)| {
+        let line = |(jid, tracked): (&Jid, &TrackedPresence)| {
             format!(
                 "{}{jid}\n",
-                if *sight == TrackedPresence::OwnOccupant {
+                if *tracked == TrackedPresence::OwnOccupant {
                     'o'
                 } else {
                     'a'
@@ -145,12 +145,12 @@ impl OnSession for FederatedPresence {
             let Some(pair) = pair_with(session, jid.domain(), router) else {
                 continue;
             };
-            let sight = if kind == "o" {
+            let tracked = if kind == "o" {
                 TrackedPresence::OwnOccupant
             } else {
                 TrackedPresence::Available(Instant::now())
             };
-            self.seen.lock().insert(&pair, session.id, &jid, sight);
+            self.seen.lock().insert(&pair, session.id, &jid, tracked);
         }
     }
 
@@ -162,11 +162,11 @@ impl OnSession for FederatedPresence {
     /// Sends unavailable presence to remote contacts, from the owner node of each account.
     fn on_node_down<'a>(
         &'a self,
-        gone: &'a [LostSession],
+        lost: &'a [LostSession],
         router: &'a Arc<Router>,
     ) -> MaybeReady<'a, ()> {
         MaybeReady::later(async move {
-            for LostSession { entry, .. } in gone {
+            for LostSession { entry, .. } in lost {
                 let from = &entry.jid;
                 let account = entry.jid.bare();
                 if entry.presence == Presence::None
@@ -209,7 +209,7 @@ impl FederatedPresence {
     }
 
     async fn handle_route_event(self, pair: Pair, event: RouteEvent, router: Arc<Router>) {
-        let began = Instant::now();
+        let started = Instant::now();
         let ids = self.seen.lock().sessions(&pair);
         let sessions = || ids.iter().filter_map(|id| router.sessions().find(*id));
         if event == RouteEvent::Lost {
@@ -240,8 +240,8 @@ impl FederatedPresence {
                     own.contact(&jid.bare())
                         .is_some_and(|contact| contact.subscription.to())
                 };
-                self.send_unavailable(&pair, &session, &router, |jid, came| {
-                    came < began && was_probed(jid)
+                self.send_unavailable(&pair, &session, &router, |jid, received_at| {
+                    received_at < started && was_probed(jid)
                 });
             }
         }
@@ -252,14 +252,14 @@ impl FederatedPresence {
         pair: &Pair,
         session: &Session,
         router: &Router,
-        is_gone: impl Fn(&Jid, Instant) -> bool,
+        is_stale: impl Fn(&Jid, Instant) -> bool,
     ) {
         // Deliver under the lock, so that concurrent presence is ordered after this.
         let mut seen = self.seen.lock();
         for jid in seen.remove(
             pair,
             session.id,
-            |jid, sight| matches!(sight, TrackedPresence::Available(came) if is_gone(jid, came)),
+            |jid, tracked| matches!(tracked, TrackedPresence::Available(received_at) if is_stale(jid, received_at)),
         ) {
             session.put(Arc::new(Delivery::new(
                 unavailable_from(&jid).with_to(session.jid.to_bare()),
@@ -271,8 +271,8 @@ impl FederatedPresence {
     /// Self-pings the session's rooms in the remote domain, and returns their number.
     fn self_ping_rooms(&self, pair: &Pair, session: &Arc<Session>, router: &Arc<Router>) -> usize {
         let seen = self.seen.lock();
-        let rooms = seen.of_session(session.id).filter(|(jid, sight)| {
-            **sight == TrackedPresence::OwnOccupant && jid.domain() == pair.theirs.as_str()
+        let rooms = seen.of_session(session.id).filter(|(jid, tracked)| {
+            **tracked == TrackedPresence::OwnOccupant && jid.domain() == pair.theirs.as_str()
         });
         let mut count = 0;
         for (occupant, _) in rooms {
@@ -350,11 +350,11 @@ impl FederatedPresence {
 /// Resends the session's presence to its remote contacts, and probes them. Returns an upper bound
 /// on the number of stanzas sent.
 fn resend_and_probe(pair: &Pair, session: &Session, router: &Arc<Router>) -> usize {
-    let _turn = session.presence_lock.lock();
+    let _permit = session.presence_lock.lock();
     let (Some(presence), Some(own)) = (session.presence(), session.info.load_full()) else {
         return 0;
     };
-    let shown = PresenceBroadcast {
+    let broadcast = PresenceBroadcast {
         stanza: &presence.stanza,
         from: &session.jid,
         own: Some(&own),
@@ -367,7 +367,7 @@ fn resend_and_probe(pair: &Pair, session: &Session, router: &Arc<Router>) -> usi
         .filter(|contact| contact.jid.domain() == pair.theirs.as_str())
     {
         if contact.subscription.from() {
-            shown.to_remote(&contact.jid, router);
+            broadcast.to_remote(&contact.jid, router);
         }
         if contact.subscription.to() {
             router.probe(&own, &contact.jid);

@@ -61,7 +61,7 @@ impl PresenceTracker {
         self.entries += 1;
     }
 
-    pub fn insert(&mut self, pair: &Pair, session: SessionId, jid: &Jid, sight: TrackedPresence) {
+    pub fn insert(&mut self, pair: &Pair, session: SessionId, jid: &Jid, tracked: TrackedPresence) {
         self.join(pair, session);
         let Some(viewers) = self.by_pair.get_mut(pair) else {
             return;
@@ -71,18 +71,18 @@ impl PresenceTracker {
         };
         viewers.last_presence = Instant::now();
         let has_room = self.entries < ENTRIES && viewers.entries < ENTRIES_PER_PAIR;
-        if (has_room || seen.contains_key(jid)) && seen.insert(jid.clone(), sight).is_none() {
+        if (has_room || seen.contains_key(jid)) && seen.insert(jid.clone(), tracked).is_none() {
             viewers.entries += 1;
             self.entries += 1;
         }
     }
 
-    /// Removes and returns the JIDs that match `which`.
+    /// Removes and returns the JIDs that match `predicate`.
     pub fn remove(
         &mut self,
         pair: &Pair,
         session: SessionId,
-        which: impl Fn(&Jid, TrackedPresence) -> bool,
+        predicate: impl Fn(&Jid, TrackedPresence) -> bool,
     ) -> Vec<Jid> {
         let Some(viewers) = self.by_pair.get_mut(pair) else {
             return Vec::new();
@@ -91,7 +91,7 @@ impl PresenceTracker {
             return Vec::new();
         };
         let removed: Vec<Jid> = seen
-            .extract_if(|jid, sight| which(jid, *sight))
+            .extract_if(|jid, tracked| predicate(jid, *tracked))
             .map(|(jid, _)| jid)
             .collect();
         viewers.entries -= removed.len();

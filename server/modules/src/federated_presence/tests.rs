@@ -65,15 +65,15 @@ async fn resource_that_ignores_probe_after_reconnect_becomes_unavailable() {
         .router
         .federation()
         .announce_route(&route, RouteEvent::Reopened);
-    let shown = "<presence from='juliet@example.com/balcony' to='romeo@far.example'/>";
+    let available = "<presence from='juliet@example.com/balcony' to='romeo@far.example'/>";
     let probe = "<presence from='juliet@example.com' to='romeo@far.example' type='probe'/>";
-    assert_eq!(sent(&server, &route).await, [shown, probe]);
+    assert_eq!(sent(&server, &route).await, [available, probe]);
     let phone = "<presence from='romeo@far.example/phone' to='juliet@example.com'/>";
     arrive(&server, phone);
     sleep(PROBE_TIMEOUT).await;
-    let gone =
+    let unavailable =
         "<presence from='romeo@far.example/desk' to='juliet@example.com' type='unavailable'/>";
-    assert_eq!(juliet.received().await, [phone, gone]);
+    assert_eq!(juliet.received().await, [phone, unavailable]);
 }
 
 #[tokio::test(start_paused = true)]

@@ -173,13 +173,13 @@ impl Activity {
             correction,
             ..
         } = self;
-        let stays = |(name, until): &(String, MessageId)| {
+        let is_kept = |(name, until): &(String, MessageId)| {
             *until >= last || ![ARCHIVE, BIN, DELETED].contains(&name.as_str())
         };
         let box_name = settings
             .moved_to
             .clone()
-            .filter(stays)
+            .filter(is_kept)
             .map_or(INBOX.to_owned(), |(name, _)| name);
         (last > MessageId(0) && box_name != DELETED).then_some(Conversation {
             peer,
@@ -262,7 +262,7 @@ impl Conversations<'_> {
             .and_then(|value| decode(&value).ok())
             .unwrap_or_default();
         let before = (summary.through, summary.peers.len());
-        let mut is_whole = false;
+        let mut is_intact = false;
         let mut with_references = BTreeSet::new();
         for _ in 0..CHUNKS {
             let page = store
@@ -285,8 +285,8 @@ impl Conversations<'_> {
                     with_references.insert(peer);
                 }
             }
-            is_whole = page.len() < CHUNK;
-            if is_whole {
+            is_intact = page.len() < CHUNK;
+            if is_intact {
                 break;
             }
         }
@@ -298,13 +298,13 @@ impl Conversations<'_> {
             .map_or(MessageId(u64::MAX), |saved| saved.id);
         let mut lasts: Vec<MessageId> = summary.peers.values().map(Activity::newest).collect();
         lasts.sort_unstable();
-        let least = lasts
+        let min = lasts
             .iter()
             .rev()
             .nth(CONVERSATIONS - 1)
             .map_or(oldest, |last| oldest.max(*last));
         summary.peers.retain(|peer, activity| {
-            activity.newest() >= least && !self.router.has_rooms_at(peer.domain())
+            activity.newest() >= min && !self.router.has_rooms_at(peer.domain())
         });
         for peer in with_references {
             let Some(activity) = summary.peers.get_mut(&peer) else {
@@ -330,7 +330,7 @@ impl Conversations<'_> {
         if before != (summary.through, summary.peers.len()) {
             self.write(SUMMARY, "", &summary).await?;
         }
-        Ok(is_whole.then_some(summary))
+        Ok(is_intact.then_some(summary))
     }
 
     /// Converts an entry of the account's own archive into the peer's JID and an event.
@@ -410,13 +410,13 @@ impl Conversations<'_> {
                 }
             };
             events.splice(..0, page.iter().filter_map(event));
-            let is_whole = page.len() < limit;
-            replay = Replay::of(&events, is_whole, |id| {
+            let is_intact = page.len() < limit;
+            replay = Replay::of(&events, is_intact, |id| {
                 self.router.stanza_ids().decode(archive, id)
             });
             filter.before = page.first().map(|oldest| oldest.id);
             let is_past_unread = filter.before <= Some(read_to.max(replay.read_to));
-            is_complete = is_whole || (replay.last.is_some() && is_past_unread);
+            is_complete = is_intact || (replay.last.is_some() && is_past_unread);
             if is_complete && !replay.has_unresolved_after(read_to) {
                 break;
             }

@@ -82,12 +82,12 @@ impl Event {
 }
 
 impl Replay {
-    /// Replays `events`, which are in archive order. `is_whole` means that the archive has no older
+    /// Replays `events`, which are in archive order. `is_complete` means that the archive has no older
     /// ones. `stanza_id` decodes the ids that a room assigns, which markers in rooms use (XEP-0333
     /// section 4.3).
     pub fn of(
         events: &[Event],
-        is_whole: bool,
+        is_complete: bool,
         stanza_id: impl Fn(&str) -> Option<MessageId>,
     ) -> Replay {
         let mut replay = Replay::default();
@@ -108,7 +108,7 @@ impl Replay {
                         Some(index)
                     } else if known_ids.contains(id.as_str()) {
                         None
-                    } else if is_whole {
+                    } else if is_complete {
                         // Clients show such a correction as a message. Later edits still name the
                         // original.
                         let index = replay.add(event, &mut messages);

@@ -101,7 +101,7 @@ pub fn check_affiliation(
     is_own: bool,
 ) -> Result<(), StanzaError> {
     use Affiliation::{Admin, Member, None, Outcast, Owner};
-    let (condition, why) = match (actor, from, to) {
+    let (condition, reason) = match (actor, from, to) {
         (Outcast | None | Member, ..) => (
             Condition::Forbidden,
             "only admins and owners may change affiliations",
@@ -118,7 +118,7 @@ pub fn check_affiliation(
         ),
         (Admin | Owner, ..) => return Ok(()),
     };
-    Err(StanzaError::new(condition).with_text(why))
+    Err(StanzaError::new(condition).with_text(reason))
 }
 
 /// Checks that the actor may change the target's role (sections 5.1.3, 8.2, 8.4, 9.6 and 9.7).
@@ -129,7 +129,7 @@ pub fn check_role(
 ) -> Result<(), StanzaError> {
     use Role::{Moderator, None, Participant, Visitor};
     let is_admin = actor >= Affiliation::Admin;
-    let (condition, why) = match (from, to) {
+    let (condition, reason) = match (from, to) {
         _ if !is_admin && actor_role != Moderator => {
             (Condition::Forbidden, "only moderators may change roles")
         }
@@ -155,7 +155,7 @@ pub fn check_role(
         ),
         _ => return Ok(()),
     };
-    Err(StanzaError::new(condition).with_text(why))
+    Err(StanzaError::new(condition).with_text(reason))
 }
 
 #[cfg(test)]

@@ -158,18 +158,18 @@ impl RoomConfig {
             .iter()
             .find(|(_, role)| *role == self.private_messages)
             .map_or("none", |found| found.0);
-        let most = self
+        let max = self
             .max_occupants
-            .map_or("none".to_owned(), |most| most.to_string());
+            .map_or("none".to_owned(), |max| max.to_string());
         let mut sizes = vec!["10", "20", "30", "50", "100", "500", "1000", "none"];
-        sizes.extend((!sizes.contains(&&*most)).then_some(&*most));
-        let roles = ROLE_FIELDS.map(|(name, label, place)| {
+        sizes.extend((!sizes.contains(&&*max)).then_some(&*max));
+        let roles = ROLE_FIELDS.map(|(name, label, slot)| {
             field("list-multi", &var(name), label)
-                .children(place(&mut self).iter().map(|role| value(role.as_str())))
+                .children(slot(&mut self).iter().map(|role| value(role.as_str())))
                 .children(Role::PRESENT.map(|role| option(role.as_str())))
         });
         let mut switches = BOOLEAN_FIELDS
-            .map(|(name, label, place)| boolean_field(&var(name), label, *place(&mut self)))
+            .map(|(name, label, slot)| boolean_field(&var(name), label, *slot(&mut self)))
             .to_vec();
         // Directly after `enablearchiving`: scripts compare the output of `getRoomConfig`, which
         // has this order.
@@ -186,9 +186,8 @@ impl RoomConfig {
         };
         forms::form("form", FORM_TYPE)
             .children(
-                TEXT_FIELDS.map(|((name, label, place), _)| {
-                    text_field(&var(name), label, place(&mut self))
-                }),
+                TEXT_FIELDS
+                    .map(|((name, label, slot), _)| text_field(&var(name), label, slot(&mut self))),
             )
             .children(switches)
             .child(boolean_field(
@@ -214,7 +213,7 @@ impl RoomConfig {
             .child(list(
                 "maxusers",
                 "Maximum number of occupants",
-                &most,
+                &max,
                 &sizes,
             ))
             .children(roles)
@@ -237,9 +236,9 @@ impl RoomConfig {
                 .with_text(format!("the form's FORM_TYPE must be {FORM_TYPE}")));
         }
         let mut new = self.clone();
-        for ((name, _, place), most) in TEXT_FIELDS {
+        for ((name, _, slot), max) in TEXT_FIELDS {
             if let Some(text) = form.text(&var(name)) {
-                *place(&mut new) = check_length(&var(name), text, most)?;
+                *slot(&mut new) = check_length(&var(name), text, max)?;
             }
         }
         new.pubsub = new.pubsub.trim().to_owned();
@@ -250,9 +249,9 @@ impl RoomConfig {
             );
             return Err(StanzaError::not_acceptable().with_text(text));
         }
-        for (name, _, place) in BOOLEAN_FIELDS {
+        for (name, _, slot) in BOOLEAN_FIELDS {
             if let Some(is_set) = form.boolean(&var(name))? {
-                *place(&mut new) = is_set;
+                *slot(&mut new) = is_set;
             }
         }
         // Clients treat `enablelogging` as a public web log. They turn it off for every private
@@ -296,7 +295,7 @@ impl RoomConfig {
         new.private_messages = form
             .read(&var("allowpm"), private)?
             .unwrap_or(self.private_messages);
-        let most = |text: &str| {
+        let max = |text: &str| {
             if matches!(text, "none" | "0") {
                 Some(None)
             } else {
@@ -304,13 +303,13 @@ impl RoomConfig {
             }
         };
         new.max_occupants = form
-            .read(&var("maxusers"), most)?
+            .read(&var("maxusers"), max)?
             .unwrap_or(self.max_occupants);
         new.history = form
             .parse(HISTORY)?
             .unwrap_or(self.history)
             .min(MAX_HISTORY);
-        for (name, _, place) in ROLE_FIELDS {
+        for (name, _, slot) in ROLE_FIELDS {
             let Some(words) = form.values(&var(name)) else {
                 continue;
             };
@@ -318,7 +317,7 @@ impl RoomConfig {
             let words = words.iter().filter(|word| !word.is_empty());
             let roles: Option<Vec<_>> = words.map(|word| Role::parse(word)).collect();
             let roles = roles.ok_or_else(|| forms::unreadable(&var(name)))?;
-            *place(&mut new) = Role::PRESENT
+            *slot(&mut new) = Role::PRESENT
                 .into_iter()
                 .filter(|role| roles.contains(role))
                 .collect();
@@ -331,10 +330,10 @@ pub fn var(name: &str) -> String {
     format!("muc#roomconfig_{name}")
 }
 
-pub fn check_length(what: &str, text: String, most: usize) -> Result<String, StanzaError> {
-    if text.len() <= most {
+pub fn check_length(name: &str, text: String, max: usize) -> Result<String, StanzaError> {
+    if text.len() <= max {
         Ok(text)
     } else {
-        Err(StanzaError::not_acceptable().with_text(format!("{what} must not exceed {most} bytes")))
+        Err(StanzaError::not_acceptable().with_text(format!("{name} must not exceed {max} bytes")))
     }
 }

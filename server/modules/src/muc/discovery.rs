@@ -92,7 +92,7 @@ async fn list(
 ) -> Result<Vec<Element>, StanzaError> {
     let mut found = Vec::new();
     let mut last = page.after.clone().unwrap_or_default();
-    let mut looked_at = 0;
+    let mut scanned = 0;
     let needs_all = page.before.is_some() || page.max == 0;
     let has_ended = loop {
         let chunk = router
@@ -108,9 +108,9 @@ async fn list(
                     .and_then(|listing| Some((last.clone(), item(room, listing)?))),
             );
         }
-        looked_at += CHUNK;
+        scanned += CHUNK;
         if chunk.len() < CHUNK
-            || looked_at >= MAX_SCANNED_ROOMS
+            || scanned >= MAX_SCANNED_ROOMS
             || (!needs_all && found.len() > page.index.saturating_add(page.max))
         {
             break chunk.len() < CHUNK;
@@ -197,7 +197,7 @@ async fn search(
         }
         _ => {}
     }
-    let places = [
+    let searched = [
         form.boolean("sinname")?,
         form.boolean("sindescription")?,
         form.boolean("sinaddress")?.or(form.boolean("sinaddr")?),
@@ -205,7 +205,7 @@ async fn search(
     let item = |room: &BareJid, listing: Listing| {
         let texts = [&listing.name, &listing.description, room.as_str()]
             .into_iter()
-            .zip(places);
+            .zip(searched);
         let known: Vec<String> = texts
             .filter(|(_, is_searched)| *is_searched != Some(false))
             .flat_map(|(text, _)| search_terms(text))

@@ -12,12 +12,12 @@ use meerkat_router::session::Delivery;
 use meerkat_router::{Handled, Router, Undecided};
 use meerkat_services::archive::{self, ArchiveSource, RoomView};
 use meerkat_storage::StoreFut;
-use meerkat_telemetry::limit::Bound;
+use meerkat_telemetry::limit::LimitKind;
 use xmpp_core::{BareJid, Element, Jid, Kind, Stanza, StanzaError, Type, ns};
 
 use super::light_service::join_refusal;
 use super::link::EstimateSize;
-use super::occupant::{Seat, delivery, unavailable_presence};
+use super::occupant::{OccupantSession, delivery, unavailable_presence};
 use super::replica::Waiter;
 use super::wire::{Action, Outcome, Reply, Request};
 use super::{Rooms, discovery, is_light, log, temporary_error};
@@ -81,12 +81,13 @@ impl Rooms {
         };
         let room = to.bare();
         let is_for_service = to.local().is_none();
-        let seat = routed
-            .session()
-            .map_or_else(|| seat_for_jid(from, router), |session| Seat::of(session));
+        let occupant_session = routed.session().map_or_else(
+            || occupant_session_for_jid(from, router),
+            |session| OccupantSession::of(session),
+        );
         match (stanza.kind, stanza.type_) {
             (Kind::Iq, Type::Get | Type::Set) => {
-                Box::pin(self.iq(routed, room, seat, router)).await
+                Box::pin(self.iq(routed, room, occupant_session, router)).await
             }
             (Kind::Message, _) if is_for_service => {
                 let text = format!("the room's name is missing: send messages to NAME@{room}");
@@ -97,11 +98,13 @@ impl Rooms {
                     )
                     .await;
             }
-            (Kind::Message, _) => return self.message(routed, room, seat, router).await,
+            (Kind::Message, _) => {
+                return self.message(routed, room, occupant_session, router).await;
+            }
             (Kind::Presence, Type::None | Type::Unavailable | Type::Error)
                 if (!is_for_service && !is_light(&room)) || is_join(stanza) =>
             {
-                Box::pin(self.presence(routed, room, seat, router)).await
+                Box::pin(self.presence(routed, room, occupant_session, router)).await
             }
             _ => {}
         }
@@ -112,35 +115,42 @@ impl Rooms {
         &self,
         routed: RoutedStanza,
         room: BareJid,
-        seat: Seat,
+        occupant_session: OccupantSession,
         router: &Arc<Router>,
     ) -> Handled {
-        let (most, rate) = {
+        let (max, rate) = {
             let settings = &self.config.load().modules.muc;
             (
                 settings.message_bytes,
                 settings.messages_per_second.at_most(),
             )
         };
-        if routed.stanza.bytes() > most as usize {
-            router.metrics().limit_reached(Bound::MessageBytes);
+        if routed.stanza.bytes() > max as usize {
+            router.metrics().limit_reached(LimitKind::MessageBytes);
             let error = StanzaError::policy_violation()
-                .with_text(format!("a message to a room must not exceed {most} bytes"));
+                .with_text(format!("a message to a room must not exceed {max} bytes"));
             return router.finish(routed, Some(error)).await;
         }
         while let Some(rate) = rate
-            && !self.messages.lock().take((&room, &seat.jid), rate as u32)
+            && !self
+                .messages
+                .lock()
+                .take((&room, &occupant_session.jid), rate as u32)
         {
-            router.metrics().limit_reached(Bound::MessagesPerSecond);
+            router.metrics().limit_reached(LimitKind::MessagesPerSecond);
             let next = self.messages.lock().window_end;
             tokio::time::sleep_until(next).await;
         }
         // Many of these may be in flight at once, and share a commit. The server's own stanzas come
         // from tasks that must not block.
         if routed.stanza.type_ == Type::Groupchat || matches!(routed.sender, Sender::Server) {
-            let request = Request::new(seat, Action::Stanza(routed.stanza.clone()), router);
+            let request = Request::new(
+                occupant_session,
+                Action::Stanza(routed.stanza.clone()),
+                router,
+            );
             let request = Request {
-                is_repeated: routed.may_be_retry(),
+                is_retry: routed.may_be_retry(),
                 ..request
             };
             let lane = cluster::rendezvous(room.as_str(), 0) as u32 | 1;
@@ -150,7 +160,12 @@ impl Rooms {
             return Handled::AfterCommit;
         }
         let outcome = self
-            .send_request(&room, seat, Action::Stanza(routed.stanza.clone()), router)
+            .send_request(
+                &room,
+                occupant_session,
+                Action::Stanza(routed.stanza.clone()),
+                router,
+            )
             .await;
         router.finish(routed, outcome.err()).await
     }
@@ -159,11 +174,11 @@ impl Rooms {
         &self,
         routed: RoutedStanza,
         room: BareJid,
-        seat: Seat,
+        occupant_session: OccupantSession,
         router: &Arc<Router>,
     ) {
         let stanza = &routed.stanza;
-        let most = self.config.load().modules.muc.rooms_per_session;
+        let max = self.config.load().modules.muc.rooms_per_session;
         let action = Action::Stanza(stanza.clone());
         let outcome = if is_light(&room) {
             Err(join_refusal(&room, router))
@@ -174,23 +189,24 @@ impl Rooms {
             Err(StanzaError::policy_violation().with_text(format!(
                 "presence in a room must not exceed {PRESENCE_BYTES} bytes"
             )))
-        } else if is_join(stanza) && self.other_rooms_of(&seat, &room) >= most as usize {
-            router.metrics().limit_reached(Bound::RoomsPerSession);
+        } else if is_join(stanza) && self.other_rooms_of(&occupant_session, &room) >= max as usize {
+            router.metrics().limit_reached(LimitKind::RoomsPerSession);
             Err(temporary_error(&format!(
-                "a session may join at most {most} rooms"
+                "a session may join at most {max} rooms"
             )))
         } else if matches!(routed.sender, Sender::Server) {
             return self.submit(
                 &room,
-                Request::new(seat, action, router),
+                Request::new(occupant_session, action, router),
                 Waiter::Discard,
                 router,
             );
         } else {
-            self.send_request(&room, seat.clone(), action, router).await
+            self.send_request(&room, occupant_session.clone(), action, router)
+                .await
         };
         let answer = match (outcome, &stanza.to) {
-            (Ok(Reply::NotIn), Some(to)) => Some(Stanza {
+            (Ok(Reply::NotJoined), Some(to)) => Some(Stanza {
                 id: stanza.id.clone(),
                 ..unavailable_presence(to.clone(), &[110, 307, 333])
             }),
@@ -211,32 +227,45 @@ impl Rooms {
             (Some(answer), Some(session)) => _ = session.put(delivery(answer)),
             (Some(answer), None) => router
                 .federation()
-                .answer(routed.instance(), answer.with_to(seat.jid)),
+                .answer(routed.instance(), answer.with_to(occupant_session.jid)),
             (None, _) => {}
         }
     }
 
-    async fn iq(&self, routed: RoutedStanza, room: BareJid, seat: Seat, router: &Arc<Router>) {
+    async fn iq(
+        &self,
+        routed: RoutedStanza,
+        room: BareJid,
+        occupant_session: OccupantSession,
+        router: &Arc<Router>,
+    ) {
         let stanza = &routed.stanza;
         let Some(query) = stanza.payload.first().map(|child| child.element()) else {
             return router.reply(&routed, Err(StanzaError::bad_request())).await;
         };
-        let asker = seat.jid.clone();
+        let requester = occupant_session.jid.clone();
         let is_set = stanza.type_ == Type::Set;
         let outcome = match room.local() {
             None if query.ns() == ns::PING => Ok(Reply::Done),
             None if is_light(&room) => {
-                self.answer_light(&routed, &room, &query, seat, router)
+                self.answer_light(&routed, &room, &query, occupant_session, router)
                     .await
             }
             None if is_set => Err(StanzaError::service_unavailable()),
             None => discovery::answer(room.domain(), &query, router)
                 .await
                 .map(Reply::Element),
-            Some(_) if query.ns() == ns::PING => self.ping(stanza, &room, seat, router).await,
+            Some(_) if query.ns() == ns::PING => {
+                self.ping(stanza, &room, occupant_session, router).await
+            }
             Some(_) => {
-                self.send_request(&room, seat, Action::Stanza(stanza.clone()), router)
-                    .await
+                self.send_request(
+                    &room,
+                    occupant_session,
+                    Action::Stanza(stanza.clone()),
+                    router,
+                )
+                .await
             }
         };
         match outcome {
@@ -246,7 +275,7 @@ impl Rooms {
                 sees_real_jids,
             }) => {
                 let view = RoomView {
-                    reader: asker.bare(),
+                    reader: requester.bare(),
                     sees_real_jids,
                     strip: log::strip,
                 };
@@ -256,8 +285,15 @@ impl Rooms {
                     room: Some(view),
                 };
                 let config = self.config.load_full();
-                match archive::answer(&source, &query, is_set, &asker, &config.modules.mam, router)
-                    .await
+                match archive::answer(
+                    &source,
+                    &query,
+                    is_set,
+                    &requester,
+                    &config.modules.mam,
+                    router,
+                )
+                .await
                 {
                     Ok((results, fin)) => send_page(routed, results, fin, router).await,
                     Err(error) => router.reply(&routed, Err(error)).await,
@@ -280,20 +316,26 @@ impl Rooms {
         &self,
         stanza: &Stanza,
         room: &BareJid,
-        seat: Seat,
+        occupant_session: OccupantSession,
         router: &Arc<Router>,
     ) -> Outcome {
         let replica = self.replicas.lock().get(room).cloned();
-        let is_own = replica
-            .is_some_and(|replica| replica.state.lock().address_of(&seat) == stanza.to.as_ref());
+        let is_own = replica.is_some_and(|replica| {
+            replica.state.lock().address_of(&occupant_session) == stanza.to.as_ref()
+        });
         let outcome = match (is_own, self.is_partitioned()) {
             (true, false) => Ok(Reply::Done),
             (true, true) => Err(temporary_error(
                 "this node has lost contact with the cluster",
             )),
             (false, _) => {
-                self.send_request(room, seat, Action::Stanza(stanza.clone()), router)
-                    .await
+                self.send_request(
+                    room,
+                    occupant_session,
+                    Action::Stanza(stanza.clone()),
+                    router,
+                )
+                .await
             }
         };
         outcome.map_err(|error| match error.type_ {
@@ -317,7 +359,7 @@ impl Rooms {
         result(
             self.send_request(
                 room,
-                seat_for_jid(&from, router),
+                occupant_session_for_jid(&from, router),
                 Action::Command(stanza.with_to(room.jid())),
                 router,
             )
@@ -328,8 +370,13 @@ impl Rooms {
     /// Creates a persistent room.
     pub async fn create(&self, room: &BareJid, owner: &BareJid, router: &Arc<Router>) -> IqResult {
         result(
-            self.send_request(room, Seat::new(owner.jid(), None), Action::Create, router)
-                .await,
+            self.send_request(
+                room,
+                OccupantSession::new(owner.jid(), None),
+                Action::Create,
+                router,
+            )
+            .await,
         )
     }
 }
@@ -338,9 +385,10 @@ fn is_join(presence: &Stanza) -> bool {
     presence.type_ == Type::None && presence.payload.has("x", ns::MUC)
 }
 
-/// Returns the seat for a JID. A stanza sent on behalf of a session is attributed to that session.
-fn seat_for_jid(jid: &Jid, router: &Router) -> Seat {
-    Seat::new(
+/// Returns the occupant session for a JID. A stanza sent on behalf of a session is attributed to
+/// that session.
+fn occupant_session_for_jid(jid: &Jid, router: &Router) -> OccupantSession {
+    OccupantSession::new(
         jid.clone(),
         router
             .cluster()

@@ -16,7 +16,7 @@ use meerkat_storage::rooms::ROOM;
 use meerkat_storage::{AccountNumber, StoreError, Write};
 use xmpp_core::{BareJid, Element, StanzaError, Type, ns};
 
-use super::occupant::Seat;
+use super::occupant::OccupantSession;
 use super::record::{RoomRecord, rooms_of};
 use super::wire::{Action, Outcome, Reply};
 use super::{Rooms, archive_features, store_unavailable};
@@ -35,7 +35,7 @@ impl Rooms {
         routed: &RoutedStanza,
         service: &BareJid,
         query: &Element,
-        seat: Seat,
+        occupant_session: OccupantSession,
         router: &Arc<Router>,
     ) -> Outcome {
         let own = || {
@@ -62,11 +62,14 @@ impl Rooms {
                 .concat();
                 Ok(Reply::Element(info(&[identity], &features)))
             }
-            (ns::DISCO_ITEMS, Type::Get) => {
-                own_rooms(service, &seat.jid.bare(), Page::parse(query, PAGE)?, router)
-                    .await
-                    .map_err(store_unavailable)
-            }
+            (ns::DISCO_ITEMS, Type::Get) => own_rooms(
+                service,
+                &occupant_session.jid.bare(),
+                Page::parse(query, PAGE)?,
+                router,
+            )
+            .await
+            .map_err(store_unavailable),
             (BLOCKING, Type::Get) => {
                 let blocked = router
                     .store()
@@ -89,7 +92,7 @@ impl Rooms {
                 let room = room.map_err(|_| StanzaError::jid_malformed())?;
                 self.send_request(
                     &room,
-                    seat,
+                    occupant_session,
                     Action::Stanza(routed.stanza.clone().with_to(room.jid())),
                     router,
                 )

@@ -211,8 +211,12 @@ impl Log {
         self.messages.shrink_to_fit();
     }
 
-    fn drop_while(&mut self, goes: impl Fn(&Log, &Message) -> bool) {
-        while let Some(oldest) = self.messages.front().filter(|oldest| goes(self, oldest)) {
+    fn drop_while(&mut self, should_remove: impl Fn(&Log, &Message) -> bool) {
+        while let Some(oldest) = self
+            .messages
+            .front()
+            .filter(|oldest| should_remove(self, oldest))
+        {
             (self.floor, self.bytes) = (oldest.mark, self.bytes - oldest.stanza.bytes());
             self.messages.pop_front();
         }

@@ -13,7 +13,7 @@ use tokio::time::{Instant, timeout};
 use xmpp_core::BareJid;
 
 use super::link::boot_of;
-use super::occupant::Seat;
+use super::occupant::OccupantSession;
 use super::record::RoomCursor;
 use super::wire::Action;
 use super::{IDLE_TIMEOUT, Rooms, is_light};
@@ -27,7 +27,7 @@ const LOAD_ROOMS_TIMEOUT: Duration = Duration::from_secs(5);
 /// Notifies every room and replica when a node joins, leaves or starts draining.
 pub async fn watch_cluster(rooms: Weak<Rooms>, router: Weak<Router>) {
     let mut known = None;
-    let mut leader_heard = Instant::now();
+    let mut last_leader_contact = Instant::now();
     while let Some((rooms, router)) = rooms.upgrade().zip(router.upgrade()) {
         let cluster = router.cluster();
         let boots: Vec<_> = cluster
@@ -47,16 +47,18 @@ pub async fn watch_cluster(rooms: Weak<Rooms>, router: Weak<Router>) {
             IDLE_TIMEOUT
         };
         if cluster.hears_leader() {
-            leader_heard = Instant::now() + pause;
+            last_leader_contact = Instant::now() + pause;
         }
-        let patience = Duration::from_millis(rooms.config.load().cluster.node_timeout_ms.into());
-        rooms
-            .is_partitioned
-            .store(leader_heard.elapsed() > patience, Ordering::Relaxed);
+        let node_timeout =
+            Duration::from_millis(rooms.config.load().cluster.node_timeout_ms.into());
+        rooms.is_partitioned.store(
+            last_leader_contact.elapsed() > node_timeout,
+            Ordering::Relaxed,
+        );
         let changed = rooms.cluster_changed.clone();
         drop((rooms, router));
         let _ = timeout(pause, changed.notified()).await;
-        leader_heard = leader_heard.min(Instant::now());
+        last_leader_contact = last_leader_contact.min(Instant::now());
     }
 }
 
@@ -80,13 +82,13 @@ impl Rooms {
     /// Shuts down the rooms of domains that are no longer served. Returns whether this node had a
     /// room to notify.
     pub async fn close_hosts(&self, hosts: &[String], router: &Arc<Router>) -> bool {
-        let woken = timeout(
+        let loaded = timeout(
             LOAD_ROOMS_TIMEOUT,
             self.load_rooms_with_remote_occupants(hosts, router),
         )
         .await;
         if let Err(error) =
-            woken.unwrap_or_else(|_| Err(StoreError::Unavailable("timed out".to_owned())))
+            loaded.unwrap_or_else(|_| Err(StoreError::Unavailable("timed out".to_owned())))
         {
             tracing::warn!(%error, "failed to load all rooms of a disabled domain; remote occupants may not be notified");
         }
@@ -109,14 +111,19 @@ impl Rooms {
         for domain in domains {
             let mut records = RoomCursor::of(router.store(), &domain);
             while let Some((number, room, _)) = records.next().await? {
-                let is_asleep_here = router.cluster().owner_node(&room) == router.node()
+                let is_unloaded_locally = router.cluster().owner_node(&room) == router.node()
                     && !self.owned.lock().contains_key(&room);
-                if is_asleep_here
+                if is_unloaded_locally
                     && !is_light(&room)
                     && !router.store().items(number, GUEST).await?.is_empty()
                 {
                     let _ = self
-                        .send_request(&room, Seat::new(room.jid(), None), Action::Wake, router)
+                        .send_request(
+                            &room,
+                            OccupantSession::new(room.jid(), None),
+                            Action::Load,
+                            router,
+                        )
                         .await;
                 }
             }
@@ -133,10 +140,15 @@ impl Rooms {
                 .split_once('.')
                 .is_some_and(|(_, host)| is_host(host))
         });
-        let told = rooms.iter().map(|room| {
-            self.send_request(room, Seat::new(room.jid(), None), Action::Shutdown, router)
+        let requests = rooms.iter().map(|room| {
+            self.send_request(
+                room,
+                OccupantSession::new(room.jid(), None),
+                Action::Shutdown,
+                router,
+            )
         });
-        let _ = timeout(SHUTDOWN_TIMEOUT, join_all(told)).await;
+        let _ = timeout(SHUTDOWN_TIMEOUT, join_all(requests)).await;
         !rooms.is_empty()
     }
 
@@ -167,10 +179,15 @@ impl Rooms {
                 return Ok(());
             };
             after = *last;
-            let asked = rooms.iter().map(|(_, room, _)| {
-                self.send_request(room, Seat::new(account.jid(), None), Action::Forget, router)
+            let requests = rooms.iter().map(|(_, room, _)| {
+                self.send_request(
+                    room,
+                    OccupantSession::new(account.jid(), None),
+                    Action::RemoveAccount,
+                    router,
+                )
             });
-            if let Some(error) = join_all(asked).await.into_iter().find_map(Result::err) {
+            if let Some(error) = join_all(requests).await.into_iter().find_map(Result::err) {
                 return Err(StoreError::Unavailable(format!(
                     "failed to remove {account} from a room: {}",
                     error.text.unwrap_or_default()
@@ -199,7 +216,12 @@ impl Rooms {
                     })
                 {
                     let _ = self
-                        .send_request(&room, Seat::new(room.jid(), None), Action::Wake, router)
+                        .send_request(
+                            &room,
+                            OccupantSession::new(room.jid(), None),
+                            Action::Load,
+                            router,
+                        )
                         .await;
                 }
             }

@@ -44,7 +44,7 @@ use tokio::sync::{Notify, Semaphore, oneshot};
 use xmpp_core::{BareJid, StanzaError, ns};
 
 use link::Inbox;
-use occupant::Seat;
+use occupant::OccupantSession;
 use remote_rooms::RemoteRooms;
 use replica::{Event, ReplicaHandle, Waiter};
 use room::Claims;
@@ -157,7 +157,7 @@ impl Rooms {
     async fn send_request(
         &self,
         room: &BareJid,
-        from: Seat,
+        from: OccupantSession,
         action: Action,
         router: &Arc<Router>,
     ) -> Outcome {
@@ -263,11 +263,11 @@ impl Rooms {
     ) -> Option<ToOwner> {
         let mut replicas = self.replicas.lock();
         match &message {
-            ToReplica::Call { .. } if !is_up(from, router) => return None,
+            ToReplica::AttachRequest { .. } if !is_up(from, router) => return None,
             _ if replicas.contains_key(room) => {}
-            ToReplica::Call { is_needed: true } if !self.is_stopped() => {}
-            ToReplica::Call { .. } => return Some(ToOwner::Absent(None)),
-            ToReplica::Slice(slice) => return Some(ToOwner::Absent(Some(slice.token))),
+            ToReplica::AttachRequest { is_needed: true } if !self.is_stopped() => {}
+            ToReplica::AttachRequest { .. } => return Some(ToOwner::NoReplica(None)),
+            ToReplica::Slice(slice) => return Some(ToOwner::NoReplica(Some(slice.token))),
             ToReplica::Detached(_) => return None,
         }
         self.replica(&mut replicas, room, router)
@@ -299,8 +299,8 @@ fn archive_features(has_archive: bool) -> &'static [&'static str] {
 
 /// Returns a temporary error with a text. A plain [`retry_later_error`] error would stall an
 /// inbound server-to-server stream, which defers and retries the stanza.
-fn temporary_error(why: &str) -> StanzaError {
-    retry_later_error().with_text(why)
+fn temporary_error(reason: &str) -> StanzaError {
+    retry_later_error().with_text(reason)
 }
 
 fn store_unavailable<E>(_: E) -> StanzaError {

@@ -17,7 +17,7 @@ const NICK_CHANGED: u16 = 210;
 /// A real JID and the session bound to it. The session ID ensures that an old session that ends
 /// late never removes its successor.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Seat {
+pub struct OccupantSession {
     pub jid: Jid,
     /// Node ID and session number. `None` for a remote occupant, from another server or a
     /// component.
@@ -36,7 +36,7 @@ pub struct Occupant {
     pub is_visible: bool,
     /// The sessions, each with its presence. Never empty. The last has the newest presence, which
     /// is the one broadcast.
-    pub sessions: SmallVec<[(Seat, Stanza); 1]>,
+    pub sessions: SmallVec<[(OccupantSession, Stanza); 1]>,
     /// The `<hats/>` element (XEP-0317).
     pub hats: Option<Box<Element>>,
     #[serde(skip)]
@@ -62,7 +62,7 @@ pub struct PresenceDetails {
     pub reason: Option<String>,
     pub new_nick: Option<String>,
     /// An additional child of `<x/>`.
-    pub more: Option<Element>,
+    pub extra_child: Option<Element>,
 }
 
 /// The recipient of a presence.
@@ -72,16 +72,16 @@ pub enum PresenceRecipient {
     Own,
 }
 
-impl Seat {
-    pub fn new(jid: Jid, session: Option<SessionId>) -> Seat {
-        Seat {
+impl OccupantSession {
+    pub fn new(jid: Jid, session: Option<SessionId>) -> OccupantSession {
+        OccupantSession {
             jid,
             session: session.map(|id| (id.node.0, id.number)),
         }
     }
 
-    pub fn of(session: &Session) -> Seat {
-        Seat::new(session.jid.clone(), Some(session.id))
+    pub fn of(session: &Session) -> OccupantSession {
+        OccupantSession::new(session.jid.clone(), Some(session.id))
     }
 
     pub fn session(&self) -> Option<SessionId> {
@@ -138,7 +138,7 @@ impl Occupant {
         self.address.resource().unwrap_or_default()
     }
 
-    pub fn newest(&self) -> &(Seat, Stanza) {
+    pub fn newest(&self) -> &(OccupantSession, Stanza) {
         self.sessions.last().expect("an occupant has a session")
     }
 
@@ -146,8 +146,10 @@ impl Occupant {
         self.newest().0.jid.bare()
     }
 
-    pub fn seats(&self) -> impl Iterator<Item = &Seat> {
-        self.sessions.iter().map(|(seat, _)| seat)
+    pub fn occupant_sessions(&self) -> impl Iterator<Item = &OccupantSession> {
+        self.sessions
+            .iter()
+            .map(|(occupant_session, _)| occupant_session)
     }
 
     pub fn id_element(&self) -> Element {
@@ -179,10 +181,14 @@ impl Occupant {
     /// Returns a hash of the occupant's presence. All nodes compute the same value.
     pub fn presence_hash(&self) -> u64 {
         *self.cache.hash.get_or_init(|| {
-            let (seat, presence) = self.newest();
+            let (occupant_session, presence) = self.newest();
             let hats = self.hats.as_ref().map(|hats| hats.to_xml());
             let payload = String::from_utf8_lossy(presence.payload.bytes());
-            let text = format!("{} {payload} {}", seat.jid, hats.unwrap_or_default());
+            let text = format!(
+                "{} {payload} {}",
+                occupant_session.jid,
+                hats.unwrap_or_default()
+            );
             cluster::rendezvous(&text, (self.affiliation as u64) << 8 | self.role as u64)
         })
     }
@@ -193,7 +199,8 @@ impl Occupant {
         note: &PresenceDetails,
         reader: PresenceRecipient,
     ) -> Stanza {
-        let ((seat, presence), is_own) = (self.newest(), reader == PresenceRecipient::Own);
+        let ((occupant_session, presence), is_own) =
+            (self.newest(), reader == PresenceRecipient::Own);
         let has_left = type_ == Type::Unavailable && note.new_nick.is_none();
         let item = item(
             self.affiliation,
@@ -205,7 +212,7 @@ impl Occupant {
                 != PresenceRecipient::Other {
                     sees_real_jids: false,
                 })
-            .then_some(seat.jid.as_str()),
+            .then_some(occupant_session.jid.as_str()),
         )
         .attr_opt("nick", note.new_nick.as_ref())
         .children(
@@ -227,7 +234,7 @@ impl Occupant {
         let x = Element::new("x", ns::MUC_USER)
             .child(item)
             .children(codes.map(status))
-            .children(note.more.clone());
+            .children(note.extra_child.clone());
         // The status text of an available presence must not be repeated when the occupant is
         // removed.
         let mut stanza = if presence.type_ == type_ {

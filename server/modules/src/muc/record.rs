@@ -22,12 +22,14 @@ pub struct RoomRecord {
     /// The XEP-0045 configuration.
     pub config: RoomConfig,
     /// Incremented on each change to the configuration, the avatar or the hats.
-    pub configured: u64,
+    #[serde(rename = "configured")]
+    pub config_version: u64,
     /// Incremented on each affiliation change and, in MUC Light, on each configuration change.
     pub version: u64,
     /// The version of the last removal from the affiliation lists. Changes since an earlier version
     /// cannot be sent as a delta (XEP-0463).
-    pub forgotten: u64,
+    #[serde(rename = "forgotten")]
+    pub last_removal_version: u64,
     /// The time at which a new room is unlocked automatically. 0 if the room is not locked.
     pub locked_until: Millis,
     /// The subject message, including its `<delay/>`.

@@ -51,7 +51,7 @@ impl RemoteRooms {
         };
         let room = address.bare();
         // The room may assign a different nick from the one to which the presence was directed.
-        let was_asked = || {
+        let was_requested = || {
             session.has_directed(address)
                 || session
                     .directed()
@@ -59,7 +59,7 @@ impl RemoteRooms {
                     .any(|to| to.bare_str() == room.as_str())
         };
         let is_joined =
-            presence.type_ == Type::None && presence.bytes() <= PRESENCE_BYTES && was_asked();
+            presence.type_ == Type::None && presence.bytes() <= PRESENCE_BYTES && was_requested();
         let mut all = self.joined.lock();
         let rooms = all.entry(session.id).or_default();
         let before = rooms.remove(&room);

@@ -10,7 +10,7 @@ use meerkat_router::hooks::{MaybeReady, OnAvatar, OnRemote, OnSession};
 use meerkat_router::session::Session;
 use xmpp_core::{BareJid, Stanza};
 
-use super::occupant::Seat;
+use super::occupant::OccupantSession;
 use super::replica::{Event, Replica, TransferredFollower};
 use super::{Rooms, is_light};
 
@@ -102,9 +102,15 @@ impl Rooms {
     }
 
     /// Returns the number of rooms that a session has joined, excluding this one.
-    pub(super) fn other_rooms_of(&self, seat: &Seat, room: &BareJid) -> usize {
+    pub(super) fn other_rooms_of(
+        &self,
+        occupant_session: &OccupantSession,
+        room: &BareJid,
+    ) -> usize {
         let all = self.followed.lock();
-        let rooms = seat.session().and_then(|session| all.get(&session));
+        let rooms = occupant_session
+            .session()
+            .and_then(|session| all.get(&session));
         rooms
             .into_iter()
             .flatten()

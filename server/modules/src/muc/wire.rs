@@ -12,7 +12,7 @@ use xmpp_core::{Element, Jid, Kind, Stanza, StanzaError, Type};
 
 use super::link::{EstimateSize, Slice, Token};
 use super::log::{Mark, Message, RequestId};
-use super::occupant::{Occupant, PresenceDetails, Seat};
+use super::occupant::{Occupant, OccupantSession, PresenceDetails};
 
 #[derive(Serialize, Deserialize)]
 pub enum PeerMessage {
@@ -25,14 +25,14 @@ pub enum ToOwner {
     /// The first slice with a new token attaches the replica.
     Slice(Slice<Item>),
     /// The node has no replica. Sent in reply to a call, or to a slice with this token.
-    Absent(Option<Token>),
+    NoReplica(Option<Token>),
 }
 
 #[derive(Serialize, Deserialize)]
 pub enum ToReplica {
     /// The room requests the node's replica to attach. With `is_needed`, a node without a replica
     /// creates one.
-    Call {
+    AttachRequest {
         is_needed: bool,
     },
     Slice(Slice<Entry>),
@@ -43,7 +43,7 @@ pub enum ToReplica {
 /// An item from a replica to the room: first the report, then requests.
 #[derive(Serialize, Deserialize)]
 pub enum Item {
-    Seated(Seat, #[serde(with = "shared")] Arc<Occupant>),
+    Joined(OccupantSession, #[serde(with = "shared")] Arc<Occupant>),
     /// A recent message of a room without an archive.
     Message(#[serde(with = "shared")] Arc<Message>),
     /// The end of the report: the replica's position, and the mark before its first recent message.
@@ -110,7 +110,7 @@ pub struct Direct {
 /// A joining session, and the stanzas that it receives before and after the occupants' presence.
 #[derive(Clone, Serialize, Deserialize)]
 pub struct Joiner {
-    pub seat: Seat,
+    pub occupant_session: OccupantSession,
     pub before: Vec<Stanza>,
     pub own: PresenceDetails,
     pub history: Vec<Stanza>,
@@ -124,7 +124,7 @@ pub struct RoomState {
     pub is_archived: bool,
     pub history: u32,
     /// Incremented on each configuration change.
-    pub configured: u64,
+    pub config_version: u64,
     /// The subject message that a joining session receives.
     pub subject: Stanza,
 }
@@ -144,11 +144,11 @@ pub struct Position {
 #[derive(Clone, Serialize, Deserialize)]
 pub struct Request {
     pub id: RequestId,
-    pub from: Seat,
+    pub from: OccupantSession,
     pub time: Millis,
     /// Whether the request was sent before, by its replica or its client, and may have been
     /// executed.
-    pub is_repeated: bool,
+    pub is_retry: bool,
     pub action: Action,
 }
 
@@ -168,9 +168,9 @@ pub enum Action {
     /// The session can no longer be served.
     Drop,
     /// The requester's account is being removed.
-    Forget,
+    RemoveAccount,
     /// Only loads the room. A loaded room deletes itself if it has expired.
-    Wake,
+    Load,
     /// The last node is shutting down.
     Shutdown,
 }
@@ -183,7 +183,7 @@ pub enum Reply {
     Element(Element),
     /// The presence came from a session that is not in the room, which must be notified of that
     /// (XEP-0045 section 7.2.18).
-    NotIn,
+    NotJoined,
     /// The requester may read the archive. The requester's own node runs the query.
     Archive {
         room: AccountNumber,
@@ -198,13 +198,13 @@ pub enum Reply {
 }
 
 impl Request {
-    pub fn new(from: Seat, action: Action, router: &Router) -> Request {
+    pub fn new(from: OccupantSession, action: Action, router: &Router) -> Request {
         let id = router.cluster().next_session();
         Request {
             id: (id.node.0, id.number),
             from,
             time: router.now(),
-            is_repeated: false,
+            is_retry: false,
             action,
         }
     }
@@ -215,7 +215,7 @@ impl Request {
         let (Action::Stanza(stanza) | Action::Command(stanza)) = &self.action else {
             return false;
         };
-        self.is_repeated && (stanza.kind == Kind::Message || stanza.type_ == Type::Set)
+        self.is_retry && (stanza.kind == Kind::Message || stanza.type_ == Type::Set)
     }
 }
 
@@ -225,7 +225,7 @@ impl RoomState {
     /// new value.
     pub fn codes_since(&self, before: &RoomState, [was_logged, is_logged]: [bool; 2]) -> Vec<u16> {
         let changes = [
-            (self.configured != before.configured, 104),
+            (self.config_version != before.config_version, 104),
             (is_logged != was_logged, if is_logged { 170 } else { 171 }),
             (
                 self.is_non_anonymous != before.is_non_anonymous,
@@ -272,7 +272,7 @@ impl EstimateSize for Request {
 impl EstimateSize for Item {
     fn bytes(&self) -> usize {
         match self {
-            Item::Seated(_, occupant) => occupant.bytes(),
+            Item::Joined(_, occupant) => occupant.bytes(),
             Item::Message(message) => message.stanza.bytes(),
             Item::Request(request) => request.bytes(),
             Item::Reported(..) | Item::Ping | Item::Idle => HEADER_BYTES,

@@ -18,7 +18,7 @@ use meerkat_router::quota::OfflineQuota;
 use meerkat_router::storable::is_queued;
 use meerkat_router::{Router, retry_later_error};
 use meerkat_storage::AccountNumber;
-use meerkat_telemetry::limit::Bound;
+use meerkat_telemetry::limit::LimitKind;
 use xmpp_core::{StanzaError, ns};
 
 use retrieval::FLEXIBLE_OFFLINE;
@@ -101,12 +101,12 @@ impl Offline {
             .take(owner, limit, || router.store().count_queued(owner))
             .await
         {
-            Ok(Some(place)) => {
-                routed.reservation = Some(Box::new(place));
+            Ok(Some(position)) => {
+                routed.reservation = Some(Box::new(position));
                 Verdict::Pass
             }
             Ok(None) => {
-                router.metrics().limit_reached(Bound::OfflineMessages);
+                router.metrics().limit_reached(LimitKind::OfflineMessages);
                 Verdict::Refuse(StanzaError::service_unavailable())
             }
             Err(_) => Verdict::Refuse(retry_later_error()),

@@ -1,7 +1,7 @@
 use meerkat_config::Config;
 use meerkat_router::{Handled, Save};
 use meerkat_storage::{OfflineQueue, StoreError};
-use meerkat_telemetry::limit::Bound;
+use meerkat_telemetry::limit::LimitKind;
 
 use crate::testing::{Client, TestServer, settle};
 
@@ -55,10 +55,10 @@ async fn offline_message_is_delivered_with_delay_stamp() {
     assert!(message.starts_with(start), "{message}");
     let stamp = message.split_once("<delay xmlns='urn:xmpp:delay' from='example.com' stamp='");
     let stamp = stamp.and_then(|(_, rest)| rest.split_once('\''));
-    let came = stamp
+    let received_at = stamp
         .and_then(|(stamp, _)| xmpp_core::date::parse_utc(stamp))
         .expect("a delay with a time");
-    assert!((before..=after).contains(&came), "{message}");
+    assert!((before..=after).contains(&received_at), "{message}");
 }
 
 /// XEP-0160 section 2: the quota applies only to offline recipients.
@@ -131,7 +131,7 @@ async fn quota_is_exact_under_concurrent_sends() {
             .router
             .metrics()
             .refusals
-            .of(Bound::OfflineMessages)
+            .of(LimitKind::OfflineMessages)
             .value()
     };
     // The first burst is in flight when the store fails, which releases its reservations.
@@ -151,9 +151,9 @@ async fn quota_is_exact_under_concurrent_sends() {
     tokio::time::sleep(std::time::Duration::from_secs(1)).await;
     assert_eq!(server.store.count_queued(owner).await, Ok(7));
     assert_eq!(refused(&server), 13);
-    let mut told = 0;
+    let mut count = 0;
     for sender in &mut senders {
-        told += usize::from(
+        count += usize::from(
             sender
                 .received()
                 .await
@@ -161,7 +161,7 @@ async fn quota_is_exact_under_concurrent_sends() {
                 .contains("<service-unavailable"),
         );
     }
-    assert_eq!(told, 13);
+    assert_eq!(count, 13);
 }
 
 #[tokio::test(start_paused = true)]

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use meerkat_router::Router;
 use meerkat_router::hooks::{RoutedStanza, Verdict};
 use meerkat_router::session::Session;
-use meerkat_telemetry::limit::Bound;
+use meerkat_telemetry::limit::LimitKind;
 use xmpp_core::{Jid, Stanza, StanzaError, Type};
 
 use super::priority;
@@ -28,24 +28,24 @@ pub fn sent(
         return Verdict::Refuse(error);
     }
     let info = session.info.load();
-    let sees_anyway = session.is_available()
+    let is_subscriber = session.is_available()
         && info
             .as_deref()
             .is_some_and(|info| info.shows_presence_to(&to.bare()));
-    let has_way = router.is_ours(to.domain())
+    let is_routable = router.is_ours(to.domain())
         || router
             .federation()
             .find_route(session.jid.domain(), to.domain())
             .is_ok();
     // MUC rooms track their own sessions, and a hook notifies them when one ends.
-    if sees_anyway
-        || !has_way
+    if is_subscriber
+        || !is_routable
         || router.has_rooms_at(to.domain())
         || session.set_directed(to, true, limit)
     {
         return Verdict::Pass;
     }
-    router.metrics().limit_reached(Bound::DirectedPresences);
+    router.metrics().limit_reached(LimitKind::DirectedPresences);
     // An entity that would never get the unavailable presence must not get this one.
     let text = format!("directed presence is limited to {limit} recipients");
     Verdict::Refuse(StanzaError::resource_constraint_wait().with_text(text))

@@ -134,13 +134,13 @@ async fn available(
             };
         }
     };
-    let shown = OwnPresence {
+    let own_presence = OwnPresence {
         stanza: Arc::new(stanza.clone()),
         priority,
     };
-    let is_shown = broadcast_presence(&session, shown, router);
+    let is_visible = broadcast_presence(&session, own_presence, router);
     session.set_changes_presence(false);
-    if is_shown && before.is_none() {
+    if is_visible && before.is_none() {
         send_contact_presence(&session, router).await;
         for (_, hook) in &router.modules().session {
             hook.on_available(&session, router).get().await;
@@ -179,7 +179,7 @@ async fn reclassify(
 /// Stores and broadcasts the session's presence. Returns false if the session has ended: its
 /// unavailable presence has been sent, or is about to be.
 fn broadcast_presence(session: &Session, presence: OwnPresence, router: &Arc<Router>) -> bool {
-    let _turn = session.presence_lock.lock();
+    let _permit = session.presence_lock.lock();
     if session.ended().is_some() {
         return false;
     }
@@ -235,17 +235,17 @@ async fn broadcast_unavailable(
         .session_at(&session.jid)
         .filter(|successor| successor.id != session.id);
     let (presence, directed) = {
-        let _turn = session.presence_lock.lock();
-        let _its_turn = successor
+        let _permit = session.presence_lock.lock();
+        let _guard = successor
             .as_ref()
             .map(|successor| successor.presence_lock.lock());
         let presence = session.presence();
         session.set_presence(None);
-        let is_shown = successor
+        let is_visible = successor
             .as_ref()
             .is_some_and(|successor| successor.is_available())
             || router.peers().record_if_available_elsewhere(session);
-        if presence.is_some() && !is_shown {
+        if presence.is_some() && !is_visible {
             router.broadcast(stanza, session, info.as_deref());
         }
         (presence, session.take_directed())
@@ -256,7 +256,7 @@ async fn broadcast_unavailable(
         .iter()
         .for_each(|(_, hook)| hook.on_unavailable(session, stanza));
     for to in directed {
-        let sees_anyway = presence.is_some()
+        let is_subscriber = presence.is_some()
             && info
                 .as_ref()
                 .is_some_and(|i| i.shows_presence_to(&to.bare()));
@@ -266,7 +266,7 @@ async fn broadcast_unavailable(
         let blocked = info
             .as_ref()
             .is_some_and(|info| info.denies(session.jid.resource(), Traffic::Other, &to));
-        if !sees_anyway && !sees_successor && !blocked {
+        if !is_subscriber && !sees_successor && !blocked {
             Box::pin(router.send(Stanza {
                 to: Some(to),
                 ..stanza.clone()

@@ -23,11 +23,11 @@ pub async fn answer(routed: &RoutedStanza, router: &Arc<Router>) -> Verdict {
     }
     let mut answers = router.presences(to, from, subscribed).await;
     if answers.is_empty() && subscribed {
-        let mut gone = unavailable_from(to);
+        let mut unavailable = unavailable_from(to);
         // Section 4.3.2.1: no resource provides an `id`, so mirror that of the probe.
-        gone.id = routed.stanza.id.clone();
-        add_last_logout(&mut gone, recipient, router).await;
-        answers.push(gone);
+        unavailable.id = routed.stanza.id.clone();
+        add_last_logout(&mut unavailable, recipient, router).await;
+        answers.push(unavailable);
     }
     for answer in answers {
         Box::pin(router.send(Stanza {
@@ -40,7 +40,7 @@ pub async fn answer(routed: &RoutedStanza, router: &Arc<Router>) -> Verdict {
 }
 
 /// Adds the time of the last logout as a `<delay/>` (section 4.3.2, case 3).
-async fn add_last_logout(gone: &mut Stanza, recipient: &AccountInfo, router: &Router) {
+async fn add_last_logout(unavailable: &mut Stanza, recipient: &AccountInfo, router: &Router) {
     let Ok(Some((time, _))) = router.store().last_logout(recipient.number).await else {
         return;
     };
@@ -48,7 +48,7 @@ async fn add_last_logout(gone: &mut Stanza, recipient: &AccountInfo, router: &Ro
         return;
     };
     let stamp = date::format_utc(time);
-    gone.payload.push(
+    unavailable.payload.push(
         &Element::new("delay", ns::DELAY)
             .attr("from", &domain)
             .attr("stamp", stamp),

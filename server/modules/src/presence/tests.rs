@@ -295,13 +295,14 @@ async fn directed_presence_is_tracked_until_session_ends() {
             ["unavailable romeo@example.com/orchard"]
         );
         assert_eq!(seen(&mut tybalt).await, [""; 0], "already notified");
-        let gone = seen(&mut juliet).await;
+        let unavailable = seen(&mut juliet).await;
         assert_eq!(
-            gone.iter()
+            unavailable
+                .iter()
                 .filter(|seen| seen.starts_with("unavailable"))
                 .count(),
             1,
-            "{gone:?}"
+            "{unavailable:?}"
         );
     }
 }
@@ -461,11 +462,12 @@ async fn offline_messages_require_non_negative_priority() {
             ))
             .await;
     }
-    let mut shy = server.bind("juliet@example.com/shy").await;
-    shy.send("<presence><priority>-1</priority></presence>")
+    let mut silent = server.bind("juliet@example.com/shy").await;
+    silent
+        .send("<presence><priority>-1</priority></presence>")
         .await;
     let mut first = server.bind(BALCONY).await;
-    assert!(!shy.received().await.concat().contains("body"));
+    assert!(!silent.received().await.concat().contains("body"));
     // A message that arrives while the backlog is read is delivered after it.
     first.send("<presence/>").await;
     romeo
@@ -480,15 +482,16 @@ async fn offline_messages_require_non_negative_priority() {
         .filter_map(|stanza| stanza.payload.text_of("body", xmpp_core::ns::CLIENT))
         .collect();
     assert_eq!(bodies, ["1", "2", "3"]);
-    shy.send("<presence/>").await;
+    silent.send("<presence/>").await;
     assert!(
-        !shy.received().await.concat().contains("body"),
+        !silent.received().await.concat().contains("body"),
         "already delivered to the first session"
     );
     first
         .send("<presence><priority>-1</priority></presence>")
         .await;
-    shy.send("<presence><priority>-1</priority></presence>")
+    silent
+        .send("<presence><priority>-1</priority></presence>")
         .await;
     romeo
         .send(&format!(
@@ -496,9 +499,9 @@ async fn offline_messages_require_non_negative_priority() {
         ))
         .await;
     first.received().await;
-    shy.received().await;
-    shy.send("<presence/>").await;
-    assert!(shy.received().await.concat().contains("<body>4</body>"));
+    silent.received().await;
+    silent.send("<presence/>").await;
+    assert!(silent.received().await.concat().contains("<body>4</body>"));
 }
 
 /// Contacts' presence is fetched as the mailbox drains, so a roster may be larger than the mailbox.

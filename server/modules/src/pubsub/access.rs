@@ -136,17 +136,23 @@ mod tests {
                 .parse()
                 .expect("the row starts with an affiliation");
             let cell = |access, publish, may: fn(&Rights) -> bool| -> String {
-                let rights = |who| Rights {
+                let rights = |own_affiliation| Rights {
                     access,
                     publish,
                     affiliation,
-                    sees_presence: "cg".contains(who),
-                    is_in_groups: who == 'g',
-                    is_subscribed: who == 's',
+                    sees_presence: "cg".contains(own_affiliation),
+                    is_in_groups: own_affiliation == 'g',
+                    is_subscribed: own_affiliation == 's',
                 };
                 "xcgs"
                     .chars()
-                    .map(|who| if may(&rights(who)) { who } else { '-' })
+                    .map(|own_affiliation| {
+                        if may(&rights(own_affiliation)) {
+                            own_affiliation
+                        } else {
+                            '-'
+                        }
+                    })
                     .collect()
             };
             let reads = AccessModel::ALL

@@ -125,7 +125,7 @@ impl Cache {
         mut accounts: &[BareJid],
         router: &Router,
     ) -> Result<Vec<LastItems>, StoreError> {
-        let began = self.last.lock().events;
+        let events_before = self.last.lock().events;
         let rows = loop {
             let limit = if accounts.len() > 1 { ROWS } else { usize::MAX };
             let rows = router.store().pubsub().last_items(accounts, limit).await?;
@@ -148,8 +148,8 @@ impl Cache {
                 .remove(account)
                 .map(|(items, bytes)| (Arc::new(items), bytes))
                 .unwrap_or_default();
-            if last.cleared <= began
-                && last.last_event.get(&last.bucket_of(account)) <= Some(&began)
+            if last.cleared <= events_before
+                && last.last_event.get(&last.bucket_of(account)) <= Some(&events_before)
             {
                 last.items
                     .put(account.clone(), (items.clone(), Instant::now()), bytes);

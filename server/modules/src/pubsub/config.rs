@@ -84,7 +84,8 @@ pub struct NodeConfig {
     pub creator: Option<String>,
     pub created: u64,
     /// The redirect URI, if the node was deleted with a redirect.
-    pub moved: Option<String>,
+    #[serde(rename = "moved")]
+    pub redirect_uri: Option<String>,
 }
 
 impl Field {
@@ -268,7 +269,7 @@ impl NodeConfig {
                 .map(Element::content)
                 .collect();
             let refusal =
-                |why| StanzaError::not_acceptable().with_text(format!("{var:.100} {why}"));
+                |reason| StanzaError::not_acceptable().with_text(format!("{var:.100} {reason}"));
             let Ok(field) = name.parse::<Field>() else {
                 let (_, taken) = UNIMPLEMENTED_FIELDS
                     .iter()
@@ -312,11 +313,11 @@ impl NodeConfig {
     /// for a node of the service.
     pub fn form(&self, groups: Option<&[String]>, limits: &Limits) -> Element {
         let fields = Field::ALL.iter().filter_map(|field| {
-            let shown = self.field(*field);
+            let visible = self.field(*field);
             Some(match (field, field.definition().0) {
-                (Field::RosterGroups, _) => shown.children(groups?.iter().map(forms::option)),
+                (Field::RosterGroups, _) => visible.children(groups?.iter().map(forms::option)),
                 (Field::AccessModel, _) => {
-                    shown.children(access_models(groups.is_some()).iter().map(forms::option))
+                    visible.children(access_models(groups.is_some()).iter().map(forms::option))
                 }
                 // The registry does not define `max` for this field.
                 (Field::MaxPayloadSize, _) => forms::text_field(
@@ -324,8 +325,8 @@ impl NodeConfig {
                     field.definition().2,
                     self.number(*field).min(limits.item_bytes.into()),
                 ),
-                (_, Syntax::Choice(words)) => shown.children(words.iter().map(forms::option)),
-                _ => shown,
+                (_, Syntax::Choice(words)) => visible.children(words.iter().map(forms::option)),
+                _ => visible,
             })
         });
         // Smack cannot set a field that the form lacks.

@@ -31,7 +31,7 @@ impl OnPubsub for PubsubHooks {
 
     fn on_presence_granted(&self, account: &BareJid, viewer: &BareJid, router: &Arc<Router>) {
         self.0.broadcast(
-            PeerMessage::Owe(
+            PeerMessage::ScheduleRead(
                 viewer.jid(),
                 account.clone(),
                 PendingRead::LastItemsOf(account.clone()),
@@ -52,7 +52,7 @@ impl OnAccountRemoval for PubsubHooks {
 
     fn on_account_removed(&self, account: &BareJid, router: &Arc<Router>) {
         self.0
-            .broadcast(PeerMessage::Forget(account.clone()), router);
+            .broadcast(PeerMessage::InvalidateLastItems(account.clone()), router);
     }
 }
 

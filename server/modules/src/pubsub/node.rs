@@ -71,9 +71,9 @@ impl Node {
             affiliations,
         }: StoredNode,
     ) -> Result<Node, StoreError> {
-        let damaged = |why| {
+        let damaged = |reason| {
             StoreError::Corrupt(format!(
-                "the configuration of the node {} of {}: {why}",
+                "the configuration of the node {} of {}: {reason}",
                 at.name, at.service
             ))
         };
@@ -96,7 +96,7 @@ impl Node {
 
     /// Returns whether the node is stored and has not been deleted with a redirect.
     pub fn exists(&self) -> bool {
-        self.at.number > 0 && self.config.moved.is_none()
+        self.at.number > 0 && self.config.redirect_uri.is_none()
     }
 
     /// Returns a JID's affiliation. An account is the owner of its PEP nodes.
@@ -172,9 +172,9 @@ impl Node {
         owner: Option<&'a AccountInfo>,
         store: &dyn Store,
     ) -> Result<AccessChecker<'a>, StoreError> {
-        let stranger = self.default_rights();
+        let default_rights = self.default_rights();
         let mut in_groups = HashSet::default();
-        if let Some(owner) = owner.filter(|_| stranger.access == AccessModel::Roster) {
+        if let Some(owner) = owner.filter(|_| default_rights.access == AccessModel::Roster) {
             let is_allowed = |group: &String| {
                 self.config
                     .text(Field::RosterGroups)
@@ -191,7 +191,7 @@ impl Node {
         Ok(AccessChecker {
             node: self,
             owner,
-            default_rights: stranger,
+            default_rights,
             in_groups,
         })
     }
@@ -325,7 +325,7 @@ impl Node {
     pub(super) fn item_element(&self, item: &PubsubItem, namespace: &str) -> Element {
         let shows_publisher = match self.config.text(Field::ItemReply) {
             "owner" => self.is_personal() && item.publisher != self.at.service.as_str(),
-            whom => whom == "publisher",
+            model => model == "publisher",
         };
         let has_payload = namespace == ns::PUBSUB || self.config.is_set(Field::DeliverPayloads);
         Element::new("item", namespace)

@@ -28,30 +28,36 @@ pub struct Filter<'a> {
 
 impl Filter<'_> {
     /// Returns the part of the news that the user wants to be notified of.
-    pub async fn apply(&self, news: &Notification) -> Result<Option<Notification>, StoreError> {
-        if news.is_mixed || news.topic == Topic::KeepAlive {
-            return Ok(Some(news.clone()));
+    pub async fn apply(
+        &self,
+        notification: &Notification,
+    ) -> Result<Option<Notification>, StoreError> {
+        if notification.is_mixed || notification.topic == Topic::KeepAlive {
+            return Ok(Some(notification.clone()));
         }
-        let peer = news.from.bare();
+        let peer = notification.from.bare();
         let is_muted = |jid: &BareJid| self.extensions.muted.contains(jid);
         if is_muted(&peer)
-            || news.inviter.as_ref().is_some_and(is_muted)
+            || notification.inviter.as_ref().is_some_and(is_muted)
             || self.is_muted_in_inbox(&peer).await?
         {
             return Ok(None);
         }
-        if news.is_groupchat() {
-            return self.apply_to_groupchat(news, &peer).await;
+        if notification.is_groupchat() {
+            return self.apply_to_groupchat(notification, &peer).await;
         }
-        Ok((!self.extensions.ignores_unknown || self.is_known(news, &peer)).then(|| news.clone()))
+        Ok(
+            (!self.extensions.ignores_unknown || self.is_known(notification, &peer))
+                .then(|| notification.clone()),
+        )
     }
 
     async fn apply_to_groupchat(
         &self,
-        news: &Notification,
+        notification: &Notification,
         room: &BareJid,
     ) -> Result<Option<Notification>, StoreError> {
-        let by_rule = self.setting_of_device(news, room).await?;
+        let by_rule = self.setting_of_device(notification, room).await?;
         if by_rule == Notify::Never {
             return Ok(None);
         }
@@ -64,11 +70,11 @@ impl Filter<'_> {
                 .unwrap_or(Notify::Always),
         ) {
             Notify::Never => Ok(None),
-            Notify::OnMention if news.topic == Topic::Groupchat => {
+            Notify::OnMention if notification.topic == Topic::Groupchat => {
                 let bookmarked = bookmark
                     .and_then(|bookmark| Some(bookmark.find("nick", ns::BOOKMARKS)?.content()));
                 let nicks = [
-                    news.nick.as_deref(),
+                    notification.nick.as_deref(),
                     rule.and_then(|rule| rule.nick.as_deref()),
                     bookmarked.as_deref(),
                 ];
@@ -77,19 +83,19 @@ impl Filter<'_> {
                     .flatten()
                     .filter(|nick| !nick.is_empty())
                     .collect();
-                let mentions: Vec<_> = news
+                let mentions: Vec<_> = notification
                     .excerpts
                     .iter()
-                    .filter(|excerpt| self.is_mentioned(excerpt, news, &nicks))
+                    .filter(|excerpt| self.is_mentioned(excerpt, notification, &nicks))
                     .collect();
                 Ok(mentions.last().map(|newest| Notification {
                     from: newest.from.clone(),
                     body: newest.body.clone(),
                     messages: mentions.len() as u64,
-                    ..news.clone()
+                    ..notification.clone()
                 }))
             }
-            Notify::OnMention | Notify::Always => Ok(Some(news.clone())),
+            Notify::OnMention | Notify::Always => Ok(Some(notification.clone())),
         }
     }
 
@@ -97,7 +103,7 @@ impl Filter<'_> {
     /// room.
     async fn setting_of_device(
         &self,
-        news: &Notification,
+        notification: &Notification,
         room: &BareJid,
     ) -> Result<Notify, StoreError> {
         let has_list = self.extensions.rooms.is_some();
@@ -106,7 +112,7 @@ impl Filter<'_> {
         }
         let member = self.membership(room).await?;
         let switch = member.as_ref().and_then(|member| member.offline);
-        let is_from_stranger = news
+        let is_from_stranger = notification
             .author
             .as_ref()
             .is_some_and(|author| self.account.contact(&author.bare()).is_none());
@@ -135,8 +141,8 @@ impl Filter<'_> {
 
     /// Returns whether the sender is known. An occupant of one of the user's rooms counts as known,
     /// although it is not in the roster.
-    fn is_known(&self, news: &Notification, peer: &BareJid) -> bool {
-        match &news.inviter {
+    fn is_known(&self, notification: &Notification, peer: &BareJid) -> bool {
+        match &notification.inviter {
             Some(inviter) => self.account.contact(inviter).is_some(),
             None => {
                 self.account.contact(peer).is_some()
@@ -146,13 +152,13 @@ impl Filter<'_> {
         }
     }
 
-    fn is_mentioned(&self, excerpt: &Excerpt, news: &Notification, nicks: &[&str]) -> bool {
+    fn is_mentioned(&self, excerpt: &Excerpt, notification: &Notification, nicks: &[&str]) -> bool {
         let is_own = |name: &String| {
             let nick = name
-                .strip_prefix(news.from.bare_str())
+                .strip_prefix(notification.from.bare_str())
                 .and_then(|rest| rest.strip_prefix('/'));
             name == self.account.jid.as_str()
-                || Some(name) == news.occupant_id.as_ref()
+                || Some(name) == notification.occupant_id.as_ref()
                 || nick.is_some_and(|nick| {
                     nicks
                         .iter()

@@ -36,7 +36,7 @@ use meerkat_router::session::Session;
 use meerkat_router::storable::forbids_storing;
 use meerkat_storage::MessageId;
 use meerkat_storage::push::PushDevice;
-use meerkat_telemetry::limit::Bound;
+use meerkat_telemetry::limit::LimitKind;
 use tokio::sync::Semaphore;
 use xmpp_core::{BareJid, Jid, Stanza, Type};
 
@@ -95,7 +95,8 @@ impl Push {
             return;
         };
         self.retractions.record(stanza, router.now());
-        let Some(mut news) = Notification::of(stanza, delivered.saved, delivered.time) else {
+        let Some(mut notification) = Notification::of(stanza, delivered.saved, delivered.time)
+        else {
             return;
         };
         let local = |entry: &Entry| router.sessions().find(entry.session);
@@ -106,7 +107,7 @@ impl Push {
                 && !delivered
                     .delivered_to
                     .iter()
-                    .any(|given| device.has_session(&given.jid))
+                    .any(|recipient| device.has_session(&recipient.jid))
             {
                 continue;
             }
@@ -127,28 +128,29 @@ impl Push {
                     .unwrap_or_default();
                 let address = directed
                     .iter()
-                    .find(|to| to.is_full() && to.bare_str() == news.from.bare_str());
-                if address == Some(&news.from) {
+                    .find(|to| to.is_full() && to.bare_str() == notification.from.bare_str());
+                if address == Some(&notification.from) {
                     self.pending.mark_read(
                         &account.jid,
-                        &news.from.bare(),
+                        &notification.from.bare(),
                         true,
                         ReadProgress::All,
                     );
                     continue;
                 }
-                news.nick = address.and_then(Jid::resource).map(str::to_owned);
+                notification.nick = address.and_then(Jid::resource).map(str::to_owned);
             }
-            news.grace = self.grace(&news, sessions, own.map(|own| own.session), router);
-            let given = own
+            notification.grace =
+                self.grace(&notification, sessions, own.map(|own| own.session), router);
+            let recipient = own
                 .and_then(local)
                 .filter(|session| session.is_connected())
                 .map(|session| Unacknowledged {
                     session,
                     delivery: original.clone(),
                 });
-            if given.as_ref().is_none_or(Unacknowledged::is_pending) {
-                self.add(account, device, &news, given, router);
+            if recipient.as_ref().is_none_or(Unacknowledged::is_pending) {
+                self.add(account, device, &notification, recipient, router);
             }
         }
     }
@@ -190,12 +192,14 @@ impl Push {
         router: &Arc<Router>,
     ) {
         self.retractions.record(message, router.now());
-        let news = Notification::of(message, saved, router.now());
-        let Some(news) = news.filter(|news| news.priority() > Priority::Silent) else {
+        let notification = Notification::of(message, saved, router.now());
+        let Some(notification) =
+            notification.filter(|notification| notification.priority() > Priority::Silent)
+        else {
             return;
         };
-        let Ok(turn) = self.lookups.clone().try_acquire_owned() else {
-            router.metrics().limit_reached(Bound::Due);
+        let Ok(permit) = self.lookups.clone().try_acquire_owned() else {
+            router.metrics().limit_reached(LimitKind::Due);
             return self.recovery.after_overflow();
         };
         let push = self.clone();
@@ -205,23 +209,23 @@ impl Push {
             for jid in accounts.iter().filter(|jid| router.is_served(jid.domain())) {
                 match router.accounts().find(jid).get().await {
                     Ok(Some(account)) => {
-                        let gets_it = |device: &PushDevice| {
+                        let is_recipient = |device: &PushDevice| {
                             !forbids_storing(&message)
                                 || session_of(device, &router.cluster().find(jid)).is_some()
                         };
                         for device in account
                             .push
                             .iter()
-                            .filter(|device| is_for(device, &message) && gets_it(device))
+                            .filter(|device| is_for(device, &message) && is_recipient(device))
                         {
-                            push.add_unless_connected(&account, device, &news, &router);
+                            push.add_unless_connected(&account, device, &notification, &router);
                         }
                     }
                     Ok(None) => {}
                     Err(_) => push.recovery.after_overflow(),
                 }
             }
-            drop(turn);
+            drop(permit);
         });
     }
 
@@ -239,15 +243,15 @@ impl Push {
     /// Notifies the device of a hibernating session that an IQ is queued for it. The IQ's sender
     /// assumes that the session is online.
     pub fn handle_held_iq(self: &Arc<Self>, session: &Session, iq: &Stanza, router: &Arc<Router>) {
-        if let Some(news) = Notification::of(iq, None, router.now()) {
-            self.add_for_hibernating(session, &news, router);
+        if let Some(notification) = Notification::of(iq, None, router.now()) {
+            self.add_for_hibernating(session, &notification, router);
         }
     }
 
     fn add_for_hibernating(
         self: &Arc<Self>,
         session: &Session,
-        news: &Notification,
+        notification: &Notification,
         router: &Arc<Router>,
     ) {
         let Some(account) = session.info.load_full() else {
@@ -258,7 +262,7 @@ impl Push {
             .iter()
             .filter(|device| device.has_session(&session.jid))
         {
-            self.add(&account, device, news, None, router);
+            self.add(&account, device, notification, None, router);
         }
     }
 
@@ -268,7 +272,7 @@ impl Push {
         self: &Arc<Self>,
         account: &AccountInfo,
         device: &PushDevice,
-        news: &Notification,
+        notification: &Notification,
         router: &Arc<Router>,
     ) -> bool {
         let sessions = router.cluster().find(&account.jid);
@@ -284,14 +288,14 @@ impl Push {
             {
                 return false;
             }
-            own => self.grace(news, &sessions, own, router),
+            own => self.grace(notification, &sessions, own, router),
         };
         self.add(
             account,
             device,
             &Notification {
                 grace,
-                ..news.clone()
+                ..notification.clone()
             },
             None,
             router,
@@ -302,7 +306,7 @@ impl Push {
     /// Returns the time that another active client of the account gets to show the message first.
     fn grace(
         &self,
-        news: &Notification,
+        notification: &Notification,
         sessions: &[Entry],
         own: Option<SessionId>,
         router: &Router,
@@ -311,11 +315,11 @@ impl Push {
             .iter()
             .filter(|entry| Some(entry.session) != own)
             .filter_map(|entry| router.sessions().find(entry.session));
-        let waits = news.priority() < Priority::Call
+        let is_deferred = notification.priority() < Priority::Call
             && others.any(|other| {
                 other.is_connected() && other.is_available() && !other.control.is_inactive()
             });
-        if waits {
+        if is_deferred {
             Millis::from(self.config.load().modules.push.grace_seconds) * 1000
         } else {
             0
@@ -330,21 +334,22 @@ impl Push {
         self: &Arc<Self>,
         account: &AccountInfo,
         device: &PushDevice,
-        news: &Notification,
-        given: Option<Unacknowledged>,
+        notification: &Notification,
+        recipient: Option<Unacknowledged>,
         router: &Arc<Router>,
     ) {
         // A local room has already notified the member to which it forwards a mention.
-        let is_repeated =
-            news.topic == Topic::ForwardedMention && router.has_rooms_at(news.from.domain());
-        let is_denied = news.is_denied_by(account);
-        if news.from.bare() != account.jid && !is_denied && !account.banned && !is_repeated {
+        let is_repeated = notification.topic == Topic::ForwardedMention
+            && router.has_rooms_at(notification.from.domain());
+        let is_denied = notification.is_denied_by(account);
+        if notification.from.bare() != account.jid && !is_denied && !account.banned && !is_repeated
+        {
             pending::add(
                 self,
                 &account.jid,
                 device.registration,
-                news.clone(),
-                given,
+                notification.clone(),
+                recipient,
                 router,
             );
         }

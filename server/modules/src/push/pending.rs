@@ -9,7 +9,7 @@ use meerkat_base::rate_limit::window::RateLimit;
 use meerkat_base::time::{DAY, Millis};
 use meerkat_router::Router;
 use meerkat_router::session::{Delivery, Session};
-use meerkat_telemetry::limit::Bound;
+use meerkat_telemetry::limit::LimitKind;
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 use tokio::time::{sleep, timeout};
@@ -38,7 +38,7 @@ pub struct PendingNotifications {
 #[derive(Default)]
 struct PendingNotification {
     registration: u64,
-    news: Vec<Notification>,
+    notifications: Vec<Notification>,
     /// The newest message, if the device was connected when it arrived.
     unacknowledged: Option<Unacknowledged>,
     changed: Arc<Notify>,
@@ -59,19 +59,19 @@ pub fn add(
     push: &Arc<Push>,
     account: &BareJid,
     registration: u64,
-    news: Notification,
-    given: Option<Unacknowledged>,
+    notification: Notification,
+    unacknowledged: Option<Unacknowledged>,
     router: &Arc<Router>,
 ) {
-    if news.topic == Topic::Update
-        && (given.is_some() || !push.pending.silent.lock().take(registration, 1))
+    if notification.topic == Topic::Update
+        && (unacknowledged.is_some() || !push.pending.silent.lock().take(registration, 1))
     {
         return;
     }
     let mut all = push.pending.by_account.lock();
     if find(&mut all, account, registration).is_none() {
         if push.is_full(router) {
-            router.metrics().limit_reached(Bound::Due);
+            router.metrics().limit_reached(LimitKind::Due);
             return push.recovery.after_overflow();
         }
         router.metrics().push.due.add(1);
@@ -91,11 +91,11 @@ pub fn add(
     if let Some(due) = find(&mut all, account, registration) {
         due.drop_acknowledged();
         // For a connected device, the task checks again when its own timer expires.
-        if given.is_none() || news.priority() == Priority::Call {
+        if unacknowledged.is_none() || notification.priority() == Priority::Call {
             due.changed.notify_one();
         }
-        due.unacknowledged = given;
-        due.merge(news);
+        due.unacknowledged = unacknowledged;
+        due.merge(notification);
     }
 }
 
@@ -117,12 +117,12 @@ async fn run(
             Next::Wait(millis) => {
                 _ = timeout(Duration::from_millis(millis), changed.notified()).await
             }
-            Next::Send(news, given) => {
+            Next::Send(notification, unacknowledged) => {
                 let sent = Box::pin(push.notify_device(
                     &account,
                     registration,
-                    &news,
-                    given.as_ref(),
+                    &notification,
+                    unacknowledged.as_ref(),
                     &router,
                 ))
                 .await;
@@ -131,7 +131,8 @@ async fn run(
                     sleep(MIN_SEND_INTERVAL).await;
                     continue;
                 };
-                push.pending.requeue(&account, registration, news, given);
+                push.pending
+                    .requeue(&account, registration, notification, unacknowledged);
                 // A new message triggers an earlier retry, but not earlier than the service allows.
                 pause = pause.max(shortest);
                 sleep(with_jitter(shortest)).await;
@@ -170,18 +171,21 @@ impl PendingNotifications {
         is_groupchat: bool,
         read: ReadProgress,
     ) {
-        let is_read = |news: &Notification| {
-            !news.is_mixed
-                && news.from.bare_str() == peer.as_str()
-                && news.is_groupchat() == is_groupchat
-                && read.covers(news)
+        let is_read = |notification: &Notification| {
+            !notification.is_mixed
+                && notification.from.bare_str() == peer.as_str()
+                && notification.is_groupchat() == is_groupchat
+                && read.covers(notification)
         };
         self.by_account
             .lock()
             .get_mut(account)
             .into_iter()
             .flatten()
-            .for_each(|due| due.news.retain(|news| !is_read(news)));
+            .for_each(|due| {
+                due.notifications
+                    .retain(|notification| !is_read(notification))
+            });
     }
 
     pub(super) fn has(&self, account: &BareJid, registration: u64) -> bool {
@@ -194,29 +198,33 @@ impl PendingNotifications {
             return Next::End;
         };
         due.drop_acknowledged();
-        due.news.retain(|news| news.time + DAY > now);
-        let heard = due
+        due.notifications
+            .retain(|notification| notification.time + DAY > now);
+        let notified = due
             .unacknowledged
             .as_ref()
-            .filter(|given| given.session.is_connected())
-            .map(|given| given.session.last_activity());
-        let time = |news: &Notification| {
-            let silence = if news.priority() == Priority::Call {
+            .filter(|unacknowledged| unacknowledged.session.is_connected())
+            .map(|unacknowledged| unacknowledged.session.last_activity());
+        let time = |notification: &Notification| {
+            let silence = if notification.priority() == Priority::Call {
                 CALL_ACK_TIMEOUT.min(silence)
             } else {
                 silence
             };
-            heard
-                .map_or(0, |heard| heard.max(news.time) + silence)
-                .max(if news.grace > 0 {
-                    news.time + news.grace
+            notified
+                .map_or(0, |notified| notified.max(notification.time) + silence)
+                .max(if notification.grace > 0 {
+                    notification.time + notification.grace
                 } else {
                     0
                 })
         };
-        match due.news.iter().map(time).min() {
+        match due.notifications.iter().map(time).min() {
             Some(time) if time > now => Next::Wait(time - now),
-            Some(_) => Next::Send(std::mem::take(&mut due.news), due.unacknowledged.take()),
+            Some(_) => Next::Send(
+                std::mem::take(&mut due.notifications),
+                due.unacknowledged.take(),
+            ),
             None => {
                 let mut others = all.remove(account).unwrap_or_default();
                 others.retain(|due| due.registration != registration);
@@ -230,14 +238,14 @@ impl PendingNotifications {
         &self,
         account: &BareJid,
         registration: u64,
-        news: Vec<Notification>,
-        given: Option<Unacknowledged>,
+        notification: Vec<Notification>,
+        unacknowledged: Option<Unacknowledged>,
     ) {
         if let Some(due) = find(&mut self.by_account.lock(), account, registration) {
-            if due.news.is_empty() {
-                due.unacknowledged = given;
+            if due.notifications.is_empty() {
+                due.unacknowledged = unacknowledged;
             }
-            std::mem::replace(&mut due.news, news)
+            std::mem::replace(&mut due.notifications, notification)
                 .into_iter()
                 .for_each(|newer| due.merge(newer));
         }
@@ -247,24 +255,24 @@ impl PendingNotifications {
 impl PendingNotification {
     fn merge(&mut self, newer: Notification) {
         let same = self
-            .news
+            .notifications
             .iter()
-            .position(|news| news.is_same_conversation(&newer));
-        let joined = match same.or((self.news.len() >= CONVERSATIONS).then_some(0)) {
-            Some(at) => self.news.remove(at).merge(newer),
+            .position(|notification| notification.is_same_conversation(&newer));
+        let joined = match same.or((self.notifications.len() >= CONVERSATIONS).then_some(0)) {
+            Some(at) => self.notifications.remove(at).merge(newer),
             None => newer,
         };
-        self.news.push(joined);
+        self.notifications.push(joined);
     }
 
     /// Drops the pending notifications if the device has acknowledged the newest message.
     fn drop_acknowledged(&mut self) {
         if self
             .unacknowledged
-            .take_if(|given| !given.is_pending())
+            .take_if(|unacknowledged| !unacknowledged.is_pending())
             .is_some()
         {
-            self.news.clear();
+            self.notifications.clear();
         }
     }
 }

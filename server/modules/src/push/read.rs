@@ -58,12 +58,12 @@ impl ReadProgress {
         }
     }
 
-    /// Returns whether the newest message that `news` represents has been read.
-    pub fn covers(self, news: &Notification) -> bool {
+    /// Returns whether the newest message that `notification` represents has been read.
+    pub fn covers(self, notification: &Notification) -> bool {
         match self {
             ReadProgress::All => true,
             ReadProgress::UpTo(id) => {
-                news.ids.0.contains(&id) || news.priority() == Priority::Silent
+                notification.ids.0.contains(&id) || notification.priority() == Priority::Silent
             }
         }
     }

@@ -119,8 +119,10 @@ impl Push {
                         saved.time,
                     )
                 });
-                all.filter(|news| news.priority() > Priority::Silent)
-                    .for_each(|news| self.add(&account, &registration.device, &news, None, router));
+                all.filter(|notification| notification.priority() > Priority::Silent)
+                    .for_each(|notification| {
+                        self.add(&account, &registration.device, &notification, None, router)
+                    });
             }
         }
         Ok(())

@@ -37,15 +37,15 @@ impl Retractions {
         }
     }
 
-    pub fn remove_text(&self, news: &mut Notification) {
-        if news.body.is_some()
+    pub fn remove_text(&self, notification: &mut Notification) {
+        if notification.body.is_some()
             && self
                 .0
                 .lock()
-                .peek(&news.from.bare())
-                .is_some_and(|time| *time >= news.time)
+                .peek(&notification.from.bare())
+                .is_some_and(|time| *time >= notification.time)
         {
-            news.body = None;
+            notification.body = None;
         }
     }
 }

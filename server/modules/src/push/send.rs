@@ -11,7 +11,7 @@ use meerkat_router::federation::outbound::refused_by_policy;
 use meerkat_services::devices::push::change;
 use meerkat_storage::push::{Extensions, PushRecord, Registration};
 use meerkat_storage::{MessageId, StoreError};
-use meerkat_telemetry::push::WakeUp;
+use meerkat_telemetry::push::NotificationResult;
 use serde::Serialize;
 use xmpp_core::{BareJid, Condition, Element, ErrorType, Jid, Stanza, Type, forms, ns};
 
@@ -44,7 +44,7 @@ pub struct Summary {
 
 #[derive(Clone)]
 pub struct Outcome {
-    pub result: WakeUp,
+    pub result: NotificationResult,
     /// The reason for a failure, for the log.
     pub reason: String,
     /// The HTTP status, if the service answered with one.
@@ -59,10 +59,10 @@ pub struct Outcome {
 pub struct RetryAfter(pub Duration);
 
 impl Outcome {
-    pub fn new(result: WakeUp, why: impl ToString) -> Outcome {
+    pub fn new(result: NotificationResult, reason: impl ToString) -> Outcome {
         Outcome {
             result,
-            reason: why.to_string(),
+            reason: reason.to_string(),
             status: None,
             retry_after: FIRST_RETRY,
             is_rejection: false,
@@ -81,8 +81,8 @@ impl Push {
         &self,
         jid: &BareJid,
         id: u64,
-        news: &[Notification],
-        given: Option<&Unacknowledged>,
+        notification: &[Notification],
+        unacknowledged: Option<&Unacknowledged>,
         router: &Arc<Router>,
     ) -> Result<(), RetryAfter> {
         let Some(account) = router.accounts().find(jid).get().await? else {
@@ -94,7 +94,7 @@ impl Push {
         // Do not notify a device that has reconnected, on any node.
         if let Some(session) =
             session_of(device, &router.cluster().find(jid)).map(|entry| entry.session)
-            && given.is_none_or(|silent| silent.session.id != session)
+            && unacknowledged.is_none_or(|silent| silent.session.id != session)
             && router.peers().is_connected(session).await
         {
             return Ok(());
@@ -105,7 +105,7 @@ impl Push {
             extensions: &extensions,
             router,
         };
-        let Some((shown, summary)) = self.summarize(&filter, news).await? else {
+        let Some((visible, summary)) = self.summarize(&filter, notification).await? else {
             return Ok(());
         };
         let record = PushRecord::read(router.store(), account.number).await?;
@@ -124,13 +124,25 @@ impl Push {
             Some(node) => self.gateway.send(node, &summary, jid.domain()).await,
             None => {
                 let content =
-                    tigase::elements(&extensions, &shown, summary.count, summary.to_form());
+                    tigase::elements(&extensions, &visible, summary.count, summary.to_form());
                 publish(registration, content, jid, router).await
             }
         };
-        let newest = news.iter().map(|news| news.id).max().unwrap_or_default();
-        let patience = Millis::from(self.config.load().modules.push.rejected_seconds) * 1000;
-        record_outcome(outcome, &account, registration, newest, patience, router).await
+        let newest = notification
+            .iter()
+            .map(|notification| notification.id)
+            .max()
+            .unwrap_or_default();
+        let grace_period = Millis::from(self.config.load().modules.push.rejected_seconds) * 1000;
+        record_outcome(
+            outcome,
+            &account,
+            registration,
+            newest,
+            grace_period,
+            router,
+        )
+        .await
     }
 
     /// Returns the message to show and the summary of all messages, or `None` if all are muted.
@@ -143,43 +155,43 @@ impl Push {
             account, router, ..
         } = filter;
         let mut wanted = Vec::new();
-        for news in all {
-            wanted.extend(filter.apply(news).await?);
+        for notification in all {
+            wanted.extend(filter.apply(notification).await?);
         }
         // Room messages are not in the offline queue.
         let in_rooms: u64 = wanted
             .iter()
-            .filter(|news| news.is_groupchat())
-            .map(|news| news.messages)
+            .filter(|notification| notification.is_groupchat())
+            .map(|notification| notification.messages)
             .sum();
-        let Some(mut news) = wanted.into_iter().reduce(Notification::merge) else {
+        let Some(mut notification) = wanted.into_iter().reduce(Notification::merge) else {
             return Ok(None);
         };
-        self.retractions.remove_text(&mut news);
-        if news.topic == Topic::Call
-            && news
+        self.retractions.remove_text(&mut notification);
+        if notification.topic == Topic::Call
+            && notification
                 .call
                 .as_ref()
                 .is_some_and(|call| call.time + CALL_LIFETIME < router.now())
         {
-            news.topic = Topic::MissedCall;
+            notification.topic = Topic::MissedCall;
         }
-        let count =
-            (router.store().count_queued(account.number).await? + in_rooms).max(news.messages);
+        let count = (router.store().count_queued(account.number).await? + in_rooms)
+            .max(notification.messages);
         let content = self.config.load().modules.push.content;
-        let priority = news.priority();
-        let body = news
+        let priority = notification.priority();
+        let body = notification
             .body
             .as_deref()
             .filter(|_| content == PushContent::Body);
         let body = body.or((priority > Priority::Silent).then_some(NEW_MESSAGE));
         let summary = Summary {
             count,
-            sender: (content != PushContent::Count).then(|| news.from.bare()),
+            sender: (content != PushContent::Count).then(|| notification.from.bare()),
             body: body.map(|body| truncated(body, BODY_CHARACTERS).to_owned()),
             priority,
         };
-        Ok(Some((news, summary)))
+        Ok(Some((notification, summary)))
     }
 }
 
@@ -200,34 +212,34 @@ impl Summary {
 }
 
 /// Counts the outcome and records it in the registration. The registration is deleted if its
-/// service has rejected every notification for the duration `patience` (XEP-0357 section 7.1).
+/// service has rejected every notification for the duration `grace_period` (XEP-0357 section 7.1).
 async fn record_outcome(
     outcome: Outcome,
     account: &AccountInfo,
     registration: &Registration,
     newest: MessageId,
-    patience: Millis,
+    grace_period: Millis,
     router: &Arc<Router>,
 ) -> Result<(), RetryAfter> {
     let jid = &account.jid;
     let service = &registration.service;
-    let why = outcome.reason.as_str();
+    let reason = outcome.reason.as_str();
     let now = router.now();
     let is_dead = outcome.is_rejection
         && registration
             .rejected_since
-            .is_some_and(|since| since + patience <= now);
+            .is_some_and(|since| since + grace_period <= now);
     let result = if is_dead {
-        WakeUp::Gone
+        NotificationResult::Gone
     } else {
         outcome.result
     };
     router.metrics().push.notifications.of(result).add(1);
-    let is_it =
+    let is_match =
         |known: &Registration| known.device.registration == registration.device.registration;
-    let (woken, rejected_since) = match result {
-        WakeUp::Sent => (registration.woken.max(newest), None),
-        WakeUp::Gone => (registration.woken, registration.rejected_since),
+    let (last_notified, rejected_since) = match result {
+        NotificationResult::Sent => (registration.woken.max(newest), None),
+        NotificationResult::Gone => (registration.woken, registration.rejected_since),
         _ => (
             registration.woken,
             registration
@@ -235,10 +247,15 @@ async fn record_outcome(
                 .or(outcome.is_rejection.then_some(now)),
         ),
     };
-    if (woken, rejected_since) != (registration.woken, registration.rejected_since) {
+    if (last_notified, rejected_since) != (registration.woken, registration.rejected_since) {
         let update = |record: &mut PushRecord| {
-            for known in record.registrations.iter_mut().filter(|known| is_it(known)) {
-                (known.woken, known.rejected_since) = (known.woken.max(woken), rejected_since);
+            for known in record
+                .registrations
+                .iter_mut()
+                .filter(|known| is_match(known))
+            {
+                (known.woken, known.rejected_since) =
+                    (known.woken.max(last_notified), rejected_since);
             }
         };
         // If this fails, the device may be notified again after a crash, or a dead registration is
@@ -246,16 +263,19 @@ async fn record_outcome(
         let _ = PushRecord::update(router.store(), account.number, &update).await;
     }
     match result {
-        WakeUp::Sent => {}
-        WakeUp::Gone => {
-            tracing::info!(%jid, %service, why, "removing a push registration: the push service no longer accepts the device");
-            change(router, jid, account.number, &|record| record.remove(is_it)).await?;
+        NotificationResult::Sent => {}
+        NotificationResult::Gone => {
+            tracing::info!(%jid, %service, reason, "removing a push registration: the push service no longer accepts the device");
+            change(router, jid, account.number, &|record| {
+                record.remove(is_match)
+            })
+            .await?;
         }
-        WakeUp::Refused => {
-            tracing::warn!(%jid, %service, why, "failed to send a push notification: the push service refused this server")
+        NotificationResult::Refused => {
+            tracing::warn!(%jid, %service, reason, "failed to send a push notification: the push service refused this server")
         }
-        WakeUp::Failed => {
-            tracing::debug!(%jid, %service, why, "failed to send a push notification; retrying");
+        NotificationResult::Failed => {
+            tracing::debug!(%jid, %service, reason, "failed to send a push notification; retrying");
             return Err(RetryAfter(outcome.retry_after));
         }
     }
@@ -293,22 +313,25 @@ async fn publish(
         .await
         .map(|answer| answer.error())
     {
-        None => return Outcome::new(WakeUp::Failed, "no response"),
-        Some(None) => return Outcome::new(WakeUp::Sent, ""),
+        None => return Outcome::new(NotificationResult::Failed, "no response"),
+        Some(None) => return Outcome::new(NotificationResult::Sent, ""),
         Some(Some(error)) => error,
     };
     // The operator's federation policy can change, and does not indicate that the registration is
     // invalid.
     if error.text == refused_by_policy(registration.service.domain()).text {
-        return Outcome::new(WakeUp::Failed, "refused by this server's federation policy");
+        return Outcome::new(
+            NotificationResult::Failed,
+            "refused by this server's federation policy",
+        );
     }
     let result = match error.condition {
-        _ if error.type_ == ErrorType::Wait => WakeUp::Failed,
-        Condition::ItemNotFound | Condition::Gone => WakeUp::Gone,
+        _ if error.type_ == ErrorType::Wait => NotificationResult::Failed,
+        Condition::ItemNotFound | Condition::Gone => NotificationResult::Gone,
         // Monal's push service reports a token that Apple has revoked in this way.
-        Condition::PolicyViolation if error.type_ == ErrorType::Cancel => WakeUp::Gone,
-        Condition::Forbidden | Condition::NotAuthorized => WakeUp::Refused,
-        _ => WakeUp::Failed,
+        Condition::PolicyViolation if error.type_ == ErrorType::Cancel => NotificationResult::Gone,
+        Condition::Forbidden | Condition::NotAuthorized => NotificationResult::Refused,
+        _ => NotificationResult::Failed,
     };
     // An unreachable service has not rejected the device.
     let is_rejection = error.type_ != ErrorType::Wait

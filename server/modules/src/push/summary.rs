@@ -203,11 +203,11 @@ impl Notification {
 
     pub fn of(stanza: &Stanza, id: Option<MessageId>, time: Millis) -> Option<Notification> {
         let topic = Topic::of(stanza)?;
-        let mut news = Notification {
+        let mut notification = Notification {
             id: id.unwrap_or_default(),
             ..Notification::new(stanza.from.clone()?, topic, time)
         };
-        news.ids = MessageIds::of(stanza);
+        notification.ids = MessageIds::of(stanza);
         let is_encrypted = stanza.payload.children().any(|child| is_encryption(&child));
         if !is_encrypted
             && topic != Topic::Update
@@ -216,18 +216,21 @@ impl Notification {
                 .text_of("body", ns::CLIENT)
                 .filter(|body| !body.is_empty())
         {
-            news.body = Some(truncated(&body, BODY_CHARACTERS).into());
+            notification.body = Some(truncated(&body, BODY_CHARACTERS).into());
         }
         match topic {
-            Topic::Groupchat => {
-                news.excerpts
-                    .push(Arc::new(Excerpt::of(stanza, &news, is_encrypted)))
+            Topic::Groupchat => notification.excerpts.push(Arc::new(Excerpt::of(
+                stanza,
+                &notification,
+                is_encrypted,
+            ))),
+            Topic::Invitation => notification.inviter = inviter(stanza),
+            Topic::Call | Topic::MissedCall => {
+                notification.call = Call::of(stanza, time).map(Arc::new)
             }
-            Topic::Invitation => news.inviter = inviter(stanza),
-            Topic::Call | Topic::MissedCall => news.call = Call::of(stanza, time).map(Arc::new),
             _ => {}
         }
-        Some(news)
+        Some(notification)
     }
 
     pub fn priority(&self) -> Priority {
@@ -275,14 +278,14 @@ impl Notification {
         // A later message must not hide a mention from the filter.
         let hides_mention =
             is_same && newer.topic == Topic::Groupchat && self.topic > Topic::Groupchat;
-        let is_newer_shown = ends_call || (newer.priority() >= self.priority() && !hides_mention);
+        let prefers_newer = ends_call || (newer.priority() >= self.priority() && !hides_mention);
         let ids = if newer.priority() > Priority::Silent {
             &newer.ids
         } else {
             &self.ids
         }
         .clone();
-        let shown = if is_newer_shown { newer } else { self };
+        let visible = if prefers_newer { newer } else { self };
         Notification {
             messages,
             id,
@@ -291,7 +294,7 @@ impl Notification {
             grace,
             is_mixed,
             excerpts,
-            ..shown
+            ..visible
         }
     }
 }
@@ -323,7 +326,7 @@ impl Call {
 
 impl Excerpt {
     /// Reads references (XEP-0372), explicit mentions (XEP-0513) and replies (XEP-0461).
-    fn of(stanza: &Stanza, news: &Notification, is_encrypted: bool) -> Excerpt {
+    fn of(stanza: &Stanza, notification: &Notification, is_encrypted: bool) -> Excerpt {
         let is_mention = |child: &ChildRef| {
             child.is("reference", "urn:xmpp:reference:0")
                 || child.is("mention", "urn:xmpp:mentions:0")
@@ -353,8 +356,8 @@ impl Excerpt {
             may_mention_all |= mention.attribute("mentions") == Some("urn:xmpp:mentions:0#channel");
         }
         Excerpt {
-            from: news.from.clone(),
-            body: news.body.clone(),
+            from: notification.from.clone(),
+            body: notification.body.clone(),
             mentioned,
             may_mention_all,
         }

@@ -60,34 +60,37 @@ pub fn read_extensions(enable: &Element) -> Result<Extensions, StanzaError> {
 /// Returns the children of `<notification/>`. An encrypted payload replaces `summary`.
 pub fn elements(
     extensions: &Extensions,
-    news: &Notification,
+    notification: &Notification,
     unread: u64,
     summary: Element,
 ) -> Vec<Element> {
-    if news.priority() == Priority::Silent {
+    if notification.priority() == Priority::Silent {
         return vec![summary];
     }
-    let call = news
+    let call = notification
         .call
         .as_ref()
-        .filter(|_| extensions.has_calls && news.topic == Topic::Call);
+        .filter(|_| extensions.has_calls && notification.topic == Topic::Call);
     let mut elements = Vec::new();
     if let Some(encryption) = &extensions.encryption {
         // Siskin crashes on any `type` other than these three, and shows nothing useful without a
         // `message`.
         let mut payload =
-            json!({ "unread": unread, "sender": news.from.bare_str(), "type": "chat" });
+            json!({ "unread": unread, "sender": notification.from.bare_str(), "type": "chat" });
         if let Some(call) = call {
             payload = json!({
-                "unread": unread, "sender": news.from.as_str(), "type": "call", "sid": call.id, "media": call.media,
+                "unread": unread, "sender": notification.from.as_str(), "type": "call", "sid": call.id, "media": call.media,
             });
-        } else if news.is_groupchat() {
+        } else if notification.is_groupchat() {
             (payload["type"], payload["nickname"]) =
-                ("groupchat".into(), news.from.resource().into());
+                ("groupchat".into(), notification.from.resource().into());
         }
-        let text = call
-            .is_none()
-            .then(|| news.body.as_deref().unwrap_or(describe(news.topic)));
+        let text = call.is_none().then(|| {
+            notification
+                .body
+                .as_deref()
+                .unwrap_or(describe(notification.topic))
+        });
         let encrypted = encrypt(encryption, payload, text)
             .map(|sealed| sealed.attr_opt("type", call.map(|_| "voip")));
         elements.push(encrypted.unwrap_or(summary));

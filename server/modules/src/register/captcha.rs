@@ -29,7 +29,7 @@ const STROKES: [&str; 10] = [
 /// Creates a challenge. Returns the digits, the form fields and the image (XEP-0231).
 pub fn challenge() -> (String, [Element; 2], Element) {
     let digits = format!("{:06}", random_range(0..1_000_000));
-    let picture = encode(&draw(&digits)).unwrap_or_default();
+    let picture = encode(&render(&digits)).unwrap_or_default();
     let id = format!("sha1+{}@bob.xmpp.org", hex::encode(Sha1::digest(&picture)));
     let media = Element::new("media", MEDIA)
         .attr("width", WIDTH.to_string())
@@ -54,7 +54,7 @@ pub fn challenge() -> (String, [Element; 2], Element) {
 }
 
 pub fn check(digits: Option<String>, query: &Element) -> Result<(), StanzaError> {
-    let why = match (
+    let reason = match (
         digits,
         Submitted::within(query).and_then(|form| form.text("ocr")),
     ) {
@@ -62,10 +62,10 @@ pub fn check(digits: Option<String>, query: &Element) -> Result<(), StanzaError>
         (Some(_), Some(_)) => "wrong captcha answer; request a new form",
         _ => "each attempt needs a new form and the answer to its captcha",
     };
-    Err(StanzaError::not_acceptable().with_text(why))
+    Err(StanzaError::not_acceptable().with_text(reason))
 }
 
-fn draw(digits: &str) -> Vec<u8> {
+fn render(digits: &str) -> Vec<u8> {
     let mut pixels = vec![255; WIDTH * HEIGHT];
     let phase = random_range(0.0..6.0f32);
     let mut line = |from: (f32, f32), to: (f32, f32), pen: usize| {
@@ -83,8 +83,8 @@ fn draw(digits: &str) -> Vec<u8> {
             });
         }
     };
-    for (place, digit) in digits.bytes().enumerate() {
-        let middle = (32.0 + 34.0 * place as f32, random_range(32.0..46.0));
+    for (index, digit) in digits.bytes().enumerate() {
+        let middle = (32.0 + 34.0 * index as f32, random_range(32.0..46.0));
         let size = random_range(4.5..6.0);
         let (sin, cos) = random_range(-0.25..0.25f32).sin_cos();
         let point = |pair: &[u8]| {

@@ -54,7 +54,7 @@ impl Register {
         let own = jid.clone();
         let password = password.to_owned();
         // Use a separate task, because the stream may close midway.
-        let made = tokio::spawn(async move {
+        let created = tokio::spawn(async move {
             if !invites
                 .change_uses(&token, -1)
                 .await
@@ -62,13 +62,14 @@ impl Register {
             {
                 return Err(StanzaError::not_allowed().with_text("the invitation is used up"));
             }
-            let made = directory.create(&own, &password).await;
-            if made.is_err() {
+            let created = directory.create(&own, &password).await;
+            if created.is_err() {
                 let _ = invites.change_uses(&token, 1).await;
             }
-            made.map_err(|error| refusal(&error))
+            created.map_err(|error| refusal(&error))
         });
-        made.await
+        created
+            .await
             .map_err(|_| StanzaError::internal_server_error())??;
         if let Some(inviter) = invite.inviter.as_ref().filter(|_| invite.subscribes) {
             // Pre-approve both directions, so that neither user is prompted.

@@ -14,7 +14,7 @@ use arc_swap::ArcSwap;
 use lru::LruCache;
 use meerkat_base::future::Fut;
 use meerkat_base::time::Millis;
-use meerkat_config::{Config, DirectoryKind, Limit};
+use meerkat_config::{AuthBackend, Config, Limit};
 use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
 use meerkat_router::hooks::{
     AnswerIq, Iq, IqResult, MaybeReady, RegisterAccount, Registrant, Target,
@@ -23,7 +23,7 @@ use meerkat_router::session::Delivery;
 use meerkat_router::{Router, retry_later_error, stanza_error};
 use meerkat_services::accounts::{AccountError, AccountManager};
 use meerkat_services::invites::Invites;
-use meerkat_telemetry::limit::Bound;
+use meerkat_telemetry::limit::LimitKind;
 use parking_lot::Mutex;
 use xmpp_core::{BareJid, Condition, Element, ErrorType, Jid, Stanza, StanzaError, Type, ns};
 
@@ -182,7 +182,7 @@ impl Register {
         if let Err(error) = self.count_attempt(address, router.now()) {
             router
                 .metrics()
-                .limit_reached(Bound::RegistrationsPerAddress);
+                .limit_reached(LimitKind::RegistrationsPerAddress);
             return Err(error);
         }
         let created = self.directory.create(jid, password).await;
@@ -198,7 +198,7 @@ impl Register {
     fn count_attempt(&self, address: IpAddr, now: Millis) -> Result<(), StanzaError> {
         let config = self.live.load();
         let settings = &config.modules.register;
-        let Limit::AtMost(most) = settings.registrations_per_address else {
+        let Limit::AtMost(max) = settings.registrations_per_address else {
             return Ok(());
         };
         let window = u64::from(settings.registrations_per_address_seconds) * 1000;
@@ -215,7 +215,7 @@ impl Register {
                 attempts: 0,
             };
         }
-        if count.created >= most || count.attempts >= most.saturating_mul(ATTEMPTS_PER_ACCOUNT) {
+        if count.created >= max || count.attempts >= max.saturating_mul(ATTEMPTS_PER_ACCOUNT) {
             let error = StanzaError::new(Condition::ResourceConstraint).with_type(ErrorType::Wait);
             return Err(
                 error.with_text("too many registrations from your IP address; try again later")
@@ -256,12 +256,12 @@ impl Register {
 /// Handles requests after authentication, addressed to the user's own domain or account.
 impl AnswerIq for Register {
     fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> MaybeReady<'a, IqResult> {
-        let of_its_own = match &iq.target {
+        let is_own_account = match &iq.target {
             Target::Server(domain) => domain == iq.from.domain() && iq.session.is_some(),
             Target::Own(_) => true,
             Target::Other { .. } | Target::NoAccount(_) | Target::Service(_) => false,
         };
-        if !of_its_own {
+        if !is_own_account {
             return MaybeReady::Now(Err(StanzaError::service_unavailable()));
         }
         let jid = iq.from.bare();
@@ -271,8 +271,8 @@ impl AnswerIq for Register {
         match Request::read(&iq.query) {
             Err(error) => MaybeReady::Now(Err(error)),
             Ok(Request::Remove) if !self.may_remove(&jid) => {
-                let why = "the account is managed by an external authentication backend";
-                MaybeReady::Now(Err(StanzaError::not_allowed().with_text(why)))
+                let reason = "the account is managed by an external authentication backend";
+                MaybeReady::Now(Err(StanzaError::not_allowed().with_text(reason)))
             }
             Ok(Request::Remove) => MaybeReady::later(self.remove(jid, iq, router)),
             Ok(Request::Account {
@@ -291,7 +291,7 @@ impl Register {
     fn may_remove(&self, jid: &BareJid) -> bool {
         let config = self.live.load();
         config.modules.register.enabled
-            || config.auth_backend(jid.domain()) == DirectoryKind::Internal
+            || config.auth_backend(jid.domain()) == AuthBackend::Internal
     }
 
     async fn change_password(&self, jid: BareJid, username: String, password: String) -> IqResult {
@@ -343,10 +343,10 @@ impl Request {
     }
 
     fn account(username: Option<String>, password: Option<String>) -> Request {
-        let given = |text: Option<String>| text.filter(|text| !text.is_empty());
+        let non_empty = |text: Option<String>| text.filter(|text| !text.is_empty());
         Request::Account {
-            username: given(username),
-            password: given(password),
+            username: non_empty(username),
+            password: non_empty(password),
         }
     }
 }

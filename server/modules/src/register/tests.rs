@@ -3,7 +3,7 @@ use std::time::Duration;
 use super::*;
 use crate::testing::TestServer;
 
-const HERE: &str = "192.0.2.1";
+const ADDRESS: &str = "192.0.2.1";
 
 async fn open() -> TestServer {
     TestServer::configured(|config| config.modules.register.enabled = true).await
@@ -52,7 +52,7 @@ async fn set(server: &TestServer, from: &str, query: &str) -> String {
 async fn unauthenticated_client_can_register() {
     let server = open().await;
     let get = "<iq type='get' id='r'><query xmlns='jabber:iq:register'/></iq>";
-    let fields = early(&server, HERE, get).await.expect("an answer");
+    let fields = early(&server, ADDRESS, get).await.expect("an answer");
     assert_eq!(
         fields,
         "<iq from='example.com' id='r' type='result'><query xmlns='jabber:iq:register'>\
@@ -62,7 +62,10 @@ async fn unauthenticated_client_can_register() {
          <field type='text-single' var='username' label='User name'><required/></field>\
          <field type='text-private' var='password' label='Password'><required/></field></x></query></iq>"
     );
-    assert_eq!(set(&server, HERE, &wanted("Romeo", "wherefore")).await, "");
+    assert_eq!(
+        set(&server, ADDRESS, &wanted("Romeo", "wherefore")).await,
+        ""
+    );
     assert_eq!(
         server
             .directory
@@ -71,7 +74,7 @@ async fn unauthenticated_client_can_register() {
         Ok(true)
     );
     assert_eq!(
-        set(&server, HERE, &wanted("romeo", "therefore")).await,
+        set(&server, ADDRESS, &wanted("romeo", "therefore")).await,
         "conflict"
     );
     assert_eq!(
@@ -100,7 +103,7 @@ async fn data_form_is_equivalent_to_plain_fields() {
         ))
     };
     assert_eq!(
-        set(&server, HERE, &form("submit", ns::REGISTER, "Romeo")).await,
+        set(&server, ADDRESS, &form("submit", ns::REGISTER, "Romeo")).await,
         ""
     );
     assert_eq!(
@@ -111,19 +114,19 @@ async fn data_form_is_equivalent_to_plain_fields() {
         Ok(true)
     );
     assert_eq!(
-        set(&server, HERE, &form("submit", ns::REGISTER, "romeo")).await,
+        set(&server, ADDRESS, &form("submit", ns::REGISTER, "romeo")).await,
         "conflict"
     );
     assert_eq!(
-        set(&server, HERE, &form("submit", ns::REGISTER, "")).await,
+        set(&server, ADDRESS, &form("submit", ns::REGISTER, "")).await,
         "not-acceptable"
     );
     assert_eq!(
-        set(&server, HERE, &form("submit", "urn:example:else", "b")).await,
+        set(&server, ADDRESS, &form("submit", "urn:example:else", "b")).await,
         "not-acceptable"
     );
     assert_eq!(
-        set(&server, HERE, &form("cancel", ns::REGISTER, "b")).await,
+        set(&server, ADDRESS, &form("cancel", ns::REGISTER, "b")).await,
         "bad-request"
     );
     assert_eq!(server.directory.count("example.com").await, Ok(1));
@@ -142,17 +145,17 @@ async fn incomplete_or_invalid_request_creates_no_account() {
         query(""),
     ] {
         assert_eq!(
-            set(&server, HERE, &refused).await,
+            set(&server, ADDRESS, &refused).await,
             "not-acceptable",
             "{refused}"
         );
     }
     assert_eq!(
-        set(&server, HERE, &query("<remove/>")).await,
+        set(&server, ADDRESS, &query("<remove/>")).await,
         "unexpected-request"
     );
     assert_eq!(
-        set(&server, HERE, &query("<remove/><username/>")).await,
+        set(&server, ADDRESS, &query("<remove/><username/>")).await,
         "bad-request"
     );
     assert_eq!(server.directory.count("example.com").await, Ok(0));
@@ -169,11 +172,11 @@ async fn only_registration_is_answered_before_authentication() {
         "<iq type='get' id='1' to='elsewhere.example'><query xmlns='jabber:iq:register'/></iq>",
         "<iq type='result' id='1'><query xmlns='jabber:iq:register'/></iq>",
     ] {
-        assert_eq!(early(&server, HERE, other).await, None, "{other}");
+        assert_eq!(early(&server, ADDRESS, other).await, None, "{other}");
     }
     let off = TestServer::new().await;
     assert_eq!(
-        set(&off, HERE, &wanted("romeo", "wherefore")).await,
+        set(&off, ADDRESS, &wanted("romeo", "wherefore")).await,
         "service-unavailable"
     );
     let uninviting = TestServer::configured(|config| config.modules.invites.enabled = false).await;
@@ -188,12 +191,12 @@ async fn registrations_are_rate_limited_per_address() {
         config.modules.register.registrations_per_address_seconds = 600;
     })
     .await;
-    assert_eq!(set(&server, HERE, &wanted("a", "p")).await, "");
+    assert_eq!(set(&server, ADDRESS, &wanted("a", "p")).await, "");
     // A name conflict does not count as a registration.
-    assert_eq!(set(&server, HERE, &wanted("a", "p")).await, "conflict");
-    assert_eq!(set(&server, HERE, &wanted("b", "p")).await, "");
+    assert_eq!(set(&server, ADDRESS, &wanted("a", "p")).await, "conflict");
+    assert_eq!(set(&server, ADDRESS, &wanted("b", "p")).await, "");
     assert_eq!(
-        set(&server, HERE, &wanted("c", "p")).await,
+        set(&server, ADDRESS, &wanted("c", "p")).await,
         "resource-constraint"
     );
     assert_eq!(
@@ -202,7 +205,7 @@ async fn registrations_are_rate_limited_per_address() {
     );
     assert_eq!(set(&server, "192.0.2.2", &wanted("c", "p")).await, "");
     tokio::time::advance(Duration::from_secs(600)).await;
-    assert_eq!(set(&server, HERE, &wanted("d", "p")).await, "");
+    assert_eq!(set(&server, ADDRESS, &wanted("d", "p")).await, "");
 
     assert_eq!(set(&server, "2001:db8::1", &wanted("e", "p")).await, "");
     assert_eq!(set(&server, "2001:db8::2", &wanted("f", "p")).await, "");
@@ -223,14 +226,17 @@ async fn failed_attempts_are_rate_limited() {
     .await;
     server.account("romeo@example.com").await;
     for _ in 0..ATTEMPTS_PER_ACCOUNT {
-        assert_eq!(set(&server, HERE, &wanted("romeo", "p")).await, "conflict");
+        assert_eq!(
+            set(&server, ADDRESS, &wanted("romeo", "p")).await,
+            "conflict"
+        );
     }
     assert_eq!(
-        set(&server, HERE, &wanted("romeo", "p")).await,
+        set(&server, ADDRESS, &wanted("romeo", "p")).await,
         "resource-constraint"
     );
     assert_eq!(
-        set(&server, HERE, &wanted("free", "p")).await,
+        set(&server, ADDRESS, &wanted("free", "p")).await,
         "resource-constraint"
     );
 }
@@ -244,7 +250,7 @@ async fn rate_limit_can_be_disabled() {
     .await;
     for number in 0..30 {
         assert_eq!(
-            set(&server, HERE, &wanted(&format!("user{number}"), "p")).await,
+            set(&server, ADDRESS, &wanted(&format!("user{number}"), "p")).await,
             ""
         );
     }
@@ -380,7 +386,7 @@ async fn welcome_message_is_delivered_at_first_login() {
         config.modules.register.welcome_message = "Welcome to fair Verona".to_owned();
     })
     .await;
-    assert_eq!(set(&server, HERE, &wanted("romeo", "p")).await, "");
+    assert_eq!(set(&server, ADDRESS, &wanted("romeo", "p")).await, "");
     let mut romeo = server.bind("romeo@example.com/orchard").await;
     romeo.send("<presence/>").await;
     let received = romeo.received().await;

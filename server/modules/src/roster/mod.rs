@@ -17,7 +17,7 @@ use meerkat_storage::subscription::Effect;
 use meerkat_storage::{
     AccountNumber, Roster, RosterChange, RosterItem, RosterVersion, StoreError, Subscription, Write,
 };
-use meerkat_telemetry::limit::Bound;
+use meerkat_telemetry::limit::LimitKind;
 use meerkat_telemetry::metrics::Metrics;
 use xmpp_core::{BareJid, Element, Jid, StanzaError, ns};
 
@@ -49,13 +49,13 @@ impl OnSession for RosterModule {
         if !session.misses_roster() || !session.begin_list_again(Wants::Roster) {
             return MaybeReady::Now(());
         }
-        let told = RosterVersion {
+        let known_version = RosterVersion {
             counter: session.pushed_roster(),
             ..now.roster
         };
         MaybeReady::later(async move {
-            let news = delta_since(session, router, now.number, told).await;
-            catch_up(session, router, now.number, news).await;
+            let delta = delta_since(session, router, now.number, known_version).await;
+            catch_up(session, router, now.number, delta).await;
         })
     }
 }
@@ -93,20 +93,20 @@ async fn get(account: &AccountInfo, iq: &Iq<'_>, router: &Arc<Router>) -> IqResu
         session.begin_list(Wants::Roster);
     }
     let read = read(account.number, iq.query.attribute("ver"), router).await;
-    let (answer, news) = match read {
-        Ok((answer, news)) => (Ok(answer), Some(news)),
+    let (answer, delta) = match read {
+        Ok((answer, delta)) => (Ok(answer), Some(delta)),
         Err(error) => (Err(stanza_error(&error)), None),
     };
     if let Some(session) = iq.session {
-        let told = RosterVersion {
+        let known_version = RosterVersion {
             counter: session.pushed_roster(),
             ..account.roster
         };
-        let news = news.unwrap_or_else(|| RosterDelta::of(Vec::new(), told));
+        let delta = delta.unwrap_or_else(|| RosterDelta::of(Vec::new(), known_version));
         let session = session.clone();
         let router = router.clone();
         let owner = account.number;
-        iq.then(async move { catch_up(&session, &router, owner, news).await });
+        iq.then(async move { catch_up(&session, &router, owner, delta).await });
     }
     answer
 }
@@ -138,10 +138,10 @@ async fn catch_up(
     session: &Session,
     router: &Arc<Router>,
     owner: AccountNumber,
-    mut news: RosterDelta,
+    mut delta: RosterDelta,
 ) {
     loop {
-        for change in news.changes {
+        for change in delta.changes {
             let (item, version) = match change {
                 RosterChange::Put(item, version) => (item_element(&item), version),
                 RosterChange::Removed(contact, version) => (removed_element(&contact), version),
@@ -151,14 +151,14 @@ async fn catch_up(
                 return;
             }
         }
-        session.set_pushed_roster(news.version.counter);
+        session.set_pushed_roster(delta.version.counter);
         // The session's cached account may be newer than the roster that was read.
         let is_quiet = session.end_list(Wants::Roster);
         if is_quiet && !(session.misses_roster() && session.begin_list_again(Wants::Roster)) {
             return;
         }
-        news = delta_since(session, router, owner, news.version).await;
-        if news.changes.is_empty() && session.end_list(Wants::Roster) {
+        delta = delta_since(session, router, owner, delta.version).await;
+        if delta.changes.is_empty() && session.end_list(Wants::Roster) {
             return;
         }
     }
@@ -169,10 +169,10 @@ async fn delta_since(
     session: &Session,
     router: &Arc<Router>,
     owner: AccountNumber,
-    told: RosterVersion,
+    known_version: RosterVersion,
 ) -> RosterDelta {
-    let news = match router.store().roster_since(owner, told).await {
-        Ok(Some(changes)) => Ok(RosterDelta::of(changes, told)),
+    let delta = match router.store().roster_since(owner, known_version).await {
+        Ok(Some(changes)) => Ok(RosterDelta::of(changes, known_version)),
         Ok(None) => router
             .store()
             .roster(owner)
@@ -180,10 +180,10 @@ async fn delta_since(
             .map(RosterDelta::from_full_roster),
         Err(error) => Err(error),
     };
-    news.unwrap_or_else(|error| {
+    delta.unwrap_or_else(|error| {
         tracing::warn!(jid = %session.jid, %error, "failed to load roster changes");
         router.peers().push_later(&session.jid.bare());
-        RosterDelta::of(Vec::new(), told)
+        RosterDelta::of(Vec::new(), known_version)
     })
 }
 
@@ -385,7 +385,7 @@ fn parse(query: &Element, limits: &Limits, metrics: &Metrics) -> Result<Change, 
         .max()
         .unwrap_or_default();
     if longest > limits.roster_name_bytes as usize {
-        metrics.limit_reached(Bound::RosterNameBytes);
+        metrics.limit_reached(LimitKind::RosterNameBytes);
         let text = format!(
             "item and group names are limited to {} bytes",
             limits.roster_name_bytes
@@ -393,7 +393,7 @@ fn parse(query: &Element, limits: &Limits, metrics: &Metrics) -> Result<Change, 
         return Err(StanzaError::not_acceptable().with_text(text));
     }
     if groups.len() > limits.roster_item_groups as usize {
-        metrics.limit_reached(Bound::RosterItemGroups);
+        metrics.limit_reached(LimitKind::RosterItemGroups);
         let text = format!(
             "an item can be in at most {} groups",
             limits.roster_item_groups

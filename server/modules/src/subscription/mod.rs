@@ -14,7 +14,7 @@ use meerkat_router::{Router, retry_later_error, stanza_error};
 use meerkat_services::invites::Invites;
 use meerkat_storage::subscription::SubscriptionType;
 use meerkat_storage::{RosterLimits, StoreError, Write};
-use meerkat_telemetry::limit::Bound;
+use meerkat_telemetry::limit::LimitKind;
 use xmpp_core::{BareJid, Element, Kind, Stanza, StanzaError, Type, ns};
 
 /// Size limit for a subscription request, which is stored until it is answered (section 3.1.3,

@@ -14,7 +14,7 @@ async fn pair(server: &TestServer) -> (Client, Client) {
 
 /// Summarizes each received stanza without ids or versions: `push juliet@example.com none ask`.
 async fn summaries(client: &mut Client) -> Vec<String> {
-    let mut told = Vec::new();
+    let mut stanzas = Vec::new();
     for stanza in client.stanzas().await {
         let from = stanza.from.as_ref().map_or("", |from| from.as_str());
         if let Some(query) = stanza.payload.get("query", xmpp_core::ns::ROSTER) {
@@ -30,19 +30,19 @@ async fn summaries(client: &mut Client) -> Vec<String> {
             } else {
                 " approved"
             };
-            told.push(format!(
+            stanzas.push(format!(
                 "push {} {}{ask}{approved}",
                 attribute("jid"),
                 attribute("subscription")
             ));
         } else {
-            told.push(format!(
+            stanzas.push(format!(
                 "{} {from}",
                 stanza.type_.as_str().unwrap_or("available")
             ));
         }
     }
-    told
+    stanzas
 }
 
 async fn send(client: &Client, type_: &str, to: &str) {

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use cluster::transport::{MemoryNetwork, Weather};
+use cluster::transport::{MemoryNetwork, NetworkConditions};
 use cluster::wire::READS;
 use cluster::{Cluster, Member, MemberParts, MemoryDisk, MessageReceiver, NodeId, SessionTable};
 use meerkat_config::Config;
@@ -35,13 +35,13 @@ impl TestCluster {
     }
 
     pub async fn seeded(count: u32, seed: u64) -> TestCluster {
-        let network = MemoryNetwork::new(seed, Weather::calm());
+        let network = MemoryNetwork::new(seed, NetworkConditions::reliable());
         TestCluster::on(network, count, meerkat_router::Save::Always, |_| {}, READS).await
     }
 
     /// Creates a cluster whose nodes can read cluster versions only up to `reads`.
     pub async fn with_max_version(count: u32, reads: u8) -> TestCluster {
-        let network = MemoryNetwork::new(u64::from(count), Weather::calm());
+        let network = MemoryNetwork::new(u64::from(count), NetworkConditions::reliable());
         TestCluster::on(network, count, meerkat_router::Save::Always, |_| {}, reads).await
     }
 
@@ -51,7 +51,7 @@ impl TestCluster {
         configure: impl Fn(&mut Config),
     ) -> TestCluster {
         TestCluster::on(
-            MemoryNetwork::new(u64::from(count), Weather::calm()),
+            MemoryNetwork::new(u64::from(count), NetworkConditions::reliable()),
             count,
             save,
             configure,

@@ -293,18 +293,18 @@ async fn invalid_jids_and_passwords_are_rejected() {
 #[tokio::test(start_paused = true)]
 async fn operations_on_a_nonexistent_account_fail() {
     let server = TestServer::new().await;
-    let nobody = jid("nobody@example.com");
-    let missing = || Err(AccountError::Missing(nobody.clone()));
+    let unknown = jid("nobody@example.com");
+    let missing = || Err(AccountError::Missing(unknown.clone()));
     assert_eq!(
-        server.directory.change_password(&nobody, "x").await,
+        server.directory.change_password(&unknown, "x").await,
         missing()
     );
-    assert_eq!(server.directory.remove(&nobody).await, missing());
-    assert_eq!(server.directory.ban(&nobody, "why").await, missing());
-    assert_eq!(server.directory.unban(&nobody).await, missing());
-    let check = server.directory.check_password(&nobody, "x").await;
-    assert_eq!(check, Err(AccountError::Missing(nobody.clone())));
-    assert_eq!(server.directory.find(&nobody).await, Ok(None));
+    assert_eq!(server.directory.remove(&unknown).await, missing());
+    assert_eq!(server.directory.ban(&unknown, "why").await, missing());
+    assert_eq!(server.directory.unban(&unknown).await, missing());
+    let check = server.directory.check_password(&unknown, "x").await;
+    assert_eq!(check, Err(AccountError::Missing(unknown.clone())));
+    assert_eq!(server.directory.find(&unknown).await, Ok(None));
 }
 
 #[tokio::test(start_paused = true)]
@@ -350,16 +350,20 @@ async fn removal_unsubscribes_contacts_and_sends_unavailable_presence() {
         .await
         .expect("removed");
     let received = juliet.received().await;
-    let told = |what: &str| {
+    let message_with = |text: &str| {
         received
             .iter()
-            .filter(|stanza| stanza.contains(what))
+            .filter(|stanza| stanza.contains(text))
             .count()
     };
-    assert_eq!(told("from='romeo@example.com/orchard'"), 1, "{received:?}");
-    assert_eq!(told("type='unavailable'"), 1, "{received:?}");
-    assert_eq!(told("type='unsubscribed'"), 1, "{received:?}");
-    assert!(told("subscription='none'") >= 1, "{received:?}");
+    assert_eq!(
+        message_with("from='romeo@example.com/orchard'"),
+        1,
+        "{received:?}"
+    );
+    assert_eq!(message_with("type='unavailable'"), 1, "{received:?}");
+    assert_eq!(message_with("type='unsubscribed'"), 1, "{received:?}");
+    assert!(message_with("subscription='none'") >= 1, "{received:?}");
 }
 
 /// A removal changes the contacts' rosters, so it is serialized with their own changes.
@@ -441,7 +445,10 @@ async fn an_import_tries_every_row() {
             "a password must be non-empty and must not contain control characters",
         ),
     ];
-    assert_eq!(refused, expected.map(|(line, why)| (line, why.to_owned())));
+    assert_eq!(
+        refused,
+        expected.map(|(line, reason)| (line, reason.to_owned()))
+    );
     assert_eq!(
         server
             .directory
@@ -551,13 +558,13 @@ async fn import_uses_the_first_valid_row_for_an_account() {
 #[tokio::test(start_paused = true)]
 async fn no_account_is_created_while_the_store_is_unavailable() {
     let server = TestServer::new().await;
-    let away = StoreError::Unavailable("away".to_owned());
-    server.store.fail_writes(away.clone());
+    let unavailable = StoreError::Unavailable("away".to_owned());
+    server.store.fail_writes(unavailable.clone());
     let create = server
         .directory
         .create(&jid("romeo@example.com"), "wherefore")
         .await;
-    assert_eq!(create, Err(AccountError::Store(away)));
+    assert_eq!(create, Err(AccountError::Store(unavailable)));
     server.store.heal();
     server
         .directory

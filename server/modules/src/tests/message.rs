@@ -54,8 +54,8 @@ impl Scene {
         if !self.sender.received().await.is_empty() {
             return "E".to_owned();
         }
-        let waits = self.server.store.count_messages() > saved;
-        let mut got = Vec::new();
+        let is_queued = self.server.store.count_messages() > saved;
+        let mut received = Vec::new();
         for (resource, client) in &mut self.present {
             for message in client.stanzas().await {
                 assert_eq!(
@@ -63,13 +63,13 @@ impl Scene {
                     Some(to),
                     "`to` is not rewritten"
                 );
-                got.push(resource.as_str());
+                received.push(resource.as_str());
             }
         }
-        match got.is_empty() {
-            true if waits => "O".to_owned(),
+        match received.is_empty() {
+            true if is_queued => "O".to_owned(),
             true => "S".to_owned(),
-            false => got.join(" "),
+            false => received.join(" "),
         }
     }
 }
@@ -79,7 +79,7 @@ impl Scene {
 async fn delivery_follows_the_table_of_rfc_6121() {
     const BARE: &str = "juliet@example.com";
     const FULL: &str = "juliet@example.com/a";
-    const GONE: &str = "juliet@example.com/gone";
+    const UNAVAILABLE: &str = "juliet@example.com/gone";
     let negative = [("a", Some(-1))];
     let one = [("a", Some(0))];
     let more = [("a", Some(0)), ("b", Some(5)), ("c", Some(-1)), ("d", None)];
@@ -88,15 +88,15 @@ async fn delivery_follows_the_table_of_rfc_6121() {
         (&[], "nobody@example.com", ["E", "E", "E", "S", "S"]),
         (&[], "nobody@example.com/x", ["E", "E", "E", "S", "S"]),
         (&[], BARE, ["O", "O", "E", "S", "S"]),
-        (&[], GONE, ["E", "O", "E", "E", "S"]),
+        (&[], UNAVAILABLE, ["E", "O", "E", "E", "S"]),
         (&negative, BARE, ["O", "O", "E", "S", "S"]),
         (&negative, FULL, ["a", "a", "a", "a", "a"]),
-        (&negative, GONE, ["E", "O", "E", "E", "S"]),
+        (&negative, UNAVAILABLE, ["E", "O", "E", "E", "S"]),
         (&one, BARE, ["a", "a", "E", "a", "S"]),
         (&one, FULL, ["a", "a", "a", "a", "a"]),
-        (&one, GONE, ["E", "a", "E", "E", "S"]),
+        (&one, UNAVAILABLE, ["E", "a", "E", "E", "S"]),
         (&more, BARE, ["a b", "a b", "E", "a b", "S"]),
-        (&more, GONE, ["E", "a b", "E", "E", "S"]),
+        (&more, UNAVAILABLE, ["E", "a b", "E", "E", "S"]),
         // A full JID is reached regardless of priority, and before initial presence.
         (&more, "juliet@example.com/c", ["c", "c", "c", "c", "c"]),
         (&more, "juliet@example.com/d", ["d", "d", "d", "d", "d"]),

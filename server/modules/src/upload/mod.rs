@@ -12,7 +12,7 @@ use meerkat_router::hooks::{AnswerIq, Iq, IqResult, MaybeReady, Target};
 use meerkat_router::{Router, stanza_error};
 use meerkat_services::uploads::{Slot, SlotError, SlotLimits, SlotRequest, Uploads};
 use meerkat_storage::AccountNumber;
-use meerkat_telemetry::limit::Bound;
+use meerkat_telemetry::limit::LimitKind;
 use xmpp_core::date::format_utc;
 use xmpp_core::{BareJid, Condition, Element, ErrorType, StanzaError, ns};
 
@@ -79,7 +79,7 @@ impl Upload {
         let features = [ns::DISCO_INFO, ns::DISCO_ITEMS, ns::UPLOAD]
             .into_iter()
             .chain(PURPOSES);
-        let most = self.live.load().modules.upload.max_file_bytes.to_string();
+        let max = self.live.load().modules.upload.max_file_bytes.to_string();
         let field = |var: &str, value: &str| {
             let value = Element::new("value", ns::DATA_FORMS).text(value);
             Element::new("field", ns::DATA_FORMS)
@@ -89,7 +89,7 @@ impl Upload {
         let form = Element::new("x", ns::DATA_FORMS)
             .attr("type", "result")
             .child(field("FORM_TYPE", ns::UPLOAD).attr("type", "hidden"))
-            .child(field("max-file-size", &most));
+            .child(field("max-file-size", &max));
         info(&[identity], &features.collect::<Vec<_>>()).child(form)
     }
 
@@ -184,14 +184,14 @@ fn element(slot: &Slot) -> Element {
 fn refusal(error: &SlotError, router: &Router) -> StanzaError {
     let bad = |text: &str| StanzaError::bad_request().with_text(text);
     match error {
-        SlotError::TooLarge { max_bytes: most } => {
-            router.metrics().limit_reached(Bound::MaxFileBytes);
-            let most = most.to_string();
-            let size = Element::new("max-file-size", ns::UPLOAD).text(&most);
+        SlotError::TooLarge { max_bytes: max } => {
+            router.metrics().limit_reached(LimitKind::MaxFileBytes);
+            let max = max.to_string();
+            let size = Element::new("max-file-size", ns::UPLOAD).text(&max);
             StanzaError::not_acceptable()
                 .with_type(ErrorType::Modify)
                 .with_text(format!(
-                    "File too large. The maximum file size is {most} bytes"
+                    "File too large. The maximum file size is {max} bytes"
                 ))
                 .with_extra(Element::new("file-too-large", ns::UPLOAD).child(size))
         }
@@ -201,9 +201,9 @@ fn refusal(error: &SlotError, router: &Router) -> StanzaError {
         SlotError::BadMediaType => bad("Invalid content-type"),
         SlotError::Quota { by_count, retry } => {
             router.metrics().limit_reached(if *by_count {
-                Bound::FilesPerDay
+                LimitKind::FilesPerDay
             } else {
-                Bound::BytesPerDay
+                LimitKind::BytesPerDay
             });
             let error = StanzaError::new(Condition::ResourceConstraint)
                 .with_type(ErrorType::Wait)

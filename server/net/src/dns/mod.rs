@@ -90,7 +90,7 @@ impl Dns {
         if found.is_empty() {
             six.and(four)?;
         }
-        found.sort_by_key(|(place, _)| *place);
+        found.sort_by_key(|(rank, _)| *rank);
         Ok(found.into_iter().map(|(_, address)| address).collect())
     }
 

@@ -109,13 +109,13 @@ impl Zone {
             // not exist yet.
             for zone in ancestors(name) {
                 let servers = name_servers(&dns, zone).await;
-                let asked = join_all(
+                let lookups = join_all(
                     servers
                         .into_iter()
                         .map(|server| query_server(server, name, kind)),
                 )
                 .await;
-                let answers: Vec<_> = asked.into_iter().flatten().collect();
+                let answers: Vec<_> = lookups.into_iter().flatten().collect();
                 if !answers.is_empty() {
                     return Ok(answers);
                 }

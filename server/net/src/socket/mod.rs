@@ -58,7 +58,7 @@ impl Socket {
     /// Whether the transport uses TLS.
     pub fn is_encrypted(&self) -> bool {
         match self {
-            Socket::WebSocket(web) => web.below.is_encrypted(),
+            Socket::WebSocket(web) => web.inner.is_encrypted(),
             Socket::Bosh(bosh) => bosh.is_encrypted,
             other => matches!(other, Socket::Tls(..)),
         }
@@ -73,7 +73,7 @@ impl Socket {
     pub fn peer(&self) -> io::Result<SocketAddr> {
         match self {
             Socket::Plain(stream) | Socket::Tls(stream, _) => stream.peer_addr(),
-            Socket::WebSocket(web) => web.below.peer(),
+            Socket::WebSocket(web) => web.inner.peer(),
             Socket::Bosh(bosh) => Ok(bosh.from_client.peer()),
             Socket::Memory(memory) => Ok(memory.peer()),
             Socket::Closed => Err(closed()),
@@ -91,7 +91,7 @@ impl Socket {
     fn poll_readable(&self, context: &mut Context<'_>) -> Poll<io::Result<()>> {
         match self {
             Socket::Plain(stream) | Socket::Tls(stream, _) => stream.poll_read_ready(context),
-            Socket::WebSocket(web) => web.below.poll_readable(context),
+            Socket::WebSocket(web) => web.inner.poll_readable(context),
             Socket::Bosh(bosh) => bosh.from_client.poll_readable(context),
             Socket::Memory(memory) => memory.poll_readable(context),
             Socket::Closed => Poll::Ready(Err(closed())),
@@ -102,7 +102,7 @@ impl Socket {
     pub async fn writable(&self) -> io::Result<()> {
         match self {
             Socket::Plain(stream) | Socket::Tls(stream, _) => stream.writable().await,
-            Socket::WebSocket(web) => Box::pin(web.below.writable()).await,
+            Socket::WebSocket(web) => Box::pin(web.inner.writable()).await,
             Socket::Bosh(bosh) => bosh.to_client.writable().await,
             Socket::Memory(memory) => memory.writable().await,
             Socket::Closed => Err(closed()),
@@ -213,7 +213,7 @@ impl Socket {
                 let mut buffer = buffers::read_buffer();
                 let read = match self {
                     Socket::Plain(stream) | Socket::Tls(stream, _) => stream.try_read(&mut buffer),
-                    Socket::WebSocket(web) => web.below.try_read(&mut buffer),
+                    Socket::WebSocket(web) => web.inner.try_read(&mut buffer),
                     Socket::Bosh(bosh) => bosh.from_client.try_read(&mut buffer),
                     Socket::Memory(memory) => memory.try_read(&mut buffer),
                     Socket::Closed => Err(closed()),
@@ -337,9 +337,9 @@ mod tests {
 
         // This exceeds both kernel buffers, so it completes only if the server reads.
         client.write_all(&vec![b'x'; 8_000_000]).await.unwrap();
-        let mut heard = String::new();
-        client.read_to_string(&mut heard).await.unwrap();
-        assert_eq!(heard, "</stream:stream>");
+        let mut received = String::new();
+        client.read_to_string(&mut received).await.unwrap();
+        assert_eq!(received, "</stream:stream>");
         drop(client);
         server.await.unwrap();
     }

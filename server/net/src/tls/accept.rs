@@ -55,14 +55,14 @@ impl Tls {
         socket: TcpStream,
         within: Duration,
     ) -> Result<(TlsStream<TcpStream>, TlsInfo), AcceptError> {
-        let shake_hands = async {
+        let run_handshake = async {
             let start = LazyConfigAcceptor::new(Acceptor::default(), socket).await?;
             let (_, identity) = self.identity(&start.client_hello(), None);
             let stream = start.into_stream(identity.https.clone()).await?;
             let info = info(stream.get_ref().1, &identity)?;
             Ok((stream, info))
         };
-        timeout(within, Box::pin(shake_hands))
+        timeout(within, Box::pin(run_handshake))
             .await
             .unwrap_or(Err(AcceptError::TimedOut))
     }

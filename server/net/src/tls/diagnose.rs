@@ -118,9 +118,9 @@ fn dates(certificate: &Certificate, now: Duration) -> Finding {
     }
     let lifetime = certificate.valid.1 - certificate.valid.0;
     match days_left(certificate, now) {
-        gone if gone < 0 => Finding::failed(
+        remaining if remaining < 0 => Finding::failed(
             "certificate",
-            format!("{file} ({names}) expired {} days ago", -gone),
+            format!("{file} ({names}) expired {} days ago", -remaining),
             advice,
         ),
         few if few < SOON_DAYS && certificate.valid.1 - seconds < lifetime / SOON_SHARE => {

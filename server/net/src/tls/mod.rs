@@ -125,14 +125,15 @@ impl Tls {
         data_dir: &Path,
         ticket_secret: [u8; 32],
     ) -> Result<Tls, Vec<CertificateError>> {
-        let maker = IdentityBuilder::new(settings, ticket_secret);
-        let (watched, errors) = WatchedCertificates::read(settings, hosts, data_dir, &maker, None);
+        let builder = IdentityBuilder::new(settings, ticket_secret);
+        let (watched, errors) =
+            WatchedCertificates::read(settings, hosts, data_dir, &builder, None);
         let Some(choice) = watched.selector().filter(|_| errors.is_empty()) else {
             return Err(errors);
         };
         warn(&watched, &choice);
         Ok(Tls {
-            builder: maker,
+            builder,
             data_dir: data_dir.to_owned(),
             selector: ArcSwap::from_pointee(choice),
             watched: Mutex::new(watched),
@@ -232,23 +233,23 @@ impl Tls {
     }
 
     /// Runs `check_files` on a blocking thread, since file I/O can be slow.
-    async fn spawn_check_files(self: &Arc<Self>, patience: OnInvalidPair) -> bool {
+    async fn spawn_check_files(self: &Arc<Self>, on_invalid: OnInvalidPair) -> bool {
         let tls = self.clone();
         // Fails only if the runtime is shutting down.
-        tokio::task::spawn_blocking(move || tls.check_files(patience))
+        tokio::task::spawn_blocking(move || tls.check_files(on_invalid))
             .await
             .unwrap_or(true)
     }
 
     /// Reloads changed files. Returns false if there was an error and the files should be checked
     /// again.
-    fn check_files(&self, patience: OnInvalidPair) -> bool {
+    fn check_files(&self, on_invalid: OnInvalidPair) -> bool {
         let mut watched = self.watched.lock();
-        let (taken_up, errors) = watched.check_files(&self.builder, patience);
-        if patience == OnInvalidPair::Refuse {
+        let (adopted, errors) = watched.check_files(&self.builder, on_invalid);
+        if on_invalid == OnInvalidPair::Refuse {
             log_errors(&errors);
         }
-        if let Some(choice) = watched.selector().filter(|_| taken_up) {
+        if let Some(choice) = watched.selector().filter(|_| adopted) {
             self.swap(&watched, choice);
         }
         errors.is_empty()

@@ -154,18 +154,19 @@ fn sections(text: &str) -> Result<Vec<Section<'_>>, CertificateErrorKind> {
     let mut sections = Vec::new();
     let mut rest = text;
     let mut line = 1;
-    while let Some((before, begun)) = rest.split_once(BEGIN) {
+    while let Some((before, section_text)) = rest.split_once(BEGIN) {
         check_between_sections(before, line)?;
         line += before.matches('\n').count();
-        if is_mentioned(before, begun) {
-            rest = begun;
+        if is_mentioned(before, section_text) {
+            rest = section_text;
             continue;
         }
-        let damaged =
-            |what: &str| CertificateErrorKind::NotPem(format!("the section at line {line} {what}"));
-        let (label, begun) =
-            split_label(begun).ok_or_else(|| damaged("has a damaged BEGIN line"))?;
-        let (body, ended) = begun
+        let damaged = |problem: &str| {
+            CertificateErrorKind::NotPem(format!("the section at line {line} {problem}"))
+        };
+        let (label, section_text) =
+            split_label(section_text).ok_or_else(|| damaged("has a damaged BEGIN line"))?;
+        let (body, ended) = section_text
             .split_once(END)
             .filter(|(body, _)| !body.contains(BEGIN))
             .ok_or_else(|| damaged("has no END line; is it cut off?"))?;
@@ -260,11 +261,11 @@ impl Section<'_> {
         STANDARD_NO_PAD
             .decode(base64.trim_end_matches('='))
             .map_err(|_| {
-                let what = match base64.chars().find(|character| !is_base64(*character)) {
+                let problem = match base64.chars().find(|character| !is_base64(*character)) {
                     Some(character) => format!("contains {character:?}, which is not base64"),
                     None => "has missing or extra characters".to_owned(),
                 };
-                CertificateErrorKind::NotPem(format!("the section at line {} {what}", self.line))
+                CertificateErrorKind::NotPem(format!("the section at line {} {problem}", self.line))
             })
     }
 

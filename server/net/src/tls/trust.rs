@@ -146,9 +146,9 @@ impl TrustStore {
             algorithms,
         )
         .or_else(|error| {
-            let of_clients =
+            let client_verifier =
                 WebPkiClientVerifier::builder_with_provider(roots.clone(), provider).build();
-            of_clients
+            client_verifier
                 .ok()
                 .and_then(|verifier| verifier.verify_client_cert(der, intermediates, now).ok())
                 .map(drop)

@@ -84,7 +84,7 @@ impl WatchedCertificates {
         settings: &meerkat_config::Tls,
         hosts: &[Domain],
         data_dir: &Path,
-        maker: &IdentityBuilder,
+        builder: &IdentityBuilder,
         before: Option<&WatchedCertificates>,
     ) -> (WatchedCertificates, Vec<CertificateError>) {
         let mut watched = WatchedCertificates {
@@ -105,7 +105,7 @@ impl WatchedCertificates {
         let mut errors = Vec::new();
         if watched.self_signed {
             errors.extend(
-                self_signed::ensure(data_dir, &watched.hosts, &maker.provider, now()).err(),
+                self_signed::ensure(data_dir, &watched.hosts, &builder.provider, now()).err(),
             );
         }
         for (files, hosts) in watched.wanted(settings) {
@@ -117,8 +117,8 @@ impl WatchedCertificates {
                 identity: earlier,
                 candidate: None,
             };
-            match pair.files.load(&maker.provider) {
-                Ok(certificate) => pair.candidate = Some(Arc::new(maker.identity(certificate))),
+            match pair.files.load(&builder.provider) {
+                Ok(certificate) => pair.candidate = Some(Arc::new(builder.identity(certificate))),
                 // Skip the error if the failure to generate the self-signed certificate is already
                 // reported.
                 Err(error) if errors.is_empty() || !watched.self_signed => errors.push(error),
@@ -161,8 +161,8 @@ impl WatchedCertificates {
     /// Reloads changed files. Returns whether a new certificate is in use, and the errors.
     pub fn check_files(
         &mut self,
-        maker: &IdentityBuilder,
-        patience: OnInvalidPair,
+        builder: &IdentityBuilder,
+        on_invalid: OnInvalidPair,
     ) -> (bool, Vec<CertificateError>) {
         let mut has_changed = false;
         let mut errors = Vec::new();
@@ -170,10 +170,10 @@ impl WatchedCertificates {
             && !self.is_self_signed_good()
             && self.renew_after <= now()
             && let Err(error) =
-                self_signed::ensure(&self.data_dir, &self.hosts, &maker.provider, now())
+                self_signed::ensure(&self.data_dir, &self.hosts, &builder.provider, now())
         {
             errors.push(error);
-            if patience == OnInvalidPair::Refuse {
+            if on_invalid == OnInvalidPair::Refuse {
                 self.renew_after = now() + RENEWAL_PAUSE_SECONDS;
             }
         }
@@ -183,15 +183,15 @@ impl WatchedCertificates {
             if stamp == pair.stamp {
                 continue;
             }
-            match pair.files.load(&maker.provider) {
+            match pair.files.load(&builder.provider) {
                 Ok(certificate) => {
-                    pair.candidate = Some(Arc::new(maker.identity(certificate)));
+                    pair.candidate = Some(Arc::new(builder.identity(certificate)));
                     has_changed = true;
                 }
                 Err(error) => {
                     pair.candidate = None;
                     errors.push(error);
-                    if patience == OnInvalidPair::Retry {
+                    if on_invalid == OnInvalidPair::Retry {
                         continue;
                     }
                 }
@@ -201,8 +201,8 @@ impl WatchedCertificates {
         if !has_changed {
             return (false, errors);
         }
-        let (taken_up, refused) = self.promote_candidates();
-        if patience == OnInvalidPair::Retry {
+        let (adopted, refused) = self.promote_candidates();
+        if on_invalid == OnInvalidPair::Retry {
             // The next check rereads and reports these pairs.
             for pair in self
                 .pairs
@@ -213,7 +213,7 @@ impl WatchedCertificates {
             }
         }
         errors.extend(refused);
-        (taken_up, errors)
+        (adopted, errors)
     }
 
     /// Activates newly read pairs, except any that would leave a served domain without a
@@ -237,7 +237,7 @@ impl WatchedCertificates {
                     .all(|other| !other.certificate.covers(host))
         };
         let lost: Vec<String> = self.hosts.iter().filter(is_lost).cloned().collect();
-        let mut taken_up = false;
+        let mut adopted = false;
         let mut errors = Vec::new();
         for pair in &mut self.pairs {
             let Some(candidate) = &pair.candidate else {
@@ -257,10 +257,10 @@ impl WatchedCertificates {
                             .certificate_error(CertificateErrorKind::DropsDomain { domain, names }),
                     );
                 }
-                None => (pair.identity, taken_up) = (pair.candidate.take(), true),
+                None => (pair.identity, adopted) = (pair.candidate.take(), true),
             }
         }
-        (taken_up, errors)
+        (adopted, errors)
     }
 
     fn is_self_signed_good(&self) -> bool {

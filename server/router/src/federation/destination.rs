@@ -8,7 +8,7 @@
 
 use cluster::{Entry, RESERVED_DOMAIN, SessionId, rendezvous};
 use meerkat_base::time::Millis;
-use meerkat_config::Several;
+use meerkat_config::ConnectionPolicy;
 use xmpp_core::s2s::Pair;
 use xmpp_core::{BareJid, Jid, Stanza};
 
@@ -64,7 +64,7 @@ pub fn instance_address(name: &str, since: Millis, session: SessionId) -> Option
 /// and a new connection takes none that is in flight to another.
 pub fn choose_instance<'a>(
     instances: &'a [Entry],
-    several: Several,
+    several: ConnectionPolicy,
     stanza: &Stanza,
     time: Millis,
 ) -> Option<&'a Entry> {
@@ -80,9 +80,11 @@ pub fn choose_instance<'a>(
     let mut were_there = instances.iter().filter(|entry| since(entry) <= Some(time));
     let party = stanza.from.as_ref().map_or("", Jid::bare_str);
     let chosen = match several {
-        Several::Share => were_there.max_by_key(|entry| rendezvous(party, entry.session.number)),
-        Several::Replace => were_there.next_back(),
-        Several::Standby => None,
+        ConnectionPolicy::Share => {
+            were_there.max_by_key(|entry| rendezvous(party, entry.session.number))
+        }
+        ConnectionPolicy::Replace => were_there.next_back(),
+        ConnectionPolicy::Standby => None,
     };
     chosen.or(instances.first())
 }

@@ -11,7 +11,7 @@ use lru::LruCache;
 use meerkat_base::time::Millis;
 use meerkat_config::Policy;
 use meerkat_storage::AccountNumber;
-use meerkat_telemetry::limit::Bound;
+use meerkat_telemetry::limit::LimitKind;
 use parking_lot::Mutex;
 use xmpp_core::{Condition, ErrorType, Jid, Kind, Stanza, StanzaError, Type};
 
@@ -164,7 +164,9 @@ impl Federation<'_> {
                 .take(owner, limit, || self.router.store.count_queued(owner))
                 .await;
             let Some(slot) = slot.map_err(|_| retry_later_error())? else {
-                self.router.metrics.limit_reached(Bound::WaitingMessages);
+                self.router
+                    .metrics
+                    .limit_reached(LimitKind::WaitingMessages);
                 return Err(retry_later_error().with_text(format!(
                     "{limit} messages are already queued for {}",
                     to.domain()
@@ -191,7 +193,9 @@ impl Federation<'_> {
         }
         let route = routes.hasher().hash_one(address);
         if routes.len() as u64 >= limit && !routes.contains(&route) {
-            self.router.metrics.limit_reached(Bound::NewDomainsPerHour);
+            self.router
+                .metrics
+                .limit_reached(LimitKind::NewDomainsPerHour);
             return Err(retry_later_error().with_text(format!(
                 "an account may write to {limit} new domains in an hour"
             )));

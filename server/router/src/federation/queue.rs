@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use ahash::{HashMap, HashSet};
 use meerkat_storage::MessageId;
-use meerkat_telemetry::limit::Bound;
+use meerkat_telemetry::limit::LimitKind;
 use xmpp_core::{Kind, Stanza, Type, ns};
 
 use crate::session::Delivery;
@@ -76,7 +76,7 @@ impl Queue {
 
     /// Appends a stanza. If `merges` is set or the queue is full, presence replaces older presence
     /// between the same two JIDs.
-    pub fn put(&mut self, delivery: &Arc<Delivery>, merges: bool) -> Result<(), Bound> {
+    pub fn put(&mut self, delivery: &Arc<Delivery>, merges: bool) -> Result<(), LimitKind> {
         match delivery.saved {
             Some(id) if id <= self.ever_read => return Ok(()),
             Some(id) => {
@@ -286,9 +286,9 @@ impl QueueSize {
         self.bytes -= delivery.bytes as usize;
     }
 
-    fn exceeded(self, most: QueueSize) -> Option<Bound> {
-        let stanzas = (self.stanzas >= most.stanzas).then_some(Bound::UnsavedStanzas);
-        stanzas.or((self.bytes >= most.bytes).then_some(Bound::UnsavedBytes))
+    fn exceeded(self, most: QueueSize) -> Option<LimitKind> {
+        let stanzas = (self.stanzas >= most.stanzas).then_some(LimitKind::UnsavedStanzas);
+        stanzas.or((self.bytes >= most.bytes).then_some(LimitKind::UnsavedBytes))
     }
 }
 
@@ -392,7 +392,10 @@ mod tests {
         .unwrap();
         put("<presence id='old' to='a@b/c'/>").unwrap();
         put("<presence id='new' to='a@b/c'/>").unwrap();
-        assert_eq!(put("<presence to='other@b'/>"), Err(Bound::UnsavedStanzas));
+        assert_eq!(
+            put("<presence to='other@b'/>"),
+            Err(LimitKind::UnsavedStanzas)
+        );
         let ids: Vec<Arc<str>> = std::iter::from_fn(|| queue.take())
             .filter_map(|next| next.stanza.id.clone())
             .collect();

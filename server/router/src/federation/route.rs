@@ -6,7 +6,7 @@ use std::sync::{Arc, OnceLock};
 use cluster::SessionId;
 use meerkat_base::time::Millis;
 use meerkat_storage::AccountNumber;
-use meerkat_telemetry::limit::Bound;
+use meerkat_telemetry::limit::LimitKind;
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 use tokio::time::Instant;
@@ -69,7 +69,7 @@ pub enum Signal {
 
 pub(super) enum EnqueueError {
     Unreachable(StanzaError),
-    Full(Bound),
+    Full(LimitKind),
     Ended,
 }
 

@@ -7,7 +7,7 @@ use std::num::NonZeroUsize;
 use std::time::Duration;
 
 use lru::LruCache;
-use meerkat_config::DirectoryKind;
+use meerkat_config::AuthBackend;
 use meerkat_storage::authenticator::{Authenticator, VerifiedIdentity};
 use meerkat_storage::{StoreError, StoreFut};
 use parking_lot::Mutex;
@@ -27,7 +27,7 @@ const NEGATIVE_CACHE: (NonZeroUsize, Duration) =
     (NonZeroUsize::new(4_096).unwrap(), Duration::from_secs(60));
 
 pub(super) struct ExternalBackend {
-    kind: DirectoryKind,
+    kind: AuthBackend,
     authenticator: Box<dyn Authenticator>,
     permits: Semaphore,
     unknown: Mutex<LruCache<BareJid, Instant>>,
@@ -39,7 +39,7 @@ impl AccountManager {
     /// Sets the external authentication backends.
     pub fn with_authenticators(
         self,
-        all: Vec<(DirectoryKind, Box<dyn Authenticator>)>,
+        all: Vec<(AuthBackend, Box<dyn Authenticator>)>,
     ) -> AccountManager {
         let external = |(kind, authenticator)| ExternalBackend {
             kind,
@@ -61,7 +61,7 @@ impl AccountManager {
 
     /// Returns true if this server stores the credentials of the domain's accounts.
     pub fn is_internal(&self, domain: &str) -> bool {
-        self.config.load().auth_backend(domain) == DirectoryKind::Internal
+        self.config.load().auth_backend(domain) == AuthBackend::Internal
     }
 
     /// Verifies a secret with the domain's backend, and creates the account's row if it is missing.
@@ -107,7 +107,7 @@ impl AccountManager {
             .unknown
             .lock()
             .get(jid)
-            .is_some_and(|asked| asked.elapsed() < NEGATIVE_CACHE.1)
+            .is_some_and(|queried_at| queried_at.elapsed() < NEGATIVE_CACHE.1)
         {
             return Ok(());
         }
@@ -132,7 +132,7 @@ impl AccountManager {
         }
         match self.insert(jid, Vec::new()).await {
             Err(AccountError::Exists(_)) => Ok(()),
-            made => made,
+            result => result,
         }
     }
 
@@ -153,8 +153,8 @@ impl ExternalBackend {
     }
 
     async fn request<T>(&self, question: StoreFut<'_, T>) -> Result<T, AccountError> {
-        let in_turn = async {
-            let _turn = self.permits.acquire().await;
+        let sequentially = async {
+            let _permit = self.permits.acquire().await;
             question.await
         };
         let silent = |_| {
@@ -164,12 +164,12 @@ impl ExternalBackend {
                 REQUEST_TIMEOUT.as_secs()
             )))
         };
-        let answer = timeout(REQUEST_TIMEOUT, in_turn)
+        let answer = timeout(REQUEST_TIMEOUT, sequentially)
             .await
             .unwrap_or_else(silent);
-        let trouble = answer.as_ref().err();
-        if std::mem::replace(&mut *self.last_error.lock(), trouble.cloned()).as_ref() != trouble {
-            match trouble {
+        let failure = answer.as_ref().err();
+        if std::mem::replace(&mut *self.last_error.lock(), failure.cloned()).as_ref() != failure {
+            match failure {
                 Some(error) => tracing::warn!(%error, "authentication backend unavailable"),
                 None => {
                     tracing::info!(directory = %self.kind, "authentication backend available again")

@@ -39,7 +39,7 @@ impl HashingPool {
         let permit = match self.threads.clone().try_acquire_owned() {
             Ok(permit) => permit,
             Err(_) => {
-                let _place = QueueSlot::take(&self.waiting, self.waiting_max)?;
+                let _slot = QueueSlot::take(&self.waiting, self.waiting_max)?;
                 self.threads
                     .clone()
                     .acquire_owned()
@@ -70,8 +70,8 @@ impl HashingPool {
 struct QueueSlot<'a>(&'a AtomicUsize);
 
 impl<'a> QueueSlot<'a> {
-    fn take(waiting: &'a AtomicUsize, most: usize) -> Result<QueueSlot<'a>, HashingQueueFull> {
-        let next = |count: usize| (count < most).then_some(count + 1);
+    fn take(waiting: &'a AtomicUsize, max: usize) -> Result<QueueSlot<'a>, HashingQueueFull> {
+        let next = |count: usize| (count < max).then_some(count + 1);
         waiting
             .fetch_update(Ordering::Relaxed, Ordering::Relaxed, next)
             .map(|_| QueueSlot(waiting))
@@ -97,24 +97,24 @@ mod tests {
 
     /// A job that signals when it starts and blocks until it is released.
     struct Gate {
-        begun: Receiver<()>,
+        started: Receiver<()>,
         end: Sender<()>,
         running: JoinHandle<Result<u32, HashingQueueFull>>,
     }
 
     fn start(passwords: &Arc<HashingPool>, answer: u32) -> Gate {
-        let ((tell, begun), (end, may_end)) = (channel(), channel());
+        let ((signal, started), (end, may_end)) = (channel(), channel());
         let passwords = passwords.clone();
         let running = tokio::spawn(async move {
             let job = move || {
-                tell.send(()).unwrap();
+                signal.send(()).unwrap();
                 may_end.recv().unwrap();
                 answer
             };
             passwords.run(job).await
         });
         Gate {
-            begun,
+            started,
             end,
             running,
         }
@@ -128,18 +128,18 @@ mod tests {
             gates.push(start(&passwords, answer));
             yield_now().await;
         }
-        gates[0].begun.recv().unwrap();
-        gates[1].begun.recv().unwrap();
+        gates[0].started.recv().unwrap();
+        gates[1].started.recv().unwrap();
         assert_eq!(passwords.waiting(), 2);
         assert_eq!(passwords.run(|| ()).await, Err(HashingQueueFull));
-        assert!(gates[2].begun.try_recv().is_err());
+        assert!(gates[2].started.try_recv().is_err());
 
         // Queued jobs start in FIFO order.
         gates[1].end.send(()).unwrap();
         assert_eq!(gates.remove(1).running.await.unwrap(), Ok(1));
         yield_now().await;
-        gates[1].begun.recv().unwrap();
-        assert!(gates[2].begun.try_recv().is_err());
+        gates[1].started.recv().unwrap();
+        assert!(gates[2].started.try_recv().is_err());
         for (gate, answer) in gates.into_iter().zip([0, 2, 3]) {
             gate.end.send(()).unwrap();
             assert_eq!(gate.running.await.unwrap(), Ok(answer));
@@ -153,7 +153,7 @@ mod tests {
         let passwords = Arc::new(HashingPool::new(1, 1));
         let first = start(&passwords, 1);
         yield_now().await;
-        first.begun.recv().unwrap();
+        first.started.recv().unwrap();
         let second = start(&passwords, 2);
         yield_now().await;
         assert_eq!(passwords.waiting(), 1);

@@ -16,7 +16,7 @@ use meerkat_router::Router;
 use meerkat_router::SessionLocation;
 use meerkat_router::session::End;
 use meerkat_storage::{Account, StoreError, Write};
-use meerkat_telemetry::limit::Bound;
+use meerkat_telemetry::limit::LimitKind;
 use rand::RngCore;
 use tokio::sync::Notify;
 use xmpp_core::BareJid;
@@ -247,9 +247,9 @@ impl AccountManager {
         self.remove_and(jid, || {}).await
     }
 
-    /// Deletes an account like `remove`, and calls `then` after the deletion but before the
+    /// Deletes an account like `remove`, and calls `on_removed` after the deletion but before the
     /// sessions are closed.
-    pub async fn remove_and(&self, jid: &BareJid, then: impl FnOnce()) -> AccountResult {
+    pub async fn remove_and(&self, jid: &BareJid, on_removed: impl FnOnce()) -> AccountResult {
         let router = self.router()?;
         for hook in &router.modules().account_removal {
             hook.on_account_removal(jid, &router)
@@ -270,7 +270,7 @@ impl AccountManager {
         removed.map_err(|error| missing(jid, error))?;
         tracing::info!(%jid, "an account was removed");
         self.removals.notify_one();
-        then();
+        on_removed();
         end_sessions(&router, jid, End::Removed);
         Ok(())
     }
@@ -415,7 +415,7 @@ impl AccountManager {
         self.passwords.run(work).await.map_err(|HashingQueueFull| {
             _ = self
                 .router()
-                .map(|router| router.metrics().limit_reached(Bound::HashingQueue));
+                .map(|router| router.metrics().limit_reached(LimitKind::HashingQueue));
             AccountError::Busy
         })
     }

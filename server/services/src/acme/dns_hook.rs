@@ -99,12 +99,12 @@ fn split_credentials(url: &str) -> (String, Option<String>) {
     let parts = url
         .split_once("://")
         .and_then(|(scheme, rest)| Some((scheme, rest.rsplit_once('@')?)));
-    let Some((scheme, (credentials, place))) = parts else {
+    let Some((scheme, (credentials, host_part))) = parts else {
         return (url.to_owned(), None);
     };
     let credentials = percent::decode(credentials).unwrap_or_else(|| credentials.to_owned());
     (
-        format!("{scheme}://{place}"),
+        format!("{scheme}://{host_part}"),
         Some(basic_authorization(&credentials)),
     )
 }

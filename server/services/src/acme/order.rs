@@ -47,7 +47,7 @@ pub async fn create(
     account
         .new_order(&request())
         .await
-        .map_err(|error| blame(error.into(), names))
+        .map_err(|error| record_failure(error.into(), names))
 }
 
 /// Continues from whatever state the order is in, and returns the chain in PEM.
@@ -67,7 +67,7 @@ pub async fn complete(
         }
         Ok(order.poll_certificate(&POLLING).await?)
     };
-    finish.await.map_err(|error| blame(error, names))
+    finish.await.map_err(|error| record_failure(error, names))
 }
 
 fn signing_request(names: &[String], key: &str) -> Result<Vec<u8>, AcmeError> {
@@ -81,7 +81,7 @@ fn signing_request(names: &[String], key: &str) -> Result<Vec<u8>, AcmeError> {
 
 /// Attributes a refusal to names, so that a service which the CA's policy or a CAA record forbids
 /// can be dropped.
-fn blame(error: AcmeError, names: &[String]) -> AcmeError {
+fn record_failure(error: AcmeError, names: &[String]) -> AcmeError {
     let AcmeError::Refused(problem) = &error else {
         return error;
     };
@@ -100,12 +100,12 @@ fn blame(error: AcmeError, names: &[String]) -> AcmeError {
     let mut rejected: BTreeMap<_, _> = subproblems.collect();
     // With a single bad name, Boulder and Pebble name it only in the description.
     let detail = problem.detail.as_deref().unwrap_or_default();
-    let is_about_a_name = match error.problem_type() {
+    let concerns_a_name = match error.problem_type() {
         Some("rejectedIdentifier" | "caa") => true,
         Some("rateLimited") => detail.contains("failed authorizations"),
         _ => false,
     };
-    if rejected.is_empty() && is_about_a_name {
+    if rejected.is_empty() && concerns_a_name {
         let words = || {
             detail.split(|char: char| !char.is_ascii_alphanumeric() && !matches!(char, '.' | '-'))
         };
@@ -130,10 +130,10 @@ fn blame(error: AcmeError, names: &[String]) -> AcmeError {
 mod tests {
     use super::*;
 
-    fn blamed(kind: &str, detail: &str) -> Option<Vec<String>> {
+    fn failed_names(kind: &str, detail: &str) -> Option<Vec<String>> {
         let problem = serde_json::json!({ "type": format!("urn:ietf:params:acme:error:{kind}"), "detail": detail });
         let names = ["example.org".to_owned(), "pubsub.example.org".to_owned()];
-        match blame(
+        match record_failure(
             AcmeError::Refused(serde_json::from_value(problem).unwrap()),
             &names,
         ) {
@@ -146,21 +146,21 @@ mod tests {
     fn only_name_specific_errors_are_attributed_to_a_name() {
         let service = Some(vec!["pubsub.example.org".to_owned()]);
         assert_eq!(
-            blamed(
+            failed_names(
                 "rejectedIdentifier",
                 "Cannot issue for \"pubsub.example.org\": forbidden"
             ),
             service
         );
         assert_eq!(
-            blamed(
+            failed_names(
                 "rateLimited",
                 "too many failed authorizations (5) for \"pubsub.example.org\" in the last 1h"
             ),
             service
         );
         assert_eq!(
-            blamed(
+            failed_names(
                 "rateLimited",
                 "too many certificates (50) already issued for \"example.org\""
             ),

@@ -360,8 +360,8 @@ impl Renewal<'_> {
         let status = identity.status();
         let validity = millis(status.begins)..millis(status.expires);
         if !identity.covers_domain() || validity.end <= now {
-            let why = "it lacks the domain's name, or has expired by this machine's clock";
-            return Err(AcmeError::BadCertificate(why.to_owned()));
+            let reason = "it lacks the domain's name, or has expired by this machine's clock";
+            return Err(AcmeError::BadCertificate(reason.to_owned()));
         }
         tracing::info!(
             domain,

@@ -105,7 +105,7 @@ impl instant_acme::HttpClient for Transport {
 pub async fn terms_of_service(
     settings: &meerkat_config::Acme,
 ) -> Result<Option<String>, AcmeError> {
-    let failed = |why: String| AcmeError::Transport(format!("{}: {why}", settings.directory));
+    let failed = |reason: String| AcmeError::Transport(format!("{}: {reason}", settings.directory));
     let request = Request::get(settings.directory.as_str());
     let body = Transport::new(settings)?
         .http

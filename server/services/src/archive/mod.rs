@@ -54,12 +54,12 @@ pub async fn answer(
     source: &ArchiveSource,
     query: &Element,
     is_set: bool,
-    asker: &Jid,
+    requester: &Jid,
     settings: &Mam,
     router: &Router,
 ) -> QueryResponse {
     match (query.name(), is_set) {
-        ("query", true) => page::query(source, query, asker, settings, router).await,
+        ("query", true) => page::query(source, query, requester, settings, router).await,
         ("query", false) => Ok((Vec::new(), query::form(query.ns(), settings.full_text))),
         ("metadata", false) if query.ns() == ns::MAM => {
             Ok((Vec::new(), metadata(source, router).await?))

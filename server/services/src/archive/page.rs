@@ -36,7 +36,7 @@ struct Found {
 pub async fn query(
     source: &ArchiveSource,
     query: &Element,
-    asker: &Jid,
+    requester: &Jid,
     settings: &Mam,
     router: &Router,
 ) -> QueryResponse {
@@ -88,7 +88,7 @@ pub async fn query(
     }
     let fin = fin(namespace, found.complete, set(edges, count));
     Ok((
-        results(asker, source, namespace, &query, found.messages, router).await,
+        results(requester, source, namespace, &query, found.messages, router).await,
         fin,
     ))
 }
@@ -155,7 +155,7 @@ async fn read(
 ) -> Result<Found, StanzaError> {
     let mut found = Found::default();
     let mut bytes = 0;
-    let mut looked_at = 0;
+    let mut scanned = 0;
     let end = query.page.end();
     loop {
         // Read one extra message to find out whether more follow.
@@ -165,8 +165,8 @@ async fn read(
             .archived(source.number, &filter, end, limit)
             .await;
         let mut page = page.map_err(|error| stanza_error(&error))?;
-        let there_is_more = page.len() == limit;
-        looked_at += page.len();
+        let has_more = page.len() == limit;
+        scanned += page.len();
         if end == PageEnd::Newest {
             page.reverse();
         }
@@ -188,11 +188,11 @@ async fn read(
                 found.messages.push((message, stanza));
             }
         }
-        if !there_is_more {
+        if !has_more {
             found.complete = true;
             return Ok(found);
         }
-        if looked_at >= MAX_SCANNED {
+        if scanned >= MAX_SCANNED {
             return Ok(found);
         }
         match end {
@@ -204,7 +204,7 @@ async fn read(
 
 /// Wraps each message in its own result stanza.
 async fn results(
-    asker: &Jid,
+    requester: &Jid,
     source: &ArchiveSource,
     namespace: &str,
     query: &Query,
@@ -213,7 +213,7 @@ async fn results(
 ) -> Vec<Arc<Delivery>> {
     // A message that is still in the offline queue is acknowledged with its result, so it is not
     // delivered again (delivery: first-willing-session).
-    let waits = source.room.is_none()
+    let is_pending = source.room.is_none()
         && router
             .store()
             .count_queued(source.number)
@@ -227,7 +227,7 @@ async fn results(
         let id = router.stanza_ids().encode(source.number, message.id);
         let result = Stanza::message(Type::None)
             .with_from(source.jid.jid())
-            .with_to(asker.clone());
+            .with_to(requester.clone());
         let result = Stanza {
             payload: wrapped(namespace, query, &id, message.time, &stanza),
             ..result
@@ -235,7 +235,7 @@ async fn results(
         Arc::new(Delivery::result(
             result,
             router.now(),
-            waits.then_some(message.id),
+            is_pending.then_some(message.id),
         ))
     });
     results.collect()

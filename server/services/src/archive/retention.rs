@@ -27,14 +27,16 @@ pub const STEP: &str = "archives";
 /// Expires the archives of all domains from the job's cursor on, while this node has the lease.
 /// Returns the number of deleted entries.
 pub async fn expire_archives(
-    turn: &mut JobLease,
+    job_lease: &mut JobLease,
     config: &Config,
     now: Millis,
 ) -> Result<u64, StoreError> {
-    let store = turn.store.clone();
+    let store = job_lease.store.clone();
     let mut dropped = 0;
     let domains = domains(config);
-    let resumed = turn.position(STEP).and_then(|jid| BareJid::parse(jid).ok());
+    let resumed = job_lease
+        .position(STEP)
+        .and_then(|jid| BareJid::parse(jid).ok());
     let is_resumed = |domain: &str| resumed.as_ref().is_some_and(|last| last.domain() == domain);
     let first = domains
         .iter()
@@ -53,16 +55,16 @@ pub async fn expire_archives(
         accounts.last = resumed.clone().filter(|_| is_resumed(&domain));
         while let Some(account) = accounts.next().await? {
             loop {
-                let Some(lease) = turn.acquire().await? else {
+                let Some(lease) = job_lease.acquire().await? else {
                     return Ok(dropped);
                 };
                 let write = Box::new(purge_batch(account.number, before));
-                match store.write(Write::Under { lease, write }).await? {
+                match store.write(Write::WithLease { lease, write }).await? {
                     WriteResult::Dropped(count) if count > 0 => dropped += count,
                     _ => break,
                 }
             }
-            turn.advance(STEP, account.jid.as_str()).await?;
+            job_lease.advance(STEP, account.jid.as_str()).await?;
         }
     }
     Ok(dropped)
@@ -71,11 +73,11 @@ pub async fn expire_archives(
 /// Creates future monthly partitions and drops those that have expired in every domain, if the
 /// store has partitions.
 pub async fn maintain_partitions(
-    turn: &mut JobLease,
+    job_lease: &mut JobLease,
     config: &Config,
     now: Millis,
 ) -> Result<MaintenanceReport, StoreError> {
-    let Some(lease) = turn.acquire().await? else {
+    let Some(lease) = job_lease.acquire().await? else {
         return Ok(MaintenanceReport::default());
     };
     let before = longest(config).map(|days| now.saturating_sub(days.saturating_mul(DAY)));
@@ -86,7 +88,8 @@ pub async fn maintain_partitions(
         .map(|(_, domain)| domain)
         .chain([cluster::RESERVED_DOMAIN.to_owned()])
         .collect();
-    turn.store
+    job_lease
+        .store
         .maintain_archives(&lease, &RetentionPolicy { domains, before })
         .await
 }
@@ -241,9 +244,12 @@ mod tests {
         }
         // A message that is exactly as old as the retention period is kept.
         let dropped = 2 * (1_000 - 401) + 2 * (1_000 - 11);
-        let turn = |holder: &str| JobLease::new(store.clone(), Job::Retention, holder.into());
-        let (mut turn, mut another) = (turn("one"), turn("another"));
-        assert_eq!(expire_archives(&mut turn, &config, NOW).await, Ok(dropped));
+        let job_lease = |holder: &str| JobLease::new(store.clone(), Job::Retention, holder.into());
+        let (mut job_lease, mut another) = (job_lease("one"), job_lease("another"));
+        assert_eq!(
+            expire_archives(&mut job_lease, &config, NOW).await,
+            Ok(dropped)
+        );
         for ((romeo, juliet), kept) in accounts.into_iter().zip([401, 11, 1_000]) {
             assert_eq!(
                 (left(&store, romeo).await, left(&store, juliet).await),
@@ -255,11 +261,11 @@ mod tests {
                 .expect("reads");
             assert_eq!(waiting.len(), 1_000);
         }
-        assert_eq!(expire_archives(&mut turn, &config, NOW).await, Ok(0));
+        assert_eq!(expire_archives(&mut job_lease, &config, NOW).await, Ok(0));
         // Another node does nothing until it gets the lease.
         let later = NOW + DAY;
         assert_eq!(expire_archives(&mut another, &config, later).await, Ok(0));
-        turn.release().await;
+        job_lease.release().await;
         assert_eq!(expire_archives(&mut another, &config, later).await, Ok(4));
     }
 }

@@ -17,9 +17,9 @@ pub struct Page {
 }
 
 impl Page {
-    /// Parses the `<set/>` child of `query`, if any. `most` is both the default and the maximum
+    /// Parses the `<set/>` child of `query`, if any. `max` is both the default and the maximum
     /// page size.
-    pub fn parse(query: &Element, most: usize) -> Result<Page, StanzaError> {
+    pub fn parse(query: &Element, max: usize) -> Result<Page, StanzaError> {
         let set = query.find("set", ns::RSM);
         let text = |name| Some(set?.find(name, ns::RSM)?.content().trim().to_owned());
         let number = |name| {
@@ -29,7 +29,7 @@ impl Page {
         };
         Ok(Page {
             is_requested: set.is_some(),
-            max: number("max")?.unwrap_or(most).min(most),
+            max: number("max")?.unwrap_or(max).min(max),
             after: text("after").filter(|after| !after.is_empty()),
             before: text("before"),
             index: number("index")?.unwrap_or(0),

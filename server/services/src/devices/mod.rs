@@ -155,7 +155,7 @@ impl Devices {
                 .attr("expiry", date::format_utc(expires))
                 .attr("token", self.token(jid, mark, mechanism, nonce))
         };
-        let given = |token: Option<Token>| {
+        let issued = |token: Option<Token>| {
             token.map(|token| element(&token.mechanism, &token.nonce, token.expires))
         };
         if account.is_guest() {
@@ -171,7 +171,7 @@ impl Devices {
             let mut device = read.clone();
             let token = device.log_in(proof, inline, &config, now);
             if device == *read {
-                return Ok(given(token));
+                return Ok(issued(token));
             }
         }
         let log_in = |device: &mut Option<Device>| match (&device, proof) {
@@ -187,7 +187,7 @@ impl Devices {
         if is_new {
             self.evict(devices, Some(mark), now).await?;
         }
-        Ok(given(token))
+        Ok(issued(token))
     }
 
     /// Returns the account's devices with their ids, omitting tokens and passwords that have become
@@ -289,8 +289,8 @@ impl Devices {
                 device.last_seen,
             )
         });
-        for (place, (mark, device)) in all.iter().rev().enumerate() {
-            if place >= settings.per_account as usize
+        for (index, (mark, device)) in all.iter().rev().enumerate() {
+            if index >= settings.per_account as usize
                 || device.last_seen + Millis::from(settings.forget_days) * DAY < now
             {
                 devices.remove(mark).await?;

@@ -15,7 +15,7 @@ pub async fn change(
     owner: AccountNumber,
     change: &(dyn Fn(&mut PushRecord) + Sync),
 ) -> Result<(), StoreError> {
-    let begun = router.accounts().begin(std::slice::from_ref(jid)).await;
+    let pending_change = router.accounts().begin(std::slice::from_ref(jid)).await;
     let removed = Mutex::new(Vec::new());
     let change = |record: &mut PushRecord| {
         let mut ids: Vec<u64> = record
@@ -35,7 +35,7 @@ pub async fn change(
     let written = PushRecord::update(router.store(), owner, &change)
         .await
         .map(|()| WriteResult::Done);
-    begun.end(&written, &[]).await;
+    pending_change.end(&written, &[]).await;
     router.refresh_account(jid).await;
     written?;
     for id in removed.into_inner() {

@@ -84,7 +84,7 @@ impl Device {
         now: Millis,
     ) -> Option<Token> {
         let lifetime = Millis::from(config.auth.fast.days) * DAY;
-        let is_young = |token: &Token| {
+        let is_recent = |token: &Token| {
             now < token.issued
                 + (Millis::from(config.auth.fast.rotate_hours) * HOUR).min(lifetime / 2)
         };
@@ -104,7 +104,7 @@ impl Device {
                     .as_ref()
                     .filter(|current| current.nonce == *nonce)?;
                 let rotated =
-                    (!is_young(used) && !inline.invalidate).then(|| used.mechanism.clone());
+                    (!is_recent(used) && !inline.invalidate).then(|| used.mechanism.clone());
                 (
                     used.grant.clone(),
                     used.authenticated.unwrap_or(used.issued),
@@ -135,7 +135,7 @@ impl Device {
         // An unused token is reissued, so that neither of two concurrent logins ends up with an
         // invalid one.
         self.next
-            .take_if(|next| next.mechanism != mechanism || next.grant != grant || !is_young(next));
+            .take_if(|next| next.mechanism != mechanism || next.grant != grant || !is_recent(next));
         let authenticated = grant.is_external_password().then_some(authenticated);
         let days = config.auth.fast.reauthenticate_days.at_most();
         let deadline = authenticated

@@ -22,9 +22,9 @@ pub struct BestEffortEvents {
 }
 
 impl BestEffortEvents {
-    /// Creates a queue that holds up to `most` events.
-    pub fn new(most: usize, metrics: Arc<EventMetrics>) -> BestEffortEvents {
-        let (offers, offered) = mpsc::channel(most.max(1));
+    /// Creates a queue that holds up to `max` events.
+    pub fn new(max: usize, metrics: Arc<EventMetrics>) -> BestEffortEvents {
+        let (offers, offered) = mpsc::channel(max.max(1));
         BestEffortEvents {
             offers,
             offered: Mutex::new(Some(offered)),

@@ -18,11 +18,11 @@ pub fn head(stanza: &str) -> Head<'_> {
         return head;
     };
     // Each attribute is ` name='value'`, and a value contains no apostrophe or angle bracket.
-    while let Some((name, behind)) = rest
+    while let Some((name, after)) = rest
         .strip_prefix(' ')
         .and_then(|rest| rest.split_once("='"))
     {
-        let Some((value, behind)) = behind.split_once('\'') else {
+        let Some((value, after)) = after.split_once('\'') else {
             break;
         };
         match name {
@@ -32,7 +32,7 @@ pub fn head(stanza: &str) -> Head<'_> {
             "type" => head.type_ = Some(unescaped(value)),
             _ => {}
         }
-        rest = behind;
+        rest = after;
     }
     head
 }
@@ -49,9 +49,9 @@ fn unescaped(value: &str) -> Cow<'_, str> {
     }
     let mut text = String::with_capacity(value.len());
     let mut rest = value;
-    while let Some((plain, behind)) = rest.split_once('&') {
+    while let Some((plain, after)) = rest.split_once('&') {
         text.push_str(plain);
-        let (name, behind) = behind.split_once(';').unwrap_or((behind, ""));
+        let (name, after) = after.split_once(';').unwrap_or((after, ""));
         text.push(match name {
             "lt" => '<',
             "gt" => '>',
@@ -63,7 +63,7 @@ fn unescaped(value: &str) -> Cow<'_, str> {
             "#xD" => '\r',
             _ => '\u{fffd}',
         });
-        rest = behind;
+        rest = after;
     }
     text.push_str(rest);
     Cow::Owned(text)

@@ -139,7 +139,7 @@ fn text(value: &str, out: &mut Vec<u8>) {
     while let Some(at) = find_escape(rest) {
         let (plain, special) = rest.split_at(at);
         out.extend_from_slice(plain);
-        let Some((byte, behind)) = special.split_first() else {
+        let Some((byte, after)) = special.split_first() else {
             break;
         };
         match byte {
@@ -150,7 +150,7 @@ fn text(value: &str, out: &mut Vec<u8>) {
             b'\t' => out.extend_from_slice(b"\\t"),
             byte => out.extend_from_slice(format!("\\u{byte:04x}").as_bytes()),
         }
-        rest = behind;
+        rest = after;
     }
     out.extend_from_slice(rest);
     out.push(b'"');
@@ -168,8 +168,8 @@ fn find_escape(text: &[u8]) -> Option<usize> {
             .fold(false, |found, byte| found | is_special(byte))
     });
     let skipped = plain.count() * BLOCK;
-    let behind = text.get(skipped..)?;
-    behind.iter().position(is_special).map(|at| skipped + at)
+    let after = text.get(skipped..)?;
+    after.iter().position(is_special).map(|at| skipped + at)
 }
 
 #[cfg(test)]

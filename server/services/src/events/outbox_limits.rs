@@ -23,7 +23,7 @@ const BATCH_ROWS: u32 = 256;
 impl Events {
     pub(super) async fn enforce_limits(&self) {
         loop {
-            let begun = Instant::now();
+            let started = Instant::now();
             self.metrics
                 .lost_by_stream
                 .set(self.stream.status().lost as i64);
@@ -33,7 +33,7 @@ impl Events {
                     self.discard(self.excess_bytes(&size)).await;
                 }
             }
-            sleep((begun.elapsed() * PAUSE_FACTOR).clamp(MIN_POLL_INTERVAL, MAX_POLL_INTERVAL))
+            sleep((started.elapsed() * PAUSE_FACTOR).clamp(MIN_POLL_INTERVAL, MAX_POLL_INTERVAL))
                 .await;
         }
     }
@@ -46,13 +46,13 @@ impl Events {
         metrics.outbox_age_millis.set(age as i64);
         let full = size.bytes >= self.limits.max_bytes;
         if metrics.outbox_full.swap(full, Relaxed) != full && full {
-            let then = match self.limits.when_full {
+            let consequence = match self.limits.when_full {
                 WhenFull::Drop => "the oldest events are discarded",
                 WhenFull::Wait => "messages are rejected with a temporary error",
             };
             tracing::error!(
                 bytes = size.bytes,
-                "the outbox is full (outbox.max_bytes): {then}"
+                "the outbox is full (outbox.max_bytes): {consequence}"
             );
         }
     }
@@ -93,7 +93,7 @@ impl Events {
             };
             let deleted = match self
                 .store
-                .write(Write::Under {
+                .write(Write::WithLease {
                     lease,
                     write: Box::new(discard),
                 })
@@ -108,17 +108,17 @@ impl Events {
             let OutboxDeletion {
                 rows,
                 events,
-                bytes: gone,
+                bytes: deleted_bytes,
             } = deleted;
             if events > 0 {
                 self.metrics.dropped.add(events);
                 tracing::error!(
                     events,
-                    bytes = gone,
+                    bytes = deleted_bytes,
                     "discarded unpublished events from the outbox"
                 );
             }
-            bytes = bytes.saturating_sub(gone);
+            bytes = bytes.saturating_sub(deleted_bytes);
             if rows < u64::from(BATCH_ROWS) {
                 return;
             }

@@ -111,7 +111,7 @@ impl Events {
                 return RelayOutcome::Failed;
             }
         };
-        let places: Vec<OutboxPosition> = rows.iter().map(|row| row.position).collect();
+        let positions: Vec<OutboxPosition> = rows.iter().map(|row| row.position).collect();
         let mut batch = self.batch(rows);
         loop {
             match self.deliver(&mut batch, lease, renew_at).await {
@@ -120,7 +120,7 @@ impl Events {
                 Sent::LeaseLost => return RelayOutcome::Lost,
             }
         }
-        self.delete(lease, places).await
+        self.delete(lease, positions).await
     }
 
     fn batch(&self, rows: Vec<OutboxRow>) -> EventBatch {
@@ -136,14 +136,14 @@ impl Events {
                 .is_none()
             {
                 // No node can decode this row, so skip it instead of blocking later rows.
-                tracing::error!(place = row.position.0, "skipped a corrupt outbox row");
+                tracing::error!(index = row.position.0, "skipped a corrupt outbox row");
                 self.metrics.dropped.add(1);
             }
         }
         let mut batch = EventBatch::default();
-        let most_bytes = self.stream.max_event_bytes();
+        let max_bytes = self.stream.max_event_bytes();
         // With a small size limit, long JIDs alone can exceed it.
-        let fits = |event: &Event| event.key.len() + event.payload.len() <= most_bytes;
+        let fits = |event: &Event| event.key.len() + event.payload.len() <= max_bytes;
         let (events, too_large): (Vec<Event>, Vec<Event>) = events.into_iter().partition(fits);
         self.record_skipped(too_large.len() as u64);
         events.into_iter().for_each(|event| batch.push(event));
@@ -166,11 +166,11 @@ impl Events {
         if before == 0 {
             return Sent::All;
         }
-        let begun = Instant::now();
+        let started = Instant::now();
         self.metrics.produced.add(before);
         let outcome = {
             let mut publishing = self.stream.publish(batch);
-            let mut away_at = begun + UNAVAILABLE_AFTER;
+            let mut unavailable_at = started + UNAVAILABLE_AFTER;
             loop {
                 tokio::select! {
                     biased;
@@ -182,8 +182,8 @@ impl Events {
                         }
                         *renew_at = Instant::now() + RENEW_EVERY;
                     }
-                    () = sleep_until(away_at) => {
-                        away_at += UNAVAILABLE_AFTER;
+                    () = sleep_until(unavailable_at) => {
+                        unavailable_at += UNAVAILABLE_AFTER;
                         self.mark_stream_down();
                     }
                 }
@@ -198,7 +198,7 @@ impl Events {
             Ok(()) => {
                 self.metrics
                     .publish_duration
-                    .observe_duration(begun.elapsed());
+                    .observe_duration(started.elapsed());
                 self.mark_stream_up();
                 Sent::All
             }
@@ -219,10 +219,10 @@ impl Events {
     }
 
     /// Marks the stream as down, and logs each distinct error once.
-    fn report_error(&self, why: &str) {
+    fn report_error(&self, reason: &str) {
         self.metrics.stream_up.set(0);
-        if self.metrics.record_error(why) {
-            tracing::error!("event stream unavailable; events are queued in the outbox: {why}");
+        if self.metrics.record_error(reason) {
+            tracing::error!("event stream unavailable; events are queued in the outbox: {reason}");
         }
     }
 
@@ -233,10 +233,10 @@ impl Events {
         }
     }
 
-    async fn delete(&self, lease: &Lease, places: Vec<OutboxPosition>) -> RelayOutcome {
-        let confirm = Write::Under {
+    async fn delete(&self, lease: &Lease, positions: Vec<OutboxPosition>) -> RelayOutcome {
+        let confirm = Write::WithLease {
             lease: lease.clone(),
-            write: Box::new(Write::ConfirmEvents { places }),
+            write: Box::new(Write::ConfirmEvents { places: positions }),
         };
         match self.store.write(confirm).await {
             Ok(_) => RelayOutcome::Busy,

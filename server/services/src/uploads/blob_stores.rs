@@ -51,22 +51,22 @@ impl BlobStores {
 
     /// Returns the backend that holds a stored file, and the name of its blob.
     pub fn of(&self, file: &UploadedFile) -> Result<(&dyn BlobStore, BlobName), StoreError> {
-        let place = file.location();
-        let place = place.ok_or_else(|| {
+        let location = file.location();
+        let location = location.ok_or_else(|| {
             StoreError::Corrupt(format!(
                 "the file {} has an invalid blob location",
                 file.name
             ))
         })?;
-        let blobs = self.all().find(|blobs| blobs.kind() == place.kind);
+        let blobs = self.all().find(|blobs| blobs.kind() == location.kind);
         let blobs = blobs.ok_or_else(|| {
-            let kind = place.kind;
+            let kind = location.kind;
             StoreError::Unavailable(format!(
                 "the file {} is stored in {kind}: set storage.{kind}",
                 file.name
             ))
         })?;
-        Ok((blobs, place.name))
+        Ok((blobs, location.name))
     }
 }
 
@@ -111,13 +111,18 @@ impl BlobStore for Counted {
         &'a self,
         name: &'a BlobName,
         size: u64,
-        shown: &'a BlobHeaders,
+        headers: &'a BlobHeaders,
         content: Content,
     ) -> Fut<'a, Result<(), PutError>> {
         Box::pin(async move {
             let put = self
                 .blobs
-                .put(name, size, shown, self.counted(content, BlobDirection::In))
+                .put(
+                    name,
+                    size,
+                    headers,
+                    self.counted(content, BlobDirection::In),
+                )
                 .await;
             let result = match &put {
                 Ok(()) => BlobResult::Done,
@@ -190,10 +195,10 @@ impl DirectUploads for Counted {
     fn read_url<'a>(
         &'a self,
         name: &'a BlobName,
-        shown: &'a BlobHeaders,
+        headers: &'a BlobHeaders,
         valid: Duration,
     ) -> StoreFut<'a, Option<String>> {
-        Box::pin(async move { self.inner()?.read_url(name, shown, valid).await })
+        Box::pin(async move { self.inner()?.read_url(name, headers, valid).await })
     }
 
     fn pending_uploads<'a>(
@@ -212,10 +217,10 @@ impl DirectUploads for Counted {
         &'a self,
         arrival: &'a PendingUpload,
         blob: &'a BlobName,
-        shown: &'a BlobHeaders,
+        headers: &'a BlobHeaders,
     ) -> StoreFut<'a, bool> {
         Box::pin(async move {
-            let taken = self.inner()?.finalize(arrival, blob, shown).await;
+            let taken = self.inner()?.finalize(arrival, blob, headers).await;
             self.ended(BlobOperation::Take, (&taken).into());
             taken
         })

@@ -21,13 +21,13 @@ const PAGE: usize = 100;
 impl Uploads {
     /// Runs cleanup passes periodically, and immediately after an account is deleted, until the
     /// task is dropped.
-    pub async fn run_cleanup(self: Arc<Self>, mut turn: JobLease) {
+    pub async fn run_cleanup(self: Arc<Self>, mut job_lease: JobLease) {
         for round in 0u32.. {
-            match self.cleanup_pass(&mut turn).await {
+            match self.cleanup_pass(&mut job_lease).await {
                 Ok(0) => {}
                 Ok(removed) => tracing::info!(removed, "removed expired uploads"),
                 Err(error) => {
-                    turn.invalidate();
+                    job_lease.invalidate();
                     tracing::warn!(%error, "failed to remove expired uploads");
                 }
             }
@@ -43,10 +43,13 @@ impl Uploads {
 
     /// Runs one pass. Direct uploads are finalized first, so that their slots are not deleted as
     /// unused.
-    async fn cleanup_pass(&self, turn: &mut JobLease) -> Result<u64, StoreError> {
-        let _renewal = turn.acquire().await?.map(|_| turn.renew_in_background());
-        self.finalize_all(turn).await?;
-        self.remove_due(turn).await
+    async fn cleanup_pass(&self, job_lease: &mut JobLease) -> Result<u64, StoreError> {
+        let _renewal = job_lease
+            .acquire()
+            .await?
+            .map(|_| job_lease.renew_in_background());
+        self.finalize_all(job_lease).await?;
+        self.remove_due(job_lease).await
     }
 
     async fn remove_partial(&self) {
@@ -58,12 +61,12 @@ impl Uploads {
     }
 
     /// Removes the files that are due, while this node holds the lease. Returns their number.
-    pub async fn remove_due(&self, turn: &mut JobLease) -> Result<u64, StoreError> {
+    pub async fn remove_due(&self, job_lease: &mut JobLease) -> Result<u64, StoreError> {
         let mut removed = 0;
-        while turn.acquire().await?.is_some() {
+        while job_lease.acquire().await?.is_some() {
             let names = self.store.files_due(self.expiry.now(), PAGE).await?;
             for name in &names {
-                let Some(lease) = turn.acquire().await? else {
+                let Some(lease) = job_lease.acquire().await? else {
                     return Ok(removed);
                 };
                 self.remove(name, Some(lease)).await?;
@@ -96,11 +99,15 @@ impl Uploads {
                 .filter(|file| file.stored)
                 .and_then(|file| file.location());
             let main = self.backends.main().kind();
-            let may_be_in = |kind| {
+            let may_contain = |kind| {
                 kept.as_ref()
                     .is_none_or(|kept| kept.kind == kind || main == kind)
             };
-            for blobs in self.backends.all().filter(|blobs| may_be_in(blobs.kind())) {
+            for blobs in self
+                .backends
+                .all()
+                .filter(|blobs| may_contain(blobs.kind()))
+            {
                 blobs.clear(&blob).await?;
             }
         }
@@ -108,7 +115,7 @@ impl Uploads {
             name: name.to_owned(),
         };
         let write = match lease {
-            Some(lease) => Write::Under {
+            Some(lease) => Write::WithLease {
                 lease,
                 write: Box::new(write),
             },

@@ -16,22 +16,22 @@ pub(super) const FINALIZE_LOCKS: usize = 16;
 impl Uploads {
     /// Finalizes all pending direct uploads while this node holds the lease. Discards uploads to
     /// slots that are used or deleted.
-    pub async fn finalize_all(&self, turn: &mut JobLease) -> Result<(), StoreError> {
-        let Some(around) = self.backends.main().direct_uploads() else {
+    pub async fn finalize_all(&self, job_lease: &mut JobLease) -> Result<(), StoreError> {
+        let Some(direct) = self.backends.main().direct_uploads() else {
             return Ok(());
         };
         let mut from = None;
-        while turn.acquire().await?.is_some() {
-            let page = around.pending_uploads(from, PAGE).await?;
+        while job_lease.acquire().await?.is_some() {
+            let page = direct.pending_uploads(from, PAGE).await?;
             for name in &page.files {
-                if turn.acquire().await?.is_none() {
+                if job_lease.acquire().await?.is_none() {
                     break;
                 }
                 match self.store.file(name.as_str()).await? {
                     Some(file) if !file.stored && file.owner.is_some() => {
                         _ = self.finalize(name, file).await?
                     }
-                    _ => around.discard(name).await?,
+                    _ => direct.discard(name).await?,
                 }
             }
             from = page.next;
@@ -49,49 +49,49 @@ impl Uploads {
         file: UploadedFile,
     ) -> Result<UploadedFile, StoreError> {
         let blobs = self.backends.main();
-        let Some(around) = blobs.direct_uploads() else {
+        let Some(direct) = blobs.direct_uploads() else {
             return Ok(file);
         };
-        let _turn = self.finalize_locks[lock_index(name)].lock().await;
-        let Some(arrival) = around.pending_upload(name).await? else {
+        let _permit = self.finalize_locks[lock_index(name)].lock().await;
+        let Some(arrival) = direct.pending_upload(name).await? else {
             return self.reload(name, file).await;
         };
-        if let Some(why) = mismatch(&file, &arrival) {
-            tracing::warn!(%name, why, "discarding a direct upload that does not match its slot");
-            around.discard(name).await?;
+        if let Some(reason) = mismatch(&file, &arrival) {
+            tracing::warn!(%name, reason, "discarding a direct upload that does not match its slot");
+            direct.discard(name).await?;
             return Ok(file);
         }
-        let said = arrival
+        let declared_type = arrival
             .media_type
             .clone()
             .filter(|text| is_media_type(text));
-        let shown = blob_headers(
+        let headers = blob_headers(
             &file.title,
-            file.media_type.clone().or_else(|| said.clone()),
+            file.media_type.clone().or_else(|| declared_type.clone()),
         );
         let blob = name.attempt(rand::random());
-        if !around.finalize(&arrival, &blob, &shown).await? {
+        if !direct.finalize(&arrival, &blob, &headers).await? {
             return self.reload(name, file).await;
         }
-        let place = BlobLocation {
+        let location = BlobLocation {
             kind: blobs.kind(),
             name: blob,
         };
         let stored = Write::StoreFile {
             name: file.name.clone(),
-            blob: place.to_string(),
-            media_type: said,
+            blob: location.to_string(),
+            media_type: declared_type,
         };
         match self.store.write(stored).await {
             Ok(_) => {
                 tracing::debug!(%name, size = file.size, "a file was uploaded directly to the backend")
             }
             // Another node has finalized the upload, or its owner was deleted.
-            Err(StoreError::Conflict(_)) => blobs.remove(&place.name).await?,
+            Err(StoreError::Conflict(_)) => blobs.remove(&location.name).await?,
             // The row may refer to the blob, so keep it. It is deleted with the row.
             Err(error) => return Err(error),
         }
-        around.discard(name).await?;
+        direct.discard(name).await?;
         self.reload(name, file).await
     }
 

@@ -60,13 +60,13 @@ pub fn media_types_match(slot: &str, upload: &str) -> bool {
 /// Everything else is an attachment, regardless of its name.
 pub fn disposition(title: &str, media_type: Option<&str>) -> String {
     let essence = essence(media_type.unwrap_or_default());
-    let is_shown = match essence.split_once('/') {
+    let is_visible = match essence.split_once('/') {
         // SVG can contain scripts.
         Some(("image", "svg+xml")) => false,
         Some(("image" | "audio" | "video", _)) => true,
         _ => essence == "text/plain",
     };
-    let kind = if is_shown { "inline" } else { "attachment" };
+    let kind = if is_visible { "inline" } else { "attachment" };
     // RFC 6266 section 5 and RFC 8187: include an ASCII fallback for older clients.
     let plain: String = title
         .chars()
@@ -97,14 +97,14 @@ mod tests {
                 .unwrap()
                 .to_owned()
         };
-        for shown in [
+        for inline in [
             "image/png",
             "IMAGE/JPEG",
             "audio/ogg",
             "video/mp4",
             "text/plain; charset=utf-8",
         ] {
-            assert_eq!(kind(shown), "inline", "{shown}");
+            assert_eq!(kind(inline), "inline", "{inline}");
         }
         for saved in [
             "image/svg+xml",

@@ -154,34 +154,34 @@ impl Uploads {
     /// Creates the service. `key` signs slots, and notifying `due` triggers a cleanup pass.
     pub fn new(
         store: Arc<dyn Store>,
-        places: BlobStores,
+        blob_stores: BlobStores,
         live: Arc<ArcSwap<Config>>,
         expiry: Arc<ExpiryClock>,
         key: &[u8; 32],
         due: Arc<Notify>,
     ) -> Uploads {
-        let place = ArcSwap::from_pointee(PublicUrl::configured(&live.load()));
+        let public_url = ArcSwap::from_pointee(PublicUrl::configured(&live.load()));
         let key = hmac::Key::new(hmac::HMAC_SHA256, key);
-        let (coming, empty, noticing) = Default::default();
+
         let clock = expiry.clock;
         Uploads {
             store,
-            backends: places,
+            backends: blob_stores,
             config: live,
             clock,
             expiry,
             key,
-            public_url: place,
-            in_progress: coming,
-            empty,
-            finalize_locks: noticing,
+            public_url,
+            in_progress: Default::default(),
+            empty: Default::default(),
+            finalize_locks: Default::default(),
             due,
         }
     }
 
     /// Sets the public port and scheme once the listeners are bound.
-    pub fn set_public_url(&self, place: PublicUrl) {
-        self.public_url.store(Arc::new(place));
+    pub fn set_public_url(&self, public_url: PublicUrl) {
+        self.public_url.store(Arc::new(public_url));
     }
 
     /// Grants a slot to an account of `domain`.
@@ -310,21 +310,21 @@ impl Uploads {
         let Some(blob) = BlobName::parse(name) else {
             return Ok(None);
         };
-        let is_it = |file: &UploadedFile| file.title == title && !file.is_due(self.expiry.now());
-        let Some(mut file) = self.store.file(name).await?.filter(is_it) else {
+        let is_match = |file: &UploadedFile| file.title == title && !file.is_due(self.expiry.now());
+        let Some(mut file) = self.store.file(name).await?.filter(is_match) else {
             return Ok(None);
         };
         if !file.stored {
             file = self.finalize(&blob, file).await?;
         }
-        Ok(Some(file).filter(|file| file.stored && is_it(file)))
+        Ok(Some(file).filter(|file| file.stored && is_match(file)))
     }
 
     /// Returns a presigned URL for downloading a file directly from its backend, or `None` if this
     /// server serves it.
     pub async fn read_url(&self, file: &UploadedFile) -> Result<Option<String>, StoreError> {
         let (blobs, name) = self.backends.of(file)?;
-        let Some(around) = blobs.direct_uploads() else {
+        let Some(direct) = blobs.direct_uploads() else {
             return Ok(None);
         };
         let left = file
@@ -333,7 +333,7 @@ impl Uploads {
         let valid = left.map_or(DOWNLOAD_URL_LIFETIME, |left| {
             left.min(DOWNLOAD_URL_LIFETIME)
         });
-        around
+        direct
             .read_url(
                 &name,
                 &blob_headers(&file.title, file.media_type.clone()),
@@ -430,9 +430,9 @@ impl Uploads {
         until: u64,
     ) -> Result<Slot, StoreError> {
         let get = self.url(domain, file);
-        if let Some(around) = self.backends.main().direct_uploads() {
+        if let Some(direct) = self.backends.main().direct_uploads() {
             let valid = Duration::from_millis((until * 1000).saturating_sub(file.created));
-            if let Some(put) = around
+            if let Some(put) = direct
                 .put_url(name, file.size, file.media_type.as_deref(), valid)
                 .await?
             {
@@ -490,22 +490,22 @@ impl ActiveUpload<'_> {
         let attempt = name.attempt(rand::random());
         let media_type = self.media_type.clone();
         // The slot's media type takes precedence.
-        let said = self.file.media_type.clone().or_else(|| media_type.clone());
-        let shown = blob_headers(&self.file.title, said);
-        let put = blobs.put(&attempt, self.file.size, &shown, content);
+        let declared_type = self.file.media_type.clone().or_else(|| media_type.clone());
+        let headers = blob_headers(&self.file.title, declared_type);
+        let put = blobs.put(&attempt, self.file.size, &headers, content);
         match tokio::time::timeout(UPLOAD_TIMEOUT, put).await {
             Ok(Ok(())) => {}
-            Ok(Err(PutError::Incomplete(why))) => return Err(UploadError::Incomplete(why)),
+            Ok(Err(PutError::Incomplete(reason))) => return Err(UploadError::Incomplete(reason)),
             Ok(Err(PutError::Store(error))) => return Err(UploadError::Store(error)),
             Err(_) => return Err(UploadError::Timeout),
         }
-        let place = BlobLocation {
+        let public_url = BlobLocation {
             kind: blobs.kind(),
             name: attempt,
         };
         let stored = Write::StoreFile {
             name: self.file.name.clone(),
-            blob: place.to_string(),
+            blob: public_url.to_string(),
             media_type,
         };
         match uploads.store.write(stored).await {
@@ -520,7 +520,7 @@ impl ActiveUpload<'_> {
             }
             Err(error) => {
                 // The account was deleted in the meantime, or another node filled the slot.
-                if let Err(error) = blobs.remove(&place.name).await {
+                if let Err(error) = blobs.remove(&public_url.name).await {
                     tracing::warn!(%name, %error, "failed to remove an orphaned upload");
                 }
                 Err(match error {
@@ -537,9 +537,9 @@ impl ActiveUpload<'_> {
 
 impl Drop for Claim<'_> {
     fn drop(&mut self) {
-        let mut coming = self.uploads.in_progress.lock();
-        coming.remove(&self.name);
-        if coming.is_empty() {
+        let mut in_progress = self.uploads.in_progress.lock();
+        in_progress.remove(&self.name);
+        if in_progress.is_empty() {
             self.uploads.empty.notify_waiters();
         }
     }

@@ -39,7 +39,7 @@ impl PublicUrl {
             port: 5443,
             tls: true,
         });
-        ports.find(|place| place.tls).unwrap_or(first)
+        ports.find(|listener| listener.tls).unwrap_or(first)
     }
 
     /// Returns the base URL, without a trailing slash.
@@ -68,33 +68,36 @@ mod tests {
 
     #[test]
     fn tls_port_is_preferred() {
-        let place = |ports: &[(u16, HttpTls)]| {
+        let listener = |ports: &[(u16, HttpTls)]| {
             PublicUrl::of(ports.iter().copied()).base(None, "example.com")
         };
         let none = HttpTls::None;
         let direct = HttpTls::Direct;
         assert_eq!(
-            place(&[(5280, none), (5443, direct)]),
+            listener(&[(5280, none), (5443, direct)]),
             "https://example.com:5443"
         );
-        assert_eq!(place(&[(80, none), (443, direct)]), "https://example.com");
-        assert_eq!(place(&[(5280, none)]), "http://example.com:5280");
-        assert_eq!(place(&[(80, none)]), "http://example.com");
+        assert_eq!(
+            listener(&[(80, none), (443, direct)]),
+            "https://example.com"
+        );
+        assert_eq!(listener(&[(5280, none)]), "http://example.com:5280");
+        assert_eq!(listener(&[(80, none)]), "http://example.com");
     }
 
     #[test]
     fn a_url_is_ascii() {
-        let place = PublicUrl {
+        let listener = PublicUrl {
             port: 443,
             tls: true,
         };
         assert_eq!(
-            place.base(None, "bücher.example"),
+            listener.base(None, "bücher.example"),
             "https://xn--bcher-kva.example"
         );
         let base: Uri = "https://files.example.com/x/".parse().expect("a URI");
         assert_eq!(
-            place.base(Some(&base), "example.com"),
+            listener.base(Some(&base), "example.com"),
             "https://files.example.com/x"
         );
     }

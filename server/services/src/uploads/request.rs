@@ -75,10 +75,10 @@ impl SlotLimits {
 }
 
 impl SlotRequest {
-    /// Validates the name and media type, and checks that the size is at most `most` bytes.
-    pub fn check(&self, most: u64) -> Result<(), SlotError> {
-        if self.size > most {
-            return Err(SlotError::TooLarge { max_bytes: most });
+    /// Validates the name and media type, and checks that the size is at most `max` bytes.
+    pub fn check(&self, max: u64) -> Result<(), SlotError> {
+        if self.size > max {
+            return Err(SlotError::TooLarge { max_bytes: max });
         }
         if !is_file_name(&self.file_name) {
             return Err(SlotError::BadFileName);

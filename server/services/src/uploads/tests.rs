@@ -34,10 +34,10 @@ impl Fixture {
         };
         let live = Arc::new(ArcSwap::from_pointee(Config::default()));
         let disk = Arc::new(Disk::new(folder.path()));
-        let places = BlobStores::new(disk, vec![], &Arc::default());
+        let blob_stores = BlobStores::new(disk, vec![], &Arc::default());
         let uploads = Uploads::new(
             store.clone(),
-            places,
+            blob_stores,
             live.clone(),
             Arc::new(ExpiryClock::new(Clock::runtime())),
             &[1; 32],
@@ -91,8 +91,8 @@ impl Fixture {
             length,
             media_type,
         };
-        let coming = self.uploads.begin(&put).await?;
-        coming
+        let upload = self.uploads.begin(&put).await?;
+        upload
             .receive(Box::pin(stream::iter([Ok(Bytes::from_static(
                 content.as_bytes(),
             ))])))
@@ -100,8 +100,8 @@ impl Fixture {
     }
 
     async fn remove_due(&self) -> Result<u64, StoreError> {
-        let mut turn = JobLease::new(self.store.clone(), Job::Expiry, "this server".into());
-        self.uploads.remove_due(&mut turn).await
+        let mut job_lease = JobLease::new(self.store.clone(), Job::Expiry, "this server".into());
+        self.uploads.remove_due(&mut job_lease).await
     }
 
     async fn is_served(&self, name: &str) -> bool {
@@ -113,11 +113,11 @@ impl Fixture {
     }
 
     fn blobs(&self) -> usize {
-        let shelves = std::fs::read_dir(self.folder.path())
+        let shards = std::fs::read_dir(self.folder.path())
             .expect("a readable directory")
             .flatten();
         let count = |path| std::fs::read_dir(path).map_or(0, |entries| entries.count());
-        shelves.map(|shelf| count(shelf.path())).sum()
+        shards.map(|shard| count(shard.path())).sum()
     }
 }
 
@@ -167,7 +167,7 @@ async fn clock_forty_days_ahead_does_not_expire_current_files() {
     let expiry = ExpiryClock::open(ahead, &*fixture.store)
         .await
         .expect("reads");
-    let places = BlobStores::new(
+    let blob_stores = BlobStores::new(
         Arc::new(Disk::new(fixture.folder.path())),
         vec![],
         &Arc::default(),
@@ -176,7 +176,7 @@ async fn clock_forty_days_ahead_does_not_expire_current_files() {
     let live = fixture.live.clone();
     let uploads = Uploads::new(
         store,
-        places,
+        blob_stores,
         live,
         Arc::new(expiry),
         &[1; 32],
@@ -286,7 +286,7 @@ async fn deleting_an_account_deletes_its_files() {
         length: 2,
         media_type: Some("text/plain"),
     };
-    let coming = fixture.uploads.begin(&put).await.expect("upload accepted");
+    let upload = fixture.uploads.begin(&put).await.expect("upload accepted");
     let jid = BareJid::parse("juliet@example.com").expect("valid JID");
     fixture
         .store
@@ -299,7 +299,7 @@ async fn deleting_an_account_deletes_its_files() {
     );
     let content = stream::iter([Ok(Bytes::from_static(b"hi"))]);
     assert_eq!(
-        coming.receive(Box::pin(content)).await,
+        upload.receive(Box::pin(content)).await,
         Err(UploadError::Expired)
     );
     assert_eq!(fixture.remove_due().await, Ok(2));

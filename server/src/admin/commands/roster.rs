@@ -6,7 +6,7 @@ use std::fmt;
 use clap::ValueEnum;
 use meerkat_services::accounts::AccountError;
 use meerkat_storage::{Account, RosterItem, StoreError, Subscription, Write};
-use meerkat_telemetry::limit::Bound;
+use meerkat_telemetry::limit::LimitKind;
 use serde::{Deserialize, Serialize};
 use xmpp_core::BareJid;
 
@@ -188,7 +188,7 @@ async fn add(admin: &Admin, arguments: AddContact) -> Result<String, Refusal> {
         .change_rosters(&[account.jid], write)
         .await;
     if matches!(changed, Err(StoreError::Full(_))) {
-        admin.node.metrics.limit_reached(Bound::RosterItems);
+        admin.node.metrics.limit_reached(LimitKind::RosterItems);
     }
     changed?;
     Ok(message)
@@ -261,14 +261,14 @@ fn check_limits(admin: &Admin, name: &str, groups: &[String]) -> Result<(), Refu
     if longest > limits.roster_name_bytes as usize {
         let most = limits.roster_name_bytes;
         let why = format!("a contact or group name must be at most {most} bytes");
-        return too_much(Bound::RosterNameBytes, why);
+        return too_much(LimitKind::RosterNameBytes, why);
     }
     if groups.len() > limits.roster_item_groups as usize {
         let why = format!(
             "a contact can be in at most {} groups",
             limits.roster_item_groups
         );
-        return too_much(Bound::RosterItemGroups, why);
+        return too_much(LimitKind::RosterItemGroups, why);
     }
     Ok(())
 }

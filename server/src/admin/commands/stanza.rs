@@ -4,7 +4,7 @@
 use std::fmt;
 
 use meerkat_services::accounts::AccountError;
-use meerkat_telemetry::limit::Bound;
+use meerkat_telemetry::limit::LimitKind;
 use serde::{Deserialize, Serialize};
 use xmpp_core::{Condition, Element, Jid, Kind, Stanza, Type, ns};
 
@@ -147,7 +147,7 @@ async fn send_iq_request(admin: &Admin, iq: Stanza) -> Result<String, Refusal> {
 fn read(xml: &[u8], admin: &Admin) -> Result<Stanza, Refusal> {
     let most = admin.node.config().limits.stanza_bytes;
     if xml.len() as u64 > u64::from(most) {
-        admin.node.metrics.limit_reached(Bound::StanzaBytes);
+        admin.node.metrics.limit_reached(LimitKind::StanzaBytes);
         return Err(Refusal::new(
             Code::Limit,
             format!("a stanza must be at most {most} bytes"),

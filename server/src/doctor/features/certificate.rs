@@ -16,12 +16,14 @@ pub fn validate(
     chain: &[CertificateDer<'static>],
     name: &str,
 ) -> Option<Problem> {
-    let examined = trust.inspect(Some(chain));
-    let description = examined
+    let peer_certificate = trust.inspect(Some(chain));
+    let description = peer_certificate
         .as_ref()
-        .map(|shown| shown.description.clone())
+        .map(|visible| visible.description.clone())
         .unwrap_or_default();
-    let distrust = examined.and_then(|shown| shown.check(name)).err()?;
+    let distrust = peer_certificate
+        .and_then(|visible| visible.check(name))
+        .err()?;
     let uses_files = !config.tls.certificates.is_empty();
     let obtain = if uses_files {
         format!("obtain a certificate that includes {name}, and list it in [[tls.certificates]]")

@@ -50,7 +50,7 @@ struct Problem {
     advice: String,
 }
 
-pub async fn examine(subject: &Subject<'_>) -> Vec<Finding> {
+pub async fn diagnose(subject: &Subject<'_>) -> Vec<Finding> {
     let config = subject.config;
     // The `dns` check reports a missing resolver.
     let (Ok(names), Ok(trust)) = (Names::new(config), TrustStore::new(None)) else {
@@ -98,8 +98,8 @@ impl Context<'_> {
     async fn domain(&self, domain: &str) -> Vec<Finding> {
         let checks = async {
             let (xmpp, web) = tokio::join!(
-                Box::pin(xmpp::examine(self, domain)),
-                Box::pin(web::examine(self, domain))
+                Box::pin(xmpp::diagnose(self, domain)),
+                Box::pin(web::diagnose(self, domain))
             );
             [xmpp, web].concat()
         };
@@ -135,14 +135,14 @@ impl Problem {
         }
     }
 
-    fn unreachable(what: &str, errors: &[(SocketAddr, &io::Error)]) -> Problem {
+    fn unreachable(description: &str, errors: &[(SocketAddr, &io::Error)]) -> Problem {
         let errors: Vec<_> = errors
             .iter()
             .map(|(address, error)| format!("{address}: {error}"))
             .collect();
         Problem::warning(
             format!(
-                "cannot reach {what} from this machine ({})",
+                "cannot reach {description} from this machine ({})",
                 errors.join("; ")
             ),
             "check the DNS records and the firewall; behind NAT without hairpinning this is expected, so test from outside",
@@ -151,7 +151,7 @@ impl Problem {
 }
 
 /// Returns one finding for each distinct problem, or a single OK finding if there are none.
-fn findings(check: &str, problems: Vec<Problem>, well: impl Into<String>) -> Vec<Finding> {
+fn findings(check: &str, problems: Vec<Problem>, success_text: impl Into<String>) -> Vec<Finding> {
     let mut findings = Vec::new();
     for Problem {
         level,
@@ -168,7 +168,7 @@ fn findings(check: &str, problems: Vec<Problem>, well: impl Into<String>) -> Vec
         }
     }
     if findings.is_empty() {
-        findings.push(Finding::ok(check, well));
+        findings.push(Finding::ok(check, success_text));
     }
     findings
 }

@@ -22,7 +22,7 @@ pub struct Site<'a> {
     /// The configuration key that sets the URL; `None` if the URL is derived from the domain and
     /// the listeners.
     key: Option<&'static str>,
-    place: PublicUrl,
+    public_url: PublicUrl,
     /// The base URL, without a trailing slash.
     pub base: String,
     is_https: bool,
@@ -47,11 +47,11 @@ impl<'a> Site<'a> {
         domain: &'a str,
         configured: Option<(&'static str, &Uri)>,
     ) -> Site<'a> {
-        let place = match &context.running {
+        let public_url = match &context.running {
             Some(running) => PublicUrl::listening(&running.listening.http),
             None => PublicUrl::configured(context.config),
         };
-        let base = place.base(configured.map(|(_, url)| url), domain);
+        let base = public_url.base(configured.map(|(_, url)| url), domain);
         let (scheme, rest) = base.split_once("://").unwrap_or_default();
         let is_https = scheme.eq_ignore_ascii_case("https");
         let (authority, prefix) = rest.split_at(rest.find('/').unwrap_or(rest.len()));
@@ -71,7 +71,7 @@ impl<'a> Site<'a> {
             context,
             domain,
             key,
-            place,
+            public_url,
             base,
             is_https,
             authority,
@@ -256,11 +256,11 @@ impl<'a> Site<'a> {
         }
         let seen = format!("{base} leads to another web server at {address} (status {status})");
         // Without hairpinning, a router answers requests for its public address itself.
-        let is_the_host = response
+        let is_expected_host = response
             .chain
             .as_ref()
             .is_some_and(|chain| certificate::has_name(chain, &self.host));
-        if !is_the_host && serves_chat(ip, chat) && !is_own(ip) {
+        if !is_expected_host && serves_chat(ip, chat) && !is_own(ip) {
             return Problem::warning(
                 seen,
                 "behind NAT this may be the router, so test from outside",
@@ -330,7 +330,7 @@ impl<'a> Site<'a> {
         ) {
             (None, Some(Endpoint { host: machine, .. })) => format!(
                 "set general.http_url = \"{}\" and add {machine} to the certificate",
-                self.place.base(None, machine)
+                self.public_url.base(None, machine)
             ),
             (None, None) => {
                 format!(

@@ -10,7 +10,7 @@ use super::{Context, Problem, findings};
 const DISABLED: &str = "disabled";
 const NO_LISTENER: &str = "disabled: listen.http is empty";
 
-pub async fn examine(context: &Context<'_>, domain: &str) -> Vec<Finding> {
+pub async fn diagnose(context: &Context<'_>, domain: &str) -> Vec<Finding> {
     let (uploads, pages) = tokio::join!(
         Box::pin(uploads(context, domain)),
         Box::pin(pages(context, domain))

@@ -14,7 +14,7 @@ use crate::doctor::dns::is_local_name;
 use crate::doctor::listeners::local_address;
 use crate::doctor::probe_client::{self, Chain, Peer};
 
-pub async fn examine(context: &Context<'_>, domain: &str) -> Vec<Finding> {
+pub async fn diagnose(context: &Context<'_>, domain: &str) -> Vec<Finding> {
     let modules = &context.config.modules;
     // The `s2s` check reports an unusable `s2s.ca`.
     let partners = context
@@ -57,13 +57,14 @@ async fn chat(context: &Context<'_>, domain: &str) -> Vec<Finding> {
         "DNS has no address for clients",
         format!("add the records listed under `dns {domain}`"),
     );
-    let (problems, well) = reach(context, &context.trust, Peer::Client, domain, unlisted).await;
-    findings(&check, problems, well)
+    let (problems, success_text) =
+        reach(context, &context.trust, Peer::Client, domain, unlisted).await;
+    findings(&check, problems, success_text)
 }
 
 async fn federation(context: &Context<'_>, trust: &TrustStore, domain: &str) -> Vec<Finding> {
     let check = format!("federation {domain}");
-    if let Some(reason) = why_not_federated(context, domain) {
+    if let Some(reason) = federation_disabled_reason(context, domain) {
         return vec![Finding::ok(check, reason)];
     }
     let unlisted = Problem::warning(
@@ -72,8 +73,8 @@ async fn federation(context: &Context<'_>, trust: &TrustStore, domain: &str) -> 
             "add the records listed under `dns {domain}`, or disable federation with listen.s2s = []"
         ),
     );
-    let (problems, well) = reach(context, trust, Peer::Server, domain, unlisted).await;
-    findings(&check, as_warnings(problems), well)
+    let (problems, success_text) = reach(context, trust, Peer::Server, domain, unlisted).await;
+    findings(&check, as_warnings(problems), success_text)
 }
 
 /// Checks a service on a subdomain. Local users need neither DNS records nor a certificate for it.
@@ -89,7 +90,7 @@ async fn service(
     if !is_enabled || context.config.host(&name).is_some() {
         return vec![Finding::ok(check, "disabled")];
     }
-    if let Some(reason) = why_not_federated(context, domain) {
+    if let Some(reason) = federation_disabled_reason(context, domain) {
         return vec![Finding::ok(
             check,
             format!("{name} is for local users only: {reason}"),
@@ -102,8 +103,8 @@ async fn service(
         format!("{name} has no DNS record, so users of other servers cannot reach it"),
         format!("add to the zone: {}", record(&ascii(&name), parent.first())),
     );
-    let (problems, well) = reach(context, trust, Peer::Server, &name, unlisted).await;
-    findings(&check, as_warnings(problems), well)
+    let (problems, success_text) = reach(context, trust, Peer::Server, &name, unlisted).await;
+    findings(&check, as_warnings(problems), success_text)
 }
 
 /// Returns the DNS record that sends other servers to the same endpoint as for the parent domain.
@@ -130,7 +131,7 @@ fn record(name: &str, parent: Option<&Endpoint>) -> String {
     }
 }
 
-fn why_not_federated(context: &Context<'_>, domain: &str) -> Option<String> {
+fn federation_disabled_reason(context: &Context<'_>, domain: &str) -> Option<String> {
     if context.config.listen.s2s.is_empty() {
         return Some("federation is disabled".to_owned());
     }
@@ -163,13 +164,13 @@ async fn reach(
         Ok(endpoints) => (endpoints, Vec::new()),
         Err(problem) => (Vec::new(), vec![problem]),
     };
-    let places: Vec<_> = endpoints
+    let addresses: Vec<_> = endpoints
         .iter()
         .map(|at| format!("{}:{}", at.host, at.port))
         .collect();
-    let places = places.join(", ");
+    let addresses = addresses.join(", ");
     if context.running.is_none() {
-        return (problems, format!("{name} leads to {places}"));
+        return (problems, format!("{name} leads to {addresses}"));
     }
     let mut handshakes = Vec::new();
     for endpoint in &endpoints {
@@ -192,13 +193,13 @@ async fn reach(
     if !errors.is_empty() {
         problems.push(Problem::unreachable(name, &errors));
     }
-    let judge = |chain: &Chain| certificate::validate(context.config, trust, chain, name);
+    let validate = |chain: &Chain| certificate::validate(context.config, trust, chain, name);
     if attempts.iter().all(|(_, result)| result.is_err()) {
-        problems.extend(own_chain.as_ref().and_then(judge));
+        problems.extend(own_chain.as_ref().and_then(validate));
     }
     for (address, result) in &attempts {
         let Ok(chain) = result else { continue };
-        problems.extend(judge(chain));
+        problems.extend(validate(chain));
         if own_chain
             .as_ref()
             .is_some_and(|own| own.first() != chain.first())
@@ -211,7 +212,7 @@ async fn reach(
     }
     (
         problems,
-        format!("{name} reaches this server at {places}, with a valid certificate"),
+        format!("{name} reaches this server at {addresses}, with a valid certificate"),
     )
 }
 

@@ -117,8 +117,11 @@ pub enum PlanError {
 
 /// Determines the node's name, peers, credentials and advertised address. Errors and warnings never
 /// contain the cookie.
-pub fn plan(around: &HostEnvironment, config: &meerkat_config::Cluster) -> Result<Plan, PlanError> {
-    let own = OwnName::of(around, config.node.as_ref())?;
+pub fn plan(
+    host_environment: &HostEnvironment,
+    config: &meerkat_config::Cluster,
+) -> Result<Plan, PlanError> {
+    let own = OwnName::of(host_environment, config.node.as_ref())?;
     let name = own.node(&own.host)?;
     let mut warnings = Vec::new();
     if own.is_short_for_full {
@@ -126,7 +129,10 @@ pub fn plan(around: &HostEnvironment, config: &meerkat_config::Cluster) -> Resul
             "NODE_TYPE is name, but the fully qualified name of this host is unknown: using {name}"
         ));
     }
-    let part = match (Discovery::of(around, config, &own)?, proof(around, config)) {
+    let part = match (
+        Discovery::of(host_environment, config, &own)?,
+        proof(host_environment, config),
+    ) {
         (None, _) | (Some(Discovery::InboundOnly), None) => None,
         (Some(others), Some(proof)) => Some(part(&name, others, proof, config)),
         (Some(Discovery::With(_)), None) => {
@@ -138,8 +144,8 @@ pub fn plan(around: &HostEnvironment, config: &meerkat_config::Cluster) -> Resul
             });
         }
         (Some(Discovery::Numbered { .. }), None) => {
-            let why = "the host name indicates a cluster node, but CLUSTER_COOKIE is not set";
-            warnings.push(format!("{why}: running as a single node"));
+            let reason = "the host name indicates a cluster node, but CLUSTER_COOKIE is not set";
+            warnings.push(format!("{reason}: running as a single node"));
             None
         }
     };
@@ -172,29 +178,32 @@ enum Discovery {
 impl Discovery {
     /// Returns `None` for a single node.
     fn of(
-        around: &HostEnvironment,
+        host_environment: &HostEnvironment,
         config: &meerkat_config::Cluster,
         own: &OwnName,
     ) -> Result<Option<Discovery>, PlanError> {
-        let by_host_name = around.flag(BY_HOSTNAME)?;
-        if around.flag("JOIN_CLUSTER")? == Some(false) {
+        let by_host_name = host_environment.flag(BY_HOSTNAME)?;
+        if host_environment.flag("JOIN_CLUSTER")? == Some(false) {
             return Ok(Some(Discovery::InboundOnly));
         }
-        if let Some(with) = around.text("CLUSTER_WITH") {
+        if let Some(with) = host_environment.text("CLUSTER_WITH") {
             let wanted = "a node's name, as meerkat@meerkat-1";
             return with
                 .parse()
                 .map(Discovery::With)
                 .map(Some)
-                .map_err(|()| around.invalid_value("CLUSTER_WITH", wanted));
+                .map_err(|()| host_environment.invalid_value("CLUSTER_WITH", wanted));
         }
-        let master = match around.text("MASTER_ORDINAL") {
-            Some(text) => {
-                ordinal(text).ok_or_else(|| around.invalid_value("MASTER_ORDINAL", "a number"))?
-            }
+        let master = match host_environment.text("MASTER_ORDINAL") {
+            Some(text) => ordinal(text)
+                .ok_or_else(|| host_environment.invalid_value("MASTER_ORDINAL", "a number"))?,
             None => 1,
         };
-        let is_container = || VARIABLES.iter().any(|name| around.text(name).is_some());
+        let is_container = || {
+            VARIABLES
+                .iter()
+                .any(|name| host_environment.text(name).is_some())
+        };
         if by_host_name.unwrap_or_else(is_container)
             && let Some((prefix, _, tail)) = numbered(&own.host)
         {
@@ -218,7 +227,7 @@ fn part(
 ) -> ClusterPlan {
     let port = config.listen.port();
     let address = match &config.advertise {
-        Some(place) => place.with_port(port),
+        Some(host_port) => host_port.with_port(port),
         None => meerkat_config::address(name.host(), port),
     };
     let role = match others {
@@ -245,7 +254,7 @@ fn part(
     let dns = config
         .dns
         .as_ref()
-        .map(|place: &HostPort| place.with_port(port));
+        .map(|host_port: &HostPort| host_port.with_port(port));
     let is_cookie_well_known =
         matches!(&proof, Credentials::Cookie(cookie) if is_well_known(cookie.reveal()));
     ClusterPlan {
@@ -259,8 +268,11 @@ fn part(
 }
 
 /// Returns the credentials for authenticating peers. An image falls back to the default cookie.
-fn proof(around: &HostEnvironment, config: &meerkat_config::Cluster) -> Option<Credentials> {
-    if let Some(cookie) = around.text("CLUSTER_COOKIE") {
+fn proof(
+    host_environment: &HostEnvironment,
+    config: &meerkat_config::Cluster,
+) -> Option<Credentials> {
+    if let Some(cookie) = host_environment.text("CLUSTER_COOKIE") {
         return Some(Credentials::Cookie(Secret::new(cookie)));
     }
     if let (Some(ca), Some(certificate), Some(key)) = (&config.ca, &config.certificate, &config.key)
@@ -274,7 +286,7 @@ fn proof(around: &HostEnvironment, config: &meerkat_config::Cluster) -> Option<C
             key,
         });
     }
-    let is_image = around.text(BY_HOSTNAME) == Some("true");
+    let is_image = host_environment.text(BY_HOSTNAME) == Some("true");
     let well_known = is_image.then(|| Secret::new(WELL_KNOWN_COOKIE));
     config
         .cookie
@@ -292,12 +304,15 @@ struct OwnName {
 }
 
 impl OwnName {
-    fn of(around: &HostEnvironment, configured: Option<&NodeName>) -> Result<OwnName, PlanError> {
-        let is_given = ["NODE_TYPE", "NODE_NAME", "NODE_HOST"]
+    fn of(
+        host_environment: &HostEnvironment,
+        configured: Option<&NodeName>,
+    ) -> Result<OwnName, PlanError> {
+        let is_explicit = ["NODE_TYPE", "NODE_NAME", "NODE_HOST"]
             .iter()
-            .any(|name| around.text(name).is_some());
+            .any(|name| host_environment.text(name).is_some());
         if let Some((name, host)) = configured
-            .filter(|_| !is_given)
+            .filter(|_| !is_explicit)
             .and_then(|name| name.as_str().split_once('@'))
         {
             return Ok(OwnName {
@@ -307,27 +322,36 @@ impl OwnName {
             });
         }
         let short = || {
-            around
+            host_environment
                 .host
                 .split('.')
                 .next()
                 .filter(|host| !host.is_empty())
                 .unwrap_or("localhost")
         };
-        let found = match around.text("NODE_TYPE") {
+        let found = match host_environment.text("NODE_TYPE") {
             None | Some("sname") => short(),
-            Some("name") => around.full_host.as_deref().unwrap_or(&around.host),
-            Some(_) => return Err(around.invalid_value("NODE_TYPE", "sname or name")),
+            Some("name") => host_environment
+                .full_host
+                .as_deref()
+                .unwrap_or(&host_environment.host),
+            Some(_) => return Err(host_environment.invalid_value("NODE_TYPE", "sname or name")),
         };
-        let host = around.text("NODE_HOST").unwrap_or(found).to_owned();
-        let name = around.text("NODE_NAME").unwrap_or("meerkat").to_owned();
-        let is_full = around.full_host.is_some()
-            || around.host.contains('.')
-            || around.text("NODE_HOST").is_some();
+        let host = host_environment
+            .text("NODE_HOST")
+            .unwrap_or(found)
+            .to_owned();
+        let name = host_environment
+            .text("NODE_NAME")
+            .unwrap_or("meerkat")
+            .to_owned();
+        let is_full = host_environment.full_host.is_some()
+            || host_environment.host.contains('.')
+            || host_environment.text("NODE_HOST").is_some();
         Ok(OwnName {
             name,
             host,
-            is_short_for_full: around.text("NODE_TYPE") == Some("name") && !is_full,
+            is_short_for_full: host_environment.text("NODE_TYPE") == Some("name") && !is_full,
         })
     }
 

@@ -250,9 +250,10 @@ fn configuration_determines_name_and_role() {
         .map(|seed| seed.address.as_str())
         .collect();
     assert_eq!(seeds, ["c:1"], "without itself");
-    let given = host_environment("x-1", &[("NODE_NAME", "n"), ("CLUSTER_COOKIE", "variable")]);
+    let environment =
+        host_environment("x-1", &[("NODE_NAME", "n"), ("CLUSTER_COOKIE", "variable")]);
     let found = plan(
-        &given,
+        &environment,
         &config("cookie = \"file\"\nadvertise = \"10.1.1.1\""),
     )
     .unwrap();
@@ -276,8 +277,8 @@ fn image_without_a_cookie_uses_the_default_and_warns() {
         found.warnings[0]
     );
 
-    let given = [image[0], ("CLUSTER_COOKIE", "hunter2")];
-    let found = plan(&host_environment("m-1", &given), &config("")).unwrap();
+    let environment = [image[0], ("CLUSTER_COOKIE", "hunter2")];
+    let found = plan(&host_environment("m-1", &environment), &config("")).unwrap();
     assert!(!found.cluster.as_ref().unwrap().is_cookie_well_known);
     assert!(found.warnings.is_empty());
     assert!(!format!("{found:?}").contains("hunter2"));
@@ -316,7 +317,7 @@ fn image_without_a_cookie_uses_the_default_and_warns() {
 #[test]
 fn invalid_settings_are_rejected() {
     let cookie = ("CLUSTER_COOKIE", "s");
-    for (variables, said) in [
+    for (variables, message) in [
         (
             vec![("CLUSTER_WITH", "one"), cookie],
             "CLUSTER_WITH: must be a node's name",
@@ -349,7 +350,7 @@ fn invalid_settings_are_rejected() {
         let error = plan(&host_environment("m-1", &variables), &config(""))
             .unwrap_err()
             .to_string();
-        assert!(error.starts_with(said), "{error}");
+        assert!(error.starts_with(message), "{error}");
     }
     let error = plan(
         &host_environment("m", &[]),

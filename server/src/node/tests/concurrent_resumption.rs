@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use cluster::transport::Weather;
+use cluster::transport::NetworkConditions;
 use tokio::time::Instant;
 
 use super::{
@@ -119,7 +119,7 @@ async fn immediate_second_resumption_finds_the_session_on_any_node() {
             let when = format!("{first}, then {second} after {lag} ms");
             let (servers, romeo, id, h) = scene().await;
             let delay = Duration::from_millis(1)..Duration::from_millis(20);
-            servers.network.set_weather(Weather {
+            servers.network.set_conditions(NetworkConditions {
                 delay,
                 lost_per_mille: 0,
             });

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use cluster::transport::Weather;
+use cluster::transport::NetworkConditions;
 use xmpp_core::{Kind, Stanza, Type, ns};
 
 use super::{Servers, pause};
@@ -117,7 +117,7 @@ const MESSAGES_PER_SENDER: u64 = 120;
 
 async fn follow_three(seed: u64) {
     let servers = Servers::new(3).await;
-    servers.network.set_weather(Weather {
+    servers.network.set_conditions(NetworkConditions {
         delay: Duration::from_micros(200)..Duration::from_millis(20),
         lost_per_mille: 0,
     });

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD as BASE64;
-use cluster::transport::{MemoryNetwork, Weather};
+use cluster::transport::{MemoryNetwork, NetworkConditions};
 use cluster::{
     Disk, Member, MemberParts, MemoryDisk, MessageReceiver, NodeAddress, NodeId, SessionTable,
     Settings,
@@ -51,7 +51,7 @@ impl Servers {
         configure: impl Fn(&mut Config),
         view: impl Fn(&Arc<MemoryStore>) -> Arc<MemoryStore>,
     ) -> Servers {
-        let network = MemoryNetwork::new(u64::from(count), Weather::calm());
+        let network = MemoryNetwork::new(u64::from(count), NetworkConditions::reliable());
         let store = Arc::new(MemoryStore::new());
         let folder = TempDir::new().expect("a folder");
         let mut nodes = Vec::new();

@@ -239,7 +239,7 @@ impl TieredStore {
             return Ok(false);
         };
         self.store
-            .write(Write::Under {
+            .write(Write::WithLease {
                 lease,
                 write: Box::new(Write::Cold(change)),
             })

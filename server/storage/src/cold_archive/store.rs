@@ -140,7 +140,7 @@ impl TieredStore {
                 number: file.number,
             }));
             self.store
-                .write(Write::Under {
+                .write(Write::WithLease {
                     lease: lease.clone(),
                     write: remove,
                 })
@@ -184,7 +184,7 @@ impl TieredStore {
                 left,
             });
             if let Some(lease) = lease {
-                write = Write::Under {
+                write = Write::WithLease {
                     lease: lease.clone(),
                     write: Box::new(write),
                 };
@@ -234,7 +234,7 @@ impl Store for TieredStore {
     fn write<'a>(&'a self, write: Write) -> StoreFut<'a, WriteResult> {
         Box::pin(async move {
             let (lease, inner) = match &write {
-                Write::Under { lease, write } => (Some(lease), &**write),
+                Write::WithLease { lease, write } => (Some(lease), &**write),
                 write => (None, write),
             };
             let Write::PurgeArchive { owner, before, .. } = *inner else {
@@ -301,7 +301,7 @@ impl Store for TieredStore {
 }
 
 /// Implements a trait by delegating to the inner store.
-macro_rules! of_the_store {
+macro_rules! delegate_to_store {
     ($Trait:ident { $( fn $name:ident<$a:lifetime>(&$b:lifetime self $(, $argument:ident: $type:ty)*)
         -> $answer:ty; )* }) => {
         impl $Trait for TieredStore {
@@ -335,7 +335,7 @@ impl OfflineQueue for TieredStore {
     }
 }
 
-of_the_store!(Users {
+delegate_to_store!(Users {
     fn account<'a>(&'a self, jid: &'a BareJid) -> StoreFut<'a, Option<Account>>;
     fn secrets<'a>(&'a self, jid: &'a BareJid) -> StoreFut<'a, Option<Secrets>>;
     fn accounts<'a>(&'a self, domain: &'a str, after: Option<&'a BareJid>, limit: usize) -> StoreFut<'a, Vec<Account>>;
@@ -344,14 +344,14 @@ of_the_store!(Users {
     fn shared_secret<'a>(&'a self, name: &'a str, proposed: Vec<u8>) -> StoreFut<'a, Vec<u8>>;
 });
 
-of_the_store!(Rosters {
+delegate_to_store!(Rosters {
     fn roster<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, Roster>;
     fn roster_since<'a>(&'a self, owner: AccountNumber, version: RosterVersion) -> StoreFut<'a, Option<Vec<RosterChange>>>;
     fn subscription_requests<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, Vec<(BareJid, Bytes)>>;
     fn blocked<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, Vec<Jid>>;
 });
 
-of_the_store!(Items {
+delegate_to_store!(Items {
     fn item<'a>(&'a self, owner: AccountNumber, collection: &'a str, key: &'a str) -> StoreFut<'a, Option<Bytes>>;
     fn items<'a>(&'a self, owner: AccountNumber, collection: &'a str) -> StoreFut<'a, Vec<(String, Bytes)>>;
     fn collections<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, Vec<String>>;
@@ -360,7 +360,7 @@ of_the_store!(Items {
     fn shared_item<'a>(&'a self, collection: &'a str, key: &'a str) -> StoreFut<'a, Option<Bytes>>;
 });
 
-of_the_store!(Files {
+delegate_to_store!(Files {
     fn file<'a>(&'a self, name: &'a str) -> StoreFut<'a, Option<UploadedFile>>;
     fn files<'a>(&'a self, owner: Option<AccountNumber>, after: &'a str, limit: usize) -> StoreFut<'a, Vec<UploadedFile>>;
     fn files_granted<'a>(&'a self, owner: AccountNumber, since: Millis, limit: usize) -> StoreFut<'a, Vec<(Millis, u64)>>;
@@ -368,12 +368,12 @@ of_the_store!(Files {
     fn file_usage<'a>(&'a self, owner: Option<AccountNumber>) -> StoreFut<'a, Usage>;
 });
 
-of_the_store!(Leases {
+delegate_to_store!(Leases {
     fn lease<'a>(&'a self, job: Job, holder: &'a str, time: Duration) -> StoreFut<'a, Option<Lease>>;
     fn release<'a>(&'a self, lease: &'a Lease) -> StoreFut<'a, ()>;
 });
 
-of_the_store!(Nodes {
+delegate_to_store!(Nodes {
     fn cluster<'a>(&'a self) -> StoreFut<'a, Option<ClusterRow>>;
     fn create_cluster<'a>(&'a self, identity: &'a str, by: u32) -> StoreFut<'a, ClusterRow>;
     fn force_new_cluster<'a>(&'a self, was: &'a str, identity: &'a str, by: u32) -> StoreFut<'a, bool>;
@@ -383,13 +383,13 @@ of_the_store!(Nodes {
     fn is_shared<'a>(&'a self) -> bool;
 });
 
-of_the_store!(Outbox {
+delegate_to_store!(Outbox {
     fn outbox<'a>(&'a self, after: OutboxPosition, bytes: u64, rows: u32) -> StoreFut<'a, Vec<OutboxRow>>;
     fn outbox_size<'a>(&'a self) -> StoreFut<'a, OutboxSize>;
     fn outbox_filled<'a>(&'a self) -> Fut<'a, ()>;
 });
 
-of_the_store!(Upgrade {
+delegate_to_store!(Upgrade {
     fn schema<'a>(&'a self) -> StoreFut<'a, SchemaStatus>;
     fn finish_schema<'a>(&'a self, when: Finish) -> StoreFut<'a, SchemaStatus>;
 });

@@ -146,7 +146,7 @@ impl JobLease {
             limit: Job::ALL.len() as u32,
         };
         self.store
-            .write(Write::Under {
+            .write(Write::WithLease {
                 lease,
                 write: Box::new(write),
             })

@@ -24,7 +24,7 @@ use parking_lot::Mutex;
 use xmpp_core::{BareJid, Jid};
 
 use crate::archive::{ArchiveFilter, PageEnd};
-use crate::has_own_nodes;
+use crate::impl_local_nodes;
 use crate::leases::LocalLeases;
 use crate::nodes::LocalNodes;
 use crate::outbox::{AccountEvent, OutboxGate};
@@ -460,7 +460,7 @@ impl Items for MemoryStore {
     }
 }
 
-has_own_nodes!(MemoryStore);
+impl_local_nodes!(MemoryStore);
 
 impl Leases for MemoryStore {
     fn lease<'a>(

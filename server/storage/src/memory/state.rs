@@ -282,7 +282,7 @@ impl State {
             Write::Room(write) => self.write_room(write),
             Write::Pubsub(write) => self.write_pubsub(write),
             Write::Cold(_) => Err(StoreError::no_catalogue()),
-            Write::Under { lease, write } => {
+            Write::WithLease { lease, write } => {
                 leases.check(&lease)?;
                 self.apply(leases, *write)
             }

@@ -7,6 +7,7 @@
 /// longest match applies.
 #[rustfmt::skip]
 const MOVED: &[(&str, &str)] = &[
+    ("cluster::links::connecting", "cluster::links::calling"),
     ("meerkat_backends", "server::plugins"),
     ("meerkat_backends::auth::http", "server::plugins::http_auth"),
     ("meerkat_backends::auth::jwt", "server::plugins::jwt"),

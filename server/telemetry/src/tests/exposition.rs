@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::sync::Arc;
 
-use meerkat_storage::{Operation, Plugin, PoolState, StoreObserver};
+use meerkat_storage::{BackendKind, Operation, PoolState, StoreObserver};
 
 use crate::metrics::Metrics;
 
@@ -75,8 +75,8 @@ fn page() -> BTreeMap<String, Family> {
             operation != Operation::RedisLook,
         );
     }
-    metrics.batched(Plugin::Postgres, 30);
-    metrics.pooled(Plugin::Postgres, PoolState::InUse, 3);
+    metrics.batched(BackendKind::Postgres, 30);
+    metrics.pooled(BackendKind::Postgres, PoolState::InUse, 3);
     families(&metrics.exposition())
 }
 
@@ -180,7 +180,7 @@ fn histograms_are_cumulative_and_end_with_the_total() {
         }
         for (labels, buckets) in buckets {
             histograms += 1;
-            let single = |what: &str| single.get(&(what.to_owned(), labels.clone())).copied();
+            let single = |suffix: &str| single.get(&(suffix.to_owned(), labels.clone())).copied();
             assert!(
                 buckets.is_sorted_by(|one, next| one.0 < next.0 && one.1 <= next.1),
                 "{name}"

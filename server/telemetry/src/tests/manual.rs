@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use meerkat_base::testing::{in_checkout, workspace};
-use meerkat_storage::{Operation, Plugin, PoolState, StoreObserver};
+use meerkat_storage::{BackendKind, Operation, PoolState, StoreObserver};
 
 use super::exposition::{Family, families};
 use crate::metrics::Metrics;
@@ -58,7 +58,7 @@ fn manual_matches_the_exposed_metrics() {
     let (before, rest) = text
         .split_once(begin)
         .expect("the marker before the tables");
-    let (shown, after) = rest.split_once(end).expect("the marker after the tables");
+    let (documented, after) = rest.split_once(end).expect("the marker after the tables");
     let tables = tables();
     if std::env::var_os("MEERKAT_WRITE_METRICS").is_some() {
         std::fs::write(
@@ -69,7 +69,7 @@ fn manual_matches_the_exposed_metrics() {
         return;
     }
     assert!(
-        shown == tables,
+        documented == tables,
         "docs/reference/metrics.md is out of date. Regenerate it with:\n\
          MEERKAT_WRITE_METRICS=1 tests/run --cargo test --workspace --lib tests::manual"
     );
@@ -112,9 +112,9 @@ fn everything() -> Arc<Metrics> {
     Operation::ALL
         .iter()
         .for_each(|operation| metrics.operation_finished(*operation, Duration::ZERO, true));
-    Plugin::ALL
+    BackendKind::ALL
         .iter()
-        .for_each(|plugin| metrics.pooled(*plugin, PoolState::InUse, 0));
+        .for_each(|backend| metrics.pooled(*backend, PoolState::InUse, 0));
     metrics
 }
 

@@ -10,7 +10,7 @@
 
 use ahash::RandomState;
 use meerkat_config::Limit;
-use meerkat_telemetry::limit::Bound;
+use meerkat_telemetry::limit::LimitKind;
 use tokio::time::Instant;
 
 use super::window::SlidingWindows;
@@ -30,7 +30,7 @@ struct Account(u64);
 type Pair = (Source, Account);
 
 struct ByAddress {
-    most: Limit,
+    max: Limit,
     failures: SlidingWindows<Pair>,
     /// The part of those failures that counts against other accounts.
     shares: SlidingWindows<Pair>,
@@ -39,7 +39,7 @@ struct ByAddress {
 }
 
 struct ByAccount {
-    most: Limit,
+    max: Limit,
     failures: SlidingWindows<Account>,
     from: SlidingWindows<Pair>,
 }
@@ -48,13 +48,13 @@ impl Logins {
     pub fn new(by_address: WindowLimit, by_account: WindowLimit) -> Logins {
         Logins {
             by_address: ByAddress {
-                most: by_address.most,
+                max: by_address.max,
                 failures: SlidingWindows::new(by_address.within),
                 shares: SlidingWindows::new(by_address.within),
                 shared: SlidingWindows::new(by_address.within),
             },
             by_account: ByAccount {
-                most: by_account.most,
+                max: by_account.max,
                 failures: SlidingWindows::new(by_account.within),
                 from: SlidingWindows::new(by_account.within),
             },
@@ -62,13 +62,13 @@ impl Logins {
         }
     }
 
-    pub fn check(&mut self, source: Source, account: &str, now: Instant) -> Result<(), Bound> {
+    pub fn check(&mut self, source: Source, account: &str, now: Instant) -> Result<(), LimitKind> {
         let pair = self.pair(source, account);
         if self.by_address.refuses(pair, now) {
-            return Err(Bound::FailedLoginsPerAddress);
+            return Err(LimitKind::FailedLoginsPerAddress);
         }
         if self.by_account.refuses(pair, now) {
-            return Err(Bound::FailedLoginsPerAccount);
+            return Err(LimitKind::FailedLoginsPerAccount);
         }
         Ok(())
     }
@@ -102,7 +102,7 @@ impl Logins {
 
 impl ByAddress {
     fn refuses(&mut self, pair: Pair, now: Instant) -> bool {
-        let Limit::AtMost(most) = self.most else {
+        let Limit::AtMost(max) = self.max else {
             return false;
         };
         let others = self
@@ -110,15 +110,15 @@ impl ByAddress {
             .count(&pair.0, now)
             .saturating_sub(self.shares.count(&pair, now));
         // The threshold is at least two, so that one account's share never reaches it.
-        self.failures.count(&pair, now) >= most || others >= most.max(2)
+        self.failures.count(&pair, now) >= max || others >= max.max(2)
     }
 
     fn failed(&mut self, pair: Pair, now: Instant) {
-        let Limit::AtMost(most) = self.most else {
+        let Limit::AtMost(max) = self.max else {
             return;
         };
         self.failures.add(pair, now);
-        if self.shares.count(&pair, now) < (most / 10).max(1) {
+        if self.shares.count(&pair, now) < (max / 10).max(1) {
             self.shares.add(pair, now);
             self.shared.add(pair.0, now);
         }
@@ -134,14 +134,14 @@ impl ByAddress {
 
 impl ByAccount {
     fn refuses(&mut self, pair: Pair, now: Instant) -> bool {
-        let Limit::AtMost(most) = self.most else {
+        let Limit::AtMost(max) = self.max else {
             return false;
         };
-        self.failures.count(&pair.1, now) >= most && self.from.count(&pair, now) > 0
+        self.failures.count(&pair.1, now) >= max && self.from.count(&pair, now) > 0
     }
 
     fn failed(&mut self, pair: Pair, now: Instant) {
-        if self.most == Limit::None {
+        if self.max == Limit::None {
             return;
         }
         self.failures.add(pair.1, now);

@@ -22,7 +22,7 @@ use arc_swap::ArcSwap;
 use meerkat_config::{Config, Limit};
 use meerkat_storage::Cache;
 use meerkat_storage::cache::Attempt;
-use meerkat_telemetry::limit::Bound;
+use meerkat_telemetry::limit::LimitKind;
 use parking_lot::Mutex;
 use tokio::time::Instant;
 use xmpp_core::BareJid;
@@ -51,7 +51,7 @@ struct Settings {
 /// A limit within a time window.
 #[derive(Debug, Clone, Copy, PartialEq)]
 struct WindowLimit {
-    most: Limit,
+    max: Limit,
     within: Duration,
 }
 
@@ -62,10 +62,10 @@ struct OpenConnections {
     by_source: Mutex<HashMap<Source, u64, RandomState>>,
 }
 
-/// Counts the connections of one listener, up to `most`.
+/// Counts the connections of one listener, up to `max`.
 pub struct ListenerLimit {
     open: Arc<AtomicU64>,
-    most: Limit,
+    max: Limit,
 }
 
 /// An admitted connection. Dropping it releases its slot.
@@ -118,18 +118,18 @@ impl Admission {
     }
 
     /// Admits a connection from `address`, or returns the limit that rejects it.
-    pub fn admit(&self, address: IpAddr) -> Result<Permit, Bound> {
+    pub fn admit(&self, address: IpAddr) -> Result<Permit, LimitKind> {
         let permit = self.admit_without_address()?;
         self.count_address(permit, address)
     }
 
     /// Admits a connection whose address is not known yet, because a proxy has still to report it.
-    pub fn admit_without_address(&self) -> Result<Permit, Bound> {
+    pub fn admit_without_address(&self) -> Result<Permit, LimitKind> {
         take(
             &self.open.all,
             Limit::AtMost(self.settings.load().connections),
         )
-        .ok_or(Bound::Connections)?;
+        .ok_or(LimitKind::Connections)?;
         Ok(Permit {
             open: self.open.clone(),
             source: None,
@@ -138,14 +138,14 @@ impl Admission {
     }
 
     /// Applies the per-address limit to a connection, once its address is known.
-    pub fn count_address(&self, mut permit: Permit, address: IpAddr) -> Result<Permit, Bound> {
+    pub fn count_address(&self, mut permit: Permit, address: IpAddr) -> Result<Permit, LimitKind> {
         let source = Source::of(address);
-        let most = self.settings.load().connections_per_address;
+        let max = self.settings.load().connections_per_address;
         // Count even without a limit: a reload may set one while connections are open.
         let mut by_source = self.open.by_source.lock();
         let count = by_source.entry(source).or_default();
-        if !most.allows(*count + 1) {
-            return Err(Bound::ConnectionsPerAddress);
+        if !max.allows(*count + 1) {
+            return Err(LimitKind::ConnectionsPerAddress);
         }
         *count += 1;
         drop(by_source);
@@ -160,7 +160,7 @@ impl Admission {
 
     /// Checks whether a login attempt is allowed. One account's failures never block another
     /// account.
-    pub async fn may_log_in(&self, address: IpAddr, account: &BareJid) -> Result<(), Bound> {
+    pub async fn may_log_in(&self, address: IpAddr, account: &BareJid) -> Result<(), LimitKind> {
         self.check_locally(address, account)?;
         self.share(address, account.as_str(), Attempt::Check).await
     }
@@ -185,7 +185,12 @@ impl Admission {
             .await;
     }
 
-    async fn share(&self, address: IpAddr, account: &str, attempt: Attempt) -> Result<(), Bound> {
+    async fn share(
+        &self,
+        address: IpAddr,
+        account: &str,
+        attempt: Attempt,
+    ) -> Result<(), LimitKind> {
         let Some(shared) = &self.shared else {
             return Ok(());
         };
@@ -198,7 +203,7 @@ impl Admission {
 
 /// The counters of this node.
 impl Admission {
-    fn check_locally(&self, address: IpAddr, account: &BareJid) -> Result<(), Bound> {
+    fn check_locally(&self, address: IpAddr, account: &BareJid) -> Result<(), LimitKind> {
         self.logins
             .lock()
             .check(Source::of(address), account.as_str(), Instant::now())
@@ -220,8 +225,8 @@ impl Admission {
 
 impl Settings {
     fn new(config: &Config) -> Settings {
-        let limited = |most, seconds: u32| WindowLimit {
-            most,
+        let limited = |max, seconds: u32| WindowLimit {
+            max,
             within: Duration::from_secs(seconds.into()),
         };
         let auth = &config.auth;
@@ -241,11 +246,11 @@ impl Settings {
 }
 
 impl ListenerLimit {
-    /// Creates the counter for a listener that allows `most` connections.
-    pub fn new(most: Limit) -> ListenerLimit {
+    /// Creates the counter for a listener that allows `max` connections.
+    pub fn new(max: Limit) -> ListenerLimit {
         ListenerLimit {
             open: Arc::default(),
-            most,
+            max,
         }
     }
 
@@ -257,8 +262,8 @@ impl ListenerLimit {
 
 impl Permit {
     /// Applies the listener's limit to the connection.
-    pub fn with_listener(mut self, port: &ListenerLimit) -> Result<Permit, Bound> {
-        take(&port.open, port.most).ok_or(Bound::MaxConnections)?;
+    pub fn with_listener(mut self, port: &ListenerLimit) -> Result<Permit, LimitKind> {
+        take(&port.open, port.max).ok_or(LimitKind::MaxConnections)?;
         self.port = Some(port.open.clone());
         Ok(self)
     }
@@ -298,10 +303,10 @@ impl Source {
 }
 
 /// Increments `count`. Returns `None` if that would exceed the limit.
-fn take(count: &AtomicU64, most: Limit) -> Option<u64> {
+fn take(count: &AtomicU64, max: Limit) -> Option<u64> {
     count
         .fetch_update(Ordering::Relaxed, Ordering::Relaxed, |count| {
-            most.allows(count + 1).then_some(count + 1)
+            max.allows(count + 1).then_some(count + 1)
         })
         .ok()
 }

@@ -11,7 +11,7 @@ use std::time::Duration;
 
 use meerkat_base::rate_limit::window::RateLimit;
 use meerkat_net::open_files::{Budget, Limits};
-use meerkat_telemetry::limit::Bound;
+use meerkat_telemetry::limit::LimitKind;
 use meerkat_telemetry::metrics::Metrics;
 use parking_lot::Mutex;
 use tokio::net::TcpStream;
@@ -54,7 +54,7 @@ impl Reserve {
         if descriptor < self.budget.ceiling(limit) {
             return true;
         }
-        self.metrics.limit_reached(Bound::OpenFiles);
+        self.metrics.limit_reached(LimitKind::OpenFiles);
         if self.log_lines.lock().take(0u8, 1) {
             tracing::warn!(
                 limit,

@@ -9,7 +9,7 @@ use aws_lc_rs::hmac;
 use meerkat_config::Limit;
 use meerkat_storage::Cache;
 use meerkat_storage::cache::{Attempt, FailureCounter, FailureCounts};
-use meerkat_telemetry::limit::Bound;
+use meerkat_telemetry::limit::LimitKind;
 use tokio::join;
 
 use super::{Settings, Source, WindowLimit};
@@ -33,18 +33,15 @@ impl SharedLoginCounters {
         source: Source,
         account: &str,
         attempt: Attempt,
-    ) -> Result<(), Bound> {
+    ) -> Result<(), LimitKind> {
         let source = self.hash(&source.bytes());
         let account = self.hash(account.as_bytes());
         let by_address = settings.failed_per_address;
         let by_account = settings.failed_per_account;
         // An account's failures count against other accounts at the same address with at most a
         // tenth of the limit. An address's failures count against an account in full.
-        let share = by_address
-            .most
-            .at_most()
-            .map_or(1, |most| (most / 10).max(1));
-        let (of_address, of_account) = join!(
+        let share = by_address.max.at_most().map_or(1, |max| (max / 10).max(1));
+        let (address_counts, account_counts) = join!(
             self.count(
                 by_address,
                 format!("a{source}"),
@@ -60,18 +57,18 @@ impl SharedLoginCounters {
                 attempt
             ),
         );
-        if let (Limit::AtMost(most), Some(counts)) = (by_address.most, of_address) {
+        if let (Limit::AtMost(max), Some(counts)) = (by_address.max, address_counts) {
             let others = counts.group.saturating_sub(counts.share);
             // The threshold is at least two, so that one account's share never reaches it.
-            if counts.member >= most || others >= most.max(2) {
-                return Err(Bound::FailedLoginsPerAddress);
+            if counts.member >= max || others >= max.max(2) {
+                return Err(LimitKind::FailedLoginsPerAddress);
             }
         }
-        if let (Limit::AtMost(most), Some(counts)) = (by_account.most, of_account)
-            && counts.group >= most
+        if let (Limit::AtMost(max), Some(counts)) = (by_account.max, account_counts)
+            && counts.group >= max
             && counts.member > 0
         {
-            return Err(Bound::FailedLoginsPerAccount);
+            return Err(LimitKind::FailedLoginsPerAccount);
         }
         Ok(())
     }
@@ -86,7 +83,7 @@ impl SharedLoginCounters {
         share: u64,
         attempt: Attempt,
     ) -> Option<FailureCounts> {
-        limited.most.at_most()?;
+        limited.max.at_most()?;
         let failures = FailureCounter {
             group,
             member: one,

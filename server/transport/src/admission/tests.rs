@@ -31,7 +31,7 @@ fn total_connections_are_limited_and_released() {
     let second = admission.admit(ip("192.0.2.2")).ok().unwrap();
     assert_eq!(
         admission.admit(ip("192.0.2.3")).err(),
-        Some(Bound::Connections)
+        Some(LimitKind::Connections)
     );
     assert_eq!(admission.connections(), 2);
     drop(first);
@@ -49,7 +49,7 @@ fn connections_are_limited_per_address() {
     for same in ["192.0.2.1", "::ffff:192.0.2.1"] {
         assert_eq!(
             admission.admit(ip(same)).err(),
-            Some(Bound::ConnectionsPerAddress)
+            Some(LimitKind::ConnectionsPerAddress)
         );
     }
     // A rejected connection holds no slot.
@@ -66,7 +66,7 @@ fn ipv6_addresses_are_grouped_by_64_prefix() {
     let admission = admission(|config| config.limits.connections_per_address = Limit::AtMost(1));
     let _romeo = admission.admit(ip("2001:db8:1:2::1")).ok().unwrap();
     let peer_link = admission.admit(ip("2001:db8:1:2:ffff::9"));
-    assert_eq!(peer_link.err(), Some(Bound::ConnectionsPerAddress));
+    assert_eq!(peer_link.err(), Some(LimitKind::ConnectionsPerAddress));
     assert!(admission.admit(ip("2001:db8:1:3::1")).is_ok());
 }
 
@@ -81,7 +81,7 @@ fn per_address_limit_set_by_reload_counts_open_connections() {
     }));
     assert_eq!(
         admission.admit(ip("192.0.2.1")).err(),
-        Some(Bound::ConnectionsPerAddress)
+        Some(LimitKind::ConnectionsPerAddress)
     );
     drop(open);
     assert!(admission.admit(ip("192.0.2.1")).is_ok());
@@ -101,7 +101,7 @@ fn each_listener_has_its_own_limit() {
     let second = admission
         .admit(ip("192.0.2.1"))
         .and_then(|permit| permit.with_listener(&narrow));
-    assert_eq!(second.err(), Some(Bound::MaxConnections));
+    assert_eq!(second.err(), Some(LimitKind::MaxConnections));
     assert!(
         admission
             .admit(ip("192.0.2.1"))
@@ -133,10 +133,10 @@ fn a_connection_can_be_counted_before_its_address_is_known() {
     let second = admission.admit_without_address().ok().unwrap();
     assert_eq!(
         admission.admit_without_address().err(),
-        Some(Bound::Connections)
+        Some(LimitKind::Connections)
     );
     let refused = admission.count_address(second, ip("192.0.2.1"));
-    assert_eq!(refused.err(), Some(Bound::ConnectionsPerAddress));
+    assert_eq!(refused.err(), Some(LimitKind::ConnectionsPerAddress));
     assert_eq!(admission.connections(), 1);
 }
 
@@ -167,51 +167,52 @@ async fn failures_block_account_at_that_address_for_the_window() {
         config.auth.failed_logins_per_address_seconds = 80;
         config.auth.failed_logins_per_account = Limit::None;
     });
-    let here = ip("192.0.2.1");
+    let address = ip("192.0.2.1");
     let elsewhere = ip("192.0.2.2");
     let romeo = account("romeo");
     for _ in 0..3 {
-        assert_eq!(admission.check_locally(here, &romeo), Ok(()));
-        admission.record_local_failure(here, Some(&romeo));
+        assert_eq!(admission.check_locally(address, &romeo), Ok(()));
+        admission.record_local_failure(address, Some(&romeo));
         seconds(5).await;
     }
     assert_eq!(
-        admission.check_locally(here, &romeo),
-        Err(Bound::FailedLoginsPerAddress)
+        admission.check_locally(address, &romeo),
+        Err(LimitKind::FailedLoginsPerAddress)
     );
     assert_eq!(admission.check_locally(elsewhere, &romeo), Ok(()));
     seconds(50).await;
     assert_eq!(
-        admission.check_locally(here, &romeo),
-        Err(Bound::FailedLoginsPerAddress)
+        admission.check_locally(address, &romeo),
+        Err(LimitKind::FailedLoginsPerAddress)
     );
     seconds(16).await;
-    assert_eq!(admission.check_locally(here, &romeo), Ok(()));
+    assert_eq!(admission.check_locally(address, &romeo), Ok(()));
 }
 
 /// Many users behind a NAT share one address.
 #[tokio::test(start_paused = true)]
 async fn failures_of_one_account_never_refuse_anothers_login_from_the_same_address() {
-    for most in [1, 2, 3, 100] {
+    for max in [1, 2, 3, 100] {
         let admission = admission(|config| {
-            config.auth.failed_logins_per_address = Limit::AtMost(most);
+            config.auth.failed_logins_per_address = Limit::AtMost(max);
             config.auth.failed_logins_per_account = Limit::AtMost(1);
         });
-        let here = ip("192.0.2.1");
+        let address = ip("192.0.2.1");
         for _ in 0..1_000 {
-            admission.record_local_failure(here, Some(&account("romeo")));
-            assert_eq!(admission.check_locally(here, &account("juliet")), Ok(()));
+            admission.record_local_failure(address, Some(&account("romeo")));
+            assert_eq!(admission.check_locally(address, &account("juliet")), Ok(()));
         }
-        assert!(admission.check_locally(here, &account("romeo")).is_err());
+        assert!(admission.check_locally(address, &account("romeo")).is_err());
         // Juliet is not blocked by one failure of her own plus Romeo's thousand either.
-        if most > 1 {
+        if max > 1 {
             admission.reload(&config(|config| {
-                config.auth.failed_logins_per_address = Limit::AtMost(most);
+                config.auth.failed_logins_per_address = Limit::AtMost(max);
                 config.auth.failed_logins_per_account = Limit::AtMost(100);
             }));
-            admission.record_local_failure(here, Some(&account("juliet")));
-            (0..1_000).for_each(|_| admission.record_local_failure(here, Some(&account("romeo"))));
-            assert_eq!(admission.check_locally(here, &account("juliet")), Ok(()));
+            admission.record_local_failure(address, Some(&account("juliet")));
+            (0..1_000)
+                .for_each(|_| admission.record_local_failure(address, Some(&account("romeo"))));
+            assert_eq!(admission.check_locally(address, &account("juliet")), Ok(()));
         }
     }
 }
@@ -223,12 +224,12 @@ async fn password_spraying_stays_rate_limited() {
         config.auth.failed_logins_per_address_seconds = 80;
         config.auth.failed_logins_per_account = Limit::None;
     });
-    let here = ip("2001:db8::1");
+    let address = ip("2001:db8::1");
     let guess = |name: u32| {
         let victim = account(&format!("victim{name}"));
-        let allowed = admission.check_locally(here, &victim).is_ok();
+        let allowed = admission.check_locally(address, &victim).is_ok();
         if allowed {
-            admission.record_local_failure(here, Some(&victim));
+            admission.record_local_failure(address, Some(&victim));
         }
         u32::from(allowed)
     };
@@ -266,7 +267,7 @@ async fn account_limit_blocks_only_addresses_that_failed() {
     }
     for host in 0..5 {
         let attempt = admission.check_locally(attacker(host), &romeo);
-        assert_eq!(attempt, Err(Bound::FailedLoginsPerAccount));
+        assert_eq!(attempt, Err(LimitKind::FailedLoginsPerAccount));
         assert_eq!(
             admission.check_locally(attacker(host), &account("juliet")),
             Ok(())
@@ -286,15 +287,15 @@ async fn successful_login_clears_earlier_failures() {
         config.auth.failed_logins_per_address = Limit::AtMost(3);
         config.auth.failed_logins_per_account = Limit::AtMost(3);
     });
-    let here = ip("192.0.2.1");
+    let address = ip("192.0.2.1");
     for _ in 0..20 {
         for name in ["romeo", "juliet", "nurse", "mercutio"] {
             for _ in 0..2 {
-                assert_eq!(admission.check_locally(here, &account(name)), Ok(()));
-                admission.record_local_failure(here, Some(&account(name)));
+                assert_eq!(admission.check_locally(address, &account(name)), Ok(()));
+                admission.record_local_failure(address, Some(&account(name)));
             }
-            assert!(admission.check_locally(here, &account(name)).is_ok());
-            admission.record_local_success(here, &account(name));
+            assert!(admission.check_locally(address, &account(name)).is_ok());
+            admission.record_local_success(address, &account(name));
         }
     }
 }

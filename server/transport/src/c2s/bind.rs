@@ -10,7 +10,7 @@ use meerkat_config::{Config, Conflict};
 use meerkat_router::account_cache::AccountInfo;
 use meerkat_router::session::{ClientConnection, End, MailboxBounds, Session};
 use meerkat_router::{Router, retry_later_error};
-use meerkat_telemetry::limit::Bound as Limit;
+use meerkat_telemetry::limit::LimitKind as Limit;
 use tokio::runtime::Handle;
 use xmpp_core::{Condition, ErrorType, Jid, StanzaError};
 

@@ -9,7 +9,7 @@ use meerkat_net::socket::websocket::WebSocket;
 use meerkat_net::socket::{Socket, buffers};
 use meerkat_router::session::{Delivery, End, MailboxLimit};
 use meerkat_telemetry::labels::SessionState;
-use meerkat_telemetry::limit::Bound;
+use meerkat_telemetry::limit::LimitKind;
 use tokio::time::Instant;
 use xmpp_core::{Element, ErrorType, Jid, Kind, Stanza, StreamCondition, StreamError, Type, ns};
 
@@ -44,8 +44,8 @@ impl Task {
         {
             return end;
         }
-        if let Some(asked) = &self.pending_ping {
-            return asked.at + self.settings.ping_timeout;
+        if let Some(ping) = &self.pending_ping {
+            return ping.at + self.settings.ping_timeout;
         }
         let idle = Duration::from_millis(
             self.router
@@ -83,15 +83,15 @@ impl Task {
                 .saturating_sub(self.session.last_activity()),
         );
         match &self.pending_ping {
-            Some(asked) if self.session.last_activity() != asked.last_input => {
+            Some(ping) if self.session.last_activity() != ping.last_input => {
                 self.pending_ping = None
             }
             // XEP-0199 section 4.1: an unanswered ping means a lost connection. The session may
             // survive it.
-            Some(asked) if asked.at.elapsed() >= self.settings.ping_timeout => {
+            Some(ping) if ping.at.elapsed() >= self.settings.ping_timeout => {
                 self.router
                     .metrics()
-                    .limit_reached(Bound::PingTimeoutSeconds);
+                    .limit_reached(LimitKind::PingTimeoutSeconds);
                 // RFC 6120 section 4.9.3.4, in case the client is still reading.
                 if let Some(connection) = &self.connection {
                     let timeout = StreamError::new(StreamCondition::ConnectionTimeout);
@@ -133,11 +133,12 @@ impl Task {
         }
         self.set_hibernating(false);
         match end {
-            End::Slow(MailboxLimit::Stanzas) => {
-                self.router.metrics().limit_reached(Bound::MailboxStanzas)
-            }
+            End::Slow(MailboxLimit::Stanzas) => self
+                .router
+                .metrics()
+                .limit_reached(LimitKind::MailboxStanzas),
             End::Slow(MailboxLimit::Bytes) => {
-                self.router.metrics().limit_reached(Bound::MailboxBytes)
+                self.router.metrics().limit_reached(LimitKind::MailboxBytes)
             }
             _ => {}
         }

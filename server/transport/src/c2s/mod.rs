@@ -34,7 +34,7 @@ use meerkat_services::accounts::AccountManager;
 use meerkat_services::accounts::hashing::HashingPool;
 use meerkat_services::devices::Devices;
 use meerkat_services::invites::Invites;
-use meerkat_telemetry::limit::Bound;
+use meerkat_telemetry::limit::LimitKind;
 use tokio::sync::watch;
 use tokio::time::Instant;
 
@@ -129,7 +129,7 @@ impl C2s {
                     Some(accepted.info),
                 ),
                 Err(AcceptError::TimedOut) => {
-                    return self.refuse(peer, Bound::UnauthenticatedSeconds);
+                    return self.refuse(peer, LimitKind::UnauthenticatedSeconds);
                 }
                 Err(error) => return tracing::debug!(%peer, %error, "the TLS handshake failed"),
             },
@@ -142,9 +142,9 @@ impl C2s {
             .await;
     }
 
-    fn refuse(&self, peer: SocketAddr, bound: Bound) {
-        self.router.metrics().limit_reached(bound);
-        tracing::debug!(%peer, ?bound, "a connection was refused");
+    fn refuse(&self, peer: SocketAddr, limit: LimitKind) {
+        self.router.metrics().limit_reached(limit);
+        tracing::debug!(%peer, ?limit, "a connection was refused");
     }
 
     /// Serves an in-memory connection like a listener without TLS. Used by tests with paused time.
@@ -192,8 +192,8 @@ mod tests {
             ("the task's future", future(Task::run), 384),
             ("the session", size_of::<Session>(), 624),
         ];
-        for (what, bytes, limit) in sizes {
-            assert!(bytes <= limit, "{what}: {bytes} bytes, at most {limit}");
+        for (name, bytes, limit) in sizes {
+            assert!(bytes <= limit, "{name}: {bytes} bytes, at most {limit}");
         }
     }
 }

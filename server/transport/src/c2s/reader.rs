@@ -8,7 +8,7 @@ use meerkat_base::rate_limit::token_bucket::TokenBucket;
 use meerkat_net::socket::{Socket, buffers};
 use meerkat_router::session::{Delivery, End, Session};
 use meerkat_router::{Handled, Router};
-use meerkat_telemetry::limit::Bound;
+use meerkat_telemetry::limit::LimitKind;
 use tokio::sync::Notify;
 use xmpp_core::xml::{Fault, Frame, Malformed, Scanner};
 use xmpp_core::{Condition, Element, Stanza, StreamCondition, StreamError, ns, sm};
@@ -245,11 +245,11 @@ impl Reader {
         if stanzas >= self.settings.pending_stanzas {
             self.router
                 .metrics()
-                .limit_reached(Bound::PendingCommitStanzas);
+                .limit_reached(LimitKind::PendingCommitStanzas);
         } else if bytes >= self.settings.pending_bytes {
             self.router
                 .metrics()
-                .limit_reached(Bound::PendingCommitBytes);
+                .limit_reached(LimitKind::PendingCommitBytes);
         }
     }
 
@@ -277,8 +277,8 @@ impl Reader {
                 // Answer after all earlier stanzas are handled. The counter is read when `<a/>` is
                 // written.
                 self.session.inbound.until_empty().await;
-                self.session.control.signal(&self.session, |said| {
-                    said.answers_due = (said.answers_due + 1).min(ANSWERS_DUE_MAX);
+                self.session.control.signal(&self.session, |signals| {
+                    signals.answers_due = (signals.answers_due + 1).min(ANSWERS_DUE_MAX);
                 });
             }
             (ns::SM, "a") if self.session.inbound.is_managed() => {
@@ -286,7 +286,7 @@ impl Reader {
                     sm::parse_a(&element).ok_or(StreamError::new(StreamCondition::BadFormat))?;
                 self.session
                     .control
-                    .signal(&self.session, |said| said.acknowledged = Some(h));
+                    .signal(&self.session, |signals| signals.acknowledged = Some(h));
             }
             (ns::SM, "enable") => self.enable(&element).await?,
             (ns::SM, "resume") => {
@@ -295,11 +295,11 @@ impl Reader {
             (ns::CSI, "active") if self.settings.csi => self
                 .session
                 .control
-                .signal(&self.session, |said| said.active = Some(true)),
+                .signal(&self.session, |signals| signals.active = Some(true)),
             (ns::CSI, "inactive") if self.settings.csi => self
                 .session
                 .control
-                .signal(&self.session, |said| said.active = Some(false)),
+                .signal(&self.session, |signals| signals.active = Some(false)),
             // XEP-0077 section 3.1.
             _ => return Err(StreamError::new(StreamCondition::UnsupportedStanzaType)),
         }
@@ -321,21 +321,21 @@ impl Reader {
         );
         self.session
             .control
-            .signal(&self.session, |said| said.enable = Some(enable));
+            .signal(&self.session, |signals| signals.enable = Some(enable));
         Ok(())
     }
 
     fn signal_disconnected(&self) {
         // A newer connection of the session may already have been reported as lost.
-        self.session.control.signal(&self.session, |said| {
-            said.lost = said.lost.max(Some(self.generation))
+        self.session.control.signal(&self.session, |signals| {
+            signals.lost = signals.lost.max(Some(self.generation))
         });
     }
 
     fn signal_output(&self, bytes: Vec<u8>) {
         self.session
             .control
-            .signal(&self.session, |said| said.bytes = Some(bytes));
+            .signal(&self.session, |signals| signals.bytes = Some(bytes));
     }
 
     /// Ends the session with a stream error.

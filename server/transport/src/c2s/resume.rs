@@ -59,12 +59,17 @@ impl TimedOutSessions {
     }
 }
 
-/// Enables stream management. The session can be resumed for at most `most` seconds.
-pub fn enable(router: &Router, session: &Session, wanted: sm::Enable, most: Option<u32>) -> Enable {
+/// Enables stream management. The session can be resumed for at most `maximum` seconds.
+pub fn enable(
+    router: &Router,
+    session: &Session,
+    wanted: sm::Enable,
+    maximum: Option<u32>,
+) -> Enable {
     session.inbound.start_counting();
-    let seconds = most
+    let seconds = maximum
         .filter(|_| wanted.resume)
-        .map(|most| wanted.max.map_or(most, |max| max.min(most)));
+        .map(|maximum| wanted.max.map_or(maximum, |max| max.min(maximum)));
     let id = seconds.map(|_| {
         let boot = router.cluster().this_node().1;
         let new = || {
@@ -152,9 +157,9 @@ pub fn attach(
         previd,
     };
     let mut overtaken = None;
-    session
-        .control
-        .signal(session, |said| overtaken = said.attach.replace(attach));
+    session.control.signal(session, |signals| {
+        overtaken = signals.attach.replace(attach)
+    });
     // Close an earlier resumption attempt that the task has not processed yet.
     if let Some(overtaken) = overtaken {
         close_with_conflict(&overtaken.socket);
@@ -177,7 +182,7 @@ pub fn close_with_conflict(socket: &Socket) {
 /// Writes a stream error and the closing tag without blocking. The session may outlive the
 /// connection.
 pub fn try_end_stream(socket: &Socket, condition: StreamCondition) {
-    let mut last_words = StreamError::new(condition).to_xml();
-    last_words.extend_from_slice(b"</stream:stream>");
-    let _ = socket.try_write(&last_words);
+    let mut final_error = StreamError::new(condition).to_xml();
+    final_error.extend_from_slice(b"</stream:stream>");
+    let _ = socket.try_write(&final_error);
 }

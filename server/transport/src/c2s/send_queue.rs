@@ -38,18 +38,21 @@ impl SendQueue {
 
     /// Appends a stanza, and returns the presence that it supersedes, if any.
     pub fn push(&mut self, delivery: Arc<Delivery>) -> Option<Arc<Delivery>> {
-        let place = self.popped + self.queue.len();
+        let position = self.popped + self.queue.len();
         let replaced = match mergeable(&delivery.stanza) {
             Some(from) => self
                 .presences
                 .get_or_insert_default()
-                .insert(from.clone(), place),
+                .insert(from.clone(), position),
             None => None,
         };
         self.bytes += delivery.bytes as usize;
         self.queue.push_back(Some(delivery));
-        let old =
-            replaced.and_then(|place| self.queue.get_mut(place.checked_sub(self.popped)?)?.take());
+        let old = replaced.and_then(|position| {
+            self.queue
+                .get_mut(position.checked_sub(self.popped)?)?
+                .take()
+        });
         self.bytes -= old.as_ref().map_or(0, |d| d.bytes as usize);
         old
     }
@@ -70,9 +73,9 @@ impl SendQueue {
     }
 
     pub fn pop(&mut self) -> Option<Arc<Delivery>> {
-        while let Some(place) = self.queue.pop_front() {
+        while let Some(position) = self.queue.pop_front() {
             self.popped += 1;
-            if let Some(delivery) = place {
+            if let Some(delivery) = position {
                 self.bytes -= delivery.bytes as usize;
                 return Some(delivery);
             }
@@ -87,8 +90,8 @@ fn mergeable(stanza: &Stanza) -> Option<&Jid> {
     let plain =
         stanza.kind == Kind::Presence && matches!(stanza.type_, Type::None | Type::Unavailable);
     // MUC presence carries status codes and nicknames, so none of it is dropped.
-    let of_a_room = stanza.payload.has_ns(ns::MUC_USER);
-    if plain && !of_a_room {
+    let is_from_room = stanza.payload.has_ns(ns::MUC_USER);
+    if plain && !is_from_room {
         stanza.from.as_ref()
     } else {
         None

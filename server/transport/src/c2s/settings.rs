@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use meerkat_config::{Config, DirectoryKind, TlsMode};
+use meerkat_config::{AuthBackend, Config, TlsMode};
 use meerkat_router::Router;
 use tokio::time::Instant;
 use xmpp_core::ns;
@@ -141,14 +141,14 @@ fn stream_host(config: &Config, router: &Router, name: &str) -> Host {
     let mechanisms = config.mechanisms(name).into_iter();
     let directory = config.auth_backend(name);
     let on = &config.modules;
-    let is_internal = directory == DirectoryKind::Internal;
+    let is_internal = directory == AuthBackend::Internal;
     let credentials = match directory {
-        DirectoryKind::Internal => {
+        AuthBackend::Internal => {
             Credentials::Secrets(vec![ScramHash::Sha256, ScramHash::Sha512, ScramHash::Sha1])
         }
-        DirectoryKind::Http | DirectoryKind::Ldap => Credentials::Verify,
-        DirectoryKind::Jwt => Credentials::Bearer,
-        DirectoryKind::Anonymous => Credentials::Anonymous,
+        AuthBackend::Http | AuthBackend::Ldap => Credentials::Verify,
+        AuthBackend::Jwt => Credentials::Bearer,
+        AuthBackend::Anonymous => Credentials::Anonymous,
     };
     let bind_features = [
         Some(ns::SM),

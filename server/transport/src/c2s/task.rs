@@ -15,7 +15,7 @@ use meerkat_router::Router;
 use meerkat_router::session::control::Signals;
 use meerkat_router::session::{Delivery, Session};
 use meerkat_telemetry::labels::SessionState;
-use meerkat_telemetry::limit::Bound;
+use meerkat_telemetry::limit::LimitKind;
 use tokio::time::Instant;
 use xmpp_core::Kind;
 use xmpp_core::sm::{self, Outgoing};
@@ -194,7 +194,7 @@ impl Task {
 
     /// Applies the signals from the reader and other tasks.
     pub(super) fn apply_signals(&mut self) {
-        let Some(said) = self.session.control.take() else {
+        let Some(signals) = self.session.control.take() else {
             return;
         };
         let Signals {
@@ -209,7 +209,7 @@ impl Task {
             enable,
             active,
             bytes,
-        } = *said;
+        } = *signals;
         if let Some(leaving) = &mut self.transfer_out {
             leaving.has_moved |= moved;
             attach.iter().for_each(|attach| refuse(&attach.socket));
@@ -371,12 +371,12 @@ impl Task {
                 if unacknowledged.queue.is_full() {
                     let stanzas =
                         unacknowledged.queue.len() >= self.settings.unacknowledged_stanzas;
-                    let bound = if stanzas {
-                        Bound::UnacknowledgedStanzas
+                    let limit = if stanzas {
+                        LimitKind::UnacknowledgedStanzas
                     } else {
-                        Bound::UnacknowledgedBytes
+                        LimitKind::UnacknowledgedBytes
                     };
-                    self.router.metrics().limit_reached(bound);
+                    self.router.metrics().limit_reached(limit);
                 }
             }
             None if delivery.stanza.kind == Kind::Message => written.push(delivery),
@@ -429,7 +429,7 @@ impl Task {
             if is_full {
                 self.router
                     .metrics()
-                    .limit_reached(Bound::UnacknowledgedStanzas);
+                    .limit_reached(LimitKind::UnacknowledgedStanzas);
             }
             if is_full || (had_room && self.send_queue.bytes() >= half) {
                 self.announce_end_of_hibernation();
@@ -471,12 +471,12 @@ impl Task {
             tokio::select! {
                 ready = socket.writable() => if ready.is_err() { return false },
                 _ = self.session.wake.notified() => {
-                    let gone = self.session.ended().is_some() || self.session.control.replaces_connection(generation);
-                    if gone { return false }
+                    let is_closed = self.session.ended().is_some() || self.session.control.replaces_connection(generation);
+                    if is_closed { return false }
                 }
                 // BOSH has its own limit, `inactivity_seconds`, which closes the socket.
                 _ = tokio::time::sleep_until(stalled), if !matches!(socket, Socket::Bosh(_)) => {
-                    self.router.metrics().limit_reached(Bound::WriteTimeoutSeconds);
+                    self.router.metrics().limit_reached(LimitKind::WriteTimeoutSeconds);
                     return false;
                 }
             }

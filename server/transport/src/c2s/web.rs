@@ -36,7 +36,7 @@ impl C2s {
     pub fn admit(&self, peer: &WebPeer) -> Option<Permit> {
         self.admission
             .admit(peer.address.ip())
-            .map_err(|bound| self.refuse(peer.address, bound))
+            .map_err(|limit| self.refuse(peer.address, limit))
             .ok()
     }
 

@@ -132,9 +132,9 @@ impl Sender {
         while empty_routes < self.attached.len() && out.len() < WRITE_BYTES && self.has_room() {
             self.turn = (self.turn + 1) % self.attached.len();
             let attachment = &self.attached[self.turn];
-            let may_go = attachment.one_by_one == 0 || self.unconfirmed.is_empty();
+            let may_send = attachment.one_by_one == 0 || self.unconfirmed.is_empty();
             empty_routes += 1;
-            if let Some(delivery) = may_go.then(|| attachment.route.take()).flatten() {
+            if let Some(delivery) = may_send.then(|| attachment.route.take()).flatten() {
                 empty_routes = 0;
                 self.write(
                     delivery,
@@ -148,13 +148,13 @@ impl Sender {
     }
 
     fn has_room(&self) -> bool {
-        let most = match self.confirm {
+        let max = match self.confirm {
             ConfirmationMode::Ping | ConfirmationMode::Kernel if !self.has_answered => {
                 KERNEL_WINDOW
             }
             _ => WINDOW,
         };
-        self.size.stanzas < most.stanzas && self.size.bytes < most.bytes
+        self.size.stanzas < max.stanzas && self.size.bytes < max.bytes
     }
 
     fn write(
@@ -199,9 +199,9 @@ impl Sender {
             .set("xmpp.session", &pair.theirs);
         self.written += 1;
         self.size.add(&delivery);
-        let is_crowded =
+        let is_half_full =
             self.size.stanzas > WINDOW.stanzas / 2 || self.size.bytes > WINDOW.bytes / 2;
-        if !delivery.copy || is_crowded || *one_by_one > 0 {
+        if !delivery.copy || is_half_full || *one_by_one > 0 {
             self.last_needing_confirmation = self.written;
         }
         self.had_presence |= is_presence(&delivery.stanza);
@@ -377,8 +377,8 @@ impl Sender {
 
     fn confirm_up_to(&mut self, number: u64, router: &Arc<Router>) {
         let count = number.saturating_sub(self.confirmed()) as usize;
-        for (place, delivery, _) in self.unconfirmed.drain(..count) {
-            let attachment = &mut self.attached[place];
+        for (index, delivery, _) in self.unconfirmed.drain(..count) {
+            let attachment = &mut self.attached[index];
             attachment.one_by_one = attachment.one_by_one.saturating_sub(1);
             self.size.subtract(&delivery);
             delivery
@@ -400,8 +400,8 @@ impl Sender {
             let _ =
                 tokio::time::timeout(Duration::from_millis(200), self.ping_answered(router)).await;
         }
-        for (place, attachment) in self.attached.drain(..).enumerate() {
-            let own = self.unconfirmed.iter().filter(|(of, ..)| *of == place);
+        for (index, attachment) in self.attached.drain(..).enumerate() {
+            let own = self.unconfirmed.iter().filter(|(of, ..)| *of == index);
             let _ = attachment.detached.send(Detached {
                 end: end.clone(),
                 unconfirmed: own.map(|(_, delivery, _)| delivery.clone()).collect(),

@@ -47,13 +47,13 @@ impl Caller {
         }
         // Each proxy appends its own peer. The last untrusted hop is the client, and may have
         // forged all entries before it.
-        let last_stranger = |hops: Vec<&str>| {
-            let stranger = hops
+        let last_untrusted = |hops: Vec<&str>| {
+            let untrusted = hops
                 .iter()
                 .rfind(|hop| address(hop).is_none_or(|ip| !self.trusts(ip)));
-            stranger.or(hops.first()).map(|hop| address(hop))
+            untrusted.or(hops.first()).map(|hop| address(hop))
         };
-        let ip = match forwarded(headers, "for").map(last_stranger) {
+        let ip = match forwarded(headers, "for").map(last_untrusted) {
             [Some(one), Some(other)] if one != other => None,
             [one, other] => one.or(other).flatten(),
         };

@@ -40,12 +40,12 @@ pub struct TrackedService<A> {
 impl<S> TimeoutStream<S> {
     /// Wraps a stream and its service. `silence` is the idle timeout.
     pub fn new<A>(stream: S, silence: Duration, inner: A) -> (TimeoutStream<S>, TrackedService<A>) {
-        let is_asked = Arc::<AtomicBool>::default();
+        let is_handling = Arc::<AtomicBool>::default();
         let moved = Instant::now();
         let head = moved + HEAD_TIMEOUT;
         let answering = TrackedService {
             inner,
-            is_handling: is_asked.clone(),
+            is_handling: is_handling.clone(),
         };
         let end = Box::pin(sleep_until(head));
         (
@@ -55,7 +55,7 @@ impl<S> TimeoutStream<S> {
                 last_activity: moved,
                 head: Some(head),
                 end,
-                is_handling: is_asked,
+                is_handling,
             },
             answering,
         )
@@ -151,10 +151,10 @@ where
     fn call(&self, request: R) -> Self::Future {
         self.is_handling.store(true, Relaxed);
         let answer = self.inner.call(request);
-        let is_asked = self.is_handling.clone();
+        let is_handling = self.is_handling.clone();
         Box::pin(async move {
             let answer = answer.await;
-            is_asked.store(false, Relaxed);
+            is_handling.store(false, Relaxed);
             answer
         })
     }

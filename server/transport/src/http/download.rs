@@ -68,7 +68,7 @@ async fn answer(
             }
         };
     let length = range.end - range.start;
-    let shown = format!(
+    let blob_headers = format!(
         "bytes {}-{}/{}",
         range.start,
         range.end.saturating_sub(1),
@@ -82,7 +82,7 @@ async fn answer(
     let mut answer = with_file_headers(with(status, body), file, &etag, uploads.now());
     set(&mut answer, header::CONTENT_LENGTH, length.to_string());
     if status == StatusCode::PARTIAL_CONTENT {
-        set(&mut answer, header::CONTENT_RANGE, shown);
+        set(&mut answer, header::CONTENT_RANGE, blob_headers);
     }
     Ok(answer)
 }

@@ -79,16 +79,16 @@ fn links(site: &Site, caller: &Caller, headers: &HeaderMap) -> Vec<Link> {
         }
         host => site.uploads.http_url(domain_of(host, &config)),
     };
-    let Some(place) = base.as_ref().and_then(|base| base.strip_prefix("https://")) else {
+    let Some(authority) = base.as_ref().and_then(|base| base.strip_prefix("https://")) else {
         return Vec::new();
     };
     let websocket = Link {
         rel: "urn:xmpp:alt-connections:websocket",
-        href: format!("wss://{place}{}", websocket::PATH),
+        href: format!("wss://{authority}{}", websocket::PATH),
     };
     let bosh = Link {
         rel: "urn:xmpp:alt-connections:xbosh",
-        href: format!("https://{place}{}", bosh::PATH),
+        href: format!("https://{authority}{}", bosh::PATH),
     };
     config
         .modules

@@ -200,9 +200,9 @@ impl Http {
             &self.router
         };
         let routes = TowerToHyperService::new(router.clone());
-        let asker = caller.clone();
+        let requester = caller.clone();
         let service = service_fn(move |mut request: Request<Incoming>| {
-            request.extensions_mut().insert(asker.clone());
+            request.extensions_mut().insert(requester.clone());
             routes.call(request)
         });
         let (stream, service) = TimeoutStream::new(

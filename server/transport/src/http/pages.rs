@@ -72,12 +72,12 @@ pub fn web_client_dir(config: &Config) -> Option<PathBuf> {
                 .with_file_name("share/meerkat/web-client"),
         )
     };
-    let places = if settings.path.is_some() {
+    let paths = if settings.path.is_some() {
         [settings.path.clone(), None]
     } else {
         [installed(), Some("web-client".into())]
     };
-    places
+    paths
         .into_iter()
         .flatten()
         .find(|folder| folder.join("converse.min.js").is_file())

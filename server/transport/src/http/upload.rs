@@ -100,11 +100,11 @@ async fn put(
         media_type,
     };
     match uploads.begin(&put).await {
-        Ok(coming) => {
+        Ok(upload) => {
             let parts = body
                 .into_data_stream()
                 .map(|part| part.map_err(std::io::Error::other));
-            coming
+            upload
                 .receive(Box::pin(parts) as Content)
                 .await
                 .map_err(|refused| (refusal(&refused), None))
@@ -153,9 +153,9 @@ fn refusal(refused: &UploadError) -> Response<Body> {
             StatusCode::UNSUPPORTED_MEDIA_TYPE,
             format!("The slot is for a Content-Type of {slot}"),
         ),
-        UploadError::Incomplete(why) => plain_text(
+        UploadError::Incomplete(reason) => plain_text(
             StatusCode::BAD_REQUEST,
-            format!("The upload is incomplete: {why}"),
+            format!("The upload is incomplete: {reason}"),
         ),
         UploadError::Timeout => plain_text(StatusCode::REQUEST_TIMEOUT, "The upload timed out"),
         UploadError::Store(error) => store_error(error),

@@ -35,13 +35,13 @@ pub async fn upgrade(
         || !has(header::CONNECTION, "upgrade")
         || !has(header::SEC_WEBSOCKET_VERSION, "13")
     {
-        let why = "This is XMPP over WebSocket, version 13. A reverse proxy must forward the Upgrade and Connection headers";
+        let reason = "This is XMPP over WebSocket, version 13. A reverse proxy must forward the Upgrade and Connection headers";
         return (
             [
                 (header::UPGRADE, "websocket"),
                 (header::SEC_WEBSOCKET_VERSION, "13"),
             ],
-            plain_text(StatusCode::UPGRADE_REQUIRED, why),
+            plain_text(StatusCode::UPGRADE_REQUIRED, reason),
         )
             .into_response();
     }

@@ -126,12 +126,12 @@ impl IncomingPeer<'_> {
         xml: &mut XmlStream,
         to: Option<&str>,
     ) -> Result<(), StreamEnd> {
-        let shaken = self
+        let handshake = self
             .s2s
             .tls
             .accept_server(xml.take_plain().await?, to)
             .await;
-        let (stream, connection) = shaken.inspect_err(
+        let (stream, connection) = handshake.inspect_err(
             |error| tracing::debug!(address = %self.address, %error, "the TLS handshake failed"),
         )?;
         self.certificate = self.s2s.trust.inspect(connection.peer_certificates()).ok();

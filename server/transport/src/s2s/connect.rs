@@ -10,7 +10,7 @@ use meerkat_net::tls::{PeerCertificate, TrustError, ascii};
 use meerkat_net::xml_stream::{
     NEGOTIATION_TIMEOUT, SENDING_TIMEOUT, StreamEnd, XmlStream, set_tcp_timeout,
 };
-use meerkat_telemetry::limit::Bound;
+use meerkat_telemetry::limit::LimitKind;
 use tokio::net::TcpStream;
 use tokio::time::{Instant, timeout};
 use xmpp_core::s2s::dialback::Verdict;
@@ -68,7 +68,7 @@ pub struct Connected {
 impl S2s {
     /// Opens a stream on which `pair.ours` is authenticated.
     pub(super) async fn connect(&self, pair: &Pair) -> Result<Connected, ConnectError> {
-        let _turn = self.connecting.acquire().await;
+        let _permit = self.connecting.acquire().await;
         let by = |preferred| {
             self.try_targets(
                 pair,
@@ -105,14 +105,14 @@ impl S2s {
         id: String,
         key: String,
     ) -> Result<PeerVerification, Verdict> {
-        let ask = async {
-            let _turn = self.verifying.acquire().await;
+        let verify = async {
+            let _permit = self.verifying.acquire().await;
             self.try_targets(pair, Purpose::Verify { id, key }).await
         };
         if self.verifying.available_permits() == 0 {
-            self.router.metrics().limit_reached(Bound::Connecting);
+            self.router.metrics().limit_reached(LimitKind::Connecting);
         }
-        let (verdict, why) = match timeout(VERIFICATION, ask)
+        let (verdict, reason) = match timeout(VERIFICATION, verify)
             .await
             .unwrap_or(Err(ConnectError::Timeout))
         {
@@ -140,7 +140,7 @@ impl S2s {
                 )
             }
         };
-        self.refused_stream(&pair.theirs, &why);
+        self.refused_stream(&pair.theirs, &reason);
         Err(verdict)
     }
 
@@ -206,11 +206,13 @@ impl S2s {
                     Step::Read => outgoing.handle_frame(xml.negotiate().await?, &mut xml.out)?,
                     Step::StartTls => {
                         let stream = xml.take_plain().await?;
-                        let (socket, security, ground) =
+                        let (socket, security, verification) =
                             Box::pin(self.tls_handshake(stream, address, pair, purpose, target))
                                 .await?;
-                        (xml, secured) =
-                            (XmlStream::new(socket, ns::SERVER), Some((security, ground)));
+                        (xml, secured) = (
+                            XmlStream::new(socket, ns::SERVER),
+                            Some((security, verification)),
+                        );
                         Step::Restart
                     }
                     Step::Restart => {
@@ -228,11 +230,11 @@ impl S2s {
             .await
             .unwrap_or(Err(ConnectError::Timeout))
         {
-            Ok((established, (security, ground))) => Ok(Connected {
+            Ok((established, (security, verification))) => Ok(Connected {
                 xml,
                 established,
                 security,
-                verification: ground,
+                verification,
                 uses_a_labels,
             }),
             Err(failure) => {
@@ -257,27 +259,27 @@ impl S2s {
         purpose: &Purpose,
         target: &Target,
     ) -> Result<(Socket, Security, PeerVerification), ConnectError> {
-        let is_unwelcome = match purpose {
+        let is_rejected = match purpose {
             Purpose::Send { preferred, .. } => *preferred == Proof::Dialback,
             Purpose::Verify { .. } => self.domains.history(&pair.theirs, |history| {
                 history.dialback_until > Some(Instant::now())
             }),
         };
-        let ours = (!is_unwelcome).then_some(pair.ours.as_str());
+        let ours = (!is_rejected).then_some(pair.ours.as_str());
         let theirs = pair.theirs.as_str();
-        let shaken = self
+        let handshake = self
             .tls
             .connect_server(stream, ours, theirs, target.tls == S2sTls::Direct)
             .await;
         let (stream, connection) =
-            shaken.map_err(|error| ConnectError::Handshake(error.to_string()))?;
+            handshake.map_err(|error| ConnectError::Handshake(error.to_string()))?;
         let certificate = self.trust.inspect(connection.peer_certificates());
         let security = Security::of(address, &connection, certificate.as_ref().ok());
-        let ground = match self.check(certificate, theirs, target).await {
+        let verification = match self.check(certificate, theirs, target).await {
             Err(_) if self.config().s2s.policy(theirs) == Policy::Dialback => PeerVerification::Dns,
             checked => checked.map_err(ConnectError::Certificate)?,
         };
-        Ok((Socket::tls(stream, connection), security, ground))
+        Ok((Socket::tls(stream, connection), security, verification))
     }
 
     /// Verifies the peer's certificate against the domain, never against the SRV target, which a

@@ -52,12 +52,12 @@ fn fmt_dialback(verdict: &Verdict, f: &mut fmt::Formatter<'_>) -> fmt::Result {
     let Verdict::Error(condition, text) = verdict else {
         return f.write_str("it rejected this server's dialback key as invalid");
     };
-    let why = if text.is_empty() {
+    let reason = if text.is_empty() {
         condition.as_str()
     } else {
         text
     };
-    write!(f, "it could not verify this server by dialback ({why})")
+    write!(f, "it could not verify this server by dialback ({reason})")
 }
 
 impl ConnectError {
@@ -127,7 +127,7 @@ impl From<outgoing::Failure> for ConnectError {
             outgoing::Failure::Ended(error) => StreamEnd::Received(error).into(),
             outgoing::Failure::Protocol(error) => StreamEnd::Fault(error).into(),
             outgoing::Failure::NoTls => ConnectError::NoTls,
-            outgoing::Failure::External(why) => ConnectError::External(why),
+            outgoing::Failure::External(reason) => ConnectError::External(reason),
             outgoing::Failure::Dialback(verdict) => ConnectError::Dialback(verdict),
         }
     }

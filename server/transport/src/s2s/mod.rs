@@ -62,7 +62,7 @@ impl S2s {
     /// Creates the federation state. The dialback `secret` must be the same on all nodes.
     pub fn new(router: Arc<Router>, tls: Arc<Tls>, trust: TrustStore, secret: &[u8]) -> Arc<S2s> {
         let config = router.federation().config().clone();
-        let turns = || Semaphore::new(config.s2s.connecting as usize);
+        let permits = || Semaphore::new(config.s2s.connecting as usize);
         Arc::new(S2s {
             router,
             tls,
@@ -70,8 +70,8 @@ impl S2s {
             secret: Secret::new(secret),
             dns: Mutex::default(),
             admission: Admission::new(&config),
-            connecting: turns(),
-            verifying: turns(),
+            connecting: permits(),
+            verifying: permits(),
             domains: RemoteDomains::default(),
             states: Mutex::default(),
         })

@@ -31,18 +31,18 @@ impl PoisonSearch {
         theirs: &Jid,
         router: &Arc<Router>,
     ) {
-        let is_blamed = matches!(&detached.end, StreamEnd::Received(Some(error)) if matches!(
+        let is_rejected = matches!(&detached.end, StreamEnd::Received(Some(error)) if matches!(
             error.condition,
             PolicyViolation | NotWellFormed | InvalidXml | RestrictedXml | BadFormat | ImproperAddressing | InvalidFrom
         ));
-        let is_fruitless = !detached.has_answered && !detached.unconfirmed.is_empty();
-        self.failed_streams = if is_fruitless && !matches!(detached.end, StreamEnd::Fault(_)) {
+        let made_no_progress = !detached.has_answered && !detached.unconfirmed.is_empty();
+        self.failed_streams = if made_no_progress && !matches!(detached.end, StreamEnd::Fault(_)) {
             self.failed_streams + 1
         } else {
             0
         };
         if let [alone] = &detached.unconfirmed[..]
-            && (is_blamed || self.failed_streams >= BOUNCED)
+            && (is_rejected || self.failed_streams >= BOUNCED)
         {
             let text = format!("{theirs} rejects this stanza: {}", detached.end);
             router
@@ -56,7 +56,7 @@ impl PoisonSearch {
             detached.unconfirmed.clear();
             self.failed_streams = 0;
         }
-        self.one_by_one = if is_blamed || self.failed_streams >= SUSPECTED {
+        self.one_by_one = if is_rejected || self.failed_streams >= SUSPECTED {
             detached.unconfirmed.len()
         } else {
             0

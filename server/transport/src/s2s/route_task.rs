@@ -90,10 +90,10 @@ impl RouteTask {
 
     /// Runs the route. Every idle route holds this future, so all steps except `send_on` are boxed.
     async fn run(mut self: Box<Self>) {
-        let mut goes_on = Box::pin(self.claim()).await;
-        while goes_on && let Some(stream) = Box::pin(self.find_stream()).await {
+        let mut continues = Box::pin(self.claim()).await;
+        while continues && let Some(stream) = Box::pin(self.find_stream()).await {
             let detached = self.send_on(&stream).await;
-            goes_on = Box::pin(self.after_stream(detached, stream.since)).await;
+            continues = Box::pin(self.after_stream(detached, stream.since)).await;
         }
         Box::pin(self.end()).await;
     }
@@ -165,12 +165,12 @@ impl RouteTask {
     async fn pause(&mut self, outage: &mut Outage) -> Option<()> {
         let settings = &self.s2s.config().s2s;
         let longest = SECOND * settings.retry_seconds.min(1 << (self.attempts - 1).min(20));
-        let began = Instant::now();
+        let started = Instant::now();
         let route = self.route.clone();
-        let until = began + longest.mul_f64(rand::random_range(0.75..=1.0));
+        let until = started + longest.mul_f64(rand::random_range(0.75..=1.0));
         outage.next_try = Some(until);
         let pause = async {
-            let is_wanted = || route.has_signal(Signal::Wanted) && began.elapsed() >= SHORT_PAUSE;
+            let is_wanted = || route.has_signal(Signal::Wanted) && started.elapsed() >= SHORT_PAUSE;
             while Instant::now() < until && !route.has_signal(Signal::Retry) && !is_wanted() {
                 sleep_until(until.min(Instant::now() + SECOND / 4)).await;
             }
@@ -262,14 +262,14 @@ impl RouteTask {
         if outage.next_expiry.is_none_or(|due| due > now) {
             return;
         }
-        let briefly = u64::from(settings.connect_seconds) * 1000;
+        let connect_millis = u64::from(settings.connect_seconds) * 1000;
         let wait = match &self.failure {
             ConnectError::Policy => 0,
             _ if self.was_reached().await => {
-                briefly.max(u64::from(settings.wait_hours) * 3_600_000)
+                connect_millis.max(u64::from(settings.wait_hours) * 3_600_000)
             }
             failure if failure.is_not_found() => 0,
-            _ => briefly,
+            _ => connect_millis,
         };
         let expired = match self.router.federation().account_of(&self.route).await {
             Ok(Some(account)) => {
@@ -420,8 +420,8 @@ impl RouteTask {
             self.attempts += u32::from(!std::mem::take(&mut self.may_share));
             return !self.route.has_signal(Signal::End);
         };
-        let was_of_use = detached.has_answered || opened.elapsed() > 2 * SHORT_PAUSE;
-        self.attempts = if was_of_use { 0 } else { self.attempts + 1 };
+        let was_useful = detached.has_answered || opened.elapsed() > 2 * SHORT_PAUSE;
+        self.attempts = if was_useful { 0 } else { self.attempts + 1 };
         self.poison
             .handle_stream_end(&mut detached, &self.route, &self.pair.theirs, &self.router)
             .await;
@@ -502,11 +502,11 @@ async fn attempt(
     let theirs = streams
         .iter()
         .rfind(|stream| stream.is_incoming && stream.is_bidi && stream.find(&pair).is_some());
-    let is_crowded =
+    let has_many_streams =
         may_share && streams.iter().filter(|stream| !stream.is_incoming).count() >= OWN_STREAMS;
     let shared = streams
         .iter()
-        .filter(|stream| is_crowded && stream.can_be_shared)
+        .filter(|stream| has_many_streams && stream.can_be_shared)
         .min_by_key(|stream| stream.state.lock().pairs.len());
     match theirs.or(shared) {
         Some(stream) => Ok(stream.clone()),

@@ -71,7 +71,7 @@ pub struct StreamReport {
 
 impl S2s {
     pub(super) fn set_state(&self, pair: &Pair, state: Option<RouteState>) {
-        let is_away = |state: &Option<RouteState>| {
+        let is_unreachable = |state: &Option<RouteState>| {
             i64::from(matches!(
                 state,
                 Some(RouteState::Down {
@@ -80,7 +80,7 @@ impl S2s {
                 })
             ))
         };
-        let now = is_away(&state);
+        let now = is_unreachable(&state);
         let mut states = self.states.lock();
         let before = match state {
             Some(state) => states.insert(pair.clone(), state),
@@ -90,35 +90,35 @@ impl S2s {
             .metrics()
             .remote
             .routes_unreachable
-            .add(now - is_away(&before));
+            .add(now - is_unreachable(&before));
     }
 
     /// Records a failed attempt. A reason is logged only once, however often it repeats.
     pub(super) fn record_failure(&self, pair: &Pair, failure: &ConnectError) {
-        let sentence = failure.message(&pair.theirs);
+        let message = failure.message(&pair.theirs);
         if self
             .domains
             .history(&pair.theirs, |history| {
-                history.last_error.replace(sentence.clone())
+                history.last_error.replace(message.clone())
             })
             .as_ref()
-            != Some(&sentence)
+            != Some(&message)
         {
-            tracing::warn!(ours = %pair.ours, "{sentence}");
+            tracing::warn!(ours = %pair.ours, "{message}");
         }
     }
 
-    pub(super) fn refused_stream(&self, theirs: &Jid, why: &str) {
-        let sentence = format!("a stream from {theirs} was refused: {why}");
+    pub(super) fn refused_stream(&self, theirs: &Jid, reason: &str) {
+        let message = format!("a stream from {theirs} was refused: {reason}");
         if self
             .domains
             .history(theirs, |history| {
-                history.last_refusal.replace(sentence.clone())
+                history.last_refusal.replace(message.clone())
             })
             .as_ref()
-            != Some(&sentence)
+            != Some(&message)
         {
-            tracing::info!("{sentence}");
+            tracing::info!("{message}");
         }
     }
 

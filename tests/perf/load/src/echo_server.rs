@@ -26,7 +26,7 @@ use crate::xmpp::scan;
 use crate::xmpp::wire::{Transport, Wire};
 
 /// Maximum bytes queued for a session. Further messages are dropped.
-const MOST_WAITING_BYTES: usize = 4 * 1024 * 1024;
+const QUEUE_MAX_BYTES: usize = 4 * 1024 * 1024;
 
 #[derive(Args, Debug)]
 pub struct EchoServer {
@@ -63,7 +63,7 @@ pub async fn run(options: &EchoServer) -> Result<()> {
         .zip(options.key.as_ref())
         .map(acceptor)
         .transpose()?;
-    let house = Arc::new(House {
+    let state = Arc::new(ServerState {
         mailboxes: Mutex::new(HashMap::new()),
         messages: AtomicU64::new(0),
         mischief: [
@@ -76,11 +76,11 @@ pub async fn run(options: &EchoServer) -> Result<()> {
     });
     loop {
         let (socket, _) = listener.accept().await?;
-        let house = house.clone();
+        let state = state.clone();
         let acceptor = acceptor.clone();
         tokio::spawn(async move {
             // An error affects only this connection.
-            let _ = serve(socket, acceptor, house).await;
+            let _ = serve(socket, acceptor, state).await;
         });
     }
 }
@@ -104,7 +104,7 @@ fn acceptor((certificate, key): (&PathBuf, &PathBuf)) -> Result<TlsAcceptor> {
     Ok(TlsAcceptor::from(Arc::new(config)))
 }
 
-struct House {
+struct ServerState {
     mailboxes: Mutex<HashMap<Vec<u8>, Arc<Mailbox>>>,
     messages: AtomicU64,
     /// Intervals for dropping, repeating, swapping and bouncing messages. Zero disables a fault.
@@ -118,32 +118,36 @@ struct Mailbox {
     waiting: Mutex<(Vec<u8>, Option<Waker>)>,
 }
 
-struct Guest {
+struct Client {
     wire: Wire,
-    house: Arc<House>,
+    state: Arc<ServerState>,
     user: Vec<u8>,
     mailbox: Arc<Mailbox>,
     leaving: bool,
 }
 
-async fn serve(socket: TcpStream, acceptor: Option<TlsAcceptor>, house: Arc<House>) -> Result<()> {
+async fn serve(
+    socket: TcpStream,
+    acceptor: Option<TlsAcceptor>,
+    state: Arc<ServerState>,
+) -> Result<()> {
     socket.set_nodelay(true)?;
     let transport = match acceptor {
         None => Transport::Plain(socket),
         Some(acceptor) => Transport::Tls(Box::new(acceptor.accept(socket).await?.into())),
     };
     let wire = Wire::new(transport);
-    let mut guest = Guest {
+    let mut client = Client {
         wire,
-        house,
+        state,
         user: Vec::new(),
         mailbox: Arc::default(),
         leaving: false,
     };
-    poll_fn(|cx| guest.poll(cx)).await
+    poll_fn(|cx| client.poll(cx)).await
 }
 
-impl Guest {
+impl Client {
     fn poll(&mut self, cx: &mut Context<'_>) -> Poll<Result<()>> {
         loop {
             while let Some(frame) = self.wire.inbox.next_frame()? {
@@ -167,9 +171,9 @@ impl Guest {
     }
 
     fn take(&mut self, frame: Frame) {
-        let Guest {
+        let Client {
             wire,
-            house,
+            state,
             user,
             mailbox,
             leaving,
@@ -197,20 +201,20 @@ impl Guest {
             Frame::Stanza(range) => {
                 let stanza = wire.inbox.bytes(&range);
                 if stanza.starts_with(b"<message") {
-                    house.forward(stanza, mailbox);
+                    state.forward(stanza, mailbox);
                 } else if stanza.starts_with(b"<auth") {
                     *user = username(stanza);
                     out.extend_from_slice(b"<success xmlns='urn:ietf:params:xml:ns:xmpp-sasl'/>");
                     wire.inbox.restart();
                 } else if stanza.starts_with(b"<iq") {
-                    out.extend_from_slice(&house.answer(stanza, user, mailbox));
+                    out.extend_from_slice(&state.answer(stanza, user, mailbox));
                 }
             }
         }
     }
 }
 
-impl House {
+impl ServerState {
     /// Accepts any bind request, and answers other IQs with an empty result.
     fn answer(&self, stanza: &[u8], user: &[u8], mailbox: &Arc<Mailbox>) -> Vec<u8> {
         let id = scan::attribute_text(scan::start_tag(stanza), "id").unwrap_or_default();
@@ -270,7 +274,7 @@ impl Mailbox {
         let Ok(mut waiting) = self.waiting.lock() else {
             return;
         };
-        if waiting.0.len() + stanza.len() > MOST_WAITING_BYTES {
+        if waiting.0.len() + stanza.len() > QUEUE_MAX_BYTES {
             return;
         }
         waiting.0.extend_from_slice(stanza);

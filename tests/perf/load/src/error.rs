@@ -39,7 +39,7 @@ impl fmt::Display for LoadError {
             LoadError::Stream(text) => write!(f, "stream error: {text}"),
             LoadError::Framing(reason) => write!(f, "malformed stream: {reason}"),
             LoadError::Refused { step, answer } => write!(f, "{step} refused: {answer}"),
-            LoadError::NotOffered(what) => write!(f, "the server does not offer {what}"),
+            LoadError::NotOffered(feature) => write!(f, "the server does not offer {feature}"),
             LoadError::Scram(reason) => write!(f, "SCRAM: {reason}"),
             LoadError::Options(reason) => write!(f, "options: {reason}"),
             LoadError::File(reason) => write!(f, "file: {reason}"),

@@ -20,7 +20,7 @@ use crate::xmpp::scan;
 use crate::xmpp::session::Session;
 
 /// Backpressure limit: a talker with this many unwritten bytes pauses until the server reads some.
-const MOST_UNWRITTEN_BYTES: usize = 256 * 1024;
+const UNWRITTEN_MAX_BYTES: usize = 256 * 1024;
 /// Timeout for the final acknowledgement.
 const SETTLE_TIMEOUT: Duration = Duration::from_secs(5);
 
@@ -49,7 +49,7 @@ pub enum Pace {
     Schedule { first: u64, interval: u64 },
 }
 
-pub struct Talker {
+pub struct Sender {
     pub session: Session,
     pub template: Template,
     pub flow: Arc<Flow>,
@@ -118,7 +118,7 @@ impl Flow {
     }
 }
 
-impl Talker {
+impl Sender {
     /// Sends until `stop` changes. Returns the number of unacknowledged stanzas.
     pub async fn run(mut self, mut stop: watch::Receiver<bool>) -> u64 {
         let outcome = tokio::select! {
@@ -132,7 +132,7 @@ impl Talker {
     /// Sends due messages. Returns `Ready` only with an error.
     fn poll(&mut self, cx: &mut Context<'_>) -> Poll<Result<()>> {
         loop {
-            let Talker { session, meter, .. } = self;
+            let Sender { session, meter, .. } = self;
             session.poll_stanzas(cx, |stanza, _| note_bounce(stanza, meter))?;
             let now = self.meter.now();
             let due = self.due(cx);
@@ -162,7 +162,7 @@ impl Talker {
     fn write(&mut self, due: u64, now: u64) {
         let begin = self.flow.sent();
         let mut number = begin;
-        while number < due && self.session.outbox().unwritten_bytes() < MOST_UNWRITTEN_BYTES {
+        while number < due && self.session.outbox().unwritten_bytes() < UNWRITTEN_MAX_BYTES {
             let sent_at = match self.pace {
                 Pace::Window { .. } => now,
                 Pace::Schedule { first, interval } => first + number * interval,
@@ -235,10 +235,10 @@ impl Listener {
             if mark.run != meter.run {
                 return meter.count_stale();
             }
-            let Some(place) = (mark.flow as usize).checked_sub(tally.first) else {
+            let Some(index) = (mark.flow as usize).checked_sub(tally.first) else {
                 return misdirected(meter);
             };
-            let Some(sequence) = tally.sequences.get_mut(place) else {
+            let Some(sequence) = tally.sequences.get_mut(index) else {
                 return misdirected(meter);
             };
             if is_error(stanza) {
@@ -247,10 +247,10 @@ impl Listener {
             if sequence.arrived(mark.number) {
                 batch.push(mark.sent_at);
                 released = match released {
-                    Some((flow, count)) if flow == place => Some((flow, count + 1)),
+                    Some((flow, count)) if flow == index => Some((flow, count + 1)),
                     other => {
                         release(flows, other);
-                        Some((place, 1))
+                        Some((index, 1))
                     }
                 };
             }
@@ -267,8 +267,8 @@ impl Listener {
 }
 
 fn release(flows: &[Arc<Flow>], released: Option<(usize, u64)>) {
-    if let Some((place, count)) = released
-        && let Some(flow) = flows.get(place)
+    if let Some((index, count)) = released
+        && let Some(flow) = flows.get(index)
     {
         flow.release(count);
     }
@@ -284,7 +284,7 @@ async fn finish(mut session: Session, outcome: Result<()>, meter: &Meter) -> u64
     let unacknowledged = session.unacknowledged();
     match outcome {
         Ok(()) => session.close().await,
-        Err(error) => meter.trouble(|| format!("{}: {error}", session.jid)),
+        Err(error) => meter.record_problem(|| format!("{}: {error}", session.jid)),
     }
     unacknowledged
 }
@@ -295,10 +295,10 @@ fn is_error(stanza: &[u8]) -> bool {
 
 pub fn note_bounce(stanza: &[u8], meter: &Meter) {
     if is_error(stanza) {
-        meter.trouble(|| scan::excerpt(stanza));
+        meter.record_problem(|| scan::excerpt(stanza));
     }
 }
 
 fn misdirected(meter: &Meter) {
-    meter.trouble(|| "a message was delivered to the wrong session".to_string());
+    meter.record_problem(|| "a message was delivered to the wrong session".to_string());
 }

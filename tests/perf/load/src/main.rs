@@ -140,10 +140,12 @@ impl Workload {
             Workload::Chat(options) => chat::run(options).await.map(Some),
             Workload::ManyToOne(options) => many_to_one::run(options).await.map(Some),
             Workload::Login(options) => login::run(options).await.map(Some),
-            Workload::Presence(options) => presence::run(options, presence::News::Status)
+            Workload::Presence(options) => presence::run(options, presence::UpdateKind::Status)
                 .await
                 .map(Some),
-            Workload::Pep(options) => presence::run(options, presence::News::Item).await.map(Some),
+            Workload::Pep(options) => presence::run(options, presence::UpdateKind::Item)
+                .await
+                .map(Some),
             Workload::Room(options) => room::run(options).await.map(Some),
             Workload::Offline(options) => offline::run(options).await.map(Some),
             Workload::Archive(options) => archive::run(options).await.map(Some),

@@ -13,10 +13,10 @@ struct Stub {
 }
 
 impl Stub {
-    fn start(mischief: &[&str]) -> Stub {
+    fn start(faults: &[&str]) -> Stub {
         let mut process = Command::new(TOOL)
             .args(["echo-server", "--port", "0"])
-            .args(mischief)
+            .args(faults)
             .stdout(Stdio::piped())
             .spawn()
             .unwrap();
@@ -123,11 +123,11 @@ fn logins_are_counted_and_timed() {
 #[test]
 fn tls_chat_works_and_logins_resume_only_if_enabled() {
     let folder = tempfile::tempdir().unwrap();
-    let made = rcgen::generate_simple_self_signed(vec!["localhost".to_string()]).unwrap();
+    let generated = rcgen::generate_simple_self_signed(vec!["localhost".to_string()]).unwrap();
     let certificate = folder.path().join("certificate.pem");
     let key = folder.path().join("key.pem");
-    std::fs::write(&certificate, made.cert.pem()).unwrap();
-    std::fs::write(&key, made.signing_key.serialize_pem()).unwrap();
+    std::fs::write(&certificate, generated.cert.pem()).unwrap();
+    std::fs::write(&key, generated.signing_key.serialize_pem()).unwrap();
     let certificate = certificate.to_str().unwrap();
     let key = key.to_str().unwrap();
     let stub = Stub::start(&["--certificate", certificate, "--key", key]);

@@ -36,12 +36,12 @@ async fn main() {
     };
     let store = match Sqlite::open(options).await {
         Ok(store) => Arc::new(store),
-        Err(error) => return say(&error_line(&error)),
+        Err(error) => return reply(&error_line(&error)),
     };
-    say("open");
+    reply("open");
     match mode.as_str() {
         "run" => run(store).await,
-        _ => talk(&store).await,
+        _ => serve_commands(&store).await,
     }
 }
 
@@ -75,7 +75,7 @@ async fn save_and_take(store: &Sqlite, owner: AccountNumber) {
             .collect();
         let ids: Vec<MessageId> = store.save(drafts).await.expect("failed to save messages");
         let line: Vec<String> = ids.iter().map(|id| id.0.to_string()).collect();
-        say(&format!("saved {}", line.join(" ")));
+        reply(&format!("saved {}", line.join(" ")));
         held.extend(ids);
         // Acknowledge most messages at once, some much later, and one in ten never.
         for _ in 0..count {
@@ -84,7 +84,7 @@ async fn save_and_take(store: &Sqlite, owner: AccountNumber) {
                 0 => {}
                 1 if round % 64 != 0 => held.push_back(id),
                 _ => {
-                    say(&format!("taking {}", id.0));
+                    reply(&format!("taking {}", id.0));
                     store.acknowledged(owner, id);
                 }
             }
@@ -106,7 +106,7 @@ async fn change_roster(store: &Sqlite, owner: AccountNumber) {
             limit: 10,
         };
         match store.write(write).await {
-            Ok(WriteResult::Item(_, version)) => say(&format!("roster {}", version.counter)),
+            Ok(WriteResult::Item(_, version)) => reply(&format!("roster {}", version.counter)),
             other => panic!("{other:?}"),
         }
     }
@@ -120,11 +120,11 @@ async fn create_many(store: &Sqlite) {
         create(store, jid.clone())
             .await
             .expect("failed to create an account");
-        say(&format!("created {jid}"));
+        reply(&format!("created {jid}"));
     }
 }
 
-async fn talk(store: &Sqlite) {
+async fn serve_commands(store: &Sqlite) {
     let mut line = String::new();
     while std::io::stdin()
         .read_line(&mut line)
@@ -161,7 +161,7 @@ async fn talk(store: &Sqlite) {
             ["remove", file] => Ok(format!("done {:?}", std::fs::remove_file(file))),
             _ => panic!("unknown command: {line:?}"),
         };
-        say(&answer.unwrap_or_else(|error| error_line(&error)));
+        reply(&answer.unwrap_or_else(|error| error_line(&error)));
         line.clear();
     }
     store.close().await;
@@ -216,6 +216,6 @@ fn error_line(error: &StoreError) -> String {
 }
 
 /// Prints a line with a single write, so that a kill cannot leave a partial line.
-fn say(line: &str) {
+fn reply(line: &str) {
     let _ = std::io::stdout().write_all(format!("{line}\n").as_bytes());
 }

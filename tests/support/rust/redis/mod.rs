@@ -19,7 +19,7 @@ const PROGRAM: &str = "/usr/bin/redis-server";
 const ADDRESS: &str = "127.0.0.1";
 const PASSWORD: &str = "secret";
 /// Startup timeout.
-const PATIENCE: Duration = Duration::from_secs(30);
+const TIMEOUT: Duration = Duration::from_secs(30);
 
 /// The script that runs the server until the script's stdin closes.
 const KEEPER: &str = include_str!("../../../runner/services/redis.sh");
@@ -79,7 +79,7 @@ impl RedisServer {
             process: Mutex::new(None),
         };
         server.database = server
-            .ask(&["INCR", "databases"])
+            .query(&["INCR", "databases"])
             .parse()
             .expect("invalid database number");
         server
@@ -172,10 +172,10 @@ impl RedisServer {
             .expect("failed to read the process ID");
         let id = line.trim().parse().expect("invalid process ID");
         *self.process.lock().expect("lock poisoned") = Some(Process { keeper, input, id });
-        let began = Instant::now();
-        while self.ask(&["PING"]) != "PONG" {
+        let started = Instant::now();
+        while self.query(&["PING"]) != "PONG" {
             assert!(
-                began.elapsed() < PATIENCE,
+                started.elapsed() < TIMEOUT,
                 "Redis failed to start: {}",
                 self.log()
             );
@@ -213,7 +213,7 @@ impl RedisServer {
     }
 
     pub fn flush(&self) {
-        assert_eq!(self.ask(&["FLUSHDB"]), "OK");
+        assert_eq!(self.query(&["FLUSHDB"]), "OK");
     }
 
     /// Returns all keys, fields and values, one per line.
@@ -224,11 +224,11 @@ impl RedisServer {
                 for _, text in ipairs(redis.call('HGETALL', key)) do all[#all + 1] = text end
             end
             return all";
-        self.ask(&["EVAL", script, "0"])
+        self.query(&["EVAL", script, "0"])
     }
 
     /// Runs a command with `redis-cli` and returns its output.
-    pub fn ask(&self, words: &[&str]) -> String {
+    pub fn query(&self, words: &[&str]) -> String {
         let output = self
             .cli()
             .args(words)
@@ -276,7 +276,7 @@ impl RedisServer {
 
     /// Returns the value for `storage.redis.url`.
     pub fn url(&self) -> String {
-        let (scheme, who) = if self.is_secure() {
+        let (scheme, userinfo) = if self.is_secure() {
             ("rediss", format!(":{}@", self.password))
         } else {
             ("redis", String::new())
@@ -286,7 +286,7 @@ impl RedisServer {
         } else {
             format!("/{}", self.database)
         };
-        format!("{scheme}://{who}{ADDRESS}:{}{database}", self.port)
+        format!("{scheme}://{userinfo}{ADDRESS}:{}{database}", self.port)
     }
 
     /// Returns the path of the CA certificate.
@@ -316,14 +316,14 @@ impl RedisCluster {
             .map(|_| RedisServer::stopped(Kind::Plain, true))
             .collect();
         servers.iter().for_each(RedisServer::start_again);
-        let places = servers
+        let addresses = servers
             .iter()
             .map(|server| format!("{ADDRESS}:{}", server.port));
         // `redis-cli` would wait forever if the cluster failed to form.
         let mut create = Command::new("timeout");
         create
             .args(["60", "redis-cli", "--cluster", "create"])
-            .args(places)
+            .args(addresses)
             .arg("--cluster-yes");
         let output = create.output().expect("failed to run redis-cli");
         assert!(
@@ -331,14 +331,14 @@ impl RedisCluster {
             "{}",
             String::from_utf8_lossy(&output.stdout)
         );
-        let began = Instant::now();
+        let started = Instant::now();
         while !servers.iter().all(|server| {
             server
-                .ask(&["CLUSTER", "INFO"])
+                .query(&["CLUSTER", "INFO"])
                 .contains("cluster_state:ok")
         }) {
             assert!(
-                began.elapsed() < PATIENCE,
+                started.elapsed() < TIMEOUT,
                 "timed out waiting for the Redis Cluster to form"
             );
             std::thread::sleep(Duration::from_millis(50));
@@ -348,11 +348,11 @@ impl RedisCluster {
 
     /// Returns a URL with only two of the servers, so that the client must discover the third.
     pub fn url(&self) -> String {
-        let places = self
+        let addresses = self
             .servers
             .iter()
             .take(2)
             .map(|server| format!("{ADDRESS}:{}", server.port));
-        format!("redis://{}", places.collect::<Vec<_>>().join(","))
+        format!("redis://{}", addresses.collect::<Vec<_>>().join(","))
     }
 }

@@ -13,12 +13,12 @@ impl RedisServer {
         replica.start_again();
         for server in [self, &replica] {
             assert_eq!(
-                server.ask(&["CONFIG", "SET", "repl-diskless-sync-delay", "0"]),
+                server.query(&["CONFIG", "SET", "repl-diskless-sync-delay", "0"]),
                 "OK"
             );
             if self.is_secure() {
                 assert_eq!(
-                    server.ask(&[
+                    server.query(&[
                         "CONFIG",
                         "SET",
                         "masterauth",
@@ -31,7 +31,7 @@ impl RedisServer {
             }
         }
         assert_eq!(
-            replica.ask(&["REPLICAOF", ADDRESS, &self.port.to_string()]),
+            replica.query(&["REPLICAOF", ADDRESS, &self.port.to_string()]),
             "OK"
         );
         replica

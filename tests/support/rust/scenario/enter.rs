@@ -9,7 +9,7 @@ use meerkat_config::TlsMode;
 use super::run::{Done, Run, unexpected};
 use crate::actor::{Managed, SM, is_presence};
 use crate::test_server::PASSWORD;
-use crate::xml::{self, Heard, Node, STREAM};
+use crate::xml::{self, Node, Received, STREAM};
 
 const SASL: &str = "urn:ietf:params:xml:ns:xmpp-sasl";
 const BIND: &str = "urn:ietf:params:xml:ns:xmpp-bind";
@@ -41,9 +41,9 @@ impl Run {
         let header = format!(
             "<?xml version='1.0'?><stream:stream xmlns='jabber:client' xmlns:stream='{STREAM}' to='{to}' version='1.0'>"
         );
-        self.say(name, &header).await?;
+        self.send_text(name, &header).await?;
         match self.next(name).await? {
-            Some(Heard::Header(_)) => Ok(()),
+            Some(Received::Header(_)) => Ok(()),
             other => Err(unexpected("a stream header", other.as_ref())),
         }
     }
@@ -57,7 +57,7 @@ impl Run {
         self.element(name, "features", STREAM).await?;
         let plain = BASE64.encode(format!("\0{local}\0{PASSWORD}"));
         let auth = format!("<auth xmlns='{SASL}' mechanism='PLAIN'>{plain}</auth>");
-        self.say(name, &auth).await?;
+        self.send_text(name, &auth).await?;
         self.element(name, "success", SASL).await?;
         self.open_stream(name, None).await?;
         self.element(name, "features", STREAM).await.map(drop)
@@ -66,10 +66,10 @@ impl Run {
     /// Authenticates and binds a resource, and stores the full JID as `{name}`. On success, the
     /// transcript gets only a one-line summary.
     pub(super) async fn log_in(&mut self, name: &str) -> Done {
-        let told = self.transcript.len();
+        let transcript_length = self.transcript.len();
         self.authenticate(name).await?;
         let jid = self.bind(name).await?;
-        self.transcript.truncate(told);
+        self.transcript.truncate(transcript_length);
         self.note(name, ">", &format!("(connects as {jid})"));
         self.known.insert(name.to_owned(), jid);
         Ok(())
@@ -82,7 +82,7 @@ impl Run {
         let resource = resource
             .map(|r| format!("<resource>{r}</resource>"))
             .unwrap_or_default();
-        self.say(
+        self.send_text(
             name,
             &format!("<iq type='set' id='bind'><bind xmlns='{BIND}'>{resource}</bind></iq>"),
         )
@@ -102,14 +102,14 @@ impl Run {
         let priority = priority
             .map(|p| format!("<priority>{p}</priority>"))
             .unwrap_or_default();
-        self.say(name, &format!("<presence>{priority}</presence>"))
+        self.send_text(name, &format!("<presence>{priority}</presence>"))
             .await?;
         self.all_pass_over(is_presence).await
     }
 
     pub(super) async fn enable_management(&mut self, name: &str, resume: bool) -> Done {
         let wanted = if resume { " resume='true'" } else { "" };
-        self.say(name, &format!("<enable xmlns='{SM}'{wanted}/>"))
+        self.send_text(name, &format!("<enable xmlns='{SM}'{wanted}/>"))
             .await?;
         let enabled = self.element(name, "enabled", SM).await?;
         let id = enabled.attribute("id").map(str::to_owned);
@@ -129,7 +129,7 @@ impl Run {
     /// Sends an IQ and expects a result.
     pub(super) async fn request(&mut self, name: &str, type_: &str, payload: &str) -> Done {
         let id = format!("request{}", self.transcript.len());
-        self.say(
+        self.send_text(
             name,
             &format!("<iq type='{type_}' id='{id}'>{payload}</iq>"),
         )
@@ -142,7 +142,7 @@ impl Run {
     }
 
     pub(super) async fn log_out(&mut self, name: &str) -> Done {
-        self.say(name, "</stream:stream>").await?;
+        self.send_text(name, "</stream:stream>").await?;
         self.until_the_end(name).await
     }
 
@@ -155,7 +155,7 @@ impl Run {
             .ok_or_else(|| format!("{name} has not enabled resumption"))?;
         self.authenticate(name).await?;
         let h = h.unwrap_or(managed.received);
-        self.say(
+        self.send_text(
             name,
             &format!("<resume xmlns='{SM}' previd='{id}' h='{h}'/>"),
         )
@@ -178,6 +178,7 @@ impl Run {
         let managed = self.role(name)?.managed.as_ref();
         let managed = managed.ok_or_else(|| format!("{name} has not enabled stream management"))?;
         let h = h.unwrap_or(managed.received);
-        self.say(name, &format!("<a xmlns='{SM}' h='{h}'/>")).await
+        self.send_text(name, &format!("<a xmlns='{SM}' h='{h}'/>"))
+            .await
     }
 }

@@ -7,56 +7,64 @@ use super::run::{Done, Run, unexpected};
 use super::step::Mode;
 use super::words::Known;
 use crate::actor::{SM, asks_for_acknowledgement, is_presence};
-use crate::xml::{Heard, Node, STREAM};
+use crate::xml::{Node, Received, STREAM};
 
 /// Timeout for expected input, in paused time. A scenario that needs longer must advance time
 /// explicitly.
-const PATIENCE: Duration = Duration::from_secs(2);
+const TIMEOUT: Duration = Duration::from_secs(2);
 /// Long enough, in paused time, for everything sent to be processed.
 const MOMENT: Duration = Duration::from_millis(1);
 
 impl Run {
     /// Returns the actor's next input, or `None` on timeout.
-    pub(super) async fn next(&mut self, name: &str) -> Result<Option<Heard>, String> {
-        self.next_within(name, PATIENCE).await
+    pub(super) async fn next(&mut self, name: &str) -> Result<Option<Received>, String> {
+        self.next_within(name, TIMEOUT).await
     }
 
-    async fn next_within(&mut self, name: &str, within: Duration) -> Result<Option<Heard>, String> {
+    async fn next_within(
+        &mut self,
+        name: &str,
+        within: Duration,
+    ) -> Result<Option<Received>, String> {
         loop {
-            let heard = self.connection(name)?.next(within).await?;
-            let Some(heard) = heard else { return Ok(None) };
-            self.note(name, "<", &heard.to_string());
+            let received = self.connection(name)?.next(within).await?;
+            let Some(received) = received else {
+                return Ok(None);
+            };
+            self.note(name, "<", &received.to_string());
             let role = self.role(name)?;
-            if let (Heard::Element(node), Some(managed)) = (&heard, &mut role.managed)
+            if let (Received::Element(node), Some(managed)) = (&received, &mut role.managed)
                 && node.is_stanza()
             {
                 managed.received += 1;
             }
-            let passed_over =
-                matches!(&heard, Heard::Element(n) if role.ignores_presence && is_presence(n));
+            let passed_over = matches!(&received, Received::Element(n) if role.ignores_presence && is_presence(n));
             if !passed_over {
-                return Ok(Some(heard));
+                return Ok(Some(received));
             }
         }
     }
 
     /// Returns an item to the input, and undoes its effect on the transcript and the stanza count.
-    fn put_back(&mut self, name: &str, heard: Heard) -> Done {
+    fn put_back(&mut self, name: &str, received: Received) -> Done {
         self.transcript.pop();
-        if let (Heard::Element(node), Some(managed)) = (&heard, &mut self.role(name)?.managed)
+        if let (Received::Element(node), Some(managed)) = (&received, &mut self.role(name)?.managed)
             && node.is_stanza()
         {
             managed.received -= 1;
         }
-        self.connection(name)?.put_back(heard);
+        self.connection(name)?.put_back(received);
         Ok(())
     }
 
     /// Like `next`, but skips acknowledgement requests, which the server may send at any time.
-    pub(super) async fn next_but_requests(&mut self, name: &str) -> Result<Option<Heard>, String> {
+    pub(super) async fn next_but_requests(
+        &mut self,
+        name: &str,
+    ) -> Result<Option<Received>, String> {
         loop {
             match self.next(name).await? {
-                Some(heard) if asks_for_acknowledgement(&heard) => {}
+                Some(received) if asks_for_acknowledgement(&received) => {}
                 other => return Ok(other),
             }
         }
@@ -70,7 +78,7 @@ impl Run {
         ns: &str,
     ) -> Result<Node, String> {
         match self.next_but_requests(name).await? {
-            Some(Heard::Element(node)) if node.is(wanted, ns) => Ok(node),
+            Some(Received::Element(node)) if node.is(wanted, ns) => Ok(node),
             other => Err(unexpected(
                 &format!("<{wanted} xmlns='{ns}'/>"),
                 other.as_ref(),
@@ -99,16 +107,16 @@ impl Run {
             Mode::MayBe => self.pass_over(name, patterns).await,
             Mode::InAnyOrder => self.receive_in_any_order(name, patterns).await,
             Mode::OneOf => {
-                let heard = self.hear_element(name, patterns).await?;
+                let received = self.receive_element(name, patterns).await?;
                 let mut known = self.known.clone();
                 let found = patterns
                     .iter()
-                    .any(|p| matches(p, &heard, false, &mut known).is_ok());
+                    .any(|p| matches(p, &received, false, &mut known).is_ok());
                 self.known = known;
                 if found {
                     Ok(())
                 } else {
-                    Err(differs(patterns, &heard, "no pattern matches"))
+                    Err(differs(patterns, &received, "no pattern matches"))
                 }
             }
         }
@@ -116,49 +124,49 @@ impl Run {
 
     /// Skips input up to the first item that matches none of the patterns.
     async fn pass_over(&mut self, name: &str, patterns: &[Node]) -> Done {
-        while let Some(heard) = self.next_but_requests(name).await? {
+        while let Some(received) = self.next_but_requests(name).await? {
             let known = self.known.clone();
             let is_one = |node: &Node| {
                 patterns
                     .iter()
                     .any(|p| matches(p, node, false, &mut known.clone()).is_ok())
             };
-            if !matches!(&heard, Heard::Element(node) if is_one(node)) {
-                return self.put_back(name, heard);
+            if !matches!(&received, Received::Element(node) if is_one(node)) {
+                return self.put_back(name, received);
             }
         }
         Ok(())
     }
 
     async fn receive_one(&mut self, name: &str, pattern: &Node, exact: bool) -> Done {
-        let heard = self
-            .hear_element(name, std::slice::from_ref(pattern))
+        let received = self
+            .receive_element(name, std::slice::from_ref(pattern))
             .await?;
-        matches(pattern, &heard, exact, &mut self.known)
-            .map_err(|reason| differs(std::slice::from_ref(pattern), &heard, &reason))
+        matches(pattern, &received, exact, &mut self.known)
+            .map_err(|reason| differs(std::slice::from_ref(pattern), &received, &reason))
     }
 
     async fn receive_in_any_order(&mut self, name: &str, patterns: &[Node]) -> Done {
         let mut left: Vec<&Node> = patterns.iter().collect();
         while !left.is_empty() {
             let open: Vec<Node> = left.iter().map(|pattern| (*pattern).clone()).collect();
-            let heard = self.hear_element(name, &open).await?;
+            let received = self.receive_element(name, &open).await?;
             let mut learned: Option<(usize, Known)> = None;
             for (index, pattern) in left.iter().enumerate() {
                 let mut known = self.known.clone();
-                if matches(pattern, &heard, false, &mut known).is_ok() {
+                if matches(pattern, &received, false, &mut known).is_ok() {
                     learned = Some((index, known));
                     break;
                 }
             }
             let Some((index, known)) = learned else {
                 let reason = match left.as_slice() {
-                    [only] => matches(only, &heard, false, &mut self.known.clone())
+                    [only] => matches(only, &received, false, &mut self.known.clone())
                         .err()
                         .unwrap_or_default(),
                     _ => "none of the remaining patterns matches".to_owned(),
                 };
-                return Err(differs(&open, &heard, &reason));
+                return Err(differs(&open, &received, &reason));
             };
             left.remove(index);
             self.known = known;
@@ -167,14 +175,14 @@ impl Run {
     }
 
     /// Returns the next element. Skips Stream Management's `<r/>` unless a pattern expects it.
-    async fn hear_element(&mut self, name: &str, patterns: &[Node]) -> Result<Node, String> {
-        let heard = if patterns.iter().any(|pattern| pattern.is("r", SM)) {
+    async fn receive_element(&mut self, name: &str, patterns: &[Node]) -> Result<Node, String> {
+        let received = if patterns.iter().any(|pattern| pattern.is("r", SM)) {
             self.next(name).await?
         } else {
             self.next_but_requests(name).await?
         };
-        match heard {
-            Some(Heard::Element(node)) => Ok(node),
+        match received {
+            Some(Received::Element(node)) => Ok(node),
             other => Err(unexpected(&list(patterns), other.as_ref())),
         }
     }
@@ -182,14 +190,14 @@ impl Run {
     pub(super) async fn receive_nothing(&mut self, name: &str) -> Done {
         match self.next_but_requests(name).await? {
             None => Ok(()),
-            Some(heard) => Err(unexpected("nothing", Some(&heard))),
+            Some(received) => Err(unexpected("nothing", Some(&received))),
         }
     }
 
     pub(super) async fn receive_header(&mut self, name: &str, pattern: &Node) -> Done {
         self.connection(name)?;
         match self.next(name).await? {
-            Some(Heard::Header(header)) => matches(pattern, &header, false, &mut self.known)
+            Some(Received::Header(header)) => matches(pattern, &header, false, &mut self.known)
                 .map_err(|reason| differs(std::slice::from_ref(pattern), &header, &reason)),
             other => Err(unexpected("a stream header", other.as_ref())),
         }
@@ -212,14 +220,14 @@ impl Run {
             }
         }
         match self.next_but_requests(name).await? {
-            Some(Heard::Close) => self.connection_ends(name).await,
+            Some(Received::Close) => self.connection_ends(name).await,
             other => Err(unexpected("</stream:stream>", other.as_ref())),
         }
     }
 
     pub(super) async fn connection_ends(&mut self, name: &str) -> Done {
         match self.next_but_requests(name).await? {
-            Some(Heard::End) => {
+            Some(Received::End) => {
                 self.role(name)?.connection = None;
                 Ok(())
             }
@@ -228,8 +236,8 @@ impl Run {
     }
 
     pub(super) async fn until_the_end(&mut self, name: &str) -> Done {
-        while let Some(heard) = self.next(name).await? {
-            if heard == Heard::End {
+        while let Some(received) = self.next(name).await? {
+            if received == Received::End {
                 self.role(name)?.connection = None;
                 return Ok(());
             }
@@ -239,44 +247,44 @@ impl Run {
 
     /// Lets the last step take effect, then discards matching elements from every connected actor's
     /// input.
-    pub(super) async fn all_pass_over(&mut self, is_meant: fn(&Node) -> bool) -> Done {
+    pub(super) async fn all_pass_over(&mut self, predicate: fn(&Node) -> bool) -> Done {
         tokio::time::sleep(self.server.step()).await;
         let names: Vec<String> = self.roles.keys().cloned().collect();
         for name in names {
-            self.take_out(&name, is_meant).await?;
+            self.take_out(&name, predicate).await?;
         }
         Ok(())
     }
 
     /// Discards matching elements from one actor's input, and keeps the rest in order.
-    async fn take_out(&mut self, name: &str, is_meant: fn(&Node) -> bool) -> Done {
+    async fn take_out(&mut self, name: &str, predicate: fn(&Node) -> bool) -> Done {
         if self.role(name)?.connection.is_none() {
             return Ok(());
         }
         let mut kept = Vec::new();
-        while let Some(heard) = self.connection(name)?.next(MOMENT).await? {
-            if !matches!(&heard, Heard::Element(node) if is_meant(node)) {
-                kept.push(heard);
+        while let Some(received) = self.connection(name)?.next(MOMENT).await? {
+            if !matches!(&received, Received::Element(node) if predicate(node)) {
+                kept.push(received);
             } else if let Some(managed) = &mut self.role(name)?.managed {
                 managed.received += 1;
             }
         }
-        for heard in kept.into_iter().rev() {
-            self.connection(name)?.put_back(heard);
+        for received in kept.into_iter().rev() {
+            self.connection(name)?.put_back(received);
         }
         Ok(())
     }
 
     /// Checks at the end of a scenario that no actor has unexpected input.
-    pub(super) async fn nobody_heard_more(&mut self) -> Done {
+    pub(super) async fn assert_nothing_more_received(&mut self) -> Done {
         let names: Vec<String> = self.roles.keys().cloned().collect();
         for name in names {
             let role = self.role(&name)?;
             if role.connection.is_none() || role.disregards {
                 continue;
             }
-            if let Some(heard) = self.next_but_requests(&name).await? {
-                return Err(format!("{name} received unexpected input:\n{heard}"));
+            if let Some(received) = self.next_but_requests(&name).await? {
+                return Err(format!("{name} received unexpected input:\n{received}"));
             }
         }
         Ok(())
@@ -288,9 +296,9 @@ fn list(patterns: &[Node]) -> String {
     patterns.join("\n      or: ")
 }
 
-fn differs(patterns: &[Node], got: &Node, reason: &str) -> String {
+fn differs(patterns: &[Node], actual: &Node, reason: &str) -> String {
     format!(
-        "expected: {}\ngot:      {got}\nbecause   {reason}",
+        "expected: {}\ngot:      {actual}\nbecause   {reason}",
         list(patterns)
     )
 }

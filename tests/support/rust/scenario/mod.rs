@@ -19,7 +19,7 @@ use std::cell::RefCell;
 use std::path::Path;
 
 pub use parse::parse;
-pub use step::{Act, Block, How, Mode, OnServer, OnStore, Step};
+pub use step::{Act, Block, Mode, OnServer, OnStore, SendOptions, Step};
 
 /// A scenario, ready to run.
 #[derive(Debug)]

@@ -98,7 +98,7 @@ fn read(
 
 fn names(step: &Step) -> Vec<&String> {
     match step {
-        Step::Act { who, .. } | Step::Friends(who) => who.iter().collect(),
+        Step::Act { actors, .. } | Step::Friends(actors) => actors.iter().collect(),
         Step::Know { owner, contact, .. } => vec![owner, contact],
         Step::Time(_) | Step::Store(_) | Step::Server(_) => Vec::new(),
     }
@@ -234,13 +234,13 @@ mod tests {
         );
         assert_eq!(scenario.lines.len(), 3);
         let Step::Act {
-            who,
+            actors,
             act: Act::Send { block, .. },
         } = &scenario.lines[1].step
         else {
             panic!()
         };
-        assert_eq!((who.len(), block.line), (1, 6));
+        assert_eq!((actors.len(), block.line), (1, 6));
         assert_eq!(block.text, "<message>\n  <body/>\n\n</message>");
     }
 

@@ -7,22 +7,27 @@
 use super::words::{Known, Wanted, wanted};
 use crate::xml::Node;
 
-/// Matches `got` against `pattern`. On success, `{new name}` captures are added to `known`. The
+/// Matches `actual` against `pattern`. On success, `{new name}` captures are added to `known`. The
 /// error describes the mismatch.
-pub fn matches(pattern: &Node, got: &Node, exact: bool, known: &mut Known) -> Result<(), String> {
-    if (&pattern.name, &pattern.ns) != (&got.name, &got.ns) {
+pub fn matches(
+    pattern: &Node,
+    actual: &Node,
+    exact: bool,
+    known: &mut Known,
+) -> Result<(), String> {
+    if (&pattern.name, &pattern.ns) != (&actual.name, &actual.ns) {
         return Err(format!(
             "it is <{} xmlns='{}'/>, not {}",
-            got.name,
-            got.ns,
+            actual.name,
+            actual.ns,
             opening(pattern)
         ));
     }
     let mut learned = known.clone();
     let only = exact || pattern.elements().any(|child| child.name == "only");
-    attributes(pattern, got, exact, &mut learned)?;
-    text(pattern, got, only, &mut learned)?;
-    children(pattern, got, exact, only, &mut learned)?;
+    attributes(pattern, actual, exact, &mut learned)?;
+    text(pattern, actual, only, &mut learned)?;
+    children(pattern, actual, exact, only, &mut learned)?;
     *known = learned;
     Ok(())
 }
@@ -31,17 +36,17 @@ fn opening(node: &Node) -> String {
     format!("<{} xmlns='{}'/>", node.name, node.ns)
 }
 
-fn attributes(pattern: &Node, got: &Node, exact: bool, known: &mut Known) -> Result<(), String> {
+fn attributes(pattern: &Node, actual: &Node, exact: bool, known: &mut Known) -> Result<(), String> {
     for attribute in &pattern.attributes {
-        let found = got
+        let found = actual
             .attributes
             .iter()
             .find(|a| (&a.ns, &a.name) == (&attribute.ns, &attribute.name));
-        let what = format!("the attribute {} of <{}/>", attribute.name, got.name);
+        let description = format!("the attribute {} of <{}/>", attribute.name, actual.name);
         value(
             &attribute.value,
             found.map(|a| a.value.as_str()),
-            &what,
+            &description,
             known,
         )?;
     }
@@ -51,62 +56,67 @@ fn attributes(pattern: &Node, got: &Node, exact: bool, known: &mut Known) -> Res
             .iter()
             .any(|a| a.name == name && a.ns == ns)
     };
-    let more = got
+    let more = actual
         .attributes
         .iter()
         .find(|a| exact && !listed(&a.name, &a.ns));
     match more {
         Some(more) => Err(format!(
             "<{}/> has {}='{}' too",
-            got.name, more.name, more.value
+            actual.name, more.name, more.value
         )),
         None => Ok(()),
     }
 }
 
-fn text(pattern: &Node, got: &Node, only: bool, known: &mut Known) -> Result<(), String> {
+fn text(pattern: &Node, actual: &Node, only: bool, known: &mut Known) -> Result<(), String> {
     let expected = pattern.text();
-    let found = Some(got.text()).filter(|text| !text.is_empty());
-    let what = format!("the text of <{}/>", got.name);
+    let found = Some(actual.text()).filter(|text| !text.is_empty());
+    let description = format!("the text of <{}/>", actual.name);
     match (expected.is_empty(), only) {
-        (false, _) => value(&expected, found.as_deref(), &what, known),
+        (false, _) => value(&expected, found.as_deref(), &description, known),
         (true, false) => Ok(()),
         (true, true) => match found {
-            Some(found) => Err(format!("{what} is '{found}', but should be empty")),
+            Some(found) => Err(format!("{description} is '{found}', but should be empty")),
             None => Ok(()),
         },
     }
 }
 
-fn value(expected: &str, found: Option<&str>, what: &str, known: &mut Known) -> Result<(), String> {
+fn value(
+    expected: &str,
+    found: Option<&str>,
+    description: &str,
+    known: &mut Known,
+) -> Result<(), String> {
     let expected = wanted(expected, known)?;
     let Some(found) = found else {
         return if expected == Wanted::Absent {
             Ok(())
         } else {
-            Err(format!("{what} is missing"))
+            Err(format!("{description} is missing"))
         };
     };
     match expected {
         Wanted::Any => Ok(()),
-        Wanted::Absent => Err(format!("{what} should be absent, but is '{found}'")),
+        Wanted::Absent => Err(format!("{description} should be absent, but is '{found}'")),
         Wanted::New(name) => {
             known.insert(name, found.to_owned());
             Ok(())
         }
-        Wanted::Other(other) if other == found => Err(format!("{what} is '{found}' again")),
+        Wanted::Other(other) if other == found => Err(format!("{description} is '{found}' again")),
         Wanted::Other(_) => Ok(()),
         Wanted::Date => {
             if is_date(found) {
                 Ok(())
             } else {
                 Err(format!(
-                    "{what} is '{found}', which is not an XEP-0082 date"
+                    "{description} is '{found}', which is not an XEP-0082 date"
                 ))
             }
         }
         Wanted::Exactly(expected) if expected == found => Ok(()),
-        Wanted::Exactly(expected) => Err(format!("{what} is '{found}', not '{expected}'")),
+        Wanted::Exactly(expected) => Err(format!("{description} is '{found}', not '{expected}'")),
     }
 }
 
@@ -128,7 +138,7 @@ fn is_date(text: &str) -> bool {
 
 fn children(
     pattern: &Node,
-    got: &Node,
+    actual: &Node,
     exact: bool,
     only: bool,
     known: &mut Known,
@@ -137,16 +147,16 @@ fn children(
         .elements()
         .filter(|c| c.name != "not" && c.name != "only")
         .collect();
-    let found: Vec<&Node> = got.elements().collect();
+    let found: Vec<&Node> = actual.elements().collect();
     if !assign(&listed, &found, &mut vec![false; found.len()], exact, known) {
-        return Err(missing(&listed, &found, got, exact, known));
+        return Err(missing(&listed, &found, actual, exact, known));
     }
     if only && found.len() > listed.len() {
         let children: Vec<String> = found.iter().map(|c| opening(c)).collect();
         let count = listed.len();
         return Err(format!(
             "<{}/> has more children than {count}: {}",
-            got.name,
+            actual.name,
             children.join(", ")
         ));
     }
@@ -155,11 +165,15 @@ fn children(
         .filter(|c| c.name == "not")
         .flat_map(Node::elements)
     {
-        if got
+        if actual
             .elements()
             .any(|child| matches(unwanted, child, false, &mut known.clone()).is_ok())
         {
-            return Err(format!("<{}/> has a child {}", got.name, opening(unwanted)));
+            return Err(format!(
+                "<{}/> has a child {}",
+                actual.name,
+                opening(unwanted)
+            ));
         }
     }
     Ok(())
@@ -192,23 +206,23 @@ fn assign(
 }
 
 /// Returns the most likely reason why the listed children did not all match.
-fn missing(listed: &[&Node], found: &[&Node], got: &Node, exact: bool, known: &Known) -> String {
+fn missing(listed: &[&Node], found: &[&Node], actual: &Node, exact: bool, known: &Known) -> String {
     for child in listed {
-        let namesakes: Vec<&&Node> = found
+        let same_name: Vec<&&Node> = found
             .iter()
             .filter(|f| f.is(&child.name, &child.ns))
             .collect();
-        let tries = namesakes
+        let tries = same_name
             .iter()
             .map(|f| matches(child, f, exact, &mut known.clone()));
         let reasons: Result<Vec<()>, String> = tries.clone().collect();
-        match (namesakes.len(), reasons) {
-            (0, _) => return format!("<{}/> has no child {}", got.name, opening(child)),
+        match (same_name.len(), reasons) {
+            (0, _) => return format!("<{}/> has no child {}", actual.name, opening(child)),
             (1, Err(reason)) => return reason,
             _ if tries.clone().all(|tried| tried.is_err()) => {
                 return format!(
                     "none of the {} {} matches {child}",
-                    namesakes.len(),
+                    same_name.len(),
                     opening(child)
                 );
             }
@@ -217,7 +231,7 @@ fn missing(listed: &[&Node], found: &[&Node], got: &Node, exact: bool, known: &K
     }
     format!(
         "<{}/> has fewer matching children than the pattern lists",
-        got.name
+        actual.name
     )
 }
 
@@ -226,38 +240,38 @@ mod tests {
     use super::*;
     use crate::xml::elements;
 
-    fn check(pattern: &str, got: &str) -> Result<Known, String> {
+    fn check(pattern: &str, actual: &str) -> Result<Known, String> {
         let pattern = elements(pattern).expect("invalid pattern");
-        let got = elements(got).expect("invalid stanza");
+        let actual = elements(actual).expect("invalid stanza");
         let mut known = Known::from([("id".to_owned(), "m1".to_owned())]);
-        matches(&pattern[0], &got[0], false, &mut known).map(|()| known)
+        matches(&pattern[0], &actual[0], false, &mut known).map(|()| known)
     }
 
-    const GOT: &str = "<message id='m1' type='chat' from='a@b/c'><body>Hark</body>\
+    const ACTUAL: &str = "<message id='m1' type='chat' from='a@b/c'><body>Hark</body>\
         <delay xmlns='urn:xmpp:delay' stamp='2026-11-21T12:00:00.123Z'/><x xmlns='u' n='1'/><x xmlns='u' n='2'/>\
         </message>";
 
     #[test]
     fn listed_attributes_and_children_are_required() {
-        assert!(check("<message id='{id}'><body>Hark</body></message>", GOT).is_ok());
+        assert!(check("<message id='{id}'><body>Hark</body></message>", ACTUAL).is_ok());
         assert_eq!(
-            check("<message id='m2'/>", GOT).unwrap_err(),
+            check("<message id='m2'/>", ACTUAL).unwrap_err(),
             "the attribute id of <message/> is 'm1', not 'm2'"
         );
         assert_eq!(
-            check("<message to='x'/>", GOT).unwrap_err(),
+            check("<message to='x'/>", ACTUAL).unwrap_err(),
             "the attribute to of <message/> is missing"
         );
         assert_eq!(
-            check("<message><body>Lo</body></message>", GOT).unwrap_err(),
+            check("<message><body>Lo</body></message>", ACTUAL).unwrap_err(),
             "the text of <body/> is 'Hark', not 'Lo'"
         );
         assert!(
-            check("<message><subject/></message>", GOT)
+            check("<message><subject/></message>", ACTUAL)
                 .unwrap_err()
                 .contains("has no child <subject")
         );
-        assert!(check("<presence/>", GOT).is_err());
+        assert!(check("<presence/>", ACTUAL).is_err());
     }
 
     #[test]
@@ -265,20 +279,20 @@ mod tests {
         assert!(
             check(
                 "<message><x xmlns='u' n='2'/><x xmlns='u' n='{new n}'/></message>",
-                GOT
+                ACTUAL
             )
             .is_ok()
         );
         assert!(
             check(
                 "<message><x xmlns='u' n='2'/><x xmlns='u' n='2'/></message>",
-                GOT
+                ACTUAL
             )
             .is_err()
         );
         let known = check(
             "<message><x xmlns='u' n='{new n}'/><x xmlns='u' n='1'/></message>",
-            GOT,
+            ACTUAL,
         );
         assert_eq!(known.unwrap().get("n").map(String::as_str), Some("2"));
     }
@@ -288,24 +302,24 @@ mod tests {
         assert!(
             check(
                 "<message><not><delay xmlns='urn:xmpp:delay'/></not></message>",
-                GOT
+                ACTUAL
             )
             .is_err()
         );
         assert!(
             check(
                 "<message><not><delay xmlns='urn:other'/></not></message>",
-                GOT
+                ACTUAL
             )
             .is_ok()
         );
-        assert!(check("<message type='{none}'/>", GOT).is_err());
-        assert!(check("<message to='{none}'/>", GOT).is_ok());
-        assert!(check("<message><only/><body>Hark</body></message>", GOT).is_err());
+        assert!(check("<message type='{none}'/>", ACTUAL).is_err());
+        assert!(check("<message to='{none}'/>", ACTUAL).is_ok());
+        assert!(check("<message><only/><body>Hark</body></message>", ACTUAL).is_err());
         let all = "<message id='m1' type='{any}' from='a@b/c'><only/><body/><x xmlns='u'/><x xmlns='u'/>\
             <delay xmlns='urn:xmpp:delay' stamp='{date}'/></message>";
-        assert!(check(all, GOT).is_ok());
-        assert!(check("<message><body><only/></body></message>", GOT).is_err());
+        assert!(check(all, ACTUAL).is_ok());
+        assert!(check("<message><body><only/></body></message>", ACTUAL).is_err());
     }
 
     #[test]

@@ -11,18 +11,18 @@ impl Run {
         if self.role(name)?.connection.is_none() {
             self.log_in(name).await?;
         }
-        self.say(name, &format!("<presence><c xmlns='http://jabber.org/protocol/caps' hash='none' node='actor' ver='{nodes}'/></presence>")).await?;
+        self.send_text(name, &format!("<presence><c xmlns='http://jabber.org/protocol/caps' hash='none' node='actor' ver='{nodes}'/></presence>")).await?;
         self.all_pass_over(is_presence).await?;
-        let asked = self.element(name, "iq", CLIENT).await?;
+        let request = self.element(name, "iq", CLIENT).await?;
         self.all_pass_over(is_presence).await?;
         let features: String = nodes
             .split(' ')
             .map(|node| format!("<feature var='{node}+notify'/>"))
             .collect();
-        let id = asked.attribute("id").unwrap_or_default();
+        let id = request.attribute("id").unwrap_or_default();
         let query =
             format!("<query xmlns='http://jabber.org/protocol/disco#info'>{features}</query>");
-        self.say(
+        self.send_text(
             name,
             &format!("<iq type='result' id='{id}' to='localhost'>{query}</iq>"),
         )

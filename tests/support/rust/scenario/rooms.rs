@@ -2,7 +2,7 @@
 
 use super::run::{Done, Run, unexpected};
 use crate::actor::is_presence;
-use crate::xml::{CLIENT, Heard, Node};
+use crate::xml::{CLIENT, Node, Received};
 
 const MUC: &str = "http://jabber.org/protocol/muc";
 const MUC_USER: &str = "http://jabber.org/protocol/muc#user";
@@ -19,12 +19,12 @@ impl Run {
             "<presence to='{jid}/{name}'><x xmlns='{MUC}'><history maxstanzas='0'/></x></presence>"
         );
         self.known.insert(room.to_owned(), jid);
-        self.say(name, &join).await?;
+        self.send_text(name, &join).await?;
         let mut created = false;
         loop {
             match self.next_but_requests(name).await? {
-                Some(Heard::Element(node)) if node.find("subject", CLIENT).is_some() => break,
-                Some(Heard::Element(node))
+                Some(Received::Element(node)) if node.find("subject", CLIENT).is_some() => break,
+                Some(Received::Element(node))
                     if is_presence(&node) && node.attribute("type").is_none() =>
                 {
                     created |= statuses(&node).any(|code| code == "201");
@@ -59,7 +59,7 @@ impl Run {
         let form = format!(
             "<query xmlns='{MUC}#owner'><x xmlns='jabber:x:data' type='submit'>{fields}</x></query>"
         );
-        self.say(
+        self.send_text(
             name,
             &format!("<iq type='set' id='configure' to='{room}@conference.localhost'>{form}</iq>"),
         )

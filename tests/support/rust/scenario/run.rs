@@ -9,12 +9,12 @@ use meerkat_storage::Subscription;
 use tokio::time::{Instant, sleep};
 use xmpp_core::BareJid;
 
-use super::step::{Act, Block, How, OnServer, OnStore, Step};
+use super::step::{Act, Block, OnServer, OnStore, SendOptions, Step};
 use super::words::{Known, fill, unescape};
 use super::{Failure, Line, Part, Scenario};
 use crate::actor::{Connection, Managed};
 use crate::test_server::TestServer;
-use crate::xml::{self, Heard};
+use crate::xml::{self, Received};
 
 /// Number of transcript lines shown in a failure.
 const SHOWN_LINES: usize = 40;
@@ -33,7 +33,7 @@ pub(super) struct Run {
     pub(super) roles: BTreeMap<String, Role>,
     pub(super) known: Known,
     pub(super) transcript: Vec<String>,
-    began: Instant,
+    started: Instant,
 }
 
 pub(super) type Done = Result<(), String>;
@@ -58,18 +58,18 @@ pub(super) async fn run(scenario: &Scenario, nodes: usize) -> Result<(), Failure
         text: "the end".into(),
         ..nowhere
     };
-    let ended = run.nobody_heard_more().await;
+    let ended = run.assert_nothing_more_received().await;
     ended.map_err(|reason| failure(scenario, &end, reason, &run.transcript))
 }
 
 fn failure(scenario: &Scenario, line: &Line, reason: String, transcript: &[String]) -> Failure {
-    let shown = transcript.len().saturating_sub(SHOWN_LINES);
+    let first_shown = transcript.len().saturating_sub(SHOWN_LINES);
     Failure {
         file: scenario.file.clone(),
         line: line.number,
         text: line.text.clone(),
         reason,
-        transcript: transcript[shown..].to_vec(),
+        transcript: transcript[first_shown..].to_vec(),
     }
 }
 
@@ -97,20 +97,20 @@ impl Run {
             };
             roles.insert(part.name.clone(), role);
         }
-        let began = Instant::now();
+        let started = Instant::now();
         Ok(Run {
             server,
             roles,
             known: Known::new(),
             transcript: Vec::new(),
-            began,
+            started,
         })
     }
 
     async fn step(&mut self, step: &Step) -> Done {
         match step {
-            Step::Act { who, act } => {
-                for name in who {
+            Step::Act { actors, act } => {
+                for name in actors {
                     self.act(name, act).await?;
                 }
             }
@@ -133,8 +133,8 @@ impl Run {
                 }
             }
             Step::Time(time) => sleep(*time).await,
-            Step::Store(what) => self.on_store(what)?,
-            Step::Server(what) => self.on_server(what).await?,
+            Step::Store(action) => self.on_store(action)?,
+            Step::Server(action) => self.on_server(action).await?,
         }
         sleep(self.server.step()).await;
         Ok(())
@@ -153,9 +153,9 @@ impl Run {
             .await
     }
 
-    fn on_store(&mut self, what: &OnStore) -> Done {
+    fn on_store(&mut self, action: &OnStore) -> Done {
         let store = &self.server.store;
-        match what {
+        match action {
             OnStore::FailWrites(error) => store.fail_writes(error.clone()),
             OnStore::FailReads(error) => store.fail_reads(error.clone()),
             OnStore::Take(time) => store.delay(*time),
@@ -171,8 +171,8 @@ impl Run {
         Ok(())
     }
 
-    async fn on_server(&mut self, what: &OnServer) -> Done {
-        match what {
+    async fn on_server(&mut self, action: &OnServer) -> Done {
+        match action {
             OnServer::Stop => {
                 for node in self.server.nodes.clone() {
                     tokio::spawn(async move { node.stop().await });
@@ -193,9 +193,9 @@ impl Run {
         match act {
             Act::OpenConnection { port, from } => self.open_connection(name, *port, *from),
             Act::OpenStream { to } => self.open_stream(name, to.as_deref()).await,
-            Act::RestartStream { block, how } => {
+            Act::RestartStream { block, options } => {
                 self.connection(name)?.restart();
-                self.send(name, block, *how).await
+                self.send(name, block, *options).await
             }
             Act::Authenticate => self.authenticate(name).await,
             Act::Connect => self.log_in(name).await,
@@ -216,7 +216,7 @@ impl Run {
             Act::WantNodes(nodes) => self.want_nodes(name, nodes).await,
             Act::EnterRoom(room) => self.enter_room(name, room).await,
             Act::ConfigureRoom(phrase) => self.configure_room(name, phrase).await,
-            Act::Send { block, how } => self.send(name, block, *how).await,
+            Act::Send { block, options } => self.send(name, block, *options).await,
             Act::Receive { patterns, mode } => self.receive(name, patterns, *mode).await,
             Act::ReceiveNothing => self.receive_nothing(name).await,
             Act::ReceiveHeader { pattern } => self.receive_header(name, pattern).await,
@@ -233,7 +233,7 @@ impl Run {
                 self.role(name)?.connection = None;
                 Ok(())
             }
-            Act::CloseStream => self.say(name, "</stream:stream>").await,
+            Act::CloseStream => self.send_text(name, "</stream:stream>").await,
             Act::LogOut => self.log_out(name).await,
             Act::Resume { h } => self.resume(name, *h).await,
             Act::Acknowledge { h } => self.acknowledge(name, *h).await,
@@ -243,21 +243,21 @@ impl Run {
         }
     }
 
-    async fn send(&mut self, name: &str, block: &Block, how: How) -> Done {
-        match how {
-            How::AsItStands => {
+    async fn send(&mut self, name: &str, block: &Block, options: SendOptions) -> Done {
+        match options {
+            SendOptions::AsItStands => {
                 let text = fill(&block.text, &self.known)?;
-                self.say(name, &text).await
+                self.send_text(name, &text).await
             }
-            How::Times(times) => {
+            SendOptions::Times(times) => {
                 let mut text = String::new();
                 for n in 1..=times {
                     self.known.insert("n".into(), n.to_string());
                     text.push_str(&fill(&block.text, &self.known)?);
                 }
-                self.say(name, &text).await
+                self.send_text(name, &text).await
             }
-            How::ByteByByte => {
+            SendOptions::ByteByByte => {
                 let text = fill(&block.text, &self.known)?;
                 self.note(name, ">", &text);
                 for byte in text.as_bytes() {
@@ -266,7 +266,7 @@ impl Run {
                 }
                 Ok(())
             }
-            How::Raw => {
+            SendOptions::Raw => {
                 let text = fill(&block.text, &self.known)?.replace('\n', "");
                 self.note(name, ">", &text);
                 let bytes = unescape(&text)?;
@@ -276,7 +276,7 @@ impl Run {
     }
 
     /// Sends text on the actor's connection, and counts its stanzas for XEP-0198.
-    pub(super) async fn say(&mut self, name: &str, text: &str) -> Done {
+    pub(super) async fn send_text(&mut self, name: &str, text: &str) -> Done {
         self.note(name, ">", text);
         let stanzas = xml::elements(text).unwrap_or_default();
         let stanzas = stanzas.iter().filter(|node| node.is_stanza()).count() as u32;
@@ -303,7 +303,7 @@ impl Run {
     }
 
     pub(super) fn note(&mut self, name: &str, direction: &str, text: &str) {
-        let at = self.began.elapsed().as_millis();
+        let at = self.started.elapsed().as_millis();
         let mut text = text.to_owned();
         if text.len() > 400 {
             let end = text
@@ -333,24 +333,24 @@ fn counts(page: &str, expected: &str) -> Done {
     let metric = |line: &str| line.split(['{', ' ']).next().unwrap_or_default().to_owned();
     let metrics: Vec<String> = expected.iter().map(|line| metric(line)).collect();
     let of_these = page.lines().filter(|line| metrics.contains(&metric(line)));
-    let got: Vec<&str> = of_these.filter(|line| !line.ends_with(" 0")).collect();
+    let actual: Vec<&str> = of_these.filter(|line| !line.ends_with(" 0")).collect();
     let missing = expected
         .iter()
-        .any(|line| !line.ends_with(" 0") && !got.contains(line));
-    if missing || got.iter().any(|line| !expected.contains(line)) {
+        .any(|line| !line.ends_with(" 0") && !actual.contains(line));
+    if missing || actual.iter().any(|line| !expected.contains(line)) {
         Err(format!(
             "expected: {}\ngot:      {}",
             expected.join(", "),
-            got.join(", ")
+            actual.join(", ")
         ))
     } else {
         Ok(())
     }
 }
 
-pub(super) fn unexpected(expected: &str, got: Option<&Heard>) -> String {
-    let got = got.map_or("nothing".to_owned(), Heard::to_string);
-    format!("expected: {expected}\ngot:      {got}")
+pub(super) fn unexpected(expected: &str, actual: Option<&Received>) -> String {
+    let actual = actual.map_or("nothing".to_owned(), Received::to_string);
+    format!("expected: {expected}\ngot:      {actual}")
 }
 
 fn bare(address: &str) -> Result<BareJid, String> {

@@ -18,7 +18,7 @@ pub struct Block {
 #[derive(Debug)]
 pub enum Step {
     Act {
-        who: Vec<String>,
+        actors: Vec<String>,
         act: Act,
     },
     /// Roster setup: `owner` has `contact` with this subscription.
@@ -45,7 +45,7 @@ pub enum Act {
     /// Sends a custom stream header on the existing connection, without reading a reply.
     RestartStream {
         block: Block,
-        how: How,
+        options: SendOptions,
     },
     /// Opens a stream, authenticates with PLAIN, restarts the stream and reads its features.
     Authenticate,
@@ -67,7 +67,7 @@ pub enum Act {
     WantNodes(String),
     Send {
         block: Block,
-        how: How,
+        options: SendOptions,
     },
     Receive {
         patterns: Vec<Node>,
@@ -101,7 +101,7 @@ pub enum Act {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub enum How {
+pub enum SendOptions {
     AsItStands,
     /// Repeats the text, with `{n}` counting from 1.
     Times(u32),
@@ -171,12 +171,12 @@ pub fn step(line: &str, block: Option<Block>) -> Result<Step, String> {
 }
 
 fn people(line: &str, block: &mut Option<Block>) -> Result<Step, String> {
-    let (who, phrase) = subjects(line)?;
-    if phrase == "are friends" && who.len() > 1 {
-        return Ok(Step::Friends(who));
+    let (actors, phrase) = subjects(line)?;
+    if phrase == "are friends" && actors.len() > 1 {
+        return Ok(Step::Friends(actors));
     }
     for (verb, subscription) in [("sees ", Subscription::To), ("lists ", Subscription::None)] {
-        if let (Some(contact), [owner]) = (phrase.strip_prefix(verb), who.as_slice()) {
+        if let (Some(contact), [owner]) = (phrase.strip_prefix(verb), actors.as_slice()) {
             return Ok(Step::Know {
                 owner: owner.clone(),
                 contact: contact.into(),
@@ -185,7 +185,7 @@ fn people(line: &str, block: &mut Option<Block>) -> Result<Step, String> {
         }
     }
     Ok(Step::Act {
-        who,
+        actors,
         act: act(&phrase, block)?,
     })
 }
@@ -193,22 +193,22 @@ fn people(line: &str, block: &mut Option<Block>) -> Result<Step, String> {
 /// Splits a line into its actors (`romeo, juliet and nurse`) and their action. In `romeo's stream`,
 /// the actor is `romeo`.
 fn subjects(line: &str) -> Result<(Vec<String>, String), String> {
-    let mut who = Vec::new();
+    let mut actors = Vec::new();
     let mut rest = line;
     loop {
-        let (name, behind) = rest
+        let (name, after) = rest
             .split_once(' ')
             .ok_or("expected a subject and an action")?;
         let listed = name.strip_suffix(',');
         let owner = name.strip_suffix("'s");
-        who.push(listed.or(owner).unwrap_or(name).to_owned());
-        rest = behind;
+        actors.push(listed.or(owner).unwrap_or(name).to_owned());
+        rest = after;
         if listed.is_some() {
             continue;
         }
         match rest.strip_prefix("and ") {
-            Some(behind) if owner.is_none() => rest = behind,
-            _ => return Ok((who, rest.to_owned())),
+            Some(after) if owner.is_none() => rest = after,
+            _ => return Ok((actors, rest.to_owned())),
         }
     }
 }
@@ -221,10 +221,10 @@ fn act(phrase: &str, block: &mut Option<Block>) -> Result<Act, String> {
             to: Some(rest["a stream to ".len()..].to_owned()),
         }),
         ("opens", _) if rest.starts_with("a new stream") => {
-            let how = send_how(rest["a new stream".len()..].trim_start())?;
+            let options = send_options(rest["a new stream".len()..].trim_start())?;
             Ok(Act::RestartStream {
                 block: taken(block)?,
-                how,
+                options,
             })
         }
         ("opens", _) if rest.starts_with("a connection") => open_connection(rest),
@@ -246,11 +246,11 @@ fn act(phrase: &str, block: &mut Option<Block>) -> Result<Act, String> {
         ("wants", nodes) => Ok(Act::WantNodes(nodes.into())),
         ("enters", room) => Ok(Act::EnterRoom(room.into())),
         ("configures", room) => Ok(Act::ConfigureRoom(room.into())),
-        ("sends", how) => Ok(Act::Send {
-            how: send_how(how)?,
+        ("sends", options) => Ok(Act::Send {
+            options: send_options(options)?,
             block: taken(block)?,
         }),
-        ("receives", how) => receive(how, block),
+        ("receives", options) => receive(options, block),
         ("may", "receive") => receive("maybe", block),
         ("disregards", "the rest") => Ok(Act::Disregard),
         ("ignores", "presence") => Ok(Act::IgnorePresence),
@@ -300,8 +300,8 @@ fn singular(verb: &str) -> &str {
 fn open_connection(phrase: &str) -> Result<Act, String> {
     let mut rest = phrase.strip_prefix("a connection").unwrap_or(phrase);
     let mut port = TlsMode::None;
-    if let Some(behind) = rest.strip_prefix(" to the starttls port") {
-        (port, rest) = (TlsMode::Starttls, behind);
+    if let Some(after) = rest.strip_prefix(" to the starttls port") {
+        (port, rest) = (TlsMode::Starttls, after);
     }
     let from = match rest.strip_prefix(" from ") {
         Some(address) => Some(
@@ -323,28 +323,28 @@ fn taken(block: &mut Option<Block>) -> Result<Block, String> {
         .ok_or_else(|| "indented text must follow".into())
 }
 
-fn send_how(how: &str) -> Result<How, String> {
-    match how {
-        "" => Ok(How::AsItStands),
-        "byte by byte" => Ok(How::ByteByByte),
-        "raw" => Ok(How::Raw),
-        _ => times(how)
-            .map(How::Times)
+fn send_options(options: &str) -> Result<SendOptions, String> {
+    match options {
+        "" => Ok(SendOptions::AsItStands),
+        "byte by byte" => Ok(SendOptions::ByteByByte),
+        "raw" => Ok(SendOptions::Raw),
+        _ => times(options)
+            .map(SendOptions::Times)
             .ok_or_else(|| "write `sends [N times | byte by byte | raw]`".into()),
     }
 }
 
-fn receive(how: &str, block: &mut Option<Block>) -> Result<Act, String> {
-    if how == "nothing" {
+fn receive(options: &str, block: &mut Option<Block>) -> Result<Act, String> {
+    if options == "nothing" {
         return Ok(Act::ReceiveNothing);
     }
-    let mode = match how {
+    let mode = match options {
         "" | "a header" => Mode::InOrder,
         "exactly" => Mode::Exactly,
         "in any order" => Mode::InAnyOrder,
         "one of" => Mode::OneOf,
         "maybe" => Mode::MayBe,
-        _ => times(how).map(Mode::Times).ok_or(
+        _ => times(options).map(Mode::Times).ok_or(
             "write `receives [nothing | a header | exactly | in any order | one of | N times]`",
         )?,
     };
@@ -354,7 +354,7 @@ fn receive(how: &str, block: &mut Option<Block>) -> Result<Act, String> {
     if patterns.is_empty() {
         return Err("the indented text has no element".into());
     }
-    match (how, patterns.len()) {
+    match (options, patterns.len()) {
         ("a header", 1) => Ok(Act::ReceiveHeader {
             pattern: patterns.remove(0),
         }),

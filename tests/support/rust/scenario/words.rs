@@ -32,9 +32,9 @@ pub fn fill(text: &str, known: &Known) -> Result<String, String> {
         filled.push_str(&rest[..at]);
         let brace = &rest[at..=at];
         rest = &rest[at + 1..];
-        if let Some(behind) = rest.strip_prefix(brace) {
+        if let Some(after) = rest.strip_prefix(brace) {
             filled.push_str(brace);
-            rest = behind;
+            rest = after;
             continue;
         }
         let end = rest.find('}').filter(|_| brace == "{");
@@ -51,14 +51,14 @@ fn word(word: &str, known: &Known) -> Result<String, String> {
     if let Some(plain) = word.strip_prefix("base64 ") {
         return Ok(BASE64.encode(unescape(&fill_names(plain, known))?));
     }
-    if let Some((count, what)) = word
+    if let Some((count, unit)) = word
         .strip_prefix("repeat ")
         .and_then(|rest| rest.split_once(' '))
     {
         let count: usize = count
             .parse()
             .map_err(|_| format!("{count} is not a number"))?;
-        return Ok(what.repeat(count));
+        return Ok(unit.repeat(count));
     }
     known
         .get(word)
@@ -95,10 +95,10 @@ pub fn wanted(text: &str, known: &Known) -> Result<Wanted, String> {
 pub fn unescape(text: &str) -> Result<Vec<u8>, String> {
     let mut bytes = Vec::with_capacity(text.len());
     let mut rest = text;
-    while let Some((plain, behind)) = rest.split_once('\\') {
+    while let Some((plain, after)) = rest.split_once('\\') {
         bytes.extend_from_slice(plain.as_bytes());
-        let kind = behind.chars().next().ok_or("trailing \\")?;
-        rest = &behind[kind.len_utf8()..];
+        let kind = after.chars().next().ok_or("trailing \\")?;
+        rest = &after[kind.len_utf8()..];
         match kind {
             'n' => bytes.push(b'\n'),
             'r' => bytes.push(b'\r'),
@@ -112,7 +112,7 @@ pub fn unescape(text: &str) -> Result<Vec<u8>, String> {
             }
             'u' => {
                 let digits = rest.strip_prefix('{').and_then(|rest| rest.split_once('}'));
-                let (digits, behind) = digits.ok_or("\\u requires {digits}")?;
+                let (digits, after) = digits.ok_or("\\u requires {digits}")?;
                 let code = u32::from_str_radix(digits, 16)
                     .ok()
                     .and_then(char::from_u32);
@@ -121,7 +121,7 @@ pub fn unescape(text: &str) -> Result<Vec<u8>, String> {
                         .to_string()
                         .as_bytes(),
                 );
-                rest = behind;
+                rest = after;
             }
             other => return Err(format!("unknown escape \\{other}")),
         }

@@ -160,9 +160,9 @@ impl Exchange {
         let (username, authzid);
         match self.mechanism {
             Mechanism::Scram { hash, plus } => {
-                let asked = scram::ExpectSecret::parse(hash, plus, offer, message)?;
-                (username, authzid) = (asked.username.clone(), asked.authzid.clone());
-                self.state = State::ExpectScramSecret(asked);
+                let request = scram::ExpectSecret::parse(hash, plus, offer, message)?;
+                (username, authzid) = (request.username.clone(), request.authzid.clone());
+                self.state = State::ExpectScramSecret(request);
             }
             Mechanism::Plain => {
                 let message = PlainMessage::parse(message)?;
@@ -179,8 +179,8 @@ impl Exchange {
 
     fn answer_with(&mut self, secret: ScramSecret, nonce: &str, protection: Option<&str>) -> Step {
         match std::mem::replace(&mut self.state, State::Finished) {
-            State::ExpectScramSecret(asked) => {
-                let (expect_proof, server_first) = asked.challenge(secret, nonce, protection);
+            State::ExpectScramSecret(request) => {
+                let (expect_proof, server_first) = request.challenge(secret, nonce, protection);
                 self.state = State::ExpectProof(expect_proof);
                 Step::Challenge(server_first.into_bytes())
             }

@@ -8,7 +8,7 @@ use sasl::common::{ChannelBinding, Credentials as ClientCredentials, Identity};
 use sasl::server::{Mechanism as _, Response};
 
 use super::*;
-use crate::sasl::{Channel, Credentials, InHand, ScramHash, TlsInfo};
+use crate::sasl::{Channel, Credentials, MechanismAdapter, ScramHash, TlsInfo};
 
 const STANDARD: base64::engine::GeneralPurpose = base64::engine::general_purpose::STANDARD;
 const EXPORTER: [u8; 32] = [9; 32];
@@ -79,7 +79,8 @@ fn meet(
         64,
     );
     let lookup = move |_: &str| stored.clone();
-    let mut server = InHand::new(Exchange::new(mechanism(name)), offer, lookup, counting());
+    let mut server =
+        MechanismAdapter::new(Exchange::new(mechanism(name)), offer, lookup, counting());
     assert_eq!(server.name(), client.name());
     let mut message = client.initial();
     loop {
@@ -533,12 +534,12 @@ proptest! {
     /// No input causes a panic, or authenticates a client without the password.
     #[test]
     fn garbage_never_logs_in(
-        which in 0..Mechanism::ALL.len(),
+        index in 0..Mechanism::ALL.len(),
         first in prop_oneof![prop::collection::vec(any::<u8>(), 0..64), near_scram().prop_map(String::into_bytes)],
         second in prop_oneof![prop::collection::vec(any::<u8>(), 0..64), near_scram().prop_map(String::into_bytes)],
     ) {
         let offer = full_offer();
-        let mut exchange = Exchange::new(Mechanism::ALL[which]);
+        let mut exchange = Exchange::new(Mechanism::ALL[index]);
         let mut step = exchange.respond(&first, &offer);
         if let Step::Ask { .. } = step {
             let hash = exchange.mechanism().hash().unwrap_or(ScramHash::Sha1);

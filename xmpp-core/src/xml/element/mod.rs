@@ -215,7 +215,7 @@ impl Element {
     /// Parses one standalone element, which may be surrounded by white space. Applies the same
     /// checks as a stream's scanner, except for the size.
     pub fn parse(xml: &[u8]) -> Result<Element, StreamError> {
-        Element::parse_in(super::read::standing_alone(xml)?, "")
+        Element::parse_in(super::read::standalone_text(xml)?, "")
     }
 
     /// Like `parse`, with `parent_ns` as the default namespace.
@@ -242,12 +242,12 @@ impl Element {
             return Ok(element);
         }
         // Iterative, because the peer controls the depth.
-        let mut around: Vec<Element> = Vec::new();
+        let mut ancestors: Vec<Element> = Vec::new();
         while let Some(token) = tokens.next()? {
             match token {
                 Token::Start(start) if start.empty => element.push(Element::begin(&start, tokens)),
                 Token::Start(start) => {
-                    around.push(std::mem::replace(
+                    ancestors.push(std::mem::replace(
                         &mut element,
                         Element::begin(&start, tokens),
                     ));
@@ -256,7 +256,7 @@ impl Element {
                 Token::Character(character) => {
                     element.push_text(character.encode_utf8(&mut [0; 4]))
                 }
-                Token::End(_) => match around.pop() {
+                Token::End(_) => match ancestors.pop() {
                     Some(parent) => {
                         let child = std::mem::replace(&mut element, parent);
                         element.push(child);

@@ -9,7 +9,7 @@ use std::fmt;
 
 use super::chars;
 use super::header::{self, StreamScope};
-use super::input_buffer::Inbox;
+use super::input_buffer::InputBuffer;
 use super::lexer::{Lexer, Mark};
 use super::tag::tag_name;
 use super::{DEPTH_MAX, Frame, Limits, read};
@@ -29,7 +29,7 @@ pub struct Scanner {
     is_framed: bool,
     has_normalized_resource: bool,
     lexer: Lexer,
-    inbox: Inbox,
+    input_buffer: InputBuffer,
     /// Offsets of the start tags of the open elements, relative to the start of the frame.
     open: Vec<u32>,
     /// Number of elements started since the last frame.
@@ -98,7 +98,7 @@ impl Scanner {
             is_framed: false,
             has_normalized_resource: false,
             lexer: Lexer::new(),
-            inbox: Inbox::default(),
+            input_buffer: InputBuffer::default(),
             open: Vec::new(),
             elements: 0,
             scope: StreamScope::default(),
@@ -110,7 +110,7 @@ impl Scanner {
     /// Appends input. All of it is buffered, so drain the frames with `next` before feeding more.
     pub fn feed(&mut self, bytes: &[u8]) {
         if !matches!(self.phase, Phase::Closed | Phase::Failed(_)) {
-            self.inbox.push(bytes);
+            self.input_buffer.push(bytes);
         }
     }
 
@@ -130,7 +130,7 @@ impl Scanner {
         };
         match &result {
             Ok(None) => {
-                self.inbox.compact();
+                self.input_buffer.compact();
                 self.scratch = Vec::new();
             }
             Ok(Some(Frame::Close)) => self.end(Phase::Closed),
@@ -143,7 +143,7 @@ impl Scanner {
     /// Takes the input after the last frame, which arrived too early or belongs to another stream.
     pub fn take_rest(&mut self) -> Vec<u8> {
         self.forget_frame();
-        self.inbox.take_rest()
+        self.input_buffer.take_rest()
     }
 
     /// Restarts the stream after the last frame, as after SASL. A header is expected next, and
@@ -169,7 +169,9 @@ impl Scanner {
 
     /// Returns the memory held for incomplete input, in bytes.
     pub fn memory(&self) -> usize {
-        self.inbox.memory() + self.scratch.capacity() + self.open.capacity() * size_of::<u32>()
+        self.input_buffer.memory()
+            + self.scratch.capacity()
+            + self.open.capacity() * size_of::<u32>()
     }
 
     /// Returns whether a valid stream header was received. Errors before the header are reported
@@ -190,7 +192,7 @@ impl Scanner {
     }
 
     fn scan(&mut self) -> Result<Option<Frame>, StreamError> {
-        while !self.inbox.all_is_scanned() {
+        while !self.input_buffer.all_is_scanned() {
             if self.is_between_frames() {
                 if !self.frame_begins()? {
                     continue;
@@ -217,11 +219,11 @@ impl Scanner {
         if self.phase != Phase::Open {
             return None;
         }
-        let text = self.inbox.frame_on(self.limits.stanza_bytes);
+        let text = self.input_buffer.frame_on(self.limits.stanza_bytes);
         let scope = self.scope.scope(self.content).ok()?;
         match read::frame(text, scope, self.content, self.limits, &mut self.scratch) {
             Ok(read) => {
-                self.inbox.scan(read.length);
+                self.input_buffer.scan(read.length);
                 self.work += read.work;
                 self.has_normalized_resource = read.has_normalized_resource;
                 self.next_frame();
@@ -237,11 +239,11 @@ impl Scanner {
     /// Checks the bytes after the text: an incomplete character, or invalid UTF-8.
     fn check_tail(&self) -> Result<(), StreamError> {
         if self.header_seen || !self.is_between_frames() {
-            return self.inbox.broken().cloned().map_or(Ok(()), Err);
+            return self.input_buffer.broken().cloned().map_or(Ok(()), Err);
         }
-        match self.inbox.tail().first() {
+        match self.input_buffer.tail().first() {
             // The beginning of a byte order mark.
-            None | Some(0xEF) if self.inbox.broken().is_none() => Ok(()),
+            None | Some(0xEF) if self.input_buffer.broken().is_none() => Ok(()),
             // A UTF-16 byte order mark, of either endianness.
             Some(0xFE | 0xFF) if self.phase == Phase::Start { fresh: true } => {
                 Err(StreamCondition::UnsupportedEncoding.into())
@@ -259,8 +261,8 @@ impl Scanner {
         } else {
             self.limits.header_bytes
         };
-        let bytes = self.inbox.frame_on(limit).as_bytes();
-        let from = self.inbox.frame().len();
+        let bytes = self.input_buffer.frame_on(limit).as_bytes();
+        let from = self.input_buffer.frame().len();
         let mut at = from;
         let mark = self.lexer.run(bytes, &mut at, self.limits.attributes);
         // A peer that starts with control characters is not an XMPP client. Fail without waiting
@@ -274,9 +276,9 @@ impl Scanner {
                 "a message ends within an element",
             ));
         }
-        self.inbox.scan(at - from);
+        self.input_buffer.scan(at - from);
         self.work += (at - from) as u64;
-        if mark == Mark::Nothing && !self.inbox.all_is_scanned() {
+        if mark == Mark::Nothing && !self.input_buffer.all_is_scanned() {
             return Err(if open {
                 StreamError::exceeded(Exceeded::Bytes)
             } else {
@@ -290,7 +292,7 @@ impl Scanner {
     /// section 11.7) means that keepalives use no memory. Before the header, it may be left over
     /// from the previous stream.
     fn frame_begins(&mut self) -> Result<bool, StreamError> {
-        let text = self.inbox.unscanned();
+        let text = self.input_buffer.unscanned();
         let spaces = text
             .bytes()
             .take_while(|byte| chars::is_space(*byte) || (self.is_framed && *byte == BOUNDARY))
@@ -318,8 +320,8 @@ impl Scanner {
     }
 
     fn skip(&mut self, length: usize) {
-        self.inbox.scan(length);
-        self.inbox.end_frame();
+        self.input_buffer.scan(length);
+        self.input_buffer.end_frame();
         self.work += length as u64;
     }
 
@@ -377,7 +379,7 @@ impl Scanner {
     /// Checks an end tag's name immediately. Otherwise a missing end tag would be detected only
     /// when the stream ends.
     fn end_tag(&mut self) -> Result<Option<Frame>, StreamError> {
-        let frame = self.inbox.frame();
+        let frame = self.input_buffer.frame();
         let tag = frame.get(self.lexer.tag_at..).unwrap_or_default();
         let name = tag
             .strip_prefix("</")
@@ -403,7 +405,7 @@ impl Scanner {
 
     /// Rejects a nested `<stream:stream>` at its opening tag, since the element would never end.
     fn refuse_second_header(&self) -> Result<(), StreamError> {
-        let tag = self.inbox.frame();
+        let tag = self.input_buffer.frame();
         if !tag_name(tag, 0).ends_with("stream") {
             return Ok(());
         }
@@ -415,7 +417,7 @@ impl Scanner {
     }
 
     fn declaration(&mut self) -> Result<Option<Frame>, StreamError> {
-        header::check_declaration(self.inbox.frame())?;
+        header::check_declaration(self.input_buffer.frame())?;
         self.next_frame();
         if !self.is_framed {
             self.phase = Phase::Declared;
@@ -424,7 +426,7 @@ impl Scanner {
     }
 
     fn header(&mut self, empty: bool) -> Result<Frame, StreamError> {
-        let (header, scope) = header::read(self.inbox.frame(), self.content, self.limits)?;
+        let (header, scope) = header::read(self.input_buffer.frame(), self.content, self.limits)?;
         self.scope = scope;
         self.next_frame();
         self.header_seen = true;
@@ -438,7 +440,7 @@ impl Scanner {
 
     fn element(&mut self) -> Result<Frame, StreamError> {
         let scope = self.scope.scope(self.content)?;
-        let text = self.inbox.frame();
+        let text = self.input_buffer.frame();
         let read = read::frame(text, scope, self.content, self.limits, &mut self.scratch)?;
         if read.length != text.len() {
             return Err(StreamError::not_well_formed(
@@ -452,14 +454,14 @@ impl Scanner {
     }
 
     fn next_frame(&mut self) {
-        self.inbox.end_frame();
+        self.input_buffer.end_frame();
         self.open = Vec::new();
         self.elements = 0;
     }
 
     /// Discards the scan state of an incomplete frame, so that its bytes are scanned again.
     fn forget_frame(&mut self) {
-        self.inbox.rewind();
+        self.input_buffer.rewind();
         self.next_frame();
         self.lexer = Lexer::new();
         self.scratch = Vec::new();
@@ -467,7 +469,7 @@ impl Scanner {
 
     fn end(&mut self, phase: Phase) {
         self.forget_frame();
-        self.inbox = Inbox::default();
+        self.input_buffer = InputBuffer::default();
         self.phase = phase;
     }
 }

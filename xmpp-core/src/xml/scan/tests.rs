@@ -51,7 +51,7 @@ fn restart_rescans_a_partial_header() {
 /// RFC 6120 section 5.4.3.3: any bytes after `<starttls/>` are detected, and never parsed.
 #[test]
 fn bytes_after_starttls_are_returned_unparsed() {
-    for behind in [
+    for after in [
         &b"<presence/>"[..],
         b"\x16\x03\x01\xff\xfe",
         b"\xc3",
@@ -59,9 +59,9 @@ fn bytes_after_starttls_are_returned_unparsed() {
         b"",
     ] {
         let mut scanner = open();
-        scanner.feed(&[b"<starttls/>", behind].concat());
+        scanner.feed(&[b"<starttls/>", after].concat());
         assert!(is_element(scanner.next(), "starttls"));
-        assert_eq!(scanner.take_rest(), behind);
+        assert_eq!(scanner.take_rest(), after);
         assert!(scanner.is_idle());
     }
     let mut scanner = open();

@@ -28,7 +28,7 @@ const REFRESH_INTERVAL: Duration = Duration::from_secs(600);
 const RETRY_INTERVAL: Duration = Duration::from_secs(5);
 
 pub struct Jwt {
-    settings: JwtDirectory,
+    settings: JwtSettings,
     client: HttpClient,
     /// Locked during a fetch, so that concurrent logins share one request.
     keys: Mutex<Keys>,

@@ -7,7 +7,7 @@ use std::time::{SystemTime, UNIX_EPOCH};
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use jsonwebtoken::{Algorithm, DecodingKey};
-use meerkat_config::{EmailVerification, JwtDirectory};
+use meerkat_config::{EmailVerification, JwtSettings};
 use meerkat_storage::authenticator::VerifiedIdentity;
 use serde_json::Value;
 use xmpp_core::BareJid;
@@ -109,7 +109,7 @@ impl Claims {
     /// name.
     pub fn identify(
         &self,
-        settings: &JwtDirectory,
+        settings: &JwtSettings,
         domain: &str,
         now: SystemTime,
     ) -> Result<VerifiedIdentity, Rejection> {

@@ -27,7 +27,7 @@ use super::AuthenticatorError;
 const REFUSALS: [u32; 5] = [19, 32, 48, 49, 53];
 
 pub struct Ldap {
-    settings: LdapDirectory,
+    settings: LdapSettings,
     tls: Arc<ClientConfig>,
 }
 
@@ -117,7 +117,7 @@ impl Ldap {
         domain: &str,
         password: Option<&str>,
     ) -> Result<Outcome, LdapError> {
-        let LdapDirectory {
+        let LdapSettings {
             url,
             base,
             attribute,

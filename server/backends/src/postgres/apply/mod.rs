@@ -300,7 +300,7 @@ impl Inner {
             .bind(commit.number)
             .execute(&mut *connection)
             .await?;
-        while let Write::Under {
+        while let Write::WithLease {
             lease,
             write: inner,
         } = write
@@ -458,7 +458,7 @@ async fn apply(
         Write::Room(write) => rooms::apply(connection, named, write).await,
         Write::Pubsub(write) => pubsub::apply(connection, write).await,
         Write::Cold(change) => cold::apply(connection, change).await,
-        Write::Under { lease, .. } => Err(StoreError::lease_lost(lease.job.name()).into()),
+        Write::WithLease { lease, .. } => Err(StoreError::lease_lost(lease.job.name()).into()),
     }
 }
 

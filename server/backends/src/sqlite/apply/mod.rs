@@ -326,7 +326,7 @@ async fn apply_write(
         Write::Room(write) => rooms::apply(connection, named, write, removed).await,
         Write::Pubsub(write) => pubsub::apply(connection, write).await,
         Write::Cold(change) => cold::apply(connection, change).await,
-        Write::Under { lease, .. } => Err(StoreError::lease_lost(lease.job.name()).into()),
+        Write::WithLease { lease, .. } => Err(StoreError::lease_lost(lease.job.name()).into()),
     }
 }
 

@@ -12,7 +12,8 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use meerkat_base::time::Millis;
 use meerkat_storage::{
-    AccountNumber, MessageId, NewMessage, Operation, Plugin, QueueFull, StoreError, WriteResult,
+    AccountNumber, BackendKind, MessageId, NewMessage, Operation, QueueFull, StoreError,
+    WriteResult,
 };
 use parking_lot::Mutex;
 use sqlx::{Connection, SqliteConnection};
@@ -283,7 +284,7 @@ impl Writer {
             self.options
                 .watch
                 .operation_finished(Operation::SqliteCommit, took, true);
-            self.options.watch.batched(Plugin::Sqlite, writes);
+            self.options.watch.batched(BackendKind::Sqlite, writes);
         }
         self.record_success();
         self.log.wrote(rows.iter().map(|row| row.bytes).sum());

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use meerkat_storage::{Operation, Plugin, StoreError, WriteResult};
+use meerkat_storage::{BackendKind, Operation, StoreError, WriteResult};
 use tokio::time::Instant;
 
 use super::{ACK_BATCH_SIZE, ACKS_WAIT, AFTER_ERROR, CommitJobs, Writer, send_reply};
@@ -148,7 +148,9 @@ impl Writer {
             }
         };
         self.options.watch.committed(logouts.len(), took);
-        self.options.watch.batched(Plugin::Sqlite, logouts.len());
+        self.options
+            .watch
+            .batched(BackendKind::Sqlite, logouts.len());
         self.record_success();
         self.log.wrote(logouts.len() * LOGOUT_BYTES);
         for (logout, answer) in logouts.iter().zip(answers) {

@@ -211,7 +211,7 @@ fn replace(
     config: &Config,
 ) -> Result<(), StanzaError> {
     let settings = &config.modules.blocking;
-    let refuse = |why: String| Err(StanzaError::not_acceptable().with_text(why));
+    let refuse = |reason: String| Err(StanzaError::not_acceptable().with_text(reason));
     if !lists.lists.contains_key(name) && lists.lists.len() >= settings.privacy_lists as usize {
         return refuse(format!(
             "an account can have at most {} privacy lists",

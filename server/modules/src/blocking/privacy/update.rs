@@ -9,7 +9,7 @@ use meerkat_router::account_cache::privacy::{COLLECTION, KEY, PrivacyLists};
 use meerkat_router::{Router, retry_later_error, stanza_error};
 use meerkat_storage::records::{decode, encode};
 use meerkat_storage::{StoreError, Write};
-use meerkat_telemetry::limit::Bound;
+use meerkat_telemetry::limit::LimitKind;
 use xmpp_core::{Jid, StanzaError};
 
 use super::super::list::push_difference;
@@ -29,7 +29,7 @@ pub async fn update(
     block_list_limit: u32,
     router: &Arc<Router>,
 ) -> Result<(), StanzaError> {
-    let _turn = router
+    let _permit = router
         .lock_accounts(std::slice::from_ref(&account.jid))
         .await;
     let read = || async {
@@ -90,7 +90,7 @@ async fn store(
         }
         let (old, new): (BTreeSet<Jid>, _) = (blocked.into_iter().collect(), after.block_list());
         if new.len() > limit as usize && !new.is_subset(&old) {
-            router.metrics().limit_reached(Bound::BlockListItems);
+            router.metrics().limit_reached(LimitKind::BlockListItems);
             return Err(retry_later_error()
                 .with_text(format!("the default list can block at most {limit} JIDs")));
         }

@@ -152,8 +152,8 @@ fn read_rule(item: &Element) -> Result<Rule, StanzaError> {
 }
 
 fn read_subject(item: &Element) -> Result<Subject, StanzaError> {
-    let given = |name: &str| item.attribute(name).filter(|text| !text.is_empty());
-    match (given("type"), given("value")) {
+    let attribute = |name: &str| item.attribute(name).filter(|text| !text.is_empty());
+    match (attribute("type"), attribute("value")) {
         (None, None) => Ok(Subject::Everybody),
         (Some("jid"), Some(value)) => match Jid::parse(value) {
             // The JID may become an entry of the block list.
@@ -187,6 +187,6 @@ fn read_subject(item: &Element) -> Result<Subject, StanzaError> {
     }
 }
 
-fn bad(why: &str) -> StanzaError {
-    StanzaError::bad_request().with_text(why)
+fn bad(reason: &str) -> StanzaError {
+    StanzaError::bad_request().with_text(reason)
 }

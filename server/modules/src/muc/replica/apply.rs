@@ -16,7 +16,9 @@ use super::view::ReplicaView;
 use super::{PING_INTERVAL, Replica};
 use crate::muc::link::RETRY;
 use crate::muc::log::{Log, Mark, Message};
-use crate::muc::occupant::{Occupant, PresenceDetails, PresenceRecipient, Seat, delivery};
+use crate::muc::occupant::{
+    Occupant, OccupantSession, PresenceDetails, PresenceRecipient, delivery,
+};
 use crate::muc::wire::{Action, Audience, Direct, Entry, Joiner, Position};
 
 /// Number of private messages remembered, so that a retried request is not delivered twice.
@@ -136,7 +138,7 @@ impl Replica {
     }
 
     fn apply_direct(&mut self, direct: Direct) {
-        let is_repeated = direct
+        let is_retry = direct
             .request
             .is_some_and(|request| self.private.contains(&request));
         self.private.truncate(MAX_RECENT_PRIVATE_MESSAGES);
@@ -156,7 +158,7 @@ impl Replica {
             Some(member) => self
                 .add_followers_for_member(&member, None)
                 .into_iter()
-                .map(|seat| seat.jid)
+                .map(|occupant_session| occupant_session.jid)
                 .collect(),
             None => direct.to,
         };
@@ -169,16 +171,16 @@ impl Replica {
                 continue;
             };
             match (&follower.session, direct.saved) {
-                (Some(session), Some(id)) if is_repeated => {
+                (Some(session), Some(id)) if is_retry => {
                     self.router.store().acknowledged(session.account, id)
                 }
-                _ if is_repeated => {}
+                _ if is_retry => {}
                 _ => follower.deliver_direct(&delivery, &self.router),
             }
             self.catch_up.has_backlogs |= follower.backlog.is_some();
             if follower.has_overflowed() {
-                let seat = follower.seat.clone();
-                self.drop_follower(seat);
+                let occupant_session = follower.occupant_session.clone();
+                self.drop_follower(occupant_session);
             }
         }
     }
@@ -202,13 +204,14 @@ impl Replica {
                 note,
             );
         }
-        for seat in occupant
-            .seats()
-            .filter(|seat| joiner.as_ref().is_none_or(|joiner| joiner.seat != **seat))
-        {
+        for occupant_session in occupant.occupant_sessions().filter(|occupant_session| {
+            joiner
+                .as_ref()
+                .is_none_or(|joiner| joiner.occupant_session != **occupant_session)
+        }) {
             if let Some(follower) = self
                 .followers
-                .get_mut(&seat.jid)
+                .get_mut(&occupant_session.jid)
                 .filter(|follower| !follower.is_out())
             {
                 let own = delivery(occupant.presence(
@@ -261,8 +264,8 @@ impl Replica {
                 .map(delivery),
         );
         let router = self.router.clone();
-        let Some(follower) = self.add_follower(&joiner.seat, own) else {
-            return self.request(joiner.seat, Action::Drop);
+        let Some(follower) = self.add_follower(&joiner.occupant_session, own) else {
+            return self.request(joiner.occupant_session, Action::Drop);
         };
         follower.backlog().queue.extend(stanzas);
         follower.drain(&router);
@@ -283,10 +286,10 @@ impl Replica {
         if occupant.is_visible {
             self.broadcast_presence(occupant, Type::Unavailable, Some(note));
         }
-        for seat in occupant.seats() {
+        for occupant_session in occupant.occupant_sessions() {
             let Some(follower) = self
                 .followers
-                .get_mut(&seat.jid)
+                .get_mut(&occupant_session.jid)
                 .filter(|follower| !follower.is_out())
             else {
                 continue;
@@ -295,11 +298,11 @@ impl Replica {
                 let own =
                     delivery(occupant.presence(Type::Unavailable, note, PresenceRecipient::Own));
                 self.catch_up.has_backlogs |= follower.deliver(&[own], &self.view, &self.router);
-            } else if follower.status() != FollowerStatus::Carried {
+            } else if follower.status() != FollowerStatus::Transferred {
                 follower.dismiss(occupant, note, &self.view);
                 follower.drain(&self.router);
                 if follower.backlog().queue.is_empty() {
-                    _ = self.remove_follower(&seat.jid)
+                    _ = self.remove_follower(&occupant_session.jid)
                 } else {
                     self.schedule_catch_up()
                 }
@@ -317,11 +320,11 @@ impl Replica {
         note: Option<&PresenceDetails>,
     ) {
         let (view, mut forms): (_, [Option<[Arc<Delivery>; 1]>; 2]) = (&self.view, [None, None]);
-        for follower in self
-            .followers
-            .values_mut()
-            .filter(|follower| occupant.seats().all(|seat| seat.jid != follower.seat.jid))
-        {
+        for follower in self.followers.values_mut().filter(|follower| {
+            occupant
+                .occupant_sessions()
+                .all(|occupant_session| occupant_session.jid != follower.occupant_session.jid)
+        }) {
             let sees_real_jids = view.shows_real_jids_to(&follower.own);
             let form =
                 forms[usize::from(sees_real_jids)].get_or_insert_with(|| match (type_, note) {
@@ -340,7 +343,7 @@ impl Replica {
     /// up to the new one.
     fn apply_snapshot(&mut self, floor: Mark, start: Option<Position>) {
         let before = self.view.position();
-        let mut seated = HashMap::default();
+        let mut joined = HashMap::default();
         self.view = ReplicaView::new(self.view.room.clone());
         self.view.log = Log::starting_after(floor);
         for entry in self.snapshot.take().unwrap_or_default() {
@@ -348,11 +351,12 @@ impl Replica {
                 Entry::State(state) => self.view.state = Some(state),
                 Entry::Message(message) => self.view.log.push(message),
                 Entry::Present { occupant, .. } => {
-                    seated.extend(
-                        occupant
-                            .seats()
-                            .map(|seat| (seat.jid.clone(), (seat.clone(), occupant.clone()))),
-                    );
+                    joined.extend(occupant.occupant_sessions().map(|occupant_session| {
+                        (
+                            occupant_session.jid.clone(),
+                            (occupant_session.clone(), occupant.clone()),
+                        )
+                    }));
                     if occupant.is_visible {
                         self.view
                             .occupants_mut()
@@ -369,14 +373,14 @@ impl Replica {
             } else {
                 PING_INTERVAL
             };
-        let serves_guests = self.serves_remote_occupants();
+        let serves_remote_occupants = self.serves_remote_occupants();
         let epoch = |position: &Option<Position>| {
             position.as_ref().map(|position| position.state.fence.epoch)
         };
         // A later epoch means that another node has served the remote occupants in the meantime.
-        let keeps_guests = serves_guests && epoch(&start) <= epoch(&before);
+        let keeps_remote_occupants = serves_remote_occupants && epoch(&start) <= epoch(&before);
         self.remove_followers(|follower| {
-            follower.session.is_none() && !keeps_guests && !follower.is_out()
+            follower.session.is_none() && !keeps_remote_occupants && !follower.is_out()
         });
         for follower in self
             .followers
@@ -385,11 +389,11 @@ impl Replica {
         {
             follower.open_gap(before.clone(), true);
             let found = if self.view.is_light {
-                seated.get(&follower.seat.jid.to_bare())
+                joined.get(&follower.occupant_session.jid.to_bare())
             } else {
-                seated
-                    .get(&follower.seat.jid)
-                    .filter(|(seat, _)| *seat == follower.seat)
+                joined
+                    .get(&follower.occupant_session.jid)
+                    .filter(|(occupant_session, _)| *occupant_session == follower.occupant_session)
             };
             match found {
                 Some((_, own)) => follower.own = own.clone(),
@@ -401,16 +405,18 @@ impl Replica {
             }
         }
         if self.view.is_light {
-            self.members = seated
+            self.members = joined
                 .into_values()
-                .map(|(seat, member)| (seat.jid.bare(), member))
+                .map(|(occupant_session, member)| (occupant_session.jid.bare(), member))
                 .collect();
             self.add_member_followers(before.or(start).as_ref());
-        } else if serves_guests {
-            seated
+        } else if serves_remote_occupants {
+            joined
                 .values()
-                .filter(|(seat, _)| seat.session().is_none())
-                .for_each(|(seat, own)| self.ensure_follower(seat, own, start.as_ref()));
+                .filter(|(occupant_session, _)| occupant_session.session().is_none())
+                .for_each(|(occupant_session, own)| {
+                    self.ensure_follower(occupant_session, own, start.as_ref())
+                });
         }
         self.schedule_catch_up();
     }
@@ -438,29 +444,34 @@ impl Replica {
         &mut self,
         member: &Arc<Occupant>,
         start: Option<&Position>,
-    ) -> Vec<Seat> {
+    ) -> Vec<OccupantSession> {
         let account = member.account();
         let router = &self.router;
         let sessions = router.cluster().find(&account);
         let available = sessions.iter().filter(|entry| {
             entry.session.node == router.node() && entry.presence != Presence::None
         });
-        let mut seats: Vec<_> = available
-            .map(|entry| Seat::new(entry.jid.clone(), Some(entry.session)))
+        let mut occupant_sessions: Vec<_> = available
+            .map(|entry| OccupantSession::new(entry.jid.clone(), Some(entry.session)))
             .collect();
         if self.serves_remote_occupants() && !router.is_served(account.domain()) {
-            seats.push(Seat::new(account.jid(), None));
+            occupant_sessions.push(OccupantSession::new(account.jid(), None));
         }
-        seats
+        occupant_sessions
             .iter()
-            .for_each(|seat| self.ensure_follower(seat, member, start));
-        seats
+            .for_each(|occupant_session| self.ensure_follower(occupant_session, member, start));
+        occupant_sessions
     }
 
-    /// Adds a follower for the seat unless one exists.
-    fn ensure_follower(&mut self, seat: &Seat, own: &Arc<Occupant>, start: Option<&Position>) {
-        if self.address_of(seat).is_none()
-            && let Some(follower) = self.add_follower(seat, own)
+    /// Adds a follower for the occupant session unless one exists.
+    fn ensure_follower(
+        &mut self,
+        occupant_session: &OccupantSession,
+        own: &Arc<Occupant>,
+        start: Option<&Position>,
+    ) {
+        if self.address_of(occupant_session).is_none()
+            && let Some(follower) = self.add_follower(occupant_session, own)
             && start.is_some()
         {
             follower.open_gap(start.cloned(), true);
@@ -471,12 +482,12 @@ impl Replica {
     /// has ended.
     pub(super) fn add_follower(
         &mut self,
-        seat: &Seat,
+        occupant_session: &OccupantSession,
         own: &Arc<Occupant>,
     ) -> Option<&mut Follower> {
-        self.remove_follower(&seat.jid);
+        self.remove_follower(&occupant_session.jid);
         let mut session = None;
-        if let Some(id) = seat.session() {
+        if let Some(id) = occupant_session.session() {
             // Register first, so that a concurrent session end either finds the room or is detected
             // below.
             self.rooms.set_followed(id, &self.view.room, true);
@@ -490,28 +501,32 @@ impl Replica {
                 return None;
             }
         }
-        Some(self.followers.entry(seat.jid.clone()).or_insert(Follower {
-            seat: seat.clone(),
-            session,
-            own: own.clone(),
-            backlog: None,
-        }))
+        Some(
+            self.followers
+                .entry(occupant_session.jid.clone())
+                .or_insert(Follower {
+                    occupant_session: occupant_session.clone(),
+                    session,
+                    own: own.clone(),
+                    backlog: None,
+                }),
+        )
     }
 
     pub(super) fn remove_follower(&mut self, address: &xmpp_core::Jid) -> Option<Follower> {
         let follower = self.followers.remove(address)?;
         follower
-            .seat
+            .occupant_session
             .session()
             .into_iter()
             .for_each(|id| self.rooms.set_followed(id, &self.view.room, false));
         Some(follower)
     }
 
-    pub(super) fn remove_followers(&mut self, which: impl Fn(&Follower) -> bool) {
-        for (_, follower) in self.followers.extract_if(|_, follower| which(follower)) {
+    pub(super) fn remove_followers(&mut self, predicate: impl Fn(&Follower) -> bool) {
+        for (_, follower) in self.followers.extract_if(|_, follower| predicate(follower)) {
             follower
-                .seat
+                .occupant_session
                 .session()
                 .into_iter()
                 .for_each(|id| self.rooms.set_followed(id, &self.view.room, false));
@@ -519,11 +534,11 @@ impl Replica {
     }
 
     /// Notifies a follower that it was removed for a technical reason (XEP-0045 section 11.1).
-    pub(super) fn evict_follower(&mut self, seat: &Seat) {
+    pub(super) fn evict_follower(&mut self, occupant_session: &OccupantSession) {
         if let Some(follower) = self
             .followers
-            .get_mut(&seat.jid)
-            .filter(|follower| follower.seat == *seat && !follower.is_out())
+            .get_mut(&occupant_session.jid)
+            .filter(|follower| follower.occupant_session == *occupant_session && !follower.is_out())
         {
             follower.dismiss(
                 &follower.own.clone(),
@@ -535,8 +550,8 @@ impl Replica {
     }
 
     /// Removes a follower like `evict_follower`, and also notifies the room.
-    pub(super) fn drop_follower(&mut self, seat: Seat) {
-        self.evict_follower(&seat);
-        self.request(seat, Action::Drop);
+    pub(super) fn drop_follower(&mut self, occupant_session: OccupantSession) {
+        self.evict_follower(&occupant_session);
+        self.request(occupant_session, Action::Drop);
     }
 }

@@ -11,7 +11,7 @@ use meerkat_router::federation::REMOTE_OCCUPANT_TIMEOUT;
 use meerkat_router::session::Delivery;
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::{AccountNumber, MessageId, StoreError};
-use meerkat_telemetry::limit::Bound;
+use meerkat_telemetry::limit::LimitKind;
 use tokio::time::Instant;
 use xmpp_core::{Jid, Type};
 
@@ -103,16 +103,16 @@ impl Replica {
             let Some(backlog) = &follower.backlog else {
                 continue;
             };
-            let is_guest_away_for =
+            let is_remote_idle_for =
                 |time| follower.session.is_none() && backlog.last_progress + time < now;
             match backlog.status {
                 FollowerStatus::Out
-                    if backlog.queue.is_empty() || is_guest_away_for(REMOTE_REMOVAL_TIMEOUT) =>
+                    if backlog.queue.is_empty() || is_remote_idle_for(REMOTE_REMOVAL_TIMEOUT) =>
                 {
-                    done.push(follower.seat.jid.clone())
+                    done.push(follower.occupant_session.jid.clone())
                 }
-                FollowerStatus::In if is_guest_away_for(REMOTE_OCCUPANT_TIMEOUT) => {
-                    dropped.push(follower.seat.clone())
+                FollowerStatus::In if is_remote_idle_for(REMOTE_OCCUPANT_TIMEOUT) => {
+                    dropped.push(follower.occupant_session.clone())
                 }
                 FollowerStatus::In if backlog.queue.is_empty() => {
                     match fill_gap(
@@ -125,8 +125,8 @@ impl Replica {
                         FillResult::Some => has_moved |= follower.drain(&self.router),
                         FillResult::NeedsPage(after) => wanted = Some(after),
                         FillResult::TooFarBehind => {
-                            self.router.metrics().limit_reached(Bound::CatchUp);
-                            dropped.push(follower.seat.clone());
+                            self.router.metrics().limit_reached(LimitKind::CatchUp);
+                            dropped.push(follower.occupant_session.clone());
                         }
                     }
                 }
@@ -137,23 +137,23 @@ impl Replica {
             .for_each(|address| _ = self.remove_follower(address));
         dropped
             .into_iter()
-            .for_each(|seat| self.drop_follower(seat));
+            .for_each(|occupant_session| self.drop_follower(occupant_session));
         wanted
             .into_iter()
             .for_each(|after| self.read_page(after, handle));
         let catch_up = &mut self.catch_up;
-        let mut behind = self
+        let mut lagging = self
             .followers
             .values()
             .filter(|follower| follower.backlog.is_some())
             .peekable();
-        catch_up.has_backlogs = behind.peek().is_some();
+        catch_up.has_backlogs = lagging.peek().is_some();
         catch_up.pause = if has_moved {
             MIN_BACKOFF
         } else {
             (catch_up.pause * 2).clamp(MIN_BACKOFF, MAX_BACKOFF)
         };
-        catch_up.next = behind
+        catch_up.next = lagging
             .any(|follower| !follower.is_hibernating())
             .then(|| now + catch_up.pause);
         catch_up.next
@@ -174,9 +174,9 @@ impl Replica {
         let router = self.router.clone();
         let handle = handle.clone();
         let last = self.view.log.floor.saved;
-        let most = self.rooms.config.load().modules.muc.catch_up.into();
+        let max = self.rooms.config.load().modules.muc.catch_up.into();
         tokio::spawn(async move {
-            let page = read(room, after, last, most, &router).await;
+            let page = read(room, after, last, max, &router).await;
             if page.is_err() {
                 tokio::time::sleep(READ_RETRY_DELAY).await;
             }
@@ -193,7 +193,7 @@ async fn read(
     room: AccountNumber,
     after: MessageId,
     last: MessageId,
-    most: u64,
+    max: u64,
     router: &Router,
 ) -> Result<Page, StoreError> {
     let filter = ArchiveFilter {
@@ -203,9 +203,9 @@ async fn read(
     };
     if router
         .store()
-        .count_archived(room, &filter, most + 1)
+        .count_archived(room, &filter, max + 1)
         .await?
-        > most
+        > max
     {
         return Ok(Page {
             after,
@@ -236,7 +236,7 @@ fn fill_gap(
     now: Millis,
 ) -> FillResult {
     let own = follower.own.clone();
-    let session = follower.seat.jid.clone();
+    let session = follower.occupant_session.jid.clone();
     let backlog = follower.backlog();
     let (Some(gap), Some(current)) = (&mut backlog.gap, view.position()) else {
         return FillResult::TooFarBehind;
@@ -324,15 +324,15 @@ fn presence_since(
     let before = &gap.position.occupants;
     known.take_if(|(of, _)| !Arc::ptr_eq(of, before));
     let (_, changes) = known.get_or_insert_with(|| (before.clone(), view.changes_since(before)));
-    let gone = changes
-        .gone
+    let departed = changes
+        .departed
         .iter()
         .filter(|address| **address != gap.own.address);
-    let mut stanzas: Vec<_> = gone
+    let mut stanzas: Vec<_> = departed
         .map(|address| {
             delivery(unavailable_presence(
                 address.clone(),
-                if gap.is_of_break { &[333] } else { &[] },
+                if gap.is_link_failure { &[333] } else { &[] },
             ))
         })
         .collect();

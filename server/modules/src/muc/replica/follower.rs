@@ -20,7 +20,9 @@ use tokio::time::Instant;
 use xmpp_core::{Kind, Type};
 
 use super::view::ReplicaView;
-use crate::muc::occupant::{Occupant, PresenceDetails, PresenceRecipient, Seat, delivery};
+use crate::muc::occupant::{
+    Occupant, OccupantSession, PresenceDetails, PresenceRecipient, delivery,
+};
 use crate::muc::wire::{Position, shared};
 
 const QUEUE_BYTES: usize = 64 << 10;
@@ -31,7 +33,7 @@ const DIRECT_BYTES: usize = 1 << 20;
 const REMOTE_OCCUPANT_BURST: usize = 256;
 
 pub struct Follower {
-    pub seat: Seat,
+    pub occupant_session: OccupantSession,
     /// `None` for a remote occupant.
     pub session: Option<Arc<Session>>,
     pub own: Arc<Occupant>,
@@ -58,7 +60,7 @@ pub struct Gap {
     pub own: Arc<Occupant>,
     /// Whether the gap began with a link failure between nodes. Occupants that are gone afterwards
     /// did not leave voluntarily.
-    pub is_of_break: bool,
+    pub is_link_failure: bool,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -68,7 +70,7 @@ pub enum FollowerStatus {
     /// one.
     Resuming,
     /// The backlog was handed over to the session's new node.
-    Carried,
+    Transferred,
     /// The follower has left the room. Its queue ends with its final presence.
     Out,
 }
@@ -153,12 +155,14 @@ impl Follower {
     /// node is responsible for the session.
     pub fn reader(&self) -> Option<RoomReader<'_>> {
         let session = self.session.as_ref()?;
-        (!matches!(self.status(), FollowerStatus::Out | FollowerStatus::Carried)).then(|| {
-            RoomReader {
-                session,
-                address: &self.own.address,
-                occupant_id: &self.own.id,
-            }
+        (!matches!(
+            self.status(),
+            FollowerStatus::Out | FollowerStatus::Transferred
+        ))
+        .then(|| RoomReader {
+            session,
+            address: &self.own.address,
+            occupant_id: &self.own.id,
         })
     }
 
@@ -185,12 +189,12 @@ impl Follower {
     }
 
     /// Opens a gap. Until it is closed, stanzas that catch-up can reconstruct are not queued.
-    pub fn open_gap(&mut self, position: Option<Position>, is_of_break: bool) {
+    pub fn open_gap(&mut self, position: Option<Position>, is_link_failure: bool) {
         if self.gap().is_none() && !self.is_out() {
             self.backlog().gap = position.map(|position| Gap {
                 position,
                 own: self.own.clone(),
-                is_of_break,
+                is_link_failure,
             });
         }
     }
@@ -202,14 +206,14 @@ impl Follower {
             .gap()
             .map_or(&self.own.address, |gap| &gap.own.address)
             .clone();
-        let farewell = occupant
+        let unavailable = occupant
             .presence(Type::Unavailable, note, PresenceRecipient::Own)
             .with_from(address);
         let backlog = self.backlog();
         backlog.close_gap();
         backlog
             .queue
-            .extend((!view.is_light).then(|| delivery(farewell)));
+            .extend((!view.is_light).then(|| delivery(unavailable)));
         backlog.status = FollowerStatus::Out;
     }
 
@@ -262,15 +266,18 @@ impl Follower {
         deliveries: &[Arc<Delivery>],
         router: &Arc<Router>,
     ) -> usize {
-        if router
-            .federation()
-            .is_route_stalled(self.own.address.domain(), self.seat.jid.domain())
-        {
+        if router.federation().is_route_stalled(
+            self.own.address.domain(),
+            self.occupant_session.jid.domain(),
+        ) {
             return 0;
         }
         let is_taken = |shared: &&Arc<Delivery>| {
             let mut own = Delivery::new(
-                shared.stanza.clone().with_to(self.seat.jid.clone()),
+                shared
+                    .stanza
+                    .clone()
+                    .with_to(self.occupant_session.jid.clone()),
                 router.now(),
             );
             own.addressing = shared.addressing;

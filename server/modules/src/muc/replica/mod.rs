@@ -23,7 +23,7 @@ use xmpp_core::{BareJid, Jid, Stanza, Type};
 
 use super::link::{EstimateSize, Inbox, Link, RETRY};
 use super::log::RequestId;
-use super::occupant::{Occupant, Seat, avatar_update};
+use super::occupant::{Occupant, OccupantSession, avatar_update};
 use super::wire::{Action, Entry, Item, Outcome, PeerMessage, Request, ToOwner, ToReplica};
 use super::{IDLE_TIMEOUT, Rooms, is_light, temporary_error};
 use catch_up::CatchUp;
@@ -200,15 +200,15 @@ impl Replica {
             .push_back((request, waiter, self.last_used + REQUEST_TIMEOUT));
     }
 
-    fn request(&mut self, from: Seat, action: Action) {
+    fn request(&mut self, from: OccupantSession, action: Action) {
         self.queue(Request::new(from, action, &self.router), Waiter::Discard);
     }
 
     fn receive(&mut self, node: NodeId, message: ToReplica) {
         let link = self.link.as_mut().filter(|link| link.node == node);
         match (message, link) {
-            (ToReplica::Call { .. }, Some(_)) if self.snapshot.is_some() => {}
-            (ToReplica::Call { .. }, _) => {
+            (ToReplica::AttachRequest { .. }, Some(_)) if self.snapshot.is_some() => {}
+            (ToReplica::AttachRequest { .. }, _) => {
                 self.last_used = Instant::now();
                 self.detach(Duration::ZERO);
             }
@@ -268,7 +268,10 @@ impl Replica {
         {
             position = position.or_else(|| follower.gap().map(|gap| gap.position.clone()));
             if !self.view.is_light {
-                link.push(Item::Seated(follower.seat.clone(), follower.own.clone()));
+                link.push(Item::Joined(
+                    follower.occupant_session.clone(),
+                    follower.own.clone(),
+                ));
             }
         }
         if self
@@ -302,18 +305,18 @@ impl Replica {
             && self
                 .pending
                 .front()
-                .is_some_and(|(first, ..)| first.is_repeated);
+                .is_some_and(|(first, ..)| first.is_retry);
         while self.sent < WINDOW
             && self.sent_bytes < WINDOW_BYTES
             && let Some((request, waiter, _)) = self.pending.get_mut(self.sent)
-            && (request.is_repeated || !is_recovering)
+            && (request.is_retry || !is_recovering)
         {
             // The client's retry may have overtaken this request.
-            request.is_repeated |= waiter
+            request.is_retry |= waiter
                 .session()
                 .is_some_and(|session| self.router.is_superseded(session));
             link.push(Item::Request(Box::new(request.clone())));
-            request.is_repeated = true;
+            request.is_retry = true;
             self.sent += 1;
             self.sent_bytes += request.bytes();
         }
@@ -367,12 +370,12 @@ impl Replica {
     fn fail_expired_requests(&mut self, now: Instant) {
         // A partitioned node fails requests immediately if the replica is not in sync with its
         // room.
-        let is_hopeless = self.rooms.is_stopped()
+        let cannot_succeed = self.rooms.is_stopped()
             || (self.rooms.is_partitioned() && (self.link.is_none() || self.snapshot.is_some()));
         while let Some(((request, ..), deadline)) = self.pending.front().zip(self.next_deadline()) {
             let error = match request.may_have_taken_effect() {
                 true if deadline <= now || self.rooms.is_stopped() => in_doubt(),
-                false if deadline <= now || is_hopeless => {
+                false if deadline <= now || cannot_succeed => {
                     temporary_error("the room is temporarily unreachable")
                 }
                 _ => return,
@@ -416,10 +419,10 @@ impl Replica {
     }
 
     /// Returns the session's occupant JID, if it is in the room.
-    pub fn address_of(&self, seat: &Seat) -> Option<&Jid> {
+    pub fn address_of(&self, occupant_session: &OccupantSession) -> Option<&Jid> {
         self.followers
-            .get(&seat.jid)
-            .filter(|follower| follower.seat == *seat && !follower.is_out())
+            .get(&occupant_session.jid)
+            .filter(|follower| follower.occupant_session == *occupant_session && !follower.is_out())
             .map(|follower| &follower.own.address)
     }
 
@@ -432,26 +435,29 @@ impl Replica {
 
     /// Requests that the room set a new avatar hash in the session's presence.
     pub fn change_avatar(&mut self, session: &Session, hash: &str) {
-        let seat = Seat::of(session);
-        if !self.view.is_light && self.address_of(&seat).is_some() {
+        let occupant_session = OccupantSession::of(session);
+        if !self.view.is_light && self.address_of(&occupant_session).is_some() {
             let update = Stanza::presence(Type::None)
                 .with_to(self.view.room.jid())
                 .with_child(&avatar_update(hash));
-            self.request(seat, Action::Command(update));
+            self.request(occupant_session, Action::Command(update));
         }
     }
 
     /// Leaves the room because the session has become unavailable or is ending.
     pub fn leave(&mut self, session: &Session, presence: &Stanza) {
-        let seat = Seat::of(session);
-        let Some(address) = self.address_of(&seat).cloned() else {
+        let occupant_session = OccupantSession::of(session);
+        let Some(address) = self.address_of(&occupant_session).cloned() else {
             return;
         };
         match session.ended() {
             _ if is_light(&self.view.room) => self.remove_session(session),
             // The client will reconnect, and should find a temporary room unchanged.
-            Some(End::Shutdown) => self.request(seat, Action::Drop),
-            _ => self.request(seat, Action::Stanza(presence.clone().with_to(address))),
+            Some(End::Shutdown) => self.request(occupant_session, Action::Drop),
+            _ => self.request(
+                occupant_session,
+                Action::Stanza(presence.clone().with_to(address)),
+            ),
         }
     }
 }

@@ -11,7 +11,7 @@ use xmpp_core::Stanza;
 
 use super::Replica;
 use super::follower::{FollowerStatus, Gap};
-use crate::muc::occupant::{Occupant, Seat};
+use crate::muc::occupant::{Occupant, OccupantSession};
 use crate::muc::wire::{Action, Outcome, Reply, shared};
 
 /// Approximate size of one occupant in a position.
@@ -39,7 +39,7 @@ impl Replica {
         let follower = self
             .followers
             .get_mut(&session.jid)
-            .filter(|follower| follower.seat == Seat::of(session))?;
+            .filter(|follower| follower.occupant_session == OccupantSession::of(session))?;
         follower.open_gap(self.view.position(), false);
         let own = follower.own.clone();
         let is_out = follower.is_out();
@@ -49,7 +49,7 @@ impl Replica {
         backlog.status = if is_out {
             FollowerStatus::Out
         } else {
-            FollowerStatus::Carried
+            FollowerStatus::Transferred
         };
         let bytes = queue
             .iter()
@@ -94,11 +94,11 @@ impl Replica {
             carried.queue.into_iter().map(unpack).collect(),
             carried.after_gap.into_iter().map(unpack).collect(),
         );
-        let seat = Seat::of(&session);
+        let occupant_session = OccupantSession::of(&session);
         // Always inform the room of the new session, because only that session can leave the room.
-        self.request(seat.clone(), Action::Resume);
-        let Some(follower) = self.add_follower(&seat, &carried.own) else {
-            return self.request(seat, Action::Drop);
+        self.request(occupant_session.clone(), Action::Resume);
+        let Some(follower) = self.add_follower(&occupant_session, &carried.own) else {
+            return self.request(occupant_session, Action::Drop);
         };
         let backlog = follower.backlog();
         ((backlog.queue, backlog.after_gap), backlog.gap) = (queues, carried.gap);
@@ -108,22 +108,26 @@ impl Replica {
             FollowerStatus::Resuming
         };
         if backlog.gap.is_none() {
-            self.drop_follower(seat);
+            self.drop_follower(occupant_session);
         }
         self.schedule_catch_up();
     }
 
     /// Completes a resumption. The room's reply is ordered after everything that was sent to the
     /// session's previous node.
-    pub(super) fn finish_resume(&mut self, seat: &Seat, outcome: &Outcome) {
-        let follower = self.followers.get_mut(&seat.jid).filter(|follower| {
-            follower.seat == *seat && follower.status() == FollowerStatus::Resuming
-        });
+    pub(super) fn finish_resume(&mut self, occupant_session: &OccupantSession, outcome: &Outcome) {
+        let follower = self
+            .followers
+            .get_mut(&occupant_session.jid)
+            .filter(|follower| {
+                follower.occupant_session == *occupant_session
+                    && follower.status() == FollowerStatus::Resuming
+            });
         match (follower, outcome) {
             (Some(follower), Ok(Reply::Resumed(own))) => {
                 (follower.own, follower.backlog().status) = (own.clone(), FollowerStatus::In)
             }
-            (Some(_), _) => self.evict_follower(seat),
+            (Some(_), _) => self.evict_follower(occupant_session),
             (None, _) => {}
         }
         self.schedule_catch_up();
@@ -135,7 +139,7 @@ impl Replica {
         if self
             .followers
             .get(&session.jid)
-            .is_some_and(|follower| follower.seat == Seat::of(session))
+            .is_some_and(|follower| follower.occupant_session == OccupantSession::of(session))
             && let Some(mut backlog) = self
                 .remove_follower(&session.jid)
                 .and_then(|follower| follower.backlog)

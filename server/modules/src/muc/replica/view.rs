@@ -34,7 +34,7 @@ pub struct ReplicaView {
 /// The difference between the occupants at a position and the current occupants.
 #[derive(Default)]
 pub struct Changes {
-    pub gone: Vec<Jid>,
+    pub departed: Vec<Jid>,
     pub changed: Vec<Arc<Occupant>>,
 }
 
@@ -98,7 +98,7 @@ impl ReplicaView {
                 .is_ok()
         };
         Changes {
-            gone: known
+            departed: known
                 .iter()
                 .map(|(address, _)| address)
                 .filter(|address| !self.visible.contains_key(*address))

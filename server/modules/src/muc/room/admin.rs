@@ -22,15 +22,15 @@ const MAX_STORED_VOICES: usize = 4_096;
 
 impl Room {
     pub(super) fn list(&self, actor: &Actor, query: &Element) -> Result<Element, StanzaError> {
-        let asked = |name| child_named(query, "item")?.attribute(name);
+        let item_attribute = |name| child_named(query, "item")?.attribute(name);
         let item = |jid: &str, affiliation: Affiliation| {
             Element::new("item", ns::MUC_ADMIN)
                 .attr("affiliation", affiliation.as_str())
                 .attr("jid", jid)
         };
         let items: BTreeMap<String, Element> = match (
-            asked("affiliation").and_then(Affiliation::parse),
-            asked("role").and_then(Role::parse),
+            item_attribute("affiliation").and_then(Affiliation::parse),
+            item_attribute("role").and_then(Role::parse),
         ) {
             (Some(affiliation), None) if affiliation != Affiliation::None => {
                 let config = &self.record.config;
@@ -276,7 +276,7 @@ impl Room {
             record.version += 1;
             member.changed = record.version;
             if member.affiliation <= Affiliation::None {
-                record.forgotten = record.version;
+                record.last_removal_version = record.version;
             }
         }
         self.commit(record, &changes, None).await?;
@@ -320,7 +320,7 @@ impl Room {
             }
             let note = PresenceDetails {
                 reason: member.reason.clone(),
-                more: Some(version).filter(|_| !jid.is_domain()),
+                extra_child: Some(version).filter(|_| !jid.is_domain()),
                 ..note.clone()
             };
             occupants.iter().for_each(|occupant| {
@@ -334,7 +334,7 @@ impl Room {
         let affiliation = self.affiliation_of(&occupant.account());
         let config = &self.record.config;
         // A moderator who becomes a member keeps the moderator role.
-        let least = if affiliation >= occupant.affiliation {
+        let min = if affiliation >= occupant.affiliation {
             occupant.role
         } else {
             Role::None
@@ -342,7 +342,7 @@ impl Room {
         if affiliation != occupant.affiliation {
             (occupant.affiliation, occupant.role) = (
                 affiliation,
-                affiliation.default_role(config.moderated).max(least),
+                affiliation.default_role(config.moderated).max(min),
             );
         }
         match affiliation {
@@ -385,13 +385,13 @@ impl Room {
                     .await
             }
             Some(_) => {
-                let nobody = Member {
+                let unaffiliated = Member {
                     hats: Vec::new(),
                     ..self.member_as(&account, Affiliation::None)
                 };
                 self.commit_members(
                     self.record.clone(),
-                    vec![(account, nobody)],
+                    vec![(account, unaffiliated)],
                     PresenceDetails::default(),
                 )
                 .await

@@ -64,7 +64,7 @@ impl Room {
         let is_new_avatar = avatar_hashes.first() != self.record.avatar_hashes.first();
         let record = RoomRecord {
             avatar_hashes,
-            configured: self.record.configured + 1,
+            config_version: self.record.config_version + 1,
             ..self.record.clone()
         };
         self.commit(
@@ -99,25 +99,35 @@ impl Room {
         };
         let mut occupant = Occupant::clone(own);
         let mut has_changed = false;
-        for (seat, shown) in &mut occupant.sessions {
-            let presence = self.postponed.get_mut(&seat.jid).unwrap_or(shown);
-            if !replace_avatar(presence, &hash, self.cleared_avatars.contains(&seat.jid)) {
+        for (occupant_session, own_presence) in &mut occupant.sessions {
+            let presence = self
+                .postponed
+                .get_mut(&occupant_session.jid)
+                .unwrap_or(own_presence);
+            if !replace_avatar(
+                presence,
+                &hash,
+                self.cleared_avatars.contains(&occupant_session.jid),
+            ) {
                 continue;
             }
             if hash.is_empty() {
-                self.cleared_avatars.insert(seat.jid.clone());
+                self.cleared_avatars.insert(occupant_session.jid.clone());
             }
             has_changed = true;
         }
         if !has_changed {
             return;
         }
-        let (seat, presence) = occupant.newest();
-        if self.presence_rate.take(&seat.jid, PRESENCE_BURST) {
+        let (occupant_session, presence) = occupant.newest();
+        if self
+            .presence_rate
+            .take(&occupant_session.jid, PRESENCE_BURST)
+        {
             self.put_occupant(occupant, None, None);
         } else {
             self.postponed
-                .entry(seat.jid.clone())
+                .entry(occupant_session.jid.clone())
                 .or_insert_with(|| presence.clone());
         }
     }

@@ -55,14 +55,14 @@ impl Room {
         let config = self.record.config.clone().with_form(form)?;
         let members = self.member_changes_in(form)?;
         self.check_members(&members)?;
-        let configured = self.record.configured + u64::from(config != self.record.config);
+        let config_version = self.record.config_version + u64::from(config != self.record.config);
         if self.is_archived() && config.history != self.record.config.history {
             self.history = None;
         }
         self.commit_members(
             RoomRecord {
                 config,
-                configured,
+                config_version,
                 locked_until: 0,
                 ..self.record.clone()
             },
@@ -139,14 +139,14 @@ impl Room {
             .collect())
     }
 
-    async fn destroy(&mut self, asked: &Element) -> Result<(), StanzaError> {
-        let alternate = asked
+    async fn destroy(&mut self, requested: &Element) -> Result<(), StanzaError> {
+        let alternate = requested
             .attribute("jid")
             .filter(|jid| !jid.is_empty())
             .map(parse_jid)
             .transpose()?;
-        let reason = reason_in(asked)?;
-        let password = child_named(asked, "password")
+        let reason = reason_in(requested)?;
+        let password = child_named(requested, "password")
             .map(|password| check_length("a password", password.content(), TEXT_BYTES))
             .transpose()?;
         let texts = [("reason", &reason), ("password", &password)]
@@ -162,7 +162,7 @@ impl Room {
             .collect();
         self.remove().await?;
         self.remove_all_occupants(PresenceDetails {
-            more: Some(destroy),
+            extra_child: Some(destroy),
             ..PresenceDetails::default()
         });
         if is_remembered {

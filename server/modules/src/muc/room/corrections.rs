@@ -45,13 +45,13 @@ impl Room {
         let sender = message.sender.bare();
         let mut candidates = self.candidates_in_memory(&sender);
         candidates.insert(mark, Version::of(message));
-        let of_sender = ArchiveFilter {
+        let sender_filter = ArchiveFilter {
             with: Some(RemoteJidHash::of(&sender)),
             ..ArchiveFilter::default()
         };
         let mut earlier = ArchiveFilter {
             before: Some(MessageId(mark.saved.0 + 1)),
-            ..of_sender.clone()
+            ..sender_filter.clone()
         };
         for _ in 0..PAGES {
             if oldest_version(&candidates, mark).1
@@ -64,7 +64,7 @@ impl Room {
         }
         let mut later = ArchiveFilter {
             after: Some(mark.saved),
-            ..of_sender
+            ..sender_filter
         };
         for _ in 0..PAGES {
             if self.log.newest().saved <= mark.saved
@@ -195,9 +195,9 @@ fn linked_versions(mut candidates: Candidates, mark: Mark) -> Vec<Version> {
     let (oldest, _) = oldest_version(&candidates, mark);
     let mut versions = Vec::new();
     let mut ids = HashSet::<String>::default();
-    for (place, version) in candidates.split_off(&oldest) {
-        if place == oldest
-            || place == mark
+    for (position, version) in candidates.split_off(&oldest) {
+        if position == oldest
+            || position == mark
             || version.replaces.as_ref().is_some_and(|id| ids.contains(id))
         {
             ids.extend(version.ids.iter().chain(&version.replaces).cloned());

@@ -176,14 +176,14 @@ impl Room {
             )),
             Some(_) => Err(StanzaError::item_not_found()),
             None => {
-                let is_told = actor.occupant.is_some()
+                let may_see = actor.occupant.is_some()
                     || (self.record.config.public && self.may_view_contents(actor));
-                let shown = self
+                let visible = self
                     .occupants
                     .values()
-                    .filter(|occupant| occupant.is_visible && is_told);
+                    .filter(|occupant| occupant.is_visible && may_see);
                 Ok(answer.children(
-                    shown
+                    visible
                         .take(ITEMS)
                         .map(|occupant| item(occupant.address.as_str(), occupant.nick())),
                 ))

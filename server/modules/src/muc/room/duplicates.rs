@@ -42,7 +42,7 @@ impl Room {
         let (Action::Stanza(stanza) | Action::Command(stanza)) = &request.action else {
             return Ok(false);
         };
-        if !request.is_repeated {
+        if !request.is_retry {
             return Ok(false);
         }
         let sender = request.from.jid.bare();

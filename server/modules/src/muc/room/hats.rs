@@ -30,18 +30,19 @@ const ROWS: usize = 1_000;
 pub fn commands(actor: &Actor) -> impl Iterator<Item = (String, &'static str)> {
     COMMANDS
         .into_iter()
-        .filter(|(.., least)| actor.affiliation >= *least)
+        .filter(|(.., min)| actor.affiliation >= *min)
         .map(|(verb, name, _)| (format!("{FORM_TYPE}:{verb}"), name))
 }
 
 impl Room {
     pub(super) fn hats_of(&self, account: &BareJid) -> Option<Box<Element>> {
-        let worn = Some(&self.members.get(account)?.hats).filter(|worn| !worn.is_empty())?;
+        let assigned =
+            Some(&self.members.get(account)?.hats).filter(|assigned| !assigned.is_empty())?;
         let hats = self
             .record
             .hats
             .iter()
-            .filter(|(uri, _)| worn.contains(uri));
+            .filter(|(uri, _)| assigned.contains(uri));
         let hats = hats.map(|(uri, hat)| {
             Element::new("hat", ns::HATS)
                 .attr("uri", uri)
@@ -61,12 +62,12 @@ impl Room {
         command: &Element,
     ) -> Result<Element, StanzaError> {
         let node = command.attribute("node").unwrap_or_default();
-        let (verb, _, least) = COMMANDS
+        let (verb, _, min) = COMMANDS
             .into_iter()
             .find(|(verb, ..)| node == format!("{FORM_TYPE}:{verb}"))
             .ok_or_else(StanzaError::item_not_found)?;
         actor.require(if self.may_view_contents(actor) {
-            least
+            min
         } else {
             Affiliation::Admin
         })?;
@@ -115,10 +116,10 @@ impl Room {
         })
     }
 
-    fn hat_table(&self, with_wearers: bool) -> Element {
+    fn hat_table(&self, with_holders: bool) -> Element {
         let columns =
-            &["hats#uri", "hats#title", "hats#hue", "hats#jid"][..3 + usize::from(with_wearers)];
-        let rows: Vec<(&String, &str)> = if with_wearers {
+            &["hats#uri", "hats#title", "hats#hue", "hats#jid"][..3 + usize::from(with_holders)];
+        let rows: Vec<(&String, &str)> = if with_holders {
             self.members
                 .iter()
                 .flat_map(|(jid, member)| member.hats.iter().map(|uri| (uri, jid.as_str())))
@@ -127,13 +128,13 @@ impl Room {
         } else {
             self.record.hats.keys().map(|uri| (uri, "")).collect()
         };
-        let row = |(uri, wearer): (&String, &str)| {
+        let row = |(uri, holder): (&String, &str)| {
             let hat = self.record.hats.get(uri)?;
             let cells = columns.iter().zip([
                 uri,
                 &hat.title,
                 hat.hue.as_deref().unwrap_or_default(),
-                wearer,
+                holder,
             ]);
             Some(
                 Element::new("item", ns::DATA_FORMS)
@@ -149,11 +150,11 @@ impl Room {
     }
 
     async fn change_hats(&mut self, verb: &str, form: Submitted<'_>) -> Result<(), StanzaError> {
-        let up_to = |most| move |text: &str| (text.len() <= most).then(|| text.to_owned());
+        let up_to = |max| move |text: &str| (text.len() <= max).then(|| text.to_owned());
         let before = self.state();
         let mut record = self.record.clone();
         let uri = form.require("hats#uri", up_to(URI_BYTES))?;
-        let mut wearers = Vec::new();
+        let mut holders = Vec::new();
         match verb {
             "create" => {
                 let hue = form.read("hats#hue", |hue| {
@@ -172,7 +173,7 @@ impl Room {
             }
             "destroy" => {
                 record.hats.remove(&uri);
-                wearers.extend(
+                holders.extend(
                     self.members
                         .iter()
                         .filter(|(_, member)| member.hats.contains(&uri))
@@ -181,7 +182,7 @@ impl Room {
             }
             _ => {
                 let jid = form.require("hats#jid", |jid| Jid::parse(jid).ok())?.bare();
-                wearers.push((
+                holders.push((
                     jid.clone(),
                     self.members
                         .get(&jid)
@@ -194,12 +195,12 @@ impl Room {
             return Err(StanzaError::not_acceptable()
                 .with_text(format!("a room may have at most {HATS} hats")));
         }
-        for (_, member) in &mut wearers {
-            member.hats.retain(|worn| *worn != uri);
+        for (_, member) in &mut holders {
+            member.hats.retain(|assigned| *assigned != uri);
             member.hats.extend((verb == "assign").then(|| uri.clone()));
         }
-        record.configured += u64::from(matches!(verb, "create" | "destroy"));
-        self.commit(record, &wearers, None).await?;
+        record.config_version += u64::from(matches!(verb, "create" | "destroy"));
+        self.commit(record, &holders, None).await?;
         for occupant in self.occupants.values().cloned().collect::<Vec<_>>() {
             let hats = self.hats_of(&occupant.account());
             if hats != occupant.hats {

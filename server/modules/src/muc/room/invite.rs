@@ -47,24 +47,24 @@ impl Room {
         stanza: &Stanza,
         x: &Element,
     ) -> Result<(), StanzaError> {
-        let asked: Vec<&Element> = x
+        let invitation: Vec<&Element> = x
             .elements()
-            .filter(|asked| matches!(asked.name(), "invite" | "decline"))
+            .filter(|invitation| matches!(invitation.name(), "invite" | "decline"))
             .collect();
-        if asked.is_empty() {
+        if invitation.is_empty() {
             return Err(StanzaError::bad_request().with_text("<invite/> or <decline/> is missing"));
         }
         let mut checked = Vec::new();
         let mut newcomers = MemberChanges::new();
-        for asked in asked {
+        for invitation in invitation {
             self.count_invitation(actor)?;
-            let to = parse_jid(asked.attribute("to").unwrap_or_default())?;
-            let reason =
-                reason_in(asked)?.map(|reason| Element::new("reason", ns::MUC_USER).text(&reason));
-            let passed = Element::new(asked.name(), ns::MUC_USER)
+            let to = parse_jid(invitation.attribute("to").unwrap_or_default())?;
+            let reason = reason_in(invitation)?
+                .map(|reason| Element::new("reason", ns::MUC_USER).text(&reason));
+            let passed = Element::new(invitation.name(), ns::MUC_USER)
                 .children(reason)
-                .children(asked.find("continue", ns::MUC_USER).cloned());
-            if asked.name() == "invite" {
+                .children(invitation.find("continue", ns::MUC_USER).cloned());
+            if invitation.name() == "invite" {
                 self.check_inviter(actor)?;
                 self.check_invitee(actor, &to).await?;
                 newcomers.extend(self.membership_for(&to));
@@ -270,12 +270,12 @@ impl Room {
     /// Handles a bounced invitation: revokes the membership that it granted, and forwards the error
     /// to the inviter. A remote server reports a mistyped JID only after the invitation was sent.
     pub(super) async fn undo_bounced_invitation(&mut self, actor: &Actor, bounce: &Stanza) {
-        let place = self.invitations.iter().position(|sent| {
+        let index = self.invitations.iter().position(|sent| {
             bounce.kind == Kind::Message
                 && sent.invitee == actor.jid
                 && bounce.id.as_deref() == Some(&*sent.id)
         });
-        let Some(sent) = place.and_then(|place| self.invitations.remove(place)) else {
+        let Some(sent) = index.and_then(|index| self.invitations.remove(index)) else {
             return;
         };
         let (InvitationCause::Request(granted), Some(error)) = (sent.cause, bounce.error()) else {

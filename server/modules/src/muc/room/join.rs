@@ -7,7 +7,7 @@ use meerkat_base::percent;
 use meerkat_base::time::Millis;
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::refusal::KEY_BYTES;
-use meerkat_telemetry::limit::Bound;
+use meerkat_telemetry::limit::LimitKind;
 use xmpp_core::{BareJid, Condition, Element, ErrorType, Jid, Stanza, StanzaError, date};
 
 use super::stored::MemberChanges;
@@ -16,7 +16,7 @@ use crate::muc::affiliation::{Affiliation, Role};
 use crate::muc::config::RoomConfig;
 use crate::muc::log::{Log, Message};
 use crate::muc::nick;
-use crate::muc::occupant::{Occupant, PresenceDetails, Seat};
+use crate::muc::occupant::{Occupant, OccupantSession, PresenceDetails};
 use crate::muc::record::RoomRecord;
 use crate::muc::wire::Joiner;
 
@@ -33,16 +33,18 @@ const HISTORY_READ_FACTOR: usize = 4;
 impl Room {
     pub(super) async fn join(
         &mut self,
-        seat: &Seat,
+        occupant_session: &OccupantSession,
         address: Jid,
         presence: &Stanza,
         x: &Element,
     ) -> Result<(), StanzaError> {
         self.check_quorum()?;
-        let account = seat.jid.bare();
+        let account = occupant_session.jid.bare();
         let is_new = !self.exists();
-        if seat.session().is_none() {
-            if self.router.is_served(account.domain()) || seat.jid.as_str().len() > KEY_BYTES {
+        if occupant_session.session().is_none() {
+            if self.router.is_served(account.domain())
+                || occupant_session.jid.as_str().len() > KEY_BYTES
+            {
                 return Err(StanzaError::not_acceptable()
                     .with_text("only a client session can join a room"));
             }
@@ -51,9 +53,10 @@ impl Room {
         if is_new {
             self.create_by_joining(&account).await?;
         }
-        let is_rejoin = self
-            .occupant_of(&seat.jid)
-            .is_some_and(|own| own.seats().any(|known| known == seat));
+        let is_rejoin = self.occupant_of(&occupant_session.jid).is_some_and(|own| {
+            own.occupant_sessions()
+                .any(|known| known == occupant_session)
+        });
         if !is_rejoin {
             self.check_entry(&account, &address)?;
             self.check_newcomer(&account, &address, x)?;
@@ -61,12 +64,12 @@ impl Room {
         let history = self.history_for(child_named(x, "history")).await;
         // Remove an earlier session with the same JID whose end has not been reported yet.
         if self
-            .occupant_of(&seat.jid)
+            .occupant_of(&occupant_session.jid)
             .is_some_and(|earlier| nick::key_of(&earlier.address) != nick::key_of(&address))
         {
-            self.remove_session(&seat.jid, None, PresenceDetails::default());
+            self.remove_session(&occupant_session.jid, None, PresenceDetails::default());
         }
-        let occupant = self.with_session(&address, seat, presence);
+        let occupant = self.with_session(&address, occupant_session, presence);
         let codes = [
             (self.record.config.non_anonymous, 100),
             (self.is_logged(), 170),
@@ -79,14 +82,14 @@ impl Room {
                 .into_iter()
                 .filter_map(|(holds, code)| holds.then_some(code)),
         );
-        own.more = Some(self.version_element(None, self.record.version));
+        own.extra_child = Some(self.version_element(None, self.record.version));
         let mut before = self.affiliations_since(x, occupant.affiliation);
         before.extend((!self.record.avatar_hashes.is_empty()).then(|| self.avatar_presence()));
         self.put_occupant(
             occupant,
             None,
             Some(Joiner {
-                seat: seat.clone(),
+                occupant_session: occupant_session.clone(),
                 before,
                 own,
                 history,
@@ -205,11 +208,11 @@ impl Room {
         x: &Element,
     ) -> Result<(), StanzaError> {
         let config = &self.record.config;
-        let given = child_named(x, "password")
+        let password = child_named(x, "password")
             .map(Element::content)
             .unwrap_or_default();
         if !config.password.is_empty()
-            && verify_slices_are_equal(given.as_bytes(), config.password.as_bytes()).is_err()
+            && verify_slices_are_equal(password.as_bytes(), config.password.as_bytes()).is_err()
         {
             return Err(
                 StanzaError::not_authorized().with_text("the room's password is missing or wrong")
@@ -225,17 +228,17 @@ impl Room {
         address: &Jid,
     ) -> Result<(), StanzaError> {
         let wanted = self.record.config.max_occupants.unwrap_or(u32::MAX);
-        let most = self.config().modules.muc.occupants.min(wanted) as usize;
+        let max = self.config().modules.muc.occupants.min(wanted) as usize;
         let beyond = if self.affiliation_of(account) >= Affiliation::Admin {
             EXTRA_ADMIN_OCCUPANTS
         } else {
             0
         };
         let own = self.occupants.get(&nick::key_of(address));
-        if own.map_or(self.occupants.len() >= most + beyond, |own| {
+        if own.map_or(self.occupants.len() >= max + beyond, |own| {
             own.sessions.len() >= MAX_SESSIONS_PER_NICK
         }) {
-            self.router.metrics().limit_reached(Bound::Occupants);
+            self.router.metrics().limit_reached(LimitKind::Occupants);
             return Err(StanzaError::service_unavailable()
                 .with_type(ErrorType::Wait)
                 .with_text("the room is full"));
@@ -247,18 +250,20 @@ impl Room {
     /// partition, unless it is no longer allowed in.
     pub(super) fn restore(
         &mut self,
-        seat: &Seat,
+        occupant_session: &OccupantSession,
         presence: &Stanza,
         address: &Jid,
         reported: Option<&Occupant>,
         role: Role,
     ) {
-        if self.seats.contains_key(&seat.jid)
-            || self.check_entry(&seat.jid.bare(), address).is_err()
+        if self.occupant_sessions.contains_key(&occupant_session.jid)
+            || self
+                .check_entry(&occupant_session.jid.bare(), address)
+                .is_err()
         {
             return;
         }
-        let mut occupant = self.with_session(address, seat, presence);
+        let mut occupant = self.with_session(address, occupant_session, presence);
         if occupant.sessions.len() == 1
             && reported.is_none_or(|reported| reported.affiliation == occupant.affiliation)
         {
@@ -271,7 +276,7 @@ impl Room {
         if let Some(reported) = reported {
             occupant.sessions.sort_by_key(|(own, _)| {
                 reported
-                    .seats()
+                    .occupant_sessions()
                     .position(|known| known.jid == own.jid)
                     .unwrap_or(usize::MAX)
             });

@@ -12,7 +12,7 @@ use super::{Actor, Room};
 use crate::muc::affiliation::Affiliation;
 use crate::muc::config::{RoomConfig, TEXT_BYTES, check_length};
 use crate::muc::light_service::{CREATE, LIGHT, may_be_added};
-use crate::muc::occupant::{Occupant, Seat};
+use crate::muc::occupant::{Occupant, OccupantSession};
 use crate::muc::record::RoomRecord;
 use crate::muc::wire::{Action, Direct, Entry, Outcome, Reply, Request};
 use crate::muc::{is_light, store_unavailable};
@@ -117,9 +117,10 @@ impl Room {
                 .filter(|_| is_light(&self.jid))?,
             account,
         );
-        member
-            .sessions
-            .push((Seat::new(account.jid(), None), Stanza::presence(Type::None)));
+        member.sessions.push((
+            OccupantSession::new(account.jid(), None),
+            Stanza::presence(Type::None),
+        ));
         Some(Arc::new(member))
     }
 
@@ -189,7 +190,10 @@ impl Room {
         let mut changes = self
             .allowed_changes(actor, query.find("occupants", CREATE))
             .await?;
-        let own = if changes.values().any(|given| *given == Affiliation::Owner) {
+        let own = if changes
+            .values()
+            .any(|affiliation| *affiliation == Affiliation::Owner)
+        {
             Affiliation::Member
         } else {
             Affiliation::Owner
@@ -298,9 +302,9 @@ impl Room {
                     && !changes.contains_key(jid)
                     && self.jid.with_resource(jid.as_str()).is_ok()
             });
-            let is_known = |given: &Affiliation| {
+            let is_known = |affiliation: &Affiliation| {
                 matches!(
-                    given,
+                    affiliation,
                     Affiliation::None | Affiliation::Member | Affiliation::Owner
                 )
             };
@@ -309,11 +313,12 @@ impl Room {
                     .and_then(Affiliation::parse)
                     .filter(is_known),
             );
-            let is_second_owner = |given| {
-                given == Affiliation::Owner && changes.values().any(|other| *other == given)
+            let is_second_owner = |affiliation| {
+                affiliation == Affiliation::Owner
+                    && changes.values().any(|other| *other == affiliation)
             };
-            let Some((jid, given)) = change.filter(|(jid, given)| {
-                self.affiliation_of(jid) != *given && !is_second_owner(*given)
+            let Some((jid, affiliation)) = change.filter(|(jid, affiliation)| {
+                self.affiliation_of(jid) != *affiliation && !is_second_owner(*affiliation)
             }) else {
                 return Err(StanzaError::bad_request().with_text(
                     "each user must be listed once with a new affiliation, and at most one may become the owner",
@@ -321,12 +326,12 @@ impl Room {
             };
             let is_new = !self.members.contains_key(&jid);
             let invites = is_new
-                && given == Affiliation::Member
+                && affiliation == Affiliation::Member
                 && self.config().modules.muc_light.all_can_invite;
             if self.exists()
                 && actor.affiliation != Affiliation::Owner
                 && !invites
-                && (&jid, given) != (&own, Affiliation::None)
+                && (&jid, affiliation) != (&own, Affiliation::None)
             {
                 return Err(StanzaError::not_allowed()
                     .with_text("only the owner may make this membership change"));
@@ -336,7 +341,7 @@ impl Room {
                     .await
                     .map_err(store_unavailable)?
             {
-                changes.insert(jid, given);
+                changes.insert(jid, affiliation);
             }
         }
         Ok(changes)
@@ -353,17 +358,21 @@ impl Room {
             .next();
         match owner {
             _ if changes.is_empty() => return Ok(()),
-            Some(owner) if changes.values().any(|given| *given == Affiliation::Owner) => {
+            Some(owner)
+                if changes
+                    .values()
+                    .any(|affiliation| *affiliation == Affiliation::Owner) =>
+            {
                 _ = changes.entry(owner).or_insert(Affiliation::Member)
             }
             Some(owner) if changes.contains_key(&owner) => {
-                let stays = |jid: &&BareJid| {
+                let remains = |jid: &&BareJid| {
                     **jid != owner && changes.get(*jid) != Some(&Affiliation::None)
                 };
                 let successor = changes
                     .keys()
                     .chain(self.members.keys())
-                    .find(stays)
+                    .find(remains)
                     .cloned();
                 match successor {
                     Some(successor) => _ = changes.insert(successor, Affiliation::Owner),
@@ -407,7 +416,7 @@ impl Room {
     ) {
         changes
             .iter()
-            .filter(|(_, given)| **given == Affiliation::None)
+            .filter(|(_, affiliation)| **affiliation == Affiliation::None)
             .for_each(|(jid, _)| self.dismiss_member(jid, None, request));
         let version = self.light_version("version", AFFILIATIONS);
         let [archived, live] = [None, previous].map(|previous| {
@@ -419,7 +428,7 @@ impl Room {
                     [x.children(
                         changes
                             .iter()
-                            .map(|(jid, given)| user(AFFILIATIONS, jid, *given)),
+                            .map(|(jid, affiliation)| user(AFFILIATIONS, jid, *affiliation)),
                     )],
                     request,
                 ),
@@ -514,7 +523,7 @@ impl Room {
     fn as_members(&self, changes: &Changes) -> MemberChanges {
         changes
             .iter()
-            .map(|(jid, given)| (jid.clone(), self.member_as(jid, *given)))
+            .map(|(jid, affiliation)| (jid.clone(), self.member_as(jid, *affiliation)))
             .collect()
     }
 }

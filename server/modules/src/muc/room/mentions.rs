@@ -45,7 +45,7 @@ impl Room {
                 stanza: &message.stanza,
                 sender: &message.sender,
                 mentioned: &concerned,
-                version: self.record.version + self.record.configured,
+                version: self.record.version + self.record.config_version,
                 members: &members,
             };
             for (_, hook) in &self.router.modules().delivered {
@@ -90,12 +90,12 @@ impl Room {
             notified: notified
                 .map(|(jid, member)| (jid.clone(), member.nick.clone()))
                 .collect(),
-            joined: self.seats.keys().cloned().collect(),
+            joined: self.occupant_sessions.keys().cloned().collect(),
         }
     }
 
     fn is_joined(&self, account: &BareJid) -> bool {
-        self.seats
+        self.occupant_sessions
             .keys()
             .any(|session| session.bare_str() == account.as_str())
     }
@@ -171,7 +171,7 @@ impl Room {
             .filter(|notice| notice.from == Some(self.jid.jid()));
         let copy =
             notice.and_then(|notice| forwarded::unwrap("mentions", FORWARDED_MENTIONS, &notice));
-        let names_it = |id: Element| {
+        let is_mention = |id: Element| {
             id.attribute("id")
                 .and_then(|id| self.router.stanza_ids().decode(self.number(), id))
                 == Some(message.mark.id())
@@ -179,7 +179,7 @@ impl Room {
         copy.is_some_and(|copy| {
             copy.payload
                 .children()
-                .any(|child| child.is("stanza-id", ns::STANZA_ID) && names_it(child.element()))
+                .any(|child| child.is("stanza-id", ns::STANZA_ID) && is_mention(child.element()))
         })
     }
 

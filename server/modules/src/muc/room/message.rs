@@ -183,13 +183,13 @@ impl Room {
     /// Assigns a message its position in the log, and sends it to the replicas.
     pub(super) fn append(&mut self, mut message: Message, saved: Option<MessageId>) {
         self.router.metrics().rooms.messages.add(1);
-        let is_fleeting = |child: ChildRef| {
+        let is_transient = |child: ChildRef| {
             matches!(
                 child.ns,
                 ns::CHAT_STATES | ns::HINTS | ns::OCCUPANT_ID | ns::STANZA_ID
             ) || child.name == "thread"
         };
-        if saved.is_none() && message.stanza.payload.children().all(is_fleeting) {
+        if saved.is_none() && message.stanza.payload.children().all(is_transient) {
             return self.publish(Entry::Notice(Audience::All, Box::new(message.stanza)));
         }
         let last = self.log.newest();
@@ -219,11 +219,11 @@ impl Room {
 
     pub(super) fn add_to_history(&mut self, message: &Arc<Message>) {
         let payload = &message.stanza.payload;
-        let is_shown = payload.has("body", ns::CLIENT) || payload.has_ns(ns::RETRACTION);
+        let is_visible = payload.has("body", ns::CLIENT) || payload.has_ns(ns::RETRACTION);
         if let Some(history) = self
             .history
             .as_mut()
-            .filter(|_| is_shown && !forbids_storing(&message.stanza))
+            .filter(|_| is_visible && !forbids_storing(&message.stanza))
         {
             history.push(message.clone());
             history.keep_last(self.record.config.history);

@@ -38,7 +38,7 @@ use meerkat_config::Config;
 use meerkat_router::Router;
 use meerkat_services::archive::reference::FASTENING;
 use meerkat_storage::{AccountNumber, Fence};
-use meerkat_telemetry::limit::Bound;
+use meerkat_telemetry::limit::LimitKind;
 use tokio::time::Instant;
 use xmpp_core::{BareJid, Condition, Element, Jid, Kind, Stanza, StanzaError, Type, forms, ns};
 
@@ -75,7 +75,7 @@ struct Room {
     /// The occupants, by `nick::key`.
     occupants: HashMap<String, Arc<Occupant>>,
     /// The key in `occupants` for each session's real JID.
-    seats: HashMap<Jid, String>,
+    occupant_sessions: HashMap<Jid, String>,
     log: Log,
     /// The discussion history sent on join. `None` if not loaded yet.
     history: Option<Log>,
@@ -85,7 +85,7 @@ struct Room {
     awaited_nodes: Vec<(NodeId, Option<Position>)>,
     requests: VecDeque<(Origin, Box<Request>)>,
     /// Remote occupants whose item in the store is out of date.
-    changed_guests: HashSet<Jid>,
+    changed_remote_occupants: HashSet<Jid>,
     /// The newest presence of each session that has exceeded the presence rate limit.
     postponed: HashMap<Jid, Stanza>,
     /// Voice that was granted or revoked, which persists across visits (section 5.1).
@@ -138,12 +138,12 @@ impl Room {
             }
             Action::Resume => return self.resume(from),
             Action::Create => self.create_for_operator(&from.jid.bare()).await?,
-            Action::Forget => self.remove_account(from.jid.bare(), request).await?,
+            Action::RemoveAccount => self.remove_account(from.jid.bare(), request).await?,
             Action::Drop if actor.occupant.is_some() => {
                 self.remove_session(&from.jid, None, PresenceDetails::with_code(333))
             }
             Action::Shutdown => self.remove_all_occupants(PresenceDetails::with_code(332)),
-            Action::Drop | Action::Wake => {}
+            Action::Drop | Action::Load => {}
         }
         Ok(Reply::Done)
     }
@@ -172,7 +172,7 @@ impl Room {
                     }
                     (Some(x), _) => self.join(&request.from, address, stanza, &x).await?,
                     (None, Some(_)) => self.update_presence(&request.from.jid, stanza),
-                    (None, None) => return Ok(Reply::NotIn),
+                    (None, None) => return Ok(Reply::NotJoined),
                 }
             }
             (Kind::Iq, _) if to.is_full() => return self.iq_to_occupant(actor, stanza, to),
@@ -280,7 +280,11 @@ impl Room {
         let is_operator = matches!(request.action, Action::Command(_));
         let occupant = self
             .occupant_of(&jid)
-            .filter(|occupant| occupant.seats().any(|seat| *seat == request.from))
+            .filter(|occupant| {
+                occupant
+                    .occupant_sessions()
+                    .any(|occupant_session| *occupant_session == request.from)
+            })
             .cloned();
         let (affiliation, role) = match &occupant {
             _ if is_operator => (Affiliation::Owner, Role::Moderator),
@@ -333,7 +337,7 @@ impl Room {
     }
 
     fn occupant_of(&self, session: &Jid) -> Option<&Arc<Occupant>> {
-        self.occupants.get(self.seats.get(session)?)
+        self.occupants.get(self.occupant_sessions.get(session)?)
     }
 
     fn occupant_named(&self, nick: &str) -> Result<&Arc<Occupant>, StanzaError> {
@@ -373,20 +377,20 @@ impl Room {
 
     /// Applies the rate limit to a stanza that the room sends to others on the actor's behalf.
     fn count_invitation(&mut self, actor: &Actor) -> Result<(), StanzaError> {
-        let most = self.config().modules.muc.invitations_per_minute
+        let max = self.config().modules.muc.invitations_per_minute
             * if actor.affiliation >= Affiliation::Admin {
                 10
             } else {
                 1
             };
-        if actor.is_operator || self.invitation_rate.take(actor.jid.bare_str(), most) {
+        if actor.is_operator || self.invitation_rate.take(actor.jid.bare_str(), max) {
             return Ok(());
         }
         self.router
             .metrics()
-            .limit_reached(Bound::InvitationsPerMinute);
+            .limit_reached(LimitKind::InvitationsPerMinute);
         Err(temporary_error(&format!(
-            "rate limit exceeded: at most {most} invitations and requests per minute"
+            "rate limit exceeded: at most {max} invitations and requests per minute"
         )))
     }
 
@@ -426,14 +430,14 @@ impl Actor {
         })
     }
 
-    fn require(&self, least: Affiliation) -> Result<(), StanzaError> {
+    fn require(&self, min: Affiliation) -> Result<(), StanzaError> {
         let refusal = || {
             StanzaError::new(Condition::Forbidden).with_text(format!(
                 "this requires at least the affiliation {}",
-                least.as_str()
+                min.as_str()
             ))
         };
-        if self.affiliation >= least {
+        if self.affiliation >= min {
             Ok(())
         } else {
             Err(refusal())

@@ -24,10 +24,10 @@ impl Room {
             return Err(StanzaError::forbidden()
                 .with_text("only moderators may retract other users' messages"));
         }
-        let asked = query.find("moderate", MODERATION_0).unwrap_or(query);
-        if asked
+        let requested = query.find("moderate", MODERATION_0).unwrap_or(query);
+        if requested
             .find("retract", ns::RETRACTION)
-            .or(asked.find("retract", RETRACTION_0))
+            .or(requested.find("retract", RETRACTION_0))
             .is_none()
         {
             return Err(StanzaError::bad_request().with_text("<retract/> is missing"));
@@ -38,7 +38,7 @@ impl Room {
         let missing =
             || StanzaError::item_not_found().with_text("the room has no message with that id");
         let original = self.find_message(query).await?.ok_or_else(missing)?;
-        let text = reason_in(asked)?;
+        let text = reason_in(requested)?;
         let by = actor.occupant.as_ref().map(|own| own.address.as_str());
         let occupant_id = Element::new("occupant-id", ns::OCCUPANT_ID)
             .attr("id", self.occupant_id(&actor.jid.bare()));
@@ -51,7 +51,7 @@ impl Room {
             text.as_ref()
                 .map(|text| Element::new("reason", of).text(text))
         };
-        let told = |name| {
+        let element_named = |name| {
             Element::new(name, ns::RETRACTION)
                 .child(moderated(ns::MODERATION))
                 .children(reason(ns::RETRACTION))
@@ -60,12 +60,12 @@ impl Room {
             .child(Element::new("retract", RETRACTION_0))
             .children(reason(MODERATION_0));
         let id = random_id();
-        self.replace_with_tombstone(original, told("retracted").attr("id", &id))
+        self.replace_with_tombstone(original, element_named("retracted").attr("id", &id))
             .await?;
         let announcement = self
             .own_message(Type::Groupchat)
             .with_id(&id)
-            .with_child(&told("retract").attr_opt("id", query.attribute("id")))
+            .with_child(&element_named("retract").attr_opt("id", query.attribute("id")))
             .with_child(
                 &Element::new("apply-to", FASTENING)
                     .attr_opt("id", query.attribute("id"))

@@ -11,7 +11,7 @@ use xmpp_core::{BareJid, Condition, Jid, Kind, Stanza, StanzaError};
 use super::{Actor, Room};
 use crate::muc::affiliation::Role;
 use crate::muc::nick;
-use crate::muc::occupant::{Occupant, PresenceDetails, Seat, without_forged};
+use crate::muc::occupant::{Occupant, OccupantSession, PresenceDetails, without_forged};
 use crate::muc::wire::{Entry, Joiner, Outcome, Reply};
 
 /// Number of presence changes per session that are broadcast immediately within ten seconds. Beyond
@@ -22,15 +22,22 @@ const MAX_LEAVE_PAYLOAD_BYTES: usize = 2_048;
 
 impl Room {
     /// Returns the occupant for this nick, with the given session added as its newest.
-    pub(super) fn with_session(&self, address: &Jid, seat: &Seat, presence: &Stanza) -> Occupant {
+    pub(super) fn with_session(
+        &self,
+        address: &Jid,
+        occupant_session: &OccupantSession,
+        presence: &Stanza,
+    ) -> Occupant {
         let mut occupant = match self.occupants.get(&nick::key_of(address)) {
             Some(known) => Occupant::clone(known),
-            None => self.new_occupant(address.clone(), &seat.jid.bare()),
+            None => self.new_occupant(address.clone(), &occupant_session.jid.bare()),
         };
-        occupant.sessions.retain(|(other, _)| other.jid != seat.jid);
         occupant
             .sessions
-            .push((seat.clone(), without_forged(presence)));
+            .retain(|(other, _)| other.jid != occupant_session.jid);
+        occupant
+            .sessions
+            .push((occupant_session.clone(), without_forged(presence)));
         occupant
     }
 
@@ -65,11 +72,11 @@ impl Room {
         URL_SAFE_NO_PAD.encode(&tag.as_ref()[..18])
     }
 
-    pub(super) fn should_broadcast_presence(&self, role: Role, was_shown: bool) -> bool {
-        let has_place = was_shown
+    pub(super) fn should_broadcast_presence(&self, role: Role, was_visible: bool) -> bool {
+        let is_listed = was_visible
             || role == Role::Moderator
             || self.occupants.len() < self.config().modules.muc.visible_occupants as usize;
-        has_place && self.record.config.broadcast.contains(&role)
+        is_listed && self.record.config.broadcast.contains(&role)
     }
 
     /// Adds or replaces an occupant, and broadcasts its presence.
@@ -82,10 +89,15 @@ impl Room {
         let key = nick::key_of(&occupant.address);
         let occupant = Arc::new(occupant);
         let note = note.map(Box::new);
-        for seat in occupant.seats() {
-            self.seats.insert(seat.jid.clone(), key.clone());
-            self.changed_guests
-                .extend(seat.session().is_none().then(|| seat.jid.clone()));
+        for occupant_session in occupant.occupant_sessions() {
+            self.occupant_sessions
+                .insert(occupant_session.jid.clone(), key.clone());
+            self.changed_remote_occupants.extend(
+                occupant_session
+                    .session()
+                    .is_none()
+                    .then(|| occupant_session.jid.clone()),
+            );
         }
         self.router.metrics().rooms.occupants.add(
             self.occupants
@@ -93,11 +105,11 @@ impl Room {
                 .is_none()
                 .into(),
         );
-        let home = joiner
+        let replica = joiner
             .as_ref()
-            .map(|joiner| self.serving_node(&joiner.seat));
+            .map(|joiner| self.serving_node(&joiner.occupant_session));
         self.publish_each(|node| {
-            let joiner = joiner.take_if(|_| home == Some(node)).map(Box::new);
+            let joiner = joiner.take_if(|_| replica == Some(node)).map(Box::new);
             Some(Entry::Present {
                 occupant: occupant.clone(),
                 note: note.clone(),
@@ -112,17 +124,21 @@ impl Room {
             return;
         };
         self.router.metrics().rooms.occupants.add(-1);
-        for seat in leaving.seats() {
-            self.seats.remove(&seat.jid);
-            self.postponed.remove(&seat.jid);
-            self.cleared_avatars.remove(&seat.jid);
-            self.changed_guests
-                .extend(seat.session().is_none().then(|| seat.jid.clone()));
+        for occupant_session in leaving.occupant_sessions() {
+            self.occupant_sessions.remove(&occupant_session.jid);
+            self.postponed.remove(&occupant_session.jid);
+            self.cleared_avatars.remove(&occupant_session.jid);
+            self.changed_remote_occupants.extend(
+                occupant_session
+                    .session()
+                    .is_none()
+                    .then(|| occupant_session.jid.clone()),
+            );
         }
         let mut staying = Occupant::clone(&before);
-        staying
-            .sessions
-            .retain(|(seat, _)| self.seats.contains_key(&seat.jid));
+        staying.sessions.retain(|(occupant_session, _)| {
+            self.occupant_sessions.contains_key(&occupant_session.jid)
+        });
         leaving.is_visible &= staying.sessions.is_empty();
         self.publish(Entry::Left {
             occupant: Arc::new(leaving),
@@ -147,7 +163,9 @@ impl Room {
         else {
             return;
         };
-        leaving.sessions.retain(|(seat, _)| seat.jid == *session);
+        leaving
+            .sessions
+            .retain(|(occupant_session, _)| occupant_session.jid == *session);
         if let Some(presence) =
             presence.filter(|presence| presence.payload.len_bytes() <= MAX_LEAVE_PAYLOAD_BYTES)
         {
@@ -202,7 +220,7 @@ impl Room {
     /// remote occupant was lost (section 18.1.2).
     pub(super) fn handle_bounce(&mut self, actor: &Actor, stanza: &Stanza) {
         use Condition::*;
-        let is_gone = |error: StanzaError| {
+        let is_unreachable = |error: StanzaError| {
             matches!(
                 error.condition,
                 Gone | ItemNotFound
@@ -219,7 +237,9 @@ impl Room {
         let is_rejected = |error: StanzaError| matches!(error.condition, BadRequest | JidMalformed);
         let is_presence_lost =
             stanza.kind == Kind::Presence && !stanza.error().is_some_and(is_rejected);
-        if actor.occupant.is_some() && (is_presence_lost || stanza.error().is_some_and(is_gone)) {
+        if actor.occupant.is_some()
+            && (is_presence_lost || stanza.error().is_some_and(is_unreachable))
+        {
             self.remove_session(&actor.jid, None, PresenceDetails::with_code(333));
         }
     }
@@ -237,19 +257,26 @@ impl Room {
         let Some(own) = self.occupant_of(session) else {
             return;
         };
-        let Some(seat) = own.seats().find(|seat| seat.jid == *session) else {
+        let Some(occupant_session) = own
+            .occupant_sessions()
+            .find(|occupant_session| occupant_session.jid == *session)
+        else {
             return;
         };
         let note = Some(PresenceDetails::confirming(presence, &own.address))
             .filter(|note| note.id.is_some() || !note.codes.is_empty());
-        self.put_occupant(self.with_session(&own.address, seat, presence), note, None);
+        self.put_occupant(
+            self.with_session(&own.address, occupant_session, presence),
+            note,
+            None,
+        );
     }
 
     /// Changes the nick of one session. If the new nick is only another spelling of the current
     /// one, all sessions that share it are renamed.
     pub(super) fn change_nick(
         &mut self,
-        seat: &Seat,
+        occupant_session: &OccupantSession,
         own: &Occupant,
         address: Jid,
         presence: &Stanza,
@@ -264,11 +291,13 @@ impl Room {
             self.check_capacity(&own.account(), &address)?;
         }
         let mut leaving = own.clone();
-        let mut renamed = self.with_session(&address, seat, presence);
+        let mut renamed = self.with_session(&address, occupant_session, presence);
         if renamed.address == own.address {
             renamed.address = address.clone();
         } else {
-            leaving.sessions.retain(|(other, _)| other == seat);
+            leaving
+                .sessions
+                .retain(|(other, _)| other == occupant_session);
         }
         if renamed.sessions.len() == 1 {
             (renamed.role, renamed.is_visible) = (own.role, own.is_visible);
@@ -285,12 +314,12 @@ impl Room {
         Ok(())
     }
 
-    /// Moves a seat to the session that resumed it on another node. No presence is broadcast.
-    pub(super) fn resume(&mut self, seat: &Seat) -> Outcome {
-        let account = seat.jid.bare();
+    /// Replaces an occupant session after it was resumed on another node. No presence is broadcast.
+    pub(super) fn resume(&mut self, occupant_session: &OccupantSession) -> Outcome {
+        let account = occupant_session.jid.bare();
         let Some(occupant) = self
-            .seats
-            .get(&seat.jid)
+            .occupant_sessions
+            .get(&occupant_session.jid)
             .and_then(|key| self.occupants.get_mut(key))
         else {
             let member = self
@@ -303,8 +332,8 @@ impl Room {
         let sessions = &mut Arc::make_mut(occupant).sessions;
         sessions
             .iter_mut()
-            .filter(|(old, _)| old.jid == seat.jid)
-            .for_each(|(old, _)| old.clone_from(seat));
+            .filter(|(old, _)| old.jid == occupant_session.jid)
+            .for_each(|(old, _)| old.clone_from(occupant_session));
         Ok(Reply::Resumed(occupant.clone()))
     }
 }

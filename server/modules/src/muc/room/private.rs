@@ -27,7 +27,7 @@ impl Room {
             .record
             .config
             .private_messages
-            .is_none_or(|least| sender.role < least)
+            .is_none_or(|min| sender.role < min)
         {
             return Err(StanzaError::forbidden()
                 .with_text("the room does not let you send private messages"));
@@ -42,10 +42,10 @@ impl Room {
             .with_child(&Element::new("x", ns::MUC_USER))
             .with_child(&sender.id_element());
         let (stanza, saved) = match &recipient.newest().0 {
-            guest if guest.session().is_none() => (stanza, None),
-            seat => self
+            remote_occupant if remote_occupant.session().is_none() => (stanza, None),
+            occupant_session => self
                 .router
-                .save_for_recipient(stanza, &seat.jid)
+                .save_for_recipient(stanza, &occupant_session.jid)
                 .await
                 .map_err(|error| {
                     if error == retry_later_error() {
@@ -71,9 +71,9 @@ impl Room {
     }
 
     pub(super) fn iq_to_occupant(&self, actor: &Actor, stanza: &Stanza, to: &Jid) -> Outcome {
-        let asks = |namespace| stanza.payload.has_ns(namespace);
+        let has_namespace = |namespace| stanza.payload.has_ns(namespace);
         let sender = actor.require_occupant().map_err(|error| {
-            match asks(ns::DISCO_INFO) || asks(ns::DISCO_ITEMS) {
+            match has_namespace(ns::DISCO_INFO) || has_namespace(ns::DISCO_ITEMS) {
                 true => StanzaError {
                     text: error.text,
                     ..StanzaError::bad_request()
@@ -83,14 +83,14 @@ impl Room {
                 false => error.with_type(ErrorType::Cancel),
             }
         })?;
-        let asked = self.occupant_named(to.resource().unwrap_or_default())?;
-        if asks(ns::PING) && asked.address == sender.address {
+        let target = self.occupant_named(to.resource().unwrap_or_default())?;
+        if has_namespace(ns::PING) && target.address == sender.address {
             return Ok(Reply::Done);
         }
-        let session = &asked.newest().0.jid;
+        let session = &target.newest().0.jid;
         Ok(Reply::Relay {
             from: sender.address.clone(),
-            to: if asks(ns::VCARD) {
+            to: if has_namespace(ns::VCARD) {
                 session.to_bare()
             } else {
                 session.clone()

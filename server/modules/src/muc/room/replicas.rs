@@ -13,7 +13,7 @@ use super::{Origin, Room, Tenure};
 use crate::muc::is_light;
 use crate::muc::link::{Link, Slice, boot_of};
 use crate::muc::log::{Log, Mark, Message};
-use crate::muc::occupant::{Occupant, PresenceDetails, Seat};
+use crate::muc::occupant::{Occupant, OccupantSession, PresenceDetails};
 use crate::muc::wire::{
     Direct, Entry, Item, Outcome, PeerMessage, Position, RoomState, ToOwner, ToReplica,
 };
@@ -49,7 +49,7 @@ enum Stage {
 
 #[derive(Default)]
 struct Report {
-    seats: Vec<(Seat, Arc<Occupant>)>,
+    occupant_sessions: Vec<(OccupantSession, Arc<Occupant>)>,
     messages: Vec<Arc<Message>>,
     floor: Mark,
     position: Option<Position>,
@@ -71,17 +71,19 @@ impl Room {
         for (node, message) in self.inbox.take() {
             match message {
                 ToOwner::Slice(slice) => self.receive_slice(node, slice),
-                ToOwner::Absent(None) => self.awaited_nodes.retain(|(called, _)| *called != node),
-                ToOwner::Absent(Some(token)) => {
-                    self.remove_replicas(|home| (home.link.node, home.link.token) == (node, token))
+                ToOwner::NoReplica(None) => {
+                    self.awaited_nodes.retain(|(awaited, _)| *awaited != node)
                 }
+                ToOwner::NoReplica(Some(token)) => self.remove_replicas(|replica| {
+                    (replica.link.node, replica.link.token) == (node, token)
+                }),
             }
         }
         if self.tenure == Tenure::Held
             && self
                 .replicas
                 .iter()
-                .any(|home| home.stage == Stage::Reported)
+                .any(|replica| replica.stage == Stage::Reported)
             && self.check_tenure()
         {
             self.apply_reports();
@@ -105,7 +107,7 @@ impl Room {
 
     fn handle_cluster_change(&mut self) {
         let router = self.router.clone();
-        self.remove_replicas(|home| !home.link.is_intact(&router));
+        self.remove_replicas(|replica| !replica.link.is_intact(&router));
         self.awaited_nodes
             .iter()
             .for_each(|(node, _)| self.send_attach_request(*node, is_light(&self.jid)));
@@ -117,8 +119,8 @@ impl Room {
         if slice.number == 0 {
             let is_known = self
                 .replica_on(node)
-                .is_some_and(|home| home.is_known && home.link.is_intact(&router));
-            self.replicas.retain(|home| home.link.node != node);
+                .is_some_and(|replica| replica.is_known && replica.link.is_intact(&router));
+            self.replicas.retain(|replica| replica.link.node != node);
             self.requests.retain(|((from, _), _)| *from != node);
             self.replicas.reserve_exact(1);
             self.replicas.push(AttachedReplica {
@@ -129,10 +131,10 @@ impl Room {
                 snapshot_bytes: 0,
             });
         }
-        let Some(home) = self
+        let Some(replica) = self
             .replicas
             .iter_mut()
-            .find(|home| (home.link.node, home.link.token) == origin)
+            .find(|replica| (replica.link.node, replica.link.token) == origin)
         else {
             self.rooms.send(
                 node,
@@ -142,30 +144,36 @@ impl Room {
             );
             return;
         };
-        if !home.link.accept(slice.number) || home.stage == Stage::Detached {
-            return home.detach();
+        if !replica.link.accept(slice.number) || replica.stage == Stage::Detached {
+            return replica.detach();
         }
         for item in slice.content {
             match item {
-                Item::Seated(seat, occupant) => home.report.seats.push((seat, occupant)),
-                Item::Message(message) => home.report.messages.push(message),
+                Item::Joined(occupant_session, occupant) => replica
+                    .report
+                    .occupant_sessions
+                    .push((occupant_session, occupant)),
+                Item::Message(message) => replica.report.messages.push(message),
                 Item::Reported(position, floor) => {
-                    (home.report.position, home.report.floor, home.stage) =
+                    (replica.report.position, replica.report.floor, replica.stage) =
                         (position, floor, Stage::Reported)
                 }
                 Item::Request(request) => self.requests.push_back((origin, request)),
-                Item::Ping => home.link.push(Entry::Pong),
+                Item::Ping => replica.link.push(Entry::Pong),
                 // A remote occupant may have joined in the meantime. The replica receives it when
                 // it reattaches.
-                Item::Idle => return self.remove_replicas(|home| home.link.node == node),
+                Item::Idle => return self.remove_replicas(|replica| replica.link.node == node),
             }
         }
     }
 
     /// Detaches the matching replicas, and removes their occupants.
-    fn remove_replicas(&mut self, which: impl Fn(&AttachedReplica) -> bool) {
-        let gone: Vec<AttachedReplica> = self.replicas.extract_if(.., |home| which(home)).collect();
-        for AttachedReplica { link, .. } in gone {
+    fn remove_replicas(&mut self, predicate: impl Fn(&AttachedReplica) -> bool) {
+        let removed: Vec<AttachedReplica> = self
+            .replicas
+            .extract_if(.., |replica| predicate(replica))
+            .collect();
+        for AttachedReplica { link, .. } in removed {
             self.rooms.send(
                 link.node,
                 &self.jid,
@@ -173,18 +181,20 @@ impl Room {
                 &self.router,
             );
             self.requests.retain(|((from, _), _)| *from != link.node);
-            self.remove_matching_sessions(|seat| seat.node() == Some(link.node));
+            self.remove_matching_sessions(|occupant_session| {
+                occupant_session.node() == Some(link.node)
+            });
         }
     }
 
-    fn remove_matching_sessions(&mut self, which: impl Fn(&Seat) -> bool) {
-        let seats = self
+    fn remove_matching_sessions(&mut self, predicate: impl Fn(&OccupantSession) -> bool) {
+        let occupant_sessions = self
             .occupants
             .values()
-            .flat_map(|occupant| occupant.seats());
-        let sessions: Vec<Jid> = seats
-            .filter(|seat| which(seat))
-            .map(|seat| seat.jid.clone())
+            .flat_map(|occupant| occupant.occupant_sessions());
+        let sessions: Vec<Jid> = occupant_sessions
+            .filter(|occupant_session| predicate(occupant_session))
+            .map(|occupant_session| occupant_session.jid.clone())
             .collect();
         sessions.iter().for_each(|session| {
             self.remove_session(session, None, PresenceDetails::with_code(333))
@@ -195,14 +205,19 @@ impl Room {
     /// `is_needed`, nodes without a replica create one.
     pub(super) async fn request_attach(&mut self, nodes: &[NodeId], is_needed: bool) {
         self.receive();
-        let is_called = |room: &Room, node: &NodeId| {
-            room.awaited_nodes.iter().any(|(called, _)| called == node)
+        let is_awaited = |room: &Room, node: &NodeId| {
+            room.awaited_nodes
+                .iter()
+                .any(|(awaited, _)| awaited == node)
         };
         let missing: Vec<NodeId> = nodes
             .iter()
             .copied()
             .filter(|node| {
-                self.replicas.iter().all(|home| home.link.node != *node) && !is_called(self, node)
+                self.replicas
+                    .iter()
+                    .all(|replica| replica.link.node != *node)
+                    && !is_awaited(self, node)
             })
             .collect();
         for node in &missing {
@@ -212,16 +227,16 @@ impl Room {
         let has_reported = |room: &Room, node: &NodeId| {
             room.replicas
                 .iter()
-                .any(|home| home.link.node == *node && home.stage != Stage::Reporting)
+                .any(|replica| replica.link.node == *node && replica.stage != Stage::Reporting)
         };
         let deadline = Instant::now() + REPORT_TIMEOUT;
         while (missing
             .iter()
-            .any(|node| is_called(self, node) && !has_reported(self, node))
+            .any(|node| is_awaited(self, node) && !has_reported(self, node))
             || self
                 .replicas
                 .iter()
-                .any(|home| home.stage == Stage::Reporting))
+                .any(|replica| replica.stage == Stage::Reporting))
             && timeout_at(deadline, self.inbox.wake.notified())
                 .await
                 .is_ok()
@@ -234,7 +249,7 @@ impl Room {
         self.rooms.send(
             node,
             &self.jid,
-            PeerMessage::ToReplica(ToReplica::Call { is_needed }),
+            PeerMessage::ToReplica(ToReplica::AttachRequest { is_needed }),
             &self.router,
         );
     }
@@ -256,7 +271,7 @@ impl Room {
         let reports = self
             .replicas
             .iter()
-            .filter_map(|home| Some((&home.report, home.report.position.as_ref()?)));
+            .filter_map(|replica| Some((&replica.report, replica.report.position.as_ref()?)));
         let reports = reports.filter(|(_, position)| position.state.fence.room == number);
         if let Some((furthest, _)) = reports
             .clone()
@@ -280,12 +295,12 @@ impl Room {
             .min_by_key(|position| (std::cmp::Reverse(position.state.fence.epoch), position.mark))
             .cloned()
             .or_else(|| self.start());
-        let has_guests = !self.seats.is_empty();
-        if has_guests && self.replica_on(router.node()).is_none() {
+        let has_remote_occupants = !self.occupant_sessions.is_empty();
+        if has_remote_occupants && self.replica_on(router.node()).is_none() {
             self.send_attach_request(router.node(), true);
         }
         self.awaited_nodes
-            .extend((has_guests || is_light(&self.jid)).then_some((router.node(), None)));
+            .extend((has_remote_occupants || is_light(&self.jid)).then_some((router.node(), None)));
         self.awaited_nodes
             .iter_mut()
             .for_each(|(_, begins_at)| begins_at.clone_from(&start));
@@ -297,13 +312,13 @@ impl Room {
         let reported = self
             .replicas
             .iter_mut()
-            .filter(|home| home.stage == Stage::Reported);
+            .filter(|replica| replica.stage == Stage::Reported);
         let reports: Vec<_> = reported
-            .map(|home| {
+            .map(|replica| {
                 (
-                    home.link.node,
-                    home.is_known,
-                    std::mem::take(&mut home.report),
+                    replica.link.node,
+                    replica.is_known,
+                    std::mem::take(&mut replica.report),
                 )
             })
             .collect();
@@ -319,25 +334,26 @@ impl Room {
                 return;
             }
             let sessions: HashSet<_> = report
-                .seats
+                .occupant_sessions
                 .iter()
-                .map(|(seat, _)| seat.session())
+                .map(|(occupant_session, _)| occupant_session.session())
                 .collect();
-            self.remove_matching_sessions(|seat| {
-                seat.node() == Some(*node) && !sessions.contains(&seat.session())
+            self.remove_matching_sessions(|occupant_session| {
+                occupant_session.node() == Some(*node)
+                    && !sessions.contains(&occupant_session.session())
             });
-            for (seat, occupant) in report
-                .seats
+            for (occupant_session, occupant) in report
+                .occupant_sessions
                 .iter()
                 .filter(|_| !is_known && fences.is_some())
             {
                 let (_, presence) = occupant
                     .sessions
                     .iter()
-                    .find(|(own, _)| own.jid == seat.jid)
+                    .find(|(own, _)| own.jid == occupant_session.jid)
                     .unwrap_or(occupant.newest());
                 self.restore(
-                    seat,
+                    occupant_session,
                     presence,
                     &occupant.address,
                     Some(occupant),
@@ -353,7 +369,7 @@ impl Room {
     fn send_snapshot(&mut self, node: NodeId) {
         let start = self
             .awaited_nodes
-            .extract_if(.., |(called, _)| *called == node)
+            .extract_if(.., |(awaited, _)| *awaited == node)
             .last()
             .and_then(|(_, start)| start);
         let present = |occupant| Entry::Present {
@@ -374,12 +390,14 @@ impl Room {
             floor: self.log.floor,
             start: start.map(Box::new),
         });
-        let Some(home) = self.replica_on(node) else {
+        let Some(replica) = self.replica_on(node) else {
             return;
         };
-        entries.into_iter().for_each(|entry| home.link.push(entry));
-        (home.stage, home.is_known, home.snapshot_bytes) =
-            (Stage::Synced, true, home.link.unsent_bytes);
+        entries
+            .into_iter()
+            .for_each(|entry| replica.link.push(entry));
+        (replica.stage, replica.is_known, replica.snapshot_bytes) =
+            (Stage::Synced, true, replica.link.unsent_bytes);
     }
 
     pub(super) fn state(&self) -> Option<Arc<RoomState>> {
@@ -392,18 +410,20 @@ impl Room {
             is_non_anonymous: self.record.config.non_anonymous,
             is_archived: self.is_archived(),
             history: self.record.config.history,
-            configured: self.record.configured,
+            config_version: self.record.config_version,
             subject: self.record.subject.clone().unwrap_or_else(no_subject),
         }))
     }
 
     fn replica_on(&mut self, node: NodeId) -> Option<&mut AttachedReplica> {
-        self.replicas.iter_mut().find(|home| home.link.node == node)
+        self.replicas
+            .iter_mut()
+            .find(|replica| replica.link.node == node)
     }
 
-    /// Returns the node that serves a seat. The owner node serves remote occupants.
-    pub(super) fn serving_node(&self, seat: &Seat) -> NodeId {
-        seat.node().unwrap_or(self.router.node())
+    /// Returns the node that serves an occupant session. The owner node serves remote occupants.
+    pub(super) fn serving_node(&self, occupant_session: &OccupantSession) -> NodeId {
+        occupant_session.node().unwrap_or(self.router.node())
     }
 
     pub(super) fn publish(&mut self, entry: Entry) {
@@ -417,27 +437,27 @@ impl Room {
     }
 
     pub(super) fn publish_each(&mut self, mut entry_for: impl FnMut(NodeId) -> Option<Entry>) {
-        for home in self
+        for replica in self
             .replicas
             .iter_mut()
-            .filter(|home| home.stage == Stage::Synced)
+            .filter(|replica| replica.stage == Stage::Synced)
         {
-            entry_for(home.link.node)
+            entry_for(replica.link.node)
                 .into_iter()
-                .for_each(|entry| home.link.push(entry));
+                .for_each(|entry| replica.link.push(entry));
         }
     }
 
     /// Sends a stanza to all sessions of an occupant.
     pub(super) fn send_direct(&mut self, occupant: &Occupant, direct: &Direct) {
-        let seats: Vec<_> = occupant
-            .seats()
-            .map(|seat| (self.serving_node(seat), &seat.jid))
+        let occupant_sessions: Vec<_> = occupant
+            .occupant_sessions()
+            .map(|occupant_session| (self.serving_node(occupant_session), &occupant_session.jid))
             .collect();
         self.publish_each(|node| {
-            let to: Vec<Jid> = seats
+            let to: Vec<Jid> = occupant_sessions
                 .iter()
-                .filter(|(home, _)| *home == node)
+                .filter(|(replica, _)| *replica == node)
                 .map(|(_, jid)| (*jid).clone())
                 .collect();
             (!to.is_empty()).then(|| {
@@ -452,18 +472,23 @@ impl Room {
     /// Sends a stanza to every session in the room. Unlike a notice, it also reaches a follower
     /// that is catching up, such as a phone that has been hibernating for a long time.
     pub(super) fn send_to_all(&mut self, stanza: &Stanza) {
-        let seats = self
+        let occupant_sessions = self
             .occupants
             .values()
-            .flat_map(|occupant| occupant.seats());
-        let seats: Vec<_> = seats
-            .map(|seat| (self.serving_node(seat), seat.jid.clone()))
+            .flat_map(|occupant| occupant.occupant_sessions());
+        let occupant_sessions: Vec<_> = occupant_sessions
+            .map(|occupant_session| {
+                (
+                    self.serving_node(occupant_session),
+                    occupant_session.jid.clone(),
+                )
+            })
             .collect();
-        for seats in seats.chunks(RECIPIENTS_PER_ENTRY) {
+        for occupant_sessions in occupant_sessions.chunks(RECIPIENTS_PER_ENTRY) {
             self.publish_each(|node| {
-                let to: Vec<Jid> = seats
+                let to: Vec<Jid> = occupant_sessions
                     .iter()
-                    .filter(|(home, _)| *home == node)
+                    .filter(|(replica, _)| *replica == node)
                     .map(|(_, jid)| jid.clone())
                     .collect();
                 let direct = Direct {
@@ -480,13 +505,13 @@ impl Room {
     /// Sends a stanza to the matching occupants. Returns false if there are none.
     pub(super) fn send_to_matching(
         &mut self,
-        which: impl Fn(&Occupant) -> bool,
+        predicate: impl Fn(&Occupant) -> bool,
         stanza: Stanza,
     ) -> bool {
         let chosen: Vec<_> = self
             .occupants
             .values()
-            .filter(|occupant| which(occupant))
+            .filter(|occupant| predicate(occupant))
             .cloned()
             .collect();
         let direct = Direct {
@@ -505,18 +530,18 @@ impl Room {
     /// ends is retried on the next owner node.
     pub(super) fn answer(&mut self, (node, token): Origin, outcome: Outcome) {
         if self.tenure != Tenure::Ended
-            && let Some(home) = self
+            && let Some(replica) = self
                 .replica_on(node)
-                .filter(|home| home.link.token == token && home.stage != Stage::Detached)
+                .filter(|replica| replica.link.token == token && replica.stage != Stage::Detached)
         {
-            home.link.push(Entry::Decided(Box::new(outcome)));
+            replica.link.push(Entry::Decided(Box::new(outcome)));
         }
     }
 
     /// Flushes all links. Returns false if a link did not accept everything.
     pub(super) fn flush(&mut self) -> bool {
-        for home in &mut self.replicas {
-            home.link.flush(|node, slice| {
+        for replica in &mut self.replicas {
+            replica.link.flush(|node, slice| {
                 match self.rooms.send(
                     node,
                     &self.jid,
@@ -527,10 +552,12 @@ impl Room {
                     _ => None,
                 }
             });
-            if home.link.unsent_bytes > home.snapshot_bytes + UNSENT_BYTES {
-                home.detach();
+            if replica.link.unsent_bytes > replica.snapshot_bytes + UNSENT_BYTES {
+                replica.detach();
             }
         }
-        self.replicas.iter().all(|home| home.link.unsent_bytes == 0)
+        self.replicas
+            .iter()
+            .all(|replica| replica.link.unsent_bytes == 0)
     }
 }

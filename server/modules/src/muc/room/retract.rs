@@ -34,13 +34,13 @@ impl Room {
             }
             return self.post_message(message).await;
         }
-        let asked: Vec<Element> = stanza
+        let requested: Vec<Element> = stanza
             .payload
             .children()
             .filter(|child| child.ns == ns::RETRACTION)
             .map(|child| child.element())
             .collect();
-        let retract = match &asked[..] {
+        let retract = match &requested[..] {
             [one]
                 if one.name() == "retract"
                     && one.elements().all(|inner| inner.ns() != ns::MODERATION) =>

@@ -9,14 +9,14 @@ use meerkat_storage::rooms::{AFFILIATION, GUEST, ROOM};
 use meerkat_storage::{
     ClaimedRoom, Fence, ItemChange, RoomWrite, Store, StoreError, Write, WriteResult,
 };
-use meerkat_telemetry::limit::Bound;
+use meerkat_telemetry::limit::LimitKind;
 use tokio::sync::{mpsc, oneshot};
 use xmpp_core::{BareJid, Jid, StanzaError};
 
 use super::{Room, Tenure};
 use crate::muc::affiliation::Affiliation;
 use crate::muc::log::{Log, Mark};
-use crate::muc::occupant::Seat;
+use crate::muc::occupant::OccupantSession;
 use crate::muc::record::{Member, RemoteOccupant, RoomRecord};
 use crate::muc::{nick, store_unavailable, temporary_error};
 
@@ -33,11 +33,11 @@ pub struct Claims(mpsc::Sender<(BareJid, oneshot::Sender<Claimed>)>);
 
 impl Claims {
     pub fn start(store: Arc<dyn Store>) -> Claims {
-        let (sender, mut asked) =
+        let (sender, mut requests) =
             mpsc::channel::<(BareJid, oneshot::Sender<Claimed>)>(16 * CLAIM_BATCH_SIZE);
         tokio::spawn(async move {
             let mut batch = Vec::new();
-            while asked.recv_many(&mut batch, CLAIM_BATCH_SIZE).await > 0 {
+            while requests.recv_many(&mut batch, CLAIM_BATCH_SIZE).await > 0 {
                 let rooms: Vec<BareJid> = batch.iter().map(|(room, _)| room.clone()).collect();
                 let by_room = |all: Vec<ClaimedRoom>| {
                     all.into_iter()
@@ -77,14 +77,15 @@ impl Room {
                 .iter()
                 .any(|(collection, ..)| collection == ROOM)
         }) {
-            let mut guests = Vec::new();
+            let mut remote_occupants = Vec::new();
             for (collection, key, value) in &claimed.items {
                 match (collection.as_str(), Jid::parse(key)) {
                     (ROOM, _) => self.record = decode(value)?,
                     (AFFILIATION, Ok(jid)) => self.set_member(jid.bare(), decode(value)?),
-                    (GUEST, Ok(jid)) => {
-                        guests.push((Seat::new(jid, None), decode::<RemoteOccupant>(value)?))
-                    }
+                    (GUEST, Ok(jid)) => remote_occupants.push((
+                        OccupantSession::new(jid, None),
+                        decode::<RemoteOccupant>(value)?,
+                    )),
                     _ => {}
                 }
             }
@@ -92,13 +93,21 @@ impl Room {
                 Some(claimed.fence),
                 Log::starting_after(Mark::of(claimed.newest)),
             );
-            guests.iter().for_each(|(seat, guest)| {
-                self.restore(seat, &guest.presence, &guest.address, None, guest.role)
-            });
-            self.changed_guests = guests
+            remote_occupants
+                .iter()
+                .for_each(|(occupant_session, remote_occupant)| {
+                    self.restore(
+                        occupant_session,
+                        &remote_occupant.presence,
+                        &remote_occupant.address,
+                        None,
+                        remote_occupant.role,
+                    )
+                });
+            self.changed_remote_occupants = remote_occupants
                 .into_iter()
-                .map(|(seat, _)| seat.jid)
-                .filter(|guest| !self.seats.contains_key(guest))
+                .map(|(occupant_session, _)| occupant_session.jid)
+                .filter(|remote_occupant| !self.occupant_sessions.contains_key(remote_occupant))
                 .collect();
         }
         self.receive();
@@ -118,11 +127,11 @@ impl Room {
     }
 
     fn count_creation(&self, creator: &BareJid) -> Result<(), StanzaError> {
-        let most = self.config().modules.muc.rooms_per_day;
-        if !self.rooms.creations.lock().take(creator, most) {
-            self.router.metrics().limit_reached(Bound::RoomsPerDay);
+        let max = self.config().modules.muc.rooms_per_day;
+        if !self.rooms.creations.lock().take(creator, max) {
+            self.router.metrics().limit_reached(LimitKind::RoomsPerDay);
             return Err(temporary_error(&format!(
-                "an account may create at most {most} rooms per day"
+                "an account may create at most {max} rooms per day"
             )));
         }
         Ok(())
@@ -143,19 +152,19 @@ impl Room {
                 .with_text("the room's name contains a character that is not allowed"));
         }
         let store = self.router.shared_store();
-        let alike = BareJid::new(
+        let variant = BareJid::new(
             self.jid.local().map(nick::key).as_deref(),
             self.jid.domain(),
         );
-        if let Some(alike) = alike.ok().filter(|alike| *alike != self.jid)
+        if let Some(variant) = variant.ok().filter(|variant| *variant != self.jid)
             && store
-                .account(&alike)
+                .account(&variant)
                 .await
                 .map_err(store_unavailable)?
                 .is_some()
         {
             return Err(StanzaError::not_allowed().with_text(format!(
-                "the name is too similar to that of the room {alike}"
+                "the name is too similar to that of the room {variant}"
             )));
         }
         creator.map_or(Ok(()), |creator| self.count_creation(creator))?;
@@ -258,20 +267,20 @@ impl Room {
     /// failed write is retried later.
     pub(super) async fn store_remote_occupants(&mut self) {
         let item = |jid: &Jid| {
-            let guest = self.occupant_of(jid).and_then(|occupant| {
+            let remote_occupant = self.occupant_of(jid).and_then(|occupant| {
                 let (_, presence) = occupant
                     .sessions
                     .iter()
-                    .find(|(seat, _)| seat.jid == *jid)?;
+                    .find(|(occupant_session, _)| occupant_session.jid == *jid)?;
                 Some(RemoteOccupant {
                     address: occupant.address.clone(),
                     role: occupant.role,
                     presence: presence.clone(),
                 })
             });
-            ItemChange::new(GUEST, jid.as_str(), guest.as_ref().map(encode))
+            ItemChange::new(GUEST, jid.as_str(), remote_occupant.as_ref().map(encode))
         };
-        let items: Vec<_> = self.changed_guests.iter().map(item).collect();
+        let items: Vec<_> = self.changed_remote_occupants.iter().map(item).collect();
         if items.is_empty()
             || !self.exists()
             || self
@@ -279,7 +288,7 @@ impl Room {
                 .await
                 .is_ok()
         {
-            self.changed_guests.clear();
+            self.changed_remote_occupants.clear();
         }
     }
 
@@ -315,11 +324,11 @@ impl Room {
             .iter()
             .filter(|(jid, member)| is_kept(member) && !self.members.contains_key(jid))
             .count();
-        let most = self.config().modules.muc.affiliations;
-        if added > 0 && self.members.len() + added > most as usize {
-            self.router.metrics().limit_reached(Bound::Affiliations);
+        let max = self.config().modules.muc.affiliations;
+        if added > 0 && self.members.len() + added > max as usize {
+            self.router.metrics().limit_reached(LimitKind::Affiliations);
             return Err(StanzaError::not_acceptable()
-                .with_text(format!("a room may have at most {most} affiliations")));
+                .with_text(format!("a room may have at most {max} affiliations")));
         }
         Ok(())
     }

@@ -29,9 +29,8 @@ const PRESENCE_WINDOW: Duration = Duration::from_secs(10);
 
 pub fn spawn(rooms: Arc<Rooms>, router: Arc<Router>, jid: BareJid) -> Arc<RoomInbox> {
     let inbox = Arc::new(Inbox::new());
-    let (record, members, reserved, occupants, seats, log) = Default::default();
-    let (homes, called, requests, changed_guests, postponed, voices, applicants) =
-        Default::default();
+    let (record, members, reserved, occupants, occupant_sessions, log) = Default::default();
+
     let room = Room {
         boot: boot_of(router.node(), &router),
         reloads: rooms.reloads(),
@@ -45,16 +44,16 @@ pub fn spawn(rooms: Arc<Rooms>, router: Arc<Router>, jid: BareJid) -> Arc<RoomIn
         members,
         reserved,
         occupants,
-        seats,
+        occupant_sessions,
         log,
         history: None,
-        replicas: homes,
-        awaited_nodes: called,
-        requests,
-        changed_guests,
-        postponed,
-        voices,
-        applicants,
+        replicas: Default::default(),
+        awaited_nodes: Default::default(),
+        requests: Default::default(),
+        changed_remote_occupants: Default::default(),
+        postponed: Default::default(),
+        voices: Default::default(),
+        applicants: Default::default(),
         invitations: Default::default(),
         cleared_avatars: Default::default(),
         presence_rate: RateLimit::per(PRESENCE_WINDOW),
@@ -70,29 +69,29 @@ impl Room {
     /// is boxed.
     async fn run(mut self: Box<Self>) {
         self.router.metrics().rooms.rooms.add(1);
-        let mut tidy_due = Instant::now() + MAINTENANCE_INTERVAL;
-        let mut timer = std::pin::pin!(sleep_until(tidy_due));
+        let mut maintenance_due = Instant::now() + MAINTENANCE_INTERVAL;
+        let mut timer = std::pin::pin!(sleep_until(maintenance_due));
         loop {
             self.receive();
             if self.tenure == Tenure::Unclaimed {
                 Box::pin(self.claim_or_refuse()).await;
             }
-            let were_guests_stored = self.changed_guests.is_empty();
+            let were_remote_occupants_stored = self.changed_remote_occupants.is_empty();
             while self.tenure == Tenure::Held && !self.requests.is_empty() {
                 self.decide_next().await;
             }
-            if self.tenure == Tenure::Held && tidy_due <= Instant::now() {
+            if self.tenure == Tenure::Held && maintenance_due <= Instant::now() {
                 Box::pin(self.run_maintenance()).await;
-                tidy_due = Instant::now() + MAINTENANCE_INTERVAL;
-            } else if were_guests_stored && !self.changed_guests.is_empty() {
+                maintenance_due = Instant::now() + MAINTENANCE_INTERVAL;
+            } else if were_remote_occupants_stored && !self.changed_remote_occupants.is_empty() {
                 Box::pin(self.store_remote_occupants()).await;
             }
             let is_sent = self.flush();
             if self.tenure == Tenure::Ended || (self.replicas.is_empty() && !self.is_abandoned()) {
                 return self.end();
             }
-            if !self.postponed.is_empty() || !self.changed_guests.is_empty() {
-                tidy_due = tidy_due.min(Instant::now() + SHORT_DELAY);
+            if !self.postponed.is_empty() || !self.changed_remote_occupants.is_empty() {
+                maintenance_due = maintenance_due.min(Instant::now() + SHORT_DELAY);
             }
             let due = match self.tenure {
                 _ if !is_sent => Instant::now() + RETRY,
@@ -104,7 +103,7 @@ impl Room {
                             RETRY
                         }
                 }
-                _ => tidy_due,
+                _ => maintenance_due,
             };
             if timer.is_elapsed() || due < timer.deadline() {
                 timer.as_mut().reset(due);
@@ -159,8 +158,8 @@ impl Room {
             .iter()
             .take(message::BATCH)
             .enumerate()
-            .take_while(|(place, (_, request))| {
-                message::is_plain(request) && !self.may_repeat_earlier(*place, request)
+            .take_while(|(index, (_, request))| {
+                message::is_plain(request) && !self.may_repeat_earlier(*index, request)
             })
             .count();
         if plain > 0 {
@@ -171,23 +170,23 @@ impl Room {
             self.answer(origin, outcome);
         }
         // Flush first, because the next request may block on the store.
-        if self.changed_guests.is_empty() {
+        if self.changed_remote_occupants.is_empty() {
             self.flush();
         }
     }
 
     /// Returns whether the request may be a client's retry of an earlier one in the batch. The two
     /// must not share a commit, because the original would not be found in the archive.
-    fn may_repeat_earlier(&self, place: usize, request: &Request) -> bool {
+    fn may_repeat_earlier(&self, index: usize, request: &Request) -> bool {
         let is_of_other_session = |earlier: &Request| {
             earlier.from != request.from
                 && earlier.from.jid.bare_str() == request.from.jid.bare_str()
         };
-        request.is_repeated
+        request.is_retry
             && self
                 .requests
                 .iter()
-                .take(place)
+                .take(index)
                 .any(|(_, earlier)| is_of_other_session(earlier))
     }
 
@@ -239,7 +238,7 @@ impl Room {
             .add(-(self.occupants.len() as i64));
         self.replicas
             .iter_mut()
-            .for_each(|home| home.link.push(Entry::Detached));
+            .for_each(|replica| replica.link.push(Entry::Detached));
         self.flush();
         for (from, message) in self.inbox.take() {
             self.rooms

@@ -22,7 +22,7 @@ impl Room {
     /// removal they contain the full list instead of a delta, so that they do not reveal former
     /// entries.
     pub(super) fn affiliations_since(&self, x: &Element, reader: Affiliation) -> Vec<Stanza> {
-        let Some(asked) = x.find("mav", ns::MUC_VERSIONS) else {
+        let Some(requested) = x.find("mav", ns::MUC_VERSIONS) else {
             return Vec::new();
         };
         if !reader.may_read_lists(self.record.config.non_anonymous) {
@@ -34,21 +34,22 @@ impl Room {
                 ),
             ];
         }
-        let known = asked.attribute("since").and_then(|text| {
+        let known = requested.attribute("since").and_then(|text| {
             text.strip_prefix(&format!("{}-", self.number().0))?
                 .parse()
                 .ok()
         });
-        let mut since =
-            known.filter(|version| (self.record.forgotten..=self.record.version).contains(version));
-        let is_shown = |member: &Member| {
+        let mut since = known.filter(|version| {
+            (self.record.last_removal_version..=self.record.version).contains(version)
+        });
+        let is_visible = |member: &Member| {
             member.affiliation >= Affiliation::Member
                 || (member.affiliation == Affiliation::Outcast && reader >= Affiliation::Admin)
         };
         let mut changed: Vec<_> = self
             .members
             .iter()
-            .filter(|(_, member)| Some(member.changed) > since && is_shown(member))
+            .filter(|(_, member)| Some(member.changed) > since && is_visible(member))
             .collect();
         changed.sort_by_key(|(_, member)| member.changed);
         let message = |(number, part): (usize, &[(&BareJid, &Member)])| {

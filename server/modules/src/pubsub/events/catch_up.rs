@@ -80,9 +80,9 @@ impl<'a> CatchUpReader<'a> {
         }
     }
 
-    pub async fn all(mut self, owed: &[PendingRead]) -> Result<Vec<Notice>, StoreError> {
-        for owed in owed {
-            match owed {
+    pub async fn all(mut self, pending: &[PendingRead]) -> Result<Vec<Notice>, StoreError> {
+        for pending in pending {
+            match pending {
                 PendingRead::LastItems(names) => {
                     self.own_views(names).await?;
                     self.last_items(&self.accounts().await?, names).await?
@@ -297,12 +297,12 @@ impl<'a> CatchUpReader<'a> {
         if rights.may_read()
             && (is_subscribed || rights.sees_presence && self.names.contains(&node.at.name))
         {
-            let living = node.items(self.router.now());
+            let unexpired = node.items(self.router.now());
             let filter = ItemFilter {
-                since: since.max(living.since),
+                since: since.max(unexpired.since),
                 newest: true,
                 limit,
-                ..living
+                ..unexpired
             };
             node.read_items(filter, NODE_BYTES, store)
                 .await?

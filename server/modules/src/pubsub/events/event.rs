@@ -67,8 +67,8 @@ impl Event {
         let mut event = Event::new(node, time);
         let config = &node.config;
         let sequence = node.counters.sequence - change.publish.len() as u64;
-        let mut add = |subject, is_told: bool, child: Element| {
-            event.add(node, subject, sequence, is_told.then_some(child))
+        let mut add = |subject, is_notified: bool, child: Element| {
+            event.add(node, subject, sequence, is_notified.then_some(child))
         };
         match change.removal {
             Removal::Items => add(
@@ -78,13 +78,13 @@ impl Event {
             ),
             Removal::Contents | Removal::Node => {
                 let redirect = config
-                    .moved
+                    .redirect_uri
                     .iter()
                     .map(|uri| Element::new("redirect", ns::PUBSUB_EVENT).attr("uri", uri));
-                let was_told = change.removal == Removal::Node && config.moved.is_some();
+                let was_notified = change.removal == Removal::Node && config.redirect_uri.is_some();
                 add(
                     Subject::AllItems,
-                    config.is_set(Field::NotifyDelete) && !was_told,
+                    config.is_set(Field::NotifyDelete) && !was_notified,
                     named("delete", node).children(redirect),
                 )
             }
@@ -104,11 +104,11 @@ impl Event {
             }
             Removal::Nothing => {}
         }
-        let tells_retractions = notify || config.is_set(Field::NotifyRetract);
+        let notifies_retractions = notify || config.is_set(Field::NotifyRetract);
         for id in change.retract.iter().chain(
             evicted
                 .iter()
-                .filter(|_| tells_retractions || node.max_items() > 1),
+                .filter(|_| notifies_retractions || node.max_items() > 1),
         ) {
             let subject = if evicted.is_empty() {
                 subject_of(node, id)
@@ -117,7 +117,7 @@ impl Event {
             };
             add(
                 subject,
-                tells_retractions,
+                notifies_retractions,
                 named("items", node)
                     .child(Element::new("retract", ns::PUBSUB_EVENT).attr("id", id)),
             );

@@ -68,7 +68,7 @@ pub async fn close_gaps(pubsub: Weak<Pubsub>, router: Weak<Router>) {
     else {
         return;
     };
-    let mut in_touch = started;
+    let mut last_contact = started;
     let mut pause = WATCH_INTERVAL;
     let mut again = None;
     while let Some((pubsub, router)) = pubsub.upgrade().zip(router.upgrade()) {
@@ -78,12 +78,12 @@ pub async fn close_gaps(pubsub: Weak<Pubsub>, router: Weak<Router>) {
         if router.cluster().hears_leader() && router.cluster().nodes().contains(&own) {
             // This cluster node was partitioned or stalled. The others may also have missed its
             // events.
-            let was_away = now > in_touch + pause.as_millis() as Millis + MARGIN
+            let was_disconnected = now > last_contact + pause.as_millis() as Millis + MARGIN
                 || boot != router.cluster().this_node().1;
-            if was_away && !router.peers().is_alone() {
-                gaps.open_everywhere(in_touch, &router);
+            if was_disconnected && !router.peers().is_alone() {
+                gaps.open_everywhere(last_contact, &router);
             }
-            (in_touch, boot) = (now, router.cluster().this_node().1);
+            (last_contact, boot) = (now, router.cluster().this_node().1);
             gaps.last_leader_contact.store(now, Ordering::Relaxed);
         }
         let first = gaps.open.lock().remove(&own);
@@ -104,7 +104,7 @@ pub async fn close_gaps(pubsub: Weak<Pubsub>, router: Weak<Router>) {
                 Err(_) => gaps.open(own, since),
             }
             // Do not mistake a long read for a loss of contact.
-            in_touch += router.now().saturating_sub(now);
+            last_contact += router.now().saturating_sub(now);
         }
         pause = if router.peers().is_alone() && again.is_none() {
             SINGLE_NODE_WATCH_INTERVAL
@@ -123,9 +123,9 @@ impl Pubsub {
     /// writing: the others catch up on its items when they declare it down, and not again until it
     /// returns, which may never happen.
     pub(in crate::pubsub) fn is_partitioned(&self, router: &Router) -> bool {
-        let patience = Millis::from(self.config.load().cluster.node_timeout_ms);
+        let node_timeout = Millis::from(self.config.load().cluster.node_timeout_ms);
         !router.cluster().hears_leader()
-            && router.now() > self.gaps.last_leader_contact.load(Ordering::Relaxed) + patience
+            && router.now() > self.gaps.last_leader_contact.load(Ordering::Relaxed) + node_timeout
     }
 
     /// Recovers from the failure of a cluster node. It may have failed between a commit and its
@@ -150,15 +150,15 @@ impl Pubsub {
         let mut nodes = NodeCursor::of(router.store(), NodeFilter::PublishedSince(since));
         while let Some(node) = nodes.next().await? {
             // A later item may be subject to a stricter access model.
-            let living = ItemFilter {
+            let unexpired = ItemFilter {
                 before: node.counters.sequence + 1,
                 ..node.items(router.now())
             };
             let mut recent = store
                 .find_items(ItemFilter {
-                    since: since.max(living.since),
+                    since: since.max(unexpired.since),
                     with_payloads: false,
-                    ..living
+                    ..unexpired
                 })
                 .await?;
             recent.retain(|item| {
@@ -171,7 +171,7 @@ impl Pubsub {
                 let items = store
                     .find_items(ItemFilter {
                         ids: Some(ids),
-                        ..living
+                        ..unexpired
                     })
                     .await?;
                 let mut event = Event::new(&node, since);

@@ -139,12 +139,12 @@ impl Listener {
 
     pub fn schedule_read(
         self: &Arc<Self>,
-        owed: PendingRead,
+        pending: PendingRead,
         pubsub: &Arc<Pubsub>,
         router: &Arc<Router>,
     ) {
         self.backlog(&mut self.state.lock(), pubsub, router)
-            .schedule_read(owed);
+            .schedule_read(pending);
     }
 
     pub fn backlog<'a>(
@@ -164,7 +164,7 @@ impl Listener {
         loop {
             match self.next_step(&router) {
                 Step::End => return,
-                Step::Read(owed, info) => self.run_reads(&owed, info, &pubsub, &router).await,
+                Step::Read(pending, info) => self.run_reads(&pending, info, &pubsub, &router).await,
                 Step::Wait { has_moved } => {
                     pause = if has_moved {
                         MIN_BACKOFF
@@ -227,14 +227,14 @@ impl Listener {
     /// Performs the pending reads, and retries while the store is unavailable.
     async fn run_reads(
         self: &Arc<Self>,
-        owed: &[PendingRead],
+        pending: &[PendingRead],
         info: Option<Arc<ClientFeatures>>,
         pubsub: &Arc<Pubsub>,
         router: &Arc<Router>,
     ) {
         while !self.is_gone() {
-            let turn = pubsub.listeners.readers.acquire().await;
-            match Box::pin(CatchUpReader::new(self, info.as_deref(), pubsub, router).all(owed))
+            let permit = pubsub.listeners.readers.acquire().await;
+            match Box::pin(CatchUpReader::new(self, info.as_deref(), pubsub, router).all(pending))
                 .await
             {
                 Ok(read) => return self.merge(read, pubsub, router.now()),
@@ -242,7 +242,7 @@ impl Listener {
                     tracing::debug!(jid = %self.jid, %error, "failed to read PubSub items for a client; retrying")
                 }
             }
-            drop(turn);
+            drop(permit);
             tokio::time::sleep(MAX_BACKOFF).await;
         }
     }
@@ -293,7 +293,7 @@ impl Listener {
     }
 
     /// Offers a notice to the recipient. Returns false if the recipient is full.
-    fn offer(&self, notice: &Notice, shown: &mut SeenBySession, router: &Arc<Router>) -> bool {
+    fn offer(&self, notice: &Notice, seen: &mut SeenBySession, router: &Arc<Router>) -> bool {
         let message = &notice.delivery.stanza;
         let session = match &self.recipient {
             Recipient::Session(session) => session,
@@ -316,16 +316,16 @@ impl Listener {
         }
         let is_taken = session.offer(std::slice::from_ref(&notice.delivery)) == 1;
         if is_taken && notice.is_bookmark_list {
-            shown.note_bookmark_event(message);
+            seen.note_bookmark_event(message);
         }
         is_taken
     }
 }
 
 impl Backlog {
-    pub fn schedule_read(&mut self, owed: PendingRead) {
-        if self.pending_reads.len() < ENTRIES && !self.pending_reads.contains(&owed) {
-            self.pending_reads.push(owed);
+    pub fn schedule_read(&mut self, pending: PendingRead) {
+        if self.pending_reads.len() < ENTRIES && !self.pending_reads.contains(&pending) {
+            self.pending_reads.push(pending);
         }
     }
 }

@@ -48,14 +48,14 @@ pub struct Audience {
 #[derive(Serialize, Deserialize)]
 pub enum PeerMessage {
     /// Invalidates the cached last items of an account.
-    Forget(BareJid),
+    InvalidateLastItems(BareJid),
     /// Schedules a read for a JID's listeners, from the given service.
-    Owe(Jid, BareJid, PendingRead),
+    ScheduleRead(Jid, BareJid, PendingRead),
     /// Events since this time were lost.
     CatchUp(Millis),
     /// Removes a remote listener of an account: the resource has gone offline, or the sending
     /// cluster node serves it from now on.
-    Unlisten(Jid, BareJid),
+    RemoveRemoteListener(Jid, BareJid),
 }
 
 #[derive(Serialize, Deserialize)]
@@ -147,14 +147,16 @@ impl Pubsub {
     fn handle(self: &Arc<Self>, message: Wire, router: &Arc<Router>) {
         match message {
             Wire::Event(event, audience) => self.deliver(&event, &audience, false, router),
-            Wire::Other(PeerMessage::Forget(account)) => self.cache.invalidate_last_items(&account),
+            Wire::Other(PeerMessage::InvalidateLastItems(account)) => {
+                self.cache.invalidate_last_items(&account)
+            }
             Wire::Other(PeerMessage::CatchUp(since)) => self.gaps.open(router.node(), since),
-            Wire::Other(PeerMessage::Unlisten(jid, account)) => {
+            Wire::Other(PeerMessage::RemoveRemoteListener(jid, account)) => {
                 self.listeners.remove_remote(&jid, &account)
             }
-            Wire::Other(PeerMessage::Owe(jid, service, owed)) => {
+            Wire::Other(PeerMessage::ScheduleRead(jid, service, pending)) => {
                 let mut listeners = Vec::new();
-                match owed {
+                match pending {
                     PendingRead::LastItem(_) if router.is_served(jid.domain()) => {
                         listeners = self.listeners.of_subscriber(&jid, router)
                     }
@@ -164,7 +166,7 @@ impl Pubsub {
                 }
                 listeners
                     .iter()
-                    .for_each(|listener| listener.schedule_read(owed.clone(), self, router));
+                    .for_each(|listener| listener.schedule_read(pending.clone(), self, router));
             }
         }
     }
@@ -182,17 +184,18 @@ impl Pubsub {
         // The same lock covers ordering the event and filling the mailboxes (delivery: item-order).
         let mut order = self.order.lock(&event.service);
         let notices = order.admit(event, router.now());
-        let mut told = HashSet::default();
+        let mut notified = HashSet::default();
         let mut count = 0;
         for jid in &audience.subscribers {
             if router.is_served(jid.domain()) {
                 for listener in self.listeners.of_subscriber(jid, router) {
-                    if !audience.except.contains(&listener.jid) && told.insert(listener.jid.clone())
+                    if !audience.except.contains(&listener.jid)
+                        && notified.insert(listener.jid.clone())
                     {
                         count += listener.deliver(&notices, None, self, router);
                     }
                 }
-            } else if told.insert(jid.clone()) && is_origin {
+            } else if notified.insert(jid.clone()) && is_origin {
                 notices.iter().for_each(|notice| {
                     router
                         .federation()
@@ -204,9 +207,10 @@ impl Pubsub {
         let feature = format!("{}+notify", event.name);
         self.listeners
             .each_of(&audience.contacts, &event.service, |listener| {
-                let is_told = !told.is_empty()
-                    && (told.contains(&listener.jid) || told.contains(&listener.jid.to_bare()));
-                if !is_told && !audience.except.contains(&listener.jid) {
+                let is_notified = !notified.is_empty()
+                    && (notified.contains(&listener.jid)
+                        || notified.contains(&listener.jid.to_bare()));
+                if !is_notified && !audience.except.contains(&listener.jid) {
                     count += listener.deliver(&notices, Some(&feature), self, router);
                 }
             });

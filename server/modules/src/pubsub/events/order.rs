@@ -131,9 +131,9 @@ mod tests {
 
     #[test]
     fn duplicate_and_outdated_events_are_dropped() {
-        let mut heard = SeenChanges::default();
+        let mut seen = SeenChanges::default();
         let item = |id: &str| Subject::Item(id.into());
-        for (subject, stamp, is_told, why) in [
+        for (subject, stamp, is_notified, reason) in [
             (item("a"), (1, 4), true, "first event"),
             (item("a"), (1, 4), false, "duplicate"),
             (item("a"), (1, 2), false, "older"),
@@ -159,7 +159,11 @@ mod tests {
                 time: 0,
                 changes,
             };
-            assert_eq!(heard.admit(&event, 0).len(), usize::from(is_told), "{why}");
+            assert_eq!(
+                seen.admit(&event, 0).len(),
+                usize::from(is_notified),
+                "{reason}"
+            );
         }
     }
 }

@@ -233,11 +233,14 @@ impl Pubsub {
         type_: Type,
         router: &Arc<Router>,
     ) {
-        let comes = type_ == Type::None && self.listeners.find_remote(jid, account).is_none();
-        if comes || matches!(type_, Type::Unavailable | Type::Error) {
-            self.broadcast(PeerMessage::Unlisten(jid.clone(), account.clone()), router);
+        let is_new = type_ == Type::None && self.listeners.find_remote(jid, account).is_none();
+        if is_new || matches!(type_, Type::Unavailable | Type::Error) {
+            self.broadcast(
+                PeerMessage::RemoveRemoteListener(jid.clone(), account.clone()),
+                router,
+            );
         }
-        if comes {
+        if is_new {
             let mut all = self.listeners.remote.write();
             let resources = all.get_or_insert_mut((account.clone(), jid.bare()), Resources::new);
             resources.truncate(REMOTE_RESOURCES - 1);
@@ -265,8 +268,8 @@ impl Pubsub {
         let mut times = vec![state.resumed_since];
         if let Some(backlog) = &state.backlog {
             times.extend([backlog.queued_since, backlog.missed_since]);
-            for owed in backlog.pending_reads.iter().chain(&backlog.active_reads) {
-                match owed {
+            for pending in backlog.pending_reads.iter().chain(&backlog.active_reads) {
+                match pending {
                     PendingRead::Since(time) | PendingRead::OwnSince(time) => {
                         times.push(Some(*time))
                     }

@@ -87,10 +87,10 @@ impl Request {
         let page = Page::parse(query, ENTRIES)?;
         let mut all: Vec<(String, Element)> = if action.name() == "affiliations" {
             node.all_affiliations()
-                .map(|(jid, its)| {
+                .map(|(jid, held)| {
                     (
                         jid.to_string(),
-                        affiliation(ns::PUBSUB_OWNER, Some(jid), its),
+                        affiliation(ns::PUBSUB_OWNER, Some(jid), held),
                     )
                 })
                 .collect()
@@ -140,7 +140,7 @@ impl Request {
         let mut change = before.change(&self.limits);
         let all = Arc::make_mut(&mut node.affiliations);
         all.extend(wanted.clone());
-        all.retain(|_, its| *its != Affiliation::None);
+        all.retain(|_, held| *held != Affiliation::None);
         if all.len() > AFFILIATIONS {
             return Err(StanzaError::not_acceptable().with_text(format!(
                 "a node may have at most {AFFILIATIONS} affiliations"
@@ -171,7 +171,7 @@ impl Request {
                     .entities
                     .extend(ended.iter().map(|(jid, _)| subscriber(jid, None)));
             } else if !could_read && rights.may_read() && rights.sees_presence {
-                admitted.push(Effect::Broadcast(PeerMessage::Owe(
+                admitted.push(Effect::Broadcast(PeerMessage::ScheduleRead(
                     jid.jid(),
                     self.service.clone(),
                     PendingRead::LastItem(node.at.clone()),

@@ -103,8 +103,10 @@ impl Request {
         if self.owner.is_some() && changes.iter().any(changes_access) {
             // Once the request is answered, no cluster node may deliver a last item under the old
             // access rules.
-            self.pubsub
-                .broadcast(PeerMessage::Forget(self.service.clone()), &self.router);
+            self.pubsub.broadcast(
+                PeerMessage::InvalidateLastItems(self.service.clone()),
+                &self.router,
+            );
             self.router.peers().until_all_have_read().await;
         }
         Ok(())

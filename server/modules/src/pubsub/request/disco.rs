@@ -84,7 +84,7 @@ impl Request {
         let service = self.service.clone();
         let mut nodes = NodeCursor::of(&*store, NodeFilter::OfService(&service));
         let mut found = Vec::new();
-        let mut is_whole = false;
+        let mut is_complete = false;
         nodes.after = page
             .after
             .as_ref()
@@ -96,7 +96,7 @@ impl Request {
         };
         for _ in 0..MAX_SCANNED_NODES {
             let next = nodes.next().await.map_err(store_error)?;
-            is_whole = next.is_none();
+            is_complete = next.is_none();
             let Some(node) = next.filter(|_| found.len() <= enough) else {
                 break;
             };
@@ -127,7 +127,7 @@ impl Request {
             .map(|(first, last)| (first.0.clone(), last.0.clone()));
         let set = rsm::set(
             edges,
-            (is_whole && page.after.is_none()).then_some(count as u64),
+            (is_complete && page.after.is_none()).then_some(count as u64),
         );
         let has_set =
             listed.len() < count || page.is_requested && (count > 0 || self.owner.is_none());

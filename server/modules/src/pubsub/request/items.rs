@@ -34,8 +34,8 @@ impl Request {
             ids: (!ids.is_empty()).then_some(&ids),
             ..node.items(self.time)
         };
-        if let Some(most) = items.attribute("max_items") {
-            filter.limit = most
+        if let Some(max) = items.attribute("max_items") {
+            filter.limit = max
                 .trim()
                 .parse()
                 .map_err(|_| forms::unreadable("max_items"))?;

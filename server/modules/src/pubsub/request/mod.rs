@@ -226,7 +226,7 @@ impl Request {
             .await?
             .ok_or_else(node_not_found)?;
         let rights = self.rights(&node).await?;
-        match &node.config.moved {
+        match &node.config.redirect_uri {
             Some(uri) => Err(StanzaError::new(Condition::Gone)
                 .with_type(ErrorType::Modify)
                 .with_address(uri)),

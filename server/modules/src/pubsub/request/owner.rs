@@ -122,7 +122,7 @@ impl Request {
             Some(uri) if uri.len() > URI_BYTES => return Err(forms::unreadable("uri")),
             Some(uri) => {
                 let mut config = NodeConfig::clone(&node.config);
-                config.moved = Some(uri.to_owned());
+                config.redirect_uri = Some(uri.to_owned());
                 NodeChange {
                     removal: Removal::Contents,
                     ..node.configure(config, &self.limits)

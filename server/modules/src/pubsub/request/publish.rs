@@ -7,7 +7,7 @@ use meerkat_base::random::random_id;
 use meerkat_router::hooks::IqResult;
 use meerkat_router::retry_later_error;
 use meerkat_storage::pubsub::{ItemFilter, NodeChange, PubsubItem};
-use meerkat_telemetry::limit::Bound;
+use meerkat_telemetry::limit::LimitKind;
 use xmpp_core::{Condition, Element, StanzaError, forms, ns};
 
 use super::{NAME_BYTES, Request, name_in, node_not_found, store_error};
@@ -97,7 +97,7 @@ impl Request {
         }
         self.router
             .metrics()
-            .limit_reached(Bound::PublishesPerSecond);
+            .limit_reached(LimitKind::PublishesPerSecond);
         Err(retry_later_error().with_text(format!(
             "rate limit exceeded: at most {rate} items per second"
         )))
@@ -106,18 +106,18 @@ impl Request {
     /// Applies publish options, which configure a new node and are preconditions for an existing
     /// one (section 7.1.5).
     fn apply_options(&self, node: &mut Node, options: Option<&Element>) -> Result<(), StanzaError> {
-        let not_met = |text| StanzaError {
+        let precondition_not_met = |text| StanzaError {
             text,
             ..error(Condition::Conflict, "precondition-not-met")
         };
         let wanted = NodeConfig::clone(&node.config)
             .with_form(options, node.is_personal(), &self.limits)
-            .map_err(|error| not_met(error.text))?;
+            .map_err(|error| precondition_not_met(error.text))?;
         if let Some(field) = wanted
             .first_difference(&node.config)
             .filter(|_| node.exists())
         {
-            return Err(not_met(Some(format!(
+            return Err(precondition_not_met(Some(format!(
                 "the node has a different value for pubsub#{field}"
             ))));
         }
@@ -154,14 +154,14 @@ impl Request {
                 .with_text(format!("an item id must not exceed {NAME_BYTES} bytes")));
         }
         let item = self.new_item(id.map_or_else(random_id, str::to_owned), payload);
-        let most = node
+        let max = node
             .config
             .number(Field::MaxPayloadSize)
             .min(self.limits.item_bytes.into());
-        if item.payload.len() as u64 > most {
-            self.router.metrics().limit_reached(Bound::ItemBytes);
+        if item.payload.len() as u64 > max {
+            self.router.metrics().limit_reached(LimitKind::ItemBytes);
             return Err(error(Condition::NotAcceptable, "payload-too-big")
-                .with_text(format!("a payload must not exceed {most} bytes")));
+                .with_text(format!("a payload must not exceed {max} bytes")));
         }
         Ok(item)
     }

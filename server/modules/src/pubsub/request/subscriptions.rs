@@ -6,7 +6,7 @@ use std::sync::Arc;
 use meerkat_router::Router;
 use meerkat_router::hooks::{IqResult, MaybeReady, RoutedStanza, Verdict};
 use meerkat_storage::pubsub::NodeChange;
-use meerkat_telemetry::limit::Bound;
+use meerkat_telemetry::limit::LimitKind;
 use xmpp_core::forms::{self, Submitted};
 use xmpp_core::{Condition, Element, ErrorType, Jid, StanzaError, Type, ns};
 
@@ -195,11 +195,11 @@ impl Request {
             .iter()
             .filter(|(_, before, _)| before.is_none())
             .count() as u64;
-        let most = self.limits.subscribers;
-        if new > 0 && node.counters.subscribers + new > most.into() {
-            self.router.metrics().limit_reached(Bound::Subscribers);
+        let max = self.limits.subscribers;
+        if new > 0 && node.counters.subscribers + new > max.into() {
+            self.router.metrics().limit_reached(LimitKind::Subscribers);
             return Err(error(Condition::PolicyViolation, "too-many-subscriptions")
-                .with_text(format!("a node may have at most {most} subscribers")));
+                .with_text(format!("a node may have at most {max} subscribers")));
         }
         let entities = changes
             .iter()
@@ -229,11 +229,12 @@ impl Request {
                 continue;
             }
             if self.router.is_served(jid.domain()) {
-                self.effects.push(Effect::Broadcast(PeerMessage::Owe(
-                    jid,
-                    self.service.clone(),
-                    PendingRead::LastItem(node.at.clone()),
-                )));
+                self.effects
+                    .push(Effect::Broadcast(PeerMessage::ScheduleRead(
+                        jid,
+                        self.service.clone(),
+                        PendingRead::LastItem(node.at.clone()),
+                    )));
             } else if let Ok(Some(item)) = node.last_item(self.time, self.router.store()).await {
                 self.effects.push(Effect::Message(
                     Notice::of_stored(node, &item)

@@ -41,8 +41,8 @@ impl Request {
             } else if has_photo(&stored) {
                 // Serve the photo from its legacy location, even if the conversion fails.
                 let _ = self.convert(ns::AVATAR_DATA).await;
-                self.with_seen(|shown| {
-                    shown.photo = photo_in(&stored).map(|(_, image)| hash_of(&image).into())
+                self.with_seen(|seen| {
+                    seen.photo = photo_in(&stored).map(|(_, image)| hash_of(&image).into())
                 });
                 return Ok(Some(stored));
             }
@@ -64,7 +64,7 @@ impl Request {
         else {
             return Ok(card);
         };
-        self.with_seen(|shown| shown.photo = info.attribute("id").map(Box::from));
+        self.with_seen(|seen| seen.photo = info.attribute("id").map(Box::from));
         let (mut card, part) = (
             card.unwrap_or(Element::new("vCard", ns::VCARD)),
             |name, text: &str| Element::new(name, ns::VCARD).text(text),
@@ -97,7 +97,7 @@ impl Request {
             }
         }
         if let Some((_, image)) = photo {
-            self.with_seen(|shown| shown.photo = Some(hash_of(&image).into()));
+            self.with_seen(|seen| seen.photo = Some(hash_of(&image).into()));
             rest.remove("PHOTO", ns::VCARD);
         }
         self.write_legacy(LEGACY_LOCATION, card, Some(rest)).await
@@ -117,7 +117,7 @@ impl Request {
         let current = current.as_ref().and_then(|info| info.attribute("id"));
         let hash = photo.map(|(_, image)| hash_of(image));
         if current == hash.as_deref()
-            || hash.is_none() && self.with_seen(|shown| shown.photo.as_deref() != current)
+            || hash.is_none() && self.with_seen(|seen| seen.photo.as_deref() != current)
         {
             return Ok(());
         }
@@ -248,7 +248,7 @@ impl Pubsub {
         router: Arc<Router>,
     ) {
         // Serialize concurrent updates, so that the later one reads the newer avatar.
-        let _turn = router.lock_accounts(std::slice::from_ref(&account)).await;
+        let _permit = router.lock_accounts(std::slice::from_ref(&account)).await;
         let Some(items) = self.own_last_items(&account, &router).await else {
             return;
         };
@@ -262,7 +262,7 @@ impl Pubsub {
                 .avatar
                 .iter()
                 .for_each(|hook| hook.on_avatar_change(&session, public_hash.as_deref()));
-            let _turn = session.presence_lock.lock();
+            let _permit = session.presence_lock.lock();
             let Some(own) = session.presence().filter(|_| session.ended().is_none()) else {
                 continue;
             };

@@ -16,7 +16,7 @@ use crate::pubsub::node::{Node, payload_of};
 use crate::pubsub::request::{NAME_BYTES, store_error};
 use crate::pubsub::{Request, error};
 
-pub const OLD_PLACE: LegacyLocation = ("private", "storage storage:bookmarks");
+pub const LEGACY_BOOKMARKS: LegacyLocation = ("private", "storage storage:bookmarks");
 const ITEM_ID: &str = "current";
 /// Maximum size of a list. It contains the newest bookmarks that fit.
 const LIST_BYTES: u64 = 512 << 10;
@@ -29,7 +29,7 @@ impl Request {
             .compose(self.find(ns::BOOKMARKS).await?.as_ref())
             .await
             .map_err(store_error)?;
-        self.with_seen(|shown| shown.note_bookmarks(&list));
+        self.with_seen(|seen| seen.note_bookmarks(&list));
         Ok(list)
     }
 
@@ -130,20 +130,20 @@ impl Request {
                 .await?;
             list = list.children(items.iter().filter_map(to_legacy_entry));
         }
-        let Some((old, is_converted)) = self.read_legacy(OLD_PLACE).await? else {
+        let Some((old, is_converted)) = self.read_legacy(LEGACY_BOOKMARKS).await? else {
             return Ok(list);
         };
         // The node holds one entry per room. Further entries for a room, such as with another nick,
         // are kept as long as the first exists.
-        let (rooms, mut met): (BTreeSet<_>, _) = (
+        let (rooms, mut seen): (BTreeSet<_>, _) = (
             list.elements().filter_map(room_of).collect(),
             BTreeSet::new(),
         );
-        let is_only_there = |entry: &&Element| {
+        let is_legacy_only = |entry: &&Element| {
             !is_converted
-                || room_of(entry).is_none_or(|room| rooms.contains(&room) && !met.insert(room))
+                || room_of(entry).is_none_or(|room| rooms.contains(&room) && !seen.insert(room))
         };
-        Ok(list.children(old.elements().filter(is_only_there).cloned()))
+        Ok(list.children(old.elements().filter(is_legacy_only).cloned()))
     }
 
     pub(super) async fn write_bookmarks(&mut self, list: &Element) -> Result<(), StanzaError> {
@@ -153,18 +153,18 @@ impl Request {
                 break result?;
             }
         }
-        self.with_seen(|shown| shown.note_bookmarks(list));
+        self.with_seen(|seen| seen.note_bookmarks(list));
         let rest = list
             .elements()
             .filter(|entry| room_of(entry).is_none())
             .cloned();
-        let mut met = BTreeSet::new();
+        let mut visited = BTreeSet::new();
         let has_each_once = list
             .elements()
             .filter_map(room_of)
-            .all(|room| met.insert(room));
+            .all(|room| visited.insert(room));
         self.write_legacy(
-            OLD_PLACE,
+            LEGACY_BOOKMARKS,
             list,
             has_each_once.then(|| Element::new("storage", ns::BOOKMARKS_LEGACY).children(rest)),
         )
@@ -175,7 +175,7 @@ impl Request {
     /// by other devices are preserved.
     async fn merge_bookmarks(&mut self, list: &Element) -> Result<(), StanzaError> {
         let mut node = self.own_node(ns::BOOKMARKS).await?;
-        let mut known = self.with_seen(|shown| shown.bookmarks.clone());
+        let mut known = self.with_seen(|seen| seen.bookmarks.clone());
         let items = self
             .router
             .store()
@@ -226,11 +226,11 @@ impl Request {
                 .filter(|room| !stored.contains_key(*room))
                 .count()
             - retract.len()) as u64;
-        let most = self.limits.items_per_node;
+        let max = self.limits.items_per_node;
         let mut change = match count {
-            _ if count > most.into() => {
+            _ if count > max.into() => {
                 return Err(StanzaError::not_acceptable()
-                    .with_text(format!("an account may have at most {most} bookmarks")));
+                    .with_text(format!("an account may have at most {max} bookmarks")));
             }
             // Raise the node's limit, so that no bookmark evicts another.
             _ if count > node.max_items() => node.configure(

@@ -54,12 +54,12 @@ impl Request {
     /// Converts the legacy data for the node with this name. If the data exceeds the quota, it
     /// stays in its legacy location.
     pub(super) async fn convert(&self, name: &str) -> Result<(), StanzaError> {
-        let place = match name {
-            ns::BOOKMARKS | ns::BOOKMARKS_LEGACY => bookmarks::OLD_PLACE,
+        let location = match name {
+            ns::BOOKMARKS | ns::BOOKMARKS_LEGACY => bookmarks::LEGACY_BOOKMARKS,
             ns::AVATAR_DATA | ns::AVATAR_METADATA => avatar::LEGACY_LOCATION,
             _ => return Ok(()),
         };
-        let Some((old, false)) = self.read_legacy(place).await.map_err(store_error)? else {
+        let Some((old, false)) = self.read_legacy(location).await.map_err(store_error)? else {
             return Ok(());
         };
         let mut own = Request::new(
@@ -68,8 +68,10 @@ impl Request {
             self.owner.clone(),
             &self.router,
         );
-        let converted = match place {
-            bookmarks::OLD_PLACE if bookmarks::has_rooms(&old) => own.write_bookmarks(&old).await,
+        let converted = match location {
+            bookmarks::LEGACY_BOOKMARKS if bookmarks::has_rooms(&old) => {
+                own.write_bookmarks(&old).await
+            }
             avatar::LEGACY_LOCATION if avatar::has_photo(&old) => own.write_vcard(&old).await,
             _ => Ok(()),
         };

@@ -19,7 +19,7 @@ async fn bookmarks_and_photos_of_earlier_releases_are_converted_once() {
     let mut juliet = server.bind("juliet@example.com/balcony").await;
     for ((collection, key), old, node, moved, rest) in [
         (
-            bookmarks::OLD_PLACE,
+            bookmarks::LEGACY_BOOKMARKS,
             "<storage xmlns='storage:bookmarks'><conference jid='a@b'/><url url='c'/></storage>",
             ns::BOOKMARKS,
             "a@b",

@@ -14,7 +14,8 @@ use serde_json::{Value, json};
 use tokio::sync::Mutex;
 
 use super::{
-    KeyFileError, Outcome, Priority, Sender, Summary, TOKEN_SECONDS, WakeUp, failed, pkcs8,
+    KeyFileError, NotificationResult, Outcome, Priority, Sender, Summary, TOKEN_SECONDS, failed,
+    pkcs8,
 };
 
 /// Delay before a failed token request is retried.
@@ -87,7 +88,7 @@ impl Fcm {
             sent = self.post(sender, &body, now).await;
         }
         if let Err(Outcome {
-            result: WakeUp::Refused,
+            result: NotificationResult::Refused,
             ..
         }) = sent
         {

@@ -16,7 +16,7 @@ use hyper::http::request;
 use meerkat_base::time::Clock;
 use meerkat_net::http_client::{AddressPolicy, HttpClient, HttpError};
 use meerkat_storage::push::{Endpoint, GatewayNode};
-use meerkat_telemetry::push::WakeUp;
+use meerkat_telemetry::push::NotificationResult;
 use rustls_pki_types::PrivatePkcs8KeyDer;
 use tokio::sync::Semaphore;
 
@@ -131,11 +131,12 @@ impl Gateway {
                     .await
             }
             _ => Err(Outcome::new(
-                WakeUp::Refused,
+                NotificationResult::Refused,
                 "no key for the device's push service is configured on this node",
             )),
         };
-        sent.err().unwrap_or_else(|| Outcome::new(WakeUp::Sent, ""))
+        sent.err()
+            .unwrap_or_else(|| Outcome::new(NotificationResult::Sent, ""))
     }
 }
 
@@ -170,7 +171,7 @@ impl Sender {
         body: Vec<u8>,
         is_gone: fn(u16, &str) -> bool,
     ) -> Result<String, Outcome> {
-        let _turn = self.permits.acquire().await;
+        let _permit = self.permits.acquire().await;
         let client = self
             .client
             .get_or_init(|| (self.new_client)(self.reach, None, REQUEST_TIMEOUT).ok())
@@ -184,11 +185,11 @@ impl Sender {
         let status = response.status;
         let result = match status.as_u16() {
             200..300 => return Ok(answer),
-            status if is_gone(status, &answer) => WakeUp::Gone,
-            400 | 401 | 403 | 404 => WakeUp::Refused,
-            _ => WakeUp::Failed,
+            status if is_gone(status, &answer) => NotificationResult::Gone,
+            400 | 401 | 403 | 404 => NotificationResult::Refused,
+            _ => NotificationResult::Failed,
         };
-        let asked = retry_after::read(&response.headers, self.clock.now());
+        let requested = retry_after::read(&response.headers, self.clock.now());
         let default = if status == StatusCode::TOO_MANY_REQUESTS {
             THROTTLED_RETRY
         } else {
@@ -196,7 +197,7 @@ impl Sender {
         };
         Err(Outcome {
             status: Some(status.as_u16()),
-            retry_after: asked.unwrap_or(default).max(MIN_RETRY_DELAY),
+            retry_after: requested.unwrap_or(default).max(MIN_RETRY_DELAY),
             ..Outcome::new(result, format!("{status}: {answer:.200}"))
         })
     }
@@ -213,10 +214,10 @@ impl Summary {
     }
 }
 
-fn failed(why: impl ToString) -> Outcome {
+fn failed(reason: impl ToString) -> Outcome {
     Outcome {
         retry_after: MIN_RETRY_DELAY,
-        ..Outcome::new(WakeUp::Failed, why)
+        ..Outcome::new(NotificationResult::Failed, reason)
     }
 }
 

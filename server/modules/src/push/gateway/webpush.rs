@@ -75,7 +75,7 @@ impl WebPush {
             url.scheme_str() == Some("https")
                 && url
                     .authority()
-                    .is_some_and(|place| !place.as_str().contains(['@', '%']))
+                    .is_some_and(|index| !index.as_str().contains(['@', '%']))
         };
         let url = url
             .parse()
@@ -112,7 +112,7 @@ impl WebPush {
         let origin = format!(
             "https://{}",
             url.authority()
-                .map_or("", |place| place.as_str().trim_end_matches(":443"))
+                .map_or("", |index| index.as_str().trim_end_matches(":443"))
         );
         let claims = json!({ "aud": origin, "exp": now + SIGNED_SECONDS, "sub": format!("https://{}", meerkat_net::tls::ascii(domain)) });
         let token = jsonwebtoken::encode(&Header::new(Algorithm::ES256), &claims, &self.key)
@@ -217,7 +217,7 @@ mod tests {
     fn endpoint_must_be_public_and_use_https() {
         let web = WebPush::new(&new_key(), AddressPolicy::Public).unwrap();
         assert!(web.endpoint("https://push.example:8443/a").is_ok());
-        for place in [
+        for index in [
             "127.0.0.1",
             "[::1]",
             "[::ffff:10.0.0.1]",
@@ -227,8 +227,8 @@ mod tests {
             "[fe80::1%25lo]",
         ] {
             assert!(
-                web.endpoint(&format!("https://{place}/a")).is_err(),
-                "{place}"
+                web.endpoint(&format!("https://{index}/a")).is_err(),
+                "{index}"
             );
         }
         assert!(web.endpoint("http://push.example/a").is_err());

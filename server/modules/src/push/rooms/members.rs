@@ -25,16 +25,16 @@ impl Push {
         let sender = message.sender.bare();
         self.pending.mark_read(&sender, message.room, true, read);
         // An absent member would not find a `<no-store/>` message in the archive.
-        let news = Notification::of(message.stanza, None, router.now())
+        let notification = Notification::of(message.stanza, None, router.now())
             .filter(|_| !forbids_storing(message.stanza));
         let mut rounds = self.rooms.members.lock();
-        let Some(mut news) = news else {
+        let Some(mut notification) = notification else {
             if let Some(round) = rounds.get_mut(message.room) {
                 round.mark_read(sender, read);
             }
             return;
         };
-        news.author = Some(message.sender.clone());
+        notification.author = Some(message.sender.clone());
         let round = self.round(&mut rounds, Side::Members, message.room, router);
         match round
             .members
@@ -54,14 +54,14 @@ impl Push {
             let earlier = round.mentioned.remove(account);
             let mention = Notification {
                 topic: Topic::Mention,
-                ..news.clone()
+                ..notification.clone()
             };
             round.mentioned.insert(
                 account.clone(),
                 earlier.into_iter().fold(mention, |new, old| old.merge(new)),
             );
         }
-        round.push(news);
+        round.push(notification);
         round.mark_read(sender, read);
     }
 
@@ -83,26 +83,29 @@ impl Push {
             .iter()
             .for_each(|session| joined.entry(session.bare_str()).or_default().push(session));
         let all: HashSet<&BareJid> = members.notified.iter().map(|(jid, _)| jid).collect();
-        let of_all = members
+        let all_members = members
             .notified
             .iter()
             .map(|(jid, nick)| (jid, nick.as_ref(), None));
-        let of_mentions = round
+        let mentions = round
             .mentioned
             .iter()
             .filter(|(jid, _)| !all.contains(jid))
-            .map(|(jid, news)| (jid, None, Some(news)));
+            .map(|(jid, notification)| (jid, None, Some(notification)));
         let recipients: Vec<(&BareJid, Option<&String>, Option<&Notification>)> =
-            of_all.chain(of_mentions).collect();
+            all_members.chain(mentions).collect();
         for (jid, nick, mention) in recipients {
             let Some(account) = pace.find(jid, router).await else {
                 continue;
             };
             let unread = round.read.get(jid).copied().unwrap_or(0)..round.count;
-            let Some(mut news) = mention.cloned().or_else(|| round.news(&unread, &account)) else {
+            let Some(mut notification) = mention
+                .cloned()
+                .or_else(|| round.notifications(&unread, &account))
+            else {
                 continue;
             };
-            news.nick = nick.cloned();
+            notification.nick = nick.cloned();
             let in_room = joined.get(jid.as_str()).map_or(&[][..], Vec::as_slice);
             for device in &account.push {
                 let is_occupant = in_room.iter().any(|session| device.has_session(session))
@@ -111,7 +114,7 @@ impl Push {
                     && pace
                         .wait_for_capacity(self, jid, device.registration, router)
                         .await
-                    && self.add_unless_connected(&account, device, &news, router)
+                    && self.add_unless_connected(&account, device, &notification, router)
                 {
                     pace.notified().await;
                 }

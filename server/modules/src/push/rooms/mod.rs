@@ -74,7 +74,7 @@ impl Push {
 
     async fn run_rounds(self: Arc<Self>, side: Side, room: BareJid, router: Arc<Router>) {
         loop {
-            let turn = self.rooms.permits.acquire().await;
+            let permit = self.rooms.permits.acquire().await;
             let Some(round) = self.take_round(side, &room) else {
                 return;
             };
@@ -91,7 +91,7 @@ impl Push {
                 );
             }
             let is_busy = round.count > 1;
-            drop((turn, round));
+            drop((permit, round));
             pace.finish(is_busy).await;
         }
     }

@@ -77,7 +77,7 @@ impl Push {
         for delivery in deliveries {
             Notification::of(&delivery.stanza, None, delivery.time)
                 .into_iter()
-                .for_each(|news| round.push(news));
+                .for_each(|notification| round.push(notification));
         }
         for Reading {
             reader,
@@ -98,12 +98,12 @@ impl Push {
                     address: reader.address.clone(),
                     id: reader.occupant_id.to_owned(),
                     unread: start..start,
-                    given: None,
+                    last_delivery: None,
                 });
             if occupant
-                .given
+                .last_delivery
                 .take()
-                .is_some_and(|given| given.is_acknowledged())
+                .is_some_and(|last_delivery| last_delivery.is_acknowledged())
             {
                 occupant.unread.start = start;
             }
@@ -111,7 +111,7 @@ impl Push {
             if *is_connected {
                 let own = own_copy(&deliveries[newest]);
                 copies.insert(session.id, (newest, own.clone()));
-                occupant.given = Some(own);
+                occupant.last_delivery = Some(own);
             }
         }
     }
@@ -143,10 +143,12 @@ impl Push {
             .load_full()
             .filter(|account| has_push(account, session))?;
         self.retractions.record(&delivery.stanza, router.now());
-        let news = Notification::of(&delivery.stanza, delivery.saved, delivery.time)
-            .filter(|news| news.priority() > Priority::Silent && session.is_connected())?;
+        let notification = Notification::of(&delivery.stanza, delivery.saved, delivery.time)
+            .filter(|notification| {
+                notification.priority() > Priority::Silent && session.is_connected()
+            })?;
         let own = own_copy(delivery);
-        self.add_for_session(&account, session, &news, Some(&own), router);
+        self.add_for_session(&account, session, &notification, Some(&own), router);
         Some(own)
     }
 
@@ -161,12 +163,14 @@ impl Push {
             address,
             id,
             unread,
-            given,
+            last_delivery,
         } in round.occupants.values()
         {
-            if given
+            if last_delivery
                 .as_ref()
-                .map_or(session.is_connected(), |given| given.is_acknowledged())
+                .map_or(session.is_connected(), |last_delivery| {
+                    last_delivery.is_acknowledged()
+                })
             {
                 continue;
             }
@@ -174,10 +178,10 @@ impl Push {
             let Some(account) = pace.find(&jid, router).await else {
                 continue;
             };
-            let Some(mut news) = round.news(unread, &account) else {
+            let Some(mut notification) = round.notifications(unread, &account) else {
                 continue;
             };
-            (news.nick, news.occupant_id) =
+            (notification.nick, notification.occupant_id) =
                 (address.resource().map(str::to_owned), Some(id.clone()));
             let device = account
                 .push
@@ -190,7 +194,13 @@ impl Push {
                 .wait_for_capacity(self, &jid, registration, router)
                 .await
             {
-                self.add_for_session(&account, session, &news, given.as_ref(), router);
+                self.add_for_session(
+                    &account,
+                    session,
+                    &notification,
+                    last_delivery.as_ref(),
+                    router,
+                );
                 if !session.is_connected() {
                     pace.notified().await;
                 }
@@ -204,38 +214,38 @@ impl Push {
         self: &Arc<Self>,
         account: &AccountInfo,
         session: &Arc<Session>,
-        news: &Notification,
-        given: Option<&Arc<Delivery>>,
+        notification: &Notification,
+        last_delivery: Option<&Arc<Delivery>>,
         router: &Arc<Router>,
     ) {
         let grace = self.grace(
-            news,
+            notification,
             &router.cluster().find(&account.jid),
             Some(session.id),
             router,
         );
-        let news = Notification {
+        let notification = Notification {
             grace,
-            ..news.clone()
+            ..notification.clone()
         };
         for device in account
             .push
             .iter()
             .filter(|device| device.has_session(&session.jid))
         {
-            let given = given.map(|given| Unacknowledged {
+            let last_delivery = last_delivery.map(|last_delivery| Unacknowledged {
                 session: session.clone(),
-                delivery: given.clone(),
+                delivery: last_delivery.clone(),
             });
-            if given
+            if last_delivery
                 .as_ref()
                 .map_or(!session.is_connected(), Unacknowledged::is_pending)
             {
                 self.add(
                     account,
                     device,
-                    &news,
-                    given.filter(|_| session.is_connected()),
+                    &notification,
+                    last_delivery.filter(|_| session.is_connected()),
                     router,
                 );
             }

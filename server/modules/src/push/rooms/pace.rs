@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use meerkat_router::Router;
 use meerkat_router::account_cache::AccountInfo;
-use meerkat_telemetry::limit::Bound;
+use meerkat_telemetry::limit::LimitKind;
 use tokio::time::{Instant, sleep};
 use xmpp_core::BareJid;
 
@@ -27,7 +27,7 @@ const RETRY: Duration = Duration::from_secs(1);
 pub struct Pace {
     spent: Duration,
     /// The part of `spent` that has not been slept yet.
-    owed: Duration,
+    debt: Duration,
     deadline: Instant,
     /// Accounts and devices that were not notified.
     pub dropped: usize,
@@ -37,7 +37,7 @@ impl Pace {
     pub fn new() -> Pace {
         Pace {
             spent: Duration::ZERO,
-            owed: Duration::ZERO,
+            debt: Duration::ZERO,
             deadline: Instant::now() + TIMEOUT,
             dropped: 0,
         }
@@ -56,16 +56,16 @@ impl Pace {
         } else {
             Duration::ZERO
         };
-        if self.owed + busy >= PER_NOTIFICATION {
-            sleep(self.owed + busy).await;
+        if self.debt + busy >= PER_NOTIFICATION {
+            sleep(self.debt + busy).await;
         }
     }
 
     async fn spend(&mut self, time: Duration) {
         self.spent += time;
-        self.owed += time;
-        if self.owed >= SHORTEST_PAUSE {
-            sleep(std::mem::take(&mut self.owed)).await;
+        self.debt += time;
+        if self.debt >= SHORTEST_PAUSE {
+            sleep(std::mem::take(&mut self.debt)).await;
         }
     }
 
@@ -95,7 +95,7 @@ impl Pace {
     ) -> bool {
         let is_full = || push.is_full(router) && !push.pending.has(jid, registration);
         if is_full() {
-            router.metrics().limit_reached(Bound::Due);
+            router.metrics().limit_reached(LimitKind::Due);
         }
         while is_full() {
             if !self.wait().await {
@@ -122,13 +122,13 @@ mod tests {
     use super::*;
 
     async fn seconds_of_round(notifications: usize, is_busy: bool) -> f64 {
-        let began = Instant::now();
+        let started = Instant::now();
         let mut pace = Pace::new();
         for _ in 0..notifications {
             pace.notified().await;
         }
         pace.finish(is_busy).await;
-        began.elapsed().as_secs_f64()
+        started.elapsed().as_secs_f64()
     }
 
     #[tokio::test(start_paused = true)]

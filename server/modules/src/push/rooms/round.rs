@@ -41,16 +41,19 @@ pub struct Occupant {
     pub id: String,
     pub unread: std::ops::Range<u64>,
     /// The session's own copy of the newest message, if it was connected when that message arrived.
-    pub given: Option<Arc<Delivery>>,
+    pub last_delivery: Option<Arc<Delivery>>,
 }
 
 impl Round {
-    pub fn push(&mut self, news: Notification) {
-        self.messages.push_back((self.count, news));
+    pub fn push(&mut self, notification: Notification) {
+        self.messages.push_back((self.count, notification));
         self.count += 1;
         if self.messages.len() > EXCERPTS {
-            let has_mention = |(_, news): &(u64, Notification)| {
-                news.excerpts.iter().any(|one| !one.mentioned.is_empty())
+            let has_mention = |(_, notification): &(u64, Notification)| {
+                notification
+                    .excerpts
+                    .iter()
+                    .any(|one| !one.mentioned.is_empty())
             };
             self.messages
                 .remove(least_important(self.messages.iter().map(has_mention)));
@@ -75,12 +78,12 @@ impl Round {
     pub fn first_unread(&self, read: ReadProgress) -> Option<u64> {
         self.messages
             .iter()
-            .rfind(|(_, news)| read.covers(news))
+            .rfind(|(_, notification)| read.covers(notification))
             .map(|(number, _)| number + 1)
     }
 
     /// Merges the unread messages into one, excluding those from blocked senders.
-    pub fn news(
+    pub fn notifications(
         &self,
         unread: &std::ops::Range<u64>,
         account: &AccountInfo,
@@ -89,15 +92,15 @@ impl Round {
             .messages
             .iter()
             .filter(|(number, _)| unread.contains(number))
-            .map(|(_, news)| news);
+            .map(|(_, notification)| notification);
         let (blocked, allowed): (Vec<&Notification>, Vec<&Notification>) =
-            kept.partition(|news| news.is_denied_by(account));
+            kept.partition(|notification| notification.is_denied_by(account));
         let oldest = *allowed.first()?;
         let newest = *allowed.last()?;
         Some(Notification {
             excerpts: allowed
                 .iter()
-                .flat_map(|news| news.excerpts.iter().cloned())
+                .flat_map(|notification| notification.excerpts.iter().cloned())
                 .collect(),
             messages: unread.end - unread.start - blocked.len() as u64,
             time: oldest.time,

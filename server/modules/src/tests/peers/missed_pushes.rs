@@ -42,9 +42,12 @@ async fn login(cluster: &TestCluster, node: usize, jid: &str) -> Client {
 
 /// Returns the pushes received: for each item, the kind of push, the version and the JID.
 async fn pushes(client: &mut Client) -> Vec<String> {
-    let got = client.received().await;
+    let received = client.received().await;
     let mut items = Vec::new();
-    for push in got.iter().filter(|stanza| stanza.contains("id='push'")) {
+    for push in received
+        .iter()
+        .filter(|stanza| stanza.contains("id='push'"))
+    {
         let kind = ["<block ", "<unblock ", "<query "]
             .into_iter()
             .find(|name| push.contains(name));
@@ -87,21 +90,22 @@ async fn both_sides_of_a_partition_receive_each_others_changes() {
     healed(&cluster).await;
     let late = pushes(&mut romeo).await;
     for jid in ["nurse", "tybalt", "paris", "rosaline"] {
-        let told = early
+        let pushed = early
             .iter()
             .chain(&late)
             .filter(|push| push.ends_with(&format!("{jid}@example.com")));
         assert!(
-            (1..=1 + usize::from(jid == "tybalt")).contains(&told.count()),
+            (1..=1 + usize::from(jid == "tybalt")).contains(&pushed.count()),
             "{jid}: {early:?} {late:?}"
         );
     }
-    let told = pushes(&mut phone).await;
+    let pushed = pushes(&mut phone).await;
     for jid in ["nurse", "tybalt", "paris", "rosaline"] {
         assert!(
-            told.iter()
+            pushed
+                .iter()
                 .any(|push| push.ends_with(&format!("{jid}@example.com"))),
-            "{jid}: {told:?}"
+            "{jid}: {pushed:?}"
         );
     }
     // Later pushes work as usual.
@@ -123,10 +127,10 @@ async fn session_bound_during_a_partition_receives_the_other_sides_changes() {
     block(&romeo, "block", "paris@example.com").await;
     cluster.settle().await;
     healed(&cluster).await;
-    let mut told = pushes(&mut tablet).await;
-    told.sort();
+    let mut pushed = pushes(&mut tablet).await;
+    pushed.sort();
     assert_eq!(
-        told,
+        pushed,
         ["<block  paris@example.com", "<query 1 nurse@example.com"]
     );
 }
@@ -161,24 +165,30 @@ async fn missed_pushes_are_sent_when_a_link_recovers() {
         assert_eq!(pushes(&mut phone).await, [""; 0]);
         cluster.network.fill(from, to, false);
         healed(&cluster).await;
-        let told = pushes(&mut phone).await;
-        let last = |jid: &str| told.iter().rev().find(|push| push.ends_with(jid)).cloned();
+        let pushed = pushes(&mut phone).await;
+        let last = |jid: &str| {
+            pushed
+                .iter()
+                .rev()
+                .find(|push| push.ends_with(jid))
+                .cloned()
+        };
         assert!(
             last("nurse@example.com").is_some_and(|push| push.starts_with("<query")),
-            "{told:?}"
+            "{pushed:?}"
         );
         assert_eq!(
             last("tybalt@example.com").as_deref(),
             Some("<block  tybalt@example.com"),
-            "{told:?}"
+            "{pushed:?}"
         );
         // The client must see the roster versions in order.
-        let versions: Vec<&str> = told
+        let versions: Vec<&str> = pushed
             .iter()
             .filter(|push| push.starts_with("<query"))
             .map(String::as_str)
             .collect();
-        assert!(versions.is_sorted(), "{told:?}");
+        assert!(versions.is_sorted(), "{pushed:?}");
         block(&romeo, "unblock", "tybalt@example.com").await;
         set(
             &romeo,
@@ -218,10 +228,10 @@ async fn change_committed_by_a_failed_node_reaches_the_accounts_other_clients() 
     .expect("a store");
     cluster.kill(0).await;
     cluster.until_failure_detected().await;
-    let mut told = pushes(&mut phone).await;
-    told.sort();
+    let mut pushed = pushes(&mut phone).await;
+    pushed.sort();
     assert_eq!(
-        told,
+        pushed,
         ["<block  paris@example.com", "<query 1 nurse@example.com"]
     );
 }

@@ -42,11 +42,11 @@ async fn a_message_reaches_the_other_node_and_carbons_go_to_both_sides() {
         )
         .await;
     cluster.settle().await;
-    let got = juliet.received().await;
-    assert_eq!(got.len(), 1, "{got:?}");
+    let received = juliet.received().await;
+    assert_eq!(received.len(), 1, "{received:?}");
     assert!(
-        got[0].contains("<body>hi</body>") && got[0].contains("stanza-id"),
-        "{got:?}"
+        received[0].contains("<body>hi</body>") && received[0].contains("stanza-id"),
+        "{received:?}"
     );
     assert!(nurse.received().await.concat().contains("<received"));
     assert!(tablet.received().await.concat().contains("<sent"));
@@ -95,8 +95,8 @@ async fn iq_to_another_node_is_always_answered() {
     let cluster = TestCluster::new(2).await;
     let mut romeo = cluster.login(0, "romeo@example.com/orchard").await;
     let mut juliet = cluster.login(1, "juliet@example.com/balcony").await;
-    let ask = "<iq to='juliet@example.com/balcony' type='get' id='v'><query xmlns='jabber:iq:version'/></iq>";
-    romeo.send(ask).await;
+    let query = "<iq to='juliet@example.com/balcony' type='get' id='v'><query xmlns='jabber:iq:version'/></iq>";
+    romeo.send(query).await;
     cluster.settle().await;
     assert!(
         juliet
@@ -112,7 +112,7 @@ async fn iq_to_another_node_is_always_answered() {
     assert!(romeo.received().await.concat().contains("type='result'"));
     // The session has ended, but is still in the session table.
     cluster.nodes[1].router.sessions().remove(juliet.session.id);
-    romeo.send(ask).await;
+    romeo.send(query).await;
     cluster.settle().await;
     assert!(
         romeo
@@ -135,8 +135,11 @@ async fn offline_messages_are_delivered_on_any_node() {
     let mut juliet = cluster.nodes[1].bind("juliet@example.com/balcony").await;
     juliet.send("<presence/>").await;
     cluster.settle().await;
-    let got = juliet.received().await.concat();
-    assert!(got.contains("early") && got.contains("<delay"), "{got}");
+    let received = juliet.received().await.concat();
+    assert!(
+        received.contains("early") && received.contains("<delay"),
+        "{received}"
+    );
 }
 
 #[tokio::test(start_paused = true)]
@@ -168,18 +171,18 @@ async fn operator_gets_remote_session_details_or_learns_that_the_node_is_unrespo
         entries.iter().map(|e| e.jid.as_str()).collect::<Vec<_>>(),
         ["juliet@example.com/balcony"]
     );
-    let there = entries[0].session;
+    let remote_session = entries[0].session;
     let ended = SessionId {
-        number: there.number + 1000,
-        ..there
+        number: remote_session.number + 1000,
+        ..remote_session
     };
     let mut describing = RemoteDetails::default();
     router
         .peers()
-        .describe_elsewhere(&[there, ended], &mut describing)
+        .describe_elsewhere(&[remote_session, ended], &mut describing)
         .await;
     assert!(
-        matches!(describing.of(there), DetailsLookup::Known(known) if known.priority == Some(0))
+        matches!(describing.of(remote_session), DetailsLookup::Known(known) if known.priority == Some(0))
     );
     assert!(matches!(describing.of(ended), DetailsLookup::Gone));
     let takes = Readiness {
@@ -188,22 +191,25 @@ async fn operator_gets_remote_session_details_or_learns_that_the_node_is_unrespo
     };
     assert_eq!(
         router.peers().readiness_of_others().await,
-        [(there.node, Some(takes))]
+        [(remote_session.node, Some(takes))]
     );
 
     cluster.partition(&[0]);
-    let asked = tokio::time::Instant::now();
+    let started = tokio::time::Instant::now();
     router
         .peers()
-        .describe_elsewhere(&[there], &mut describing)
+        .describe_elsewhere(&[remote_session], &mut describing)
         .await;
-    assert!(matches!(describing.of(there), DetailsLookup::NoReply));
+    assert!(matches!(
+        describing.of(remote_session),
+        DetailsLookup::NoReply
+    ));
     router
         .peers()
-        .describe_elsewhere(&[there], &mut describing)
+        .describe_elsewhere(&[remote_session], &mut describing)
         .await;
     assert!(
-        asked.elapsed() < Duration::from_secs(3),
+        started.elapsed() < Duration::from_secs(3),
         "an unresponsive node is queried only once"
     );
 }

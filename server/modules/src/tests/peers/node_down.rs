@@ -9,7 +9,7 @@ use crate::testing::{Client, TestCluster, TestServer};
 
 const ROMEO: &str = "romeo@example.com";
 const JULIET: &str = "juliet@example.com";
-const GONE: &str =
+const UNAVAILABLE: &str =
     "<presence from='romeo@example.com/orchard' to='juliet@example.com' type='unavailable'/>";
 
 async fn received_text(client: &mut Client) -> String {
@@ -47,16 +47,16 @@ async fn node_failure_sends_unavailable_once_to_contacts_and_directed_recipients
     cluster.kill(0).await;
     cluster.until_failure_detected().await;
     for client in [&mut juliet, &mut tablet, &mut nurse, &mut own] {
-        let got = received_text(client).await;
+        let received = received_text(client).await;
         assert_eq!(
-            got.matches("type='unavailable'").count(),
+            received.matches("type='unavailable'").count(),
             1,
-            "{}: {got}",
+            "{}: {received}",
             client.session.jid
         );
         assert!(
-            got.contains("romeo@example.com/orchard") && !got.contains("silent"),
-            "{got}"
+            received.contains("romeo@example.com/orchard") && !received.contains("silent"),
+            "{received}"
         );
     }
     assert_eq!(received_text(&mut paris).await, "");
@@ -91,24 +91,32 @@ async fn requests_to_a_dead_node_are_answered_once() {
     let cluster = TestCluster::new(3).await;
     let mut romeo = cluster.login(1, "romeo@example.com/orchard").await;
     let _juliet = cluster.login(0, "juliet@example.com/balcony").await;
-    let ask = |id: &str| {
+    let query = |id: &str| {
         format!(
             "<iq to='juliet@example.com/balcony' type='get' id='{id}'><query xmlns='jabber:iq:version'/></iq>"
         )
     };
-    romeo.send(&ask("arrived")).await;
+    romeo.send(&query("arrived")).await;
     cluster.settle().await;
     cluster.kill(0).await;
     // This request never arrives.
-    romeo.send(&ask("lost")).await;
+    romeo.send(&query("lost")).await;
     cluster.until_failure_detected().await;
-    let got = received_text(&mut romeo).await;
+    let received = received_text(&mut romeo).await;
     for id in ["arrived", "lost"] {
-        assert_eq!(got.matches(&format!("id='{id}'")).count(), 1, "{got}");
+        assert_eq!(
+            received.matches(&format!("id='{id}'")).count(),
+            1,
+            "{received}"
+        );
     }
-    assert_eq!(got.matches("service-unavailable").count(), 2, "{got}");
+    assert_eq!(
+        received.matches("service-unavailable").count(),
+        2,
+        "{received}"
+    );
     // The session is no longer in the table.
-    romeo.send(&ask("late")).await;
+    romeo.send(&query("late")).await;
     assert!(
         received_text(&mut romeo)
             .await
@@ -141,15 +149,16 @@ async fn node_failure_redelivers_unacknowledged_and_unannounced_messages() {
     cluster.kill(0).await;
     cluster.network.heal();
     cluster.until_failure_detected().await;
-    let mut got = balcony.received().await;
-    got.retain(|stanza| stanza.starts_with("<message"));
+    let mut received = balcony.received().await;
+    received.retain(|stanza| stanza.starts_with("<message"));
     let bodies = ["one", "two", "three"];
-    assert_eq!(got.len(), 3, "{got:?}");
+    assert_eq!(received.len(), 3, "{received:?}");
     assert!(
-        got.iter()
+        received
+            .iter()
             .zip(bodies)
             .all(|(stanza, body)| stanza.contains(&format!("<body>{body}"))),
-        "{got:?}"
+        "{received:?}"
     );
 }
 
@@ -165,12 +174,12 @@ async fn restarted_node_loses_its_sessions_and_accepts_new_logins() {
     cluster.kill(0).await;
     cluster.restart(0).await;
     cluster.until_failure_detected().await;
-    assert_eq!(received_text(&mut juliet).await, GONE);
+    assert_eq!(received_text(&mut juliet).await, UNAVAILABLE);
     let mut romeo = cluster.login(0, "romeo@example.com/orchard").await;
-    let got = received_text(&mut juliet).await;
+    let received = received_text(&mut juliet).await;
     assert!(
-        got.contains("orchard") && !got.contains("unavailable"),
-        "{got}"
+        received.contains("orchard") && !received.contains("unavailable"),
+        "{received}"
     );
     juliet.send(&message("romeo@example.com", "welcome")).await;
     cluster.settle().await;
@@ -214,26 +223,28 @@ async fn partitioned_node_returns_with_its_sessions_and_both_sides_resync() {
     assert!(!received_text(&mut juliet).await.contains("romeo"));
     cluster.network.heal();
     tokio::time::sleep(std::time::Duration::from_secs(10)).await;
-    let got = received_text(&mut juliet).await;
-    assert_eq!(got.matches("<presence").count(), 1, "{got}");
+    let received = received_text(&mut juliet).await;
+    assert_eq!(received.matches("<presence").count(), 1, "{received}");
     assert!(
-        got.contains("away") && got.contains("from behind") && !got.contains("unavailable"),
-        "{got}"
+        received.contains("away")
+            && received.contains("from behind")
+            && !received.contains("unavailable"),
+        "{received}"
     );
-    let got = received_text(&mut romeo).await;
+    let received = received_text(&mut romeo).await;
     assert!(
-        got.contains("are you there") && got.contains("dnd"),
-        "{got}"
+        received.contains("are you there") && received.contains("dnd"),
+        "{received}"
     );
     assert_eq!(
-        got.matches(
+        received.matches(
             "<presence from='nurse@example.com/hall' to='romeo@example.com' type='unavailable'/>"
         )
         .count(),
         1,
-        "{got}"
+        "{received}"
     );
-    assert_eq!(got.matches("unavailable").count(), 1, "{got}");
+    assert_eq!(received.matches("unavailable").count(), 1, "{received}");
 }
 
 #[tokio::test(start_paused = true)]
@@ -241,20 +252,23 @@ async fn session_bound_during_a_partition_replaces_the_partitioned_one() {
     let cluster = TestCluster::new(3).await;
     cluster.nodes[0].befriend(ROMEO, JULIET).await;
     let mut juliet = cluster.login(1, "juliet@example.com/balcony").await;
-    let behind = cluster.login(0, "romeo@example.com/orchard").await;
+    let lagging = cluster.login(0, "romeo@example.com/orchard").await;
     cluster.settle().await;
     received_text(&mut juliet).await;
     cluster.partition(&[0]);
     cluster.until_failure_detected().await;
     let mut romeo = cluster.login(2, "romeo@example.com/orchard").await;
     cluster.settle().await;
-    let got = juliet.received().await;
-    assert_eq!(got.len(), 2, "{got:?}");
-    assert!(got[0] == GONE && !got[1].contains("unavailable"), "{got:?}");
+    let received = juliet.received().await;
+    assert_eq!(received.len(), 2, "{received:?}");
+    assert!(
+        received[0] == UNAVAILABLE && !received[1].contains("unavailable"),
+        "{received:?}"
+    );
     cluster.network.heal();
     tokio::time::sleep(std::time::Duration::from_secs(10)).await;
-    assert_eq!(behind.session.ended(), Some(End::Replaced));
-    behind.end().await;
+    assert_eq!(lagging.session.ended(), Some(End::Replaced));
+    lagging.end().await;
     cluster.settle().await;
     assert_eq!(
         received_text(&mut juliet).await,
@@ -310,7 +324,7 @@ async fn failure_of_a_node_with_twenty_thousand_sessions_is_handled_in_batches()
                 .await,
         );
     }
-    let mut gone = Vec::with_capacity(SESSIONS);
+    let mut lost = Vec::with_capacity(SESSIONS);
     for number in 0..SESSIONS {
         let account = format!("dead{number}@example.com");
         server
@@ -335,29 +349,29 @@ async fn failure_of_a_node_with_twenty_thousand_sessions_is_handled_in_batches()
             .router
             .peers()
             .record_available_on(&entry.jid, NodeId(2));
-        gone.push(LostSession {
+        lost.push(LostSession {
             entry,
             next_willing: None,
         });
     }
-    let begun = std::time::Instant::now();
-    let ends = server.router.peers().begin_node_down(NodeId(2), &gone);
-    let at_once = begun.elapsed();
+    let started = std::time::Instant::now();
+    let ends = server.router.peers().begin_node_down(NodeId(2), &lost);
+    let at_once = started.elapsed();
     server
         .router
         .peers()
-        .handle_node_down(NodeId(2), gone.clone(), ends)
+        .handle_node_down(NodeId(2), lost.clone(), ends)
         .await;
     eprintln!(
         "{SESSIONS} sessions: {at_once:?} while applying the log, {:?} in total",
-        begun.elapsed()
+        started.elapsed()
     );
     // A repeated failure event sends no duplicate presence.
-    let ends = server.router.peers().begin_node_down(NodeId(2), &gone);
+    let ends = server.router.peers().begin_node_down(NodeId(2), &lost);
     server
         .router
         .peers()
-        .handle_node_down(NodeId(2), gone, ends)
+        .handle_node_down(NodeId(2), lost, ends)
         .await;
     for viewer in &mut viewers {
         assert_eq!(viewer.received().await.len(), SESSIONS / VIEWERS);
@@ -400,20 +414,23 @@ async fn stanzas_for_a_full_link_are_delivered_after_it_drains_or_its_node_fails
             cluster.settle().await;
             cluster.kill(1).await;
             cluster.until_failure_detected().await;
-            let got = received_text(&mut phone).await;
-            assert!(got.contains("one") && got.contains("two"), "{got}");
+            let received = received_text(&mut phone).await;
+            assert!(
+                received.contains("one") && received.contains("two"),
+                "{received}"
+            );
             continue;
         }
         cluster.network.fill(NodeId(1), NodeId(2), false);
         cluster.settle().await;
-        let got = received_text(&mut juliet).await;
+        let received = received_text(&mut juliet).await;
         assert!(
-            got.contains("dnd") && !got.contains("away"),
-            "only the newest presence: {got}"
+            received.contains("dnd") && !received.contains("away"),
+            "only the newest presence: {received}"
         );
-        let bodies = got.find("<body>one").zip(got.find("<body>two"));
-        assert!(bodies.is_some_and(|(one, two)| one < two), "{got}");
-        assert_eq!(got.matches("<body>").count(), 2, "{got}");
+        let bodies = received.find("<body>one").zip(received.find("<body>two"));
+        assert!(bodies.is_some_and(|(one, two)| one < two), "{received}");
+        assert_eq!(received.matches("<body>").count(), 2, "{received}");
         assert!(
             received_text(&mut tablet)
                 .await

@@ -9,15 +9,16 @@ use crate::testing::{Client, TestCluster};
 
 const ROMEO: &str = "romeo@example.com";
 const JULIET: &str = "juliet@example.com";
-const GONE: &str =
+const UNAVAILABLE: &str =
     "<presence from='romeo@example.com/orchard' to='juliet@example.com' type='unavailable'/>";
 
 async fn received_text(client: &mut Client) -> String {
     client.received().await.concat()
 }
 
-fn count_unavailable(got: &[String]) -> usize {
-    got.iter()
+fn count_unavailable(received: &[String]) -> usize {
+    received
+        .iter()
         .filter(|stanza| stanza.contains("type='unavailable'"))
         .count()
 }
@@ -45,11 +46,11 @@ async fn session_replaced_before_failure_detection_becomes_unavailable_once() {
     let again = cluster.nodes[2].bind("romeo@example.com/orchard").await;
     cluster.until_failure_detected().await;
     for client in [&mut juliet, &mut tablet, &mut nurse] {
-        let got = client.received().await;
+        let received = client.received().await;
         assert_eq!(
-            (got.len(), count_unavailable(&got)),
+            (received.len(), count_unavailable(&received)),
             (1, 1),
-            "{}: {got:?}",
+            "{}: {received:?}",
             client.session.jid
         );
     }
@@ -66,7 +67,7 @@ async fn session_replaced_before_failure_detection_becomes_unavailable_once() {
             received_text(&mut juliet).await,
             received_text(&mut tablet).await
         ),
-        (GONE.into(), GONE.into())
+        (UNAVAILABLE.into(), UNAVAILABLE.into())
     );
     cluster.until_failure_detected().await;
     assert_eq!(
@@ -96,8 +97,12 @@ async fn unavailable_presence_lost_on_a_link_is_delivered_once() {
             cluster.kill(1).await;
         }
         cluster.until_failure_detected().await;
-        let got = juliet.received().await;
-        assert_eq!((got.len(), count_unavailable(&got)), (2, 2), "{got:?}");
+        let received = juliet.received().await;
+        assert_eq!(
+            (received.len(), count_unavailable(&received)),
+            (2, 2),
+            "{received:?}"
+        );
         if !dies {
             cluster.network.fill(NodeId(2), NodeId(1), false);
             cluster.until_failure_detected().await;
@@ -119,9 +124,9 @@ async fn transferred_session_becomes_unavailable_only_when_its_new_node_fails() 
     cluster.settle().await;
     received_text(&mut juliet).await;
     received_text(&mut nurse).await;
-    let taker = cluster.nodes[2].router.cluster();
-    let to = taker.next_session();
-    taker
+    let successor = cluster.nodes[2].router.cluster();
+    let to = successor.next_session();
+    successor
         .take_over(&romeo.session.jid, to, romeo.session.id)
         .await
         .expect("the session is in the table");
@@ -133,7 +138,7 @@ async fn transferred_session_becomes_unavailable_only_when_its_new_node_fails() 
     );
     cluster.kill(2).await;
     cluster.until_failure_detected().await;
-    assert_eq!(received_text(&mut juliet).await, GONE);
+    assert_eq!(received_text(&mut juliet).await, UNAVAILABLE);
     assert_eq!(count_unavailable(&nurse.received().await), 1);
 }
 
@@ -175,24 +180,25 @@ async fn pushes_missed_during_a_partition_are_sent_after_it() {
     assert_eq!(received_text(&mut romeo).await, "");
     cluster.network.heal();
     tokio::time::sleep(Duration::from_secs(10)).await;
-    let got = romeo.received().await;
+    let received = romeo.received().await;
     for push in [
         "name='Angelica'",
         "jid='tybalt@example.com' subscription='remove'",
         "jid='paris@example.com'",
     ] {
-        let pushed = got
+        let pushed = received
             .iter()
             .filter(|iq| iq.starts_with("<iq") && iq.contains(push))
             .count();
-        assert_eq!(pushed, 1, "{push}: {got:?}");
+        assert_eq!(pushed, 1, "{push}: {received:?}");
     }
     assert_eq!(
-        got.iter()
+        received
+            .iter()
             .filter(|stanza| stanza.starts_with("<iq"))
             .count(),
         3,
-        "{got:?}"
+        "{received:?}"
     );
     assert!(
         !received_text(&mut idle).await.contains("<iq"),
@@ -203,8 +209,8 @@ async fn pushes_missed_during_a_partition_are_sent_after_it() {
         .send(&set("<item jid='nurse@example.com' name='Nurse'/>"))
         .await;
     cluster.settle().await;
-    let got = received_text(&mut romeo).await;
-    assert_eq!(got.matches("name='Nurse'").count(), 1, "{got}");
+    let received = received_text(&mut romeo).await;
+    assert_eq!(received.matches("name='Nurse'").count(), 1, "{received}");
 }
 
 /// Presence from the new node arrives before the old session's unavailable presence, while the
@@ -218,24 +224,24 @@ async fn client_that_changed_nodes_stays_available_despite_a_stale_table() {
     cluster.settle().await;
     received_text(&mut juliet).await;
     // Juliet's node receives only from the third node, which is not the leader.
-    let only_hears = |others: &[u32]| {
+    let isolate_except = |others: &[u32]| {
         cluster.network.heal();
         (1..=3).for_each(|node| cluster.network.cut_one_way(NodeId(4), NodeId(node)));
         others
             .iter()
             .for_each(|node| cluster.network.cut_one_way(NodeId(*node), NodeId(4)));
     };
-    only_hears(&[1, 2]);
+    isolate_except(&[1, 2]);
     let again = cluster.nodes[2].bind("romeo@example.com/orchard").await;
     romeo.end().await;
     // Spawned, because the presence probe to Juliet's node gets no reply.
-    let shown = tokio::spawn(async move {
+    let visible = tokio::spawn(async move {
         again.send("<presence><show>chat</show></presence>").await;
         again
     });
     tokio::time::sleep(Duration::from_millis(200)).await;
     assert!(received_text(&mut juliet).await.contains("<show>chat"));
-    only_hears(&[1]);
+    isolate_except(&[1]);
     tokio::time::sleep(Duration::from_millis(200)).await;
     let known = cluster.nodes[3]
         .router
@@ -245,7 +251,7 @@ async fn client_that_changed_nodes_stays_available_despite_a_stale_table() {
     cluster.network.heal();
     cluster.until_failure_detected().await;
     assert_eq!(received_text(&mut juliet).await, "");
-    shown.await.expect("a client").end().await;
+    visible.await.expect("a client").end().await;
     cluster.until_failure_detected().await;
-    assert_eq!(received_text(&mut juliet).await, GONE);
+    assert_eq!(received_text(&mut juliet).await, UNAVAILABLE);
 }

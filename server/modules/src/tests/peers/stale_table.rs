@@ -42,10 +42,10 @@ async fn client_that_changed_nodes_during_a_partition_receives_messages_from_the
             keep_busy(&cluster);
         }
         let romeo = cluster.login(0, "romeo@example.com/orchard").await;
-        let behind = cluster.login(0, BALCONY).await;
+        let lagging = cluster.login(0, BALCONY).await;
         cluster.settle().await;
         cluster.partition(&[0]);
-        end_in_background(behind);
+        end_in_background(lagging);
         if seconds > 0 {
             cluster.until_failure_detected().await;
         }
@@ -68,11 +68,11 @@ async fn client_that_changed_nodes_during_a_partition_receives_messages_from_the
         );
         cluster.network.heal();
         tokio::time::sleep(Duration::from_secs(10)).await;
-        let got = received_text(&mut juliet).await;
+        let received = received_text(&mut juliet).await;
         assert_eq!(
-            got.matches("<body>o speak").count(),
+            received.matches("<body>o speak").count(),
             1,
-            "{seconds} s, busy: {is_busy}: {got}"
+            "{seconds} s, busy: {is_busy}: {received}"
         );
     }
 }
@@ -83,10 +83,10 @@ async fn message_between_two_partitioned_nodes_is_delivered_after_the_partition(
     for seconds in [0, 7, 90] {
         let cluster = TestCluster::new(5).await;
         let romeo = cluster.login(0, "romeo@example.com/orchard").await;
-        let behind = cluster.login(1, BALCONY).await;
+        let lagging = cluster.login(1, BALCONY).await;
         cluster.settle().await;
         cluster.partition(&[0, 1]);
-        end_in_background(behind);
+        end_in_background(lagging);
         if seconds > 0 {
             cluster.until_failure_detected().await;
         }
@@ -98,11 +98,11 @@ async fn message_between_two_partitioned_nodes_is_delivered_after_the_partition(
         tokio::time::sleep(Duration::from_secs(seconds)).await;
         cluster.network.heal();
         tokio::time::sleep(Duration::from_secs(10)).await;
-        let got = received_text(&mut juliet).await;
+        let received = received_text(&mut juliet).await;
         assert_eq!(
-            got.matches("<body>o speak").count(),
+            received.matches("<body>o speak").count(),
             1,
-            "{seconds} s: {got}"
+            "{seconds} s: {received}"
         );
     }
 }
@@ -116,14 +116,14 @@ async fn backlog_from_a_partition_precedes_later_messages() {
     let mut juliet = cluster.login(2, BALCONY).await;
     cluster.partition(&[2]);
     cluster.until_failure_detected().await;
-    let say = async |what: &str| {
+    let send = async |text: &str| {
         romeo
             .send(&format!(
-                "<message to='juliet@example.com' type='chat'><body>{what}</body></message>"
+                "<message to='juliet@example.com' type='chat'><body>{text}</body></message>"
             ))
             .await
     };
-    say("o speak").await;
+    send("o speak").await;
     tokio::time::sleep(Duration::from_secs(150)).await;
     let router = &cluster.nodes[0].router;
     for account in ["romeo@example.com", "juliet@example.com"] {
@@ -143,17 +143,18 @@ async fn backlog_from_a_partition_precedes_later_messages() {
     {
         tokio::time::sleep(Duration::from_micros(100)).await;
     }
-    say("again").await;
+    send("again").await;
     tokio::time::sleep(Duration::from_secs(10)).await;
-    let got = received_text(&mut juliet).await;
-    let at = |what: &str| {
-        got.match_indices(&format!("<body>{what}</body>"))
+    let received = received_text(&mut juliet).await;
+    let at = |text: &str| {
+        received
+            .match_indices(&format!("<body>{text}</body>"))
             .map(|(at, _)| at)
             .collect::<Vec<_>>()
     };
     assert!(
         at("o speak").len() == 1 && at("again").len() == 1 && at("o speak") < at("again"),
-        "{got}"
+        "{received}"
     );
 }
 
@@ -161,7 +162,7 @@ async fn backlog_from_a_partition_precedes_later_messages() {
 /// the second has received 15 s after the partition heals.
 async fn left_to_the_phone(cluster: &TestCluster, alone: &[usize], cut: Duration) -> String {
     let romeo = cluster.login(0, "romeo@example.com/orchard").await;
-    let behind = cluster.login(0, BALCONY).await;
+    let lagging = cluster.login(0, BALCONY).await;
     let mut phone = cluster.login(1, "juliet@example.com/phone").await;
     cluster.settle().await;
     received_text(&mut phone).await;
@@ -171,7 +172,7 @@ async fn left_to_the_phone(cluster: &TestCluster, alone: &[usize], cut: Duration
             "<message to='{BALCONY}' type='chat'><body>o speak</body></message>"
         ))
         .await;
-    end_in_background(behind);
+    end_in_background(lagging);
     tokio::time::sleep(cut).await;
     cluster.network.heal();
     tokio::time::sleep(Duration::from_secs(15)).await;
@@ -182,8 +183,8 @@ async fn left_to_the_phone(cluster: &TestCluster, alone: &[usize], cut: Duration
 #[tokio::test(start_paused = true)]
 async fn message_unacknowledged_during_a_partition_goes_to_the_next_session() {
     let cluster = TestCluster::new(3).await;
-    let got = left_to_the_phone(&cluster, &[0], Duration::from_secs(2)).await;
-    assert_eq!(got.matches("<body>o speak").count(), 1, "{got}");
+    let received = left_to_the_phone(&cluster, &[0], Duration::from_secs(2)).await;
+    assert_eq!(received.matches("<body>o speak").count(), 1, "{received}");
 }
 
 /// All nodes are isolated until the account's watch has expired, and none is declared down.
@@ -198,9 +199,9 @@ async fn message_unacknowledged_during_quorum_loss_goes_to_the_next_session() {
             .collect::<Vec<_>>()
     };
     let before = boots();
-    let got = left_to_the_phone(&cluster, &[0, 1], Duration::from_secs(150)).await;
+    let received = left_to_the_phone(&cluster, &[0, 1], Duration::from_secs(150)).await;
     assert_eq!(boots(), before, "no node was declared down");
-    assert_eq!(got.matches("<body>o speak").count(), 1, "{got}");
+    assert_eq!(received.matches("<body>o speak").count(), 1, "{received}");
 }
 
 #[tokio::test(start_paused = true)]

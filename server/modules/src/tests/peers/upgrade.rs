@@ -12,32 +12,33 @@ const LIMIT: Duration = Duration::from_secs(20);
 
 /// Sends a message from a client on each node to one on the next, and asserts delivery and the
 /// cluster's version.
-async fn assert_delivery_between_nodes(cluster: &TestCluster, version: u8, what: &str) {
+async fn assert_delivery_between_nodes(cluster: &TestCluster, version: u8, description: &str) {
     let count = cluster.nodes.len();
     let mut clients: Vec<Client> = Vec::new();
     for node in 0..count {
         clients.push(
             cluster
-                .login(node, &format!("user{node}@example.com/{what}"))
+                .login(node, &format!("user{node}@example.com/{description}"))
                 .await,
         );
     }
     for (node, client) in clients.iter().enumerate() {
         let to = (node + 1) % count;
         let message = format!(
-            "<message to='user{to}@example.com/{what}' type='chat'><body>{what}</body></message>"
+            "<message to='user{to}@example.com/{description}' type='chat'><body>{description}</body></message>"
         );
         client.send(&message).await;
     }
     cluster.settle().await;
     for client in &mut clients {
-        let got = client.received().await;
+        let received = client.received().await;
         assert_eq!(
-            got.iter()
+            received
+                .iter()
                 .filter(|stanza| stanza.contains("<body>"))
                 .count(),
             1,
-            "{what}: {got:?}"
+            "{description}: {received:?}"
         );
     }
     for client in clients {
@@ -48,7 +49,7 @@ async fn assert_delivery_between_nodes(cluster: &TestCluster, version: u8, what:
             .members
             .iter()
             .all(|member| member.version() == version),
-        "{what}"
+        "{description}"
     );
 }
 

@@ -26,7 +26,7 @@ const EMPTY_READS: usize = 16;
 
 /// The server's side of a WebSocket connection, after the HTTP upgrade.
 pub struct WebSocket {
-    pub(crate) below: Socket,
+    pub(crate) inner: Socket,
     incoming: Mutex<Incoming>,
     outgoing: Mutex<Outgoing>,
     ping_every: Duration,
@@ -40,13 +40,13 @@ struct Outgoing {
 
 impl WebSocket {
     /// Wraps an upgraded connection in WebSocket framing.
-    pub fn over(below: Socket, ping_every: Duration) -> Socket {
+    pub fn over(inner: Socket, ping_every: Duration) -> Socket {
         let outgoing = Mutex::new(Outgoing {
             unsent: Vec::new(),
             next_ping: Instant::now() + ping_every,
         });
         Socket::WebSocket(Box::new(WebSocket {
-            below,
+            inner,
             incoming: Mutex::default(),
             outgoing,
             ping_every,
@@ -72,7 +72,7 @@ impl WebSocket {
             // Reserve the first byte for the boundary of a message whose header arrived in an
             // earlier read.
             let read = if incoming.closure.is_none() {
-                self.below.try_read(&mut buffer[1..])?
+                self.inner.try_read(&mut buffer[1..])?
             } else {
                 0
             };
@@ -92,7 +92,7 @@ impl WebSocket {
     /// Writes complete XML elements, and always accepts all of them.
     pub(crate) fn try_write(&self, bytes: &[u8]) -> io::Result<usize> {
         let mut frames = buffers::write_buffer();
-        pieces(bytes).for_each(|piece| write_frame(TEXT, &piece.standing_alone(), &mut frames.0));
+        pieces(bytes).for_each(|piece| write_frame(TEXT, &piece.standalone(), &mut frames.0));
         match self.send(&frames.0) {
             Err(error) if error.kind() != ErrorKind::WouldBlock => Err(error),
             _ => Ok(bytes.len()),
@@ -104,9 +104,9 @@ impl WebSocket {
         let unsent = &mut self.outgoing.lock().unsent;
         let mut earlier = &unsent[..];
         let sent = self
-            .below
+            .inner
             .try_write_all(&mut earlier)
-            .and_then(|()| self.below.try_write_all(&mut frames));
+            .and_then(|()| self.inner.try_write_all(&mut frames));
         *unsent = [earlier, frames].concat();
         sent
     }
@@ -114,7 +114,7 @@ impl WebSocket {
     pub(crate) fn close(&self) {
         let (status, reason) = self.incoming.lock().closure.unwrap_or(NORMAL);
         self.send_control(CLOSE, &[&status.to_be_bytes(), reason.as_bytes()].concat());
-        self.below.close();
+        self.inner.close();
     }
 
     /// Sends a control frame, unless earlier data is still unsent.

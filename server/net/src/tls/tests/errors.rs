@@ -77,13 +77,13 @@ fn invalid_pair_error_names_key_file_and_reason() {
             "certificate: p.crt is larger than 1048576 bytes",
         ),
     ] {
-        let said = refusal(&bench, bench.write("p", crt, key));
+        let message = refusal(&bench, bench.write("p", crt, key));
         assert!(
-            said.starts_with(&format!("tls.certificates[0].{expected}")),
-            "{said}"
+            message.starts_with(&format!("tls.certificates[0].{expected}")),
+            "{message}"
         );
-        assert!(!said.contains('\n'), "{said}");
-        assert!(said.len() < 300, "{said}");
+        assert!(!message.contains('\n'), "{message}");
+        assert!(message.len() < 300, "{message}");
     }
 }
 
@@ -235,7 +235,7 @@ async fn each_key_type_is_served_with_its_end_point_binding() {
         let (crt, key) = bench.sign(&["montague.example"], kind);
         let tls = bench.start(vec![bench.write("p", &crt, &key)]);
         let client = bench.client(rustls::DEFAULT_VERSIONS);
-        let (near, far) = shake_hands(&tls, &client, "montague.example", None).await;
+        let (near, far) = run_handshake(&tls, &client, "montague.example", None).await;
         let expected = digest::digest(hash, &peer_certificate(&near.unwrap()))
             .as_ref()
             .to_vec();

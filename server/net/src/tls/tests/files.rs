@@ -48,7 +48,7 @@ async fn new_pair_is_loaded_and_open_connection_keeps_the_old_one() {
     let old = der_of(&pair.certificate);
     let tls = bench.start(vec![pair.clone()]);
     let client = bench.client(&[&TLS13]);
-    let (before, held) = shake_hands(&tls, &client, "montague.example", None).await;
+    let (before, held) = run_handshake(&tls, &client, "montague.example", None).await;
 
     bench.pair("a", &["montague.example", "capulet.example"]);
     let (seen, lines) = logged(|| tls.check_files(OnInvalidPair::Retry));
@@ -61,7 +61,7 @@ async fn new_pair_is_loaded_and_open_connection_keeps_the_old_one() {
 
     let mut client = client;
     client.resumption = rustls::client::Resumption::disabled();
-    let (after, _) = shake_hands(&tls, &client, "montague.example", None).await;
+    let (after, _) = run_handshake(&tls, &client, "montague.example", None).await;
     assert_eq!(peer_certificate(&before.unwrap()), old);
     assert_eq!(peer_certificate(&after.unwrap()), der_of(&pair.certificate));
     drop(held);
@@ -278,12 +278,12 @@ fn a_pair_that_drops_a_served_domain_is_refused_until_another_covers_it() {
             .len(),
         1
     );
-    let shown = tls
+    let visible = tls
         .selector
         .load()
         .choose(Some("montague.example"), None, |_| true)
         .clone();
-    assert_eq!(shown.certificate.certified.cert[0], old);
+    assert_eq!(visible.certificate.certified.cert[0], old);
 
     bench.pair("b", &["montague.example", "capulet.example"]);
     assert!(tls.check_files(OnInvalidPair::Retry));

@@ -10,7 +10,7 @@ use super::*;
 async fn tls_1_3_channel_bindings_match_the_client() {
     let bench = Fixture::new();
     let tls = bench.start(vec![bench.pair("a", &["montague.example"])]);
-    let (near, far) = shake_hands(&tls, &bench.client(&[&TLS13]), "montague.example", None).await;
+    let (near, far) = run_handshake(&tls, &bench.client(&[&TLS13]), "montague.example", None).await;
     let near = near.unwrap();
     let far = far.unwrap();
 
@@ -31,7 +31,7 @@ async fn tls_1_3_channel_bindings_match_the_client() {
 async fn tls_1_2_has_no_exporter() {
     let bench = Fixture::new();
     let tls = bench.start(vec![bench.pair("a", &["montague.example"])]);
-    let (near, far) = shake_hands(&tls, &bench.client(&[&TLS12]), "montague.example", None).await;
+    let (near, far) = run_handshake(&tls, &bench.client(&[&TLS12]), "montague.example", None).await;
     let near = near.unwrap();
     let far = far.unwrap();
     assert_eq!(
@@ -49,10 +49,10 @@ async fn tls_1_2_is_rejected_if_minimum_is_1_3() {
     let mut settings = settings(vec![bench.pair("a", &["montague.example"])]);
     settings.min_version = TlsVersion::Tls13;
     let tls = bench.start_with(&settings);
-    let (near, far) = shake_hands(&tls, &bench.client(&[&TLS12]), "montague.example", None).await;
+    let (near, far) = run_handshake(&tls, &bench.client(&[&TLS12]), "montague.example", None).await;
     assert_eq!(alert(near), AlertDescription::ProtocolVersion);
     assert!(matches!(far, Err(AcceptError::Refused(_))));
-    let (near, _) = shake_hands(&tls, &bench.client(&[&TLS13]), "montague.example", None).await;
+    let (near, _) = run_handshake(&tls, &bench.client(&[&TLS13]), "montague.example", None).await;
     assert!(near.is_ok());
 }
 
@@ -83,7 +83,7 @@ async fn direct_tls_accepts_only_client_alpn_or_none() {
         Err(AcceptError::Refused(Error::NoApplicationProtocol))
     ));
     // After STARTTLS the protocol is already determined, so ALPN is ignored.
-    let (near, far) = shake_hands(&tls, &client, "montague.example", None).await;
+    let (near, far) = run_handshake(&tls, &client, "montague.example", None).await;
     assert!(near.is_ok() && far.is_ok());
 }
 

@@ -142,7 +142,7 @@ type Ends = (
 );
 
 /// Performs a STARTTLS handshake in which the client expects the server name `name`.
-async fn shake_hands(tls: &Tls, client: &ClientConfig, name: &str, to: Option<&str>) -> Ends {
+async fn run_handshake(tls: &Tls, client: &ClientConfig, name: &str, to: Option<&str>) -> Ends {
     connect(tls, client, name, to, false).await
 }
 

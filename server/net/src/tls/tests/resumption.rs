@@ -7,7 +7,8 @@ use super::*;
 /// Connects and returns the kind of handshake. Also reads the ticket that follows a TLS 1.3
 /// handshake.
 async fn kind(tls: &Tls, client: &ClientConfig) -> HandshakeKind {
-    let (near, far) = shake_hands(tls, client, "montague.example", Some("montague.example")).await;
+    let (near, far) =
+        run_handshake(tls, client, "montague.example", Some("montague.example")).await;
     let mut near = near.unwrap();
     let far = far.unwrap();
     let kind = near.get_ref().1.handshake_kind().unwrap();
@@ -39,14 +40,14 @@ async fn resumed_connection_has_same_end_point_and_new_exporter() {
     let bench = Fixture::new();
     let tls = bench.start(vec![bench.pair("a", &["montague.example"])]);
     let client = bench.client(&[&TLS13]);
-    let (first, accepted) = shake_hands(&tls, &client, "montague.example", None).await;
+    let (first, accepted) = run_handshake(&tls, &client, "montague.example", None).await;
     let accepted = accepted.unwrap();
     let info = accepted.info;
     let mut first = first.unwrap();
     drop((accepted.socket, accepted.connection));
     let _ = first.read(&mut [0; 1]).await;
 
-    let (near, far) = shake_hands(&tls, &client, "montague.example", None).await;
+    let (near, far) = run_handshake(&tls, &client, "montague.example", None).await;
     let near = near.unwrap();
     let far = far.unwrap();
     let (_, connection) = near.get_ref();
@@ -110,7 +111,7 @@ async fn disabling_tickets_disables_resumption() {
 async fn handshake_issues_one_ticket() {
     let bench = Fixture::new();
     let tls = bench.start(vec![bench.pair("a", &["montague.example"])]);
-    let (near, far) = shake_hands(&tls, &bench.client(&[&TLS13]), "montague.example", None).await;
+    let (near, far) = run_handshake(&tls, &bench.client(&[&TLS13]), "montague.example", None).await;
     let mut near = near.unwrap();
     drop(far);
     let _ = near.read(&mut [0; 1]).await;

@@ -18,7 +18,7 @@ async fn sni_overrides_to_and_to_overrides_the_default() {
             ("montague.example", Some("capulet.example"), &montague_der),
             ("capulet.example", None, &capulet_der),
         ] {
-            let (near, _) = shake_hands(&tls, &client, name, to).await;
+            let (near, _) = run_handshake(&tls, &client, name, to).await;
             assert_eq!(&peer_certificate(&near.unwrap()), expected, "{name} {to:?}");
         }
     }
@@ -31,7 +31,7 @@ async fn sni_overrides_to_and_to_overrides_the_default() {
         (Some("verona.example"), &montague_der),
         (None, &montague_der),
     ] {
-        let (near, far) = shake_hands(&tls, &client, "unknown.example", to).await;
+        let (near, far) = run_handshake(&tls, &client, "unknown.example", to).await;
         assert_eq!(&peer_certificate(&near.unwrap()), expected, "{to:?}");
         assert_eq!(far.unwrap().sni, None);
     }
@@ -55,13 +55,13 @@ async fn client_gets_the_first_certificate_that_it_supports() {
         for (key, only) in [("RSA", &classic_der), ("ECDSA", &modern_der)] {
             let client = client_of_one_kind(root.clone(), version, key);
             for tls in [&ecdsa_first, &rsa_first] {
-                let (near, _) = shake_hands(tls, &client, "capulet.example", None).await;
+                let (near, _) = run_handshake(tls, &client, "capulet.example", None).await;
                 assert_eq!(&peer_certificate(&near.unwrap()), only, "{key} {version:?}");
             }
         }
         let both = bench.client(&[version]);
         for (tls, first) in [(&ecdsa_first, &modern_der), (&rsa_first, &classic_der)] {
-            let (near, _) = shake_hands(tls, &both, "capulet.example", None).await;
+            let (near, _) = run_handshake(tls, &both, "capulet.example", None).await;
             assert_eq!(&peer_certificate(&near.unwrap()), first, "{version:?}");
         }
     }

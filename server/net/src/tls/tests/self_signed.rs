@@ -51,14 +51,14 @@ async fn certificate_is_generated_for_all_domains_and_reused() {
     );
 
     // A client that trusts the certificate accepts it for every domain.
-    let made = der_of(&files.certificate);
-    let client = client(made.clone(), &[&TLS13]);
+    let generated = der_of(&files.certificate);
+    let client = client(generated.clone(), &[&TLS13]);
     for name in ["montague.example", "xn--mnchen-3ya.example", "127.0.0.1"] {
-        let (near, _) = shake_hands(&tls, &client, name, None).await;
-        assert_eq!(peer_certificate(&near.unwrap()), made);
+        let (near, _) = run_handshake(&tls, &client, name, None).await;
+        assert_eq!(peer_certificate(&near.unwrap()), generated);
     }
     start();
-    assert_eq!(der_of(&files.certificate), made);
+    assert_eq!(der_of(&files.certificate), generated);
 }
 
 #[test]

@@ -164,7 +164,7 @@ fn secret(
     };
     let [salt, stored_key, server_key] =
         parts.map(|part| BASE64.decode(part.trim()).unwrap_or_default());
-    let is_whole = (1..=SALT_MAX_BYTES).contains(&salt.len())
+    let is_complete = (1..=SALT_MAX_BYTES).contains(&salt.len())
         && stored_key.len() == hash.output_bytes()
         && server_key.len() == hash.output_bytes();
     let secret = ScramSecret {
@@ -175,7 +175,7 @@ fn secret(
         server_key,
         saslprep: None,
     };
-    if is_whole {
+    if is_complete {
         Ok(Some(secret))
     } else {
         Err(CredentialsError::Malformed)

@@ -166,7 +166,7 @@ impl AccountManager {
     }
 
     async fn import_rows(self: &Arc<Self>, rows: Vec<ListedRow>, imported: &mut ImportReport) {
-        let mut under_way = JoinSet::new();
+        let mut in_flight = JoinSet::new();
         let mut rows = rows.into_iter();
         loop {
             let some: Vec<ListedRow> = rows.by_ref().take(BATCH_ROWS).collect();
@@ -174,11 +174,11 @@ impl AccountManager {
                 break;
             }
             // Two jobs per core: one derives credentials while the other writes its accounts.
-            if under_way.len() >= 2 * self.import_threads.processors {
-                imported.record(under_way.join_next().await);
+            if in_flight.len() >= 2 * self.import_threads.processors {
+                imported.record(in_flight.join_next().await);
             }
             let this = self.clone();
-            under_way.spawn(async move {
+            in_flight.spawn(async move {
                 let lines: Vec<usize> = some.iter().map(|row| row.line).collect();
                 lines
                     .into_iter()
@@ -186,8 +186,8 @@ impl AccountManager {
                     .collect()
             });
         }
-        while !under_way.is_empty() {
-            imported.record(under_way.join_next().await);
+        while !in_flight.is_empty() {
+            imported.record(in_flight.join_next().await);
         }
     }
 
@@ -284,7 +284,7 @@ fn derive_credentials(
         KeySource::Password(password) => Some((&new.policy, password)),
         KeySource::Keys(_) => None,
     });
-    let mut of_passwords = secrets::derive_all(&passwords.collect::<Vec<_>>()).into_iter();
+    let mut derived_secrets = secrets::derive_all(&passwords.collect::<Vec<_>>()).into_iter();
     let derived = rows.into_iter().map(|row| {
         let NewAccount {
             jid,
@@ -292,7 +292,7 @@ fn derive_credentials(
             source,
         } = row?;
         let secrets = match source {
-            KeySource::Password(_) => of_passwords.next().unwrap_or_default(),
+            KeySource::Password(_) => derived_secrets.next().unwrap_or_default(),
             KeySource::Keys(secrets) => secrets,
         };
         let without_keys = policy.without_keys(&secrets);
@@ -317,7 +317,7 @@ impl ImportReport {
                         .into_iter()
                         .for_each(|hash| *self.without_keys.entry(hash).or_default() += 1);
                 }
-                Err(why) => self.refused.push(RejectedRow { line, reason: why }),
+                Err(reason) => self.refused.push(RejectedRow { line, reason }),
             }
         }
     }

@@ -34,17 +34,17 @@ impl Iterator for Rows<'_> {
     fn next(&mut self) -> Option<Row> {
         while !self.rest.is_empty() {
             let line = self.line;
-            let (fields, behind) = match take_row(self.rest, ',') {
-                Ok((fields, behind)) => (Ok(fields), behind),
+            let (fields, after) = match take_row(self.rest, ',') {
+                Ok((fields, after)) => (Ok(fields), after),
                 // After a parse error, resume at the next line.
                 Err(error) => (
                     Err(error),
-                    self.rest.split_once('\n').map_or("", |(_, behind)| behind),
+                    self.rest.split_once('\n').map_or("", |(_, after)| after),
                 ),
             };
-            let taken = &self.rest[..self.rest.len() - behind.len()];
+            let taken = &self.rest[..self.rest.len() - after.len()];
             self.line += taken.matches('\n').count();
-            self.rest = behind;
+            self.rest = after;
             let is_header = line == 1 && fields.as_ref().is_ok_and(|fields| is_header_row(fields));
             if !taken.trim().is_empty() && !is_header {
                 return Some(Row { line, fields });
@@ -102,23 +102,23 @@ pub(crate) struct Cell {
 
 /// Returns the fields of the first row, and the text after its line break.
 pub(crate) fn take_row(text: &str, separator: char) -> Result<(Vec<String>, &str), RowError> {
-    let (cells, behind) = take_cells(text, separator)?;
-    Ok((cells.into_iter().map(|cell| cell.text).collect(), behind))
+    let (cells, after) = take_cells(text, separator)?;
+    Ok((cells.into_iter().map(|cell| cell.text).collect(), after))
 }
 
 pub(crate) fn take_cells(text: &str, separator: char) -> Result<(Vec<Cell>, &str), RowError> {
     let mut fields = Vec::new();
     let mut rest = text;
     loop {
-        let (field, behind) = take_field(rest, separator)?;
+        let (field, after) = take_field(rest, separator)?;
         fields.push(field);
-        let line_end = behind
+        let line_end = after
             .strip_prefix("\r\n")
-            .or_else(|| behind.strip_prefix('\n'));
-        match (behind.strip_prefix(separator), line_end) {
-            (Some(behind), _) => rest = behind,
-            (None, Some(behind)) => return Ok((fields, behind)),
-            (None, None) if behind.is_empty() => return Ok((fields, behind)),
+            .or_else(|| after.strip_prefix('\n'));
+        match (after.strip_prefix(separator), line_end) {
+            (Some(after), _) => rest = after,
+            (None, Some(after)) => return Ok((fields, after)),
+            (None, None) if after.is_empty() => return Ok((fields, after)),
             (None, None) => return Err(RowError::Quotes),
         }
     }
@@ -145,9 +145,9 @@ fn take_field(text: &str, separator: char) -> Result<(Cell, &str), RowError> {
     };
     let mut field = String::new();
     loop {
-        let (part, behind) = quoted.split_once('"').ok_or(RowError::Quotes)?;
+        let (part, after) = quoted.split_once('"').ok_or(RowError::Quotes)?;
         field.push_str(part);
-        match behind.strip_prefix('"') {
+        match after.strip_prefix('"') {
             Some(more) => {
                 field.push('"');
                 quoted = more;
@@ -158,7 +158,7 @@ fn take_field(text: &str, separator: char) -> Result<(Cell, &str), RowError> {
                         text: field,
                         is_quoted: true,
                     },
-                    behind.trim_start_matches(is_padding),
+                    after.trim_start_matches(is_padding),
                 ));
             }
         }

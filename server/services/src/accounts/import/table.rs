@@ -48,7 +48,7 @@ pub fn normalize_account_list(bytes: &[u8]) -> Result<AccountList, TableError> {
     };
     // Files concatenated with `cat` each have their own byte order mark.
     let text = text.replace("\n\u{feff}", "\n");
-    let (said, text) = match text.strip_prefix("sep=") {
+    let (declared_separator, text) = match text.strip_prefix("sep=") {
         // Spreadsheets use this line to declare the separator.
         Some(rest) => (
             rest.chars().next(),
@@ -56,32 +56,32 @@ pub fn normalize_account_list(bytes: &[u8]) -> Result<AccountList, TableError> {
         ),
         None => (None, text),
     };
-    let columns = Columns::of(&text, said)?;
+    let columns = Columns::of(&text, declared_separator)?;
     let mut cleaned = String::with_capacity(text.len());
     let mut rest = text.as_str();
     let mut number = 0;
     let mut line = 1;
     let mut ambiguous_lines = Vec::new();
     while !rest.is_empty() {
-        let (row, behind) = match take_cells(rest, columns.separator) {
-            Ok((_, behind)) if number < columns.header_rows => (None, behind),
-            Ok((cells, behind)) => {
+        let (row, after) = match take_cells(rest, columns.separator) {
+            Ok((_, after)) if number < columns.header_rows => (None, after),
+            Ok((cells, after)) => {
                 let fields = columns.without_padding(cells);
                 ambiguous_lines.extend(fields.is_none().then_some(line));
-                (fields.and_then(|fields| columns.row(fields)), behind)
+                (fields.and_then(|fields| columns.row(fields)), after)
             }
             // Emit an invalid row, so that the import rejects this line, and resume at the next
             // line.
             Err(_) => (
                 Some("\"\"?".to_owned()),
-                rest.split_once('\n').map_or("", |(_, behind)| behind),
+                rest.split_once('\n').map_or("", |(_, after)| after),
             ),
         };
         let row = row.unwrap_or_default();
-        let lines = rest[..rest.len() - behind.len()].matches('\n').count();
+        let lines = rest[..rest.len() - after.len()].matches('\n').count();
         cleaned.push_str(&row);
         (row.matches('\n').count()..lines).for_each(|_| cleaned.push('\n'));
-        (rest, number, line) = (behind, number + 1, line + lines);
+        (rest, number, line) = (after, number + 1, line + lines);
     }
     Ok(AccountList {
         csv: cleaned,
@@ -125,8 +125,10 @@ enum Keys {
 }
 
 impl Columns {
-    fn of(text: &str, said: Option<char>) -> Result<Columns, TableError> {
-        let separators = said.map_or(SEPARATORS.to_vec(), |said| vec![said]);
+    fn of(text: &str, declared_separator: Option<char>) -> Result<Columns, TableError> {
+        let separators = declared_separator.map_or(SEPARATORS.to_vec(), |declared_separator| {
+            vec![declared_separator]
+        });
         for separator in &separators {
             for (number, (_, fields)) in rows(text, *separator).enumerate().take(TITLE_ROWS) {
                 if let Some(order) = Order::of(fields.clone()) {
@@ -249,13 +251,13 @@ fn rows(text: &str, separator: char) -> impl Iterator<Item = (usize, Vec<String>
     let mut rest = text;
     let mut line = 1;
     std::iter::from_fn(move || {
-        let (fields, behind) = take_row(rest, separator)
+        let (fields, after) = take_row(rest, separator)
             .ok()
             .filter(|_| !rest.is_empty())?;
-        let begins = line;
-        line += rest[..rest.len() - behind.len()].matches('\n').count();
-        rest = behind;
-        Some((begins, fields))
+        let first_line = line;
+        line += rest[..rest.len() - after.len()].matches('\n').count();
+        rest = after;
+        Some((first_line, fields))
     })
 }
 
@@ -348,12 +350,12 @@ impl KeyColumns {
 /// Removes the empty trailing columns that spreadsheets often save. An empty password is kept, so
 /// that the import rejects it.
 fn accounts_fields(mut fields: Vec<String>) -> Vec<String> {
-    let least = if fields.first().is_some_and(|first| first.contains('@')) {
+    let min = if fields.first().is_some_and(|first| first.contains('@')) {
         2
     } else {
         3
     };
-    while fields.len() > least && fields.last().is_some_and(|last| last.trim().is_empty()) {
+    while fields.len() > min && fields.last().is_some_and(|last| last.trim().is_empty()) {
         fields.pop();
     }
     fields
@@ -393,7 +395,7 @@ mod tests {
                 "romeo{separator}localhost{separator}art thou\njuliet{separator}localhost{separator}\"a,b;c\"\n"
             )
         };
-        for (how, text) in [
+        for (description, text) in [
             ("semicolons", with(";")),
             ("tabs", with("\t")),
             ("declared separator", format!("sep=;\n{}", with(";"))),
@@ -416,12 +418,12 @@ mod tests {
         ] {
             let rows: Vec<String> =
                 clean(&text).lines().filter(|line| !line.is_empty()).map(str::to_owned).collect();
-            assert_eq!(rows, CLEAN.lines().collect::<Vec<_>>(), "{how}");
+            assert_eq!(rows, CLEAN.lines().collect::<Vec<_>>(), "{description}");
             let marked = format!("\u{feff}{text}");
             let little: Vec<u8> = marked.encode_utf16().flat_map(u16::to_le_bytes).collect();
             let big: Vec<u8> = marked.encode_utf16().flat_map(u16::to_be_bytes).collect();
             for bytes in [marked.into_bytes(), little, big] {
-                assert_eq!(normalize_account_list(&bytes).unwrap(), normalize_account_list(text.as_bytes()).unwrap(), "{how}");
+                assert_eq!(normalize_account_list(&bytes).unwrap(), normalize_account_list(text.as_bytes()).unwrap(), "{description}");
             }
         }
     }

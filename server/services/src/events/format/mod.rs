@@ -31,12 +31,9 @@ pub struct EventFormatter {
 }
 
 impl EventFormatter {
-    /// Creates a formatter that omits the stanza from events larger than `most_bytes`.
-    pub fn new(ids: StanzaIds, most_bytes: usize) -> EventFormatter {
-        EventFormatter {
-            ids,
-            max_bytes: most_bytes,
-        }
+    /// Creates a formatter that omits the stanza from events larger than `max_bytes`.
+    pub fn new(ids: StanzaIds, max_bytes: usize) -> EventFormatter {
+        EventFormatter { ids, max_bytes }
     }
 
     /// Appends the events of one row to `out`, for the topics that `takes` accepts. Returns `None`
@@ -47,7 +44,7 @@ impl EventFormatter {
         takes: impl Fn(Topic) -> bool,
         out: &mut Vec<Event>,
     ) -> Option<()> {
-        for (item, place) in row.items()?.into_iter().zip(0..) {
+        for (item, index) in row.items()?.into_iter().zip(0..) {
             match item {
                 // Subscription stanzas queued for a remote server are stored like messages, but
                 // produce no event.
@@ -58,7 +55,7 @@ impl EventFormatter {
                     // across retries.
                     let id = self.ids.encode(
                         AccountNumber(u64::MAX),
-                        MessageId(row.position.0 << 20 | place),
+                        MessageId(row.position.0 << 20 | index),
                     );
                     out.push(account(&id, &event));
                 }
@@ -91,7 +88,7 @@ impl EventFormatter {
             "message_id",
             head.id.as_deref().map(truncate_with_ellipsis).as_deref(),
         );
-        let told = MessageFields {
+        let reported = MessageFields {
             common: common.into_members(),
             time: format_utc(message.time),
             stanza: JsonString::new(&stanza),
@@ -102,10 +99,10 @@ impl EventFormatter {
         let ids: Vec<(&str, String)> = message
             .owners
             .iter()
-            .map(|owner| (told.account(owner), self.id(owner, message.id)))
+            .map(|owner| (reported.account(owner), self.id(owner, message.id)))
             .collect();
         if takes(Topic::MessageAccepted) {
-            out.push(self.accepted(&told, message, &ids));
+            out.push(self.accepted(&reported, message, &ids));
         }
         if takes(Topic::MessageArchived) {
             let archived = message
@@ -114,7 +111,7 @@ impl EventFormatter {
                 .zip(&ids)
                 .filter(|(owner, _)| owner.role.archived);
             out.extend(
-                archived.map(|(owner, (account, id))| self.archived(&told, owner, account, id)),
+                archived.map(|(owner, (account, id))| self.archived(&reported, owner, account, id)),
             );
         }
     }
@@ -127,7 +124,7 @@ impl EventFormatter {
     /// the recipient does not store the message.
     fn accepted(
         &self,
-        told: &MessageFields,
+        reported: &MessageFields,
         message: &SavedMessage,
         ids: &[(&str, String)],
     ) -> Event {
@@ -137,14 +134,14 @@ impl EventFormatter {
             .position(|owner| !owner.role.sent)
             .unwrap_or(0);
         let id = ids.get(recipients).map_or("", |(_, id)| id);
-        let one = bare(told.from);
-        let other = bare(told.to);
+        let one = bare(reported.from);
+        let other = bare(reported.to);
         let key = if one <= other {
             format!("{one} {other}")
         } else {
             format!("{other} {one}")
         };
-        self.with_stanza(Topic::MessageAccepted, key, id, told, |event| {
+        self.with_stanza(Topic::MessageAccepted, key, id, reported, |event| {
             event.map(
                 "stanza_ids",
                 ids.iter().map(|(account, id)| (*account, id.as_str())),
@@ -152,17 +149,17 @@ impl EventFormatter {
         })
     }
 
-    fn archived(&self, told: &MessageFields, owner: &Owner, account: &str, id: &str) -> Event {
+    fn archived(&self, reported: &MessageFields, owner: &Owner, account: &str, id: &str) -> Event {
         let (direction, with) = if owner.role.sent {
-            ("sent", bare(told.to))
+            ("sent", bare(reported.to))
         } else {
-            ("received", bare(told.from))
+            ("received", bare(reported.from))
         };
         self.with_stanza(
             Topic::MessageArchived,
             account.to_owned(),
             id,
-            told,
+            reported,
             |event| {
                 event
                     .text("account", account)
@@ -177,27 +174,27 @@ impl EventFormatter {
         topic: Topic,
         key: String,
         id: &str,
-        told: &MessageFields,
+        reported: &MessageFields,
         more: impl Fn(&mut Object),
     ) -> Event {
         let form = |stanza: Option<&JsonString>| {
             let mut event = start_event(
                 topic,
                 Some(id),
-                &told.time,
+                &reported.time,
                 BASE_CAPACITY + stanza.map_or(0, JsonString::len),
             );
-            event.members(&told.common);
+            event.members(&reported.common);
             more(&mut event);
             match stanza {
                 Some(stanza) => event.serialized_text("stanza", stanza),
                 None => event
                     .text_or_null("stanza", None)
-                    .number("omitted_bytes", told.stanza_bytes as i64),
+                    .number("omitted_bytes", reported.stanza_bytes as i64),
             };
             event.finish()
         };
-        let mut payload = form(Some(&told.stanza));
+        let mut payload = form(Some(&reported.stanza));
         if payload.len() + key.len() > self.max_bytes {
             payload = form(None);
         }

@@ -18,8 +18,8 @@ const RECEIVED: Role = Role {
     sent: false,
 };
 
-fn formatter(most_bytes: usize) -> EventFormatter {
-    EventFormatter::new(StanzaIds::new(&[7; 16]), most_bytes)
+fn formatter(max_bytes: usize) -> EventFormatter {
+    EventFormatter::new(StanzaIds::new(&[7; 16]), max_bytes)
 }
 
 fn id(owner: u64, id: u64) -> String {
@@ -264,7 +264,7 @@ fn corrupt_row_produces_no_event() {
 #[test]
 fn best_effort_events_are_formatted() {
     let formatter = formatter(1_000_000);
-    let told = |passing: BestEffortEvent| {
+    let reported = |passing: BestEffortEvent| {
         let event = formatter.best_effort(&passing, 0);
         (
             event.key,
@@ -280,7 +280,7 @@ fn best_effort_events_are_formatted() {
     };
     let sessions = smallvec![jid("a@x/1"), jid("a@x/2")];
     let saved = Some((AccountNumber(1), MessageId(9)));
-    let (key, event) = told(BestEffortEvent::Delivered {
+    let (key, event) = reported(BestEffortEvent::Delivered {
         message: message.clone(),
         saved,
         sessions,
@@ -290,7 +290,7 @@ fn best_effort_events_are_formatted() {
         (&event["sessions"], &event["message_id"]),
         (&json!(["a@x/1", "a@x/2"]), &Value::Null)
     );
-    let (_, event) = told(BestEffortEvent::Push { message });
+    let (_, event) = reported(BestEffortEvent::Push { message });
     assert_eq!((&event["event"], event.get("id")), (&json!("push"), None));
     let status = Some("\u{1f339}".repeat(1_000));
     let presence = Some(PresenceSummary {
@@ -298,7 +298,7 @@ fn best_effort_events_are_formatted() {
         status,
         priority: -1,
     });
-    let (key, event) = told(BestEffortEvent::Presence {
+    let (key, event) = reported(BestEffortEvent::Presence {
         session: jid("a@x/1"),
         presence,
     });
@@ -307,7 +307,7 @@ fn best_effort_events_are_formatted() {
         ("a@x", &json!("available"), &json!(-1))
     );
     assert_eq!(event["status"].as_str().map(str::len), Some(1_024));
-    let (_, event) = told(BestEffortEvent::Session {
+    let (_, event) = reported(BestEffortEvent::Session {
         session: jid("a@x/1"),
         opened: false,
     });

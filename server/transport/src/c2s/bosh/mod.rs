@@ -13,7 +13,7 @@ use ahash::HashMap;
 use cluster::NodeId;
 use meerkat_base::random::random_id;
 use meerkat_router::peers::{NodeCommand, PEER_REQUEST_TIMEOUT};
-use meerkat_telemetry::limit::Bound;
+use meerkat_telemetry::limit::LimitKind;
 use parking_lot::Mutex;
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::timeout;
@@ -136,7 +136,7 @@ impl C2s {
             ..limits
         });
         Piece::Header(b"")
-            .standing_alone()
+            .standalone()
             .into_iter()
             .chain([bytes])
             .for_each(|part| scanner.feed(part));
@@ -169,7 +169,7 @@ impl C2s {
         let mut all = self.bosh.by_sid.lock();
         let has_room = all.len() < config.modules.bosh.sessions as usize;
         if !has_room {
-            self.refuse(peer.address, Bound::Sessions);
+            self.refuse(peer.address, LimitKind::Sessions);
         }
         let permit = match request
             .body

@@ -159,9 +159,9 @@ impl BoshSession {
     }
 
     fn handle_timeout(&mut self) {
-        let goes_on = self.held.is_some() && self.stage == Stage::Open;
-        self.answer(if goes_on { "" } else { " type='terminate'" }, &[]);
-        if !goes_on {
+        let continues = self.held.is_some() && self.stage == Stage::Open;
+        self.answer(if continues { "" } else { " type='terminate'" }, &[]);
+        if !continues {
             self.stage = Stage::Closed;
         }
     }
@@ -228,7 +228,7 @@ impl BoshSession {
         body.elements()
             .for_each(|element| element.write(HTTPBIND, &mut self.input));
         if body.attribute("type") == Some("terminate") {
-            self.input.extend(Piece::End.standing_alone().concat());
+            self.input.extend(Piece::End.standalone().concat());
             (self.stage, self.until) = (Stage::Closing, Instant::now() + OPEN_CLOSE_TIMEOUT);
         }
     }
@@ -247,7 +247,7 @@ impl BoshSession {
                         end = Some(" type='terminate' condition='remote-stream-error'");
                     }
                     piece
-                        .standing_alone()
+                        .standalone()
                         .iter()
                         .for_each(|part| content.extend_from_slice(part));
                 }

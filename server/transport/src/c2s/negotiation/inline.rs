@@ -121,7 +121,7 @@ impl Negotiator {
         if wanted.inactive && self.settings.reader.csi {
             session
                 .control
-                .signal(session, |said| said.active = Some(false));
+                .signal(session, |signals| signals.active = Some(false));
         }
         if router.modules().has_archives {
             let source = ArchiveSource {
@@ -146,8 +146,8 @@ impl Negotiator {
                 enable,
                 self.settings.reader.resume_seconds,
             );
-            session.control.signal(session, |said| {
-                said.enable = Some(Enable {
+            session.control.signal(session, |signals| {
+                signals.enable = Some(Enable {
                     answer: Vec::new(),
                     resume_seconds,
                 })

@@ -3,8 +3,8 @@
 
 use meerkat_services::accounts::hashing::HashingQueueFull;
 use meerkat_services::devices::{Grant, Proof};
-use meerkat_telemetry::labels::Login;
-use meerkat_telemetry::limit::Bound as Limit;
+use meerkat_telemetry::labels::LoginResult;
+use meerkat_telemetry::limit::LimitKind as Limit;
 use xmpp_core::BareJid;
 use xmpp_core::sasl::{
     AuthError, Mechanism, Password, PasswordCheck, ScramHash, ScramSecret, TokenProof,
@@ -53,7 +53,7 @@ impl Negotiator {
         let allowed = self.c2s.admission.may_log_in(self.peer.ip(), account).await;
         self.login.limited = allowed.is_err();
         allowed
-            .map_err(|bound| self.c2s.router.metrics().limit_reached(bound))
+            .map_err(|limit| self.c2s.router.metrics().limit_reached(limit))
             .is_ok()
     }
 
@@ -186,7 +186,7 @@ impl Negotiator {
         if !mechanism.is_token() {
             self.c2s.admission.logged_in(self.peer.ip(), account).await;
         }
-        self.count(mechanism, Login::Success);
+        self.count(mechanism, LoginResult::Success);
     }
 
     pub(super) async fn failed(
@@ -197,7 +197,7 @@ impl Negotiator {
     ) {
         tracing::info!(peer = %self.peer, ?account, ?mechanism, ?error, "a login failed");
         let result = if std::mem::take(&mut self.login).limited {
-            Login::Limited
+            LoginResult::Limited
         } else {
             outcome(error)
         };
@@ -212,7 +212,7 @@ impl Negotiator {
         }
     }
 
-    fn count(&self, mechanism: Mechanism, result: Login) {
+    fn count(&self, mechanism: Mechanism, result: LoginResult) {
         if let Ok(mechanism) = mechanism.name().parse() {
             self.c2s.router.metrics().login(mechanism, result);
         }
@@ -230,13 +230,13 @@ fn secret_for(mechanism: Mechanism, mut secrets: Vec<ScramSecret>) -> Option<Scr
     }
 }
 
-fn outcome(error: AuthError) -> Login {
+fn outcome(error: AuthError) -> LoginResult {
     match error {
-        AuthError::Aborted => Login::Aborted,
-        AuthError::AccountDisabled => Login::Disabled,
-        AuthError::CredentialsExpired => Login::NotAuthorized,
-        AuthError::Unavailable => Login::Temporary,
-        error if error.is_failed_login() => Login::NotAuthorized,
-        _ => Login::Malformed,
+        AuthError::Aborted => LoginResult::Aborted,
+        AuthError::AccountDisabled => LoginResult::Disabled,
+        AuthError::CredentialsExpired => LoginResult::NotAuthorized,
+        AuthError::Unavailable => LoginResult::Temporary,
+        error if error.is_failed_login() => LoginResult::NotAuthorized,
+        _ => LoginResult::Malformed,
     }
 }

@@ -2,7 +2,7 @@
 //! authoritative server.
 
 use meerkat_net::xml_stream::StreamEnd;
-use meerkat_telemetry::limit::Bound;
+use meerkat_telemetry::limit::LimitKind;
 use xmpp_core::s2s::dialback::{Dialback, Verdict, unsolicited};
 use xmpp_core::s2s::{Pair, Proof};
 use xmpp_core::{Condition, StreamCondition};
@@ -31,12 +31,12 @@ impl Stream {
                 }
             }
             Dialback::ClaimAnswer { pair, verdict } => {
-                let asked = self
+                let pending = self
                     .claiming
                     .iter()
-                    .position(|(asked, _)| asked.pair == pair)
+                    .position(|(pending, _)| pending.pair == pair)
                     .ok_or_else(unsolicited)?;
-                let (attachment, _) = self.claiming.swap_remove(asked);
+                let (attachment, _) = self.claiming.swap_remove(pending);
                 if let (Verdict::Valid, Some((first, _))) = (verdict, self.pairs.first()) {
                     self.add(Authenticated {
                         pair,
@@ -84,11 +84,11 @@ impl Stream {
             return Ok(());
         }
         self.claims += 1;
-        let most = self.s2s.config().s2s.pairs as usize;
-        if self.pairs.len() + self.verifying.len() >= most
+        let max = self.s2s.config().s2s.pairs as usize;
+        if self.pairs.len() + self.verifying.len() >= max
             || (self.pairs.is_empty() && self.claims > UNAUTHENTICATED_CLAIMS)
         {
-            self.s2s.router.metrics().limit_reached(Bound::Pairs);
+            self.s2s.router.metrics().limit_reached(LimitKind::Pairs);
             return Err(Verdict::Error(
                 Condition::ResourceConstraint,
                 "too many domain pairs on this stream".into(),
@@ -115,11 +115,11 @@ impl Stream {
     ) -> Result<(), StreamEnd> {
         self.verifying.retain(|other| *other != pair);
         let verdict = match verified {
-            Ok(ground) => self
+            Ok(verification) => self
                 .add(Authenticated {
                     pair: pair.clone(),
                     proof: Proof::Dialback,
-                    verification: ground,
+                    verification,
                 })
                 .map(|()| Verdict::Valid)?,
             // XEP-0220 section 2.2.1: an invalid key closes the stream, unless it carries other

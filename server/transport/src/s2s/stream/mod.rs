@@ -12,7 +12,7 @@ use meerkat_net::xml_stream::{NEGOTIATION_TIMEOUT, StreamEnd, XmlStream};
 use meerkat_router::federation::destination::route_address;
 use meerkat_router::federation::{RecentMessages, Signal};
 use meerkat_telemetry::federation::StreamKind;
-use meerkat_telemetry::limit::Bound;
+use meerkat_telemetry::limit::LimitKind;
 use tokio::time::Instant;
 use xmpp_core::s2s::dialback::Dialback;
 use xmpp_core::s2s::incoming::{Incoming, Step};
@@ -72,7 +72,7 @@ impl Stream {
         (stream.authenticate_by, stream._permit) = (until, Some(permit));
         stream.idle *= INCOMING_IDLE_FACTOR;
         stream.exchange.sender.uses_a_labels = incoming.uses_a_labels;
-        let begun = match step {
+        let added = match step {
             Step::Authenticated(pair) => stream.add(Authenticated {
                 pair,
                 proof: Proof::External,
@@ -81,7 +81,7 @@ impl Stream {
             Step::Dialback(dialback) => stream.handle_dialback(dialback),
             _ => Err(StreamEnd::unauthenticated()),
         };
-        tokio::spawn(stream.run(begun));
+        tokio::spawn(stream.run(added));
     }
 
     /// Starts the task of an outgoing stream.
@@ -90,7 +90,7 @@ impl Stream {
             xml,
             established,
             security,
-            verification: ground,
+            verification,
             uses_a_labels,
         } = connected;
         let features = established.features;
@@ -107,12 +107,12 @@ impl Stream {
             stream.exchange.enable();
         }
         let handle = stream.handle.clone();
-        let begun = stream.add(Authenticated {
+        let added = stream.add(Authenticated {
             pair,
             proof: established.proof,
-            verification: ground,
+            verification,
         });
-        tokio::spawn(stream.run(begun));
+        tokio::spawn(stream.run(added));
         handle
     }
 
@@ -156,16 +156,16 @@ impl Stream {
         })
     }
 
-    async fn run(mut self: Box<Self>, begun: Result<(), StreamEnd>) {
-        let Err(end) = self.serve(begun).await;
+    async fn run(mut self: Box<Self>, added: Result<(), StreamEnd>) {
+        let Err(end) = self.serve(added).await;
         Box::pin(self.finish(end)).await;
     }
 
     async fn serve(
         &mut self,
-        begun: Result<(), StreamEnd>,
+        added: Result<(), StreamEnd>,
     ) -> Result<std::convert::Infallible, StreamEnd> {
-        begun?;
+        added?;
         let mut until = self.run_maintenance()?;
         loop {
             let element = match self.exchange.next(until).await? {
@@ -337,7 +337,7 @@ impl Stream {
             .domains
             .add(&pair.theirs, &self.handle, &config.s2s)
         else {
-            router.metrics().limit_reached(Bound::Streams);
+            router.metrics().limit_reached(LimitKind::Streams);
             return Err(StreamEnd::fault(
                 StreamCondition::ResourceConstraint,
                 format!("{} has too many streams", pair.theirs),
@@ -427,11 +427,11 @@ impl Stream {
     /// depends on it.
     fn certificate_validity(&self) -> Option<Duration> {
         let (first, _) = self.pairs.first()?;
-        let rests_on_it = matches!(
+        let depends_on_stream = matches!(
             first.verification,
             PeerVerification::Certificate | PeerVerification::ParentCertificate
         ) && (!self.handle.is_incoming || first.proof == Proof::External);
-        let expires = self.handle.security.expires.filter(|_| rests_on_it)?;
+        let expires = self.handle.security.expires.filter(|_| depends_on_stream)?;
         Some(Duration::from_millis(
             ((expires as u64 + 1) * 1000).saturating_sub(self.s2s.router.now()),
         ))
@@ -442,9 +442,7 @@ impl Stream {
     fn check_pairs(&self) -> Result<(), StreamEnd> {
         for (
             Authenticated {
-                pair,
-                verification: ground,
-                ..
+                pair, verification, ..
             },
             _,
         ) in &self.pairs
@@ -457,7 +455,7 @@ impl Stream {
             }
             self.s2s
                 .admit(pair.ours.as_str(), Some(pair.theirs.as_str()))?;
-            if *ground == PeerVerification::Dns
+            if *verification == PeerVerification::Dns
                 && self.s2s.config().s2s.policy(pair.theirs.as_str()) != Policy::Dialback
             {
                 return Err(StreamEnd::fault(

@@ -92,11 +92,11 @@ fn bucket_of(value: u64) -> usize {
 
 fn upper_end(bucket: usize) -> u64 {
     let row = bucket as u64 / PARTS;
-    let place = bucket as u64 % PARTS;
+    let part = bucket as u64 % PARTS;
     if row == 0 {
-        place
+        part
     } else {
-        ((PARTS + place + 1) << (row - 1)) - 1
+        ((PARTS + part + 1) << (row - 1)) - 1
     }
 }
 

@@ -7,7 +7,7 @@ use std::time::Instant;
 use super::histogram::Histogram;
 
 /// Maximum number of error messages kept. Further errors are only counted.
-const MOST_TROUBLES: usize = 5;
+const PROBLEMS_MAX: usize = 5;
 
 pub struct Meter {
     /// A random number that every stanza of this run carries.
@@ -24,7 +24,7 @@ pub struct Meter {
     stale: AtomicU64,
     latency: Mutex<Histogram>,
     lateness: Mutex<Histogram>,
-    troubles: Mutex<Vec<String>>,
+    problems: Mutex<Vec<String>>,
 }
 
 impl Meter {
@@ -40,7 +40,7 @@ impl Meter {
             stale: AtomicU64::new(0),
             latency: Mutex::new(Histogram::new()),
             lateness: Mutex::new(Histogram::new()),
-            troubles: Mutex::new(Vec::new()),
+            problems: Mutex::new(Vec::new()),
         }
     }
 
@@ -97,12 +97,12 @@ impl Meter {
     }
 
     /// Records an error, such as a bounced message or a lost session.
-    pub fn trouble(&self, text: impl FnOnce() -> String) {
+    pub fn record_problem(&self, text: impl FnOnce() -> String) {
         self.errors.fetch_add(1, Ordering::Relaxed);
-        if let Ok(mut troubles) = self.troubles.lock()
-            && troubles.len() < MOST_TROUBLES
+        if let Ok(mut problems) = self.problems.lock()
+            && problems.len() < PROBLEMS_MAX
         {
-            troubles.push(text());
+            problems.push(text());
         }
     }
 
@@ -110,10 +110,10 @@ impl Meter {
         self.errors.load(Ordering::Relaxed)
     }
 
-    pub fn troubles(&self) -> Vec<String> {
-        self.troubles
+    pub fn problems(&self) -> Vec<String> {
+        self.problems
             .lock()
-            .map(|troubles| troubles.clone())
+            .map(|problems| problems.clone())
             .unwrap_or_default()
     }
 

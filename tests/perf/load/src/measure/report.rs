@@ -76,7 +76,7 @@ pub struct Stopwatch {
     database: Option<CpuTime>,
     tool: CpuTime,
     machine: Option<CpuTime>,
-    began: Instant,
+    started: Instant,
 }
 
 impl Stopwatch {
@@ -101,7 +101,7 @@ impl Stopwatch {
             database,
             tool,
             machine,
-            began: Instant::now(),
+            started: Instant::now(),
         })
     }
 
@@ -112,7 +112,7 @@ impl Stopwatch {
         operations: u64,
         latency_us: Option<Latency>,
     ) -> Result<Phase> {
-        let seconds = self.began.elapsed().as_secs_f64();
+        let seconds = self.started.elapsed().as_secs_f64();
         let server = self
             .process
             .map(|of| of.server.cpu_time())
@@ -171,7 +171,7 @@ impl Faults {
     pub fn of(meter: &Meter) -> Faults {
         Faults {
             errors: meter.errors(),
-            troubles: meter.troubles(),
+            troubles: meter.problems(),
             ..Faults::default()
         }
     }
@@ -207,8 +207,8 @@ impl fmt::Display for Report {
             faults.out_of_order, faults.errors
         )?;
         writeln!(f, ", unacknowledged {}", faults.unacknowledged)?;
-        for trouble in &faults.troubles {
-            writeln!(f, "  {:<22} {trouble}", "error")?;
+        for error in &faults.troubles {
+            writeln!(f, "  {:<22} {error}", "error")?;
         }
         Ok(())
     }

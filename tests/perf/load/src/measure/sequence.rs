@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 use std::ops::Range;
 
 /// Maximum number of gaps tracked. Messages in older gaps count as lost even if they arrive later.
-const MOST_GAPS: usize = 4096;
+const GAPS_MAX: usize = 4096;
 
 #[derive(Default)]
 pub struct Sequence {
@@ -43,7 +43,7 @@ impl Sequence {
     }
 
     fn remember(&mut self, gap: Range<u64>) {
-        if self.missing.len() >= MOST_GAPS
+        if self.missing.len() >= GAPS_MAX
             && let Some(oldest) = self.missing.pop_front()
         {
             self.forgotten += oldest.end - oldest.start;
@@ -53,17 +53,17 @@ impl Sequence {
 
     /// Removes a number from the gaps. Returns whether it was missing.
     fn fill(&mut self, number: u64) -> bool {
-        let Some(place) = self.missing.iter().position(|gap| gap.contains(&number)) else {
+        let Some(index) = self.missing.iter().position(|gap| gap.contains(&number)) else {
             return false;
         };
-        let Some(gap) = self.missing.remove(place) else {
+        let Some(gap) = self.missing.remove(index) else {
             return false;
         };
         if number + 1 < gap.end {
-            self.missing.insert(place, number + 1..gap.end);
+            self.missing.insert(index, number + 1..gap.end);
         }
         if gap.start < number {
-            self.missing.insert(place, gap.start..number);
+            self.missing.insert(index, gap.start..number);
         }
         true
     }
@@ -113,11 +113,11 @@ mod tests {
 
     #[test]
     fn gaps_beyond_the_limit_count_as_lost() {
-        let odd: Vec<u64> = (0..=2 * MOST_GAPS as u64 + 10)
+        let odd: Vec<u64> = (0..=2 * GAPS_MAX as u64 + 10)
             .filter(|number| number % 2 == 1)
             .collect();
         let sequence = after(&odd);
-        assert_eq!(sequence.missing.len(), MOST_GAPS);
+        assert_eq!(sequence.missing.len(), GAPS_MAX);
         assert_eq!(sequence.lost(odd.len() as u64 * 2), odd.len() as u64);
     }
 }

@@ -23,11 +23,11 @@ use crate::xmpp::scan;
 use crate::xmpp::session::Session;
 
 /// Timeout for one page.
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 /// Timeout for filling the archives. A server may fsync each message.
 const FILLING: Duration = Duration::from_secs(600);
 /// Delay before the first query, so that deferred writes can finish.
-const CALM: Duration = Duration::from_secs(1);
+const QUIET_PERIOD: Duration = Duration::from_secs(1);
 /// Messages in flight while the archives are filled.
 const WINDOW: u64 = 50;
 
@@ -75,9 +75,9 @@ pub async fn run(options: &Archive) -> Result<Report> {
     let writer = writer.into_iter().next().ok_or(LoadError::Closed)?;
     let (writer, sessions) = tokio::try_join!(
         send_all(writer, &templates, options.messages, WINDOW, &meter),
-        hear_all(sessions, options.messages, &meter)
+        receive_all(sessions, options.messages, &meter)
     )?;
-    sleep(CALM).await;
+    sleep(QUIET_PERIOD).await;
 
     let stop = Arc::new(AtomicBool::new(false));
     let working: Vec<_> = sessions
@@ -121,11 +121,13 @@ pub async fn run(options: &Archive) -> Result<Report> {
         ("tls", json!(format!("{:?}", options.target.tls))),
     ]);
     let Faults {
-        errors, troubles, ..
+        errors,
+        troubles: problems,
+        ..
     } = Faults::of(&meter);
     let faults = Faults {
         errors,
-        troubles,
+        troubles: problems,
         ..faults
     };
     let findings = BTreeMap::from([("of earlier runs", json!(meter.stale()))]);
@@ -139,7 +141,7 @@ pub async fn run(options: &Archive) -> Result<Report> {
 }
 
 /// Receives the messages sent to the readers, so that none remain queued.
-async fn hear_all(
+async fn receive_all(
     sessions: Vec<Session>,
     messages: u64,
     meter: &Arc<Meter>,
@@ -151,13 +153,13 @@ async fn hear_all(
         let meter = meter.clone();
         async move {
             let mut session = session.ok_or(LoadError::Closed)?;
-            let mut heard = 0;
+            let mut received = 0;
             let all = session.until(|stanza, _| {
                 match mark::find(stanza) {
-                    Some(mark) if mark.run == meter.run => heard += 1,
+                    Some(mark) if mark.run == meter.run => received += 1,
                     _ => note_bounce(stanza, &meter),
                 }
-                heard >= messages
+                received >= messages
             });
             timeout(FILLING, all)
                 .await
@@ -196,11 +198,11 @@ impl Walker {
         let mut sequence = Sequence::default();
         let mut after = None;
         while !self.stop.load(Ordering::Relaxed) {
-            let asked = self.meter.now();
+            let sent_at = self.meter.now();
             let end = self
                 .read(&mut session, after.as_deref(), &mut sequence)
                 .await?;
-            self.meter.count_arrived(self.meter.now(), &[asked]);
+            self.meter.count_arrived(self.meter.now(), &[sent_at]);
             after = end.last;
             if end.complete || after.is_none() {
                 seen.lost += sequence.lost(self.messages);
@@ -236,7 +238,7 @@ impl Walker {
             let tag = scan::start_tag(stanza);
             if tag.starts_with(b"<iq") && scan::attribute(tag, "id") == Some(b"page") {
                 if scan::attribute(tag, "type") == Some(b"error") {
-                    self.meter.trouble(|| scan::excerpt(stanza));
+                    self.meter.record_problem(|| scan::excerpt(stanza));
                 }
                 let fin = scan::elements(stanza, "fin").next().unwrap_or_default();
                 let complete = matches!(scan::attribute(fin, "complete"), Some(b"true" | b"1"));
@@ -255,7 +257,7 @@ impl Walker {
             }
             false
         });
-        timeout(PATIENCE, answered)
+        timeout(TIMEOUT, answered)
             .await
             .map_err(|_| LoadError::Timeout("a page"))??;
         end.ok_or(LoadError::Closed)

@@ -6,10 +6,10 @@ use std::sync::Arc;
 use clap::Args;
 use serde_json::json;
 
-use super::conversation::{Beat, Conversation};
+use super::conversation::{Conversation, Pacing};
 use super::{dialer, log_in_at, process};
 use crate::error::{LoadError, Result};
-use crate::flow::{Flow, Listener, Pace, Talker};
+use crate::flow::{Flow, Listener, Pace, Sender};
 use crate::mark::Template;
 use crate::measure::meter::Meter;
 use crate::measure::report::Report;
@@ -56,7 +56,7 @@ pub struct Chat {
 
 pub async fn run(options: &Chat) -> Result<Report> {
     let process = process(&options.output)?;
-    let beat = options.rate.map(interval).transpose()?;
+    let pacing = options.rate.map(interval).transpose()?;
     let mut dialers = vec![dialer(&options.target, options.pairs * 2).await?];
     if let Some(across) = &options.across {
         let domain = options
@@ -80,7 +80,7 @@ pub async fn run(options: &Chat) -> Result<Report> {
     let sessions = log_in_at(&dialers, &options.target, first, options.pairs * 2, every).await?;
 
     let meter = Arc::new(Meter::new());
-    let beat = beat.map(|interval| Beat {
+    let pacing = pacing.map(|interval| Pacing {
         first: meter.now() + HEAD_START_NS,
         interval,
     });
@@ -92,7 +92,7 @@ pub async fn run(options: &Chat) -> Result<Report> {
         fan: 1,
         unit: "message",
         name: "chat",
-        beat,
+        pacing,
     };
     let mut sessions = sessions.into_iter();
     let mut size = 0;
@@ -107,7 +107,7 @@ pub async fn run(options: &Chat) -> Result<Report> {
         );
         size = template.size();
         let flow = Arc::new(Flow::default());
-        let pace = pace(options, beat, pair as u64);
+        let pace = pace(options, pacing, pair as u64);
         conversation.flows.push(flow.clone());
         conversation.listeners.push(Listener::new(
             juliet,
@@ -115,7 +115,7 @@ pub async fn run(options: &Chat) -> Result<Report> {
             pair,
             vec![flow.clone()],
         ));
-        conversation.talkers.push(Talker {
+        conversation.talkers.push(Sender {
             session: romeo,
             template,
             flow,
@@ -143,10 +143,10 @@ pub async fn run(options: &Chat) -> Result<Report> {
     })
 }
 
-/// Returns `target` with the host and port replaced by `place`.
-pub fn at(target: &Target, place: &str) -> Result<Target> {
-    let wrong = || LoadError::Options(format!("{place} is not HOST:PORT"));
-    let (host, port) = place.rsplit_once(':').ok_or_else(wrong)?;
+/// Returns `target` with the host and port replaced by `address`.
+pub fn at(target: &Target, address: &str) -> Result<Target> {
+    let wrong = || LoadError::Options(format!("{address} is not HOST:PORT"));
+    let (host, port) = address.rsplit_once(':').ok_or_else(wrong)?;
     Ok(Target {
         host: host.to_owned(),
         port: port.parse().map_err(|_| wrong())?,
@@ -162,15 +162,15 @@ pub fn address(to: Address, session: &Session) -> String {
     crate::xmpp::scan::escape(jid)
 }
 
-fn pace(options: &Chat, beat: Option<Beat>, pair: u64) -> Pace {
-    match beat {
+fn pace(options: &Chat, pacing: Option<Pacing>, pair: u64) -> Pace {
+    match pacing {
         None => Pace::Window {
             messages: options.window.max(1),
             fan: 1,
         },
-        Some(beat) => Pace::Schedule {
-            first: beat.first + pair * beat.interval,
-            interval: beat.interval * options.pairs as u64,
+        Some(pacing) => Pace::Schedule {
+            first: pacing.first + pair * pacing.interval,
+            interval: pacing.interval * options.pairs as u64,
         },
     }
 }

@@ -11,7 +11,7 @@ use tokio::task::JoinHandle;
 use tokio::time::{Instant, sleep};
 
 use crate::error::{LoadError, Result};
-use crate::flow::{Flow, Listener, Talker};
+use crate::flow::{Flow, Listener, Sender};
 use crate::measure::meter::Meter;
 use crate::measure::process::Measured;
 use crate::measure::report::{Faults, Phase, Stopwatch};
@@ -21,13 +21,13 @@ use crate::options::Period;
 const QUIET: Duration = Duration::from_secs(5);
 /// Time to listen for duplicates after all messages have arrived.
 const DUPLICATES: Duration = Duration::from_millis(300);
-const LOOK_EVERY: Duration = Duration::from_millis(20);
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
 /// The pacer wakes talkers at most this often; messages due in between are sent together.
 const PACER_STEP: Duration = Duration::from_micros(50);
 
 pub struct Conversation {
     pub meter: Arc<Meter>,
-    pub talkers: Vec<Talker>,
+    pub talkers: Vec<Sender>,
     pub listeners: Vec<Listener>,
     /// All flows, by number.
     pub flows: Vec<Arc<Flow>>,
@@ -36,12 +36,12 @@ pub struct Conversation {
     pub unit: &'static str,
     pub name: &'static str,
     /// The open loop's start time and interval, in nanoseconds. `None` in a closed loop.
-    pub beat: Option<Beat>,
+    pub pacing: Option<Pacing>,
 }
 
 /// The open loop's schedule: message `k` of the run belongs to flow `k % flows`.
 #[derive(Clone, Copy)]
-pub struct Beat {
+pub struct Pacing {
     pub first: u64,
     pub interval: u64,
 }
@@ -56,7 +56,7 @@ impl Conversation {
             fan,
             unit,
             name,
-            beat,
+            pacing,
         } = self;
         let (stop, stopped) = watch::channel(false);
         let listeners: Vec<_> = listeners
@@ -67,7 +67,7 @@ impl Conversation {
             .into_iter()
             .map(|talker| tokio::spawn(talker.run(stopped.clone())))
             .collect();
-        let pacer = beat.map(|beat| Pacer::start(beat, flows.clone(), meter.clone()));
+        let pacer = pacing.map(|pacing| Pacer::start(pacing, flows.clone(), meter.clone()));
 
         sleep(Duration::from_secs_f64(period.warmup)).await;
         let stopwatch = Stopwatch::start(process)?;
@@ -93,7 +93,7 @@ async fn drain(meter: &Meter, fan: u64, limit: Duration) {
     let mut last = (meter.sent(), meter.arrived());
     let mut progress = Instant::now();
     while Instant::now() < deadline && progress.elapsed() < QUIET {
-        sleep(LOOK_EVERY).await;
+        sleep(POLL_INTERVAL).await;
         let now = (meter.sent(), meter.arrived());
         if now == last && now.0 * fan == now.1 {
             return sleep(DUPLICATES).await;
@@ -145,7 +145,7 @@ struct Pacer {
 }
 
 impl Pacer {
-    fn start(beat: Beat, flows: Vec<Arc<Flow>>, meter: Arc<Meter>) -> Pacer {
+    fn start(pacing: Pacing, flows: Vec<Arc<Flow>>, meter: Arc<Meter>) -> Pacer {
         let stop = Arc::new(AtomicBool::new(false));
         let stopping = stop.clone();
         let thread = thread::spawn(move || {
@@ -153,17 +153,17 @@ impl Pacer {
             while !stopping.load(Ordering::Relaxed) {
                 let now = meter.now();
                 let due = now
-                    .checked_sub(beat.first)
-                    .map_or(0, |elapsed| elapsed / beat.interval + 1);
+                    .checked_sub(pacing.first)
+                    .map_or(0, |elapsed| elapsed / pacing.interval + 1);
                 // One wake-up covers all due messages of a flow.
                 let from = woken.max(due.saturating_sub(flows.len() as u64));
-                for flow in
-                    (from..due).filter_map(|beat| flows.get((beat % flows.len() as u64) as usize))
+                for flow in (from..due)
+                    .filter_map(|pacing| flows.get((pacing % flows.len() as u64) as usize))
                 {
                     flow.wake();
                 }
                 woken = due;
-                let next = beat.first + due * beat.interval;
+                let next = pacing.first + due * pacing.interval;
                 thread::sleep(
                     Duration::from_nanos(next.saturating_sub(meter.now())).max(PACER_STEP),
                 );

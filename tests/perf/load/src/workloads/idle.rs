@@ -16,7 +16,7 @@ use crate::measure::process::Memory;
 use crate::measure::report::{Faults, Report, Stopwatch};
 use crate::options::{Acknowledgement, Output, Target};
 use crate::xmpp::dialer::Dialer;
-use crate::xmpp::login::Wish;
+use crate::xmpp::login::LoginOptions;
 use crate::xmpp::session::Session;
 
 #[derive(Args, Debug)]
@@ -135,7 +135,7 @@ async fn hold(
                 let resource = format!("idle-{}", number % per_account);
                 let account = first + number / per_account;
                 dialer
-                    .log_in(Wish {
+                    .log_in(LoginOptions {
                         account,
                         resource: &resource,
                         presence,
@@ -155,6 +155,6 @@ async fn hold(
 
 async fn keep(mut session: Session, meter: Arc<Meter>) {
     if let Err(error) = session.hold().await {
-        meter.trouble(|| format!("{}: {error}", session.jid));
+        meter.record_problem(|| format!("{}: {error}", session.jid));
     }
 }

@@ -16,7 +16,7 @@ use crate::measure::meter::Meter;
 use crate::measure::report::{Faults, Report, Stopwatch};
 use crate::options::{Output, Period, Target};
 use crate::xmpp::dialer::Dialer;
-use crate::xmpp::login::Wish;
+use crate::xmpp::login::LoginOptions;
 
 /// Number of source addresses. Closed connections keep their ports for a minute, so one is not
 /// enough.
@@ -52,8 +52,8 @@ pub async fn run(options: &Login) -> Result<Report> {
         target.sources = Some(SOURCES);
     }
     let mut nodes = vec![dialer(&target, options.concurrency).await?];
-    for place in &options.across {
-        nodes.push(dialer(&at(&target, place)?, options.concurrency).await?);
+    for address in &options.across {
+        nodes.push(dialer(&at(&target, address)?, options.concurrency).await?);
     }
     let nodes = Arc::new(Nodes(nodes));
     // Log in each account once beforehand to derive and cache its SCRAM keys (PBKDF2). Any failure
@@ -143,34 +143,34 @@ struct Turn {
 async fn work(nodes: Arc<Nodes>, turn: Arc<Turn>, meter: Arc<Meter>) {
     while !turn.stop.load(Ordering::Relaxed) {
         let account = turn.next.fetch_add(1, Ordering::Relaxed) % turn.accounts;
-        let begun = meter.now();
+        let started = meter.now();
         let taken = match nodes.of(account) {
             Ok(node) => log_in_and_out(node, turn.first + account, turn.presence).await,
             Err(error) => Err(error),
         };
         match taken {
             Ok(taken) => {
-                let bound = begun + u64::try_from(taken.as_nanos()).unwrap_or(0);
-                meter.count_arrived(bound, &[begun]);
+                let bound = started + u64::try_from(taken.as_nanos()).unwrap_or(0);
+                meter.count_arrived(bound, &[started]);
             }
-            Err(error) => meter.trouble(|| error.to_string()),
+            Err(error) => meter.record_problem(|| error.to_string()),
         }
     }
 }
 
 /// Logs in and out. Returns the time from connecting to the bound session, excluding the logout.
 async fn log_in_and_out(dialer: &Dialer, account: usize, presence: bool) -> Result<Duration> {
-    let begun = Instant::now();
+    let started = Instant::now();
     // Use a new resource for each login, to avoid a conflict with a session that is still closing.
     let resource = format!("load-{:08x}", rand::random::<u32>());
-    let wish = Wish {
+    let login_options = LoginOptions {
         account,
         resource: &resource,
         presence,
         acknowledge_every: None,
     };
-    let session = dialer.log_in(wish).await?;
-    let taken = begun.elapsed();
+    let session = dialer.log_in(login_options).await?;
+    let taken = started.elapsed();
     session.close().await;
     Ok(taken)
 }

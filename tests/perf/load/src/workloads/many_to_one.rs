@@ -10,7 +10,7 @@ use super::chat::address;
 use super::conversation::Conversation;
 use super::{dialer, log_in_accounts, process};
 use crate::error::{LoadError, Result};
-use crate::flow::{Flow, Listener, Pace, Talker};
+use crate::flow::{Flow, Listener, Pace, Sender};
 use crate::mark::Template;
 use crate::measure::meter::Meter;
 use crate::measure::report::Report;
@@ -60,7 +60,7 @@ pub async fn run(options: &ManyToOne) -> Result<Report> {
     let talkers = sessions
         .zip(&flows)
         .enumerate()
-        .map(|(number, (session, flow))| Talker {
+        .map(|(number, (session, flow))| Sender {
             session,
             template: Template::message(
                 &to,
@@ -83,7 +83,7 @@ pub async fn run(options: &ManyToOne) -> Result<Report> {
         fan: 1,
         unit: "message",
         name: "many to one",
-        beat: None,
+        pacing: None,
     };
     let (phase, faults) = conversation.run(&options.period, process).await?;
     let settings = BTreeMap::from([

@@ -10,7 +10,7 @@ use crate::error::{LoadError, Result};
 use crate::measure::process::{Measured, Process, open_files_limit};
 use crate::options::{Output, Target};
 use crate::xmpp::dialer::Dialer;
-use crate::xmpp::login::Wish;
+use crate::xmpp::login::LoginOptions;
 use crate::xmpp::session::Session;
 
 pub mod archive;
@@ -63,21 +63,21 @@ where
     F: FnMut(usize) -> Fut,
     Fut: Future<Output = Result<T>> + Send + 'static,
 {
-    let mut made: Vec<Option<T>> = (0..count).map(|_| None).collect();
+    let mut results: Vec<Option<T>> = (0..count).map(|_| None).collect();
     let mut running = JoinSet::new();
-    let mut begun = 0;
+    let mut started = 0;
     loop {
-        while begun < count && running.len() < concurrency.max(1) {
-            let number = begun;
+        while started < count && running.len() < concurrency.max(1) {
+            let number = started;
             let future = make(number);
             running.spawn(async move { (number, future.await) });
-            begun += 1;
+            started += 1;
         }
         match running.join_next().await {
-            None => return Ok(made.into_iter().flatten().collect()),
-            Some(Ok((number, Ok(thing)))) => {
-                if let Some(place) = made.get_mut(number) {
-                    *place = Some(thing);
+            None => return Ok(results.into_iter().flatten().collect()),
+            Some(Ok((number, Ok(value)))) => {
+                if let Some(slot) = results.get_mut(number) {
+                    *slot = Some(value);
                 }
             }
             Some(Ok((_, Err(error)))) => return Err(error),
@@ -97,9 +97,9 @@ where
     F: Future<Output = Result<T>> + Send + 'static,
 {
     let count = of.len();
-    let mut making = of.into_iter().map(make).collect::<Vec<_>>().into_iter();
+    let mut pending = of.into_iter().map(make).collect::<Vec<_>>().into_iter();
     in_parallel(count, count, |_| {
-        let next = making.next();
+        let next = pending.next();
         async move {
             next.ok_or_else(|| LoadError::Options("a session is missing".into()))?
                 .await
@@ -143,14 +143,14 @@ pub async fn log_in_at(
             .cloned();
         async move {
             let account = first + number;
-            let wish = Wish {
+            let login_options = LoginOptions {
                 account,
                 resource: "load",
                 presence: true,
                 acknowledge_every,
             };
             let dialer = dialer.ok_or_else(|| LoadError::Options("no server".into()))?;
-            let mut session = dialer.log_in(wish).await?;
+            let mut session = dialer.log_in(login_options).await?;
             session.round_trip(ROUND_TRIP_TIMEOUT, |_| {}).await?;
             Ok(session)
         }

@@ -18,7 +18,7 @@ use crate::measure::report::{Faults, Report, Stopwatch};
 use crate::measure::sequence::Sequence;
 use crate::options::{Acknowledgement, Output, Target};
 use crate::xmpp::dialer::Dialer;
-use crate::xmpp::login::Wish;
+use crate::xmpp::login::LoginOptions;
 use crate::xmpp::session::Session;
 
 /// Timeout for the confirmation of one window of messages.
@@ -26,7 +26,7 @@ const CONFIRM_TIMEOUT: Duration = Duration::from_secs(60);
 /// Time to listen for duplicates after all messages have arrived.
 const DUPLICATES: Duration = Duration::from_millis(500);
 /// Delay before the recipients log in, so that deferred writes can finish.
-const CALM: Duration = Duration::from_secs(1);
+const QUIET_PERIOD: Duration = Duration::from_secs(1);
 
 #[derive(Args, Debug)]
 pub struct Offline {
@@ -70,7 +70,7 @@ pub async fn run(options: &Offline) -> Result<Report> {
         None,
     );
     let emptied = emptied.await?;
-    sleep(CALM).await;
+    sleep(QUIET_PERIOD).await;
     close_all(emptied).await;
     let senders = log_in_accounts(
         &dialer,
@@ -88,7 +88,7 @@ pub async fn run(options: &Offline) -> Result<Report> {
     meter.end();
     let store_latency = meter.latency().latency();
     let stored = stopwatch.stop("store", "message", total, store_latency)?;
-    sleep(CALM).await;
+    sleep(QUIET_PERIOD).await;
 
     let stopwatch = Stopwatch::start(process)?;
     let (faults, seconds) = collect(options, &dialer, &meter).await?;
@@ -170,16 +170,16 @@ pub async fn send_all(
 ) -> Result<Session> {
     let mut sent_at = Vec::new();
     let last = (messages, templates.len());
-    for (number, place) in
-        (0..messages).flat_map(|number| (0..last.1).map(move |place| (number, place)))
+    for (number, index) in
+        (0..messages).flat_map(|number| (0..last.1).map(move |index| (number, index)))
     {
-        let Some(template) = templates.get(place) else {
+        let Some(template) = templates.get(index) else {
             continue;
         };
         let now = meter.now();
         template.write(number, now, session.outbox().stanza());
         sent_at.push(now);
-        let final_one = number + 1 == messages && place + 1 == last.1;
+        let final_one = number + 1 == messages && index + 1 == last.1;
         if sent_at.len() as u64 == window || final_one {
             confirm(&mut session, meter).await?;
             meter.count_arrived(meter.now(), &sent_at);
@@ -214,14 +214,14 @@ async fn collect(
         |recipient| {
             let dialer = dialer.clone();
             let meter = meter.clone();
-            let wish = Wish {
+            let login_options = LoginOptions {
                 account: first_recipient + recipient,
                 resource: "load",
                 presence: true,
                 acknowledge_every: options.acknowledgement.every(),
             };
             async move {
-                let session = dialer.log_in(wish).await?;
+                let session = dialer.log_in(login_options).await?;
                 Ok(collect_one(session, recipient, messages, patience, &meter).await)
             }
         },
@@ -247,7 +247,7 @@ async fn collect_one(
     patience: Duration,
     meter: &Meter,
 ) -> (Sequence, f64) {
-    let begun = Instant::now();
+    let started = Instant::now();
     let mut sequence = Sequence::default();
     if messages > 0 {
         let all = session.until(|stanza, _| {
@@ -255,10 +255,10 @@ async fn collect_one(
             sequence.unique == messages
         });
         if let Ok(Err(error)) = timeout(patience, all).await {
-            meter.trouble(|| error.to_string());
+            meter.record_problem(|| error.to_string());
         }
     }
-    let seconds = begun.elapsed().as_secs_f64();
+    let seconds = started.elapsed().as_secs_f64();
     // Listen for duplicates.
     let more = session.until(|stanza, _| {
         count(stanza, recipient, &mut sequence, meter);
@@ -273,7 +273,9 @@ fn count(stanza: &[u8], recipient: usize, sequence: &mut Sequence, meter: &Meter
     match mark::find(stanza) {
         Some(mark) if mark.run != meter.run => meter.count_stale(),
         Some(mark) if mark.flow as usize != recipient => {
-            meter.trouble(|| format!("recipient {recipient} received a message for {}", mark.flow));
+            meter.record_problem(|| {
+                format!("recipient {recipient} received a message for {}", mark.flow)
+            });
         }
         Some(mark) => {
             sequence.arrived(mark.number);

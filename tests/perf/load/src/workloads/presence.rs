@@ -12,7 +12,7 @@ use super::conversation::Conversation;
 use super::roster::{self, Size};
 use super::{dialer, each, log_in_accounts, process};
 use crate::error::Result;
-use crate::flow::{Flow, Listener, Pace, Talker};
+use crate::flow::{Flow, Listener, Pace, Sender};
 use crate::mark::Template;
 use crate::measure::meter::Meter;
 use crate::measure::report::Report;
@@ -21,7 +21,7 @@ use crate::xmpp::pep;
 use crate::xmpp::session::Session;
 
 /// Time for the initial presence broadcasts to finish after the logins.
-const CALM: Duration = Duration::from_secs(2);
+const QUIET_PERIOD: Duration = Duration::from_secs(2);
 
 #[derive(Args, Debug)]
 pub struct Presence {
@@ -43,14 +43,14 @@ pub struct Presence {
 
 /// The kind of update that users send.
 #[derive(Clone, Copy, PartialEq)]
-pub enum News {
+pub enum UpdateKind {
     Status,
     Item,
 }
 
-impl News {
+impl UpdateKind {
     fn workload(self) -> &'static str {
-        if self == News::Item {
+        if self == UpdateKind::Item {
             "pep"
         } else {
             "presence"
@@ -58,7 +58,7 @@ impl News {
     }
 }
 
-pub async fn run(options: &Presence, news: News) -> Result<Report> {
+pub async fn run(options: &Presence, kind: UpdateKind) -> Result<Report> {
     let process = process(&options.output)?;
     let size = options.size;
     let count = size.users + size.contacts;
@@ -67,18 +67,18 @@ pub async fn run(options: &Presence, news: News) -> Result<Report> {
     // Create the subscriptions in a separate login, so that the measurement does not depend on
     // whether they already existed.
     let sessions = log_in_accounts(&dialer, &options.target, first, count, None).await?;
-    let (sessions, made) = roster::subscribe(sessions, size).await?;
+    let (sessions, created) = roster::subscribe(sessions, size).await?;
     roster::close_all(sessions).await;
     let every = options.acknowledgement.every();
     let sessions = log_in_accounts(&dialer, &options.target, first, count, every).await?;
-    tokio::time::sleep(CALM).await;
-    let sessions = if news == News::Item {
-        ask_for_events(sessions).await?
+    tokio::time::sleep(QUIET_PERIOD).await;
+    let sessions = if kind == UpdateKind::Item {
+        request_events(sessions).await?
     } else {
         sessions
     };
 
-    let conversation = conversation(sessions, size, options.window, news);
+    let conversation = conversation(sessions, size, options.window, kind);
     let (phase, faults) = conversation.run(&options.period, process).await?;
     let settings = BTreeMap::from([
         ("users", json!(size.users)),
@@ -87,9 +87,9 @@ pub async fn run(options: &Presence, news: News) -> Result<Report> {
         ("tls", json!(format!("{:?}", options.target.tls))),
         ("sm", json!(options.acknowledgement.sm)),
     ]);
-    let findings = BTreeMap::from([("subscriptions made", json!(made))]);
+    let findings = BTreeMap::from([("subscriptions made", json!(created))]);
     Ok(Report {
-        workload: news.workload(),
+        workload: kind.workload(),
         settings,
         phases: vec![phase],
         faults,
@@ -99,13 +99,13 @@ pub async fn run(options: &Presence, news: News) -> Result<Report> {
 
 /// Advertises interest in PEP events. All sessions then read for a fixed time, because the server
 /// may query the capabilities of one session or of all.
-async fn ask_for_events(sessions: Vec<Session>) -> Result<Vec<Session>> {
+async fn request_events(sessions: Vec<Session>) -> Result<Vec<Session>> {
     each(sessions, |mut session| async move {
         session
             .outbox()
             .stanza()
             .extend_from_slice(pep::presence().as_bytes());
-        tokio::time::timeout(CALM, session.until(|_, _| false))
+        tokio::time::timeout(QUIET_PERIOD, session.until(|_, _| false))
             .await
             .unwrap_or(Ok(()))?;
         Ok(session)
@@ -113,7 +113,7 @@ async fn ask_for_events(sessions: Vec<Session>) -> Result<Vec<Session>> {
     .await
 }
 
-fn conversation(sessions: Vec<Session>, size: Size, window: u64, news: News) -> Conversation {
+fn conversation(sessions: Vec<Session>, size: Size, window: u64, kind: UpdateKind) -> Conversation {
     let meter = Arc::new(Meter::new());
     let fan = size.contacts.max(1) as u64;
     let flows: Vec<Arc<Flow>> = (0..size.users).map(|_| Arc::new(Flow::default())).collect();
@@ -121,11 +121,11 @@ fn conversation(sessions: Vec<Session>, size: Size, window: u64, news: News) -> 
     let mut listeners = Vec::new();
     for (number, session) in sessions.into_iter().enumerate() {
         match flows.get(number) {
-            Some(flow) => talkers.push(Talker {
+            Some(flow) => talkers.push(Sender {
                 session,
-                template: match news {
-                    News::Status => Template::presence(meter.run, number as u32),
-                    News::Item => Template::publish(pep::NODE, meter.run, number as u32),
+                template: match kind {
+                    UpdateKind::Status => Template::presence(meter.run, number as u32),
+                    UpdateKind::Item => Template::publish(pep::NODE, meter.run, number as u32),
                 },
                 flow: flow.clone(),
                 meter: meter.clone(),
@@ -144,7 +144,7 @@ fn conversation(sessions: Vec<Session>, size: Size, window: u64, news: News) -> 
         flows,
         fan,
         unit: "delivery",
-        name: news.workload(),
-        beat: None,
+        name: kind.workload(),
+        pacing: None,
     }
 }

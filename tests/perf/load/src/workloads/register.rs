@@ -39,22 +39,22 @@ pub async fn run(options: &Register) -> Result<Option<Report>> {
         return Ok(None);
     }
     let stopwatch = Stopwatch::start(process(&options.output)?)?;
-    let made = in_parallel(options.count, options.target.setup_concurrency, |number| {
+    let created = in_parallel(options.count, options.target.setup_concurrency, |number| {
         let dialer = dialer.clone();
         async move { dialer.register(first + number).await }
     })
     .await?;
-    let there = made
+    let existing = created
         .iter()
         .filter(|registered| **registered == Registered::WasThere)
         .count();
-    let new = made.len() - there;
+    let new = created.len() - existing;
     let phase = stopwatch.stop("registration", "account", new as u64, None)?;
     let settings = BTreeMap::from([
         ("accounts", json!(options.count)),
         ("first", json!(scan::escape(&dialer.bare_jid(first)))),
     ]);
-    let findings = BTreeMap::from([("were there before", json!(there))]);
+    let findings = BTreeMap::from([("were there before", json!(existing))]);
     Ok(Some(Report {
         workload: "register",
         settings,

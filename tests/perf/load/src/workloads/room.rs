@@ -9,10 +9,10 @@ use serde_json::json;
 use tokio::sync::{Barrier, Semaphore};
 use tokio::time::timeout;
 
-use super::conversation::{Beat, Conversation};
+use super::conversation::{Conversation, Pacing};
 use super::{chat, dialer, each, log_in_accounts, process};
 use crate::error::{LoadError, Result};
-use crate::flow::{Flow, Listener, Pace, Talker};
+use crate::flow::{Flow, Listener, Pace, Sender};
 use crate::mark::Template;
 use crate::measure::meter::Meter;
 use crate::measure::report::{Report, Stopwatch};
@@ -99,7 +99,7 @@ pub async fn run(options: &Room) -> Result<Report> {
     let stopwatch = Stopwatch::start(process)?;
     let sessions = join_all(sessions, 1, |number| only(number >= late)).await?;
     let joined = stopwatch.stop("join", "join", (count - late) as u64, None)?;
-    let (said, faults) = conversation(sessions, &room, meter, options)?
+    let (outcome, faults) = conversation(sessions, &room, meter, options)?
         .run(&options.period, process)
         .await?;
     let settings = BTreeMap::from([
@@ -115,7 +115,7 @@ pub async fn run(options: &Room) -> Result<Report> {
     Ok(Report {
         workload: "room",
         settings,
-        phases: vec![said, joined],
+        phases: vec![outcome, joined],
         faults,
         findings: BTreeMap::new(),
     })
@@ -139,7 +139,7 @@ async fn join_all(
             let shared = shared.clone();
             async move {
                 for room in rooms {
-                    let _turn = shared.0.acquire().await;
+                    let _permit = shared.0.acquire().await;
                     timeout(JOIN_TIMEOUT, join(&mut session, &room, number))
                         .await
                         .map_err(|_| LoadError::Timeout("join"))??;
@@ -161,13 +161,13 @@ async fn join(session: &mut Session, room: &str, number: usize) -> Result<()> {
     let has_status = |stanza: &[u8], code: &[u8]| {
         scan::elements(stanza, "status").any(|tag| scan::attribute(tag, "code") == Some(code))
     };
-    let own = ask(session, &presence, |stanza| has_status(stanza, b"110")).await?;
+    let own = request(session, &presence, |stanza| has_status(stanza, b"110")).await?;
     if has_status(&own, b"201") {
         let form =
             format!("<query xmlns='{MUC}#owner'><x xmlns='jabber:x:data' type='submit'/></query>");
         let is_answer =
             |stanza: &[u8]| scan::attribute(scan::start_tag(stanza), "id") == Some(b"unlock");
-        ask(
+        request(
             session,
             &format!("<iq type='set' id='unlock' to='{room}'>{form}</iq>"),
             is_answer,
@@ -177,7 +177,7 @@ async fn join(session: &mut Session, room: &str, number: usize) -> Result<()> {
     Ok(())
 }
 
-async fn ask(
+async fn request(
     session: &mut Session,
     request: &str,
     is_answer: impl Fn(&[u8]) -> bool,
@@ -208,11 +208,11 @@ fn conversation(
     meter: Arc<Meter>,
     options: &Room,
 ) -> Result<Conversation> {
-    let beat = options
+    let pacing = options
         .rate
         .map(chat::interval)
         .transpose()?
-        .map(|interval| Beat {
+        .map(|interval| Pacing {
             first: meter.now(),
             interval,
         });
@@ -222,13 +222,13 @@ fn conversation(
         .map(|session| Listener::new(session, meter.clone(), 0, flows.clone()))
         .collect();
     let fan = listeners.len() as u64;
-    let talker = |(number, session): (usize, Session)| Talker {
+    let talker = |(number, session): (usize, Session)| Sender {
         session,
         template: Template::of_type("groupchat", room, meter.run, number as u32, options.size),
         flow: flows[number].clone(),
         meter: meter.clone(),
-        pace: match beat {
-            Some(Beat { first, interval }) => Pace::Schedule {
+        pace: match pacing {
+            Some(Pacing { first, interval }) => Pace::Schedule {
                 first: first + number as u64 * interval,
                 interval: interval * flows.len() as u64,
             },
@@ -247,6 +247,6 @@ fn conversation(
         fan,
         unit: "delivery",
         name: "room",
-        beat,
+        pacing,
     })
 }

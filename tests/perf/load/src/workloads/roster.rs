@@ -70,7 +70,7 @@ pub async fn run(options: &Roster) -> Result<Report> {
     let items = options.items;
     let domain = options.target.domain.clone();
     let sessions = each(sessions, |session| fill(session, items, domain.clone())).await?;
-    let lacking = look(sessions, size).await?;
+    let lacking = find_missing(sessions, size).await?;
     let missing = pairs(&lacking);
     let stopwatch = Stopwatch::start(process)?;
     let sessions = exchange(lacking, options.window).await?;
@@ -106,7 +106,7 @@ pub async fn close_all(sessions: Vec<Session>) {
 /// Creates the missing mutual subscriptions between the first `users` sessions and the others.
 /// Returns the sessions and the number of pairs that were missing.
 pub async fn subscribe(sessions: Vec<Session>, size: Size) -> Result<(Vec<Session>, u64)> {
-    let lacking = look(sessions, size).await?;
+    let lacking = find_missing(sessions, size).await?;
     let missing = pairs(&lacking);
     let sessions = exchange(lacking, WINDOW).await?;
     Ok((finish(sessions, size).await?, missing))
@@ -156,7 +156,7 @@ async fn fill(mut session: Session, items: usize, domain: String) -> Result<Sess
 }
 
 /// Fetches every roster and determines the missing contacts.
-async fn look(sessions: Vec<Session>, size: Size) -> Result<Vec<Lacking>> {
+async fn find_missing(sessions: Vec<Session>, size: Size) -> Result<Vec<Lacking>> {
     let jids: Vec<String> = sessions.iter().map(bare).collect();
     let (users, contacts) = jids.split_at(size.users.min(jids.len()));
     let (users, contacts): (Arc<[String]>, Arc<[String]>) = (users.into(), contacts.into());
@@ -168,10 +168,10 @@ async fn look(sessions: Vec<Session>, size: Size) -> Result<Vec<Lacking>> {
             users.clone()
         };
         async move {
-            let there = contacts_of(&mut session).await?;
+            let existing = contacts_of(&mut session).await?;
             let mut missing: Vec<String> = wanted
                 .iter()
-                .filter(|jid| !there.contains(*jid))
+                .filter(|jid| !existing.contains(*jid))
                 .cloned()
                 .collect();
             // Start each session at a different contact, so that no account gets all requests at
@@ -222,15 +222,15 @@ async fn exchange(lacking: Vec<Lacking>, window: usize) -> Result<Vec<Session>> 
         over: watch::Sender::new(approvals == 0),
     });
     let until_still = tokio::spawn(awaited.clone().until_still());
-    let asked = each(lacking, |(session, missing)| {
-        ask(session, missing, window.max(1), awaited.clone())
+    let subscribed = each(lacking, |(session, missing)| {
+        request(session, missing, window.max(1), awaited.clone())
     })
     .await;
     until_still.abort();
-    asked
+    subscribed
 }
 
-async fn ask(
+async fn request(
     mut session: Session,
     missing: Vec<String>,
     window: usize,
@@ -240,19 +240,19 @@ async fn ask(
     let mut next = missing.iter();
     next.by_ref()
         .take(window)
-        .for_each(|jid| say(session.outbox(), "subscribe", jid));
-    let asking = session.until(|stanza, outbox| {
+        .for_each(|jid| send_presence(session.outbox(), "subscribe", jid));
+    let requesting = session.until(|stanza, outbox| {
         approve(stanza, outbox);
         if is_presence(stanza, b"subscribed") {
             awaited.count_one();
             next.next()
                 .into_iter()
-                .for_each(|jid| say(outbox, "subscribe", jid));
+                .for_each(|jid| send_presence(outbox, "subscribe", jid));
         }
         false
     });
     tokio::select! {
-        ended = asking => ended?,
+        ended = requesting => ended?,
         () = over => {}
     }
     Ok(session)
@@ -271,7 +271,7 @@ async fn until_over(mut over: watch::Receiver<bool>) {
 async fn finish(mut sessions: Vec<Session>, size: Size) -> Result<Vec<Session>> {
     let deadline = Instant::now() + FINISH_TIMEOUT;
     loop {
-        let lacking = look(sessions, size).await?;
+        let lacking = find_missing(sessions, size).await?;
         if pairs(&lacking) == 0 {
             return Ok(lacking.into_iter().map(|(session, _)| session).collect());
         }
@@ -281,7 +281,7 @@ async fn finish(mut sessions: Vec<Session>, size: Size) -> Result<Vec<Session>> 
         sessions = each(lacking, |(mut session, missing)| async move {
             missing
                 .iter()
-                .for_each(|jid| say(session.outbox(), "subscribed", jid));
+                .for_each(|jid| send_presence(session.outbox(), "subscribed", jid));
             let answering = session.until(|stanza, outbox| {
                 approve(stanza, outbox);
                 false
@@ -304,7 +304,7 @@ async fn contacts_of(session: &mut Session) -> Result<HashSet<String>> {
         .outbox()
         .stanza()
         .extend_from_slice(query.as_bytes());
-    let mut there = HashSet::new();
+    let mut existing = HashSet::new();
     let answered = session.until(|stanza, outbox| {
         approve(stanza, outbox);
         let tag = scan::start_tag(stanza);
@@ -314,13 +314,13 @@ async fn contacts_of(session: &mut Session) -> Result<HashSet<String>> {
         let both = scan::elements(stanza, "item")
             .filter(|item| scan::attribute(item, "subscription") == Some(b"both"))
             .filter_map(|item| scan::attribute_text(item, "jid"));
-        there.extend(both);
+        existing.extend(both);
         true
     });
     timeout(ROSTER_TIMEOUT, answered)
         .await
         .map_err(|_| LoadError::Timeout("roster"))??;
-    Ok(there)
+    Ok(existing)
 }
 
 /// Approves the stanza if it is a subscription request.
@@ -328,7 +328,7 @@ fn approve(stanza: &[u8], outbox: &mut Outbox) {
     if is_presence(stanza, b"subscribe")
         && let Some(from) = scan::attribute_text(scan::start_tag(stanza), "from")
     {
-        say(outbox, "subscribed", &from);
+        send_presence(outbox, "subscribed", &from);
     }
 }
 
@@ -337,7 +337,7 @@ fn is_presence(stanza: &[u8], kind: &[u8]) -> bool {
     tag.starts_with(b"<presence") && scan::attribute(tag, "type") == Some(kind)
 }
 
-fn say(outbox: &mut Outbox, kind: &str, to: &str) {
+fn send_presence(outbox: &mut Outbox, kind: &str, to: &str) {
     let presence = format!("<presence to='{}' type='{kind}'/>", scan::escape(to));
     outbox.stanza().extend_from_slice(presence.as_bytes());
 }

@@ -16,7 +16,7 @@ const BUSY_BUFFER_BYTES: usize = 64 * 1024;
 /// Maximum buffer size. A stanza that does not fit ends the session.
 const LARGEST_BUFFER_BYTES: usize = 4 * 1024 * 1024;
 /// With less free space than this, the buffer is compacted or grown before a read.
-const LEAST_READ_BYTES: usize = 2 * 1024;
+const READ_MIN_BYTES: usize = 2 * 1024;
 
 /// A frame of the stream, as a range for [`Inbox::bytes`] that is valid until the next read.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -70,7 +70,7 @@ impl Inbox {
     /// Returns the free space for the next read. Call [`Inbox::advance`] with the number of bytes
     /// read.
     pub fn space(&mut self) -> Result<&mut [u8]> {
-        if self.buffer.len() - self.filled < LEAST_READ_BYTES {
+        if self.buffer.len() - self.filled < READ_MIN_BYTES {
             self.make_space()?;
         }
         Ok(&mut self.buffer[self.filled..])
@@ -152,7 +152,7 @@ impl Inbox {
         self.filled -= self.start;
         self.scanned -= self.start;
         self.start = 0;
-        if busy || self.buffer.len() - self.filled < LEAST_READ_BYTES.max(self.buffer.len() / 2) {
+        if busy || self.buffer.len() - self.filled < READ_MIN_BYTES.max(self.buffer.len() / 2) {
             let larger = (self.buffer.len() * 2).max(FIRST_BUFFER_BYTES);
             if larger > LARGEST_BUFFER_BYTES {
                 return Err(LoadError::Framing("a stanza larger than four megabytes"));

@@ -18,7 +18,7 @@ const SASL: &str = "urn:ietf:params:xml:ns:xmpp-sasl";
 
 /// The parameters of a login.
 #[derive(Clone, Copy)]
-pub struct Wish<'a> {
+pub struct LoginOptions<'a> {
     pub account: usize,
     pub resource: &'a str,
     /// Send initial presence.
@@ -28,29 +28,34 @@ pub struct Wish<'a> {
 }
 
 impl Dialer {
-    pub async fn log_in(&self, wish: Wish<'_>) -> Result<Session> {
+    pub async fn log_in(&self, login_options: LoginOptions<'_>) -> Result<Session> {
         let (mut wire, jid) = match self.mechanism {
-            Mechanism::Fast => self.log_in_fast(wish.account).await?,
-            _ => self.log_in_by_steps(wish).await?,
+            Mechanism::Fast => self.log_in_fast(login_options.account).await?,
+            _ => self.log_in_by_steps(login_options).await?,
         };
-        if wish.acknowledge_every.is_some() {
+        if login_options.acknowledge_every.is_some() {
             self.enable_management(&mut wire).await?;
         }
-        let mut session = Session::new(wire, jid, wish.acknowledge_every);
-        if wish.presence {
+        let mut session = Session::new(wire, jid, login_options.acknowledge_every);
+        if login_options.presence {
             session.outbox().stanza().extend_from_slice(b"<presence/>");
         }
         Ok(session)
     }
 
-    async fn log_in_by_steps(&self, wish: Wish<'_>) -> Result<(Wire, String)> {
+    async fn log_in_by_steps(&self, login_options: LoginOptions<'_>) -> Result<(Wire, String)> {
         let (wire, features) = self.open_stream().await?;
-        let wire = self.authenticate(wire, &features, wish.account).await?;
+        let wire = self
+            .authenticate(wire, &features, login_options.account)
+            .await?;
         let (mut wire, features) = self.begin_stream(wire).await?;
-        if wish.acknowledge_every.is_some() && !scan::contains(&features, "urn:xmpp:sm:3") {
+        if login_options.acknowledge_every.is_some() && !scan::contains(&features, "urn:xmpp:sm:3")
+        {
             return Err(LoadError::NotOffered("XEP-0198".into()));
         }
-        let jid = self.bind(&mut wire, &features, wish.resource).await?;
+        let jid = self
+            .bind(&mut wire, &features, login_options.resource)
+            .await?;
         Ok((wire, jid))
     }
 

@@ -12,7 +12,7 @@ use sha2::{Digest, Sha256};
 use crate::error::{LoadError, Result};
 
 /// Higher iteration counts are rejected, because they would block the tool for seconds.
-const MOST_ITERATIONS: u32 = 1_000_000;
+const ITERATIONS_MAX: u32 = 1_000_000;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Algorithm {
@@ -79,7 +79,7 @@ impl Exchange {
                 "the server's nonce does not begin with ours",
             ));
         }
-        if !(1..=MOST_ITERATIONS).contains(&iterations) {
+        if !(1..=ITERATIONS_MAX).contains(&iterations) {
             return Err(LoadError::Scram("the iteration count is out of bounds"));
         }
         if !keys

@@ -12,7 +12,7 @@ use super::wire::{Outbox, Wire};
 use crate::error::{LoadError, Result};
 
 /// Timeout for closing the stream.
-const FAREWELL_TIMEOUT: Duration = Duration::from_secs(5);
+const CLOSE_TIMEOUT: Duration = Duration::from_secs(5);
 
 pub struct Session {
     wire: Wire,
@@ -192,7 +192,7 @@ impl Session {
         self.wire.end_stream();
         let closed = self.hold();
         // Ignore a timeout: the session is no longer needed.
-        let _ = timeout(FAREWELL_TIMEOUT, closed).await;
+        let _ = timeout(CLOSE_TIMEOUT, closed).await;
     }
 }
 

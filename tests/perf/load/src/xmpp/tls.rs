@@ -26,7 +26,7 @@ pub enum Trust<'a> {
 pub fn connector(trust: &Trust<'_>, resume: bool, direct: bool) -> Result<TlsConnector> {
     let provider = Arc::new(rustls::crypto::aws_lc_rs::default_provider());
     let verifier: Arc<dyn ServerCertVerifier> = match trust {
-        Trust::Anyone => Arc::new(AcceptAnyone(provider.clone())),
+        Trust::Anyone => Arc::new(AcceptAnyCertificate(provider.clone())),
         Trust::Authority(path) => WebPkiServerVerifier::builder_with_provider(
             Arc::new(authorities(path)?),
             provider.clone(),
@@ -66,9 +66,9 @@ fn authorities(path: &Path) -> Result<RootCertStore> {
 }
 
 #[derive(Debug)]
-struct AcceptAnyone(Arc<CryptoProvider>);
+struct AcceptAnyCertificate(Arc<CryptoProvider>);
 
-impl ServerCertVerifier for AcceptAnyone {
+impl ServerCertVerifier for AcceptAnyCertificate {
     fn verify_server_cert(
         &self,
         _certificate: &CertificateDer<'_>,

@@ -30,7 +30,7 @@ struct SimulatedClient {
     client: Client,
     is_available: bool,
     /// The numbers of the messages received, in order, each with whether it was delivered live.
-    got: Vec<(u64, bool)>,
+    received: Vec<(u64, bool)>,
     senders: BTreeMap<u64, String>,
     /// The last presence received from each full JID: its number, or `None` for unavailable.
     seen: BTreeMap<String, Option<String>>,
@@ -255,7 +255,12 @@ impl Simulation {
 
     fn has_arrived(&self, number: u64, account: &str) -> bool {
         let mut of_account = self.all_clients().filter(|player| player.is_of(account));
-        of_account.any(|player| player.got.iter().any(|(got, _)| *got == number))
+        of_account.any(|player| {
+            player
+                .received
+                .iter()
+                .any(|(received, _)| *received == number)
+        })
     }
 }
 
@@ -269,7 +274,7 @@ impl Drop for Simulation {
 
 impl SimulatedClient {
     fn new(name: String, node: usize, client: Client) -> SimulatedClient {
-        let got = Vec::new();
+        let received = Vec::new();
         let senders = BTreeMap::new();
         let seen = BTreeMap::new();
         SimulatedClient {
@@ -277,7 +282,7 @@ impl SimulatedClient {
             node,
             client,
             is_available: false,
-            got,
+            received,
             senders,
             seen,
             unavailable_twice: Vec::new(),
@@ -312,7 +317,7 @@ impl SimulatedClient {
                         .and_then(|id| id.parse().ok())
                         .expect("a number");
                     let is_live = !stanza.payload.has("delay", xmpp_core::ns::DELAY);
-                    self.got.push((number, is_live));
+                    self.received.push((number, is_live));
                     self.senders.insert(number, from);
                 }
                 (Kind::Presence, Type::None) => _ = self.seen.insert(from, Some(status(&stanza))),

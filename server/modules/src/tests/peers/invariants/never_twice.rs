@@ -6,13 +6,13 @@ use super::Simulation;
 
 pub fn check(play: &Simulation) {
     for player in play.all_clients() {
-        let numbers: BTreeSet<u64> = player.got.iter().map(|(number, _)| *number).collect();
+        let numbers: BTreeSet<u64> = player.received.iter().map(|(number, _)| *number).collect();
         assert_eq!(
             numbers.len(),
-            player.got.len(),
+            player.received.len(),
             "duplicate delivery to {}: {:?}",
             player.name,
-            player.got
+            player.received
         );
     }
 }

@@ -8,9 +8,9 @@ use super::Simulation;
 
 pub async fn check(play: &Simulation) {
     for (number, to) in &play.saved {
-        let is_there =
+        let is_kept =
             play.has_arrived(*number, to) || offline_messages(play, to).await.contains(number);
-        assert!(is_there, "{number} to {to} is lost");
+        assert!(is_kept, "{number} to {to} is lost");
     }
 }
 

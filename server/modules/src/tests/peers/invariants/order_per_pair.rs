@@ -7,7 +7,7 @@ use super::Simulation;
 pub fn check(play: &Simulation) {
     for player in play.all_clients() {
         let mut last: BTreeMap<&str, u64> = BTreeMap::new();
-        for (number, _) in player.got.iter().filter(|(_, is_live)| *is_live) {
+        for (number, _) in player.received.iter().filter(|(_, is_live)| *is_live) {
             let sender = player.senders[number].as_str();
             let before = last.insert(sender, *number);
             assert!(

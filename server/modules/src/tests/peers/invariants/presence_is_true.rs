@@ -10,13 +10,13 @@ pub fn check(play: &Simulation) {
             .iter()
             .filter(|player| player.name != viewer.name)
         {
-            let shown = other
+            let visible = other
                 .client
                 .session
                 .presence()
                 .map(|presence| status(&presence.stanza));
             let seen = viewer.seen.get(&other.name).cloned().flatten();
-            assert_eq!(seen, shown, "{} as {} sees it", other.name, viewer.name);
+            assert_eq!(seen, visible, "{} as {} sees it", other.name, viewer.name);
         }
     }
 }

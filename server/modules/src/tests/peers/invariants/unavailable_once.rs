@@ -14,12 +14,12 @@ pub fn check(play: &Simulation) {
             viewer.unavailable_twice
         );
     }
-    let here: BTreeSet<&String> = play.players.iter().map(|player| &player.name).collect();
+    let connected: BTreeSet<&String> = play.players.iter().map(|player| &player.name).collect();
     for viewer in play.players.iter().filter(|player| player.is_available) {
         let ghosts = viewer
             .seen
             .iter()
-            .filter(|(name, seen)| seen.is_some() && !here.contains(name));
+            .filter(|(name, seen)| seen.is_some() && !connected.contains(name));
         let ghosts: Vec<_> = ghosts.collect();
         assert!(
             ghosts.is_empty(),

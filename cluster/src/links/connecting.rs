@@ -10,8 +10,8 @@ use tokio::net::TcpStream;
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep, timeout};
 
-use super::handshake::{self, Made};
-use super::hello::{Hello, Kind};
+use super::handshake::{self, EstablishedLink};
+use super::hello::{ConnectionKind, Hello};
 use super::log_limiter::is_private;
 use super::peer::PeerLink;
 use super::reason::{ConnectError, Reason};
@@ -19,13 +19,13 @@ use super::{Inner, request_client, sending};
 use crate::{NodeAddress, NodeId};
 
 /// Connects to `HOST:PORT`, trying each resolved address until a handshake succeeds.
-pub async fn call(
+pub async fn connect(
     inner: &Inner,
     address: &str,
-    kind: Kind,
+    kind: ConnectionKind,
     to: Option<NodeId>,
     limit: Duration,
-) -> Result<Made, ConnectError> {
+) -> Result<EstablishedLink, ConnectError> {
     let late = || Err(ConnectError::Unreachable("timed out".into()));
     timeout(limit, connect_any(inner, address, kind, to))
         .await
@@ -35,13 +35,13 @@ pub async fn call(
 async fn connect_any(
     inner: &Inner,
     address: &str,
-    kind: Kind,
+    kind: ConnectionKind,
     to: Option<NodeId>,
-) -> Result<Made, ConnectError> {
+) -> Result<EstablishedLink, ConnectError> {
     let mut error = ConnectError::Unreachable("the host name has no address".into());
     for address in lookup(address, inner.known_addresses).await? {
         match connect_to_address(inner, address, kind, to).await {
-            Ok(made) => return Ok(made),
+            Ok(link) => return Ok(link),
             // A refusal is more informative than a failure to reach another address.
             Err(ConnectError::Unreachable(_)) if matches!(error, ConnectError::Refused(_)) => {}
             Err(other) => error = other,
@@ -72,9 +72,9 @@ pub async fn lookup(
 async fn connect_to_address(
     inner: &Inner,
     address: SocketAddr,
-    kind: Kind,
+    kind: ConnectionKind,
     to: Option<NodeId>,
-) -> Result<Made, ConnectError> {
+) -> Result<EstablishedLink, ConnectError> {
     // Never send a proof of the well-known default cookie to a public address.
     if inner.only_private_peers && !is_private(address.ip()) {
         return Err(ConnectError::Refused(Reason::NotPrivate));
@@ -82,12 +82,12 @@ async fn connect_to_address(
     let connecting = timeout(inner.bounds.connect, TcpStream::connect(address)).await;
     let stream =
         connecting.map_err(|_| ConnectError::Unreachable("connection timed out".into()))??;
-    handshake::call(
+    handshake::initiate(
         inner,
         stream,
         &Hello {
             kind,
-            speaker: inner.node_info(),
+            node_info: inner.node_info(),
             to,
         },
     )
@@ -95,22 +95,27 @@ async fn connect_to_address(
 }
 
 /// Maintains a connection to the peer until the peer is forgotten.
-pub async fn keep(inner: Arc<Inner>, peer_link: Arc<PeerLink>, kind: Kind, round: u64) {
-    let mut place = peer_link.place.subscribe();
+pub async fn maintain_connection(
+    inner: Arc<Inner>,
+    peer_link: Arc<PeerLink>,
+    kind: ConnectionKind,
+    generation: u64,
+) {
+    let mut watched_address = peer_link.address.subscribe();
     let mut pause = Backoff::new(
         inner.bounds.pause,
         inner.incarnation ^ u64::from(peer_link.node.0),
     );
     inner.until_attached().await;
     loop {
-        let Some(peer) = place.borrow_and_update().clone() else {
+        let Some(peer) = watched_address.borrow_and_update().clone() else {
             return;
         };
-        if peer_link.round.load(Ordering::Acquire) != round {
+        if peer_link.generation.load(Ordering::Acquire) != generation {
             return;
         }
         peer_link.dials.fetch_add(1, Ordering::Relaxed);
-        match call(
+        match connect(
             &inner,
             &peer.address,
             kind,
@@ -119,11 +124,11 @@ pub async fn keep(inner: Arc<Inner>, peer_link: Arc<PeerLink>, kind: Kind, round
         )
         .await
         {
-            Ok(made) => {
+            Ok(link) => {
                 peer_link.set_refused(None);
-                peer_link.met(&made.speaker, made.wire_version);
+                peer_link.record_handshake(&link.node_info, link.wire_version);
                 let begin = Instant::now();
-                let error = run_link(&inner, &peer_link, made, kind, &mut place).await;
+                let error = run_link(&inner, &peer_link, link, kind, &mut watched_address).await;
                 tracing::debug!(node = %peer.name, ?kind, %error, "outgoing cluster link closed");
                 // Keep backing off if the link failed soon after it was established.
                 if begin.elapsed() >= inner.bounds.pause.1 {
@@ -134,7 +139,7 @@ pub async fn keep(inner: Arc<Inner>, peer_link: Arc<PeerLink>, kind: Kind, round
         }
         tokio::select! {
             () = sleep(pause.next()) => {}
-            _ = place.changed() => {}
+            _ = watched_address.changed() => {}
         }
     }
 }
@@ -142,27 +147,27 @@ pub async fn keep(inner: Arc<Inner>, peer_link: Arc<PeerLink>, kind: Kind, round
 async fn run_link(
     inner: &Inner,
     peer_link: &PeerLink,
-    made: Made,
-    kind: Kind,
-    place: &mut watch::Receiver<Option<NodeAddress>>,
+    link: EstablishedLink,
+    kind: ConnectionKind,
+    watched_address: &mut watch::Receiver<Option<NodeAddress>>,
 ) -> std::io::Error {
     let up = peer_link.is_up(kind);
     up.store(true, Ordering::Relaxed);
-    let outdated = inner.until_version_exceeds(made.speaker.versions.1);
+    let outdated = inner.until_version_exceeds(link.node_info.versions.1);
     let conversation = async {
         match kind {
-            Kind::Raft => request_client::run_requests(inner, peer_link, made).await,
-            _ => sending::run_sender(inner, peer_link, made).await,
+            ConnectionKind::Raft => request_client::run_requests(inner, peer_link, link).await,
+            _ => sending::run_sender(inner, peer_link, link).await,
         }
     };
     let error = tokio::select! {
         error = conversation => error,
         error = outdated => error,
-        _ = place.changed() => std::io::Error::other("the peer's address changed"),
+        _ = watched_address.changed() => std::io::Error::other("the peer's address changed"),
     };
     up.store(false, Ordering::Relaxed);
-    if kind == Kind::Raft {
-        peer_link.asking.broke();
+    if kind == ConnectionKind::Raft {
+        peer_link.requests.handle_disconnect();
     }
     error
 }
@@ -173,10 +178,10 @@ fn handle_connect_error(
     peer: &NodeAddress,
     error: &ConnectError,
     pause: &mut Backoff,
-    kind: Kind,
+    kind: ConnectionKind,
 ) {
-    if kind == Kind::Raft {
-        peer_link.asking.unreachable();
+    if kind == ConnectionKind::Raft {
+        peer_link.requests.handle_connect_failure();
     }
     match error {
         ConnectError::Refused(reason) => {
@@ -193,9 +198,9 @@ fn handle_connect_error(
                 tracing::warn!(%node, %address, %reason, %check, "outgoing cluster connection refused");
             }
         }
-        ConnectError::Unreachable(why) => {
+        ConnectError::Unreachable(message) => {
             peer_link.set_refused(None);
-            tracing::debug!(node = %peer.name, address = %peer.address, %why, "failed to connect to another node");
+            tracing::debug!(node = %peer.name, address = %peer.address, %message, "failed to connect to another node");
         }
     }
 }
@@ -247,10 +252,10 @@ mod tests {
     fn backoff_grows_from_50_ms_to_a_second() {
         let bounds = Bounds::default().pause;
         let mut pause = Backoff::new(bounds, 7);
-        for most in [50, 100, 200, 400, 800, 1000, 1000] {
+        for max in [50, 100, 200, 400, 800, 1000, 1000] {
             let next = pause.next();
-            let most = Duration::from_millis(most);
-            assert!((most / 2..=most).contains(&next), "{next:?} of {most:?}");
+            let max = Duration::from_millis(max);
+            assert!((max / 2..=max).contains(&next), "{next:?} of {max:?}");
         }
         pause.reset();
         assert!(pause.next() <= bounds.0);
