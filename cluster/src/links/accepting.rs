@@ -143,7 +143,7 @@ fn spawn_link(
             tracing::warn!(%error, "failed to move a cluster link to its runtime");
             return;
         }
-        let outdated = own.until_version_exceeds(link.node_info.versions.1);
+        let outdated = own.until_version_exceeds(link.node_info.versions.reads);
         let conversation = async {
             match kind {
                 ConnectionKind::Raft => request_server::serve_requests(&own, &peer_link, link).await,

@@ -15,7 +15,7 @@ use super::hello::{ConnectionKind, Hello};
 use super::log_limiter::is_private;
 use super::peer::PeerLink;
 use super::reason::{ConnectError, Reason};
-use super::{Inner, request_client, sending};
+use super::{Bounds, Inner, request_client, sending};
 use crate::{NodeAddress, NodeId};
 
 /// Connects to `HOST:PORT`, trying each resolved address until a handshake succeeds.
@@ -102,8 +102,8 @@ pub async fn maintain_connection(
     generation: u64,
 ) {
     let mut watched_address = peer_link.address.subscribe();
-    let mut pause = Backoff::new(
-        inner.bounds.pause,
+    let mut backoff = Backoff::new(
+        &inner.bounds,
         inner.incarnation ^ u64::from(peer_link.node.0),
     );
     inner.until_attached().await;
@@ -131,14 +131,16 @@ pub async fn maintain_connection(
                 let error = run_link(&inner, &peer_link, link, kind, &mut watched_address).await;
                 tracing::debug!(node = %peer.name, ?kind, %error, "outgoing cluster link closed");
                 // Keep backing off if the link failed soon after it was established.
-                if begin.elapsed() >= inner.bounds.pause.1 {
-                    pause.reset();
+                if begin.elapsed() >= backoff.max {
+                    backoff.reset();
                 }
             }
-            Err(error) => handle_connect_error(&inner, &peer_link, &peer, &error, &mut pause, kind),
+            Err(error) => {
+                handle_connect_error(&inner, &peer_link, &peer, &error, &mut backoff, kind)
+            }
         }
         tokio::select! {
-            () = sleep(pause.next()) => {}
+            () = sleep(backoff.next()) => {}
             _ = watched_address.changed() => {}
         }
     }
@@ -153,7 +155,7 @@ async fn run_link(
 ) -> std::io::Error {
     let up = peer_link.is_up(kind);
     up.store(true, Ordering::Relaxed);
-    let outdated = inner.until_version_exceeds(link.node_info.versions.1);
+    let outdated = inner.until_version_exceeds(link.node_info.versions.reads);
     let conversation = async {
         match kind {
             ConnectionKind::Raft => request_client::run_requests(inner, peer_link, link).await,
@@ -177,7 +179,7 @@ fn handle_connect_error(
     peer_link: &PeerLink,
     peer: &NodeAddress,
     error: &ConnectError,
-    pause: &mut Backoff,
+    backoff: &mut Backoff,
     kind: ConnectionKind,
 ) {
     if kind == ConnectionKind::Raft {
@@ -190,7 +192,7 @@ fn handle_connect_error(
                 return;
             }
             // The refusal will persist until an operator fixes its cause.
-            pause.set_to_max();
+            backoff.set_to_max();
             if inner.log_limiter.allows(&format!("call {}", peer.address)) {
                 let node = &peer.name;
                 let address = &peer.address;
@@ -207,26 +209,29 @@ fn handle_connect_error(
 
 /// Exponential reconnect backoff, with jitter so that nodes do not reconnect in lockstep.
 struct Backoff {
-    bounds: (Duration, Duration),
+    min: Duration,
+    max: Duration,
     next: Duration,
     rng_state: u64,
 }
 
 impl Backoff {
-    fn new(bounds: (Duration, Duration), seed: u64) -> Backoff {
+    fn new(bounds: &Bounds, seed: u64) -> Backoff {
+        let (min, max) = bounds.pause;
         Backoff {
-            bounds,
-            next: bounds.0,
+            min,
+            max,
+            next: min,
             rng_state: seed,
         }
     }
 
     fn reset(&mut self) {
-        self.next = self.bounds.0;
+        self.next = self.min;
     }
 
     fn set_to_max(&mut self) {
-        self.next = self.bounds.1;
+        self.next = self.max;
     }
 
     /// Returns a delay between 50% and 100% of the current backoff, and doubles the backoff.
@@ -238,7 +243,7 @@ impl Backoff {
             .wrapping_add(1_442_695_040_888_963_407);
         let part = (self.rng_state >> 40) as u32 % 1000;
         let pause = self.next / 2 + self.next / 2 * part / 1000;
-        self.next = (self.next * 2).min(self.bounds.1);
+        self.next = (self.next * 2).min(self.max);
         pause
     }
 }
@@ -246,18 +251,16 @@ impl Backoff {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::links::Bounds;
 
     #[test]
     fn backoff_grows_from_50_ms_to_a_second() {
-        let bounds = Bounds::default().pause;
-        let mut pause = Backoff::new(bounds, 7);
+        let mut backoff = Backoff::new(&Bounds::default(), 7);
         for max in [50, 100, 200, 400, 800, 1000, 1000] {
-            let next = pause.next();
+            let next = backoff.next();
             let max = Duration::from_millis(max);
             assert!((max / 2..=max).contains(&next), "{next:?} of {max:?}");
         }
-        pause.reset();
-        assert!(pause.next() <= bounds.0);
+        backoff.reset();
+        assert!(backoff.next() <= backoff.min);
     }
 }

@@ -34,12 +34,19 @@ pub enum ConnectionKind {
     Probe,
 }
 
+/// The wire versions of a node (`wire.rs`).
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Versions {
+    /// The version that the node writes: its cluster version.
+    pub writes: u8,
+    /// The newest version that the node reads.
+    pub reads: u8,
+}
+
 /// The identity and versions that a node presents in the handshake.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NodeInfo {
-    /// The version that the node writes (its cluster version), and the newest version that it reads
-    /// (`wire.rs`).
-    pub versions: (u8, u8),
+    pub versions: Versions,
     pub name: String,
     pub incarnation: u64,
     pub software: String,
@@ -68,9 +75,9 @@ pub enum HelloResponse {
 
 /// Returns the newest version that both nodes read, or `None` if either cannot read the version
 /// that the other writes.
-pub fn common_version(ours: (u8, u8), theirs: (u8, u8)) -> Option<u8> {
-    let newest = ours.1.min(theirs.1);
-    (newest >= ours.0.max(theirs.0)).then_some(newest)
+pub fn common_version(ours: Versions, theirs: Versions) -> Option<u8> {
+    let newest = ours.reads.min(theirs.reads);
+    (newest >= ours.writes.max(theirs.writes)).then_some(newest)
 }
 
 /// Returns whether `name` is safe to display and to log.
@@ -83,7 +90,10 @@ pub fn is_valid_name(name: &str) -> bool {
 impl Hello {
     pub fn encode(&self) -> Vec<u8> {
         let mut out = MAGIC.to_vec();
-        out.extend([self.node_info.versions.0, self.node_info.versions.1]);
+        out.extend([
+            self.node_info.versions.writes,
+            self.node_info.versions.reads,
+        ]);
         out.push(match self.kind {
             ConnectionKind::Raft => b'R',
             ConnectionKind::Messages => b'P',
@@ -101,7 +111,7 @@ impl Hello {
                 return Err(Malformed);
             }
         }
-        let versions = (reader.byte()?, reader.byte()?);
+        let versions = read_versions(&mut reader)?;
         let kind = match reader.byte()? {
             b'R' => ConnectionKind::Raft,
             b'P' => ConnectionKind::Messages,
@@ -124,7 +134,7 @@ impl HelloResponse {
                 node_info,
                 last_received,
             } => {
-                let mut out = vec![b'W', node_info.versions.0, node_info.versions.1];
+                let mut out = vec![b'W', node_info.versions.writes, node_info.versions.reads];
                 put_node_info(&mut out, node_info);
                 put_option(&mut out, *last_received, put_number);
                 out
@@ -137,7 +147,7 @@ impl HelloResponse {
         let mut reader = Reader::new(body);
         match reader.byte()? {
             b'W' => {
-                let versions = (reader.byte()?, reader.byte()?);
+                let versions = read_versions(&mut reader)?;
                 let node_info = read_node_info(&mut reader, versions)?;
                 Ok(HelloResponse::Welcome {
                     node_info,
@@ -176,7 +186,14 @@ fn put_node_info(out: &mut Vec<u8>, node_info: &NodeInfo) {
     });
 }
 
-fn read_node_info(reader: &mut Reader, versions: (u8, u8)) -> Result<NodeInfo, Malformed> {
+fn read_versions(reader: &mut Reader) -> Result<Versions, Malformed> {
+    Ok(Versions {
+        writes: reader.byte()?,
+        reads: reader.byte()?,
+    })
+}
+
+fn read_node_info(reader: &mut Reader, versions: Versions) -> Result<NodeInfo, Malformed> {
     let name = reader.text()?;
     let incarnation = reader.number()?;
     let software = reader.text()?;
@@ -210,9 +227,13 @@ fn read_id(reader: &mut Reader) -> Result<NodeId, Malformed> {
 mod tests {
     use super::*;
 
+    fn versions(writes: u8, reads: u8) -> Versions {
+        Versions { writes, reads }
+    }
+
     fn sample_node_info() -> NodeInfo {
         NodeInfo {
-            versions: (1, 1),
+            versions: versions(1, 1),
             name: "meerkat@meerkat-0".into(),
             incarnation: 1_800_000_000_000_000,
             software: "0.1.0".into(),
@@ -313,7 +334,13 @@ mod tests {
     /// cluster version is raised.
     #[test]
     fn each_release_is_compatible_with_its_predecessor() {
-        let stages = [(1, 1), (1, 2), (2, 2), (2, 3), (3, 3)];
+        let stages = [
+            versions(1, 1),
+            versions(1, 2),
+            versions(2, 2),
+            versions(2, 3),
+            versions(3, 3),
+        ];
         for pair in stages.windows(2) {
             assert!(common_version(pair[0], pair[1]).is_some(), "{pair:?}");
         }
@@ -323,17 +350,17 @@ mod tests {
             "the older node cannot read the version that the newer one writes"
         );
         assert!(
-            common_version((2, 3), (1, 3)).is_some(),
+            common_version(versions(2, 3), versions(1, 3)).is_some(),
             "a joining node does not have the cluster version yet"
         );
     }
 
     #[test]
     fn common_version_is_the_newest_that_both_read() {
-        assert_eq!(common_version((1, 1), (1, 1)), Some(1));
-        assert_eq!(common_version((1, 2), (2, 3)), Some(2));
-        assert_eq!(common_version((2, 3), (1, 2)), Some(2));
-        assert_eq!(common_version((1, 1), (2, 3)), None);
-        assert_eq!(common_version((3, 2), (1, 9)), None);
+        assert_eq!(common_version(versions(1, 1), versions(1, 1)), Some(1));
+        assert_eq!(common_version(versions(1, 2), versions(2, 3)), Some(2));
+        assert_eq!(common_version(versions(2, 3), versions(1, 2)), Some(2));
+        assert_eq!(common_version(versions(1, 1), versions(2, 3)), None);
+        assert_eq!(common_version(versions(3, 2), versions(1, 9)), None);
     }
 }

@@ -45,8 +45,8 @@ use crate::wire::READS;
 use crate::{EncodedMessage, Fut, MessageReceiver, MessageSender, NodeAddress, NodeId};
 use accepting::UnauthenticatedConnections;
 pub use connecting::lookup;
-pub(crate) use hello::common_version;
 use hello::{ConnectionKind, NodeInfo, is_valid_name};
+pub(crate) use hello::{Versions, common_version};
 use log_limiter::LogLimiter;
 use peer::PeerLink;
 pub use proof::Proof;
@@ -410,8 +410,11 @@ impl Inner {
     }
 
     /// Returns the version that this node writes, and the newest version that it reads.
-    fn versions(&self) -> (u8, u8) {
-        (*self.version.borrow(), READS)
+    fn versions(&self) -> Versions {
+        Versions {
+            writes: *self.version.borrow(),
+            reads: READS,
+        }
     }
 
     /// Waits until the cluster version exceeds `reads`, the newest version that a peer supports,
@@ -424,10 +427,11 @@ impl Inner {
             .wait_for(|version| *version > reads)
             .await
             .is_ok();
-        match has_increased {
-            true => std::io::Error::other("the peer does not support the new cluster version"),
+        if has_increased {
+            std::io::Error::other("the peer does not support the new cluster version")
+        } else {
             // The sender was dropped, so the version cannot change.
-            false => std::future::pending().await,
+            std::future::pending().await
         }
     }
 

@@ -165,7 +165,8 @@ impl PeerLink {
         let mut details = self.details.lock();
         details.name.clone_from(&node_info.name);
         details.software.clone_from(&node_info.software);
-        (details.wire_version, details.last_contact) = (wire_version, Some(Instant::now()));
+        details.wire_version = wire_version;
+        details.last_contact = Some(Instant::now());
     }
 
     pub fn set_refused(&self, refused: Option<Reason>) {

@@ -220,7 +220,8 @@ impl State {
         let messages: Vec<EncodedMessage> = self.messages.drain(..).map(EncodedMessage).collect();
         // Never reuse these numbers: the messages may have arrived.
         self.first += messages.len() as u64;
-        (self.sent, self.bytes) = (0, 0);
+        self.sent = 0;
+        self.bytes = 0;
         self.counters.returned += messages.len() as u64;
         self.shrink();
         messages

@@ -156,7 +156,8 @@ impl Proposer {
                 None => self.announce_up().await,
                 Some(boot) if boot != self.boot => {
                     let is_first = self.boot == Boot(0);
-                    (self.boot, self.number) = (boot, 0);
+                    self.boot = boot;
+                    self.number = 0;
                     self.inner
                         .next_session_number
                         .fetch_max(self.start, Ordering::Relaxed);

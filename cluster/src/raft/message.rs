@@ -104,7 +104,8 @@ impl Request {
                 bytes: reader.bytes()?,
             }),
             b'T' => {
-                let (from, to) = (read_vote(reader)?, u64::from(reader.small()?));
+                let from = read_vote(reader)?;
+                let to = u64::from(reader.small()?);
                 Request::TransferLeader(TransferLeaderRequest::new(
                     from,
                     to,

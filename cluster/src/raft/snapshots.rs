@@ -291,7 +291,8 @@ fn read_head(reader: &mut dyn Read) -> io::Result<SnapshotMeta> {
     reader.read_exact(&mut version)?;
     reader.read_exact(&mut length)?;
     reader.read_exact(&mut sum)?;
-    let ([version], length) = (version, u32::from_be_bytes(length) as usize);
+    let [version] = version;
+    let length = u32::from_be_bytes(length) as usize;
     if &magic != MAGIC || version < FIRST {
         return Err(Malformed.into());
     }

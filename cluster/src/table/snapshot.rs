@@ -138,15 +138,16 @@ impl Shard {
             let willing = sessions.iter().filter(|e| e.presence == Presence::Willing);
             appeared.extend(willing.cloned());
         };
-        match watched.is_all() {
-            true => accounts.iter().for_each(note),
+        if watched.is_all() {
+            accounts.iter().for_each(note);
+        } else {
             // `iter_hash` matches only some bits of the hash, so compare it in full.
-            false => watched.accounts().for_each(|hash| {
+            for hash in watched.accounts() {
                 accounts
                     .iter_hash(hash)
                     .filter(|sessions| hash_of(sessions) == hash)
                     .for_each(&mut note);
-            }),
+            }
         }
     }
 }

@@ -13,7 +13,7 @@ use tokio::time::{Instant, sleep, timeout_at};
 
 use super::memory_messages::MessageQueues;
 use super::{Answers, Transport, TransportError};
-use crate::links::common_version;
+use crate::links::{Versions, common_version};
 use crate::{Fut, NodeAddress, NodeId, Stall};
 
 /// Simulated network conditions.
@@ -55,7 +55,7 @@ struct Inner {
     /// Each node's request handler, and the runtime on which it runs.
     nodes: BTreeMap<NodeId, (Weak<dyn Answers>, Handle)>,
     /// For each node that has provided them, the version it writes and the newest it reads.
-    versions: BTreeMap<NodeId, Versions>,
+    versions: BTreeMap<NodeId, VersionSource>,
     /// Handles for suspending each node's process.
     stalls: BTreeMap<NodeId, Stall>,
     /// A hash of all traffic so far. Two runs with the same hash are identical.
@@ -68,7 +68,7 @@ struct Inner {
     started_at: Instant,
 }
 
-type Versions = Arc<dyn Fn() -> (u8, u8) + Send + Sync>;
+type VersionSource = Arc<dyn Fn() -> Versions + Send + Sync>;
 
 /// One node's [`Transport`] on a [`MemoryNetwork`].
 pub struct MemoryTransport {
@@ -84,17 +84,16 @@ impl MemoryNetwork {
         let cuts = BTreeSet::new();
         let trace = 0;
         let started = Instant::now();
-        let (versions, messages) = Default::default();
         let inner = Inner {
             nodes,
-            versions,
+            versions: Default::default(),
             stalls,
             trace,
             started_at: started,
             cuts,
             conditions,
             rng_state: seed,
-            messages,
+            messages: Default::default(),
         };
         MemoryNetwork {
             inner: Arc::new(Mutex::new(inner)),
@@ -122,7 +121,11 @@ impl MemoryNetwork {
     /// Registers the version that a node writes and the newest that it reads. As on real links,
     /// requests between two nodes are blocked if one writes a version that the other cannot read.
     pub fn introduce(&self, node: NodeId, versions: impl Fn() -> (u8, u8) + Send + Sync + 'static) {
-        self.inner.lock().versions.insert(node, Arc::new(versions));
+        let source = move || {
+            let (writes, reads) = versions();
+            Versions { writes, reads }
+        };
+        self.inner.lock().versions.insert(node, Arc::new(source));
     }
 
     /// Unregisters a node's request handler, so that the node stops responding.

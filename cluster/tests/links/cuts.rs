@@ -116,7 +116,8 @@ async fn every_message_is_delivered_or_returned_across_receiver_restarts() {
             tokio::time::sleep(Duration::from_millis(20)).await;
             restart(&two);
             let mut next = with_fast_reconnect(2);
-            (next.listen, next.incarnation) = (address, 2000 + u64::from(start));
+            next.listen = address;
+            next.incarnation = 2000 + u64::from(start);
             two = restart_node(next).await;
         }
     }

@@ -338,7 +338,8 @@ async fn peer_is_accepted_only_with_a_common_version() {
             None,
         );
         let mut hello = hello(b'K', 1);
-        (hello[4], hello[5]) = (writes, reads);
+        hello[4] = writes;
+        hello[5] = reads;
         hello.extend(b"what a later version adds");
         stream
             .write_all(&message(&hello, &prove(&material.unwrap(), &hello)))

@@ -146,7 +146,8 @@ async fn receiver_restart_returns_messages_for_the_previous_incarnation() {
     .await;
     one.links.send(NodeId(2), text("between")).unwrap();
     let mut again = parts(2);
-    (again.listen, again.incarnation) = (address, 2000);
+    again.listen = address;
+    again.incarnation = 2000;
     let two = node(again);
     until("the queued message is returned", || {
         one.inbox.returned_texts() == ["between"]

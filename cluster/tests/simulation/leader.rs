@@ -18,7 +18,8 @@ fn three_nodes_elect_a_leader_after_each_of_200_leader_crashes() {
             let elapsed = sim
                 .within(limit, "leader", |sim| sim.leader_of(&rest).is_some())
                 .await;
-            (longest, total) = (longest.max(elapsed), total + elapsed);
+            longest = longest.max(elapsed);
+            total += elapsed;
             sim.start(leader).await;
             let all = sim.ids();
             sim.within(limit, "common leader", |sim| {

@@ -254,14 +254,13 @@ impl Sim {
         self.starts += 1_000_000;
         let happened = self.happened.clone();
         let removed = Mutex::default();
-        let (replaced, returned, lost) = Default::default();
         let recorder = Arc::new(EventRecorder {
             node: id,
             happened,
             removed,
-            replaced,
-            returned,
-            lost,
+            replaced: Default::default(),
+            returned: Default::default(),
+            lost: Default::default(),
         });
         let table = Arc::new(SessionTable::seeded(self.seed).reading(self.reads));
         let parts = MemberParts {

@@ -157,7 +157,7 @@ pub enum ConfigErrorKind {
     #[error("must not be empty")]
     Empty,
     /// A value that must be unique occurs twice.
-    #[error("\"{what}\" is given twice, first at {first}")]
+    #[error("\"{name}\" is given twice, first at {first}")]
     Duplicate {
         /// The duplicate value.
         name: String,

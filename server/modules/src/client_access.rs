@@ -56,7 +56,8 @@ impl ClientAccess {
         });
         let sessions = router.cluster().find(&account.jid);
         let mut nameless = Device::default();
-        (nameless.last_seen, nameless.password) = (router.now(), Some(Grant::default()));
+        nameless.last_seen = router.now();
+        nameless.password = Some(Grant::default());
         let resources = sessions.iter().filter_map(|entry| entry.jid.resource());
         let others = resources.filter(|resource| {
             devices

@@ -154,10 +154,12 @@ pub(crate) fn targets<'a>(stanza: &Stanza, to: &Jid, entries: &'a [Entry]) -> Ta
         .iter()
         .filter(|e| e.presence == Presence::Willing)
         .collect();
-    match willing.is_empty() {
-        false => Targets::Sessions(willing),
-        true if type_ == Type::Headline => Targets::Drop,
-        true => Targets::NoSession,
+    if !willing.is_empty() {
+        Targets::Sessions(willing)
+    } else if type_ == Type::Headline {
+        Targets::Drop
+    } else {
+        Targets::NoSession
     }
 }
 

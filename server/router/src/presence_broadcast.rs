@@ -436,10 +436,9 @@ impl Router {
                 if viewer.until_room().await == PutResult::Gone {
                     return PutResult::Gone;
                 }
-                let (viewer, jid) = (viewer.id, viewer.jid.clone());
                 let ask = PeerRequest::ShowContacts {
-                    viewer,
-                    jid,
+                    viewer: viewer.id,
+                    jid: viewer.jid.clone(),
                     contacts: contacts.to_vec(),
                 };
                 self.peers()

@@ -45,7 +45,8 @@ impl ServerIqs {
         if waiting.len() >= LIMIT {
             return None;
         }
-        let (key, (sender, answer)): (Key, _) = ((whom.clone(), id.into()), oneshot::channel());
+        let key: Key = (whom.clone(), id.into());
+        let (sender, answer) = oneshot::channel();
         waiting.insert(key.clone(), sender);
         Some(ExpectedAnswer {
             iqs: self.clone(),

@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use ahash::HashMap;
 use arc_swap::ArcSwap;
-use meerkat_base::rate_limit::token_bucket::TokenBucket;
+use meerkat_base::rate_limit::token_bucket::{Rate, TokenBucket};
 use meerkat_config::Config;
 use meerkat_telemetry::limit::LimitKind;
 use meerkat_telemetry::metrics::Metrics;
@@ -189,7 +189,10 @@ async fn copy_one_way(
     rate: Option<u64>,
     moved: &Notify,
 ) -> io::Result<()> {
-    let mut bucket = TokenBucket::new(rate.map(|rate| (rate, rate)));
+    let mut bucket = TokenBucket::new(rate.map(|per_second| Rate {
+        per_second,
+        burst: per_second,
+    }));
     let mut buffer = vec![0; BUFFER_BYTES];
     while let read @ 1.. = from.read(&mut buffer).await? {
         to.write_all(&buffer[..read]).await?;

@@ -125,9 +125,12 @@ enum Program {
 /// bodies can.
 fn parse() -> Result<Arguments, clap::Error> {
     fn takes_any(command: clap::Command) -> clap::Command {
-        let command = command.mut_args(|argument| match argument.is_positional() {
-            false if argument.get_action().takes_values() => argument.allow_hyphen_values(true),
-            _ => argument,
+        let command = command.mut_args(|argument| {
+            if !argument.is_positional() && argument.get_action().takes_values() {
+                argument.allow_hyphen_values(true)
+            } else {
+                argument
+            }
         });
         command.mut_subcommands(takes_any)
     }

@@ -126,7 +126,8 @@ fn memory() -> Option<Finding> {
 }
 
 fn open_files(config: &Config, is_server: bool) -> Finding {
-    let (budget, Limits { soft, hard }) = (Budget::of(config), Limits::current());
+    let budget = Budget::of(config);
+    let Limits { soft, hard } = Limits::current();
     // The server raises its soft limit to the hard limit at start-up.
     let (subject, limit) = if is_server {
         ("this server", soft)

@@ -60,28 +60,21 @@ impl BackendMetrics {
         if !BackendKind::ALL.iter().any(|backend| used(*backend)) {
             return Ok(());
         }
-        let family = (
-            "meerkat_plugin_operations",
-            "Completed backend operations, including failed ones.",
-        );
-        page.counters_of(family, &self.operations, operation)?;
-        let family = ("meerkat_plugin_errors", "Failed backend operations.");
-        page.counters_of(family, &self.errors, operation)?;
-        let family = (
-            "meerkat_plugin_operation_duration",
-            "Duration of backend operations.",
-        );
-        page.histograms_of(family, Some(Unit::Seconds), &self.durations, operation)?;
-        let family = (
-            "meerkat_plugin_batch_items",
-            "Items per backend transaction or request.",
-        );
-        page.histograms_of(family, None, &self.batches, used)?;
-        let family = (
-            "meerkat_plugin_connections",
-            "Connections in a backend's pool, and callers waiting for a connection.",
-        );
-        page.gauges_of(family, &self.connections, |(backend, _)| used(backend))
+        let name = "meerkat_plugin_operations";
+        let help = "Completed backend operations, including failed ones.";
+        page.counters_of(name, help, &self.operations, operation)?;
+        let name = "meerkat_plugin_errors";
+        let help = "Failed backend operations.";
+        page.counters_of(name, help, &self.errors, operation)?;
+        let name = "meerkat_plugin_operation_duration";
+        let help = "Duration of backend operations.";
+        page.histograms_of(name, help, Some(Unit::Seconds), &self.durations, operation)?;
+        let name = "meerkat_plugin_batch_items";
+        let help = "Items per backend transaction or request.";
+        page.histograms_of(name, help, None, &self.batches, used)?;
+        let name = "meerkat_plugin_connections";
+        let help = "Connections in a backend's pool, and callers waiting for a connection.";
+        page.gauges_of(name, help, &self.connections, |(backend, _)| used(backend))
     }
 }
 

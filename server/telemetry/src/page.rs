@@ -54,7 +54,7 @@ impl Page<'_> {
         help: &str,
         counters: &Per<L, Counter>,
     ) -> fmt::Result {
-        self.counters_of((name, help), counters, |_| true)
+        self.counters_of(name, help, counters, |_| true)
     }
 
     pub fn counters_in<L: Label>(
@@ -80,13 +80,14 @@ impl Page<'_> {
         help: &str,
         gauges: &Per<L, Gauge>,
     ) -> fmt::Result {
-        self.gauges_of((name, help), gauges, |_| true)
+        self.gauges_of(name, help, gauges, |_| true)
     }
 
     /// Writes the counters whose labels `is_listed` selects.
     pub fn counters_of<L: Label>(
         &mut self,
-        (name, help): (&str, &str),
+        name: &str,
+        help: &str,
         counters: &Per<L, Counter>,
         is_listed: impl Fn(L) -> bool,
     ) -> fmt::Result {
@@ -102,7 +103,8 @@ impl Page<'_> {
 
     pub fn gauges_of<L: Label>(
         &mut self,
-        (name, help): (&str, &str),
+        name: &str,
+        help: &str,
         gauges: &Per<L, Gauge>,
         is_listed: impl Fn(L) -> bool,
     ) -> fmt::Result {
@@ -117,7 +119,8 @@ impl Page<'_> {
 
     pub fn histograms_of<L: Label>(
         &mut self,
-        (name, help): (&str, &str),
+        name: &str,
+        help: &str,
         unit: Option<Unit>,
         histograms: &Per<L, Histogram>,
         is_listed: impl Fn(L) -> bool,

@@ -157,7 +157,8 @@ struct Held {
 /// Receives until `stop` is set. Every second receiver tries to resume its session on another node.
 pub async fn receive(world: Arc<World>, pair: usize, ledger: Arc<Ledger>) {
     let mut node = pair + 1;
-    let (mut held, mut out_since): (Option<Held>, Option<Instant>) = (None, None);
+    let mut held: Option<Held> = None;
+    let mut out_since: Option<Instant> = None;
     while !world.stops() {
         let target = node % world.addresses.len();
         let entered = enter(&world, target, pair, held.take());

@@ -193,7 +193,8 @@ async fn until_all_arrived(ledgers: &[Arc<Ledger>]) {
     sleep(Duration::from_secs(5)).await;
     while started.elapsed() < Duration::from_secs(120) {
         let is_complete = |ledger: &Arc<Ledger>| {
-            let (arrived, refused) = (ledger.arrived.lock(), ledger.refused.lock());
+            let arrived = ledger.arrived.lock();
+            let refused = ledger.refused.lock();
             ledger
                 .acknowledged
                 .lock()

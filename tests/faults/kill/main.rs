@@ -47,7 +47,8 @@ struct Ledger {
 impl Ledger {
     /// Returns whether every acknowledged message has arrived.
     async fn is_whole(&self) -> bool {
-        let (numbers, arrived) = (self.acknowledged.lock().await, self.arrived.lock().await);
+        let numbers = self.acknowledged.lock().await;
+        let arrived = self.arrived.lock().await;
         numbers.iter().all(|number| arrived.contains_key(number))
     }
 }
@@ -58,10 +59,8 @@ async fn main() {
     let [_, binary, kills, seed, store @ ..] = &arguments[..] else {
         panic!("usage: kill BINARY KILLS SEED [sqlite|postgres]")
     };
-    let (kills, seed): (u32, u64) = (
-        kills.parse().expect("KILLS must be a number"),
-        seed.parse().expect("SEED must be a number"),
-    );
+    let kills: u32 = kills.parse().expect("KILLS must be a number");
+    let seed: u64 = seed.parse().expect("SEED must be a number");
     println!(
         "kill: {kills} kills, seed {seed}, {}",
         store.first().map_or("sqlite", |store| store)
@@ -140,10 +139,8 @@ async fn report(ledgers: &[Arc<Ledger>]) -> i32 {
     let mut lost = 0;
     let mut faults = Vec::new();
     for (pair, ledger) in ledgers.iter().enumerate() {
-        let (numbers, received) = (
-            ledger.acknowledged.lock().await,
-            ledger.arrived.lock().await,
-        );
+        let numbers = ledger.acknowledged.lock().await;
+        let received = ledger.arrived.lock().await;
         sent += ledger.sent.load(Ordering::Relaxed);
         acknowledged += numbers.len();
         arrived += received.len();

@@ -10,7 +10,8 @@ fn a_wrong_cookie_is_refused_in_both_logs() {
     let mut wrong = Server::absent();
     nodes.run(&mut wrong, 1, &[("CLUSTER_COOKIE", "sesame")]);
     assert_eq!(wrong.wait(), Some(2), "{}", wrong.log());
-    let (name, primary) = (ProcessCluster::name(1), ProcessCluster::name(0));
+    let name = ProcessCluster::name(1);
+    let primary = ProcessCluster::name(0);
     assert_eq!(
         lines(&wrong),
         [
@@ -43,7 +44,8 @@ fn with_sqlite_the_primary_runs_alone_and_cannot_be_joined() {
     let mut primary = Server::absent();
     nodes.run(&mut primary, 0, &sqlite);
     primary.started();
-    let (name, own) = (ProcessCluster::name(1), ProcessCluster::name(0));
+    let name = ProcessCluster::name(1);
+    let own = ProcessCluster::name(0);
     assert_eq!(
         lines(&primary),
         [
@@ -112,7 +114,8 @@ fn standalone_server_survives_a_failed_join() {
     let nodes = ProcessCluster::new(24);
     let servers = nodes.joined(1);
     let mut single = Server::absent();
-    let (name, primary) = (ProcessCluster::name(1), ProcessCluster::name(0));
+    let name = ProcessCluster::name(1);
+    let primary = ProcessCluster::name(0);
     let standalone = ("MEERKAT_CLUSTER_BY_HOSTNAME", "false");
     let wrong = ("CLUSTER_COOKIE", "sesame");
     nodes.run(

@@ -2,6 +2,7 @@
 
 use bytes::Bytes;
 use meerkat_backends::s3::{self, S3};
+use meerkat_base::time::DAY;
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::{Archive, BlobHeaders, BlobStore, NoopObserver, StoreError};
 use meerkat_tests::s3::S3Server;

@@ -7,7 +7,7 @@ use std::time::{SystemTime, UNIX_EPOCH};
 use meerkat_backends::postgres::{self, Postgres};
 use meerkat_backends::s3::{self, S3};
 use meerkat_backends::sqlite::{self, Sqlite};
-use meerkat_base::time::Millis;
+use meerkat_base::time::{DAY, Millis};
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::cold_archive::format::{self, Entry};
 use meerkat_storage::cold_archive::{ColdFileLimits, MoveReport, TieredStore};
@@ -20,7 +20,6 @@ use sqlx::{AssertSqlSafe, Connection};
 use tempfile::TempDir;
 use xmpp_core::BareJid;
 
-pub const DAY: Millis = 86_400_000;
 /// Number of messages in the store, one every five hours.
 pub const MESSAGES: u64 = 960;
 pub const ROMEO: &str = "romeo.of.verona@example.com";
@@ -62,7 +61,7 @@ impl Fixture {
         let romeo = create(&*store, ROMEO).await;
         let juliet = create(&*store, JULIET).await;
         let now = now();
-        fill(&*store, (romeo, juliet), now).await;
+        fill(&*store, romeo, juliet, now).await;
         if kind == Kind::Postgres {
             execute(&url, AGED).await;
         }
@@ -284,7 +283,7 @@ async fn create(store: &dyn Store, jid: &str) -> AccountNumber {
 
 /// Builds a message from Romeo to Juliet. Every fifth goes to the nurse instead, and every seventh
 /// is queued for Juliet.
-pub fn draft((romeo, juliet): (AccountNumber, AccountNumber), n: u64, time: Millis) -> NewMessage {
+pub fn draft(romeo: AccountNumber, juliet: AccountNumber, n: u64, time: Millis) -> NewMessage {
     let own = |account, waits, sent, peer| {
         let role = Role {
             waits,
@@ -319,13 +318,13 @@ pub fn draft((romeo, juliet): (AccountNumber, AccountNumber), n: u64, time: Mill
     }
 }
 
-async fn fill(store: &dyn Store, owners: (AccountNumber, AccountNumber), now: Millis) {
+async fn fill(store: &dyn Store, romeo: AccountNumber, juliet: AccountNumber, now: Millis) {
     let time = |n: u64| now - (MESSAGES - n) * DAY * 5 / 24;
     let numbers: Vec<u64> = (0..MESSAGES).collect();
     for numbers in numbers.chunks(100) {
         let drafts = numbers
             .iter()
-            .map(|n| draft(owners, *n, time(*n)))
+            .map(|n| draft(romeo, juliet, *n, time(*n)))
             .collect();
         store.save(drafts).await.expect("saves");
     }

@@ -5,6 +5,7 @@ use std::pin::Pin;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::task::{Context, Poll};
 
+use meerkat_base::time::DAY;
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::jobs::lease::JobLease;
 use meerkat_storage::{Archive, Job, Store};
@@ -157,7 +158,7 @@ async fn move_is_invisible_to_concurrent_readers_and_writers() {
         let writing = async {
             let mut written = 0u64;
             while !moved.load(Ordering::Relaxed) {
-                let draft = draft((fixture.romeo, fixture.juliet), MESSAGES + written, now());
+                let draft = draft(fixture.romeo, fixture.juliet, MESSAGES + written, now());
                 written += fixture.cold.save(vec![draft]).await.expect("saves").len() as u64;
                 tokio::task::yield_now().await;
             }

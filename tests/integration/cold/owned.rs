@@ -1,6 +1,7 @@
 //! Deleted data is removed from the cold archive files: the messages of deleted accounts, and
 //! messages past their retention period.
 
+use meerkat_base::time::DAY;
 use meerkat_services::archive::retention;
 use meerkat_storage::archive::{ArchiveFilter, PageEnd, RetentionPolicy};
 use meerkat_storage::{
@@ -229,7 +230,7 @@ async fn a_message_that_is_retracted_in_its_file_is_read_as_its_tombstone() {
             .remove(0)
     };
     let fence = claim().await.fence;
-    let mut stanza = draft((fence.room, fence.room), 0, fixture.now - 1);
+    let mut stanza = draft(fence.room, fence.room, 0, fixture.now - 1);
     stanza.stanza = "<message type='groupchat'><body>Villain</body></message>".into();
     let id = cold
         .save_for_room(fence, vec![stanza; 600])

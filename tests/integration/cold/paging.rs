@@ -1,5 +1,6 @@
 //! Queries return the same results before and after a move to the cold archive.
 
+use meerkat_base::time::DAY;
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::{AccountNumber, MessageId, OfflineQueue, RemoteJidHash, Store};
 

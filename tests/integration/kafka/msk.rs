@@ -78,10 +78,8 @@ fn the_token_is_a_presigned_url() {
             .expect("a pair"),
     );
     let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
-    let (broker, (sender, tokens)) = (
-        listener.local_addr().expect("bound").to_string(),
-        mpsc::channel(),
-    );
+    let broker = listener.local_addr().expect("bound").to_string();
+    let (sender, tokens) = mpsc::channel();
     std::thread::spawn(move || {
         let mut received = listener
             .incoming()

@@ -166,7 +166,8 @@ fn every_source_signs_requests_that_s3_accepts() {
 
 #[test]
 fn temporary_credentials_are_refreshed_and_outlast_an_outage_of_their_source() {
-    let ((endpoint, last), aws) = (lenient_s3(), CredentialServices::start(session("ONE", 4)));
+    let (endpoint, last) = lenient_s3();
+    let aws = CredentialServices::start(session("ONE", 4));
     let server = start(&endpoint, "files", &aws.ecs(), &[]);
     let signs_as = |name: &str| {
         server.ctl(&["upload", "test"]).done();
@@ -196,7 +197,8 @@ fn temporary_credentials_are_refreshed_and_outlast_an_outage_of_their_source() {
 
 #[test]
 fn a_presigned_url_has_the_session_token_and_does_not_outlive_it() {
-    let ((endpoint, _), aws) = (lenient_s3(), CredentialServices::start(session("ONE", 120)));
+    let (endpoint, _) = lenient_s3();
+    let aws = CredentialServices::start(session("ONE", 120));
     let server = start(
         &endpoint,
         "files",
@@ -276,7 +278,8 @@ fn the_environment_supplies_region_and_token_only_without_configured_keys() {
 
 #[test]
 fn missing_credentials_are_explained() {
-    let ((endpoint, _), folder) = (lenient_s3(), tempfile::TempDir::new().expect("a directory"));
+    let (endpoint, _) = lenient_s3();
+    let folder = tempfile::TempDir::new().expect("a directory");
     let denying = CredentialServices::start(None);
     let working = CredentialServices::start(session("ONE", 3600));
     let broken_token = (

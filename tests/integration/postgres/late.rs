@@ -80,7 +80,8 @@ async fn creating_a_late_partition_does_not_block_saves() {
                 save(&store, &[romeo], &format!("meanwhile {bodies}"))
                     .await
                     .expect("saves");
-                (longest, bodies) = (longest.max(started.elapsed()), bodies + 1);
+                longest = longest.max(started.elapsed());
+                bodies += 1;
             }
             (longest, bodies)
         }

@@ -86,7 +86,7 @@ async fn archive(store: &Postgres, owner: AccountNumber) -> Vec<MessageId> {
 /// Creates `months` past partitions, each with one message per day for the first 20 days. All are
 /// in the archive of `owner`, and every second one is also queued and archived for `other`. Each
 /// day also has an unarchived message queued for `other`.
-async fn aged(url: &str, months: i64, (owner, other): (AccountNumber, AccountNumber)) {
+async fn aged(url: &str, months: i64, owner: AccountNumber, other: AccountNumber) {
     let owner = owner.0;
     let other = other.0;
     let sql = format!(
@@ -218,7 +218,7 @@ async fn expired_partition_is_dropped_but_its_offline_messages_are_kept() {
     let url = PostgresServer::shared().database().await;
     let store = open(&url).await;
     let (romeo, juliet) = pair(&store).await;
-    aged(&url, 5, (romeo, juliet)).await;
+    aged(&url, 5, romeo, juliet).await;
     let before = store
         .waiting(juliet, MessageId(0), 999)
         .await
@@ -302,7 +302,7 @@ async fn partition_is_kept_while_any_of_its_messages_is_retained() {
     let url = PostgresServer::shared().database().await;
     let store = open(&url).await;
     let (romeo, juliet) = pair(&store).await;
-    aged(&url, 3, (romeo, juliet)).await;
+    aged(&url, 3, romeo, juliet).await;
     let held = lease(&store).await;
     let all = month(&url, 0).await;
     // Nothing is dropped if a domain retains everything, if the month is not over, or if another
@@ -374,7 +374,7 @@ async fn partition_without_archived_messages_is_dropped() {
     let url = PostgresServer::shared().database().await;
     let store = open(&url).await;
     let (romeo, juliet) = pair(&store).await;
-    aged(&url, 3, (romeo, juliet)).await;
+    aged(&url, 3, romeo, juliet).await;
     let waiting = store
         .waiting(juliet, MessageId(0), 999)
         .await
@@ -414,7 +414,7 @@ async fn saves_and_reads_continue_while_partitions_are_created_and_dropped() {
     let url = PostgresServer::shared().database().await;
     let store = open(&url).await;
     let (romeo, juliet) = pair(&store).await;
-    aged(&url, 6, (romeo, juliet)).await;
+    aged(&url, 6, romeo, juliet).await;
     let stop = Arc::new(std::sync::atomic::AtomicBool::new(false));
     let mut busy = tokio::task::JoinSet::new();
     for reads in [false, true] {

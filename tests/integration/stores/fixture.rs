@@ -50,7 +50,8 @@ impl Fixture {
     pub async fn sqlite() -> Fixture {
         Fixture::at(
             Location::Sqlite(TempDir::new().expect("a temporary folder")),
-            (false, None),
+            false,
+            None,
         )
         .await
     }
@@ -60,7 +61,8 @@ impl Fixture {
             Location::Postgres {
                 url: PostgresServer::prepared().await,
             },
-            (false, None),
+            false,
+            None,
         )
         .await
     }
@@ -69,14 +71,14 @@ impl Fixture {
     pub async fn released_sqlite() -> Fixture {
         let folder = TempDir::new().expect("a temporary folder");
         execute_sqlite(folder.path(), &released::sqlite()).await;
-        Fixture::at(Location::Sqlite(folder), (false, None)).await
+        Fixture::at(Location::Sqlite(folder), false, None).await
     }
 
     /// Opens a PostgreSQL database created by the first release.
     pub async fn released_postgres() -> Fixture {
         let url = PostgresServer::shared().database().await;
         execute_postgres(&url, &released::postgres()).await;
-        Fixture::at(Location::Postgres { url }, (false, None)).await
+        Fixture::at(Location::Postgres { url }, false, None).await
     }
 
     /// Runs SQL directly, bypassing the store as another program would. Does nothing for the memory
@@ -115,12 +117,13 @@ impl Fixture {
             Location::Postgres {
                 url: PostgresServer::shared().database_over_tls().await,
             },
-            (false, None),
+            false,
+            None,
         )
         .await
     }
 
-    async fn at(location: Location, (full_text, outbox): (bool, Option<OutboxLimits>)) -> Fixture {
+    async fn at(location: Location, full_text: bool, outbox: Option<OutboxLimits>) -> Fixture {
         let gate = outbox.map(|bounds| Arc::new(OutboxGate::new(bounds)));
         let store: Arc<dyn Store> = match &location {
             Location::Memory => Arc::new(MemoryStore::with_outbox(gate)),
@@ -158,7 +161,7 @@ impl Fixture {
     /// Restarts the store with an outbox. The memory store loses its contents.
     pub async fn with_outbox(self, bounds: OutboxLimits) -> Fixture {
         self.store.close().await;
-        Fixture::at(self.location, (false, Some(bounds))).await
+        Fixture::at(self.location, false, Some(bounds)).await
     }
 
     /// Restarts the store. Does nothing for the memory store.
@@ -173,7 +176,7 @@ impl Fixture {
             return self;
         }
         self.store.close().await;
-        Fixture::at(self.location, (full_text, self.outbox)).await
+        Fixture::at(self.location, full_text, self.outbox).await
     }
 
     pub async fn write(&self, write: Write) -> Result<WriteResult, StoreError> {

@@ -359,10 +359,8 @@ async fn value_supports_compare_and_swap(fixture: Fixture) {
 }
 
 async fn items_are_found_by_jid_and_owners_are_listed(fixture: Fixture) {
-    let (romeo, owner) = (
-        bare("romeo@example.com"),
-        fixture.create("romeo@example.com").await,
-    );
+    let romeo = bare("romeo@example.com");
+    let owner = fixture.create("romeo@example.com").await;
     fixture.create("juliet@example.com").await;
     assert_eq!(
         fixture.store.login_item(&romeo, "private", "a").await,

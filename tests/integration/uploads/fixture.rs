@@ -75,7 +75,8 @@ impl Fixture {
         });
         config.listen.http = Tables(vec![plain, direct]);
         configure(&mut config);
-        let (shared, metrics): (Arc<dyn Store>, _) = (store.clone(), Arc::new(Metrics::default()));
+        let shared: Arc<dyn Store> = store.clone();
+        let metrics = Arc::new(Metrics::default());
         let node = Node::build(
             config,
             folder.path(),

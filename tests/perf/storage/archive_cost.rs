@@ -57,7 +57,7 @@ async fn main() {
         let store = Sqlite::open(Options::new(created))
             .await
             .expect("failed to open the store");
-        pages(&store, messages, (MessageId(0), MessageId(messages))).await;
+        pages(&store, messages, MessageId(0), MessageId(messages)).await;
         return store.close().await;
     }
     let folder = TempDir::new_in(folder).expect("failed to create a directory");
@@ -66,12 +66,12 @@ async fn main() {
         .await
         .expect("failed to open the store");
     accounts(&store).await;
-    let ids = fill(&store, messages, None).await;
+    let (first, last) = fill(&store, messages, None).await;
     println!(
         "the file has {} MiB",
         path.metadata().map_or(0, |metadata| metadata.len() >> 20)
     );
-    pages(&store, messages, ids).await;
+    pages(&store, messages, first, last).await;
     store.close().await;
 }
 
@@ -83,7 +83,7 @@ async fn in_postgres(url: &str, messages: u64) {
     let created = sqlx::query_as("SELECT min(id), max(id) FROM message")
         .fetch_one(&mut connection)
         .await;
-    let ids = match created.expect("failed to read the ID range") {
+    let (first, last) = match created.expect("failed to read the ID range") {
         (Some(first), Some(last)) => (
             MessageId(i64::cast_unsigned(first)),
             MessageId(i64::cast_unsigned(last)),
@@ -104,7 +104,7 @@ async fn in_postgres(url: &str, messages: u64) {
         .await
         .expect("failed to read the size");
     println!("the database has {size} MiB");
-    pages(&store, messages, ids).await;
+    pages(&store, messages, first, last).await;
     store.close().await;
 }
 
@@ -216,7 +216,7 @@ fn draft(number: u64) -> NewMessage {
 /// Builds the query for the nth page.
 type Question<'a> = Box<dyn Fn(u64) -> (ArchiveFilter, PageEnd) + 'a>;
 
-async fn pages(store: &dyn Store, messages: u64, (first, last): (MessageId, MessageId)) {
+async fn pages(store: &dyn Store, messages: u64, first: MessageId, last: MessageId) {
     let at = |n: u64| n.wrapping_mul(0x9e37_79b9_7f4a_7c15) % messages;
     let id_at = |n: u64| {
         MessageId(first.0 + ((last.0 - first.0) as f64 * (at(n) as f64 / messages as f64)) as u64)

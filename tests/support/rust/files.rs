@@ -10,10 +10,10 @@ pub fn files_below(folder: &Path, is_left_out: &dyn Fn(&Path) -> bool) -> Vec<Pa
     let mut files = Vec::new();
     for entry in entries {
         let path = entry.expect("failed to read a directory entry").path();
-        match path.is_dir() {
-            true if is_left_out(&path) => {}
-            true => files.extend(files_below(&path, is_left_out)),
-            false => files.push(path),
+        if !path.is_dir() {
+            files.push(path);
+        } else if !is_left_out(&path) {
+            files.extend(files_below(&path, is_left_out));
         }
     }
     files

@@ -38,13 +38,13 @@ pub fn conform_resource(resource: &str) -> Cow<'_, str> {
     if resource.is_ascii() || is_valid(resource) {
         return Cow::Borrowed(resource);
     }
-    let valid =
-        resource.nfc().filter_map(
-            |character| match is_valid(character.encode_utf8(&mut [0; 4])) {
-                true => Some(character),
-                false => compatibility_jamo(character),
-            },
-        );
+    let valid = resource.nfc().filter_map(|character| {
+        if is_valid(character.encode_utf8(&mut [0; 4])) {
+            Some(character)
+        } else {
+            compatibility_jamo(character)
+        }
+    });
     Cow::Owned(
         valid
             .collect::<String>()

@@ -202,7 +202,8 @@ impl Incoming {
             (_, ns::STREAM, "error") => Step::Ended(StreamError::from_element(element)),
             (Expect::StartTls { ours }, ns::TLS, "starttls") => {
                 Element::new("proceed", ns::TLS).write(ns::SERVER, out);
-                (self.expects, self.is_encrypted) = (Expect::Header, true);
+                self.expects = Expect::Header;
+                self.is_encrypted = true;
                 Step::StartTls { ours }
             }
             (Expect::StartTls { .. }, ..) => {

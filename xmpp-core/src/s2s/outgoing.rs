@@ -101,7 +101,6 @@ impl Outgoing {
     /// Creates a negotiation, which [`Outgoing::open`] starts. `is_encrypted` is true for direct
     /// TLS.
     pub fn new(pair: Pair, purpose: Purpose, is_encrypted: bool) -> Outgoing {
-        let (id, features) = Default::default();
         Outgoing {
             written: pair.clone(),
             pair,
@@ -109,8 +108,8 @@ impl Outgoing {
             expects: Expect::Header,
             is_encrypted,
             is_authenticated: false,
-            id,
-            features,
+            id: Default::default(),
+            features: Default::default(),
         }
     }
 

@@ -236,7 +236,14 @@ macro_rules! lanes {
                 let constant = splat($constant(ROUNDS[round]));
                 let first = $add($add($add(h, sum_of_e), choose(e, f, g)), $add(constant, schedule[at]));
                 let second = $add(sum_of_a, majority(a, b, c));
-                (h, g, f, e, d, c, b, a) = (g, f, e, $add(d, first), c, b, a, $add(first, second));
+                h = g;
+g = f;
+f = e;
+e = $add(d, first);
+d = c;
+c = b;
+b = a;
+a = $add(first, second);
             }
             for (word, add) in state.iter_mut().zip([a, b, c, d, e, f, g, h]) {
                 *word = $add(*word, add);
@@ -282,7 +289,11 @@ mod words_of_32 {
                 _mm256_add_epi32(rotate_right::<27, 5>(a), mixed),
                 _mm256_add_epi32(_mm256_add_epi32(e, splat(constant)), schedule[at]),
             );
-            (e, d, c, b, a) = (d, c, rotate_right::<2, 30>(b), a, next);
+            e = d;
+            d = c;
+            c = rotate_right::<2, 30>(b);
+            b = a;
+            a = next;
         }
         for (word, add) in state.iter_mut().zip([a, b, c, d, e]) {
             *word = _mm256_add_epi32(*word, add);

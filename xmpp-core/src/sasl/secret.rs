@@ -69,7 +69,9 @@ impl ScramSecret {
         let iterations = iterations.max(1);
         let keys = |form| ScramKeys::derive(hash, form, salt, iterations);
         ScramSecret::new(
-            (hash, salt, iterations),
+            hash,
+            salt,
+            iterations,
             keys(password.opaque()),
             password.saslprep().map(keys),
         )
@@ -93,7 +95,7 @@ impl ScramSecret {
         let secret = |(password, salt): &(&PreparedPassword, &[u8])| {
             let first = keys.next()?;
             let saslprep = password.saslprep().and_then(|_| keys.next());
-            Some(ScramSecret::new((hash, *salt, iterations), first, saslprep))
+            Some(ScramSecret::new(hash, salt, iterations, first, saslprep))
         };
         // There are as many keys as forms.
         passwords.iter().filter_map(secret).collect()
@@ -107,26 +109,27 @@ impl ScramSecret {
         iterations: u32,
     ) -> ScramSecret {
         ScramSecret::new(
-            (hash, salt, iterations),
+            hash,
+            salt,
+            iterations,
             ScramKeys::from_salted_password(hash, salted),
             None,
         )
     }
 
     fn new(
-        (hash, salt, iterations): (ScramHash, &[u8], u32),
-        ScramKeys {
-            stored_key,
-            server_key,
-        }: ScramKeys,
+        hash: ScramHash,
+        salt: &[u8],
+        iterations: u32,
+        keys: ScramKeys,
         saslprep: Option<ScramKeys>,
     ) -> ScramSecret {
         ScramSecret {
             hash,
             salt: salt.to_vec(),
             iterations,
-            stored_key,
-            server_key,
+            stored_key: keys.stored_key,
+            server_key: keys.server_key,
             saslprep,
         }
     }

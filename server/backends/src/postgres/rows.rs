@@ -135,7 +135,8 @@ impl RosterRow {
 
 impl<'r> FromRow<'r, PgRow> for RosterRow {
     fn from_row(row: &'r PgRow) -> Result<RosterRow, sqlx::Error> {
-        let (epoch, counter): (i64, i64) = (row.try_get(0)?, row.try_get(1)?);
+        let epoch: i64 = row.try_get(0)?;
+        let counter: i64 = row.try_get(1)?;
         let contact: Option<String> = row.try_get(3)?;
         let contact = match contact {
             None => None,

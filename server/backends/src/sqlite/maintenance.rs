@@ -242,14 +242,12 @@ impl Maintenance {
                 inserted: InsertedRows::default(),
             }
         });
-        let (
-            BulkInProgress {
-                bulk,
-                runs,
-                inserted: made,
-            },
-            rows,
-        ) = (filling, self.slice_rows);
+        let BulkInProgress {
+            bulk,
+            runs,
+            inserted: made,
+        } = filling;
+        let rows = self.slice_rows;
         let made = INTO_WAITING
             .insert_batch(connection, &bulk.waiting, &mut made.waiting, rows)
             .await?

@@ -12,7 +12,8 @@ use sqlx::SqliteConnection;
 
 pub async fn plan_once(connection: &mut SqliteConnection) -> Result<(), sqlx::Error> {
     let mut handle = connection.lock_handle().await?;
-    let (on, was_on): (c_int, *mut c_int) = (1, ptr::null_mut());
+    let on: c_int = 1;
+    let was_on: *mut c_int = ptr::null_mut();
     // SAFETY: the handle is open and locked for as long as `handle` lives. This option takes an int
     // and a pointer to an int, which may be null
     // (https://www.sqlite.org/c3ref/c_dbconfig_defensive.html).

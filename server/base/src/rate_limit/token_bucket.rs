@@ -4,27 +4,36 @@ use std::time::Duration;
 
 use tokio::time::Instant;
 
+/// The rate limit of a [`TokenBucket`].
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Rate {
+    /// The sustained rate, in bytes per second.
+    pub per_second: u64,
+    /// The capacity of the bucket, in bytes.
+    pub burst: u64,
+}
+
 /// A token bucket in which one token is one byte.
 pub struct TokenBucket {
-    /// Bytes per second and burst size. `None` means unlimited.
-    rate: Option<(u64, u64)>,
+    /// `None` means unlimited.
+    rate: Option<Rate>,
     level: u64,
     /// The time at which `level` applies. It lies in the future while the bucket is overdrawn.
     at: Instant,
 }
 
 impl TokenBucket {
-    /// Creates a full bucket. `rate` is bytes per second and burst size, or `None` for no limit.
-    pub fn new(rate: Option<(u64, u64)>) -> TokenBucket {
+    /// Creates a full bucket. A `rate` of `None` means no limit.
+    pub fn new(rate: Option<Rate>) -> TokenBucket {
         TokenBucket {
             rate,
-            level: rate.map_or(0, |(_, burst)| burst),
+            level: rate.map_or(0, |rate| rate.burst),
             at: Instant::now(),
         }
     }
 
     /// Changes the rate and refills the bucket. Does nothing if the rate is unchanged.
-    pub fn set_rate(&mut self, rate: Option<(u64, u64)>) {
+    pub fn set_rate(&mut self, rate: Option<Rate>) {
         if self.rate != rate {
             *self = TokenBucket::new(rate);
         }
@@ -33,7 +42,7 @@ impl TokenBucket {
     /// Accounts for bytes that were read. If they exceed the rate, returns the time until which
     /// reading must pause.
     pub fn take(&mut self, bytes: usize) -> Option<Instant> {
-        let (per_second, burst) = self.rate?;
+        let Rate { per_second, burst } = self.rate?;
         let now = Instant::now();
         let gained = ((now - self.at).as_micros() as u64).saturating_mul(per_second) / 1_000_000;
         let level = (self.level + gained).min(burst);

@@ -30,7 +30,8 @@ impl RateLimit {
     /// Counts one event. Returns false if the key has now exceeded `limit`.
     pub fn take(&mut self, key: impl Hash, limit: u32) -> bool {
         if self.window_end <= Instant::now() {
-            (self.window_end, self.counts) = (Instant::now() + self.window, HashMap::default());
+            self.window_end = Instant::now() + self.window;
+            self.counts = HashMap::default();
         }
         let key = self.counts.hasher().hash_one(key);
         let key = if self.counts.len() < MAX_KEYS || self.counts.contains_key(&key) {

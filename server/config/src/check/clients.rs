@@ -3,14 +3,21 @@
 use super::Check;
 use crate::{AuthBackend, Config, ConfigErrorKind, Uri};
 
-const WEB: (&[&str], &str) = (
-    &["https://", "http://"],
-    "a URL that begins with https:// or http://",
-);
-const LDAP: (&[&str], &str) = (
-    &["ldaps://", "ldap://"],
-    "a URL that begins with ldaps:// or ldap://",
-);
+/// The schemes that a URL setting accepts.
+struct Schemes {
+    prefixes: &'static [&'static str],
+    /// The description of a valid value, for the error message.
+    wanted: &'static str,
+}
+
+const WEB: Schemes = Schemes {
+    prefixes: &["https://", "http://"],
+    wanted: "a URL that begins with https:// or http://",
+};
+const LDAP: Schemes = Schemes {
+    prefixes: &["ldaps://", "ldap://"],
+    wanted: "a URL that begins with ldaps:// or ldap://",
+};
 
 impl Check<'_> {
     pub(super) fn clients(&mut self, config: &Config) {
@@ -117,11 +124,12 @@ impl Check<'_> {
         }
     }
 
-    fn url(&mut self, key: &str, url: &Option<Uri>, (schemes, wanted): (&[&str], &'static str)) {
+    fn url(&mut self, key: &str, url: &Option<Uri>, schemes: Schemes) {
+        let Schemes { prefixes, wanted } = schemes;
         if url.as_ref().is_some_and(|url| {
-            !schemes
+            !prefixes
                 .iter()
-                .any(|scheme| url.as_str().starts_with(scheme))
+                .any(|prefix| url.as_str().starts_with(prefix))
         }) {
             self.report(key.into(), ConfigErrorKind::Malformed { wanted });
         }

@@ -121,7 +121,8 @@ pub async fn block(
     change(
         account,
         write,
-        (query, &|blocked| blocked.extend(jids.iter().cloned())),
+        query,
+        &|blocked| blocked.extend(jids.iter().cloned()),
         router,
     )
     .await
@@ -137,7 +138,7 @@ pub async fn unblock(account: &AccountInfo, query: &Element, router: &Arc<Router
     };
     let unblock =
         |blocked: &mut BTreeSet<Jid>| blocked.retain(|jid| !jids.is_empty() && !jids.contains(jid));
-    change(account, write, (query, &unblock), router).await
+    change(account, write, query, &unblock, router).await
 }
 
 /// The expected effect of a request on the block list.
@@ -146,7 +147,8 @@ type Effect<'a> = &'a (dyn Fn(&mut BTreeSet<Jid>) + Sync);
 async fn change(
     account: &AccountInfo,
     write: Write,
-    (query, effect): (&Element, Effect<'_>),
+    query: &Element,
+    effect: Effect<'_>,
     router: &Arc<Router>,
 ) -> IqResult {
     let _permit = router
@@ -181,16 +183,15 @@ async fn change(
         router.send_visibility_change(&before, &after).await;
         let mut expected: BTreeSet<Jid> = before.blocked.iter().cloned().collect();
         effect(&mut expected);
-        match expected == after.blocked.iter().cloned().collect() {
-            true => {
-                let step = PushTransition::Blocks {
-                    from: before.blocks_digest(),
-                    to: after.blocks_digest(),
-                };
-                router.push_to_all(&account.jid, step, &Payload::from_element(query));
-            }
+        if expected == after.blocked.iter().cloned().collect() {
+            let step = PushTransition::Blocks {
+                from: before.blocks_digest(),
+                to: after.blocks_digest(),
+            };
+            router.push_to_all(&account.jid, step, &Payload::from_element(query));
+        } else {
             // The list also contains a change by another node that this node had missed.
-            false => router.peers().push_later(&account.jid),
+            router.peers().push_later(&account.jid);
         }
         // Accounts that have never stored a privacy list get no pushes of that protocol.
         let default = after
@@ -207,10 +208,8 @@ async fn change(
 /// Pushes the change that an edit of the default privacy list has made to the block list
 /// (section 5).
 pub fn push_difference(before: &AccountInfo, after: &AccountInfo, router: &Arc<Router>) {
-    let (old, new): (BTreeSet<&Jid>, BTreeSet<&Jid>) = (
-        before.blocked.iter().collect(),
-        after.blocked.iter().collect(),
-    );
+    let old: BTreeSet<&Jid> = before.blocked.iter().collect();
+    let new: BTreeSet<&Jid> = after.blocked.iter().collect();
     let push = match (new.is_subset(&old), old.is_subset(&new)) {
         (true, true) => return,
         (false, true) => element("block", new.difference(&old).copied()),

@@ -78,8 +78,8 @@ impl OnDelivered for Carbons {
             return;
         }
         let to_itself = self.copy_received(delivered, router);
-        if let Some(sender) = delivered.sender.session.filter(|_| !to_itself) {
-            self.copy_sent(delivered, sender, router);
+        if let Some((sender, jid)) = delivered.sender.session.filter(|_| !to_itself) {
+            self.copy_sent(delivered, sender, jid, router);
         }
     }
 }
@@ -148,12 +148,7 @@ impl Carbons {
     }
 
     /// Sends `<copy_sent/>` carbons (section 8).
-    fn copy_sent(
-        &self,
-        delivered: &Delivered<'_>,
-        (sender, jid): (SessionId, &Jid),
-        router: &Router,
-    ) {
+    fn copy_sent(&self, delivered: &Delivered<'_>, sender: SessionId, jid: &Jid, router: &Router) {
         let copies = copies_for(delivered.sender.sessions, router, |session| {
             session != sender
         });

@@ -119,9 +119,12 @@ impl Activity {
     fn add(&mut self, event: &Event) -> bool {
         match &event.kind {
             EventKind::Message | EventKind::Tombstone => {
-                (self.last, self.time, self.correction) = (event.id, event.time, None);
+                self.last = event.id;
+                self.time = event.time;
+                self.correction = None;
                 if event.is_own {
-                    (self.unread, self.seen) = (0, event.time);
+                    self.unread = 0;
+                    self.seen = event.time;
                 } else {
                     self.received += 1;
                     self.unread += u64::from(matches!(event.kind, EventKind::Message));
@@ -319,7 +322,8 @@ impl Conversations<'_> {
             let (replay, is_complete) = self
                 .replay(self.chat_tail(&peer, summary.through, read_to))
                 .await?;
-            (activity.correction, activity.pending) = (replay.correction, MessageId(0));
+            activity.correction = replay.correction;
+            activity.pending = MessageId(0);
             if is_complete {
                 activity.resolve(&replay, read_to, before.0);
             }

@@ -125,7 +125,8 @@ impl Replay {
                 }
                 EventKind::Reference(Reference::Retraction(id)) => {
                     if let Some(&index) = by_author.get(&(&event.author, id.as_str())) {
-                        (messages[index].correction, messages[index].is_retracted) = (None, true);
+                        messages[index].correction = None;
+                        messages[index].is_retracted = true;
                     }
                     None
                 }
@@ -134,8 +135,8 @@ impl Replay {
                     if event.is_own {
                         let by_sender_id = || positions.get(id.as_str()).copied();
                         let named = stanza_id(id).or_else(by_sender_id).unwrap_or_default();
-                        (replay.read_to, replay.seen) =
-                            (replay.read_to.max(named.min(event.id)), event.time);
+                        replay.read_to = replay.read_to.max(named.min(event.id));
+                        replay.seen = event.time;
                     }
                     None
                 }
@@ -165,7 +166,8 @@ impl Replay {
     fn add<'a>(&mut self, event: &'a Event, messages: &mut Vec<Edited<'a>>) -> usize {
         // XEP-0430 section 4: sending a message marks all earlier ones as read.
         if event.is_own {
-            (self.read_to, self.seen) = (event.id, event.time);
+            self.read_to = event.id;
+            self.seen = event.time;
         }
         messages.push(Edited {
             event,

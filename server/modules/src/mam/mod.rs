@@ -66,8 +66,9 @@ impl Mam {
             .unwrap_or_else(|| account.jid.jid());
         if self.should_archive(&account, &to) {
             let owner = routed.owner(account.number);
-            (owner.role.archived, owner.role.sent, owner.peer) =
-                (true, true, RemoteJidHash::of(&to.bare()));
+            owner.role.archived = true;
+            owner.role.sent = true;
+            owner.peer = RemoteJidHash::of(&to.bare());
         }
         self.retries.check(routed, router)
     }
@@ -86,7 +87,8 @@ impl Mam {
         {
             let owner = routed.owner(recipient.number);
             // A message to the account itself is archived once (delivery: message-to-self).
-            (owner.role.archived, owner.peer) = (true, RemoteJidHash::of(&from.bare()));
+            owner.role.archived = true;
+            owner.peer = RemoteJidHash::of(&from.bare());
             let owner = *owner;
             return self.resent.check(routed, owner, router);
         }

@@ -123,8 +123,10 @@ pub fn check_affiliation(
 
 /// Checks that the actor may change the target's role (sections 5.1.3, 8.2, 8.4, 9.6 and 9.7).
 pub fn check_role(
-    (actor, actor_role): (Affiliation, Role),
-    (target, from): (Affiliation, Role),
+    actor: Affiliation,
+    actor_role: Role,
+    target: Affiliation,
+    from: Role,
     to: Role,
 ) -> Result<(), StanzaError> {
     use Role::{Moderator, None, Participant, Visitor};
@@ -206,9 +208,9 @@ mod tests {
             (Admin, Moderator),
             (Owner, Moderator),
         ];
-        let group = |actor, target| {
+        let group = |(actor, actor_role), (target, from)| {
             [Role::None, Visitor, Participant, Moderator]
-                .map(|to| letter(check_role(actor, target, to)))
+                .map(|to| letter(check_role(actor, actor_role, target, from, to)))
                 .concat()
         };
         let expected = [

@@ -77,7 +77,8 @@ impl<T: EstimateSize> Link<T> {
     }
 
     pub fn clear(&mut self) {
-        (self.unsent, self.unsent_bytes) = (VecDeque::new(), 0);
+        self.unsent = VecDeque::new();
+        self.unsent_bytes = 0;
     }
 
     /// Sends the queued items in slices. `send` returns the slice if it cannot be sent yet, and its

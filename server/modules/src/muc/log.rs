@@ -217,7 +217,8 @@ impl Log {
             .front()
             .filter(|oldest| should_remove(self, oldest))
         {
-            (self.floor, self.bytes) = (oldest.mark, self.bytes - oldest.stanza.bytes());
+            self.floor = oldest.mark;
+            self.bytes -= oldest.stanza.bytes();
             self.messages.pop_front();
         }
     }

@@ -199,8 +199,8 @@ impl Occupant {
         note: &PresenceDetails,
         reader: PresenceRecipient,
     ) -> Stanza {
-        let ((occupant_session, presence), is_own) =
-            (self.newest(), reader == PresenceRecipient::Own);
+        let (occupant_session, presence) = self.newest();
+        let is_own = reader == PresenceRecipient::Own;
         let has_left = type_ == Type::Unavailable && note.new_nick.is_none();
         let item = item(
             self.affiliation,

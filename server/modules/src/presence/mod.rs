@@ -146,10 +146,10 @@ async fn available(
             hook.on_available(&session, router).get().await;
         }
     }
-    match backlog {
-        true => router.read_or_release_backlog(&session, first_willing),
-        false if first_willing => router.deliver_backlog(&session),
-        false => {}
+    if backlog {
+        router.read_or_release_backlog(&session, first_willing);
+    } else if first_willing {
+        router.deliver_backlog(&session);
     }
     Verdict::Done
 }

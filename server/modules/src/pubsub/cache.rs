@@ -175,7 +175,8 @@ impl Cache {
     pub fn invalidate_all_last_items(&self) {
         let last = &mut *self.last.lock();
         last.events += 1;
-        (last.cleared, last.items) = (last.events, SizeLimitedLru::default());
+        last.cleared = last.events;
+        last.items = SizeLimitedLru::default();
     }
 }
 

@@ -275,16 +275,16 @@ impl NodeConfig {
                     .iter()
                     .find(|(known, _)| *known == name)
                     .ok_or_else(|| refusal("is not a node configuration option"))?;
-                match values
+                if values
                     .iter()
                     .all(|value| value.is_empty() || taken.contains(&value.trim()))
                 {
-                    true => continue,
-                    false if matches!(name, "node_type" | "collection" | "children") => {
-                        return Err(unsupported("collections"));
-                    }
-                    false => return Err(refusal("is not supported")),
+                    continue;
                 }
+                if matches!(name, "node_type" | "collection" | "children") {
+                    return Err(unsupported("collections"));
+                }
+                return Err(refusal("is not supported"));
             };
             self = match (field, field.normalize(values, limits)) {
                 (Field::AccessModel, model)
@@ -345,7 +345,8 @@ impl NodeConfig {
     }
 
     pub fn field(&self, field: Field) -> Element {
-        let ((syntax, _, label), text) = (field.definition(), self.text(field));
+        let (syntax, _, label) = field.definition();
+        let text = self.text(field);
         let (type_, values) = match syntax {
             Syntax::Text if field == Field::Language => ("list-single", vec![text]),
             Syntax::Text | Syntax::Number => ("text-single", vec![text]),

@@ -52,15 +52,14 @@ impl Pubsub {
         let capabilities = Arc::new(Capabilities::new(
             config.load().modules.caps.cached_hashes as usize,
         ));
-        let (cache, order, listeners, gaps) = Default::default();
         let publishes = Mutex::new(RateLimit::per(RATE_WINDOW));
         let pubsub = Arc::new(Pubsub {
             config,
             capabilities,
-            cache,
-            order,
-            listeners,
-            gaps,
+            cache: Default::default(),
+            order: Default::default(),
+            listeners: Default::default(),
+            gaps: Default::default(),
             publishes,
         });
         tokio::spawn(events::close_gaps(

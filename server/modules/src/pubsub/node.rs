@@ -317,7 +317,8 @@ impl Node {
                 })
                 .count()
                 .max(1);
-            (filter.limit, is_cut) = (fitting as u64, fitting < heads.len());
+            filter.limit = fitting as u64;
+            is_cut = fitting < heads.len();
         }
         Ok((store.pubsub().find_items(filter).await?, is_cut))
     }
@@ -392,10 +393,8 @@ impl<'a> NodeCursor<'a> {
                 .pubsub()
                 .find_nodes(self.filter, self.after.as_ref(), NODE_PAGE_SIZE)
                 .await?;
-            (self.after, self.is_last_page) = (
-                page.last().map(|node| node.at.clone()),
-                page.len() < NODE_PAGE_SIZE,
-            );
+            self.after = page.last().map(|node| node.at.clone());
+            self.is_last_page = page.len() < NODE_PAGE_SIZE;
             self.page = page.into_iter();
         }
         self.page.next().map(Node::parse).transpose()

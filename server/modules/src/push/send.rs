@@ -254,8 +254,8 @@ async fn record_outcome(
                 .iter_mut()
                 .filter(|known| is_match(known))
             {
-                (known.woken, known.rejected_since) =
-                    (known.woken.max(last_notified), rejected_since);
+                known.woken = known.woken.max(last_notified);
+                known.rejected_since = rejected_since;
             }
         };
         // If this fails, the device may be notified again after a crash, or a dead registration is

@@ -82,8 +82,8 @@ pub fn elements(
                 "unread": unread, "sender": notification.from.as_str(), "type": "call", "sid": call.id, "media": call.media,
             });
         } else if notification.is_groupchat() {
-            (payload["type"], payload["nickname"]) =
-                ("groupchat".into(), notification.from.resource().into());
+            payload["type"] = "groupchat".into();
+            payload["nickname"] = notification.from.resource().into();
         }
         let text = call.is_none().then(|| {
             notification

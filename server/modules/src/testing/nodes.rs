@@ -133,12 +133,11 @@ impl TestCluster {
     /// Partitions these nodes from all others.
     pub fn partition(&self, side: &[usize]) {
         let all = 0..self.nodes.len();
-        let (side, other): (Vec<NodeId>, Vec<NodeId>) = (
-            side.iter().map(|node| node_id(*node)).collect(),
-            all.filter(|node| !side.contains(node))
-                .map(node_id)
-                .collect(),
-        );
+        let other: Vec<NodeId> = all
+            .filter(|node| !side.contains(node))
+            .map(node_id)
+            .collect();
+        let side: Vec<NodeId> = side.iter().map(|node| node_id(*node)).collect();
         self.network.partition(&side, &other);
     }
 

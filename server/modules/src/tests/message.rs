@@ -66,10 +66,12 @@ impl Scene {
                 received.push(resource.as_str());
             }
         }
-        match received.is_empty() {
-            true if is_queued => "O".to_owned(),
-            true => "S".to_owned(),
-            false => received.join(" "),
+        if !received.is_empty() {
+            received.join(" ")
+        } else if is_queued {
+            "O".to_owned()
+        } else {
+            "S".to_owned()
         }
     }
 }

@@ -148,10 +148,8 @@ impl Dns {
     async fn validated(&self, name: &str, kind: RecordType) -> Vec<RData> {
         let exchange = async {
             let mut query = Message::query();
-            (
-                query.metadata.recursion_desired,
-                query.metadata.authentic_data,
-            ) = (true, true);
+            query.metadata.recursion_desired = true;
+            query.metadata.authentic_data = true;
             query.queries.push(Query::query(
                 Name::from_ascii(format!("{name}.")).ok()?,
                 kind,

@@ -23,10 +23,16 @@ pub struct MemorySocket {
 
 #[derive(Default)]
 struct Direction {
-    bytes: Mutex<(VecDeque<u8>, bool)>,
+    pipe: Mutex<Pipe>,
     /// The task that waits for data.
     reader: Mutex<Option<Waker>>,
     drained: Notify,
+}
+
+#[derive(Default)]
+struct Pipe {
+    bytes: VecDeque<u8>,
+    is_closed: bool,
 }
 
 /// Creates the server's and the client's end of a connection. `peer` is the client's address.
@@ -61,8 +67,8 @@ impl MemorySocket {
     pub fn poll_readable(&self, context: &mut Context<'_>) -> Poll<io::Result<()>> {
         // Register the waker before checking, so that no wakeup is missed.
         *self.incoming.reader.lock() = Some(context.waker().clone());
-        let bytes = self.incoming.bytes.lock();
-        if bytes.0.is_empty() && !bytes.1 {
+        let pipe = self.incoming.pipe.lock();
+        if pipe.bytes.is_empty() && !pipe.is_closed {
             Poll::Pending
         } else {
             Poll::Ready(Ok(()))
@@ -74,8 +80,8 @@ impl MemorySocket {
         loop {
             let drained = self.outgoing.drained.notified();
             {
-                let bytes = self.outgoing.bytes.lock();
-                if bytes.0.len() < CAPACITY || bytes.1 {
+                let pipe = self.outgoing.pipe.lock();
+                if pipe.bytes.len() < CAPACITY || pipe.is_closed {
                     return Ok(());
                 }
             }
@@ -86,16 +92,16 @@ impl MemorySocket {
     /// Reads available data. Returns 0 at the end of the stream, and `WouldBlock` if there is no
     /// data.
     pub fn try_read(&self, buffer: &mut [u8]) -> io::Result<usize> {
-        let mut bytes = self.incoming.bytes.lock();
-        if bytes.0.is_empty() {
-            return if bytes.1 {
+        let mut pipe = self.incoming.pipe.lock();
+        if pipe.bytes.is_empty() {
+            return if pipe.is_closed {
                 Ok(0)
             } else {
                 Err(io::ErrorKind::WouldBlock.into())
             };
         }
-        let read = bytes.0.read(buffer)?;
-        drop(bytes);
+        let read = pipe.bytes.read(buffer)?;
+        drop(pipe);
         self.incoming.drained.notify_one();
         Ok(read)
     }
@@ -103,17 +109,17 @@ impl MemorySocket {
     /// Writes as much as fits. Fails with `WouldBlock` if the buffer is full, and `BrokenPipe` if
     /// it is closed.
     pub fn try_write(&self, source: &[u8]) -> io::Result<usize> {
-        let mut bytes = self.outgoing.bytes.lock();
-        if bytes.1 {
+        let mut pipe = self.outgoing.pipe.lock();
+        if pipe.is_closed {
             return Err(io::ErrorKind::BrokenPipe.into());
         }
-        let room = CAPACITY.saturating_sub(bytes.0.len());
+        let room = CAPACITY.saturating_sub(pipe.bytes.len());
         if room == 0 {
             return Err(io::ErrorKind::WouldBlock.into());
         }
         let taken = room.min(source.len());
-        bytes.0.extend(&source[..taken]);
-        drop(bytes);
+        pipe.bytes.extend(&source[..taken]);
+        drop(pipe);
         self.outgoing.wake_reader();
         Ok(taken)
     }
@@ -121,7 +127,7 @@ impl MemorySocket {
     /// Closes both directions. Buffered data can still be read.
     pub fn close(&self) {
         for direction in [&self.incoming, &self.outgoing] {
-            direction.bytes.lock().1 = true;
+            direction.pipe.lock().is_closed = true;
             direction.wake_reader();
             direction.drained.notify_one();
         }

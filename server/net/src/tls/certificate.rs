@@ -28,8 +28,10 @@ pub struct Certificate {
     pub certified: Arc<CertifiedKey>,
     /// The subject alternative names, in lower-case ASCII. A name may start with `*.`.
     pub names: Vec<String>,
-    /// The start and end of the validity period, in Unix seconds.
-    pub valid: (i64, i64),
+    /// The start of the validity period, in Unix seconds.
+    pub not_before: i64,
+    /// The end of the validity period, in Unix seconds.
+    pub not_after: i64,
     /// The SHA-256 hash of the certificate.
     pub fingerprint: [u8; 32],
     /// The `tls-server-end-point` channel binding. `None` if RFC 5929 section 4.1 leaves it
@@ -110,7 +112,8 @@ impl PairFiles {
         }
         let Parsed {
             names,
-            valid,
+            not_before,
+            not_after,
             fingerprint,
             end_point,
         } = parsed;
@@ -119,7 +122,8 @@ impl PairFiles {
             file,
             certified: Arc::new(certified),
             names,
-            valid,
+            not_before,
+            not_after,
             fingerprint,
             end_point,
         })
@@ -149,7 +153,8 @@ fn read(file: &Path) -> Result<Vec<u8>, CertificateErrorKind> {
 /// The data extracted from the leaf certificate.
 struct Parsed {
     names: Vec<String>,
-    valid: (i64, i64),
+    not_before: i64,
+    not_after: i64,
     fingerprint: [u8; 32],
     end_point: Option<Vec<u8>>,
 }
@@ -164,10 +169,8 @@ impl Parsed {
         fingerprint.copy_from_slice(digest::digest(&digest::SHA256, der).as_ref());
         Ok(Parsed {
             names: names(&certificate),
-            valid: (
-                validity.not_before.timestamp(),
-                validity.not_after.timestamp(),
-            ),
+            not_before: validity.not_before.timestamp(),
+            not_after: validity.not_after.timestamp(),
             fingerprint,
             end_point: binding_hash(&certificate.signature_algorithm)
                 .map(|hash| digest::digest(hash, der).as_ref().to_vec()),

@@ -99,7 +99,7 @@ fn check_self_signed(data_dir: &Path, now: Duration, provider: &CryptoProvider) 
 }
 
 fn days_left(certificate: &Certificate, now: Duration) -> i64 {
-    (certificate.valid.1 - now.as_secs() as i64).div_euclid(DAY_SECONDS)
+    (certificate.not_after - now.as_secs() as i64).div_euclid(DAY_SECONDS)
 }
 
 fn dates(certificate: &Certificate, now: Duration) -> Finding {
@@ -107,8 +107,8 @@ fn dates(certificate: &Certificate, now: Duration) -> Finding {
     let names = certificate.names.join(", ");
     let advice = "renew it; the server reloads changed files automatically";
     let seconds = now.as_secs() as i64;
-    if certificate.valid.0 > seconds {
-        let days = (certificate.valid.0 - seconds).div_euclid(DAY_SECONDS) + 1;
+    if certificate.not_before > seconds {
+        let days = (certificate.not_before - seconds).div_euclid(DAY_SECONDS) + 1;
         let advice = "check this machine's clock, or wait";
         return Finding::failed(
             "certificate",
@@ -116,14 +116,14 @@ fn dates(certificate: &Certificate, now: Duration) -> Finding {
             advice,
         );
     }
-    let lifetime = certificate.valid.1 - certificate.valid.0;
+    let lifetime = certificate.not_after - certificate.not_before;
     match days_left(certificate, now) {
         remaining if remaining < 0 => Finding::failed(
             "certificate",
             format!("{file} ({names}) expired {} days ago", -remaining),
             advice,
         ),
-        few if few < SOON_DAYS && certificate.valid.1 - seconds < lifetime / SOON_SHARE => {
+        few if few < SOON_DAYS && certificate.not_after - seconds < lifetime / SOON_SHARE => {
             Finding::warning(
                 "certificate",
                 format!("{file} ({names}) expires in {few} days"),

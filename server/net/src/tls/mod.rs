@@ -106,8 +106,8 @@ impl CertificateStatus {
         CertificateStatus {
             file: certificate.file.clone(),
             names: certificate.names.clone(),
-            begins: certificate.valid.0,
-            expires: certificate.valid.1,
+            begins: certificate.not_before,
+            expires: certificate.not_after,
             source,
         }
     }

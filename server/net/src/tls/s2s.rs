@@ -36,8 +36,8 @@ impl Tls {
             .map_err(io::Error::other)?
             .with_client_cert_verifier(Arc::new(AnyCertificate(self.builder.provider.clone())))
             .with_cert_resolver(own);
-        (config.session_storage, config.send_tls13_tickets) =
-            (Arc::new(NoServerSessionStorage {}), 0);
+        config.session_storage = Arc::new(NoServerSessionStorage {});
+        config.send_tls13_tickets = 0;
         config
             .alpn_protocols
             .extend(to.is_none().then(|| ALPN_SERVER.to_vec()));

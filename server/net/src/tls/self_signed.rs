@@ -38,7 +38,7 @@ pub fn serves(certificate: &Certificate, hosts: &[String], now: u64) -> bool {
     let mut wanted = names_of(hosts);
     names.sort();
     wanted.sort();
-    names == wanted && certificate.valid.1 > (now + RENEW_DAYS * DAY_SECONDS) as i64
+    names == wanted && certificate.not_after > (now + RENEW_DAYS * DAY_SECONDS) as i64
 }
 
 /// Generates a certificate and key, unless the existing ones are suitable. Returns whether it

@@ -338,11 +338,11 @@ impl WatchedCertificates {
             let certificate = &identity.certificate;
             let file = certificate.file.display();
             let now = now() as i64;
-            if certificate.valid.1 <= now {
+            if certificate.not_after <= now {
                 warnings.push(format!(
                     "the certificate in {file} has expired: clients will refuse it"
                 ));
-            } else if certificate.valid.0 > now {
+            } else if certificate.not_before > now {
                 warnings.push(format!(
                     "the certificate in {file} is not valid yet: clients will refuse it"
                 ));

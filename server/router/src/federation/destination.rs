@@ -95,10 +95,12 @@ fn local_part(kind: &str, domains: &[&str]) -> Option<String> {
     let mut local = String::with_capacity(64) + kind;
     for domain in domains {
         local.push(',');
-        match domain.is_ascii() {
-            true if domain.starts_with('[') => local += &domain.replace(':', "="),
-            true => local += domain,
-            false => local += &idna::domain_to_ascii(domain).ok()?,
+        if !domain.is_ascii() {
+            local += &idna::domain_to_ascii(domain).ok()?;
+        } else if domain.starts_with('[') {
+            local += &domain.replace(':', "=");
+        } else {
+            local += domain;
         }
     }
     Some(local)

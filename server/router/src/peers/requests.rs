@@ -70,18 +70,20 @@ impl Peers<'_> {
         limit: Duration,
     ) -> Option<PeerReply> {
         let (number, told) = self.state().requests.begin(node)?;
-        let told = match self.send_or_queue(
+        let is_sent = self.send_or_queue(
             node,
             &PeerMessage::Request {
                 number,
                 request: ask,
             },
-        ) {
-            true => tokio::time::timeout(limit, told)
+        );
+        let told = if is_sent {
+            tokio::time::timeout(limit, told)
                 .await
                 .ok()
-                .and_then(Result::ok),
-            false => None,
+                .and_then(Result::ok)
+        } else {
+            None
         };
         self.state().requests.forget(number);
         told

@@ -120,16 +120,15 @@ impl Session {
         let (Some(now), Some(told)) = (now, &state.pushed_blocks) else {
             return PushResult::Missed;
         };
-        match told.blocks_digest() == from && now.blocks_digest() == to {
-            true if state.end.is_none() => {
+        if told.blocks_digest() == from && now.blocks_digest() == to {
+            if state.end.is_none() {
                 state.pushed_blocks = Some(now);
                 if let Err(push) = self.put_during_transfer(&mut state, push()) {
                     self.put_now(&mut state, push);
                 }
             }
-            true => {}
-            false if told.blocked == now.blocked => {}
-            false => return PushResult::Missed,
+        } else if told.blocked != now.blocked {
+            return PushResult::Missed;
         }
         PushResult::Done
     }

@@ -103,7 +103,8 @@ mod tests {
     }
 
     fn start(passwords: &Arc<HashingPool>, answer: u32) -> Gate {
-        let ((signal, started), (end, may_end)) = (channel(), channel());
+        let (signal, started) = channel();
+        let (end, may_end) = channel();
         let passwords = passwords.clone();
         let running = tokio::spawn(async move {
             let job = move || {

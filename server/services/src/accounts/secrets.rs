@@ -77,15 +77,12 @@ impl KeyPolicy {
             .collect();
         let mut completed: Vec<ScramSecret> = secrets
             .into_iter()
-            .map(|secret| match has_all_forms(&secret, password) {
-                true => secret,
+            .map(|secret| {
+                if has_all_forms(&secret, password) {
+                    return secret;
+                }
                 // Keep the salt, because clients may cache keys that they derived with it.
-                false => ScramSecret::derive_prepared(
-                    secret.hash,
-                    password,
-                    &secret.salt,
-                    secret.iterations,
-                ),
+                ScramSecret::derive_prepared(secret.hash, password, &secret.salt, secret.iterations)
             })
             .collect();
         completed.extend(

@@ -77,15 +77,14 @@ impl Acme {
         config: Arc<ArcSwap<Config>>,
         seal_keys: SealKeys,
     ) -> Arc<Acme> {
-        let (installed, compared, wake) = Default::default();
         Arc::new(Acme {
             router,
             tls,
             config,
             seal_keys,
-            installed,
-            compared,
-            wake,
+            installed: Default::default(),
+            compared: Default::default(),
+            wake: Default::default(),
         })
     }
 

@@ -101,7 +101,10 @@ impl Renewal<'_> {
                 domain = self.wanted.domain,
                 "the seal key has changed; ordering a certificate with a new key"
             );
-            (record.chain, record.order, record.renew_at, record.retry_at) = (None, None, 0, 0);
+            record.chain = None;
+            record.order = None;
+            record.renew_at = 0;
+            record.retry_at = 0;
         }
     }
 
@@ -116,7 +119,8 @@ impl Renewal<'_> {
             record.renew_at = 0;
         }
         fingerprint.clone_into(&mut record.settings);
-        (record.retry_at, record.check_at) = (0, 0);
+        record.retry_at = 0;
+        record.check_at = 0;
         record.omitted.clear();
     }
 
@@ -145,7 +149,8 @@ impl Renewal<'_> {
         loop {
             let adds_a_name = names.iter().any(|name| !record.names.contains(name));
             if !(is_due || adds_a_name && may_add_names) {
-                (record.failures, record.error) = (0, None);
+                record.failures = 0;
+                record.error = None;
                 return Ok(false);
             }
             // Stored first, so that the pause also holds if this process dies.
@@ -206,8 +211,8 @@ impl Renewal<'_> {
     /// issued.
     fn prepare_new_key(&self, record: &mut Record) -> Result<(), AcmeError> {
         let key = KeyPair::generate()?.serialize_pem();
-        (record.next_key, record.order) =
-            (Some(account::seal(key.as_bytes(), self.seal_key)?), None);
+        record.next_key = Some(account::seal(key.as_bytes(), self.seal_key)?);
+        record.order = None;
         Ok(())
     }
 
@@ -294,7 +299,8 @@ impl Renewal<'_> {
                 }
                 // The key was not the cause.
                 Some("badCSR" | "badPublicKey") if has_replaced_key => {
-                    (record.next_key, record.order) = (None, None);
+                    record.next_key = None;
+                    record.order = None;
                     return Err(error);
                 }
                 _ => return Err(error),
@@ -371,15 +377,18 @@ impl Renewal<'_> {
         record.chain = Some(chain);
         record.key = record.next_key.take().or(record.key.take());
         record.names = status.names;
-        (record.not_before, record.not_after) = (validity.start, validity.end);
+        record.not_before = validity.start;
+        record.not_after = validity.end;
         record.directory = self.settings().directory.to_string();
         record.profile.clone_from(&self.settings().profile);
         // A CA that backdates a short certificate would otherwise have it renewed at once.
         record.renew_at = schedule::default_renewal(&validity).max(now + (validity.end - now) / 3);
         record.retry_at = now + schedule::pause_after_issuance(&validity);
-        (record.check_at, record.renewal_info_at) = (0, 0);
+        record.check_at = 0;
+        record.renewal_info_at = 0;
         record.issued.push(now);
-        (record.failures, record.error) = (0, None);
+        record.failures = 0;
+        record.error = None;
         Ok(())
     }
 

@@ -178,7 +178,7 @@ mod tests {
 
     /// Saves one message per day, ending today. Both accounts archive each message, and the second
     /// also has it queued.
-    async fn days(store: &MemoryStore, (romeo, juliet): (AccountNumber, AccountNumber), days: u64) {
+    async fn days(store: &MemoryStore, romeo: AccountNumber, juliet: AccountNumber, days: u64) {
         for age in (0..days).rev() {
             let owner = |account, waits| {
                 let role = Role {
@@ -235,17 +235,16 @@ mod tests {
         let store = Arc::new(MemoryStore::new());
         let mut accounts = Vec::new();
         for host in ["a.example", "b.example", "c.example"] {
-            let pair = (
-                account(&store, &format!("romeo@{host}")).await,
-                account(&store, &format!("juliet@{host}")).await,
-            );
-            days(&store, pair, 1_000).await;
-            accounts.push(pair);
+            let romeo = account(&store, &format!("romeo@{host}")).await;
+            let juliet = account(&store, &format!("juliet@{host}")).await;
+            days(&store, romeo, juliet, 1_000).await;
+            accounts.push((romeo, juliet));
         }
         // A message that is exactly as old as the retention period is kept.
         let dropped = 2 * (1_000 - 401) + 2 * (1_000 - 11);
         let job_lease = |holder: &str| JobLease::new(store.clone(), Job::Retention, holder.into());
-        let (mut job_lease, mut another) = (job_lease("one"), job_lease("another"));
+        let mut another = job_lease("another");
+        let mut job_lease = job_lease("one");
         assert_eq!(
             expire_archives(&mut job_lease, &config, NOW).await,
             Ok(dropped)

@@ -126,7 +126,8 @@ impl Device {
             .map(|agent| (agent.software, agent.device))
             .unwrap_or_default();
         if inline.invalidate {
-            (self.current, self.next) = (None, None);
+            self.current = None;
+            self.next = None;
         }
         let mechanism = inline
             .token
@@ -155,7 +156,8 @@ impl Device {
             authenticated,
         });
         if next.authenticated < authenticated {
-            (next.authenticated, next.expires) = (authenticated, expires);
+            next.authenticated = authenticated;
+            next.expires = expires;
         }
         Some(next.clone())
     }

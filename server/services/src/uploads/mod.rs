@@ -473,7 +473,9 @@ impl Uploads {
             if files < quota.files && bytes.saturating_add(size) <= quota.bytes {
                 break;
             }
-            (files, bytes, retry) = (files - 1, bytes.saturating_sub(freed), Some(time + DAY));
+            files -= 1;
+            bytes = bytes.saturating_sub(freed);
+            retry = Some(time + DAY);
         }
         SlotError::Quota {
             by_count,

@@ -30,14 +30,16 @@ pub async fn diagnose(context: &Context<'_>, domain: &str) -> Vec<Finding> {
             context,
             trust,
             domain,
-            ("rooms", MUC_LABEL),
+            "rooms",
+            MUC_LABEL,
             modules.muc.enabled
         )),
         Box::pin(service(
             context,
             trust,
             domain,
-            ("pubsub", PUBSUB_LABEL),
+            "pubsub",
+            PUBSUB_LABEL,
             modules.pubsub.enabled
         )),
         Box::pin(federation(context, trust, domain)),
@@ -82,7 +84,8 @@ async fn service(
     context: &Context<'_>,
     trust: &TrustStore,
     domain: &str,
-    (kind, label): (&str, &str),
+    kind: &str,
+    label: &str,
     is_enabled: bool,
 ) -> Vec<Finding> {
     let check = format!("{kind} {domain}");

@@ -73,7 +73,7 @@ impl Task {
             Some(resume) => {
                 self.set_hibernating(true);
                 self.hibernates_until = Some(Instant::now() + resume);
-                self.hibernated = Some((self.router.now(), u64::MAX));
+                self.hibernated = Some(self.router.now()..u64::MAX);
                 self.router
                     .modules()
                     .session
@@ -92,7 +92,8 @@ impl Task {
             && self
                 .hibernates_until
                 .is_some_and(|end| end <= Instant::now());
-        let Some((since, _)) = self.hibernated.filter(|_| is_over) else {
+        let since = self.hibernated.as_ref().map(|period| period.start);
+        let Some(since) = since.filter(|_| is_over) else {
             return;
         };
         let Some(seconds) = extended_seconds(&self.router, &self.session) else {
@@ -150,7 +151,8 @@ impl Task {
         self.hibernates_until = None;
         // If the old connection was still open, the hibernation counts as starting now.
         let now = self.router.now();
-        self.hibernated = Some((self.hibernated.map_or(now, |(from, _)| from), now));
+        let start = self.hibernated.as_ref().map_or(now, |period| period.start);
+        self.hibernated = Some(start..now);
         self.pending_ping = None;
         // XEP-0352 section 5: a resumed client is active.
         self.session.control.set_inactive(false);

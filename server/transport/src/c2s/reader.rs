@@ -4,7 +4,7 @@
 use std::io::ErrorKind;
 use std::sync::Arc;
 
-use meerkat_base::rate_limit::token_bucket::TokenBucket;
+use meerkat_base::rate_limit::token_bucket::{Rate, TokenBucket};
 use meerkat_net::socket::{Socket, buffers};
 use meerkat_router::session::{Delivery, End, Session};
 use meerkat_router::{Handled, Router};
@@ -20,8 +20,8 @@ use crate::admission::Permit;
 const ANSWERS_DUE_MAX: usize = 1000;
 
 pub struct ReaderSettings {
-    /// Bytes per second and burst size in bytes, or `None` for no rate limit.
-    pub rate: Option<(u64, u64)>,
+    /// The limit on the rate of input, if any.
+    pub rate: Option<Rate>,
     pub pending_stanzas: usize,
     pub pending_bytes: usize,
     /// How long a session can be resumed, or `None` if resumption is disabled.

@@ -126,7 +126,7 @@ pub async fn find(
 ) -> Result<Arc<Session>, Option<u32>> {
     let id = SmId::parse(&resume.previd).ok_or(None)?;
     let Some(session) = c2s.router.resumable(account, &id) else {
-        let taken_over = transfer_in::take_over(c2s, settings, account, (id, resume), peer);
+        let taken_over = transfer_in::take_over(c2s, settings, account, id, resume, peer);
         return Box::pin(taken_over)
             .await
             .ok_or_else(|| c2s.timed_out.h(&id));

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use meerkat_base::rate_limit::token_bucket::Rate;
 use meerkat_config::{AuthBackend, Config, TlsMode};
 use meerkat_router::Router;
 use tokio::time::Instant;
@@ -85,7 +86,10 @@ fn reader_settings(config: &Config) -> ReaderSettings {
     let rate = config.limits.bytes_per_second.at_most();
     let resume = config.c2s.resume_seconds;
     ReaderSettings {
-        rate: rate.map(|rate| (rate, config.limits.burst_bytes)),
+        rate: rate.map(|per_second| Rate {
+            per_second,
+            burst: config.limits.burst_bytes,
+        }),
         pending_stanzas: config.limits.pending_commit_stanzas as usize,
         pending_bytes: config.limits.pending_commit_bytes as usize,
         resume_seconds: Some(resume).filter(|seconds| *seconds > 0),

@@ -5,6 +5,7 @@
 //! queued.
 
 use std::io::{self, ErrorKind};
+use std::ops::Range;
 use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
@@ -67,8 +68,8 @@ pub struct Task {
     pub(super) unacknowledged: Option<Box<Unacknowledged>>,
     /// The time at which a hibernating session expires.
     pub(super) hibernates_until: Option<Instant>,
-    /// The start and end of the last hibernation.
-    pub(super) hibernated: Option<(Millis, Millis)>,
+    /// The period of the last hibernation.
+    pub(super) hibernated: Option<Range<Millis>>,
     /// The outstanding ping or `<r/>` to an idle client.
     pub(super) pending_ping: Option<PendingPing>,
     /// Set while the session is being transferred to another node.
@@ -347,7 +348,8 @@ impl Task {
     ) {
         if self
             .hibernated
-            .is_some_and(|(from, to)| (from..to).contains(&delivery.time))
+            .as_ref()
+            .is_some_and(|period| period.contains(&delivery.time))
         {
             self.write_delayed(&delivery, out)
         } else {

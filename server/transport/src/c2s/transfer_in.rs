@@ -25,7 +25,8 @@ pub async fn take_over(
     c2s: &Arc<C2s>,
     settings: &Arc<Settings>,
     account: &BareJid,
-    (id, resume): (SmId, &Resume),
+    id: SmId,
+    resume: &Resume,
     peer: ClientConnection,
 ) -> Option<Arc<Session>> {
     let c2s = c2s.clone();
@@ -192,7 +193,7 @@ impl TransferIn {
             .into_iter()
             .for_each(|delivery| task.enqueue(delivery));
         task.hibernates_until = Some(Instant::now() + resume);
-        task.hibernated = Some((snapshot.hibernated_from, u64::MAX));
+        task.hibernated = Some(snapshot.hibernated_from..u64::MAX);
         task.set_hibernating(true);
         tokio::spawn(Box::new(task).run());
         router.peers().finish_transfer_in_time(&session);

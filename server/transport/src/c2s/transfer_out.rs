@@ -58,7 +58,7 @@ impl Task {
                 .metrics()
                 .stream_error(&StreamError::new(StreamCondition::Conflict));
             close_with_conflict(&old.socket);
-            self.hibernated = Some((self.router.now(), u64::MAX));
+            self.hibernated = Some(self.router.now()..u64::MAX);
         }
         self.set_hibernating(true);
         self.due.clear();
@@ -92,7 +92,10 @@ impl Task {
             unacknowledged: unacknowledged.queue.len() as u32,
             held_back: (deliveries.len() - unacknowledged.queue.len()) as u32,
             resume_seconds: resume.as_secs() as u32,
-            hibernated_from: self.hibernated.map_or(self.router.now(), |(from, _)| from),
+            hibernated_from: self
+                .hibernated
+                .as_ref()
+                .map_or(self.router.now(), |period| period.start),
             wants: self.session.all_wants(),
             pushed_roster: self.session.pushed_roster(),
             presence: self

@@ -136,12 +136,8 @@ impl Sender {
             empty_routes += 1;
             if let Some(delivery) = may_send.then(|| attachment.route.take()).flatten() {
                 empty_routes = 0;
-                self.write(
-                    delivery,
-                    *now.get_or_insert_with(|| (Instant::now(), router.now())),
-                    router,
-                    out,
-                );
+                let (now, time) = *now.get_or_insert_with(|| (Instant::now(), router.now()));
+                self.write(delivery, now, time, router, out);
             }
         }
         self.written - before
@@ -160,7 +156,8 @@ impl Sender {
     fn write(
         &mut self,
         delivery: Arc<Delivery>,
-        (now, time): (Instant, Millis),
+        now: Instant,
+        time: Millis,
         router: &Arc<Router>,
         out: &mut Vec<u8>,
     ) {
@@ -295,7 +292,8 @@ impl Sender {
             return Err(HandledTooHigh { h, sent }.stream_error().into());
         }
         if self.written - missing > self.confirmed() {
-            (self.request, self.has_answered) = (None, true);
+            self.request = None;
+            self.has_answered = true;
             self.confirm_up_to(self.written - missing, router);
         }
         self.request
@@ -314,8 +312,11 @@ impl Sender {
         else {
             return std::future::pending().await;
         };
-        let (_, up_to) = (ping.await, *up_to);
-        (self.request, self.confirm, self.has_answered) = (None, ConfirmationMode::Ping, true);
+        let _ = ping.await;
+        let up_to = *up_to;
+        self.request = None;
+        self.confirm = ConfirmationMode::Ping;
+        self.has_answered = true;
         self.confirm_up_to(up_to, router);
     }
 

@@ -222,14 +222,12 @@ impl Http {
             _ = stopping.wait_for(|stopping| *stopping) => None,
         };
         if let Some(ended) = ended {
-            let (parts, upgraded) = (
-                connection.into_parts(),
-                caller
-                    .upgraded
-                    .lock()
-                    .take()
-                    .zip(caller.permit.lock().take()),
-            );
+            let parts = connection.into_parts();
+            let upgraded = caller
+                .upgraded
+                .lock()
+                .take()
+                .zip(caller.permit.lock().take());
             // RFC 6455 section 4.1: a client must not send data before it has received the
             // response.
             if let Some((client, permit)) =

@@ -28,9 +28,8 @@ const JSON: &str = "application/json";
 const TOKEN_BYTES: usize = 256;
 
 pub fn router(config: &Config) -> Router<Arc<Site>> {
-    let (mut router, fixed) = (Router::new(), |kind, text: &'static str| {
-        get(move || async move { page(kind, text) })
-    });
+    let mut router = Router::new();
+    let fixed = |kind, text: &'static str| get(move || async move { page(kind, text) });
     if config.modules.web_client.enabled {
         router = router
             .route("/", get(index))

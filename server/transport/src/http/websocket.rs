@@ -60,7 +60,8 @@ pub async fn upgrade(
     let Some(permit) = site.c2s.admit(&client.peer) else {
         return plain_text(StatusCode::SERVICE_UNAVAILABLE, "Too many connections");
     };
-    (*caller.permit.lock(), *caller.upgraded.lock()) = (Some(permit), Some(client));
+    *caller.permit.lock() = Some(permit);
+    *caller.upgraded.lock() = Some(client);
     let accept = STANDARD.encode(Sha1::digest(format!("{key}{GUID}")));
     let headers = [
         (header::UPGRADE, "websocket"),

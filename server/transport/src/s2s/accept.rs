@@ -71,9 +71,8 @@ impl S2s {
     /// Checks whether a stream between the two domains is allowed.
     pub(super) fn admit(&self, ours: &str, theirs: Option<&str>) -> Result<(), StreamError> {
         use StreamCondition::*;
-        let (router, error) = (&self.router, |condition, text: String| {
-            Err(StreamError::new(condition).with_text(text))
-        });
+        let router = &self.router;
+        let error = |condition, text: String| Err(StreamError::new(condition).with_text(text));
         let is_disabled = |domain| router.domains().is_disabled(domain);
         match theirs {
             _ if is_disabled(ours) => error(HostGone, format!("{ours} is no longer served here")),

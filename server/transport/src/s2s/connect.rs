@@ -24,8 +24,14 @@ use super::resolve::Target;
 
 /// Timeouts for the TCP connection and for stream negotiation, while there is another target to
 /// try.
-const TARGET_TIMEOUTS: (Duration, Duration) = (Duration::from_secs(3), Duration::from_secs(10));
-const LAST_TARGET_TIMEOUTS: (Duration, Duration) = (Duration::from_secs(10), NEGOTIATION_TIMEOUT);
+const TARGET_TIMEOUTS: Timeouts = Timeouts {
+    connect: Duration::from_secs(3),
+    negotiation: Duration::from_secs(10),
+};
+const LAST_TARGET_TIMEOUTS: Timeouts = Timeouts {
+    connect: Duration::from_secs(10),
+    negotiation: NEGOTIATION_TIMEOUT,
+};
 /// How long only dialback is used with a server that rejected this server's certificate but
 /// accepted dialback.
 const DIALBACK_ONLY: Duration = Duration::from_secs(3_600);
@@ -63,6 +69,13 @@ pub struct Connected {
     pub verification: PeerVerification,
     /// The remote server was addressed by the A-labels of its domain.
     pub uses_a_labels: bool,
+}
+
+/// The time limits of an attempt to reach one target.
+#[derive(Clone, Copy)]
+struct Timeouts {
+    connect: Duration,
+    negotiation: Duration,
 }
 
 impl S2s {
@@ -148,18 +161,19 @@ impl S2s {
         let targets = Box::pin(self.targets(pair.theirs.as_str())).await?;
         let mut furthest = ConnectError::NoSuchDomain;
         for (at, target) in targets.iter().enumerate() {
-            let limits = if at + 1 < targets.len() {
+            let timeouts = if at + 1 < targets.len() {
                 TARGET_TIMEOUTS
             } else {
                 LAST_TARGET_TIMEOUTS
             };
-            let mut tried = Box::pin(self.try_target(pair, &purpose, target, limits, false)).await;
+            let mut tried =
+                Box::pin(self.try_target(pair, &purpose, target, timeouts, false)).await;
             // RFC 7622 section 3.2.1 requires U-labels, but Prosody serves a name only as its
             // operator spelled it.
             if !pair.theirs.as_str().is_ascii()
                 && tried.as_ref().is_err_and(ConnectError::is_host_unknown)
             {
-                tried = Box::pin(self.try_target(pair, &purpose, target, limits, true)).await;
+                tried = Box::pin(self.try_target(pair, &purpose, target, timeouts, true)).await;
             }
             match tried {
                 // The server has rejected the authentication, and would do so at its other
@@ -183,10 +197,10 @@ impl S2s {
         pair: &Pair,
         purpose: &Purpose,
         target: &Target,
-        limits: (Duration, Duration),
+        timeouts: Timeouts,
         uses_a_labels: bool,
     ) -> Result<Connected, ConnectError> {
-        let (stream, address) = self.connect_tcp(target, limits.0).await?;
+        let (stream, address) = self.connect_tcp(target, timeouts.connect).await?;
         set_tcp_timeout(&stream, SENDING_TIMEOUT);
         let mut xml = XmlStream::new(Socket::Plain(stream), ns::SERVER);
         let negotiation = async {
@@ -209,10 +223,8 @@ impl S2s {
                         let (socket, security, verification) =
                             Box::pin(self.tls_handshake(stream, address, pair, purpose, target))
                                 .await?;
-                        (xml, secured) = (
-                            XmlStream::new(socket, ns::SERVER),
-                            Some((security, verification)),
-                        );
+                        xml = XmlStream::new(socket, ns::SERVER);
+                        secured = Some((security, verification));
                         Step::Restart
                     }
                     Step::Restart => {
@@ -226,7 +238,7 @@ impl S2s {
                 };
             }
         };
-        match timeout(limits.1, negotiation)
+        match timeout(timeouts.negotiation, negotiation)
             .await
             .unwrap_or(Err(ConnectError::Timeout))
         {

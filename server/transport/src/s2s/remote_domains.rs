@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use ahash::HashMap;
 use lru::LruCache;
-use meerkat_base::rate_limit::token_bucket::TokenBucket;
+use meerkat_base::rate_limit::token_bucket::{Rate, TokenBucket};
 use meerkat_base::time::Millis;
 use meerkat_router::federation::RecentMessages;
 use parking_lot::Mutex;
@@ -29,9 +29,14 @@ pub struct RemoteDomains {
 
 struct RemoteDomain {
     streams: Vec<Arc<StreamHandle>>,
-    /// The last broken stream that can be resumed, and the time at which it broke.
-    broken: Option<(Arc<StreamHandle>, Instant)>,
+    /// The last broken stream that can be resumed.
+    broken: Option<BrokenStream>,
     shared: DomainState,
+}
+
+struct BrokenStream {
+    stream: Arc<StreamHandle>,
+    since: Instant,
 }
 
 /// The state that all streams of a domain share.
@@ -101,12 +106,14 @@ impl RemoteDomains {
             }
             domain.streams.push(stream.clone());
         }
-        domain.shared.bucket.lock().set_rate(
-            settings
-                .bytes_per_second
-                .at_most()
-                .map(|rate| (rate, settings.burst_bytes)),
-        );
+        domain
+            .shared
+            .bucket
+            .lock()
+            .set_rate(settings.bytes_per_second.at_most().map(|per_second| Rate {
+                per_second,
+                burst: settings.burst_bytes,
+            }));
         Some(domain.shared.clone())
     }
 
@@ -114,7 +121,10 @@ impl RemoteDomains {
         if let Some(domain) = self.live.lock().get_mut(theirs) {
             domain.streams.retain(|other| !Arc::ptr_eq(other, stream));
             if is_resumable {
-                domain.broken = Some((stream.clone(), Instant::now()));
+                domain.broken = Some(BrokenStream {
+                    stream: stream.clone(),
+                    since: Instant::now(),
+                });
             }
         }
     }
@@ -127,8 +137,8 @@ impl RemoteDomains {
         let broken = domain
             .broken
             .iter()
-            .filter(|(_, since)| since.elapsed() < RESUMABLE)
-            .map(|(stream, _)| stream);
+            .filter(|broken| broken.since.elapsed() < RESUMABLE)
+            .map(|broken| &broken.stream);
         let mut streams = domain.streams.iter().chain(broken);
         streams
             .find(|stream| {
@@ -176,7 +186,7 @@ impl RemoteDomains {
         self.live.lock().retain(|_, domain| {
             domain
                 .broken
-                .take_if(|(_, since)| since.elapsed() >= RESUMABLE);
+                .take_if(|broken| broken.since.elapsed() >= RESUMABLE);
             !domain.shared.recent.forget_if_idle()
                 || !domain.streams.is_empty()
                 || domain.broken.is_some()

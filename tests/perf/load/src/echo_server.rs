@@ -6,7 +6,7 @@
 use std::collections::HashMap;
 use std::future::poll_fn;
 use std::net::SocketAddr;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
 use std::task::{Context, Poll, Waker};
@@ -61,7 +61,7 @@ pub async fn run(options: &EchoServer) -> Result<()> {
         .certificate
         .as_ref()
         .zip(options.key.as_ref())
-        .map(acceptor)
+        .map(|(certificate, key)| acceptor(certificate, key))
         .transpose()?;
     let state = Arc::new(ServerState {
         mailboxes: Mutex::new(HashMap::new()),
@@ -85,7 +85,7 @@ pub async fn run(options: &EchoServer) -> Result<()> {
     }
 }
 
-fn acceptor((certificate, key): (&PathBuf, &PathBuf)) -> Result<TlsAcceptor> {
+fn acceptor(certificate: &Path, key: &Path) -> Result<TlsAcceptor> {
     let unreadable = |error: rustls::pki_types::pem::Error| LoadError::File(error.to_string());
     let chain: std::result::Result<Vec<_>, _> = CertificateDer::pem_file_iter(certificate)
         .map_err(unreadable)?

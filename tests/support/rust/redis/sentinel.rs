@@ -51,7 +51,8 @@ impl RedisServer {
         }
         let file = sentinel.folder.join("sentinel.conf");
         std::fs::write(&file, text).expect("failed to write sentinel.conf");
-        (sentinel.sentinel_file, sentinel.password) = (Some(file), SENTINEL_PASSWORD);
+        sentinel.sentinel_file = Some(file);
+        sentinel.password = SENTINEL_PASSWORD;
         sentinel.start_again();
         sentinel
     }

@@ -301,7 +301,8 @@ fn open_connection(phrase: &str) -> Result<Act, String> {
     let mut rest = phrase.strip_prefix("a connection").unwrap_or(phrase);
     let mut port = TlsMode::None;
     if let Some(after) = rest.strip_prefix(" to the starttls port") {
-        (port, rest) = (TlsMode::Starttls, after);
+        port = TlsMode::Starttls;
+        rest = after;
     }
     let from = match rest.strip_prefix(" from ") {
         Some(address) => Some(

@@ -161,12 +161,14 @@ impl Exchange {
         match self.mechanism {
             Mechanism::Scram { hash, plus } => {
                 let request = scram::ExpectSecret::parse(hash, plus, offer, message)?;
-                (username, authzid) = (request.username.clone(), request.authzid.clone());
+                username = request.username.clone();
+                authzid = request.authzid.clone();
                 self.state = State::ExpectScramSecret(request);
             }
             Mechanism::Plain => {
                 let message = PlainMessage::parse(message)?;
-                (username, authzid) = (message.username, message.authzid);
+                username = message.username;
+                authzid = message.authzid;
                 self.state = State::ExpectPlainSecret(message.password);
             }
             // These mechanisms have a single message, which the stream handles itself.

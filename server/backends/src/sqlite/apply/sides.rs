@@ -189,16 +189,14 @@ impl RosterWorkingSet {
         limits: RosterLimits,
     ) -> Result<Pair, WriteFailure> {
         // `from` may gain an item, and `to` a request.
-        let (items, requests) = (
-            RosterLimits {
-                requests: u32::MAX,
-                ..limits
-            },
-            RosterLimits {
-                items: u32::MAX,
-                ..limits
-            },
-        );
+        let items = RosterLimits {
+            requests: u32::MAX,
+            ..limits
+        };
+        let requests = RosterLimits {
+            items: u32::MAX,
+            ..limits
+        };
         let from_home = self.home(connection, &from, &to.0, items).await?;
         let to_home = self.home(connection, &to, &from.0, requests).await?;
         let from = Party {

@@ -79,7 +79,8 @@ async fn compare(store: &Sqlite, accounts: &[AccountNumber], there: std::ops::Ra
                 .collect();
             for after in (0..1_100).step_by(197) {
                 // The message n has the id n + 1.
-                let (after, before) = (MessageId(after), MessageId(after + 400));
+                let before = MessageId(after + 400);
+                let after = MessageId(after);
                 let bounds = [
                     (None, None),
                     (Some(after), None),

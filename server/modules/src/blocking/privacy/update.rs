@@ -88,7 +88,8 @@ async fn store(
                 "privacy lists are unavailable until the server's upgrade is finished",
             ));
         }
-        let (old, new): (BTreeSet<Jid>, _) = (blocked.into_iter().collect(), after.block_list());
+        let old: BTreeSet<Jid> = blocked.into_iter().collect();
+        let new = after.block_list();
         if new.len() > limit as usize && !new.is_subset(&old) {
             router.metrics().limit_reached(LimitKind::BlockListItems);
             return Err(retry_later_error()

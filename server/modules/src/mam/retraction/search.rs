@@ -90,7 +90,8 @@ impl<'a> Search<'a> {
             if page.len() < limit || is_past_original {
                 return Ok(());
             }
-            (limit, searched) = (PAGE, searched + limit);
+            searched += limit;
+            limit = PAGE;
             if searched < RECENT_MESSAGES {
                 continue;
             }

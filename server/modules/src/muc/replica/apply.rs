@@ -147,7 +147,8 @@ impl Replica {
             .into_iter()
             .for_each(|request| self.private.push_front(request));
         let mut delivery = self.view.delivery(direct.stanza, self.router.now());
-        (delivery.saved, delivery.copy) = (direct.saved, direct.saved.is_none());
+        delivery.saved = direct.saved;
+        delivery.copy = direct.saved.is_none();
         let delivery = Arc::new(delivery);
         let addresses = match direct
             .to
@@ -319,7 +320,8 @@ impl Replica {
         type_: Type,
         note: Option<&PresenceDetails>,
     ) {
-        let (view, mut forms): (_, [Option<[Arc<Delivery>; 1]>; 2]) = (&self.view, [None, None]);
+        let view = &self.view;
+        let mut forms: [Option<[Arc<Delivery>; 1]>; 2] = [None, None];
         for follower in self.followers.values_mut().filter(|follower| {
             occupant
                 .occupant_sessions()

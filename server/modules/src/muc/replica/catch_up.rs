@@ -66,15 +66,14 @@ impl Replica {
     /// Schedules an immediate catch-up round, because a follower may be able to accept stanzas
     /// again.
     pub fn schedule_catch_up(&mut self) {
-        (
-            self.catch_up.has_backlogs,
-            self.catch_up.next,
-            self.catch_up.pause,
-        ) = (true, None, Duration::ZERO);
+        self.catch_up.has_backlogs = true;
+        self.catch_up.next = None;
+        self.catch_up.pause = Duration::ZERO;
     }
 
     pub(super) fn receive_page(&mut self, page: Page) {
-        (self.catch_up.page, self.catch_up.is_reading) = (Some(page), false);
+        self.catch_up.page = Some(page);
+        self.catch_up.is_reading = false;
         self.schedule_catch_up();
     }
 
@@ -277,8 +276,9 @@ fn fill_gap(
                 .filter(|message| message.mark > mark)
                 .map(late),
         );
-        (gap.position.mark, gap.position.occupants, gap.own) =
-            (Mark::of(last), current.occupants, own);
+        gap.position.mark = Mark::of(last);
+        gap.position.occupants = current.occupants;
+        gap.own = own;
         return FillResult::Some;
     }
     // In an archived room, the only messages missing between two saved ones were not meant to be

@@ -77,13 +77,12 @@ pub enum FollowerStatus {
 
 impl Follower {
     pub fn backlog(&mut self) -> &mut Backlog {
-        let (queue, after_gap) = Default::default();
         self.backlog.get_or_insert_with(|| {
             Box::new(Backlog {
-                queue,
+                queue: Default::default(),
                 growth: 0,
                 gap: None,
-                after_gap,
+                after_gap: Default::default(),
                 status: FollowerStatus::In,
                 last_progress: Instant::now(),
             })
@@ -229,8 +228,8 @@ impl Follower {
                 .drain(..taken)
                 .map(|delivery| delivery.bytes as usize)
                 .sum();
-            (backlog.growth, backlog.last_progress) =
-                (backlog.growth.saturating_sub(left), Instant::now());
+            backlog.growth = backlog.growth.saturating_sub(left);
+            backlog.last_progress = Instant::now();
         }
         let is_live = backlog.queue.is_empty()
             && backlog.gap.is_none()

@@ -89,21 +89,20 @@ pub struct Replica {
 }
 
 pub fn spawn(rooms: Arc<Rooms>, router: Arc<Router>, room: BareJid) -> Arc<ReplicaHandle> {
-    let (followers, members, private, catch_up, pending) = Default::default();
     let view = ReplicaView::new(room);
     let now = Instant::now();
     let replica = Replica {
         rooms,
         router,
         view,
-        followers,
-        members,
-        private,
-        catch_up,
+        followers: Default::default(),
+        members: Default::default(),
+        private: Default::default(),
+        catch_up: Default::default(),
         link: None,
         snapshot: None,
         link_due: now,
-        pending,
+        pending: Default::default(),
         sent: 0,
         sent_bytes: 0,
         last_used: now,
@@ -225,8 +224,11 @@ impl Replica {
     }
 
     fn detach(&mut self, pause: Duration) {
-        (self.link, self.snapshot, self.link_due) = (None, None, Instant::now() + pause);
-        (self.sent, self.sent_bytes) = (0, 0);
+        self.link = None;
+        self.snapshot = None;
+        self.link_due = Instant::now() + pause;
+        self.sent = 0;
+        self.sent_bytes = 0;
     }
 
     fn maintain_link(&mut self) {
@@ -287,11 +289,9 @@ impl Replica {
                 .for_each(|message| link.push(Item::Message(message.clone())));
         }
         link.push(Item::Reported(position, self.view.log.floor));
-        (self.link, self.snapshot, self.link_due) = (
-            Some(link),
-            Some(Vec::new()),
-            Instant::now() + REQUEST_TIMEOUT,
-        );
+        self.link = Some(link);
+        self.snapshot = Some(Vec::new());
+        self.link_due = Instant::now() + REQUEST_TIMEOUT;
     }
 
     /// Sends pending requests. Returns false if the link did not accept everything.
@@ -373,13 +373,14 @@ impl Replica {
         let cannot_succeed = self.rooms.is_stopped()
             || (self.rooms.is_partitioned() && (self.link.is_none() || self.snapshot.is_some()));
         while let Some(((request, ..), deadline)) = self.pending.front().zip(self.next_deadline()) {
-            let error = match request.may_have_taken_effect() {
-                true if deadline <= now || self.rooms.is_stopped() => in_doubt(),
-                false if deadline <= now || cannot_succeed => {
-                    temporary_error("the room is temporarily unreachable")
-                }
-                _ => return,
+            let is_overdue = deadline <= now;
+            let error = if request.may_have_taken_effect() {
+                (is_overdue || self.rooms.is_stopped()).then(in_doubt)
+            } else {
+                (is_overdue || cannot_succeed)
+                    .then(|| temporary_error("the room is temporarily unreachable"))
             };
+            let Some(error) = error else { return };
             if self.sent > 0 {
                 self.detach(RETRY);
             }

@@ -87,7 +87,8 @@ impl Replica {
     pub(super) fn resume(&mut self, session: Arc<Session>, carried: TransferredFollower) {
         let unpack = |(stanza, time, saved): Queued| {
             let mut delivery = self.view.delivery(stanza, time);
-            (delivery.saved, delivery.copy) = (saved, saved.is_none());
+            delivery.saved = saved;
+            delivery.copy = saved.is_none();
             Arc::new(delivery)
         };
         let queues = (
@@ -101,7 +102,8 @@ impl Replica {
             return self.request(occupant_session, Action::Drop);
         };
         let backlog = follower.backlog();
-        ((backlog.queue, backlog.after_gap), backlog.gap) = (queues, carried.gap);
+        (backlog.queue, backlog.after_gap) = queues;
+        backlog.gap = carried.gap;
         backlog.status = if carried.is_out {
             FollowerStatus::Out
         } else {

@@ -40,15 +40,14 @@ pub struct Changes {
 
 impl ReplicaView {
     pub fn new(room: BareJid) -> ReplicaView {
-        let (log, visible, hashes) = Default::default();
         ReplicaView {
             is_light: is_light(&room),
             room,
             state: None,
             is_missing: false,
-            log,
-            visible,
-            hashes,
+            log: Default::default(),
+            visible: Default::default(),
+            hashes: Default::default(),
         }
     }
 
@@ -61,7 +60,8 @@ impl ReplicaView {
         {
             self.log = Log::default();
         }
-        (self.state, self.is_missing) = (Some(state), false);
+        self.state = Some(state);
+        self.is_missing = false;
     }
 
     pub fn occupants(&self) -> &BTreeMap<Jid, Arc<Occupant>> {

@@ -135,8 +135,10 @@ impl Room {
                     self.check_quorum()?;
                     let target = self.occupant_named(nick.ok_or_else(bad)?)?;
                     check_role(
-                        (actor.affiliation, actor.role),
-                        (target.affiliation, target.role),
+                        actor.affiliation,
+                        actor.role,
+                        target.affiliation,
+                        target.role,
                         role,
                     )?;
                     roles.push((target.nick().to_owned(), role, actor.note(reason)));
@@ -340,10 +342,8 @@ impl Room {
             Role::None
         };
         if affiliation != occupant.affiliation {
-            (occupant.affiliation, occupant.role) = (
-                affiliation,
-                affiliation.default_role(config.moderated).max(min),
-            );
+            occupant.affiliation = affiliation;
+            occupant.role = affiliation.default_role(config.moderated).max(min);
         }
         match affiliation {
             Affiliation::Outcast => self.remove_sessions(

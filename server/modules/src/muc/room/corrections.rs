@@ -181,7 +181,8 @@ fn oldest_version(candidates: &Candidates, mark: Mark) -> (Mark, bool) {
     for (earlier, version) in candidates.range(..mark).rev() {
         let Some(id) = wanted else { break };
         if version.ids.contains(id) {
-            (oldest, wanted) = (*earlier, version.replaces.as_ref());
+            oldest = *earlier;
+            wanted = version.replaces.as_ref();
         } else if version.replaces.as_ref() == Some(id) {
             oldest = *earlier;
         }

@@ -198,10 +198,8 @@ impl Room {
         stanza: &Stanza,
         request: &Request,
     ) -> Result<(), StanzaError> {
-        let (x, form) = (
-            stanza.payload.get("x", ns::MUC_USER),
-            stanza.payload.get("x", ns::DATA_FORMS),
-        );
+        let x = stanza.payload.get("x", ns::MUC_USER);
+        let form = stanza.payload.get("x", ns::DATA_FORMS);
         let form = form.as_ref().map(forms::Submitted);
         match (
             x,

@@ -49,16 +49,15 @@ impl Room {
             .get(account)
             .copied()
             .unwrap_or(affiliation.default_role(self.record.config.moderated));
-        let (sessions, cache) = Default::default();
         Occupant {
             address,
             id: self.occupant_id(account),
             affiliation,
             role,
             is_visible: self.should_broadcast_presence(role, false),
-            sessions,
+            sessions: Default::default(),
             hats: self.hats_of(account),
-            cache,
+            cache: Default::default(),
         }
     }
 
@@ -300,7 +299,8 @@ impl Room {
                 .retain(|(other, _)| other == occupant_session);
         }
         if renamed.sessions.len() == 1 {
-            (renamed.role, renamed.is_visible) = (own.role, own.is_visible);
+            renamed.role = own.role;
+            renamed.is_visible = own.is_visible;
         }
         self.remove_sessions(
             leaving,

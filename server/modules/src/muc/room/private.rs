@@ -73,14 +73,15 @@ impl Room {
     pub(super) fn iq_to_occupant(&self, actor: &Actor, stanza: &Stanza, to: &Jid) -> Outcome {
         let has_namespace = |namespace| stanza.payload.has_ns(namespace);
         let sender = actor.require_occupant().map_err(|error| {
-            match has_namespace(ns::DISCO_INFO) || has_namespace(ns::DISCO_ITEMS) {
-                true => StanzaError {
+            if has_namespace(ns::DISCO_INFO) || has_namespace(ns::DISCO_ITEMS) {
+                StanzaError {
                     text: error.text,
                     ..StanzaError::bad_request()
-                },
+                }
+            } else {
                 // Also if the room no longer exists: a client interprets `item-not-found` as still
                 // being joined (XEP-0410 section 3.2).
-                false => error.with_type(ErrorType::Cancel),
+                error.with_type(ErrorType::Cancel)
             }
         })?;
         let target = self.occupant_named(to.resource().unwrap_or_default())?;

@@ -396,8 +396,9 @@ impl Room {
         entries
             .into_iter()
             .for_each(|entry| replica.link.push(entry));
-        (replica.stage, replica.is_known, replica.snapshot_bytes) =
-            (Stage::Synced, true, replica.link.unsent_bytes);
+        replica.stage = Stage::Synced;
+        replica.is_known = true;
+        replica.snapshot_bytes = replica.link.unsent_bytes;
     }
 
     pub(super) fn state(&self) -> Option<Arc<RoomState>> {

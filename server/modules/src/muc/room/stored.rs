@@ -89,10 +89,8 @@ impl Room {
                     _ => {}
                 }
             }
-            (self.fence, self.log) = (
-                Some(claimed.fence),
-                Log::starting_after(Mark::of(claimed.newest)),
-            );
+            self.fence = Some(claimed.fence);
+            self.log = Log::starting_after(Mark::of(claimed.newest));
             remote_occupants
                 .iter()
                 .for_each(|(occupant_session, remote_occupant)| {
@@ -189,8 +187,9 @@ impl Room {
             Err(error) => return Err(self.handle_store_error(error)),
             other => return Err(store_unavailable(other)),
         };
-        (self.fence, self.record, self.history) =
-            (Some(Fence { room, epoch: 0 }), record, Some(Log::default()));
+        self.fence = Some(Fence { room, epoch: 0 });
+        self.record = record;
+        self.history = Some(Log::default());
         members
             .into_iter()
             .for_each(|(jid, member)| self.set_member(jid, member));

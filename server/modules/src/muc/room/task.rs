@@ -29,8 +29,6 @@ const PRESENCE_WINDOW: Duration = Duration::from_secs(10);
 
 pub fn spawn(rooms: Arc<Rooms>, router: Arc<Router>, jid: BareJid) -> Arc<RoomInbox> {
     let inbox = Arc::new(Inbox::new());
-    let (record, members, reserved, occupants, occupant_sessions, log) = Default::default();
-
     let room = Room {
         boot: boot_of(router.node(), &router),
         reloads: rooms.reloads(),
@@ -40,12 +38,12 @@ pub fn spawn(rooms: Arc<Rooms>, router: Arc<Router>, jid: BareJid) -> Arc<RoomIn
         inbox: inbox.clone(),
         tenure: Tenure::Unclaimed,
         fence: None,
-        record,
-        members,
-        reserved,
-        occupants,
-        occupant_sessions,
-        log,
+        record: Default::default(),
+        members: Default::default(),
+        reserved: Default::default(),
+        occupants: Default::default(),
+        occupant_sessions: Default::default(),
+        log: Default::default(),
         history: None,
         replicas: Default::default(),
         awaited_nodes: Default::default(),

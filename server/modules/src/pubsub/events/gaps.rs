@@ -83,7 +83,8 @@ pub async fn close_gaps(pubsub: Weak<Pubsub>, router: Weak<Router>) {
             if was_disconnected && !router.peers().is_alone() {
                 gaps.open_everywhere(last_contact, &router);
             }
-            (last_contact, boot) = (now, router.cluster().this_node().1);
+            last_contact = now;
+            boot = router.cluster().this_node().1;
             gaps.last_leader_contact.store(now, Ordering::Relaxed);
         }
         let first = gaps.open.lock().remove(&own);

@@ -207,7 +207,8 @@ impl Pubsub {
     pub fn unlisten(&self, session: &Session) {
         if let Some(listener) = self.listeners.find(session) {
             let mut state = listener.state.lock();
-            (state.info, state.resumed_since) = (None, None);
+            state.info = None;
+            state.resumed_since = None;
         }
     }
 
@@ -298,8 +299,8 @@ impl Pubsub {
             .min(router.now().saturating_sub(MARGIN));
         let listener = self.listeners.of(session);
         let state = &mut *listener.state.lock();
-        (state.seen, state.resumed_since) =
-            (carried.shown, carried.had_last_items.then_some(since));
+        state.seen = carried.shown;
+        state.resumed_since = carried.had_last_items.then_some(since);
         listener
             .backlog(state, self, router)
             .schedule_read(PendingRead::Since(since));

@@ -110,7 +110,8 @@ impl Request {
                 ));
             }
         }
-        let (count, (mut listed, _)) = (found.len(), page.select(found));
+        let count = found.len();
+        let (mut listed, _) = page.select(found);
         let weights = listed
             .iter()
             .map(|(name, title)| (64 + service.as_str().len() + name.len() + title.len()) as u64);

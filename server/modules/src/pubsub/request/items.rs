@@ -78,10 +78,8 @@ impl Request {
         if let Some(before) = page.before.as_ref().filter(|before| !before.is_empty()) {
             filter.before = self.sequence_of(node, before).await?;
         }
-        (filter.newest, filter.limit) = (
-            page.before.is_some() || !page.is_requested,
-            filter.limit.min(page.max as u64),
-        );
+        filter.newest = page.before.is_some() || !page.is_requested;
+        filter.limit = filter.limit.min(page.max as u64);
         let (items, is_cut) = node
             .read_items(filter, self.answer_bytes(), store)
             .await

@@ -307,7 +307,8 @@ impl Request {
             .await?;
         }
         let mut config = NodeConfig::default_for(name, self.owner.is_some());
-        (config.creator, config.created) = (Some(creator.to_string()), self.time);
+        config.creator = Some(creator.to_string());
+        config.created = self.time;
         let affiliations = self
             .owner
             .is_none()

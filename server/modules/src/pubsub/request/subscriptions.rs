@@ -113,7 +113,8 @@ impl Request {
         &mut self,
         action: &Element,
     ) -> Result<(Node, Jid, String), StanzaError> {
-        let (jid, (node, _)) = (jid_in(action)?, self.existing(action).await?);
+        let jid = jid_in(action)?;
+        let (node, _) = self.existing(action).await?;
         if jid.bare() != self.from.bare() {
             return Err(StanzaError::forbidden());
         }

@@ -65,10 +65,8 @@ impl Request {
             return Ok(card);
         };
         self.with_seen(|seen| seen.photo = info.attribute("id").map(Box::from));
-        let (mut card, part) = (
-            card.unwrap_or(Element::new("vCard", ns::VCARD)),
-            |name, text: &str| Element::new(name, ns::VCARD).text(text),
-        );
+        let mut card = card.unwrap_or(Element::new("vCard", ns::VCARD));
+        let part = |name, text: &str| Element::new(name, ns::VCARD).text(text);
         card.remove("PHOTO", ns::VCARD);
         Ok(Some(
             card.child(

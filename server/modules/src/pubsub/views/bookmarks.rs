@@ -135,10 +135,8 @@ impl Request {
         };
         // The node holds one entry per room. Further entries for a room, such as with another nick,
         // are kept as long as the first exists.
-        let (rooms, mut seen): (BTreeSet<_>, _) = (
-            list.elements().filter_map(room_of).collect(),
-            BTreeSet::new(),
-        );
+        let rooms: BTreeSet<_> = list.elements().filter_map(room_of).collect();
+        let mut seen = BTreeSet::new();
         let is_legacy_only = |entry: &&Element| {
             !is_converted
                 || room_of(entry).is_none_or(|room| rooms.contains(&room) && !seen.insert(room))
@@ -241,8 +239,9 @@ impl Request {
             ),
             _ => node.change(&self.limits),
         };
-        (change.publish, change.retract, change.expected_sequence) =
-            (publish, retract, Some(node.counters.sequence));
+        change.publish = publish;
+        change.retract = retract;
+        change.expected_sequence = Some(node.counters.sequence);
         self.commit_all(vec![(node, change)], true).await
     }
 }

@@ -68,7 +68,8 @@ impl Fcm {
     ) -> Result<(), Outcome> {
         // All values in `data` must be strings.
         let mut data = json!(summary);
-        (data["count"], data["account"]) = (summary.count.to_string().into(), node.into());
+        data["count"] = summary.count.to_string().into();
+        data["account"] = node.into();
         let priority = if summary.priority == Priority::Silent {
             "normal"
         } else {

@@ -181,8 +181,8 @@ impl Push {
             let Some(mut notification) = round.notifications(unread, &account) else {
                 continue;
             };
-            (notification.nick, notification.occupant_id) =
-                (address.resource().map(str::to_owned), Some(id.clone()));
+            notification.nick = address.resource().map(str::to_owned);
+            notification.occupant_id = Some(id.clone());
             let device = account
                 .push
                 .iter()
@@ -320,6 +320,7 @@ fn has_push(account: &AccountInfo, session: &Session) -> bool {
 /// track their acknowledgements.
 fn own_copy(shared: &Delivery) -> Arc<Delivery> {
     let mut own = Delivery::shared(shared.stanza.clone(), shared.time, shared.addressing);
-    (own.saved, own.copy) = (shared.saved, shared.copy);
+    own.saved = shared.saved;
+    own.copy = shared.copy;
     Arc::new(own)
 }

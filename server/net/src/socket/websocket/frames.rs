@@ -49,11 +49,13 @@ impl Incoming {
                 buffer.copy_within(at..at + length, kept);
                 kept += length;
             }
-            (at, *left) = (at + length, *left - length as u64);
+            at += length;
+            *left -= length as u64;
             if *left > 0 {
                 break;
             }
-            (self.payload, self.header_bytes) = (None, 0);
+            self.payload = None;
+            self.header_bytes = 0;
             match (opcode, std::mem::take(&mut self.control)) {
                 (CLOSE, _) => self.closure = Some(NORMAL),
                 (PING, data) => self.ping = Some(data),
@@ -95,8 +97,8 @@ impl Incoming {
                 .iter()
                 .map(|byte| u64::from(*byte))
                 .reduce(|length, byte| length << 8 | byte);
-            (self.payload, self.is_in_message) =
-                (Some((length.unwrap_or(short.into()), *mask)), is_in_message);
+            self.payload = Some((length.unwrap_or(short.into()), *mask));
+            self.is_in_message = is_in_message;
         }
         Ok(())
     }

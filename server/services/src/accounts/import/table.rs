@@ -81,7 +81,9 @@ pub fn normalize_account_list(bytes: &[u8]) -> Result<AccountList, TableError> {
         let lines = rest[..rest.len() - after.len()].matches('\n').count();
         cleaned.push_str(&row);
         (row.matches('\n').count()..lines).for_each(|_| cleaned.push('\n'));
-        (rest, number, line) = (after, number + 1, line + lines);
+        rest = after;
+        number += 1;
+        line += lines;
     }
     Ok(AccountList {
         csv: cleaned,

@@ -210,8 +210,9 @@ impl BoshSession {
         }
         self.to_client.confirm();
         self.answer("", &[]);
-        (self.rid, self.held, self.until) =
-            (request.rid, Some(request.reply), Instant::now() + self.wait);
+        self.rid = request.rid;
+        self.held = Some(request.reply);
+        self.until = Instant::now() + self.wait;
         if body
             .attribute_ns("restart", XBOSH)
             .and_then(forms::parse_boolean)
@@ -229,7 +230,8 @@ impl BoshSession {
             .for_each(|element| element.write(HTTPBIND, &mut self.input));
         if body.attribute("type") == Some("terminate") {
             self.input.extend(Piece::End.standalone().concat());
-            (self.stage, self.until) = (Stage::Closing, Instant::now() + OPEN_CLOSE_TIMEOUT);
+            self.stage = Stage::Closing;
+            self.until = Instant::now() + OPEN_CLOSE_TIMEOUT;
         }
     }
 

@@ -51,6 +51,13 @@ pub struct Stream {
     _permit: Option<Permit>,
 }
 
+/// The negotiated properties of a stream. [`StreamHandle`] has fields of the same names.
+struct Mode {
+    is_incoming: bool,
+    is_bidi: bool,
+    can_be_shared: bool,
+}
+
 impl Stream {
     /// Starts the task of an incoming stream. `step` is the last step of its negotiation.
     pub fn accept(
@@ -67,9 +74,14 @@ impl Stream {
             xml,
             incoming.id,
             security,
-            (true, incoming.is_bidi, false),
+            Mode {
+                is_incoming: true,
+                is_bidi: incoming.is_bidi,
+                can_be_shared: false,
+            },
         );
-        (stream.authenticate_by, stream._permit) = (until, Some(permit));
+        stream.authenticate_by = until;
+        stream._permit = Some(permit);
         stream.idle *= INCOMING_IDLE_FACTOR;
         stream.exchange.sender.uses_a_labels = incoming.uses_a_labels;
         let added = match step {
@@ -99,7 +111,11 @@ impl Stream {
             xml,
             established.id,
             security,
-            (false, features.bidi, features.dialback_errors),
+            Mode {
+                is_incoming: false,
+                is_bidi: features.bidi,
+                can_be_shared: features.dialback_errors,
+            },
         );
         stream.exchange.sender.max_bytes = features.max_bytes.unwrap_or(usize::MAX);
         stream.exchange.sender.uses_a_labels = uses_a_labels;
@@ -121,15 +137,19 @@ impl Stream {
         xml: XmlStream,
         id: String,
         security: Security,
-        (is_incoming, is_bidi, can_be_shared): (bool, bool, bool),
+        mode: Mode,
     ) -> Box<Stream> {
+        let Mode {
+            is_incoming,
+            is_bidi,
+            can_be_shared,
+        } = mode;
         let kind = if is_incoming {
             StreamKind::Incoming
         } else {
             StreamKind::Outgoing
         };
         let exchange = Exchange::new(s2s.router.clone(), xml, kind, None);
-        let (ended, state) = Default::default();
         let control = exchange.control.clone();
         let since = Instant::now();
         Box::new(Stream {
@@ -142,8 +162,8 @@ impl Stream {
                 can_be_shared,
                 security,
                 since,
-                ended,
-                state,
+                ended: Default::default(),
+                state: Default::default(),
             }),
             id,
             pairs: Vec::with_capacity(1),

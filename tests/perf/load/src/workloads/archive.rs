@@ -208,7 +208,8 @@ impl Walker {
                 seen.lost += sequence.lost(self.messages);
                 seen.duplicated += sequence.duplicated;
                 seen.out_of_order += sequence.out_of_order;
-                (sequence, after) = (Sequence::default(), None);
+                sequence = Sequence::default();
+                after = None;
             }
         }
         Ok((session, seen))

@@ -159,7 +159,8 @@ async fn fill(mut session: Session, items: usize, domain: String) -> Result<Sess
 async fn find_missing(sessions: Vec<Session>, size: Size) -> Result<Vec<Lacking>> {
     let jids: Vec<String> = sessions.iter().map(bare).collect();
     let (users, contacts) = jids.split_at(size.users.min(jids.len()));
-    let (users, contacts): (Arc<[String]>, Arc<[String]>) = (users.into(), contacts.into());
+    let users: Arc<[String]> = users.into();
+    let contacts: Arc<[String]> = contacts.into();
     let numbered: Vec<_> = sessions.into_iter().enumerate().collect();
     each(numbered, |(number, mut session)| {
         let wanted = if number < size.users {

@@ -60,8 +60,9 @@ impl Deframer {
                 self.end_header();
             } else {
                 bytes.copy_within(payload.clone(), kept);
-                (at, kept, self.left) =
-                    (payload.end, kept + payload.len(), self.left - payload.len());
+                at = payload.end;
+                kept += payload.len();
+                self.left -= payload.len();
             }
         }
         kept
