@@ -8,7 +8,7 @@ use meerkat_storage::{BackendKind, Operation, PoolState};
 use prometheus_client::registry::Unit;
 
 use crate::instruments::{Counter, Gauge, Histogram, Per};
-use crate::metrics::{BATCH_SIZES, DURATIONS};
+use crate::metrics::buckets::{BATCH_SIZES, DURATIONS};
 use crate::page::Page;
 
 #[derive(Debug)]

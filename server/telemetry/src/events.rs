@@ -8,7 +8,7 @@ use parking_lot::Mutex;
 use prometheus_client::registry::Unit;
 
 use crate::instruments::{Counter, Gauge, Histogram};
-use crate::metrics::DURATIONS;
+use crate::metrics::buckets::DURATIONS;
 use crate::page::Page;
 
 /// The maximum number of distinct errors logged per outage. A driver reports one failure with many
