@@ -1,5 +1,6 @@
 //! Helpers for the tests of all server crates.
 
+use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -21,4 +22,37 @@ pub fn in_checkout(file: &str) -> PathBuf {
     checkout
         .unwrap_or_else(|| workspace().to_owned())
         .join(file)
+}
+
+/// Asserts that a file of the repository has the content `expected`. If the environment variable
+/// `variable` is set, writes that content instead.
+pub fn assert_generated_file(file: &str, expected: &str, variable: &str) {
+    if std::env::var_os(variable).is_some() {
+        fs::write(in_checkout(file), expected).expect("the checkout is writable");
+    } else {
+        assert!(
+            read(file) == expected,
+            "{file} is out of date: set {variable}=1 to regenerate it"
+        );
+    }
+}
+
+/// Like [`assert_generated_file`], for the part of a page between `<!-- REGION:begin -->` and
+/// `<!-- REGION:end -->`.
+pub fn assert_generated(page: &str, region: &str, expected: &str, variable: &str) {
+    let text = read(page);
+    let begin = format!("<!-- {region}:begin -->\n");
+    let end = format!("<!-- {region}:end -->");
+    let (before, rest) = text.split_once(&begin).expect("the start of the region");
+    let (_, after) = rest.split_once(&end).expect("the end of the region");
+    assert_generated_file(
+        page,
+        &format!("{before}{begin}{expected}{end}{after}"),
+        variable,
+    );
+}
+
+fn read(file: &str) -> String {
+    fs::read_to_string(workspace().join(file))
+        .unwrap_or_else(|error| panic!("failed to read {file}: {error}"))
 }

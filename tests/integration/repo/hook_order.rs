@@ -2,10 +2,9 @@
 
 use std::fmt::Write;
 
+use meerkat_base::testing::assert_generated;
 use meerkat_config::Config;
 use meerkat_tests::test_server::TestServer;
-
-use crate::assert_generated;
 
 /// Regenerate the table with `MEERKAT_WRITE_HOOK_ORDER=1 tests/run --cargo test --workspace --test
 /// repo`.

@@ -5,13 +5,14 @@ use std::fs;
 use std::path::Path;
 use std::time::Duration;
 
+use meerkat_base::testing::assert_generated;
 use meerkat_config::TlsMode;
 use meerkat_tests::actor::Connection;
 use meerkat_tests::test_server::TestServer;
 use meerkat_tests::xml::{Node, Received, STREAM, elements};
 use xmpp_core::{BareJid, ns};
 
-use crate::{assert_generated, root};
+use crate::root;
 
 /// Enables every module that is off by default.
 const CONFIG: &str = r#"

@@ -1,8 +1,6 @@
 //! Checks that `config/meerkat.toml` matches the declarations in the code.
 
-use std::path::PathBuf;
-
-use meerkat_base::testing::{in_checkout, workspace};
+use meerkat_base::testing::{assert_generated_file, workspace};
 
 use super::read;
 use crate::{Config, reference_toml};
@@ -13,12 +11,10 @@ use crate::{Save, Secret, resolved_toml};
 /// --workspace --lib the_file_has_every_key`.
 const WRITE: &str = "MEERKAT_WRITE_REFERENCE";
 
-fn reference_path() -> PathBuf {
-    workspace().join("config/meerkat.toml")
-}
+const FILE: &str = "config/meerkat.toml";
 
 fn reference() -> String {
-    std::fs::read_to_string(reference_path()).unwrap()
+    std::fs::read_to_string(workspace().join(FILE)).unwrap()
 }
 
 /// Uncomments the settings, which have no space after the `#`, but not the descriptions.
@@ -40,14 +36,7 @@ fn all_set() -> String {
 
 #[test]
 fn the_file_has_every_key_with_description_and_default() {
-    if std::env::var_os(WRITE).is_some() {
-        return std::fs::write(in_checkout("config/meerkat.toml"), reference_toml()).unwrap();
-    }
-    let same = reference() == reference_toml();
-    assert!(
-        same,
-        "config/meerkat.toml is out of date; set {WRITE}=1 to regenerate it"
-    );
+    assert_generated_file(FILE, &reference_toml(), WRITE);
 }
 
 #[test]
@@ -139,14 +128,6 @@ fn no_key_looks_like_the_file_form_of_a_variable() {
 
 #[test]
 fn the_manual_has_every_key() {
-    const PAGE: &str = "docs/reference/configuration.md";
-    if std::env::var_os(WRITE).is_some() {
-        return std::fs::write(in_checkout(PAGE), crate::reference_markdown()).unwrap();
-    }
-    let is_current =
-        std::fs::read_to_string(workspace().join(PAGE)).unwrap() == crate::reference_markdown();
-    assert!(
-        is_current,
-        "{PAGE} is out of date: set {WRITE}=1 to regenerate it"
-    );
+    let page = "docs/reference/configuration.md";
+    assert_generated_file(page, &crate::reference_markdown(), WRITE);
 }

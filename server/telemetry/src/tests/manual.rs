@@ -4,7 +4,7 @@ use std::fmt::Write;
 use std::sync::Arc;
 use std::time::Duration;
 
-use meerkat_base::testing::{in_checkout, workspace};
+use meerkat_base::testing::assert_generated;
 use meerkat_storage::{BackendKind, Operation, PoolState, StoreObserver};
 
 use super::exposition::{Family, families};
@@ -51,27 +51,11 @@ const HEADINGS: [(&str, &[&str]); 10] = [
 /// tests::manual`.
 #[test]
 fn manual_matches_the_exposed_metrics() {
-    let file = workspace().join("docs/reference/metrics.md");
-    let text = std::fs::read_to_string(&file).expect("docs/reference/metrics.md");
-    let begin = "<!-- metrics:begin -->\n";
-    let end = "<!-- metrics:end -->";
-    let (before, rest) = text
-        .split_once(begin)
-        .expect("the marker before the tables");
-    let (documented, after) = rest.split_once(end).expect("the marker after the tables");
-    let tables = tables();
-    if std::env::var_os("MEERKAT_WRITE_METRICS").is_some() {
-        std::fs::write(
-            in_checkout("docs/reference/metrics.md"),
-            format!("{before}{begin}{tables}{end}{after}"),
-        )
-        .expect("the page is writable");
-        return;
-    }
-    assert!(
-        documented == tables,
-        "docs/reference/metrics.md is out of date. Regenerate it with:\n\
-         MEERKAT_WRITE_METRICS=1 tests/run --cargo test --workspace --lib tests::manual"
+    assert_generated(
+        "docs/reference/metrics.md",
+        "metrics",
+        &tables(),
+        "MEERKAT_WRITE_METRICS",
     );
 }
 
