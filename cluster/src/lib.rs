@@ -5,6 +5,8 @@
 //! consensus. This crate deals with JIDs and sessions only: it never inspects a peer message, and
 //! has no notion of accounts, MUC rooms or XEPs.
 
+#![warn(missing_docs)]
+
 mod command;
 mod envelope;
 pub mod links;

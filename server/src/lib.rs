@@ -1,5 +1,7 @@
 //! Meerkat, an XMPP server.
 
+#![warn(missing_docs)]
+
 mod admin;
 mod banner;
 pub mod ctl;

@@ -3,6 +3,8 @@
 //!
 //! This crate uses no sockets, tasks, clocks, random number generators or files.
 
+#![warn(missing_docs)]
+
 pub mod component;
 pub mod date;
 pub mod forms;

@@ -12,6 +12,8 @@
 //! [`maintenance`] supports the `db` and `doctor` commands. The in-memory store and the blob store
 //! on disk need no driver, and are in `meerkat_storage`.
 
+#![warn(missing_docs)]
+
 mod auth;
 #[cfg(feature = "s3")]
 mod aws;

@@ -3,6 +3,8 @@
 //!
 //! This crate does not depend on the configuration, storage or XMPP.
 
+#![warn(missing_docs)]
+
 pub mod atomic_file;
 pub mod finding;
 pub mod future;

@@ -12,7 +12,11 @@ macro_rules! string_enum {
         $(#[doc = $about])+
         #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
         pub enum $Name {
-            $( $(#[doc = $doc])* $Word, )*
+            $(
+                $(#[doc = $doc])*
+                #[doc = concat!("\n\nWritten as `", $text, "`.")]
+                $Word,
+            )*
         }
 
         impl $Name {

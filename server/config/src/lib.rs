@@ -5,6 +5,8 @@
 //! parser, the resolved output, the reload diff and the reference file `config/meerkat.toml` are
 //! all derived from these declarations.
 
+#![warn(missing_docs)]
+
 pub mod permissions;
 mod suggestions;
 #[macro_use]

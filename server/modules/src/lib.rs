@@ -3,6 +3,8 @@
 //! A module uses hooks, storage traits and the router. It never uses a socket, a backend or another
 //! module. **Modules are called in the order in which [`install`] adds them.**
 
+#![warn(missing_docs)]
+
 mod anonymous;
 mod blocking;
 mod bytestreams;

@@ -2,6 +2,8 @@
 //!
 //! This crate does not depend on accounts, storage or routing.
 
+#![warn(missing_docs)]
+
 pub mod dns;
 pub mod http_client;
 pub mod local_origin;

@@ -9,6 +9,8 @@
 //! The methods of [`Router`] are this pipeline. [`Router::peers`] leads to the other nodes of the
 //! cluster, and [`Router::federation`] to remote servers and components.
 
+#![warn(missing_docs)]
+
 pub mod account_cache;
 pub mod federation;
 pub mod hooks;

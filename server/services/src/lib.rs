@@ -3,6 +3,8 @@
 //!
 //! Services use the router and the storage traits. They depend on no module, listener or backend.
 
+#![warn(missing_docs)]
+
 pub mod accounts;
 pub mod acme;
 pub mod archive;

@@ -5,6 +5,8 @@
 //! of writes, and an embedded store can be replicated. Backends implement these traits. Modules use
 //! the traits and never a backend.
 
+#![warn(missing_docs)]
+
 mod account_pager;
 pub mod archive;
 pub mod authenticator;

@@ -76,11 +76,21 @@ macro_rules! operations {
     ($( $Backend:ident = $backend:literal { $( $Operation:ident = $operation:literal, )* } )*) => {
         /// A backend that reports metrics.
         #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-        pub enum BackendKind { $( $Backend, )* }
+        pub enum BackendKind {
+            $(
+                #[doc = concat!("The backend with the label `", $backend, "`.")]
+                $Backend,
+            )*
+        }
 
         /// A backend operation that is counted and timed.
         #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-        pub enum Operation { $( $( $Operation, )* )* }
+        pub enum Operation {
+            $($(
+                #[doc = concat!("The operation `", $operation, "` of the backend `", $backend, "`.")]
+                $Operation,
+            )*)*
+        }
 
         impl BackendKind {
             /// All backends.

@@ -3,6 +3,8 @@
 //! This crate does not call sessions or stores. They record into `metrics::Metrics` and report to
 //! `health::Health`.
 
+#![warn(missing_docs)]
+
 mod backends;
 pub mod blobs;
 pub mod cluster;

@@ -3,6 +3,8 @@
 //! This crate turns bytes into stanzas for the router, and the router's stanzas into bytes. It does
 //! not depend on the modules.
 
+#![warn(missing_docs)]
+
 pub mod admission;
 pub mod c2s;
 pub mod component;
