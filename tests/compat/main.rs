@@ -3,12 +3,12 @@
 //! them with that version's own binaries.
 
 mod app_data;
-mod kept;
 mod log_filters;
 mod names;
 mod other_servers;
+mod recorded;
 mod replies;
-mod then;
+mod stored_data;
 mod unfinished_upgrade;
 
 #[path = "../integration/meerkatctl/client.rs"]

@@ -5,8 +5,8 @@ use std::process::Command;
 
 use serde_json::Value;
 
+use crate::recorded::{Kept, lacks, text, versions};
 use crate::server::{Server, binaries, run};
-use crate::then::{Kept, lacks, text, versions};
 
 #[test]
 fn commands_and_their_options_still_exist() {

@@ -5,8 +5,8 @@ use std::os::unix::net::UnixListener;
 
 use serde_json::{Value, json};
 
+use crate::recorded::{text, versions};
 use crate::server::{CommandOutput, tool};
-use crate::then::{text, versions};
 
 /// Commands whose recorded output is not simply the server's response.
 const COMPOSED_BY_THE_TOOL: [&str; 4] = ["db", "importUsers", "exportData", "stop"];

@@ -6,8 +6,8 @@ use std::net::TcpStream;
 use std::path::Path;
 
 use crate::client::Client;
+use crate::recorded::{Kept, replay_commands, text, versions};
 use crate::server::Server;
-use crate::then::{Kept, replay_commands, text, versions};
 
 /// Starts the current server with the configuration that was used to record `version`.
 fn start(version: &Path) -> Server {

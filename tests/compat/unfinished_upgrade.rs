@@ -5,8 +5,8 @@ use std::path::Path;
 
 use crate::app_data::send_iq;
 use crate::client::Client;
-use crate::kept::open;
 use crate::server::tool;
+use crate::stored_data::open;
 
 const PRIVACY_LIST: &str = "<query xmlns='jabber:iq:privacy'><list name='quiet'>\
                             <item action='deny' order='1'><message/></item></list></query>";

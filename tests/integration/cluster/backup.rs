@@ -7,7 +7,7 @@ use meerkat_tests::postgres::PostgresServer;
 use tempfile::TempDir;
 
 use crate::client::Client;
-use crate::crowd::{ProcessCluster, stop, until, up};
+use crate::process_cluster::{ProcessCluster, stop, until, up};
 use crate::server::{CommandOutput, Server, tool};
 
 /// Returns the page's first block of commands that contains `word`.

@@ -1,7 +1,7 @@
 //! Changing the cookie (docs/operate/cluster.md, "Changing the cookie").
 
 use crate::client::Client;
-use crate::crowd::{ProcessCluster, stop, until, up};
+use crate::process_cluster::{ProcessCluster, stop, until, up};
 use crate::server::Server;
 
 #[test]

@@ -2,9 +2,9 @@
 
 use std::path::Path;
 
-use crate::crowd::{ProcessCluster, kill_and_lose_the_disk, stop, until, up};
 use crate::findings::finding;
 use crate::http::{http_request, slot};
+use crate::process_cluster::{ProcessCluster, kill_and_lose_the_disk, stop, until, up};
 use crate::server::Server;
 
 const COLD_ON_DISK: (&str, &str) = ("MEERKAT__MODULES__MAM__COLD__STORE", "disk");

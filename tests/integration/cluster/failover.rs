@@ -5,7 +5,7 @@ use meerkat_tests::postgres::{PostgresServer, ReplicatedPair};
 use meerkat_tests::proxy::{Fault, Proxy, Route};
 
 use crate::client::Client;
-use crate::crowd::{ProcessCluster, stop, until, up};
+use crate::process_cluster::{ProcessCluster, stop, until, up};
 use crate::server::Server;
 
 const URL: &str = "MEERKAT__STORAGE__POSTGRES__URL";

@@ -4,7 +4,7 @@ use std::fs;
 use std::time::{Duration, Instant};
 
 use crate::client::Client;
-use crate::crowd::{ProcessCluster, lines, stop, until, up};
+use crate::process_cluster::{ProcessCluster, lines, stop, until, up};
 use crate::server::Server;
 
 /// Returns the exact list of all three nodes that node `own` should print.

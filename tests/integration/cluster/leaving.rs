@@ -3,7 +3,7 @@
 use std::time::{Duration, Instant};
 
 use crate::client::Client;
-use crate::crowd::{ProcessCluster, leader, stop, until, up, voters};
+use crate::process_cluster::{ProcessCluster, leader, stop, until, up, voters};
 use crate::server::Server;
 
 fn names(server: &Server) -> Vec<String> {

@@ -4,16 +4,16 @@
 mod backup;
 mod collector;
 mod cookie;
-mod crowd;
 mod directories;
 mod failover;
 mod joining;
 mod leaving;
-mod lost;
-mod moving;
+mod lost_disks;
 mod operator;
+mod process_cluster;
 mod refused;
 mod restored;
+mod resumption;
 mod traces;
 
 #[path = "../meerkatctl/client.rs"]

@@ -7,7 +7,7 @@ use cluster::wire::READS;
 use serde_json::{Value, json};
 
 use crate::client::Client;
-use crate::crowd::{ProcessCluster, kill_and_lose_the_disk, status, until, up};
+use crate::process_cluster::{ProcessCluster, kill_and_lose_the_disk, status, until, up};
 use crate::server::{CommandOutput, Server, binaries, run};
 
 fn state(server: &Server, of: u8) -> Value {

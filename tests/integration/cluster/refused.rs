@@ -1,6 +1,6 @@
 //! A node whose join is rejected logs the reason once and exits with code 2.
 
-use crate::crowd::{ProcessCluster, lines, stop, until, up};
+use crate::process_cluster::{ProcessCluster, lines, stop, until, up};
 use crate::server::Server;
 
 #[test]
@@ -23,7 +23,7 @@ fn a_wrong_cookie_is_refused_in_both_logs() {
         let log = server.log();
         assert!(log.contains("cookie"), "{log}");
         assert!(
-            !log.contains("sesame") && !log.contains(crate::crowd::COOKIE),
+            !log.contains("sesame") && !log.contains(crate::process_cluster::COOKIE),
             "{log}"
         );
     }

@@ -4,7 +4,7 @@
 use std::process::Command;
 
 use crate::client::Client;
-use crate::crowd::{ProcessCluster, stop, until, up};
+use crate::process_cluster::{ProcessCluster, stop, until, up};
 use crate::server::Server;
 
 fn id(server: &Server, number: u8) -> Option<u64> {

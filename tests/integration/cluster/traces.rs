@@ -4,7 +4,7 @@ use axum::http::StatusCode;
 
 use crate::client::Client;
 use crate::collector::Collector;
-use crate::crowd::{ProcessCluster, stop, until};
+use crate::process_cluster::{ProcessCluster, stop, until};
 use crate::server::Server;
 
 fn message(id: &str, to: &str) -> String {

@@ -1,8 +1,8 @@
 //! The cold archive, which keeps old messages in files on a real S3 server. Tested with SQLite and
 //! a real PostgreSQL.
 
+mod archiving;
+mod deletion;
 mod faults;
 mod fixture;
-mod moving;
-mod owned;
 mod paging;

@@ -8,11 +8,10 @@
 //!
 //! `MEERKAT_OUTAGE_SECONDS` sets the duration of an outage.
 
-mod away;
 mod components;
 mod conflicts;
 mod disk;
-mod late;
+mod late_start;
 mod live;
 mod load;
 mod pair;
@@ -21,3 +20,4 @@ mod rollback;
 mod rooms;
 mod standby;
 mod subscription;
+mod unavailable;

@@ -8,8 +8,8 @@ use meerkat_tests::proxy::{Fault, Route};
 use sqlx::Connection;
 use sqlx::postgres::PgConnection;
 
-use crate::doubt::Pair;
 use crate::fixture::{create, eventually, open, save, waiting};
+use crate::in_doubt_commit::Pair;
 
 /// PostgreSQL commits a save when it reads its final `Sync` message.
 const SYNC_BYTES: usize = 5;

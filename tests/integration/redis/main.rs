@@ -1,9 +1,9 @@
 //! Redis: the cache itself (`cache.rs`), and servers that share Redis and PostgreSQL
-//! (`together.rs`, `faults.rs`).
+//! (`multi_node.rs`, `faults.rs`).
 
 mod cache;
 mod client;
 mod faults;
 mod fixture;
+mod multi_node;
 mod sentinel;
-mod together;

@@ -1,8 +1,8 @@
 //! Conformance suite that every implementation of the storage traits must pass.
 
 mod accounts;
-mod agree;
 mod archives;
+mod equivalence;
 mod files;
 mod fixture;
 mod items;

@@ -59,13 +59,14 @@ SLOW_TESTS = {
     "tests/cluster": ["backup::another_identity_is_final_only_when_no_other_node_is_joining",
                       "directories::separate_directories_are_reported",
                       "joining::unresolvable_address_is_reported_on_both_nodes",
-                      "lost::survivor_of_two_nodes_accepts_logins_again",
+                      "lost_disks::survivor_of_two_nodes_accepts_logins_again",
                       "cookie::the_cookie_changes_with_a_stop_of_all_nodes",
                       "directories::a_shared_directory_stays_shared_until_a_node_gets_a_copy",
                       "failover::a_node_that_finds_only_the_old_primary_is_not_ready",
-                      "lost::cluster_is_recreated_when_all_nodes_return_without_disks",
+                      "lost_disks::cluster_is_recreated_when_all_nodes_return_without_disks",
                       "operator::bootstrap_recreates_the_cluster_after_most_disks_are_lost"],
-    "tests/outages": ["away::service_resumes_after_a_database_hang", "conflicts::deadlocks_and_serialisation_failures",
+    "tests/outages": ["unavailable::service_resumes_after_a_database_hang",
+                      "conflicts::deadlocks_and_serialisation_failures",
                       "conflicts::connections_killed_in_mid_transaction"],
 }
 

@@ -3,9 +3,9 @@
 use std::time::Duration;
 
 use super::pattern::matches;
+use super::placeholders::Known;
 use super::run::{Done, Run, unexpected};
 use super::step::Mode;
-use super::words::Known;
 use crate::actor::{SM, asks_for_acknowledgement, is_presence};
 use crate::xml::{Node, Received, STREAM};
 

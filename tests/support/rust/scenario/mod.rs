@@ -2,18 +2,18 @@
 //! stanzas. `tests/scenarios/README.md` describes it.
 //!
 //! `parse.rs` parses a file into a [`Scenario`], and `step.rs` parses a line into a [`Step`].
-//! `run.rs` executes the steps, using `enter.rs` for logins and logouts, and `expect.rs` for
+//! `run.rs` executes the steps, using `login.rs` for logins and logouts, and `expect.rs` for
 //! expected input. `pattern.rs` matches stanzas against patterns.
 
-mod enter;
 mod expect;
+mod login;
 mod parse;
 mod pattern;
+mod placeholders;
 mod pubsub;
 mod rooms;
 mod run;
 mod step;
-mod words;
 
 use std::cell::RefCell;
 use std::path::Path;

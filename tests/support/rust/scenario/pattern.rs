@@ -4,7 +4,7 @@
 //! match is exact. `<not>..</not>` lists children that must be absent. With `<only/>`, an element
 //! may have only the listed children and text.
 
-use super::words::{Known, Wanted, wanted};
+use super::placeholders::{Known, Wanted, wanted};
 use crate::xml::Node;
 
 /// Matches `actual` against `pattern`. On success, `{new name}` captures are added to `known`. The

@@ -9,8 +9,8 @@ use meerkat_storage::Subscription;
 use tokio::time::{Instant, sleep};
 use xmpp_core::BareJid;
 
+use super::placeholders::{Known, fill, unescape};
 use super::step::{Act, Block, OnServer, OnStore, SendOptions, Step};
-use super::words::{Known, fill, unescape};
 use super::{Failure, Line, Part, Scenario};
 use crate::actor::{Connection, Managed};
 use crate::test_server::TestServer;

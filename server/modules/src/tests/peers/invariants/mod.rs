@@ -4,12 +4,12 @@
 //!
 //! `MEERKAT_SEED=17` replays one seed, and `MEERKAT_SEEDS=1000` runs more seeds than the default.
 
-mod never_twice;
-mod nobody_left_waiting;
-mod nothing_lost;
-mod order_per_pair;
-mod presence_is_true;
-mod tables_agree;
+mod backlog_delivery;
+mod message_order;
+mod no_duplicates;
+mod no_message_loss;
+mod presence_consistency;
+mod table_consistency;
 mod unavailable_once;
 
 use std::collections::BTreeMap;
@@ -239,12 +239,12 @@ impl Simulation {
 
     /// Checks all invariants.
     async fn check(&self) {
-        tables_agree::check(self);
-        never_twice::check(self);
-        order_per_pair::check(self);
-        nothing_lost::check(self).await;
-        nobody_left_waiting::check(self);
-        presence_is_true::check(self);
+        table_consistency::check(self);
+        no_duplicates::check(self);
+        message_order::check(self);
+        no_message_loss::check(self).await;
+        backlog_delivery::check(self);
+        presence_consistency::check(self);
         unavailable_once::check(self);
     }
 

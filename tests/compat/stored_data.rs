@@ -14,9 +14,9 @@ use sasl::common::scram::{Sha1, Sha256};
 
 use crate::app_data;
 use crate::client::Client;
+use crate::recorded::{Kept, replay_commands, text, versions};
 use crate::replies::{address, get};
 use crate::server::{Server, tool};
-use crate::then::{Kept, replay_commands, text, versions};
 
 #[test]
 fn old_sqlite_data_directory_opens_with_all_data() {

@@ -8,7 +8,7 @@ use tokio::time::timeout;
 use xmpp_core::Type;
 use xmpp_core::xml::Frame;
 
-use crate::crowd::ProcessCluster;
+use crate::process_cluster::ProcessCluster;
 
 const TIMEOUT: Duration = Duration::from_secs(20);
 

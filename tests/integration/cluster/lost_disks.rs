@@ -4,7 +4,7 @@
 use meerkat_tests::failing_sync::FailingSync;
 
 use crate::client::Client;
-use crate::crowd::{ProcessCluster, kill_and_lose_the_disk, status, until, up};
+use crate::process_cluster::{ProcessCluster, kill_and_lose_the_disk, status, until, up};
 use crate::server::Server;
 
 #[test]
