@@ -40,7 +40,7 @@ services:
   meerkat-1:
     <<: *node
     # Only this node has the section, because parallel builds of one tag conflict. The others depend on it, so that
-    # docker-compose 1.29 builds the image before it looks for theirs.
+    # docker-compose 1.29 builds the image before it creates them.
     build:
       context: ..
       dockerfile: docker/Dockerfile

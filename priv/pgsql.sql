@@ -1,6 +1,6 @@
 -- Meerkat's schema for PostgreSQL 13 and newer: psql -v ON_ERROR_STOP=1 -f pgsql.sql DATABASE
--- The server makes and updates its tables by itself; this is for whoever would rather do it by hand.
--- Generated from server/backends/src/postgres/migrations: do not change it here.
+-- The server creates and migrates its tables automatically. Use this file only to create them manually.
+-- Generated from server/backends/src/postgres/migrations. Do not edit.
 
 BEGIN;
 

@@ -1,6 +1,6 @@
 -- Meerkat's schema for SQLite: sqlite3 meerkat.db <sqlite.sql
--- The server makes and updates its tables by itself; this is for whoever would rather do it by hand.
--- Generated from server/backends/src/sqlite/migrations: do not change it here.
+-- The server creates and migrates its tables automatically. Use this file only to create them manually.
+-- Generated from server/backends/src/sqlite/migrations. Do not edit.
 
 BEGIN;
 

@@ -13,7 +13,7 @@ use tempfile::TempDir;
 
 /// Returns the findings for one service.
 async fn findings(config: &Config, check: &str) -> Vec<Finding> {
-    let folder = TempDir::new().expect("a folder");
+    let folder = TempDir::new().expect("a temporary directory");
     let mut found = Vec::new();
     for examination in diagnose::all(config, folder.path()) {
         found.extend(examination.await);

@@ -184,7 +184,7 @@ fn cases() -> Vec<Case> {
         {
             let name = path
                 .strip_prefix(&root)
-                .expect("below the folder")
+                .expect("below the directory")
                 .with_extension("");
             let name = name.display().to_string();
             cases.push(Case {

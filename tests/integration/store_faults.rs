@@ -30,7 +30,7 @@ struct Report {
 /// messages that clients acknowledged are queued again.
 #[tokio::test]
 async fn a_kill_loses_nothing_that_was_acknowledged() {
-    let folder = TempDir::new().expect("a folder");
+    let folder = TempDir::new().expect("a temporary directory");
     let path = folder.path().join("meerkat.db");
     let mut report = Report::default();
     for round in 0..ROUNDS {
@@ -185,7 +185,7 @@ async fn check_rows(path: &Path) {
 /// Fills and frees a 2 MB disk while the store runs on it.
 #[test]
 fn full_disk_rejects_writes_until_space_is_freed() {
-    let folder = TempDir::new().expect("a folder");
+    let folder = TempDir::new().expect("a temporary directory");
     let Some(mut child) = ChildProcess::on_small_disk(folder.path()) else {
         eprintln!(
             "skipped: mounting a disk is not permitted on this machine; the file size limit test covers this case"
@@ -225,7 +225,7 @@ fn full_disk_rejects_writes_until_space_is_freed() {
 /// hole, and recovery after a power failure would stop there.
 #[test]
 fn failed_sync_forces_a_checkpoint_before_the_next_acknowledgement() {
-    let folder = TempDir::new().expect("a folder");
+    let folder = TempDir::new().expect("a temporary directory");
     let disk = FailingSync::new();
     let path = folder.path().join("meerkat.db");
     let mut command = Command::new(CHILD);
@@ -255,7 +255,7 @@ fn failed_sync_forces_a_checkpoint_before_the_next_acknowledgement() {
 /// Only checkpoints sync the main database file, and they run concurrently with commits.
 #[test]
 fn failed_checkpoint_loses_no_acknowledged_write() {
-    let folder = TempDir::new().expect("a folder");
+    let folder = TempDir::new().expect("a temporary directory");
     let disk = FailingSync::new();
     let path = folder.path().join("meerkat.db");
     let mut command = Command::new(CHILD);
@@ -288,7 +288,7 @@ fn failed_checkpoint_loses_no_acknowledged_write() {
 fn a_file_that_cannot_be_written_is_refused_with_its_name() {
     use std::os::unix::fs::PermissionsExt;
     use std::os::unix::process::CommandExt;
-    let folder = TempDir::new().expect("a folder");
+    let folder = TempDir::new().expect("a temporary directory");
     let path = folder.path().join("meerkat.db");
     let mut child = ChildProcess::to(Command::new(CHILD).arg(&path).arg("talk")).expect("opens");
     assert_eq!(child.query("create romeo@example.com"), "account 1");

@@ -370,7 +370,7 @@ from_text! {
     BareJid: "a bare JID, such as \"juliet@example.com\"",
     DomainPattern: "a domain name, or \"*.\" followed by a domain name",
     DelegatedNamespace: "a namespace, optionally followed by attribute names",
-    LogFilter: "a log target and a level, such as \"server::c2s=debug\"",
+    LogFilter: "a log target and a level, such as \"meerkat_transport::c2s=debug\"",
     Uri: "a URI, such as \"mailto:abuse@example.com\"",
     Broker: "a host and a port, such as \"127.0.0.1:19094\"",
     NodeName: "a node name, such as \"meerkat@meerkat-0\"",

@@ -138,7 +138,7 @@ settings! {
         now name_servers: Vec<SocketAddr> = vec![];
         /// The log level: "none", "error", "warn", "info", "debug" or "trace".
         now log_level: LogLevel = LogLevel::Info;
-        /// Log levels for individual targets, such as "server::c2s=debug". They override
+        /// Log levels for individual targets, such as "meerkat_transport::c2s=debug". They override
         /// `log_level`. Libraries log only warnings and errors unless they are listed here.
         now log_filters: Vec<LogFilter> = vec![];
         /// The log format: "text", or "json" for one object per line.

@@ -168,7 +168,7 @@ impl fmt::Display for Network {
     }
 }
 
-/// The log level of one target, such as `server::c2s=debug`.
+/// The log level of one target, such as `meerkat_transport::c2s=debug`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LogFilter {
     /// A prefix of the module paths to which the level applies.

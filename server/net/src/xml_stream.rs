@@ -96,7 +96,7 @@ impl XmlStream {
         if self.received > NEGOTIATION_BYTES {
             Err(StreamEnd::fault(
                 StreamCondition::PolicyViolation,
-                "too much before authentication",
+                "too much data before authentication",
             ))
         } else {
             Ok(())

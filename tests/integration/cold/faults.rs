@@ -114,7 +114,7 @@ async fn s3_outage_never_yields_an_incomplete_page() {
 fn settings_of(server: &S3Server, bucket: &str) -> s3::Options {
     s3::Options {
         prefix: "cold/".to_owned(),
-        ..s3::Options::configured(&server.settings(bucket)).expect("all is there")
+        ..s3::Options::configured(&server.settings(bucket)).expect("all files exist")
     }
 }
 

@@ -49,7 +49,7 @@ pub struct Fixture {
 impl Fixture {
     /// Creates the fixture with a small file size limit, so that a move produces several files.
     pub async fn new(kind: Kind) -> Fixture {
-        let folder = TempDir::new().expect("a folder");
+        let folder = TempDir::new().expect("a temporary directory");
         let url = match kind {
             Kind::Sqlite => folder.path().join("meerkat.db").display().to_string(),
             Kind::Postgres => PostgresServer::shared().database().await,
@@ -155,7 +155,7 @@ pub async fn open(kind: Kind, url: &str) -> Arc<dyn Store> {
 
 pub fn blobs(bucket: &str) -> Arc<dyn BlobStore> {
     let settings = S3Server::shared().settings(bucket);
-    let options = s3::Options::configured(&settings).expect("all is there");
+    let options = s3::Options::configured(&settings).expect("all files exist");
     Arc::new(
         S3::open(s3::Options {
             prefix: "cold/".to_owned(),
@@ -189,7 +189,7 @@ pub async fn object(bucket: &str, file: &ColdFile) -> Vec<u8> {
         .read(&name(file), 0..file.bytes)
         .await
         .expect("reads")
-        .expect("it is there");
+        .expect("it exists");
     let parts: Vec<_> = content.collect().await;
     parts
         .into_iter()

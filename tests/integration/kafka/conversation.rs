@@ -171,7 +171,7 @@ async fn missing_topic_is_reported_and_retried() {
         &[("MEERKAT__STORAGE__KAFKA__TOPICS__MESSAGE_ARCHIVED", "")],
     );
     server.account("romeo");
-    let status = until(&server, "in trouble", |status| {
+    let status = until(&server, "reporting an error", |status| {
         !status["trouble"].is_null() && status["rows"] != 0
     });
     let error = status["trouble"].as_str().expect("an error message");

@@ -46,7 +46,9 @@ fn number(body: &str) -> usize {
 /// Checks that the reported error names the broker and the configuration key, and that the failure
 /// is logged.
 fn assert_error_names_broker(server: &Server, kafka: &KafkaServer) {
-    let status = until(server, "in trouble", |status| !status["trouble"].is_null());
+    let status = until(server, "reporting an error", |status| {
+        !status["trouble"].is_null()
+    });
     let error = status["trouble"].as_str().expect("an error message");
     for part in [kafka.broker().as_str(), "storage.kafka.brokers"] {
         assert!(error.contains(part), "{part} is not in {error}");

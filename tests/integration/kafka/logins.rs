@@ -197,7 +197,7 @@ impl Provider {
 async fn tokens_are_refreshed_and_an_endpoint_outage_does_not_block_chat() {
     let _permit = acquire_permit().await;
     let provider = Arc::new(Provider::new());
-    let folder = TempDir::new().expect("a folder");
+    let folder = TempDir::new().expect("a temporary directory");
     let kafka = provider.broker(&folder).await;
     let url = provider.clone().serve();
     let with_secret = |secret: &str| {
@@ -277,7 +277,7 @@ async fn tokens_are_refreshed_and_an_endpoint_outage_does_not_block_chat() {
 async fn a_token_file_is_read_again() {
     let _permit = acquire_permit().await;
     let provider = Provider::new();
-    let folder = TempDir::new().expect("a folder");
+    let folder = TempDir::new().expect("a temporary directory");
     let kafka = provider.broker(&folder).await;
     let file = folder.path().join("token");
     let settings = [

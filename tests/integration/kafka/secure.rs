@@ -153,7 +153,7 @@ fn wrong_settings(kafka: &KafkaServer) {
                 .iter()
                 .all(|part| published.contains(part))
         };
-        until(&server, "in trouble for that reason", |status| {
+        until(&server, "reporting that error", |status| {
             status["trouble"].as_str().is_some_and(names)
         });
         // The driver has several messages for one error, and only the first is logged.

@@ -15,7 +15,7 @@ use crate::load::{Load, SECONDS};
 /// writes that need more space.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn service_resumes_after_a_full_tablespace() {
-    let folder = TempDir::new().expect("a folder");
+    let folder = TempDir::new().expect("a temporary directory");
     let Some(postgres) = PostgresServer::with_small_disk(folder.path(), 32) else {
         eprintln!("skipped: mounting a disk is not permitted on this machine");
         return;
@@ -61,7 +61,7 @@ async fn fill(postgres: &PostgresServer) {
 /// freed and it is restarted.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn service_resumes_after_a_full_wal_disk() {
-    let folder = TempDir::new().expect("a folder");
+    let folder = TempDir::new().expect("a temporary directory");
     let settings = "min_wal_size = 32MB\nmax_wal_size = 32MB\nwal_recycle = off";
     let Some(postgres) = PostgresServer::on_small_disk(folder.path(), 120, settings) else {
         eprintln!("skipped: mounting a disk is not permitted on this machine");

@@ -51,7 +51,7 @@ async fn a_server_is_alive_while_it_waits_for_its_database_and_ready_after_it() 
     );
     let config =
         meerkat_config::parse(&text, Path::new("meerkat.toml"), &[]).expect("a configuration");
-    let folder = tempfile::TempDir::new().expect("a folder");
+    let folder = tempfile::TempDir::new().expect("a temporary directory");
     let data = folder.path().to_owned();
     let starting = tokio::spawn(async move { Node::open(config, &data).await });
     until(address, "/healthz", " 200 ", Duration::from_secs(2)).await;

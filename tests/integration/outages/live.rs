@@ -56,7 +56,7 @@ impl Live {
     pub async fn start(url: &str) -> Live {
         // Fails harmlessly if another test has installed the provider.
         let _ = rustls::crypto::aws_lc_rs::default_provider().install_default();
-        let folder = TempDir::new().expect("a folder");
+        let folder = TempDir::new().expect("a temporary directory");
         // A long outage tests the default timeouts. A short one needs shorter timeouts.
         let limits = match outage() {
             long if long > Duration::from_secs(30) => "",

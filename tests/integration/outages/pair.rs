@@ -254,12 +254,12 @@ impl Arrived {
         let Some(number) = number(stanza) else { return };
         if last.is_some_and(|last| last >= number) {
             self.faults
-                .push(format!("pair {pair}: {number} came after {last:?}"));
+                .push(format!("pair {pair}: {number} arrived after {last:?}"));
         }
         *last = Some(number);
         if !self.numbers.insert(number) {
             self.faults
-                .push(format!("pair {pair}: {number} came twice"));
+                .push(format!("pair {pair}: {number} arrived twice"));
         }
     }
 }

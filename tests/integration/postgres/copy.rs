@@ -28,7 +28,7 @@ const MESSAGES: u64 = 5_000;
 
 #[tokio::test]
 async fn copy_transfers_all_data_and_resumes_after_interruption() {
-    let folder = TempDir::new().expect("a folder");
+    let folder = TempDir::new().expect("a temporary directory");
     let mut from = sqlite::Options::new(folder.path().join("meerkat.db"));
     // Simulate an unavailable event stream: the outbox must be copied too.
     from.outbox = Some(Arc::new(OutboxGate::new(OutboxLimits {
@@ -89,7 +89,7 @@ async fn copy_transfers_all_data_and_resumes_after_interruption() {
 /// Servers without a limit on key length accepted such keys.
 #[tokio::test]
 async fn keys_too_long_to_index_are_skipped_and_counted() {
-    let folder = TempDir::new().expect("a folder");
+    let folder = TempDir::new().expect("a temporary directory");
     let path = folder.path().join("meerkat.db");
     let from = sqlite::Options::new(path.clone());
     let store = Sqlite::open(from.clone()).await.expect("opens");

@@ -71,7 +71,7 @@ async fn errors_name_the_host_port_and_configuration_key() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn tls_mismatch_errors_mention_sslmode() {
-    let folder = tempfile::TempDir::new().expect("a folder");
+    let folder = tempfile::TempDir::new().expect("a temporary directory");
     let rules = folder.path().join("hba.conf");
     std::fs::write(&rules, "hostssl all all 127.0.0.1/32 scram-sha-256\n").expect("a file");
     // Make the file readable for the user that runs PostgreSQL.

@@ -220,7 +220,7 @@ async fn read_only_database_rejects_writes_and_recovers() {
 /// The disk of the tables fills up. The write-ahead log is on another disk.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn full_disk_rejects_writes_until_space_is_freed() {
-    let folder = tempfile::TempDir::new().expect("a folder");
+    let folder = tempfile::TempDir::new().expect("a temporary directory");
     let Some(server) = PostgresServer::with_small_disk(folder.path(), 24) else {
         eprintln!("skipped: mounting a disk is not permitted on this machine");
         return;
@@ -419,7 +419,7 @@ impl std::fmt::Display for Report {
         let accounts = self.accounts.len();
         write!(
             f,
-            "{saved} messages saved, {refused} refused, {accounts} accounts made"
+            "{saved} messages saved, {refused} refused, {accounts} accounts created"
         )
     }
 }

@@ -27,7 +27,7 @@ async fn forgetful(to: SocketAddr) -> SocketAddr {
 }
 
 async fn pass(mut client: TcpStream, to: SocketAddr) {
-    let mut server = TcpStream::connect(to).await.expect("it is there");
+    let mut server = TcpStream::connect(to).await.expect("it exists");
     let mut buffer = vec![0; 65_536];
     let mut back = vec![0; 65_536];
     let both = async {

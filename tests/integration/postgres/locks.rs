@@ -72,7 +72,7 @@ async fn ten_years_of_archives_support_concurrent_readers() {
     }
     let all = 2 * (MONTHS + 1) as usize;
     for read in readers.join_all().await {
-        let (archived, count, later, waiting) = read.expect("every page comes");
+        let (archived, count, later, waiting) = read.expect("every page is returned");
         assert!(archived.is_sorted_by_key(|message| message.id));
         assert_eq!(
             (archived.len(), count, later, waiting),

@@ -87,7 +87,9 @@ async fn creating_a_late_partition_does_not_block_saves() {
         }
     });
     let started = Instant::now();
-    let created = make_months(&store).await.expect("the months are made");
+    let created = make_months(&store)
+        .await
+        .expect("the partitions are created");
     assert!(
         started.elapsed() > Duration::from_secs(READING),
         "the partition was not scanned"

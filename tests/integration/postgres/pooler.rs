@@ -36,7 +36,7 @@ async fn store_survives_a_database_restart_behind_pgbouncer() {
     server.control("start");
     let second = tokio::time::timeout(TIMEOUT, second)
         .await
-        .expect("it is there again")
+        .expect("the database is available again")
         .expect("it opens");
     save(&second, &[romeo], "by the second")
         .await

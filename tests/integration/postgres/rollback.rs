@@ -38,7 +38,7 @@ struct Node {
 impl Node {
     fn new() -> Node {
         Node {
-            folder: TempDir::new().expect("a folder"),
+            folder: TempDir::new().expect("a temporary directory"),
             rollbacks: Arc::default(),
         }
     }

@@ -101,9 +101,7 @@ async fn certificate_from_an_unknown_ca_is_rejected() {
     let server = PostgresServer::shared();
     let url = server.database_over_tls().await;
     drop(open(&url).await);
-    let (url, _) = url
-        .split_once("&sslrootcert")
-        .expect("it names the authority");
+    let (url, _) = url.split_once("&sslrootcert").expect("it names the CA");
     let message = refused(url).await;
     assert!(
         message.contains("TLS") && message.contains("storage.postgres.url"),
@@ -186,7 +184,7 @@ async fn finished_upgrade_has_the_same_schema_as_a_new_database() {
         .expect("finishes");
     assert_eq!(catalogue(&new).await, catalogue(&upgraded).await);
 
-    let folder = tempfile::TempDir::new().expect("a folder");
+    let folder = tempfile::TempDir::new().expect("a temporary directory");
     let new = folder.path().join("new.db");
     let upgraded = folder.path().join("upgraded.db");
     sqlite::Sqlite::open(sqlite::Options::new(&new))
@@ -231,7 +229,7 @@ async fn catalogue(url: &str) -> Vec<String> {
 #[tokio::test]
 async fn manually_created_sqlite_file_is_identical_and_accepted() {
     use sqlite::{Options, Sqlite};
-    let folder = tempfile::TempDir::new().expect("a folder");
+    let folder = tempfile::TempDir::new().expect("a temporary directory");
     let by_hand = folder.path().join("hand.db");
     let by_server = folder.path().join("server.db");
     execute_sqlite(

@@ -77,7 +77,7 @@ async fn documented_acl_rights_are_sufficient() {
     let needs = manual
         .split_once("on >PASSWORD ")
         .and_then(|(_, rest)| rest.split_once('`'))
-        .expect("it is there")
+        .expect("it exists")
         .0;
     let user = |name, rights: &str| {
         let words: Vec<&str> = ["ACL", "SETUSER", name, "on", ">secret"]
@@ -294,7 +294,7 @@ async fn changes(redis: &Redis, of: CacheIdentity) {
     // A value read before a change is never cached, at whichever step of the change it is put.
     for moment in 0..4 {
         let token = absent().await;
-        assert!(tokens.insert(token.0), "{moment}: a token came twice");
+        assert!(tokens.insert(token.0), "{moment}: a token arrived twice");
         for step in 0..4 {
             if step == moment {
                 put(token).await.expect("is no error");

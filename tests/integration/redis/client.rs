@@ -52,7 +52,7 @@ impl Client {
     /// Returns the next element that matches, skipping the others.
     pub async fn until(&mut self, is: impl Fn(&Node) -> bool) -> Node {
         loop {
-            let node = self.read_until(TIMEOUT).await.expect("something comes");
+            let node = self.read_until(TIMEOUT).await.expect("a stanza arrives");
             if is(&node) {
                 return node;
             }

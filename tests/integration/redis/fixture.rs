@@ -29,7 +29,7 @@ impl Fixture {
             _folders: Vec::new(),
         };
         for _ in 0..2 {
-            let folder = TempDir::new().expect("a folder");
+            let folder = TempDir::new().expect("a temporary directory");
             let mut config = Config::default();
             config.storage.main = MainStore::Postgres;
             config.storage.postgres.url = Some(Secret::new(database.clone()));

@@ -30,7 +30,7 @@ const RULES: &[Rule] = &[
             "rand::",
             "std::thread",
         ],
-        reason: "xmpp-core knows no sockets, tasks, clock, chance or files",
+        reason: "xmpp-core uses no sockets, tasks, clocks, randomness or files",
     },
     Rule {
         layer: "cluster/src",
@@ -42,13 +42,13 @@ const RULES: &[Rule] = &[
             "xmpp_core::xml",
             "xmpp_core::stanza",
         ],
-        reason: "cluster knows addresses and sessions, never what a peer message holds",
+        reason: "cluster handles JIDs and sessions, and never inspects a peer message",
     },
     Rule {
         layer: "cluster/src",
         except: &["cluster/src/raft"],
         never: &["openraft::", "redb::"],
-        reason: "openraft's API is not settled: one folder follows it",
+        reason: "openraft's API is unstable, so only one directory uses it",
     },
     Rule {
         layer: "server/modules/src",

@@ -49,7 +49,7 @@ impl Fixture {
 
     pub async fn sqlite() -> Fixture {
         Fixture::at(
-            Location::Sqlite(TempDir::new().expect("a temporary folder")),
+            Location::Sqlite(TempDir::new().expect("a temporary directory")),
             false,
             None,
         )
@@ -69,7 +69,7 @@ impl Fixture {
 
     /// Opens a SQLite file created by the first release.
     pub async fn released_sqlite() -> Fixture {
-        let folder = TempDir::new().expect("a temporary folder");
+        let folder = TempDir::new().expect("a temporary directory");
         execute_sqlite(folder.path(), &released::sqlite()).await;
         Fixture::at(Location::Sqlite(folder), false, None).await
     }

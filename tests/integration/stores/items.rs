@@ -373,7 +373,7 @@ async fn items_are_found_by_jid_and_owners_are_listed(fixture: Fixture) {
         .login_item(&romeo, "private", "a")
         .await
         .expect("reads")
-        .expect("is there");
+        .expect("it exists");
     assert_eq!(
         (item.owner, item.banned, &item.value[..]),
         (owner, false, &b"1"[..])

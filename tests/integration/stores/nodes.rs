@@ -93,7 +93,7 @@ async fn one_node_bootstraps_and_ids_are_never_reused(fixture: Fixture) {
         Ok(true),
         "a retry after a crash succeeds"
     );
-    let cluster = store.cluster().await.expect("reads").expect("it is there");
+    let cluster = store.cluster().await.expect("reads").expect("it exists");
     assert_eq!(
         (cluster.identity.as_str(), cluster.begun_by),
         ("00cc", again)

@@ -181,7 +181,7 @@ async fn random_changes_match_the_memory_store(fixture: Fixture) {
 async fn concurrent_publishers_get_distinct_sequence_numbers(fixture: Fixture) {
     let create = populated_node(&bare(JULIET), fixture.create(JULIET).await, "feed");
     fixture.done(create.clone()).await;
-    let at = node(&fixture, "feed").await.expect("it was made").at;
+    let at = node(&fixture, "feed").await.expect("it was created").at;
     let write = |change| {
         fixture.write(Write::Pubsub(PubsubWrite {
             changes: vec![change],
@@ -223,7 +223,7 @@ async fn concurrent_publishers_get_distinct_sequence_numbers(fixture: Fixture) {
     assert!(
         node(&fixture.restarted().await, "feed")
             .await
-            .expect("it was made")
+            .expect("it was created")
             .at
             .number
             > at.number

@@ -77,8 +77,8 @@ const LOCK_PAUSE: Duration = Duration::from_millis(500);
 pub fn pgsql() -> String {
     let mut sql = String::from(
         "-- Meerkat's schema for PostgreSQL 13 and newer: psql -v ON_ERROR_STOP=1 -f pgsql.sql DATABASE\n\
-         -- The server makes and updates its tables by itself; this is for whoever would rather do it by hand.\n\
-         -- Generated from server/backends/src/postgres/migrations: do not change it here.\n\nBEGIN;\n\n",
+         -- The server creates and migrates its tables automatically. Use this file only to create them manually.\n\
+         -- Generated from server/backends/src/postgres/migrations. Do not edit.\n\nBEGIN;\n\n",
     );
     sql.push_str(VERSION_TABLE);
     for part in STEPS.all_sql() {

@@ -63,8 +63,8 @@ pub const APPLICATION_ID: i64 = 0x4d6b_4442;
 pub fn schema() -> String {
     let mut sql = String::from(
         "-- Meerkat's schema for SQLite: sqlite3 meerkat.db <sqlite.sql\n\
-         -- The server makes and updates its tables by itself; this is for whoever would rather do it by hand.\n\
-         -- Generated from server/backends/src/sqlite/migrations: do not change it here.\n\nBEGIN;\n\n",
+         -- The server creates and migrates its tables automatically. Use this file only to create them manually.\n\
+         -- Generated from server/backends/src/sqlite/migrations. Do not edit.\n\nBEGIN;\n\n",
     );
     STEPS.all_sql().for_each(|part| sql.push_str(part));
     sql.push_str(&format!("\n{}\nCOMMIT;\n", first_version()));

@@ -210,7 +210,7 @@ fn malformed_values_are_reported() {
         error_lines(toml, &[]),
         [
             "m.toml:2: general.hosts: must not be empty",
-            "m.toml:3: general.log_filters[0]: must be a log target and a level, such as \"server::c2s=debug\"",
+            "m.toml:3: general.log_filters[0]: must be a log target and a level, such as \"meerkat_transport::c2s=debug\"",
             "m.toml:5: listen.c2s[0].ip: must be an IP address",
             "m.toml:6: listen.c2s[0].proxy_protocol_from[0]: must be an IP address, or a network such as \"10.0.0.0/8\"",
             "m.toml:7: listen.c2s[0].max_connections: \"no\" is not one of \"none\"; the nearest is \"none\"",

@@ -1,6 +1,6 @@
-// Reads the invitation whose token stands behind the `#`, and registers by it as any client does (XEP-0445).
+// Shows the invitation whose token is in the URL fragment, and registers with it like any client (XEP-0445).
 const find = (selector) => document.querySelector(selector);
-const say = (text) => (find("#status").textContent = text);
+const showStatus = (text) => (find("#status").textContent = text);
 const escape = (text) => text.replace(/[<>&']/g, (character) => `&#${character.charCodeAt()};`);
 const token = location.hash.slice(1);
 
@@ -8,11 +8,11 @@ function register({ websocket, domain, webClient }, username, password) {
   const socket = new WebSocket(new URL(`..${websocket}`, location).href.replace(/^http/, "ws"), "xmpp");
   const set = (id, query) => socket.send(`<iq xmlns='jabber:client' type='set' id='${id}'>${query}</iq>`);
   const end = (text) => {
-    say(text);
+    showStatus(text);
     socket.onclose = null;
     socket.close();
   };
-  socket.onclose = () => say("The server cannot be reached; try again.");
+  socket.onclose = () => showStatus("The server cannot be reached; try again.");
   socket.onopen = () => {
     socket.send(`<open xmlns='urn:ietf:params:xml:ns:xmpp-framing' to='${escape(domain)}' version='1.0'/>`);
     set("token", `<preauth xmlns='urn:xmpp:pars:0' token='${escape(token)}'/>`);
@@ -33,8 +33,8 @@ function register({ websocket, domain, webClient }, username, password) {
 }
 
 function show(invite) {
-  const who = invite.inviter ? `${invite.inviter} invites you` : `You are invited to ${invite.domain}`;
-  say(`${who}. This holds until ${new Date(invite.expires).toLocaleString()}.`);
+  const greeting = invite.inviter ? `${invite.inviter} invites you` : `You are invited to ${invite.domain}`;
+  showStatus(`${greeting}. The invitation expires on ${new Date(invite.expires).toLocaleString()}.`);
   find("#open").href = invite.uri;
   find("main").hidden = false;
   const form = find("form");
@@ -48,4 +48,4 @@ function show(invite) {
 
 const answer = await fetch("details", { method: "POST", body: token });
 if (answer.ok) show(await answer.json());
-else say(await answer.text());
+else showStatus(await answer.text());

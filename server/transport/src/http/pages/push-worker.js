@@ -1,4 +1,4 @@
-// Shows the server's wake-ups while the page is closed.
+// Shows the server's push notifications while the page is closed.
 self.addEventListener("push", (event) => {
   const { count, sender, body } = event.data.json();
   const text = count > 1 ? `${body} (${count})` : body;

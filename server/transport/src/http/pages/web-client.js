@@ -1,13 +1,13 @@
-// Starts Converse.js for the server that this page came from. With `?bosh` it does without WebSocket.
+// Starts Converse.js for the server that served this page. `?bosh` selects BOSH instead of WebSocket.
 import converse from "./web-client/converse.min.js";
 
 const server = await (await fetch("web-client.json")).json();
 const here = (path) => new URL(`.${path}`, location).href;
 const hasWebsocket = server.websocket && !(server.bosh && new URLSearchParams(location.search).has("bosh"));
-// Pictures of other hosts would tell those hosts who reads them: they are shown only at a click.
+// Images on other hosts load only on a click, because loading them reveals the reader to those hosts.
 const ownHosts = [location.hostname, new URL(server.uploads).hostname];
 
-// Has the browser woken while this page is closed (docs/features/push.md).
+// Enables push notifications for the time when this page is closed (docs/features/push.md).
 async function enablePush({ api }) {
   const { stx } = converse.env;
   const gateway = `push.${api.connection.get().domain}`;
@@ -36,7 +36,7 @@ async function enablePush({ api }) {
 converse.plugins.add("meerkat", {
   async initialize() {
     const { api } = this._converse;
-    // Its own footer loads pictures from its maker's host, which would learn of each visitor.
+    // The default footer loads images from the Converse.js website, which would see every visitor.
     api.elements.define("converse-footer", class extends HTMLElement {});
     if (!server.push || server.guests || !("PushManager" in window)) return;
     const enable = () => {
@@ -61,7 +61,7 @@ converse.initialize({
   muc_nickname_from_jid: !server.guests,
   allow_registration: server.registration,
   registration_domain: server.domain,
-  // Its lists of other providers come from a host that would learn of each visitor.
+  // The default provider lists are loaded from a third-party host, which would see every visitor.
   autocomplete_providers_url: "",
   xmpp_providers_url: "",
   render_media: ownHosts,
