@@ -27,7 +27,7 @@ use meerkat_storage::jobs::lease;
 use meerkat_telemetry::metrics::Metrics;
 use meerkat_telemetry::traces::Tracer;
 use meerkat_transport::admission::Admission;
-use meerkat_transport::c2s::C2s;
+use meerkat_transport::c2s::{AccountServices, C2s};
 use meerkat_transport::component::Components;
 use meerkat_transport::http::Http;
 use meerkat_transport::s2s::S2s;
@@ -305,11 +305,11 @@ impl<'a> Assembly<'a> {
             router.clone(),
             tls.clone(),
             Arc::new(admission),
-            (
-                modules.directory.clone(),
-                modules.devices.clone(),
-                modules.invites.clone(),
-            ),
+            AccountServices {
+                directory: modules.directory.clone(),
+                devices: modules.devices.clone(),
+                invites: modules.invites.clone(),
+            },
             config.clone(),
             storage.fake_salt_key,
             closes,

@@ -79,10 +79,12 @@ impl AnswerIq for RosterModule {
                 return MaybeReady::Now(Err(StanzaError::service_unavailable()));
             }
         };
-        match iq.is_set {
-            _ if iq.query.name() != "query" => MaybeReady::Now(Err(StanzaError::bad_request())),
-            true => MaybeReady::later(self.set(account, iq, router)),
-            false => MaybeReady::later(get(account, iq, router)),
+        if iq.query.name() != "query" {
+            MaybeReady::Now(Err(StanzaError::bad_request()))
+        } else if iq.is_set {
+            MaybeReady::later(self.set(account, iq, router))
+        } else {
+            MaybeReady::later(get(account, iq, router))
         }
     }
 }

@@ -90,10 +90,12 @@ impl Peers<'_> {
         limit: Duration,
     ) -> Option<String> {
         let request = PeerRequest::Command(serde_json::to_string(command).ok()?);
-        let reply = match node == self.router.node {
-            true => self.answer_request(request).await,
-            false if self.router.cluster.version() < WIRE_VERSION => return None,
-            false => self.request_from(node, request, limit).await?,
+        let reply = if node == self.router.node {
+            self.answer_request(request).await
+        } else if self.router.cluster.version() < WIRE_VERSION {
+            return None;
+        } else {
+            self.request_from(node, request, limit).await?
         };
         if let PeerReply::Command(result) = reply {
             Some(result)

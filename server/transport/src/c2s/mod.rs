@@ -71,19 +71,34 @@ pub struct C2s {
     stopping: watch::Receiver<bool>,
 }
 
+/// The services that authenticate and register clients.
+pub struct AccountServices {
+    /// Manages accounts and their credentials.
+    pub directory: Arc<AccountManager>,
+    /// Tracks devices and their tokens.
+    pub devices: Arc<Devices>,
+    /// Validates invitations.
+    pub invites: Arc<Invites>,
+}
+
 impl C2s {
     /// Creates the shared state. `fake_key` must be the same on all nodes.
     pub fn new(
         router: Arc<Router>,
         tls: Arc<Tls>,
         admission: Arc<Admission>,
-        (directory, devices, invites): (Arc<AccountManager>, Arc<Devices>, Arc<Invites>),
+        accounts: AccountServices,
         config: Arc<Config>,
         fake_key: [u8; 32],
         stopping: watch::Receiver<bool>,
     ) -> Arc<C2s> {
         let settings = ArcSwap::from_pointee(Settings::new(config, &router, fake_key));
         let timed_out = resume::TimedOutSessions::default();
+        let AccountServices {
+            directory,
+            devices,
+            invites,
+        } = accounts;
         let passwords = directory.passwords.clone();
         Arc::new(C2s {
             router,
