@@ -44,7 +44,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use meerkat_base::future::Fut;
-use meerkat_storage::has_own_nodes;
+use meerkat_storage::impl_local_nodes;
 use meerkat_storage::leases::LocalLeases;
 use meerkat_storage::nodes::LocalNodes;
 use meerkat_storage::outbox::OutboxGate;
@@ -185,7 +185,7 @@ impl Sqlite {
     }
 }
 
-has_own_nodes!(Sqlite);
+impl_local_nodes!(Sqlite);
 
 impl Leases for Sqlite {
     fn lease<'a>(

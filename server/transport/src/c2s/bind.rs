@@ -10,7 +10,7 @@ use meerkat_config::{Config, Conflict};
 use meerkat_router::account_cache::AccountInfo;
 use meerkat_router::session::{ClientConnection, End, MailboxBounds, Session};
 use meerkat_router::{Router, retry_later_error};
-use meerkat_telemetry::limit::LimitKind as Limit;
+use meerkat_telemetry::limit::LimitKind;
 use tokio::runtime::Handle;
 use xmpp_core::{Condition, ErrorType, Jid, StanzaError};
 
@@ -174,7 +174,9 @@ async fn enforce_session_limit(
     if entries.iter().filter(|e| e.jid != *jid).count() < limit {
         return Ok(());
     }
-    router.metrics().limit_reached(Limit::SessionsPerAccount);
+    router
+        .metrics()
+        .limit_reached(LimitKind::SessionsPerAccount);
     let account = jid.bare();
     // Try this node's sessions first: finding the oldest in the cluster needs a query to all nodes.
     let has_room = router

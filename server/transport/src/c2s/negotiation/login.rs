@@ -4,7 +4,7 @@
 use meerkat_services::accounts::hashing::HashingQueueFull;
 use meerkat_services::devices::{Grant, Proof};
 use meerkat_telemetry::labels::LoginResult;
-use meerkat_telemetry::limit::LimitKind as Limit;
+use meerkat_telemetry::limit::LimitKind;
 use xmpp_core::BareJid;
 use xmpp_core::sasl::{
     AuthError, Mechanism, Password, PasswordCheck, ScramHash, ScramSecret, TokenProof,
@@ -160,7 +160,10 @@ impl Negotiator {
             }
             Ok((false, _)) => Verdict::Wrong,
             Err(HashingQueueFull) => {
-                self.c2s.router.metrics().limit_reached(Limit::HashingQueue);
+                self.c2s
+                    .router
+                    .metrics()
+                    .limit_reached(LimitKind::HashingQueue);
                 Verdict::Unavailable
             }
         };

@@ -17,7 +17,7 @@ use meerkat_net::local_origin::LocalOrigin;
 use meerkat_net::socket::{Socket, buffers};
 use meerkat_router::hooks::RegistrationState;
 use meerkat_router::session::{ClientConnection, Session};
-use meerkat_telemetry::limit::Bound as Limit;
+use meerkat_telemetry::limit::LimitKind;
 use tokio::time::Instant;
 use xmpp_core::sasl::{AuthError, TlsInfo};
 use xmpp_core::sm::Resume;
@@ -132,7 +132,7 @@ impl Negotiator {
             tokio::select! {
                 is_over = self.negotiate() => if is_over { break true; } else { until = self.settings.unauthenticated_until() },
                 _ = tokio::time::sleep_until(until) => {
-                    self.c2s.router.metrics().limit_reached(Limit::UnauthenticatedSeconds);
+                    self.c2s.router.metrics().limit_reached(LimitKind::UnauthenticatedSeconds);
                     self.negotiation.handle_timeout();
                     break false;
                 }
@@ -219,7 +219,7 @@ impl Negotiator {
             self.c2s
                 .router
                 .metrics()
-                .limit_reached(Limit::UnauthenticatedBytes);
+                .limit_reached(LimitKind::UnauthenticatedBytes);
             let error = StreamError::new(StreamCondition::PolicyViolation)
                 .with_text("too much data before authentication");
             return self.negotiation.handle_error(error);
