@@ -125,7 +125,7 @@ impl PrivateXml {
                 .await
                 .map_err(|error| match error {
                     StoreError::Full(reached) => {
-                        router.metrics().limit_reached(Bound::PrivateBytes);
+                        router.metrics().limit_reached(LimitKind::PrivateBytes);
                         limit_error(reached.to_string())
                     }
                     error => stanza_error(&error),

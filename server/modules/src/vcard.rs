@@ -111,7 +111,7 @@ impl Vcard {
         match router.store().write(write).await {
             Ok(_) => Ok(None),
             Err(StoreError::Full(reached)) => {
-                router.metrics().limit_reached(Bound::VcardBytes);
+                router.metrics().limit_reached(LimitKind::VcardBytes);
                 Err(StanzaError::not_acceptable().with_text(reached.to_string()))
             }
             Err(error) => Err(stanza_error(&error)),

@@ -172,7 +172,7 @@ async fn a_redis_cluster() {
         assert!(matches!(lookup, Ok(Lookup::Absent(_))), "{lookup:?}");
     }
     // The keys of a stopped server cannot be looked up.
-    let keys = cluster.servers[1].ask(&["KEYS", "meerkat:test:a:account*"]);
+    let keys = cluster.servers[1].query(&["KEYS", "meerkat:test:a:account*"]);
     let key = keys
         .lines()
         .find_map(|key| key.strip_prefix("meerkat:test:a:"))

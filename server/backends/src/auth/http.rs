@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use hyper::{Request, header};
-use meerkat_config::{DirectoryKind, HttpAuthMethod, HttpDirectory};
+use meerkat_config::{AuthBackend, HttpAuthMethod, HttpAuthSettings};
 use meerkat_net::http_client::{FORM, HttpClient, HttpError, form};
 use meerkat_storage::authenticator::{Authenticator, VerifiedIdentity};
 use meerkat_storage::{StoreError, StoreFut};
@@ -35,12 +35,12 @@ enum Reply {
 
 impl HttpAuth {
     pub fn new(
-        settings: &HttpDirectory,
+        settings: &HttpAuthSettings,
         timeout: Duration,
     ) -> Result<HttpAuth, AuthenticatorError> {
         let client = HttpClient::new(settings.ca.as_deref(), timeout).map_err(|source| {
             AuthenticatorError::Ca {
-                kind: DirectoryKind::Http,
+                kind: AuthBackend::Http,
                 source,
             }
         })?;

@@ -6,12 +6,12 @@ mod ldap;
 
 use std::time::Duration;
 
-use meerkat_config::{Config, DirectoryKind};
+use meerkat_config::{AuthBackend, Config};
 use meerkat_net::http_client::HttpError;
 use meerkat_storage::authenticator::Authenticator;
 
 /// The external authentication backends in use, each with its kind.
-pub type Authenticators = Vec<(DirectoryKind, Box<dyn Authenticator>)>;
+pub type Authenticators = Vec<(AuthBackend, Box<dyn Authenticator>)>;
 
 /// The reason why an authentication backend could not be created from its settings.
 #[derive(Debug, thiserror::Error)]
@@ -20,7 +20,7 @@ pub enum AuthenticatorError {
     #[error("auth.{kind}.ca: {source}")]
     Ca {
         /// The backend.
-        kind: DirectoryKind,
+        kind: AuthBackend,
         /// The error from setting up TLS.
         source: HttpError,
     },
@@ -39,15 +39,15 @@ pub fn open_authenticators(
     timeout: Duration,
 ) -> Result<Authenticators, AuthenticatorError> {
     let mut authenticators = Authenticators::new();
-    let used = DirectoryKind::ALL
+    let used = AuthBackend::ALL
         .iter()
         .filter(|kind| config.uses_auth_backend(**kind));
     for &kind in used {
         let authenticator: Box<dyn Authenticator> = match kind {
-            DirectoryKind::Http => Box::new(http::HttpAuth::new(&config.auth.http, timeout)?),
-            DirectoryKind::Ldap => Box::new(ldap::Ldap::new(&config.auth.ldap)?),
-            DirectoryKind::Jwt => Box::new(jwt::Jwt::new(&config.auth.jwt, timeout)?),
-            DirectoryKind::Internal | DirectoryKind::Anonymous => continue,
+            AuthBackend::Http => Box::new(http::HttpAuth::new(&config.auth.http, timeout)?),
+            AuthBackend::Ldap => Box::new(ldap::Ldap::new(&config.auth.ldap)?),
+            AuthBackend::Jwt => Box::new(jwt::Jwt::new(&config.auth.jwt, timeout)?),
+            AuthBackend::Internal | AuthBackend::Anonymous => continue,
         };
         authenticators.push((kind, authenticator));
     }

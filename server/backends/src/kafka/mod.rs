@@ -29,7 +29,7 @@ use meerkat_base::topic::Topic;
 use meerkat_net::tls::CertificateErrorKind;
 use meerkat_net::tls::pem::{self, PemContent};
 use meerkat_storage::events::{Event, EventBatch, EventStream, PublishError, StreamStatus};
-use meerkat_storage::{Operation, Plugin, observe};
+use meerkat_storage::{BackendKind, Operation, observe};
 use parking_lot::Mutex;
 use rdkafka::ClientConfig;
 use rdkafka::error::{KafkaError, RDKafkaErrorCode};

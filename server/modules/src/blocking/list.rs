@@ -173,7 +173,7 @@ async fn change(
     change.end(&written, &[]).await;
     written.map_err(|error| match error {
         StoreError::Full(reached) => {
-            router.metrics().limit_reached(Bound::BlockListItems);
+            router.metrics().limit_reached(LimitKind::BlockListItems);
             StanzaError::resource_constraint_wait().with_text(reached.to_string())
         }
         error => stanza_error(&error),

@@ -267,7 +267,7 @@ impl RosterModule {
             Ok(()) => Ok(None),
             Err(StoreError::Conflict(_)) => Err(StanzaError::item_not_found()),
             Err(StoreError::Full(reached)) => {
-                router.metrics().limit_reached(Bound::RosterItems);
+                router.metrics().limit_reached(LimitKind::RosterItems);
                 Err(StanzaError::resource_constraint_wait().with_text(reached.to_string()))
             }
             Err(error) => Err(stanza_error(&error)),

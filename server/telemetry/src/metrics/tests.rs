@@ -15,7 +15,7 @@ fn recorded_values_appear_in_the_exposition() {
     metrics.throttled();
     metrics.routed(Duration::from_micros(20));
     metrics.committed(64, Duration::from_millis(3));
-    metrics.failed(&StoreError::Full("disk".into()));
+    metrics.failed(&StoreError::no_space("disk".into()));
     metrics.stanza_error(Condition::ServiceUnavailable);
     metrics.set_certificates([("/a \"b\".pem".to_owned(), 1_792_224_000..1_800_000_000)]);
     let text = metrics.exposition();

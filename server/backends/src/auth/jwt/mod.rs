@@ -11,7 +11,7 @@ use bytes::Bytes;
 use hyper::Request;
 use jsonwebtoken::DecodingKey;
 use jsonwebtoken::jwk::{AlgorithmParameters, Jwk};
-use meerkat_config::{DirectoryKind, JwtDirectory};
+use meerkat_config::{AuthBackend, JwtSettings};
 use meerkat_net::http_client::{HttpClient, HttpError};
 use meerkat_storage::authenticator::{Authenticator, VerifiedIdentity};
 use meerkat_storage::{StoreError, StoreFut};
@@ -51,10 +51,10 @@ enum FetchError {
 }
 
 impl Jwt {
-    pub fn new(settings: &JwtDirectory, timeout: Duration) -> Result<Jwt, AuthenticatorError> {
+    pub fn new(settings: &JwtSettings, timeout: Duration) -> Result<Jwt, AuthenticatorError> {
         let client = HttpClient::new(settings.ca.as_deref(), timeout / 2).map_err(|source| {
             AuthenticatorError::Ca {
-                kind: DirectoryKind::Jwt,
+                kind: AuthBackend::Jwt,
                 source,
             }
         })?;

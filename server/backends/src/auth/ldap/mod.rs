@@ -10,7 +10,7 @@ use std::time::SystemTime;
 use ldap3::{
     LdapConnAsync, LdapConnSettings, LdapError, Scope, SearchEntry, StdStream, ldap_escape,
 };
-use meerkat_config::{DirectoryKind, LdapDirectory, Uri};
+use meerkat_config::{AuthBackend, LdapSettings, Uri};
 use meerkat_net::http_client::happy_eyeballs::{connect, race};
 use meerkat_net::http_client::{AddressPolicy, tls_config};
 use meerkat_storage::authenticator::{Authenticator, VerifiedIdentity};
@@ -41,9 +41,9 @@ enum Outcome {
 }
 
 impl Ldap {
-    pub fn new(settings: &LdapDirectory) -> Result<Ldap, AuthenticatorError> {
+    pub fn new(settings: &LdapSettings) -> Result<Ldap, AuthenticatorError> {
         let tls = tls_config(settings.ca.as_deref()).map_err(|source| AuthenticatorError::Ca {
-            kind: DirectoryKind::Ldap,
+            kind: AuthBackend::Ldap,
             source,
         })?;
         let ldap = Ldap {

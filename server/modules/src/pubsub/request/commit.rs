@@ -4,7 +4,7 @@
 use meerkat_router::retry_later_error;
 use meerkat_storage::pubsub::{NodeChange, PubsubUsage, PubsubWrite, Relation, Removal};
 use meerkat_storage::{StoreError, StoreLimit, Write, WriteResult};
-use meerkat_telemetry::limit::Bound;
+use meerkat_telemetry::limit::LimitKind;
 use xmpp_core::{BareJid, Condition, ErrorType, Stanza, StanzaError, ns};
 
 use super::{Request, store_error};
@@ -126,17 +126,17 @@ impl Request {
     }
 
     fn handle_store_error(&self, refused: StoreError) -> StanzaError {
-        let (bound, refusal) = match &refused {
+        let (limit, refusal) = match &refused {
             StoreError::Full(StoreLimit::PubsubNodes(_)) => (
-                Bound::NodesPerAccount,
+                LimitKind::NodesPerAccount,
                 error(Condition::PolicyViolation, "max-nodes-exceeded"),
             ),
             StoreError::Full(StoreLimit::PubsubBytes(_)) => {
-                (Bound::BytesPerAccount, StanzaError::policy_violation())
+                (LimitKind::BytesPerAccount, StanzaError::policy_violation())
             }
             _ => return store_error(refused),
         };
-        self.router.metrics().limit_reached(bound);
+        self.router.metrics().limit_reached(limit);
         refusal
             .with_type(ErrorType::Cancel)
             .with_text(refused.reason())
