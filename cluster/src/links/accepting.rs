@@ -179,7 +179,7 @@ fn log_handshake_failure(
             }
         }
         ConnectError::Unreachable(message) => {
-            tracing::debug!(%from, %message, "incoming cluster connection failed");
+            tracing::debug!(%from, reason = %message, "incoming cluster connection failed");
         }
     }
 }

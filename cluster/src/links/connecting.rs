@@ -202,7 +202,7 @@ fn handle_connect_error(
         }
         ConnectError::Unreachable(message) => {
             peer_link.set_refused(None);
-            tracing::debug!(node = %peer.name, address = %peer.address, %message, "failed to connect to another node");
+            tracing::debug!(node = %peer.name, address = %peer.address, reason = %message, "failed to connect to another node");
         }
     }
 }

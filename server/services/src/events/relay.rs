@@ -136,7 +136,7 @@ impl Events {
                 .is_none()
             {
                 // No node can decode this row, so skip it instead of blocking later rows.
-                tracing::error!(index = row.position.0, "skipped a corrupt outbox row");
+                tracing::error!(position = row.position.0, "skipped a corrupt outbox row");
                 self.metrics.dropped.add(1);
             }
         }
