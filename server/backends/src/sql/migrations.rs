@@ -15,8 +15,8 @@
 //! * Neither file may hold a lock for long. Leave slow work on large tables to a background job
 //!   that runs in batches.
 //!
-//! Then add an entry to `STEPS` in each backend's `schema.rs`, and regenerate `priv/` with
-//! `MEERKAT_WRITE_SCHEMA=1` (`tests/integration/postgres/schema.rs`).
+//! `server/backends/build.rs` finds the files. Regenerate `priv/` as
+//! `docs/development/adding-a-table.md` describes.
 
 use meerkat_storage::{SchemaStatus, StoreError};
 
@@ -32,17 +32,13 @@ pub struct Migration {
     pub finish: &'static str,
 }
 
-/// All migrations of a database.
-pub struct Migrations {
-    /// The migrations up to [`RELEASED`], by version. They are never changed.
-    pub released: [&'static str; RELEASED as usize],
-    /// The later migrations. A released migration is never changed.
-    pub later: &'static [Migration],
-}
+/// All migrations of a database, in order. A released migration is never changed.
+pub struct Migrations(pub &'static [Migration]);
 
 impl Migrations {
+    /// Returns the version that the last migration produces.
     pub const fn newest(&self) -> u32 {
-        RELEASED + self.later.len() as u32
+        self.0.len() as u32
     }
 
     /// Returns the status of a database that has recorded these versions.
@@ -58,22 +54,26 @@ impl Migrations {
 
     /// Returns the two-phase migration of this version, if there is one.
     pub fn get(&self, version: u32) -> Option<&'static Migration> {
-        let index = version.checked_sub(RELEASED + 1)?;
-        self.later.get(index as usize)
+        let index = version.checked_sub(1).filter(|_| version > RELEASED)?;
+        self.0.get(index as usize)
     }
 
-    /// Returns the migrations after `found`, up to [`RELEASED`].
+    /// Returns the migrations after `found`, up to [`RELEASED`], with their versions.
     pub fn released_after(&self, found: u32) -> impl Iterator<Item = (u32, &'static str)> {
-        (1..).zip(self.released).skip(found as usize)
+        let scripts = self.0.iter().map(|step| step.adds);
+        (1..=RELEASED).zip(scripts).skip(found as usize)
     }
 
     /// Returns both phases of all migrations, for a new database, which no older node uses.
     pub fn all_sql(&self) -> impl Iterator<Item = &'static str> {
-        let later = self.later.iter().flat_map(|step| [step.adds, step.finish]);
-        self.released
-            .into_iter()
-            .chain(later)
-            .filter(|sql| !sql.is_empty())
+        let scripts = self.0.iter().flat_map(|step| [step.adds, step.finish]);
+        scripts.filter(|sql| !sql.is_empty())
+    }
+
+    /// Returns the script that creates the schema [`RELEASED`].
+    #[cfg(all(test, feature = "sqlite"))]
+    pub fn released(&self) -> String {
+        self.released_after(0).map(|(_, sql)| sql).collect()
     }
 }
 
@@ -101,7 +101,7 @@ mod tests {
     /// An applied migration never runs again, so a change would affect only new databases.
     #[test]
     fn released_migrations_are_unchanged() {
-        let sum = |steps: &Migrations| hex::encode(Sha256::digest(steps.released.concat()));
+        let sum = |steps: &Migrations| hex::encode(Sha256::digest(steps.released()));
         assert_eq!(
             sum(&postgres::STEPS),
             "cf99fe740c2d1a7169dea25ba4f4bac047ca462a4644d158d4684b9053c276b5"

@@ -15,45 +15,8 @@ use super::failure::ErrorContext;
 use crate::sql::migrations::{Migration, Migrations, refuse_newer};
 
 /// The migrations. A released migration is never changed.
-pub static STEPS: Migrations = Migrations {
-    released: [
-        include_str!("migrations/0001.sql"),
-        include_str!("migrations/0002.sql"),
-        include_str!("migrations/0003.sql"),
-        include_str!("migrations/0004.sql"),
-        include_str!("migrations/0005.sql"),
-        include_str!("migrations/0006.sql"),
-        include_str!("migrations/0007.sql"),
-        include_str!("migrations/0008.sql"),
-        include_str!("migrations/0009.sql"),
-    ],
-    later: &[
-        Migration {
-            adds: include_str!("migrations/0010.sql"),
-            finish: "",
-        },
-        Migration {
-            adds: include_str!("migrations/0011.sql"),
-            finish: "",
-        },
-        Migration {
-            adds: include_str!("migrations/0012.sql"),
-            finish: "",
-        },
-        Migration {
-            adds: include_str!("migrations/0013.sql"),
-            finish: "",
-        },
-        Migration {
-            adds: include_str!("migrations/0014.sql"),
-            finish: "",
-        },
-        Migration {
-            adds: include_str!("migrations/0015.sql"),
-            finish: "",
-        },
-    ],
-};
+pub static STEPS: Migrations =
+    Migrations(&include!(concat!(env!("OUT_DIR"), "/sqlite_migrations.rs")));
 
 /// "MkDB", which identifies a Meerkat database.
 pub const APPLICATION_ID: i64 = 0x4d6b_4442;

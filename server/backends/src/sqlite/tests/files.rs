@@ -84,7 +84,7 @@ async fn interrupted_upgrade_leaves_the_previous_schema() {
     std::fs::write(place.path(), b"").expect("writes");
     let released = format!(
         "BEGIN; {} PRAGMA application_id = 0x4d6b4442; PRAGMA user_version = 9; COMMIT; VACUUM",
-        STEPS.released.concat()
+        STEPS.released()
     );
     place.sql(&released).await;
     // There is no space for even one more table.
