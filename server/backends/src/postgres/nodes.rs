@@ -118,7 +118,8 @@ impl Nodes for Postgres {
     }
 }
 
-fn cluster((identity, begun_by, begun): Cluster) -> ClusterRow {
+fn cluster(row: Cluster) -> ClusterRow {
+    let (identity, begun_by, begun) = row;
     ClusterRow {
         identity,
         begun_by: begun_by.max(0) as u32,

@@ -75,11 +75,11 @@ pub async fn confirm(
     places: &[OutboxPosition],
 ) -> Result<WriteResult, WriteFailure> {
     let places: Vec<i64> = places.iter().map(|place| place.0 as i64).collect();
-    let row = sqlx::query_as(CONFIRM)
+    let (rows, events, bytes) = sqlx::query_as(CONFIRM)
         .bind(places)
         .fetch_one(connection)
         .await?;
-    Ok(deleted(row))
+    Ok(deleted(rows, events, bytes))
 }
 
 pub async fn discard(
@@ -93,11 +93,11 @@ pub async fn discard(
         .bind(bytes)
         .bind(before as i64)
         .bind(i64::from(limit));
-    let row = discard.fetch_one(connection).await?;
-    Ok(deleted(row))
+    let (rows, events, bytes) = discard.fetch_one(connection).await?;
+    Ok(deleted(rows, events, bytes))
 }
 
-fn deleted((rows, events, bytes): (i64, i64, i64)) -> WriteResult {
+fn deleted(rows: i64, events: i64, bytes: i64) -> WriteResult {
     WriteResult::Deleted(OutboxDeletion {
         rows: rows as u64,
         events: events as u64,

@@ -176,7 +176,8 @@ fn is_dead(dead: &[Range], id: u64) -> bool {
         .any(|(first, last)| (*first..=*last).contains(&id))
 }
 
-fn matches_entry(owner: &Owner, (account, _, sent, peer, ..): &Entry, statement: &str) -> bool {
+fn matches_entry(owner: &Owner, entry: &Entry, statement: &str) -> bool {
+    let (account, _, sent, peer, ..) = entry;
     let of_role = if statement == ARCHIVED {
         owner.role.archived && owner.role.sent == (*sent != 0) && owner.peer.0 as i64 == *peer
     } else {

@@ -84,14 +84,14 @@ impl WriteState {
         match self.tail.acknowledge(owner, id) {
             AckedIn::Tail if self.notes.len() < MAX_PENDING_ACKS => self.notes.push((owner, id)),
             AckedIn::Entries if self.acks_len < MAX_PENDING_ACKS => {
-                self.acknowledge_entry((owner, id))
+                self.acknowledge_entry(owner, id)
             }
             AckedIn::Tail | AckedIn::Entries | AckedIn::Nowhere => return false,
         }
         first
     }
 
-    fn acknowledge_entry(&mut self, (owner, id): Pair) {
+    fn acknowledge_entry(&mut self, owner: AccountNumber, id: MessageId) {
         let new = self.acks.entry(owner).or_default().insert(id);
         self.acks_len += usize::from(new);
     }
@@ -207,8 +207,8 @@ impl WriteState {
                 *count += 1;
             }
         }
-        for pair in self.tail.advance(bulk.end) {
-            self.acknowledge_entry(pair);
+        for (owner, id) in self.tail.advance(bulk.end) {
+            self.acknowledge_entry(owner, id);
         }
         self.changes += 1;
     }
