@@ -39,3 +39,5 @@ pub use backend::{Backend, backend, choose_main_store, resolve_paths};
 pub use blobs::{open_blobs, open_cold};
 pub use cache::open_cache;
 pub use events::{EventStreamError, open_events, outbox_bounds};
+#[cfg(any(feature = "sqlite", feature = "postgres"))]
+pub use sql::tables;

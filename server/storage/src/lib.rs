@@ -37,6 +37,7 @@ pub mod refusal;
 pub mod rooms;
 pub mod roster;
 pub mod schema;
+pub mod small_tables;
 pub mod subscription;
 mod write;
 
@@ -48,8 +49,8 @@ use meerkat_base::time::Millis;
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 use tokio::time::Instant;
+use xmpp_core::BareJid;
 use xmpp_core::sasl::ScramSecret;
-use xmpp_core::{BareJid, Jid};
 
 pub use account_pager::AccountPager;
 pub use archive::{Archive, ArchiveCheckReport, RemoteJidHash};
@@ -74,6 +75,7 @@ pub use pubsub::PubsubStore;
 pub use rooms::{ClaimedRoom, Fence, ItemChange, RoomItem, RoomStore, RoomWrite};
 pub use roster::{Roster, RosterChange, RosterItem, RosterLimits, RosterVersion, Subscription};
 pub use schema::{Finish, SchemaStatus, Upgrade};
+pub use small_tables::{SmallTableWrite, SmallTables};
 pub use write::{Write, WriteResult};
 
 /// The future of a store operation.
@@ -126,23 +128,6 @@ pub struct LoginItem {
     pub value: Bytes,
 }
 
-/// An SQL result row for a [`LoginItem`]: account number, ban flag, value and one salt.
-pub type LoginRow = (i64, bool, Vec<u8>, Option<Vec<u8>>);
-
-impl LoginItem {
-    /// Combines the rows of a query, one per salt. Returns `None` if there are no rows.
-    pub fn from_rows(mut rows: Vec<LoginRow>) -> Option<LoginItem> {
-        let salts = rows.iter_mut().filter_map(|row| row.3.take()).collect();
-        let (owner, banned, value, _) = rows.pop()?;
-        Some(LoginItem {
-            owner: AccountNumber(owner as u64),
-            banned,
-            salts,
-            value: value.into(),
-        })
-    }
-}
-
 /// Read access to accounts and their credentials.
 pub trait Users: Send + Sync {
     /// Returns the account, or `None` if it does not exist.
@@ -167,7 +152,7 @@ pub trait Users: Send + Sync {
     fn shared_secret<'a>(&'a self, name: &'a str, proposed: Vec<u8>) -> StoreFut<'a, Vec<u8>>;
 }
 
-/// Read access to rosters, subscription requests and block lists.
+/// Read access to rosters and subscription requests.
 pub trait Rosters: Send + Sync {
     /// Returns the owner's roster. Contacts that only have an inbound pending request are included
     /// with `listed == false`; clients do not see them.
@@ -185,8 +170,6 @@ pub trait Rosters: Send + Sync {
         &'a self,
         owner: AccountNumber,
     ) -> StoreFut<'a, Vec<(BareJid, Bytes)>>;
-    /// Returns the block list (XEP-0191).
-    fn blocked<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, Vec<Jid>>;
 }
 
 /// A stored message, as returned to one of its owners.
@@ -365,6 +348,8 @@ pub trait Store:
     fn health<'a>(&'a self) -> StoreFut<'a, ()>;
     /// Returns the PubSub part of the store.
     fn pubsub(&self) -> &dyn PubsubStore;
+    /// Returns the small tables of the store.
+    fn small_tables(&self) -> &dyn SmallTables;
     /// Returns the catalogue of the cold archive, if the store has one.
     fn catalogue(&self) -> Option<&dyn Catalogue> {
         None

@@ -10,7 +10,7 @@ use crate::pubsub::{ChangedNode, PubsubWrite};
 use crate::subscription::{Effect, RosterDelta, SubscriptionType};
 use crate::{
     AccountNumber, ColdChange, FileQuota, Lease, MessageId, OutboxDeletion, OutboxPosition,
-    RoomWrite, RosterItem, RosterLimits, RosterVersion, UploadedFile,
+    RoomWrite, RosterItem, RosterLimits, RosterVersion, SmallTableWrite, UploadedFile,
 };
 
 /// One atomic change to a store.
@@ -120,24 +120,6 @@ pub enum Write {
         item: RosterItem,
         /// The maximum number of roster items. Exceeding it fails with `Full`.
         limit: u32,
-    },
-
-    /// Adds JIDs to the block list, all or none. `WriteResult::Jids` lists those that are new.
-    /// Fails with `Conflict` if a new JID is longer than `refusal::KEY_BYTES`.
-    Block {
-        /// The account that owns the block list.
-        owner: AccountNumber,
-        /// The JIDs to block.
-        jids: Vec<Jid>,
-        /// The maximum number of entries. Exceeding it fails with `Full`.
-        limit: u32,
-    },
-    /// Removes JIDs from the block list. `WriteResult::Jids` lists those that were on it.
-    Unblock {
-        /// The account that owns the block list.
-        owner: AccountNumber,
-        /// The JIDs to unblock. If empty, the whole list is cleared.
-        jids: Vec<Jid>,
     },
 
     /// Sets an item of an account. Fails with `Conflict` if a new key is longer than
@@ -261,6 +243,8 @@ pub enum Write {
         limit: u32,
     },
 
+    /// Changes one of the small tables.
+    SmallTable(SmallTableWrite),
     /// Creates, changes or deletes a MUC room.
     Room(RoomWrite),
     /// Changes PubSub nodes. Returns `WriteResult::Nodes`.

@@ -6,12 +6,14 @@ use bytes::Bytes;
 use meerkat_backends::maintenance::copy::copy;
 use meerkat_backends::postgres::Postgres;
 use meerkat_backends::sqlite::{self, Sqlite};
+use meerkat_backends::tables::{self, Transfer};
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::outbox::{OutboxGate, OutboxLimits, WhenFull};
 use meerkat_storage::subscription::SubscriptionType;
 use meerkat_storage::{
     AccountNumber, FileQuota, Items, MessageId, NewMessage, OfflineQueue, OutboxPosition, Owner,
-    RemoteJidHash, Role, RosterLimits, Store, StoreError, UploadedFile, Users, Write, WriteResult,
+    RemoteJidHash, Role, RosterLimits, SmallTableWrite, Store, StoreError, UploadedFile, Users,
+    Write, WriteResult,
 };
 use meerkat_tests::postgres::PostgresServer;
 use meerkat_tests::pubsub::populated_node;
@@ -63,7 +65,10 @@ async fn copy_transfers_all_data_and_resumes_after_interruption() {
         );
     }
     let copied = copy(&from, &to, &mut |_| {}).await.expect("copies");
-    assert_eq!(copied.len(), 18, "{copied:?}");
+    // One line for each table that is copied row by row, and one for the messages.
+    let by_row = tables::all()
+        .filter(|table| !matches!(table.transfer, Transfer::Messages | Transfer::Never));
+    assert_eq!(copied.len(), by_row.count() + 1, "{copied:?}");
     let again = copy(&from, &to, &mut |_| {}).await;
     let Err(StoreError::Conflict(message)) = again else {
         panic!("{again:?}")
@@ -260,11 +265,11 @@ async fn fill_account(store: &Sqlite, owner: AccountNumber, number: u64) {
             value,
             limit_bytes: 1_000,
         },
-        Write::Block {
+        Write::SmallTable(SmallTableWrite::Block {
             owner,
             jids: vec![Jid::parse("a@b/ü").expect("an address")],
             limit: 9,
-        },
+        }),
         Write::SetLastLogout {
             owner,
             time: 1_795_261_800_123,
@@ -384,7 +389,10 @@ async fn compare(one: &dyn Store, other: &dyn Store) {
         let files = one.files(Some(owner), "", 9).await;
         assert_eq!(files.as_ref().map(Vec::len), Ok(1));
         assert_eq!(files, other.files(Some(owner), "", 9).await);
-        assert_eq!(one.blocked(owner).await, other.blocked(owner).await);
+        assert_eq!(
+            one.small_tables().blocked(owner).await,
+            other.small_tables().blocked(owner).await
+        );
         assert_eq!(
             one.items(owner, "private").await,
             other.items(owner, "private").await

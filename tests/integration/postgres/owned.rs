@@ -1,11 +1,14 @@
-//! Deleting an account deletes its data. Every table is classified by whether it holds account
-//! data, and afterwards no table contains the account's JID or message text.
+//! Deleting an account deletes its data. The migrations create exactly the declared tables, and
+//! after a deletion none of them contains the account's JID or message text.
+
+use std::collections::BTreeSet;
 
 use meerkat_backends::postgres::Postgres;
+use meerkat_backends::tables::{self, Database, Ownership, Type};
 use meerkat_storage::subscription::SubscriptionType;
 use meerkat_storage::{
     AccountNumber, ColdChange, ColdFile, ColdPart, FileQuota, Files, NewMessage, Owner,
-    RemoteJidHash, Role, RosterLimits, Store, UploadedFile, Write,
+    RemoteJidHash, Role, RosterLimits, SmallTableWrite, Store, UploadedFile, Write,
 };
 use meerkat_tests::postgres::PostgresServer;
 use meerkat_tests::pubsub::populated_node;
@@ -16,46 +19,54 @@ use xmpp_core::sasl::{ScramHash, ScramSecret};
 
 use crate::fixture::{bare, create, options};
 
-/// Tables with account data. Each has a row of Juliet's when her account is deleted.
-const OWNED: [&str; 17] = [
-    "account",
-    "archive",
-    "blocked",
-    "cold_part",
-    "file",
-    "item",
-    "message",
-    "message_text",
-    "pubsub_entity",
-    "pubsub_item",
-    "pubsub_node",
-    "pubsub_usage",
-    "roster",
-    "roster_removed",
-    "secret",
-    "shared_item",
-    "waiting",
-];
-/// Tables without account data. Rows in `outbox` are in transit to the event stream, and are
-/// deleted on delivery or after `outbox.max_days` (docs/features/events.md).
-const OTHERS: [&str; 14] = [
-    "account_removed",
-    "cluster",
-    "cluster_node",
-    "cold_file",
-    "cold_note",
-    "committed",
-    "lease",
-    "lineage",
-    "meerkat_schema",
-    "outbox",
-    "part",
-    "server_start",
-    "shared_secret",
-    "text_progress",
-];
-
 const JULIET: &str = "juliet@example.com";
+
+/// Selects the columns of all tables except partitions. Integers of all sizes count as one type.
+const COLUMNS: &str = "SELECT relname || '.' || attname || ' ' || CASE
+        WHEN attidentity <> '' THEN 'identity'
+        WHEN format_type(atttypid, NULL) IN ('smallint', 'bigint') THEN 'integer'
+        ELSE format_type(atttypid, NULL) END
+    FROM pg_class JOIN pg_attribute ON attrelid = pg_class.oid AND attnum > 0 AND NOT attisdropped
+    WHERE relnamespace = 'public'::regnamespace AND relkind IN ('r', 'p') AND NOT relispartition";
+
+#[tokio::test]
+async fn declarations_match_the_migrations() {
+    let url = PostgresServer::prepared().await;
+    let mut connection = PgConnection::connect(&url).await.expect("connects");
+    let columns = sqlx::query_scalar(COLUMNS).fetch_all(&mut connection).await;
+    let mut undeclared = BTreeSet::<String>::from_iter(columns.expect("valid SQL"));
+    for table in tables::of(Database::Postgres) {
+        let name = table.name;
+        for (column, kind) in table.columns_in(Database::Postgres) {
+            let column = format!("{name}.{column} {}", type_name(kind));
+            assert!(undeclared.remove(&column), "no migration creates {column}");
+        }
+        if let Some(column) = table.cascading_column() {
+            let cascades = format!(
+                "SELECT EXISTS (SELECT FROM pg_constraint
+                     JOIN pg_attribute ON attrelid = conrelid AND attnum = ANY (conkey)
+                     WHERE conrelid = '{name}'::regclass AND attname = '{column}'
+                     AND confdeltype = 'c')"
+            );
+            let cascades: bool = scalar(&mut connection, &cascades).await;
+            assert!(cascades, "{name}.{column} lacks ON DELETE CASCADE");
+        }
+    }
+    assert!(undeclared.is_empty(), "not declared: {undeclared:?}");
+}
+
+fn type_name(kind: Type) -> &'static str {
+    match kind {
+        Type::Integer => "integer",
+        Type::Serial => "identity",
+        Type::Boolean => "boolean",
+        Type::Time => "timestamp with time zone",
+        Type::Text => "text",
+        Type::TextArray => "text[]",
+        Type::Blob => "bytea",
+        Type::Native(name) => name,
+    }
+}
 
 #[tokio::test]
 async fn deleting_an_account_removes_its_data_from_every_table() {
@@ -67,18 +78,24 @@ async fn deleting_an_account_removes_its_data_from_every_table() {
     let romeo = create(&store, "romeo@example.com").await.expect("creates");
     fill(&store, juliet, romeo).await;
     let mut connection = PgConnection::connect(&url).await.expect("connects");
-    let tables = tables(&mut connection).await;
-    let mut known: Vec<&str> = OWNED.iter().chain(&OTHERS).copied().collect();
-    known.sort_unstable();
-    assert_eq!(tables, known, "add each new table to OWNED or OTHERS");
-    for table in OWNED {
-        let filled: bool = scalar(
-            &mut connection,
-            &format!("SELECT EXISTS (SELECT FROM {table})"),
-        )
-        .await;
-        assert!(filled, "{table} is empty, so its cleanup is not tested");
+    let mut populated = Vec::new();
+    for table in tables::of(Database::Postgres) {
+        if table.ownership == Ownership::Unowned {
+            continue;
+        }
+        let name = table.name;
+        let has_rows = format!("SELECT EXISTS (SELECT FROM {name})");
+        if scalar(&mut connection, &has_rows).await {
+            populated.push(name);
+        } else {
+            // A foreign key is checked without rows, by `declarations_match_the_migrations`.
+            assert!(
+                table.cascading_column().is_some(),
+                "{name} is empty, so its cleanup is not tested"
+            );
+        }
     }
+    assert!(populated.len() >= 16, "{populated:?}");
 
     store
         .write(Write::RemoveAccount { jid: bare(JULIET) })
@@ -102,10 +119,16 @@ async fn deleting_an_account_removes_its_data_from_every_table() {
             .expect("removes");
     }
     store.close().await;
-    for table in tables {
+    for table in tables::of(Database::Postgres) {
+        let owner = table.owner();
+        let table = table.name;
+        if let Some(owner) = owner {
+            let left = format!("SELECT count(*) FROM {table} WHERE {owner} = {}", juliet.0);
+            assert_eq!(scalar::<i64>(&mut connection, &left).await, 0, "{left}");
+        }
         for secret in ["juliet", "wherefore", "nurse"] {
             // Romeo's roster item belongs to Romeo.
-            if (&*table, secret) == ("roster", "juliet") {
+            if (table, secret) == ("roster", "juliet") {
                 continue;
             }
             let left = format!(
@@ -126,13 +149,6 @@ async fn deleting_an_account_removes_its_data_from_every_table() {
             );
         }
     }
-    let owners = "SELECT count(*) FROM (SELECT owner FROM archive UNION ALL SELECT owner FROM waiting
-        UNION ALL SELECT owner FROM item UNION ALL SELECT owner FROM blocked UNION ALL SELECT owner FROM secret
-        UNION ALL SELECT owner FROM file UNION ALL SELECT owner FROM cold_part) AS owned WHERE owner = ";
-    assert_eq!(
-        scalar::<i64>(&mut connection, &format!("{owners}{}", juliet.0)).await,
-        0
-    );
 }
 
 /// Adds data of Juliet's to every table.
@@ -194,11 +210,11 @@ async fn fill(store: &Postgres, juliet: AccountNumber, romeo: AccountNumber) {
         },
         pair(JULIET, "romeo@example.com"),
         pair("romeo@example.com", JULIET),
-        Write::Block {
+        Write::SmallTable(SmallTableWrite::Block {
             owner: juliet,
             jids: vec![Jid::parse("nurse@example.com").expect("an address")],
             limit,
-        },
+        }),
         Write::SetItem {
             owner: juliet,
             collection: "private".to_owned(),
@@ -276,16 +292,6 @@ async fn fill(store: &Postgres, juliet: AccountNumber, romeo: AccountNumber) {
         ..Default::default()
     };
     assert_eq!(store.count_archived(juliet, &filter, 9).await, Ok(1));
-}
-
-/// Returns the names of all tables except partitions.
-async fn tables(connection: &mut PgConnection) -> Vec<String> {
-    let sql = "SELECT relname::text FROM pg_class WHERE relnamespace = 'public'::regnamespace
-        AND relkind IN ('r', 'p') AND NOT relispartition ORDER BY relname";
-    sqlx::query_scalar(sql)
-        .fetch_all(connection)
-        .await
-        .expect("valid SQL")
 }
 
 async fn scalar<T>(connection: &mut PgConnection, sql: &str) -> T

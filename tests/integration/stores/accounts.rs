@@ -1,6 +1,6 @@
 //! Accounts, their SCRAM credentials, bans and last logout, and shared secrets.
 
-use meerkat_storage::{Account, Secrets, StoreError, Write, WriteResult};
+use meerkat_storage::{Account, Secrets, SmallTableWrite, StoreError, Write, WriteResult};
 use xmpp_core::sasl::{ScramHash, ScramSecret};
 
 use crate::fixture::{Fixture, bare, secret};
@@ -282,15 +282,15 @@ async fn writes_for_a_missing_account_are_rejected(fixture: Fixture) {
             time: 0,
             status: String::new(),
         },
-        Write::Block {
+        Write::SmallTable(SmallTableWrite::Block {
             owner: removed,
             jids: vec![unknown.jid()],
             limit: 9,
-        },
-        Write::Unblock {
+        }),
+        Write::SmallTable(SmallTableWrite::Unblock {
             owner: removed,
             jids: vec![],
-        },
+        }),
         Write::RemoveItem {
             owner: removed,
             collection: String::new(),

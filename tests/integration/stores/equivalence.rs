@@ -4,8 +4,8 @@
 use bytes::Bytes;
 use meerkat_storage::subscription::SubscriptionType;
 use meerkat_storage::{
-    AccountNumber, MessageId, RosterItem, RosterLimits, RosterVersion, StoreError, Subscription,
-    Write, WriteResult,
+    AccountNumber, MessageId, RosterItem, RosterLimits, RosterVersion, SmallTableWrite, StoreError,
+    Subscription, Write, WriteResult,
 };
 use xmpp_core::Jid;
 
@@ -125,7 +125,10 @@ async fn compare(memory: &Fixture, durable: &Fixture, rng: &Random) {
             one.subscription_requests(owner).await,
             other.subscription_requests(owner).await
         );
-        assert_eq!(one.blocked(owner).await, other.blocked(owner).await);
+        assert_eq!(
+            one.small_tables().blocked(owner).await,
+            other.small_tables().blocked(owner).await
+        );
         assert_eq!(
             one.items(owner, "private").await,
             other.items(owner, "private").await
@@ -216,15 +219,15 @@ impl Random {
                 time: self.below(1 << 40),
                 status: number,
             },
-            6 | 7 => Write::Block {
+            6 | 7 => Write::SmallTable(SmallTableWrite::Block {
                 owner,
                 jids: self.jids(),
                 limit: 4,
-            },
-            8 => Write::Unblock {
+            }),
+            8 => Write::SmallTable(SmallTableWrite::Unblock {
                 owner,
                 jids: self.jids(),
-            },
+            }),
             9 | 10 => {
                 let collection = "private".to_owned();
                 let value = Bytes::from("x".repeat(self.below(20) as usize));

@@ -1,15 +1,13 @@
-//! Block lists, per-account collections, and shared values.
+//! Key-value items, per account and shared.
 
 use bytes::Bytes;
 use meerkat_storage::refusal::KEY_BYTES;
-use meerkat_storage::{AccountNumber, StoreError, Write, WriteResult};
+use meerkat_storage::{AccountNumber, SmallTableWrite, StoreError, Write, WriteResult};
 use xmpp_core::Jid;
 
 use crate::fixture::{Fixture, bare};
 
 crate::on_every_store![
-    block_list_writes_return_the_changed_jids,
-    a_block_list_is_bounded,
     a_collection_keeps_its_values,
     a_collection_is_bounded_in_bytes,
     oldest_shared_value_is_evicted_first,
@@ -20,7 +18,7 @@ crate::on_every_store![
     oversized_keys_are_rejected,
 ];
 
-fn jids(texts: &[&str]) -> Vec<Jid> {
+pub fn jids(texts: &[&str]) -> Vec<Jid> {
     texts
         .iter()
         .map(|text| Jid::parse(text).expect("an address"))
@@ -36,64 +34,6 @@ fn set(owner: AccountNumber, key: &str, value: &'static [u8], limit_bytes: u64) 
         value: Bytes::from_static(value),
         limit_bytes,
     }
-}
-
-async fn block_list_writes_return_the_changed_jids(fixture: Fixture) {
-    let romeo = fixture.create("romeo@example.com").await;
-    let other = fixture.create("juliet@example.com").await;
-    let list = jids(&["example.net", "example.org/x", "tybalt@example.com"]);
-    let block = |jids| Write::Block {
-        owner: romeo,
-        jids,
-        limit: 10,
-    };
-    assert_eq!(
-        fixture.done(block(list[..2].to_vec())).await,
-        WriteResult::Jids(list[..2].to_vec())
-    );
-    // JIDs that were already blocked are not reported.
-    assert_eq!(
-        fixture.done(block(list.clone())).await,
-        WriteResult::Jids(list[2..].to_vec())
-    );
-    let fixture = fixture.restarted().await;
-    assert_eq!(fixture.store.blocked(romeo).await, Ok(list.clone()));
-    assert_eq!(fixture.store.blocked(other).await, Ok(vec![]));
-
-    let unblock = |jids| Write::Unblock { owner: romeo, jids };
-    let some = jids(&["example.net", "nobody@example.com"]);
-    assert_eq!(
-        fixture.done(unblock(some)).await,
-        WriteResult::Jids(list[..1].to_vec())
-    );
-    assert_eq!(
-        fixture.done(unblock(vec![])).await,
-        WriteResult::Jids(list[1..].to_vec())
-    );
-    assert_eq!(
-        fixture.done(unblock(vec![])).await,
-        WriteResult::Jids(vec![])
-    );
-    assert_eq!(fixture.store.blocked(romeo).await, Ok(vec![]));
-}
-
-async fn a_block_list_is_bounded(fixture: Fixture) {
-    let romeo = fixture.create("romeo@example.com").await;
-    let block = |texts: &[&str]| Write::Block {
-        owner: romeo,
-        jids: jids(texts),
-        limit: 2,
-    };
-    fixture.done(block(&["a.example", "b.example"])).await;
-    fixture.done(block(&["a.example"])).await;
-    assert!(matches!(
-        fixture.write(block(&["a.example", "c.example"])).await,
-        Err(StoreError::Full(_))
-    ));
-    assert_eq!(
-        fixture.store.blocked(romeo).await,
-        Ok(jids(&["a.example", "b.example"]))
-    );
 }
 
 async fn a_collection_keeps_its_values(fixture: Fixture) {
@@ -209,17 +149,22 @@ async fn oversized_keys_are_rejected(fixture: Fixture) {
     let domain = vec!["\u{20000}".repeat(54); 4].join(".");
     let bare = Jid::new(Some(&random(1_023)), &domain, None).expect("an address");
     let full = bare.with_resource(&random(1_023)).expect("an address");
-    let block = |jids| Write::Block {
-        owner: romeo,
-        jids,
-        limit: 10,
+    let block = |jids| {
+        Write::SmallTable(SmallTableWrite::Block {
+            owner: romeo,
+            jids,
+            limit: 10,
+        })
     };
     refused(fixture.write(block(vec![bare.clone(), full])).await);
     assert_eq!(
         fixture.write(block(vec![bare.clone()])).await,
         Ok(WriteResult::Jids(vec![bare.clone()]))
     );
-    assert_eq!(fixture.store.blocked(romeo).await, Ok(vec![bare]));
+    assert_eq!(
+        fixture.store.small_tables().blocked(romeo).await,
+        Ok(vec![bare])
+    );
 }
 
 async fn oldest_shared_value_is_evicted_first(fixture: Fixture) {
@@ -303,11 +248,11 @@ async fn values_are_deleted_with_their_account(fixture: Fixture) {
     let romeo = fixture.create("romeo@example.com").await;
     fixture.done(set(romeo, "prefs", b"his", 1000)).await;
     fixture
-        .done(Write::Block {
+        .done(Write::SmallTable(SmallTableWrite::Block {
             owner: romeo,
             jids: jids(&["example.net"]),
             limit: 10,
-        })
+        }))
         .await;
     fixture
         .done(Write::SetLastLogout {
@@ -320,7 +265,10 @@ async fn values_are_deleted_with_their_account(fixture: Fixture) {
     let second = fixture.create("romeo@example.com").await;
     for owner in [romeo, second] {
         assert_eq!(fixture.store.items(owner, "private").await, Ok(vec![]));
-        assert_eq!(fixture.store.blocked(owner).await, Ok(vec![]));
+        assert_eq!(
+            fixture.store.small_tables().blocked(owner).await,
+            Ok(vec![])
+        );
         assert_eq!(fixture.store.last_logout(owner).await, Ok(None));
     }
     assert!(matches!(

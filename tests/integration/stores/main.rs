@@ -13,6 +13,7 @@ mod outbox;
 mod pubsub;
 mod rooms;
 mod rosters;
+mod small_tables;
 mod subscriptions;
 mod texts;
 mod upgrades;

@@ -2,7 +2,7 @@
 
 use futures_util::future::join_all;
 use meerkat_storage::pubsub::*;
-use meerkat_storage::{RosterItem, StoreError, Subscription, Write, WriteResult};
+use meerkat_storage::{RosterItem, SmallTableWrite, StoreError, Subscription, Write, WriteResult};
 use meerkat_tests::pubsub::{QUOTA, populated_node};
 use rand::prelude::*;
 
@@ -255,11 +255,11 @@ async fn rosters_and_block_lists_hide_accounts(fixture: Fixture) {
             })
             .await;
         fixture
-            .done(Write::Block {
+            .done(Write::SmallTable(SmallTableWrite::Block {
                 owner,
                 jids: vec![bare(blocked).jid()],
                 limit: 9,
-            })
+            }))
             .await;
     }
     let viewer = bare(ROMEO).with_resource("orchard").expect("an address");

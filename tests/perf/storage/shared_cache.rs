@@ -17,7 +17,9 @@ use meerkat_config::redis_url::RedisUrl;
 use meerkat_router::account_cache::Accounts;
 use meerkat_router::account_cache::preferences::{COLLECTION, KEY};
 use meerkat_router::account_cache::shared::SharedAccounts;
-use meerkat_storage::{AccountNumber, RosterItem, Store, Subscription, Write, WriteResult};
+use meerkat_storage::{
+    AccountNumber, RosterItem, SmallTableWrite, Store, Subscription, Write, WriteResult,
+};
 use meerkat_telemetry::metrics::Metrics;
 use meerkat_tests::postgres::PostgresServer;
 use meerkat_tests::redis::{Kind, RedisServer};
@@ -90,11 +92,11 @@ async fn fill(store: &dyn Store, contacts: u64) -> Vec<AccountNumber> {
         let jids = (0..BLOCKED)
             .map(|number| Jid::parse(&format!("enemy{number}@example.net")).expect("invalid JID"));
         store
-            .write(Write::Block {
+            .write(Write::SmallTable(SmallTableWrite::Block {
                 owner,
                 jids: jids.collect(),
                 limit: 100,
-            })
+            }))
             .await
             .expect("write failed");
         let collection = COLLECTION.to_owned();
@@ -149,6 +151,7 @@ async fn one_by_one(
     measure(&line("block list"), service, reads, async |read| {
         assert!(
             !store
+                .small_tables()
                 .blocked(numbers[pick(read)])
                 .await
                 .expect("read failed")

@@ -1,15 +1,17 @@
 //! Copies an SQLite database into PostgreSQL. One backend exports pages and the other imports them.
-//! Row counts and checksums of both sides are compared at the end.
+//! Row counts and checksums of both sides are compared at the end. The declarations in
+//! [`tables`] determine which tables and columns are copied, and how.
 
 use meerkat_storage::{NewMessage, StoreError};
 
 use crate::postgres::import::Import;
+use crate::sql::tables::{self, Table, Transfer, Type};
 use crate::sqlite::export::Export;
 
 /// Rows of a table, as JSON with binary values in hexadecimal.
 pub struct Rows {
-    /// The table name.
-    pub table: &'static str,
+    /// The table.
+    pub table: &'static Table,
     /// An array with one object per row.
     pub json: String,
 }
@@ -45,85 +47,7 @@ pub struct ColdRows {
     /// The file's number.
     pub number: u64,
     /// The file's rows in `cold_file` and `cold_part`.
-    pub rows: [Rows; 2],
-}
-
-/// A table that has the same columns in both databases.
-pub struct PlainTable {
-    /// The table name.
-    pub name: &'static str,
-    /// The integer columns.
-    pub numbers: &'static [&'static str],
-    /// The text columns.
-    pub texts: &'static [&'static str],
-    /// The binary columns.
-    pub blobs: &'static [&'static str],
-}
-
-/// The tables that are copied without conversion.
-pub const PLAIN_TABLES: [PlainTable; 4] = [
-    PlainTable {
-        name: "pubsub_node",
-        numbers: &[
-            "number",
-            "account",
-            "version",
-            "sequence",
-            "audience",
-            "items",
-            "subscribers",
-            "bytes",
-            "sends_last",
-            "expires",
-        ],
-        texts: &["service", "name", "config"],
-        blobs: &[],
-    },
-    PlainTable {
-        name: "pubsub_item",
-        numbers: &["node", "sequence", "published", "bytes"],
-        texts: &["id", "publisher"],
-        blobs: &["payload"],
-    },
-    PlainTable {
-        name: "pubsub_entity",
-        numbers: &["node", "relation"],
-        texts: &["jid", "bare", "state"],
-        blobs: &[],
-    },
-    PlainTable {
-        name: "pubsub_usage",
-        numbers: &["account", "nodes", "bytes"],
-        texts: &[],
-        blobs: &[],
-    },
-];
-
-impl PlainTable {
-    /// Returns the table name and the query for its [`TableChecksum`]. Numbers are reduced modulo a
-    /// prime, because whole timestamps would overflow the sum.
-    pub fn sum(&self) -> (&'static str, String) {
-        let numbers = self
-            .numbers
-            .iter()
-            .map(|column| format!("coalesce({column}, 0) % 1000003"));
-        let terms: Vec<_> = numbers
-            .chain(
-                self.texts
-                    .iter()
-                    .chain(self.blobs)
-                    .map(|column| format!("octet_length({column})")),
-            )
-            .collect();
-        (
-            self.name,
-            format!(
-                "SELECT count(*), CAST(coalesce(sum({}), 0) AS BIGINT) FROM {}",
-                terms.join(" + "),
-                self.name
-            ),
-        )
-    }
+    pub rows: Vec<Rows>,
 }
 
 /// The checkpoint from which an interrupted copy resumes.
@@ -145,6 +69,29 @@ pub struct TableChecksum {
     pub rows: i64,
     /// A sum over the numeric values and the lengths of the other values.
     pub sum: i64,
+}
+
+/// Returns the tables that are copied row by row, and therefore have a [`TableChecksum`].
+pub(crate) fn checksummed_tables() -> Vec<&'static Table> {
+    tables::all()
+        .filter(|table| !matches!(table.transfer, Transfer::Messages | Transfer::Never))
+        .collect()
+}
+
+/// Returns the query for a table's [`TableChecksum`]. `array_length` is the name of the database's
+/// function for the length of an array.
+pub(crate) fn checksum_query(table: &Table, array_length: &str) -> String {
+    let terms = table.columns.iter().map(|(column, kind)| match kind {
+        // Reduced modulo a prime, because large numbers would overflow the sum.
+        Type::Integer | Type::Serial => format!("coalesce({column} % 1000003, 0)"),
+        Type::Boolean => format!("CASE WHEN {column} THEN 1 ELSE 0 END"),
+        Type::Text | Type::Blob => format!("coalesce(octet_length({column}), 0)"),
+        Type::TextArray => format!("coalesce({array_length}({column}), 0)"),
+        Type::Time | Type::Native(_) => format!("CASE WHEN {column} IS NULL THEN 0 ELSE 1 END"),
+    });
+    let sum = terms.collect::<Vec<_>>().join(" + ");
+    let name = table.name;
+    format!("SELECT count(*), CAST(coalesce(sum({sum}), 0) AS BIGINT) FROM {name}")
 }
 
 /// Copies the database, or resumes an interrupted copy. `tell` receives the progress in
@@ -187,11 +134,14 @@ pub async fn copy(
         filed = page.number;
         import.cold(page).await?;
     }
-    for table in &PLAIN_TABLES {
+    for table in tables::all() {
+        if table.transfer != Transfer::ByRowid {
+            continue;
+        }
         let mut row = 0;
-        while let Some((last, page)) = export.plain(table, row).await? {
+        while let Some((last, page)) = export.by_rowid(table, row).await? {
             row = last;
-            import.plain(page).await?;
+            import.by_rowid(page).await?;
         }
     }
     let mut copied = compare(&mut export, &mut import).await?;

@@ -91,7 +91,11 @@ impl Archive for Postgres {
                 return Ok(Vec::new());
             };
             let mut rows = Vec::new();
-            for span in self.spans.between(&self.pool, question.range(), end).await {
+            for span in self
+                .spans
+                .between(&self.pool, question.after, question.before, end)
+                .await
+            {
                 let left = limit - rows.len();
                 if left == 0 {
                     break;
@@ -123,7 +127,7 @@ impl Archive for Postgres {
             let mut count = 0;
             for span in self
                 .spans
-                .between(&self.pool, question.range(), PageEnd::Newest)
+                .between(&self.pool, question.after, question.before, PageEnd::Newest)
                 .await
             {
                 if count == at_most {
@@ -213,7 +217,7 @@ impl Postgres {
         let id = time.min(i64::MAX >> 20) << 20;
         let spans = self
             .spans
-            .between(&self.pool, (id - 1, id.saturating_add(1)), PageEnd::Newest)
+            .between(&self.pool, id - 1, id.saturating_add(1), PageEnd::Newest)
             .await;
         for span in spans.into_iter().chain([Span::ALL]) {
             let sql = time_bounds_sql(span);
@@ -241,10 +245,6 @@ pub fn message_of(entry: &str, span: Span) -> String {
 
 impl ArchiveQuery<'_> {
     /// Returns the exclusive lower and upper id bounds.
-    fn range(&self) -> (i64, i64) {
-        (self.after, self.before)
-    }
-
     fn page(&self, end: PageEnd, span: Span) -> String {
         let order = match end {
             PageEnd::Oldest => "",

@@ -9,19 +9,11 @@ use meerkat_storage::*;
 
 use super::Postgres;
 use super::read::bounded;
-use crate::sql::cold::{FileAndPartRow, FileRow, PartRow, file, file_and_part, part};
 
 /// id, time, stanza, owners.
 type MessageRow = (i64, i64, Vec<u8>, Option<Vec<i64>>);
 /// owner, id, peer, sent.
 type EntryRow = (i64, i64, i64, bool);
-
-macro_rules! file {
-    () => {
-        "number, place, cold_file.first, cold_file.last, oldest, newest, messages, cold_file.entries, bytes, index_at,
-         sum, stale"
-    };
-}
 
 /// Selects the upper id bound of the last partition that has ended, and had ended by the time $1.
 const BORDER: &str = "SELECT coalesce(max(behind), 0) FROM part WHERE name NOT IN ('kept', 'rest')
@@ -37,42 +29,10 @@ const ENTRIES: &str = "SELECT archive.owner, archive.id, peer, sent
 /// Selects the oldest partition that has ended and has no ids above $1.
 const OLDEST: &str = "SELECT name FROM part WHERE name NOT IN ('kept', 'rest') AND behind - 1 <= $1
     AND behind <= (SELECT first FROM meerkat_month(meerkat_now(), 0)) ORDER BY first LIMIT 1";
-const PARTS: [&str; 2] = [
-    concat!(
-        "SELECT ",
-        file!(),
-        ", owner, cold_part.first, cold_part.last, cold_part.entries FROM cold_part
-         JOIN cold_file ON number = file
-         WHERE owner = $1 AND cold_part.last > $2 AND cold_part.first < $3 ORDER BY cold_part.last LIMIT $4"
-    ),
-    concat!(
-        "SELECT ",
-        file!(),
-        ", owner, cold_part.first, cold_part.last, cold_part.entries FROM cold_part
-         JOIN cold_file ON number = file
-         WHERE owner = $1 AND cold_part.last > $2 AND cold_part.first < $3 ORDER BY cold_part.last DESC LIMIT $4"
-    ),
-];
-const FILES: [&str; 2] = [
-    concat!(
-        "SELECT ",
-        file!(),
-        " FROM cold_file WHERE number > $1 ORDER BY number LIMIT $2"
-    ),
-    concat!(
-        "SELECT ",
-        file!(),
-        " FROM cold_file WHERE number > $1 AND stale > 0 ORDER BY number LIMIT $2"
-    ),
-];
 
 impl Catalogue for Postgres {
     fn cold_high_water_mark<'a>(&'a self) -> StoreFut<'a, MessageId> {
-        Box::pin(async move {
-            let sql = "SELECT coalesce(max(last), 0) FROM cold_file";
-            let row: Option<(i64,)> = self.pool.one(|| sqlx::query_as(sql)).await?;
-            Ok(MessageId(row.map_or(0, |row| row.0 as u64)))
-        })
+        self.sql.cold_high_water_mark()
     }
 
     fn cold_cutoff_id<'a>(&'a self, before: Millis) -> StoreFut<'a, MessageId> {
@@ -160,22 +120,7 @@ impl Catalogue for Postgres {
         end: PageEnd,
         limit: usize,
     ) -> StoreFut<'a, Vec<(ColdFile, ColdPart)>> {
-        Box::pin(async move {
-            let sql = PARTS[usize::from(end == PageEnd::Newest)];
-            let signed = |id: MessageId| i64::try_from(id.0).unwrap_or(i64::MAX);
-            let owner = owner.0 as i64;
-            let after = signed(after);
-            let before = signed(before);
-            let query = || {
-                sqlx::query_as(sql)
-                    .bind(owner)
-                    .bind(after)
-                    .bind(before)
-                    .bind(bounded(limit))
-            };
-            let rows: Vec<FileAndPartRow> = self.pool.all(query).await?;
-            Ok(rows.into_iter().map(file_and_part).collect())
-        })
+        self.sql.cold_parts(owner, after, before, end, limit)
     }
 
     fn cold_parts_of<'a>(
@@ -184,20 +129,7 @@ impl Catalogue for Postgres {
         after: AccountNumber,
         limit: usize,
     ) -> StoreFut<'a, Vec<ColdPart>> {
-        Box::pin(async move {
-            let sql = "SELECT owner, first, last, entries FROM cold_part
-                       WHERE file = $1 AND owner > $2 ORDER BY owner LIMIT $3";
-            let number = number as i64;
-            let after = after.0 as i64;
-            let query = || {
-                sqlx::query_as(sql)
-                    .bind(number)
-                    .bind(after)
-                    .bind(bounded(limit))
-            };
-            let rows: Vec<PartRow> = self.pool.all(query).await?;
-            Ok(rows.into_iter().map(part).collect())
-        })
+        self.sql.cold_parts_of(number, after, limit)
     }
 
     fn cold_files<'a>(
@@ -206,37 +138,15 @@ impl Catalogue for Postgres {
         stale: bool,
         limit: usize,
     ) -> StoreFut<'a, Vec<ColdFile>> {
-        Box::pin(async move {
-            let sql = FILES[usize::from(stale)];
-            let query = || sqlx::query_as(sql).bind(after as i64).bind(bounded(limit));
-            let rows: Vec<FileRow> = self.pool.all(query).await?;
-            Ok(rows.into_iter().map(file).collect())
-        })
+        self.sql.cold_files(after, stale, limit)
     }
 
     fn cold_usage<'a>(&'a self) -> StoreFut<'a, ColdUsage> {
-        Box::pin(async move {
-            let sql = "SELECT count(*), coalesce(sum(bytes), 0)::bigint, coalesce(sum(messages), 0)::bigint
-                       FROM cold_file";
-            let row: Option<(i64, i64, i64)> = self.pool.one(|| sqlx::query_as(sql)).await?;
-            let (files, bytes, messages) = row.unwrap_or_default();
-            Ok(ColdUsage {
-                files: files as u64,
-                bytes: bytes as u64,
-                messages: messages as u64,
-            })
-        })
+        self.sql.cold_usage()
     }
 
     fn cold_deletions_due<'a>(&'a self, due: Millis, limit: usize) -> StoreFut<'a, Vec<String>> {
-        Box::pin(async move {
-            let sql = "SELECT place FROM cold_note WHERE due <= $1
-                       AND NOT EXISTS (SELECT FROM cold_file WHERE cold_file.place = cold_note.place)
-                       ORDER BY place LIMIT $2";
-            let query = || sqlx::query_as(sql).bind(due as i64).bind(bounded(limit));
-            let rows: Vec<(String,)> = self.pool.all(query).await?;
-            Ok(rows.into_iter().map(|row| row.0).collect())
-        })
+        self.sql.cold_deletions_due(due, limit)
     }
 
     fn has_other_domains<'a>(&'a self, domains: &'a [String]) -> StoreFut<'a, bool> {

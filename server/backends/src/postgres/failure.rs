@@ -5,16 +5,26 @@ use std::sync::Arc;
 use meerkat_storage::{AccountNumber, QueueFull, StoreError, StoreObserver};
 use sqlx::postgres::{PgDatabaseError, PgSeverity};
 
+use crate::sql::value::InvalidRow;
+
 /// The reason why a write failed.
 pub enum WriteFailure {
     /// The write was rejected and had no effect.
     Refused(StoreError),
+    /// The write was rejected because it read an invalid row.
+    Damaged(InvalidRow),
     Broken(sqlx::Error),
 }
 
 impl From<StoreError> for WriteFailure {
     fn from(error: StoreError) -> WriteFailure {
         WriteFailure::Refused(error)
+    }
+}
+
+impl From<InvalidRow> for WriteFailure {
+    fn from(error: InvalidRow) -> WriteFailure {
+        WriteFailure::Damaged(error)
     }
 }
 

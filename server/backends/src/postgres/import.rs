@@ -10,9 +10,10 @@ use super::batch::Batch;
 use super::connect::{self, OpenError};
 use super::{Options, schema};
 use crate::maintenance::copy::{
-    AccountPage, ColdRows, MessagePage, OutboxPage, PLAIN_TABLES, PlainTable, Progress, Rows,
-    TableChecksum,
+    AccountPage, ColdRows, MessagePage, OutboxPage, Progress, Rows, TableChecksum, checksum_query,
+    checksummed_tables,
 };
+use crate::sql::tables::{self, Table, Transfer};
 
 pub struct Import {
     connection: PgConnection,
@@ -153,33 +154,27 @@ impl Import {
         written.map_err(|error| self.options.context.error(&error))
     }
 
-    pub async fn plain(&mut self, Rows { table, json }: Rows) -> Result<(), StoreError> {
-        let sql = format!(
-            "INSERT INTO {table} SELECT * FROM json_populate_recordset(NULL::{table}, $1::json) ON CONFLICT DO NOTHING"
-        );
-        let written = sqlx::query(AssertSqlSafe(sql))
-            .bind(json)
-            .execute(&mut self.connection)
-            .await;
-        written
-            .map(drop)
-            .map_err(|error| self.options.context.error(&error))
+    /// Imports a page of a table that is copied by row id.
+    pub async fn by_rowid(&mut self, rows: Rows) -> Result<(), StoreError> {
+        let written = insert(&mut self.connection, &rows).await;
+        written.map_err(|error| self.options.context.error(&error))
     }
 
     /// Computes the same checksums as the export (`sqlite/export.rs`).
     pub async fn sums(&mut self) -> Result<Vec<TableChecksum>, StoreError> {
         let mut sums = Vec::new();
-        for (table, sql) in SUMS
-            .iter()
-            .map(|(table, sql)| (*table, sql.to_string()))
-            .chain(PLAIN_TABLES.iter().map(PlainTable::sum))
-        {
+        for table in checksummed_tables() {
+            let sql = checksum_query(table, "cardinality");
             let sum = sqlx::query_as(AssertSqlSafe(sql))
                 .fetch_one(&mut self.connection)
                 .await;
             let (rows, sum): (i64, i64) =
                 sum.map_err(|error| self.options.context.error(&error))?;
-            sums.push(TableChecksum { table, rows, sum });
+            sums.push(TableChecksum {
+                table: table.name,
+                rows,
+                sum,
+            });
         }
         Ok(sums)
     }
@@ -207,13 +202,13 @@ impl Import {
         let named = self.options.context.clone();
         let finish = async {
             let mut transaction: Transaction<'_, Postgres> = self.connection.begin().await?;
+            for table in tables::all() {
+                advance_sequence(&mut transaction, table).await?;
+            }
+            // The numbers of removed accounts and the ids of deleted messages are skipped too.
             sqlx::query(
                 "SELECT setval('account_number_seq', greatest($1, 1), $1 > 0),
-                     setval('message_id', greatest($2, (SELECT last_value FROM message_id))),
-                     setval('shared_item_place_seq', greatest((SELECT max(place) FROM shared_item), 1)),
-                     setval('outbox_place_seq', greatest((SELECT max(place) FROM outbox), 1)),
-                     setval('pubsub_node_number_seq', greatest((SELECT max(number) FROM pubsub_node), 1)),
-                     setval('cold_file_number_seq', greatest((SELECT max(number) FROM cold_file), 1))",
+                     setval('message_id', greatest($2, (SELECT last_value FROM message_id)))",
             )
             .bind(last_account as i64)
             .bind(last_message as i64)
@@ -240,159 +235,42 @@ async fn write_rows(
     note: Note<'_>,
 ) -> Result<(), sqlx::Error> {
     let mut transaction = connection.begin().await?;
-    for Rows { table, json } in rows {
-        let Some((_, sql)) = INSERTS.iter().find(|(name, _)| name == table) else {
-            continue;
-        };
-        sqlx::query(*sql)
-            .bind(json)
-            .execute(&mut *transaction)
-            .await?;
+    for rows in rows {
+        insert(&mut transaction, rows).await?;
     }
     note.execute(&mut *transaction).await?;
     transaction.commit().await
 }
 
-const INSERTS: [(&str, &str); 12] = [
-    (
-        "cold_file",
-        "INSERT INTO cold_file (number, place, first, last, oldest, newest, messages, entries, bytes, index_at, sum,
-             stale)
-         SELECT number, place, first, last, oldest, newest, messages, entries, bytes, index_at, sum, stale
-         FROM json_to_recordset($1::json) AS r (number bigint, place text, first bigint, last bigint,
-             oldest bigint, newest bigint, messages bigint, entries bigint, bytes bigint, index_at bigint,
-             sum text, stale bigint)
-         ON CONFLICT DO NOTHING",
-    ),
-    (
-        "cold_part",
-        "INSERT INTO cold_part (owner, file, first, last, entries) SELECT owner, file, first, last, entries
-         FROM json_to_recordset($1::json) AS r (owner bigint, file bigint, first bigint, last bigint,
-             entries bigint)
-         ON CONFLICT DO NOTHING",
-    ),
-    (
-        "cold_note",
-        "INSERT INTO cold_note (place, due) SELECT place, due
-         FROM json_to_recordset($1::json) AS r (place text, due bigint)",
-    ),
-    (
-        "account",
-        "INSERT INTO account (number, jid, domain, created, banned, last_logout, last_status, roster_epoch,
-             roster_counter, roster_forgotten)
-         SELECT number, jid, domain, created, banned, last_logout, last_status, roster_epoch, roster_counter,
-             roster_forgotten
-         FROM json_to_recordset($1::json) AS r (number bigint, jid text, domain text, created timestamptz,
-             banned text, last_logout timestamptz, last_status text, roster_epoch bigint, roster_counter bigint,
-             roster_forgotten bigint)",
-    ),
-    (
-        "secret",
-        "INSERT INTO secret (owner, hash, salt, iterations, stored_key, server_key, saslprep_stored_key,
-             saslprep_server_key)
-         SELECT owner, hash, decode(salt, 'hex'), iterations, decode(stored_key, 'hex'), decode(server_key, 'hex'),
-             decode(saslprep_stored_key, 'hex'), decode(saslprep_server_key, 'hex')
-         FROM json_to_recordset($1::json) AS r (owner bigint, hash text, salt text, iterations integer,
-             stored_key text, server_key text, saslprep_stored_key text, saslprep_server_key text)",
-    ),
-    (
-        "roster",
-        "INSERT INTO roster (owner, contact, name, groups, subscription, ask, approved, request, listed, changed)
-         SELECT owner, contact, name, ARRAY(SELECT json_array_elements_text(groups)), subscription, ask <> 0,
-             approved <> 0, decode(request, 'hex'), listed <> 0, changed
-         FROM json_to_recordset($1::json) AS r (owner bigint, contact text, name text, groups json,
-             subscription text, ask integer, approved integer, request text, listed integer, changed bigint)",
-    ),
-    (
-        "roster_removed",
-        "INSERT INTO roster_removed (owner, changed, contact) SELECT owner, changed, contact
-         FROM json_to_recordset($1::json) AS r (owner bigint, changed bigint, contact text)",
-    ),
-    (
-        "blocked",
-        "INSERT INTO blocked (owner, jid) SELECT owner, jid
-         FROM json_to_recordset($1::json) AS r (owner bigint, jid text)",
-    ),
-    (
-        "item",
-        "INSERT INTO item (owner, collection, key, value) SELECT owner, collection, key, decode(value, 'hex')
-         FROM json_to_recordset($1::json) AS r (owner bigint, collection text, key text, value text)",
-    ),
-    (
-        "file",
-        "INSERT INTO file (name, owner, title, media_type, size, created, awaited_until, expires, stored, blob)
-         SELECT name, owner, title, media_type, size, created, awaited_until, expires, stored <> 0, blob
-         FROM json_to_recordset($1::json) AS r (name text, owner bigint, title text, media_type text,
-             size bigint, created timestamptz, awaited_until timestamptz, expires timestamptz, stored integer,
-             blob text)",
-    ),
-    (
-        "shared_item",
-        "INSERT INTO shared_item (place, collection, key, value)
-         SELECT place, collection, key, decode(value, 'hex')
-         FROM json_to_recordset($1::json) AS r (place bigint, collection text, key text, value text)",
-    ),
-    (
-        "shared_secret",
-        "INSERT INTO shared_secret (name, value) SELECT name, decode(value, 'hex')
-         FROM json_to_recordset($1::json) AS r (name text, value text)",
-    ),
-];
+async fn insert(connection: &mut PgConnection, rows: &Rows) -> Result<(), sqlx::Error> {
+    let name = rows.table.name;
+    let columns: Vec<&str> = rows.table.columns.iter().map(|column| column.0).collect();
+    let columns = columns.join(", ");
+    let on_conflict = match rows.table.transfer {
+        // No progress is recorded for these tables, so a resumed copy repeats their rows.
+        Transfer::WithColdFile(_) | Transfer::ByRowid => "ON CONFLICT DO NOTHING",
+        _ => "",
+    };
+    let sql = format!(
+        "INSERT INTO {name} ({columns})
+         SELECT {columns} FROM json_populate_recordset(NULL::{name}, $1::json) {on_conflict}"
+    );
+    let insert = sqlx::query(AssertSqlSafe(sql)).bind(&rows.json);
+    insert.execute(connection).await.map(drop)
+}
 
-const SUMS: [(&str, &str); 13] = [
-    (
-        "cold_file",
-        "SELECT count(*), coalesce(sum(number + octet_length(place) + first + last + oldest + newest + messages
-             + entries + bytes + index_at + octet_length(sum) + stale), 0)::bigint FROM cold_file",
-    ),
-    (
-        "cold_part",
-        "SELECT count(*), coalesce(sum(owner + file + first + last + entries), 0)::bigint FROM cold_part",
-    ),
-    ("cold_note", "SELECT count(*), coalesce(sum(octet_length(place) + due), 0)::bigint FROM cold_note"),
-    (
-        "outbox",
-        "SELECT count(*), coalesce(sum(place + events + octet_length(content)), 0)::bigint FROM outbox",
-    ),
-    (
-        "account",
-        "SELECT count(*), coalesce(sum(number + octet_length(jid) + roster_counter + roster_forgotten
-             + coalesce(octet_length(banned), 0) + octet_length(last_status)), 0)::bigint FROM account",
-    ),
-    (
-        "secret",
-        "SELECT count(*), coalesce(sum(owner + iterations + octet_length(salt) + octet_length(stored_key)
-             + octet_length(server_key) + coalesce(octet_length(saslprep_stored_key), 0)
-             + coalesce(octet_length(saslprep_server_key), 0)), 0)::bigint FROM secret",
-    ),
-    (
-        "roster",
-        "SELECT count(*), coalesce(sum(owner + octet_length(contact) + octet_length(name) + ask::int * 2
-             + approved::int * 3 + listed::int * 5 + changed + coalesce(octet_length(request), 0)
-             + cardinality(groups)), 0)::bigint FROM roster",
-    ),
-    (
-        "roster_removed",
-        "SELECT count(*), coalesce(sum(owner + changed + octet_length(contact)), 0)::bigint FROM roster_removed",
-    ),
-    ("blocked", "SELECT count(*), coalesce(sum(owner + octet_length(jid)), 0)::bigint FROM blocked"),
-    (
-        "item",
-        "SELECT count(*), coalesce(sum(owner + octet_length(collection) + octet_length(key)
-             + octet_length(value)), 0)::bigint FROM item",
-    ),
-    (
-        "file",
-        "SELECT count(*), coalesce(sum(coalesce(owner, 0) + size + stored::int + octet_length(title)
-             + coalesce(octet_length(media_type), 0) + coalesce(octet_length(blob), 0)), 0)::bigint FROM file",
-    ),
-    (
-        "shared_item",
-        "SELECT count(*), coalesce(sum(place + octet_length(key) + octet_length(value)), 0)::bigint
-         FROM shared_item",
-    ),
-    (
-        "shared_secret",
-        "SELECT count(*), coalesce(sum(octet_length(name) + octet_length(value)), 0)::bigint FROM shared_secret",
-    ),
-];
+/// Makes the table's sequence, if it has one, continue after the copied rows.
+async fn advance_sequence(connection: &mut PgConnection, table: &Table) -> Result<(), sqlx::Error> {
+    let Some(column) = table.serial() else {
+        return Ok(());
+    };
+    let name = table.name;
+    let sql = format!(
+        "SELECT setval(pg_get_serial_sequence('{name}', '{column}'), greatest(max({column}), 1))
+         FROM {name}"
+    );
+    sqlx::query(AssertSqlSafe(sql))
+        .execute(connection)
+        .await
+        .map(drop)
+}

@@ -15,8 +15,8 @@ mod batch;
 mod cold;
 mod connect;
 pub mod diagnose;
+mod executor;
 mod failure;
-mod files;
 mod hosts;
 #[cfg(feature = "sqlite")]
 pub(crate) mod import;
@@ -31,7 +31,6 @@ mod outbox;
 mod partitions;
 mod pool;
 mod primary;
-mod pubsub;
 mod read;
 mod replication;
 mod rooms;
@@ -55,7 +54,7 @@ use tokio::sync::mpsc::error::TrySendError;
 use tokio::sync::{Notify, OwnedSemaphorePermit, Semaphore, mpsc, oneshot};
 use tokio::time::Instant;
 
-use crate::sql::pubsub::SqlPubsub;
+use crate::sql::executor::SqlReads;
 use apply::Changes;
 use connect::OpenError;
 use maintenance::Maintenance;
@@ -79,7 +78,8 @@ pub struct Postgres {
     queue_bytes: Arc<Semaphore>,
     waiting_bytes: usize,
     pool: Arc<Pool>,
-    pubsub: SqlPubsub<Arc<Pool>>,
+    /// The reads that both databases share.
+    pub(crate) sql: SqlReads<Arc<Pool>>,
     changes: Changes,
     /// Shared with the maintenance tasks and the writer.
     write_state: Arc<WriteState>,
@@ -138,7 +138,8 @@ impl Postgres {
         let writer = Writer::new(
             primary,
             boot,
-            (connection, backend),
+            connection,
+            backend,
             jobs,
             write_state.clone(),
         );
@@ -148,7 +149,7 @@ impl Postgres {
             queue_bytes: Arc::new(Semaphore::new(waiting_bytes)),
             waiting_bytes,
             changes: Changes::new(pool.clone(), boot, options),
-            pubsub: SqlPubsub(pool.clone()),
+            sql: SqlReads(pool.clone()),
             pool,
             write_state,
             due,
@@ -229,7 +230,11 @@ async fn open_primary(
 
 impl Store for Postgres {
     fn pubsub(&self) -> &dyn PubsubStore {
-        &self.pubsub
+        &self.sql
+    }
+
+    fn small_tables(&self) -> &dyn SmallTables {
+        &self.sql
     }
 
     fn write<'a>(&'a self, write: Write) -> StoreFut<'a, WriteResult> {

@@ -8,7 +8,7 @@ use meerkat_base::time::Millis;
 use meerkat_storage::archive::PageEnd;
 use meerkat_storage::*;
 use sqlx::AssertSqlSafe;
-use xmpp_core::{BareJid, Jid};
+use xmpp_core::BareJid;
 
 use super::Postgres;
 use super::archive::message_of;
@@ -200,19 +200,6 @@ impl Rosters for Postgres {
             requests.collect()
         })
     }
-
-    fn blocked<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, Vec<Jid>> {
-        Box::pin(async move {
-            let sql = "SELECT jid FROM blocked WHERE owner = $1 ORDER BY jid";
-            let rows: Vec<(String,)> = self
-                .pool
-                .all(|| sqlx::query_as(sql).bind(owner.0 as i64))
-                .await?;
-            rows.iter()
-                .map(|row| full_jid(&row.0, self.pool.context()))
-                .collect()
-        })
-    }
 }
 
 impl OfflineQueue for Postgres {
@@ -294,116 +281,6 @@ impl OfflineQueue for Postgres {
     }
 }
 
-impl Items for Postgres {
-    fn item<'a>(
-        &'a self,
-        owner: AccountNumber,
-        collection: &'a str,
-        key: &'a str,
-    ) -> StoreFut<'a, Option<Bytes>> {
-        Box::pin(async move {
-            let sql = "SELECT value FROM item WHERE owner = $1 AND collection = $2 AND key = $3";
-            let query = || {
-                sqlx::query_as(sql)
-                    .bind(owner.0 as i64)
-                    .bind(collection)
-                    .bind(key)
-            };
-            let row: Option<(Vec<u8>,)> = self.pool.one(query).await?;
-            Ok(row.map(|row| row.0.into()))
-        })
-    }
-
-    fn items<'a>(
-        &'a self,
-        owner: AccountNumber,
-        collection: &'a str,
-    ) -> StoreFut<'a, Vec<(String, Bytes)>> {
-        Box::pin(async move {
-            let sql =
-                "SELECT key, value FROM item WHERE owner = $1 AND collection = $2 ORDER BY key";
-            let query = || sqlx::query_as(sql).bind(owner.0 as i64).bind(collection);
-            let rows: Vec<(String, Vec<u8>)> = self.pool.all(query).await?;
-            Ok(rows
-                .into_iter()
-                .map(|(key, value)| (key, value.into()))
-                .collect())
-        })
-    }
-
-    fn collections<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, Vec<String>> {
-        Box::pin(async move {
-            let sql = "SELECT DISTINCT collection FROM item WHERE owner = $1 ORDER BY collection";
-            let rows: Vec<(String,)> = self
-                .pool
-                .all(|| sqlx::query_as(sql).bind(owner.0 as i64))
-                .await?;
-            Ok(rows.into_iter().map(|row| row.0).collect())
-        })
-    }
-
-    fn login_item<'a>(
-        &'a self,
-        jid: &'a BareJid,
-        collection: &'a str,
-        key: &'a str,
-    ) -> StoreFut<'a, Option<LoginItem>> {
-        Box::pin(async move {
-            let sql = "SELECT number, banned IS NOT NULL, value, salt
-                       FROM account JOIN item ON item.owner = number LEFT JOIN secret ON secret.owner = number
-                       WHERE jid = $1 AND collection = $2 AND key = $3";
-            self.pool
-                .all(|| {
-                    sqlx::query_as(sql)
-                        .bind(jid.as_str())
-                        .bind(collection)
-                        .bind(key)
-                })
-                .await
-                .map(LoginItem::from_rows)
-        })
-    }
-
-    fn owners<'a>(
-        &'a self,
-        collection: &'a str,
-        after: AccountNumber,
-        limit: usize,
-    ) -> StoreFut<'a, Vec<(AccountNumber, BareJid)>> {
-        Box::pin(async move {
-            let sql = "SELECT number, jid FROM account WHERE number IN
-                           (SELECT DISTINCT owner FROM item WHERE collection = $1 AND owner > $2 ORDER BY owner LIMIT $3)
-                       ORDER BY number";
-            let rows: Vec<(i64, String)> = self
-                .pool
-                .all(|| {
-                    sqlx::query_as(sql)
-                        .bind(collection)
-                        .bind(after.0 as i64)
-                        .bind(limit as i64)
-                })
-                .await?;
-            rows.into_iter()
-                .map(|(number, jid)| {
-                    Ok((
-                        AccountNumber(number as u64),
-                        contact(&jid, self.pool.context())?,
-                    ))
-                })
-                .collect()
-        })
-    }
-
-    fn shared_item<'a>(&'a self, collection: &'a str, key: &'a str) -> StoreFut<'a, Option<Bytes>> {
-        Box::pin(async move {
-            let sql = "SELECT value FROM shared_item WHERE collection = $1 AND key = $2";
-            let query = || sqlx::query_as(sql).bind(collection).bind(key);
-            let row: Option<(Vec<u8>,)> = self.pool.one(query).await?;
-            Ok(row.map(|row| row.0.into()))
-        })
-    }
-}
-
 impl Postgres {
     async fn roster_rows(
         &self,
@@ -444,7 +321,7 @@ impl Postgres {
                 return Ok(Vec::new());
             };
             let rows = self
-                .waiting_between(owner, (first - 1, last + 1), limit, &taken)
+                .waiting_between(owner, first - 1, last + 1, limit, &taken)
                 .await?;
             if !rows.is_empty() {
                 return Ok(rows);
@@ -457,14 +334,15 @@ impl Postgres {
     async fn waiting_between(
         &self,
         owner: i64,
-        (after, before): (i64, i64),
+        after: i64,
+        before: i64,
         limit: usize,
         taken: &[i64],
     ) -> Result<Vec<SavedRow>, StoreError> {
         let mut rows = Vec::new();
         for span in self
             .spans
-            .between(&self.pool, (after, before), PageEnd::Oldest)
+            .between(&self.pool, after, before, PageEnd::Oldest)
             .await
         {
             if rows.len() == limit {

@@ -4,8 +4,8 @@ use bytes::Bytes;
 use meerkat_storage::*;
 use sqlx::postgres::PgRow;
 use sqlx::{FromRow, Row};
+use xmpp_core::BareJid;
 use xmpp_core::sasl::{ScramHash, ScramKeys, ScramSecret};
-use xmpp_core::{BareJid, Jid};
 
 use super::failure::ErrorContext;
 
@@ -65,14 +65,8 @@ pub fn contact(text: &str, named: &ErrorContext) -> Result<BareJid, StoreError> 
         .map_err(|error| named.damaged(format!("invalid JID {text:?}: {error}")))
 }
 
-pub fn full_jid(text: &str, named: &ErrorContext) -> Result<Jid, StoreError> {
-    Jid::parse_stored(text).map_err(|error| named.damaged(format!("invalid JID {text:?}: {error}")))
-}
-
-pub fn account(
-    (number, jid, created, banned): AccountRow,
-    named: &ErrorContext,
-) -> Result<Account, StoreError> {
+pub fn account(row: AccountRow, named: &ErrorContext) -> Result<Account, StoreError> {
+    let (number, jid, created, banned) = row;
     let jid = contact(&jid, named)?;
     Ok(Account {
         number: AccountNumber(number as u64),
@@ -105,7 +99,8 @@ pub fn secret(row: SecretRow, named: &ErrorContext) -> Result<ScramSecret, Store
     })
 }
 
-pub fn saved((id, time, archived, stanza): SavedRow) -> StoredMessage {
+pub fn saved(row: SavedRow) -> StoredMessage {
+    let (id, time, archived, stanza) = row;
     StoredMessage {
         id: MessageId(id as u64),
         time: time as u64,

@@ -43,13 +43,8 @@ pub struct Span {
 impl Spans {
     /// Returns the spans that contain ids between `after` and `before` (both exclusive), in reading
     /// order.
-    pub async fn between(
-        &self,
-        pool: &Pool,
-        (after, before): (i64, i64),
-        end: PageEnd,
-    ) -> Vec<Span> {
-        cut(&self.firsts(pool).await, (after, before), end)
+    pub async fn between(&self, pool: &Pool, after: i64, before: i64, end: PageEnd) -> Vec<Span> {
+        cut(&self.firsts(pool).await, after, before, end)
     }
 
     async fn firsts(&self, pool: &Pool) -> Arc<[i64]> {
@@ -80,7 +75,7 @@ impl Spans {
 
 /// Splits a range into spans. Span bounds do not depend on the range, so few distinct statements
 /// need preparing.
-fn cut(firsts: &[i64], (after, before): (i64, i64), end: PageEnd) -> Vec<Span> {
+fn cut(firsts: &[i64], after: i64, before: i64, end: PageEnd) -> Vec<Span> {
     // Ids start at 0. Every id is in a span, even if the partition bounds are unknown.
     let starts: Vec<i64> = std::iter::once(0)
         .chain(firsts.iter().copied().filter(|first| *first > 0))
@@ -124,9 +119,9 @@ impl Span {
 mod tests {
     use super::*;
 
-    fn spans(count: i64, range: (i64, i64), end: PageEnd) -> Vec<(i64, i64)> {
+    fn spans(count: i64, after: i64, before: i64, end: PageEnd) -> Vec<(i64, i64)> {
         let firsts: Vec<i64> = (0..count).map(|part| part * 10).collect();
-        cut(&firsts, range, end)
+        cut(&firsts, after, before, end)
             .into_iter()
             .map(|span| (span.first, span.upper_bound))
             .collect()
@@ -134,33 +129,29 @@ mod tests {
 
     #[test]
     fn spans_group_partitions_without_gaps() {
-        let all = (-1, i64::MAX);
         assert_eq!(
-            spans(20, all, PageEnd::Newest),
+            spans(20, -1, i64::MAX, PageEnd::Newest),
             [(120, i64::MAX), (40, 120), (0, 40)]
         );
         assert_eq!(
-            spans(20, all, PageEnd::Oldest),
+            spans(20, -1, i64::MAX, PageEnd::Oldest),
             [(0, 40), (40, 120), (120, i64::MAX)]
         );
         assert_eq!(
-            spans(0, all, PageEnd::Newest),
+            spans(0, -1, i64::MAX, PageEnd::Newest),
             [(0, i64::MAX)],
             "the partition bounds are unknown"
         );
-        assert_eq!(spans(3, all, PageEnd::Newest), [(0, i64::MAX)]);
+        assert_eq!(spans(3, -1, i64::MAX, PageEnd::Newest), [(0, i64::MAX)]);
     }
 
     #[test]
     fn spans_outside_the_range_are_skipped() {
-        assert_eq!(spans(20, (50, 60), PageEnd::Oldest), [(40, 120)]);
-        assert_eq!(spans(20, (39, 41), PageEnd::Newest), [(40, 120)]);
-        assert_eq!(spans(20, (38, 41), PageEnd::Newest), [(40, 120), (0, 40)]);
-        assert_eq!(spans(20, (40, 120), PageEnd::Newest), [(40, 120)]);
-        assert_eq!(spans(20, (i64::MAX, i64::MAX), PageEnd::Newest), []);
-        assert_eq!(
-            spans(20, (500, i64::MAX), PageEnd::Oldest),
-            [(120, i64::MAX)]
-        );
+        assert_eq!(spans(20, 50, 60, PageEnd::Oldest), [(40, 120)]);
+        assert_eq!(spans(20, 39, 41, PageEnd::Newest), [(40, 120)]);
+        assert_eq!(spans(20, 38, 41, PageEnd::Newest), [(40, 120), (0, 40)]);
+        assert_eq!(spans(20, 40, 120, PageEnd::Newest), [(40, 120)]);
+        assert_eq!(spans(20, i64::MAX, i64::MAX, PageEnd::Newest), []);
+        assert_eq!(spans(20, 500, i64::MAX, PageEnd::Oldest), [(120, i64::MAX)]);
     }
 }

@@ -98,7 +98,8 @@ impl Writer {
     pub fn new(
         primary: Arc<Primary>,
         boot: i64,
-        connection: (PgConnection, Backend),
+        connection: PgConnection,
+        backend: Backend,
         jobs: mpsc::Receiver<Job>,
         write_state: Arc<WriteState>,
     ) -> Writer {
@@ -107,7 +108,7 @@ impl Writer {
             slot: 0,
             number: 0,
         };
-        let connection = Some(connection);
+        let connection = Some((connection, backend));
         Writer {
             primary,
             commit,

@@ -1,87 +1,276 @@
-//! Row types of the cold archive's catalogue, shared by both databases.
+//! The catalogue of the cold archive. Each database has its own code for the operations that also
+//! involve messages.
 
-use meerkat_storage::{AccountNumber, ColdFile, ColdPart, MessageId};
+use meerkat_base::time::Millis;
+use meerkat_storage::archive::PageEnd;
+use meerkat_storage::{
+    AccountNumber, ColdFile, ColdPart, ColdUsage, MessageId, StoreError, StoreFut,
+};
 
-/// number, place, first, last, oldest, newest, messages, entries, bytes, index_at, sum, stale.
-pub type FileRow = (
-    i64,
-    String,
-    i64,
-    i64,
-    i64,
-    i64,
-    i64,
-    i64,
-    i64,
-    i64,
-    String,
-    i64,
-);
-/// owner, first, last, entries.
-pub type PartRow = (i64, i64, i64, i64);
-/// A `FileRow` followed by a `PartRow`.
-pub type FileAndPartRow = (
-    i64,
-    String,
-    i64,
-    i64,
-    i64,
-    i64,
-    i64,
-    i64,
-    i64,
-    i64,
-    String,
-    i64,
-    i64,
-    i64,
-    i64,
-    i64,
-);
-pub fn file(row: FileRow) -> ColdFile {
-    let (
-        number,
-        place,
-        first,
-        last,
-        oldest,
-        newest,
-        messages,
-        entries,
-        bytes,
-        index_at,
-        sum,
-        stale,
-    ) = row;
-    ColdFile {
-        number: number as u64,
-        place,
-        first: MessageId(first as u64),
-        last: MessageId(last as u64),
-        oldest: oldest as u64,
-        newest: newest as u64,
-        messages: messages as u64,
-        entries: entries as u64,
-        bytes: bytes as u64,
-        index_at: index_at as u64,
-        sum,
-        stale: stale as u64,
-    }
-}
+use super::accounts::lock;
+use super::executor::{SqlReader, SqlReads, SqlTransaction};
+use super::tables::{Ownership, Table, Transfer, Type};
+use super::value::SqlValue::{self, Number};
+use super::value::{InvalidRow, SqlRow, text};
 
-pub fn part((owner, first, last, entries): PartRow) -> ColdPart {
-    ColdPart {
-        owner: AccountNumber(owner as u64),
-        first: MessageId(first as u64),
-        last: MessageId(last as u64),
-        entries: entries as u64,
-    }
-}
+/// The tables of the catalogue.
+pub const TABLES: &[Table] = &[
+    Table::new(
+        "cold_file",
+        Ownership::Unowned,
+        Transfer::WithColdFile("number"),
+        &[
+            ("number", Type::Serial),
+            ("place", Type::Text),
+            ("first", Type::Integer),
+            ("last", Type::Integer),
+            ("oldest", Type::Integer),
+            ("newest", Type::Integer),
+            ("messages", Type::Integer),
+            ("entries", Type::Integer),
+            ("bytes", Type::Integer),
+            ("index_at", Type::Integer),
+            ("sum", Type::Text),
+            ("stale", Type::Integer),
+        ],
+    ),
+    Table::new(
+        "cold_part",
+        Ownership::Explicit("owner"),
+        Transfer::WithColdFile("file"),
+        &[
+            ("owner", Type::Integer),
+            ("file", Type::Integer),
+            ("first", Type::Integer),
+            ("last", Type::Integer),
+            ("entries", Type::Integer),
+        ],
+    ),
+    Table::new(
+        "cold_note",
+        Ownership::Unowned,
+        Transfer::Whole,
+        &[("place", Type::Text), ("due", Type::Integer)],
+    ),
+];
 
-pub fn file_and_part(row: FileAndPartRow) -> (ColdFile, ColdPart) {
-    let (a, b, c, d, e, f, g, h, i, j, k, l, owner, first, last, entries) = row;
-    (
-        file((a, b, c, d, e, f, g, h, i, j, k, l)),
-        part((owner, first, last, entries)),
+const FILE: &str = "number, place, cold_file.first, cold_file.last, oldest, newest, messages,
+    cold_file.entries, bytes, index_at, sum, stale";
+const PART: &str = "owner, cold_part.first, cold_part.last, cold_part.entries";
+
+/// Selects up to $4 parts of the owner $1 that have ids between $2 and $3, with their files.
+pub fn select_parts(end: PageEnd) -> String {
+    let order = match end {
+        PageEnd::Oldest => "",
+        PageEnd::Newest => "DESC",
+    };
+    format!(
+        "SELECT {FILE}, {PART} FROM cold_part JOIN cold_file ON number = file
+         WHERE owner = $1 AND cold_part.last > $2 AND cold_part.first < $3
+         ORDER BY cold_part.last {order} LIMIT $4"
     )
+}
+
+/// Selects up to $2 files after the number $1.
+pub fn select_files(only_stale: bool) -> String {
+    let stale = if only_stale { "AND stale > 0" } else { "" };
+    format!("SELECT {FILE} FROM cold_file WHERE number > $1 {stale} ORDER BY number LIMIT $2")
+}
+
+/// The methods of [`Catalogue`](meerkat_storage::Catalogue) that read only the catalogue's tables.
+impl<S: SqlReader> SqlReads<S> {
+    /// Returns the id up to which all archived messages are in files.
+    pub fn cold_high_water_mark(&self) -> StoreFut<'_, MessageId> {
+        let sql = "SELECT max(last) FROM cold_file";
+        self.one(sql, [], |row| row.number().map(MessageId))
+    }
+
+    /// Returns the owner's parts that have ids strictly between `after` and `before`.
+    pub fn cold_parts(
+        &self,
+        owner: AccountNumber,
+        after: MessageId,
+        before: MessageId,
+        end: PageEnd,
+        limit: usize,
+    ) -> StoreFut<'_, Vec<(ColdFile, ColdPart)>> {
+        let values = [owner.0, after.0, before.0, limit as u64].map(Number);
+        self.all(select_parts(end), values, |row| {
+            Ok((file(row)?, part(row)?))
+        })
+    }
+
+    /// Returns a page of the parts of a file.
+    pub fn cold_parts_of(
+        &self,
+        number: u64,
+        after: AccountNumber,
+        limit: usize,
+    ) -> StoreFut<'_, Vec<ColdPart>> {
+        let sql = format!(
+            "SELECT {PART} FROM cold_part WHERE file = $1 AND owner > $2 ORDER BY owner LIMIT $3"
+        );
+        self.all(sql, [number, after.0, limit as u64].map(Number), part)
+    }
+
+    /// Returns a page of files.
+    pub fn cold_files(&self, after: u64, stale: bool, limit: usize) -> StoreFut<'_, Vec<ColdFile>> {
+        self.all(select_files(stale), [after, limit as u64].map(Number), file)
+    }
+
+    /// Returns the total size of the cold archive.
+    pub fn cold_usage(&self) -> StoreFut<'_, ColdUsage> {
+        let sql = "SELECT count(*), CAST(sum(bytes) AS BIGINT), CAST(sum(messages) AS BIGINT)
+            FROM cold_file";
+        self.one(sql, [], |row| {
+            Ok(ColdUsage {
+                files: row.number()?,
+                bytes: row.number()?,
+                messages: row.number()?,
+            })
+        })
+    }
+
+    /// Returns the locations of the blobs that are due for deletion.
+    pub fn cold_deletions_due(&self, due: Millis, limit: usize) -> StoreFut<'_, Vec<String>> {
+        let sql = "SELECT place FROM cold_note WHERE due <= $1
+            AND NOT EXISTS (SELECT 1 FROM cold_file WHERE cold_file.place = cold_note.place)
+            ORDER BY place LIMIT $2";
+        self.all(sql, [due, limit as u64].map(Number), SqlRow::text)
+    }
+}
+
+fn file(row: &mut SqlRow) -> Result<ColdFile, InvalidRow> {
+    Ok(ColdFile {
+        number: row.number()?,
+        place: row.text()?,
+        first: MessageId(row.number()?),
+        last: MessageId(row.number()?),
+        oldest: row.number()?,
+        newest: row.number()?,
+        messages: row.number()?,
+        entries: row.number()?,
+        bytes: row.number()?,
+        index_at: row.number()?,
+        sum: row.text()?,
+        stale: row.number()?,
+    })
+}
+
+fn part(row: &mut SqlRow) -> Result<ColdPart, InvalidRow> {
+    Ok(ColdPart {
+        owner: AccountNumber(row.number()?),
+        first: MessageId(row.number()?),
+        last: MessageId(row.number()?),
+        entries: row.number()?,
+    })
+}
+
+/// Inserts a file without its parts, and returns its number.
+pub async fn insert_file<T: SqlTransaction>(
+    sql: &mut T,
+    file: &ColdFile,
+) -> Result<u64, T::Failure> {
+    let insert = "INSERT INTO cold_file (place, oldest, newest, messages, entries, bytes, index_at,
+            sum, first, last)
+        VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10) RETURNING number";
+    let mut values = contents(file);
+    values.extend([file.first.0, file.last.0].map(Number));
+    let row = sql.rows(insert, &values).await?.pop();
+    let number = row.ok_or(InvalidRow::Missing)?.number()?;
+    forget_note(sql, &file.place).await?;
+    Ok(number)
+}
+
+pub(super) async fn swap<T: SqlTransaction>(sql: &mut T, file: ColdFile) -> Result<(), T::Failure> {
+    let lock = T::DIALECT.for_update;
+    let find = format!("SELECT place FROM cold_file WHERE number = $1 AND stale = $2 {lock}");
+    let row = sql
+        .rows(&find, &[file.number, file.stale].map(Number))
+        .await?
+        .pop();
+    let old_place = row.ok_or_else(StoreError::cold_changed)?.text()?;
+    let update = "UPDATE cold_file SET place = $1, oldest = $2, newest = $3, messages = $4,
+        entries = $5, bytes = $6, index_at = $7, sum = $8, stale = 0 WHERE number = $9";
+    let mut values = contents(&file);
+    values.push(Number(file.number));
+    sql.run(update, &values).await?;
+    forget_note(sql, &file.place).await?;
+    note(sql, &old_place, 0).await
+}
+
+/// Returns the columns that change when a file is rewritten.
+fn contents(file: &ColdFile) -> Vec<SqlValue> {
+    vec![
+        text(&file.place),
+        Number(file.oldest),
+        Number(file.newest),
+        Number(file.messages),
+        Number(file.entries),
+        Number(file.bytes),
+        Number(file.index_at),
+        text(&file.sum),
+    ]
+}
+
+pub(super) async fn remove<T: SqlTransaction>(sql: &mut T, number: u64) -> Result<(), T::Failure> {
+    let remove = "DELETE FROM cold_file WHERE number = $1 RETURNING place";
+    let row = sql.rows(remove, &[Number(number)]).await?.pop();
+    match row {
+        Some(mut row) => note(sql, &row.text()?, 0).await,
+        None => Ok(()),
+    }
+}
+
+pub(super) async fn trim_part<T: SqlTransaction>(
+    sql: &mut T,
+    number: u64,
+    owner: AccountNumber,
+    first: MessageId,
+    entries: u64,
+) -> Result<(), T::Failure> {
+    lock(sql, owner).await?;
+    let trim = "UPDATE cold_part SET first = $3, entries = $4
+        WHERE file = $1 AND owner = $2 AND first < $3";
+    let values = [number, owner.0, first.0, entries].map(Number);
+    if sql.run(trim, &values).await? > 0 {
+        mark_stale(sql, number).await?;
+    }
+    Ok(())
+}
+
+pub(super) async fn remove_part<T: SqlTransaction>(
+    sql: &mut T,
+    number: u64,
+    owner: AccountNumber,
+) -> Result<(), T::Failure> {
+    lock(sql, owner).await?;
+    let remove = "DELETE FROM cold_part WHERE file = $1 AND owner = $2";
+    if sql.run(remove, &[number, owner.0].map(Number)).await? > 0 {
+        mark_stale(sql, number).await?;
+    }
+    Ok(())
+}
+
+async fn mark_stale<T: SqlTransaction>(sql: &mut T, number: u64) -> Result<(), T::Failure> {
+    let mark = "UPDATE cold_file SET stale = stale + 1 WHERE number = $1";
+    sql.run(mark, &[Number(number)]).await.map(drop)
+}
+
+pub(super) async fn note<T: SqlTransaction>(
+    sql: &mut T,
+    place: &str,
+    due: Millis,
+) -> Result<(), T::Failure> {
+    let note = "INSERT INTO cold_note (place, due) VALUES ($1, $2)
+        ON CONFLICT (place) DO UPDATE SET due = $2";
+    sql.run(note, &[text(place), Number(due)]).await.map(drop)
+}
+
+pub(super) async fn forget_note<T: SqlTransaction>(
+    sql: &mut T,
+    place: &str,
+) -> Result<(), T::Failure> {
+    let forget = "DELETE FROM cold_note WHERE place = $1";
+    sql.run(forget, &[text(place)]).await.map(drop)
 }

@@ -1,8 +1,20 @@
-//! The statements, row types and migration rules that SQLite and PostgreSQL share.
+//! The tables, statements and migration rules that SQLite and PostgreSQL share.
+//!
+//! Each area declares its tables ([`tables`]) next to its statements. The statements run on an
+//! executor that each database implements ([`executor`]), so nothing here depends on a driver.
 
-#[cfg(any(feature = "sqlite", feature = "postgres"))]
+#![cfg(any(feature = "sqlite", feature = "postgres"))]
+
+pub mod accounts;
+mod apply;
 pub mod cold;
-#[cfg(any(feature = "sqlite", feature = "postgres"))]
+pub mod executor;
+mod files;
+mod items;
 pub mod migrations;
-#[cfg(any(feature = "sqlite", feature = "postgres"))]
-pub mod pubsub;
+mod pubsub;
+mod small_tables;
+pub mod tables;
+pub mod value;
+
+pub use apply::apply;

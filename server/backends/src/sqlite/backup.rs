@@ -20,6 +20,7 @@ use super::schema::{self, APPLICATION_ID};
 use super::tools::read;
 use super::write_state::WriteState;
 use crate::sql::migrations::refuse_newer;
+use crate::sql::tables;
 
 /// The number of ids skipped on restore. It exceeds what a server assigns between a backup and the
 /// loss of its database.
@@ -29,8 +30,7 @@ const ID_GAP: i64 = 1 << 36;
 const NUMBER_GAP: i64 = 1 << 24;
 const EVENT_GAP: i64 = 1 << 32;
 const SKIP_NUMBERS: &str = "INSERT INTO sqlite_sequence (name, seq)
-        SELECT column1, 0 FROM (VALUES ('account'), ('pubsub_node'), ('outbox'), ('cold_file'))
-        WHERE column1 NOT IN (SELECT name FROM sqlite_sequence);
+        SELECT value, 0 FROM json_each(?) WHERE value NOT IN (SELECT name FROM sqlite_sequence);
     UPDATE sqlite_sequence SET seq = seq + iif(name = 'outbox', ?, ?);
     UPDATE pubsub_node SET sequence = sequence + ?";
 
@@ -195,7 +195,10 @@ pub async fn prepare_restored(copy: &Path) -> Result<(), StoreError> {
         .execute(&mut connection)
         .await
         .map_err(error)?;
+    let numbered = tables::all().filter(|table| table.serial().is_some());
+    let numbered: Vec<&str> = numbered.map(|table| table.name).collect();
     let leave_out = sqlx::query(SKIP_NUMBERS)
+        .bind(serde_json::json!(numbered).to_string())
         .bind(gap(EVENT_GAP))
         .bind(gap(NUMBER_GAP));
     leave_out

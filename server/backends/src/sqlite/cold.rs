@@ -11,19 +11,11 @@ use super::Sqlite;
 use super::apply::Change;
 use super::packed::unpack_owners;
 use super::read::millis;
-use crate::sql::cold::{FileAndPartRow, FileRow, PartRow, file, file_and_part, part};
 
 /// id, time, owners, stanza.
 type MessageRow = (i64, String, Vec<u8>, Vec<u8>);
 /// owner, id, peer, sent.
 type EntryRow = (i64, i64, i64, bool);
-
-macro_rules! file {
-    () => {
-        "number, place, cold_file.first, cold_file.last, oldest, newest, messages, cold_file.entries, bytes, index_at,
-         sum, stale"
-    };
-}
 
 pub const MESSAGES: &str =
     "SELECT id, time, owners, stanza FROM message WHERE id > ? AND id < ? ORDER BY id LIMIT ?";
@@ -32,45 +24,12 @@ pub const ENTRIES: &str = "SELECT owner, id, peer, sent FROM archive
     WHERE (owner, id) IN (SELECT value ->> 0, value ->> 1 FROM json_each(?))
     AND EXISTS (SELECT 1 FROM account WHERE number = owner)";
 
-pub const PARTS: [&str; 2] = [
-    concat!(
-        "SELECT ",
-        file!(),
-        ", owner, cold_part.first, cold_part.last, cold_part.entries FROM cold_part
-         JOIN cold_file ON number = file
-         WHERE owner = ?1 AND cold_part.last > ?2 AND cold_part.first < ?3 ORDER BY cold_part.last LIMIT ?4"
-    ),
-    concat!(
-        "SELECT ",
-        file!(),
-        ", owner, cold_part.first, cold_part.last, cold_part.entries FROM cold_part
-         JOIN cold_file ON number = file
-         WHERE owner = ?1 AND cold_part.last > ?2 AND cold_part.first < ?3 ORDER BY cold_part.last DESC LIMIT ?4"
-    ),
-];
-pub const FILES: [&str; 2] = [
-    concat!(
-        "SELECT ",
-        file!(),
-        " FROM cold_file WHERE number > ?1 ORDER BY number LIMIT ?2"
-    ),
-    concat!(
-        "SELECT ",
-        file!(),
-        " FROM cold_file WHERE number > ?1 AND stale > 0 ORDER BY number LIMIT ?2"
-    ),
-];
-
 /// The number of messages whose entries one commit deletes. This takes a few milliseconds.
 const BATCH_SIZE: u32 = 512;
 
 impl Catalogue for Sqlite {
     fn cold_high_water_mark<'a>(&'a self) -> StoreFut<'a, MessageId> {
-        Box::pin(async move {
-            let sql = "SELECT coalesce(max(last), 0) FROM cold_file";
-            let row: Option<(i64,)> = self.one(sqlx::query_as(sql)).await?;
-            Ok(MessageId(row.map_or(0, |row| row.0 as u64)))
-        })
+        self.sql.cold_high_water_mark()
     }
 
     fn cold_cutoff_id<'a>(&'a self, before: Millis) -> StoreFut<'a, MessageId> {
@@ -165,20 +124,7 @@ impl Catalogue for Sqlite {
         end: PageEnd,
         limit: usize,
     ) -> StoreFut<'a, Vec<(ColdFile, ColdPart)>> {
-        Box::pin(async move {
-            let sql = PARTS[usize::from(end == PageEnd::Newest)];
-            let signed = |id: MessageId| i64::try_from(id.0).unwrap_or(i64::MAX);
-            let owner = owner.0 as i64;
-            let after = signed(after);
-            let before = signed(before);
-            let query = sqlx::query_as(sql)
-                .bind(owner)
-                .bind(after)
-                .bind(before)
-                .bind(sql_limit(limit));
-            let rows: Vec<FileAndPartRow> = self.all(query).await?;
-            Ok(rows.into_iter().map(file_and_part).collect())
-        })
+        self.sql.cold_parts(owner, after, before, end, limit)
     }
 
     fn cold_parts_of<'a>(
@@ -187,18 +133,7 @@ impl Catalogue for Sqlite {
         after: AccountNumber,
         limit: usize,
     ) -> StoreFut<'a, Vec<ColdPart>> {
-        Box::pin(async move {
-            let sql = "SELECT owner, first, last, entries FROM cold_part
-                       WHERE file = ?1 AND owner > ?2 ORDER BY owner LIMIT ?3";
-            let number = number as i64;
-            let after = after.0 as i64;
-            let query = sqlx::query_as(sql)
-                .bind(number)
-                .bind(after)
-                .bind(sql_limit(limit));
-            let rows: Vec<PartRow> = self.all(query).await?;
-            Ok(rows.into_iter().map(part).collect())
-        })
+        self.sql.cold_parts_of(number, after, limit)
     }
 
     fn cold_files<'a>(
@@ -207,39 +142,15 @@ impl Catalogue for Sqlite {
         stale: bool,
         limit: usize,
     ) -> StoreFut<'a, Vec<ColdFile>> {
-        Box::pin(async move {
-            let sql = FILES[usize::from(stale)];
-            let query = sqlx::query_as(sql)
-                .bind(after as i64)
-                .bind(sql_limit(limit));
-            let rows: Vec<FileRow> = self.all(query).await?;
-            Ok(rows.into_iter().map(file).collect())
-        })
+        self.sql.cold_files(after, stale, limit)
     }
 
     fn cold_usage<'a>(&'a self) -> StoreFut<'a, ColdUsage> {
-        Box::pin(async move {
-            let sql = "SELECT count(*), coalesce(sum(bytes), 0), coalesce(sum(messages), 0)
-                       FROM cold_file";
-            let row: Option<(i64, i64, i64)> = self.one(sqlx::query_as(sql)).await?;
-            let (files, bytes, messages) = row.unwrap_or_default();
-            Ok(ColdUsage {
-                files: files as u64,
-                bytes: bytes as u64,
-                messages: messages as u64,
-            })
-        })
+        self.sql.cold_usage()
     }
 
     fn cold_deletions_due<'a>(&'a self, due: Millis, limit: usize) -> StoreFut<'a, Vec<String>> {
-        Box::pin(async move {
-            let sql = "SELECT place FROM cold_note WHERE due <= ?1
-                       AND NOT EXISTS (SELECT 1 FROM cold_file WHERE cold_file.place = cold_note.place)
-                       ORDER BY place LIMIT ?2";
-            let query = sqlx::query_as(sql).bind(due as i64).bind(sql_limit(limit));
-            let rows: Vec<(String,)> = self.all(query).await?;
-            Ok(rows.into_iter().map(|row| row.0).collect())
-        })
+        self.sql.cold_deletions_due(due, limit)
     }
 
     fn has_other_domains<'a>(&'a self, domains: &'a [String]) -> StoreFut<'a, bool> {

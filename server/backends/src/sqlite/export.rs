@@ -19,13 +19,15 @@ use super::open::{self, Lock, Options};
 use super::packed::{Owners, unpack_owners};
 use super::unindexed_tail::UnindexedTail;
 use crate::maintenance::copy::{
-    AccountPage, ColdRows, MessagePage, OutboxPage, PLAIN_TABLES, PlainTable, Rows, TableChecksum,
+    AccountPage, ColdRows, MessagePage, OutboxPage, Rows, TableChecksum, checksum_query,
+    checksummed_tables,
 };
+use crate::sql::tables::{self, Table, Transfer, Type};
 
-/// The page sizes for accounts, messages and plain tables.
+/// The page sizes for accounts, messages and the tables that are copied by row id.
 const ACCOUNTS: i64 = 20;
 const MESSAGES: i64 = 500;
-const PLAIN_ROWS: i64 = 200;
+const ROWS: i64 = 200;
 /// The number of outbox rows per page. Each may be a megabyte.
 const OUTBOX_ROWS: i64 = 8;
 
@@ -49,13 +51,6 @@ impl Export {
         }
         let lock = open::lock_for_tool(&options.path)?;
         let mut connection = open::open(options, &named).await?;
-        let views = LONG_KEYS.map(|(table, key)| {
-            format!("CREATE TEMP VIEW short_{table} AS SELECT * FROM {table} WHERE octet_length({key}) <= {KEY_BYTES};")
-        });
-        let made = sqlx::raw_sql(AssertSqlSafe(views.concat()))
-            .execute(&mut connection)
-            .await;
-        made.map_err(|error| named.error(&error))?;
         let start = load::load(&mut connection, &named).await?;
         let last_message = start.next.0 - 1;
         Ok(Export {
@@ -80,10 +75,11 @@ impl Export {
         .map_err(error)?;
         let Some(last) = last else { return Ok(None) };
         let mut rows = Vec::new();
-        for (table, sql) in OWNED {
-            let page = sqlx::query_scalar(sql).bind(after as i64).bind(last);
-            let json: String = page.fetch_one(&mut self.connection).await.map_err(error)?;
-            rows.push(Rows { table, json });
+        for table in tables::all() {
+            if let (Transfer::WithAccounts, Some(owner)) = (table.transfer, table.owner()) {
+                let condition = format!("{owner} > ? AND {owner} <= ?");
+                rows.push(self.rows(table, &condition, &[after as i64, last]).await?);
+            }
         }
         Ok(Some(AccountPage {
             last: last as u64,
@@ -94,14 +90,14 @@ impl Export {
     /// Returns the rows that belong to no account.
     pub async fn shared(&mut self) -> Result<Vec<Rows>, StoreError> {
         let mut rows = Vec::new();
-        for (table, sql) in SHARED {
-            let json = sqlx::query_scalar(sql)
-                .fetch_one(&mut self.connection)
-                .await;
-            rows.push(Rows {
-                table,
-                json: json.map_err(|error| self.named.error(&error))?,
-            });
+        for table in tables::all() {
+            let condition = match (table.transfer, table.owner()) {
+                (Transfer::Whole, _) => "true".to_owned(),
+                // The files of removed accounts, for example, whose blobs must still be deleted.
+                (Transfer::WithAccounts, Some(owner)) => format!("{owner} IS NULL"),
+                _ => continue,
+            };
+            rows.push(self.rows(table, &condition, &[]).await?);
         }
         Ok(rows)
     }
@@ -179,19 +175,11 @@ impl Export {
             return Ok(None);
         };
         let mut rows = Vec::new();
-        for (table, sql) in COLD {
-            let json = sqlx::query_scalar(sql)
-                .bind(number)
-                .fetch_one(&mut self.connection)
-                .await;
-            rows.push(Rows {
-                table,
-                json: json.map_err(|error| self.named.error(&error))?,
-            });
+        for table in tables::all() {
+            if let Transfer::WithColdFile(file) = table.transfer {
+                rows.push(self.rows(table, &format!("{file} = ?"), &[number]).await?);
+            }
         }
-        let rows = rows
-            .try_into()
-            .map_err(|_| self.named.damaged("no cold file has that number"))?;
         Ok(Some(ColdRows {
             number: number as u64,
             rows,
@@ -199,46 +187,43 @@ impl Export {
     }
 
     /// Returns the next page of rows after a row id, and the last row id in it.
-    pub async fn plain(
+    pub async fn by_rowid(
         &mut self,
-        table: &PlainTable,
+        table: &'static Table,
         after: i64,
     ) -> Result<Option<(i64, Rows)>, StoreError> {
-        let pairs = table
-            .numbers
-            .iter()
-            .chain(table.texts)
-            .map(|column| format!("'{column}', {column}"));
-        let pairs: Vec<_> = pairs
-            .chain(
-                table
-                    .blobs
-                    .iter()
-                    .map(|column| format!(r"'{column}', '\x' || hex({column})")),
-            )
-            .collect();
-        let page = format!(
-            "SELECT rowid AS row_id, * FROM {} WHERE rowid > ? ORDER BY rowid LIMIT {PLAIN_ROWS}",
+        let sql = format!(
+            "SELECT max(row_id) FROM
+                 (SELECT rowid AS row_id FROM {} WHERE rowid > ? ORDER BY rowid LIMIT {ROWS})",
             table.name
         );
+        let last = sqlx::query_scalar(AssertSqlSafe(sql)).bind(after);
+        let last: Result<Option<i64>, _> = last.fetch_one(&mut self.connection).await;
+        let Some(last) = last.map_err(|error| self.named.error(&error))? else {
+            return Ok(None);
+        };
+        let page = "rowid > ? AND rowid <= ?";
+        Ok(Some((last, self.rows(table, page, &[after, last]).await?)))
+    }
+
+    /// Returns the rows that match a condition with these parameters.
+    async fn rows(
+        &mut self,
+        table: &'static Table,
+        condition: &str,
+        values: &[i64],
+    ) -> Result<Rows, StoreError> {
         let sql = format!(
-            "SELECT max(row_id), json_group_array(json_object({})) FROM ({page})",
-            pairs.join(", ")
+            "SELECT json_group_array({}) FROM {} WHERE {condition} AND {}",
+            json_object(table),
+            table.name,
+            is_copied(table)
         );
-        let read = sqlx::query_as(AssertSqlSafe(sql))
-            .bind(after)
-            .fetch_one(&mut self.connection)
-            .await;
-        let (last, json): (Option<i64>, String) = read.map_err(|error| self.named.error(&error))?;
-        Ok(last.map(|last| {
-            (
-                last,
-                Rows {
-                    table: table.name,
-                    json,
-                },
-            )
-        }))
+        let query = sqlx::query_scalar(AssertSqlSafe(sql));
+        let query = values.iter().fold(query, |query, value| query.bind(*value));
+        let json = query.fetch_one(&mut self.connection).await;
+        let json = json.map_err(|error| self.named.error(&error))?;
+        Ok(Rows { table, json })
     }
 
     /// Returns the remaining entries of these messages.
@@ -312,16 +297,18 @@ impl Export {
     /// Returns the row count and checksum of each table that is copied unchanged.
     pub async fn sums(&mut self) -> Result<Vec<TableChecksum>, StoreError> {
         let mut sums = Vec::new();
-        for (table, sql) in SUMS
-            .iter()
-            .map(|(table, sql)| (*table, sql.to_string()))
-            .chain(PLAIN_TABLES.iter().map(PlainTable::sum))
-        {
+        for table in checksummed_tables() {
+            let query = checksum_query(table, "json_array_length");
+            let sql = format!("{query} WHERE {}", is_copied(table));
             let sum = sqlx::query_as(AssertSqlSafe(sql))
                 .fetch_one(&mut self.connection)
                 .await;
             let (rows, sum): (i64, i64) = sum.map_err(|error| self.named.error(&error))?;
-            sums.push(TableChecksum { table, rows, sum });
+            sums.push(TableChecksum {
+                table: table.name,
+                rows,
+                sum,
+            });
         }
         Ok(sums)
     }
@@ -330,7 +317,9 @@ impl Export {
     /// for any store.
     pub async fn omitted_rows(&mut self) -> Result<Vec<String>, StoreError> {
         let mut lines = Vec::new();
-        for (table, key) in LONG_KEYS {
+        for table in tables::all() {
+            let Some(key) = table.long_key else { continue };
+            let table = table.name;
             let sql =
                 format!("SELECT count(*) FROM {table} WHERE octet_length({key}) > {KEY_BYTES}");
             let count = sqlx::query_scalar(AssertSqlSafe(sql))
@@ -357,137 +346,20 @@ impl Export {
     }
 }
 
-/// The tables with client-chosen keys, whose length earlier versions did not limit.
-const LONG_KEYS: [(&str, &str); 3] = [("blocked", "jid"), ("item", "key"), ("shared_item", "key")];
+/// Returns the expression that encodes a row as PostgreSQL's `json_populate_recordset` expects it.
+fn json_object(table: &Table) -> String {
+    let members = table.columns.iter().map(|(column, kind)| match kind {
+        Type::Blob => format!(r"'{column}', iif({column} IS NULL, NULL, '\x' || hex({column}))"),
+        Type::TextArray => format!("'{column}', json({column})"),
+        _ => format!("'{column}', {column}"),
+    });
+    format!("json_object({})", members.collect::<Vec<_>>().join(", "))
+}
 
-const OWNED: [(&str, &str); 7] = [
-    (
-        "account",
-        "SELECT json_group_array(json_object('number', number, 'jid', jid, 'domain', domain, 'created', created,
-             'banned', banned, 'last_logout', last_logout, 'last_status', last_status,
-             'roster_epoch', roster_epoch, 'roster_counter', roster_counter, 'roster_forgotten', roster_forgotten))
-         FROM account WHERE number > ? AND number <= ?",
-    ),
-    (
-        "secret",
-        "SELECT json_group_array(json_object('owner', owner, 'hash', hash, 'salt', hex(salt),
-             'iterations', iterations, 'stored_key', hex(stored_key), 'server_key', hex(server_key),
-             'saslprep_stored_key', iif(saslprep_stored_key IS NULL, NULL, hex(saslprep_stored_key)),
-             'saslprep_server_key', iif(saslprep_server_key IS NULL, NULL, hex(saslprep_server_key))))
-         FROM secret WHERE owner > ? AND owner <= ?",
-    ),
-    (
-        "roster",
-        "SELECT json_group_array(json_object('owner', owner, 'contact', contact, 'name', name,
-             'groups', json(groups), 'subscription', subscription, 'ask', ask, 'approved', approved,
-             'request', iif(request IS NULL, NULL, hex(request)), 'listed', listed, 'changed', changed))
-         FROM roster WHERE owner > ? AND owner <= ?",
-    ),
-    (
-        "roster_removed",
-        "SELECT json_group_array(json_object('owner', owner, 'changed', changed, 'contact', contact))
-         FROM roster_removed WHERE owner > ? AND owner <= ?",
-    ),
-    (
-        "blocked",
-        "SELECT json_group_array(json_object('owner', owner, 'jid', jid)) FROM short_blocked
-         WHERE owner > ? AND owner <= ?",
-    ),
-    (
-        "item",
-        "SELECT json_group_array(json_object('owner', owner, 'collection', collection, 'key', key,
-             'value', hex(value))) FROM short_item WHERE owner > ? AND owner <= ?",
-    ),
-    (
-        "file",
-        "SELECT json_group_array(json_object('name', name, 'owner', owner, 'title', title,
-             'media_type', media_type, 'size', size, 'created', created, 'awaited_until', awaited_until,
-             'expires', expires, 'stored', stored, 'blob', blob)) FROM file WHERE owner > ? AND owner <= ?",
-    ),
-];
-
-const COLD: [(&str, &str); 2] = [
-    (
-        "cold_file",
-        "SELECT json_group_array(json_object('number', number, 'place', place, 'first', first, 'last', last,
-             'oldest', oldest, 'newest', newest, 'messages', messages, 'entries', entries, 'bytes', bytes,
-             'index_at', index_at, 'sum', sum, 'stale', stale)) FROM cold_file WHERE number = ?",
-    ),
-    (
-        "cold_part",
-        "SELECT json_group_array(json_object('owner', owner, 'file', file, 'first', first, 'last', last,
-             'entries', entries)) FROM cold_part WHERE file = ?",
-    ),
-];
-
-const SHARED: [(&str, &str); 4] = [
-    ("cold_note", "SELECT json_group_array(json_object('place', place, 'due', due)) FROM cold_note"),
-    // Files without an owner. Omitting them would leave their blobs undeleted.
-    (
-        "file",
-        "SELECT json_group_array(json_object('name', name, 'owner', owner, 'title', title,
-             'media_type', media_type, 'size', size, 'created', created, 'awaited_until', awaited_until,
-             'expires', expires, 'stored', stored, 'blob', blob)) FROM file WHERE owner IS NULL",
-    ),
-    (
-        "shared_item",
-        "SELECT json_group_array(json_object('place', place, 'collection', collection, 'key', key,
-             'value', hex(value))) FROM short_shared_item",
-    ),
-    (
-        "shared_secret",
-        "SELECT json_group_array(json_object('name', name, 'value', hex(value))) FROM shared_secret",
-    ),
-];
-
-/// The same checksums as in the import (`postgres/import.rs`).
-const SUMS: [(&str, &str); 13] = [
-    (
-        "cold_file",
-        "SELECT count(*), coalesce(sum(number + octet_length(place) + first + last + oldest + newest + messages
-             + entries + bytes + index_at + octet_length(sum) + stale), 0) FROM cold_file",
-    ),
-    ("cold_part", "SELECT count(*), coalesce(sum(owner + file + first + last + entries), 0) FROM cold_part"),
-    ("cold_note", "SELECT count(*), coalesce(sum(octet_length(place) + due), 0) FROM cold_note"),
-    (
-        "outbox",
-        "SELECT count(*), coalesce(sum(place + events + octet_length(content)), 0) FROM outbox",
-    ),
-    (
-        "account",
-        "SELECT count(*), coalesce(sum(number + octet_length(jid) + roster_counter + roster_forgotten
-             + coalesce(octet_length(banned), 0) + octet_length(last_status)), 0) FROM account",
-    ),
-    (
-        "secret",
-        "SELECT count(*), coalesce(sum(owner + iterations + octet_length(salt) + octet_length(stored_key)
-             + octet_length(server_key) + coalesce(octet_length(saslprep_stored_key), 0)
-             + coalesce(octet_length(saslprep_server_key), 0)), 0) FROM secret",
-    ),
-    (
-        "roster",
-        "SELECT count(*), coalesce(sum(owner + octet_length(contact) + octet_length(name) + ask * 2 + approved * 3
-             + listed * 5 + changed + coalesce(octet_length(request), 0) + json_array_length(groups)), 0)
-         FROM roster",
-    ),
-    (
-        "roster_removed",
-        "SELECT count(*), coalesce(sum(owner + changed + octet_length(contact)), 0) FROM roster_removed",
-    ),
-    ("blocked", "SELECT count(*), coalesce(sum(owner + octet_length(jid)), 0) FROM short_blocked"),
-    (
-        "item",
-        "SELECT count(*), coalesce(sum(owner + octet_length(collection) + octet_length(key) + octet_length(value)), 0)
-         FROM short_item",
-    ),
-    (
-        "file",
-        "SELECT count(*), coalesce(sum(coalesce(owner, 0) + size + stored + octet_length(title)
-             + coalesce(octet_length(media_type), 0) + coalesce(octet_length(blob), 0)), 0) FROM file",
-    ),
-    (
-        "shared_item",
-        "SELECT count(*), coalesce(sum(place + octet_length(key) + octet_length(value)), 0) FROM short_shared_item",
-    ),
-    ("shared_secret", "SELECT count(*), coalesce(sum(octet_length(name) + octet_length(value)), 0) FROM shared_secret"),
-];
+/// Returns the condition that a row's key is short enough to be copied.
+fn is_copied(table: &Table) -> String {
+    match table.long_key {
+        Some(key) => format!("octet_length({key}) <= {KEY_BYTES}"),
+        None => "true".to_owned(),
+    }
+}

@@ -5,10 +5,14 @@ use std::sync::Arc;
 
 use meerkat_storage::{Operation, QueueFull, StoreError, StoreObserver, observe};
 
+use crate::sql::value::InvalidRow;
+
 /// The reason why a write in a commit failed.
 pub enum WriteFailure {
     /// This write was rejected and had no effect. The other writes of the commit are unaffected.
     Refused(StoreError),
+    /// The write was rejected because it read an invalid row.
+    Damaged(InvalidRow),
     /// The whole commit failed, and the connection is discarded.
     Broken(sqlx::Error),
 }
@@ -16,6 +20,12 @@ pub enum WriteFailure {
 impl From<StoreError> for WriteFailure {
     fn from(error: StoreError) -> WriteFailure {
         WriteFailure::Refused(error)
+    }
+}
+
+impl From<InvalidRow> for WriteFailure {
+    fn from(error: InvalidRow) -> WriteFailure {
+        WriteFailure::Damaged(error)
     }
 }
 

@@ -15,10 +15,10 @@ pub(crate) mod backup;
 mod cold;
 mod delete;
 mod entries;
+mod executor;
 #[cfg(feature = "postgres")]
 pub(crate) mod export;
 mod failure;
-mod files;
 mod load;
 mod logouts;
 mod maintenance;
@@ -27,7 +27,6 @@ mod open;
 mod outbox;
 mod packed;
 mod plan_once;
-mod pubsub;
 mod read;
 mod readers;
 mod rooms;
@@ -53,13 +52,13 @@ use parking_lot::Mutex;
 use tokio::sync::mpsc::error::TrySendError;
 use tokio::sync::{Notify, OwnedSemaphorePermit, Semaphore, mpsc, oneshot};
 
-use crate::sql::pubsub::SqlPubsub;
+use crate::sql::executor::SqlReads;
 use apply::Change;
+use executor::PooledReader;
 use failure::ErrorContext;
 use logouts::{Logout, Logouts};
 use maintenance::Maintenance;
 pub use open::{Options, disallowed_file_system, lock_for_tool, suffixed};
-use pubsub::PubsubReader;
 use readers::Readers;
 #[cfg(test)]
 pub use schema::STEPS;
@@ -79,7 +78,8 @@ pub struct Sqlite {
     queue_bytes: Arc<Semaphore>,
     waiting_bytes: usize,
     readers: Arc<Readers>,
-    pubsub: SqlPubsub<PubsubReader>,
+    /// The reads that both databases share.
+    pub(crate) sql: SqlReads<PooledReader>,
     /// Shared with the writer. A synchronous mutex, because nothing waits while holding it.
     write_state: Arc<Mutex<WriteState>>,
     /// Notifies the writer of new acknowledgements.
@@ -140,9 +140,9 @@ impl Sqlite {
             jobs: sender,
             queue_bytes: room,
             waiting_bytes,
-            pubsub: SqlPubsub(PubsubReader {
+            sql: SqlReads(PooledReader {
                 readers: readers.clone(),
-                named: named.clone(),
+                context: named.clone(),
             }),
             readers,
             write_state,
@@ -207,7 +207,11 @@ impl Leases for Sqlite {
 
 impl Store for Sqlite {
     fn pubsub(&self) -> &dyn PubsubStore {
-        &self.pubsub
+        &self.sql
+    }
+
+    fn small_tables(&self) -> &dyn SmallTables {
+        &self.sql
     }
 
     fn write<'a>(&'a self, write: Write) -> StoreFut<'a, WriteResult> {

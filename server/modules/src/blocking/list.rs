@@ -9,7 +9,7 @@ use meerkat_router::peers::PushTransition;
 use meerkat_router::session::{Delivery, PutResult, Session, Wants};
 use meerkat_router::{Router, stanza_error};
 use meerkat_storage::refusal::KEY_BYTES;
-use meerkat_storage::{AccountNumber, StoreError, Write};
+use meerkat_storage::{AccountNumber, SmallTableWrite, StoreError, Write};
 use meerkat_telemetry::limit::LimitKind;
 use xmpp_core::{Element, Jid, Payload, StanzaError, ns};
 
@@ -18,7 +18,7 @@ pub async fn get(account: &AccountInfo, iq: &Iq<'_>, router: &Arc<Router>) -> Iq
     if let Some(session) = iq.session {
         session.begin_list(Wants::Blocklist);
     }
-    let blocked = router.store().blocked(account.number).await;
+    let blocked = router.store().small_tables().blocked(account.number).await;
     if let Some(session) = iq.session {
         let session = session.clone();
         let router = router.clone();
@@ -61,7 +61,7 @@ async fn push_stored_changes(
     owner: AccountNumber,
     pushed: BTreeSet<Jid>,
 ) -> Option<BTreeSet<Jid>> {
-    let Ok(now) = router.store().blocked(owner).await else {
+    let Ok(now) = router.store().small_tables().blocked(owner).await else {
         return Some(pushed);
     };
     let now: BTreeSet<Jid> = now.into_iter().collect();
@@ -113,11 +113,11 @@ pub async fn block(
             format!("a blocked JID is limited to {KEY_BYTES} bytes: block it without its resource");
         return Err(StanzaError::not_acceptable().with_text(reason));
     }
-    let write = Write::Block {
+    let write = Write::SmallTable(SmallTableWrite::Block {
         owner: account.number,
         jids: jids.clone(),
         limit,
-    };
+    });
     change(
         account,
         write,
@@ -132,10 +132,10 @@ pub async fn block(
 /// 3.5).
 pub async fn unblock(account: &AccountInfo, query: &Element, router: &Arc<Router>) -> IqResult {
     let jids = items(query)?;
-    let write = Write::Unblock {
+    let write = Write::SmallTable(SmallTableWrite::Unblock {
         owner: account.number,
         jids: jids.clone(),
-    };
+    });
     let unblock =
         |blocked: &mut BTreeSet<Jid>| blocked.retain(|jid| !jids.is_empty() && !jids.contains(jid));
     change(account, write, query, &unblock, router).await

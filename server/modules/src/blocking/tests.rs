@@ -1,4 +1,4 @@
-use meerkat_storage::{OfflineQueue, Rosters, StoreError};
+use meerkat_storage::{OfflineQueue, Rosters, Store, StoreError};
 
 use crate::testing::{Client, TestServer};
 
@@ -77,7 +77,10 @@ async fn block_list_is_read_changed_and_pushed() {
         ]
     );
     let owner = server.account(ROMEO).await;
-    assert_eq!(server.store.blocked(owner).await, Ok(Vec::new()));
+    assert_eq!(
+        server.store.small_tables().blocked(owner).await,
+        Ok(Vec::new())
+    );
 }
 
 #[tokio::test(start_paused = true)]

@@ -297,7 +297,7 @@ impl Accounts {
         Ok(match self.store.account(jid).await? {
             None => None,
             Some(account) => {
-                let blocked = self.store.blocked(account.number).await?;
+                let blocked = self.store.small_tables().blocked(account.number).await?;
                 let (roster, requests, contacts) = self.roster(jid, account.number).await?;
                 let Settings {
                     archive,

@@ -9,7 +9,9 @@ use meerkat_modules::pubsub::node::NodeCursor;
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::outbox::OutboxEvent;
 use meerkat_storage::pubsub::NodeFilter;
-use meerkat_storage::{Account, MessageId, OutboxPosition, OutboxRow, StoredMessage, Subscription};
+use meerkat_storage::{
+    Account, MessageId, OutboxPosition, OutboxRow, StoredMessage, Subscription, small_tables,
+};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use xmpp_core::date::format_utc;
@@ -55,6 +57,7 @@ pub(super) async fn export<'a>(
     };
     export.account().await?;
     export.contacts().await?;
+    export.small_tables().await?;
     export.items().await?;
     export.archive().await?;
     export.offline_messages().await?;
@@ -128,9 +131,16 @@ impl Export<'_> {
             });
             self.put("roster", contact).await?;
         }
-        self.begin("blocked").await?;
-        for jid in store.blocked(owner).await? {
-            self.put("blocked", json!(jid.as_str())).await?;
+        Ok(())
+    }
+
+    async fn small_tables(&mut self) -> Done {
+        let tables = self.admin.node.router.store().small_tables();
+        for table in small_tables::export(tables, self.account.number).await? {
+            self.begin(table.key).await?;
+            for row in table.rows {
+                self.put(table.key, row).await?;
+            }
         }
         Ok(())
     }

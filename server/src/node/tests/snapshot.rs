@@ -2,7 +2,7 @@
 //! enabled features, presence in both directions, directed presence, and the state of its roster
 //! and block list.
 
-use meerkat_storage::{RosterItem, Write};
+use meerkat_storage::{RosterItem, SmallTableWrite, Write};
 use xmpp_core::Jid;
 
 use super::{Client, Servers, bare, pause};
@@ -224,11 +224,11 @@ async fn missed_list_changes_are_pushed_after_a_transfer() {
     };
     store.write(item).await.expect("a store");
     store
-        .write(Write::Block {
+        .write(Write::SmallTable(SmallTableWrite::Block {
             owner,
             jids: vec![nurse],
             limit: 10,
-        })
+        }))
         .await
         .expect("a store");
     servers.nodes[1].router.accounts().invalidate_all();

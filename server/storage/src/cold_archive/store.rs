@@ -6,7 +6,7 @@ use bytes::Bytes;
 use meerkat_base::future::Fut;
 use meerkat_base::time::Millis;
 use tokio::time::Instant;
-use xmpp_core::{BareJid, Jid};
+use xmpp_core::BareJid;
 
 use super::TieredStore;
 use crate::archive::{ArchiveFilter, MaintenanceReport, PageEnd, RetentionPolicy};
@@ -231,6 +231,10 @@ impl Store for TieredStore {
         self.store.pubsub()
     }
 
+    fn small_tables(&self) -> &dyn SmallTables {
+        self.store.small_tables()
+    }
+
     fn write<'a>(&'a self, write: Write) -> StoreFut<'a, WriteResult> {
         Box::pin(async move {
             let (lease, inner) = match &write {
@@ -348,7 +352,6 @@ delegate_to_store!(Rosters {
     fn roster<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, Roster>;
     fn roster_since<'a>(&'a self, owner: AccountNumber, version: RosterVersion) -> StoreFut<'a, Option<Vec<RosterChange>>>;
     fn subscription_requests<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, Vec<(BareJid, Bytes)>>;
-    fn blocked<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, Vec<Jid>>;
 });
 
 delegate_to_store!(Items {

@@ -9,6 +9,7 @@ mod outbox;
 mod pubsub;
 mod rooms;
 mod roster;
+mod small_tables;
 mod state;
 mod upgrade;
 
@@ -21,7 +22,7 @@ use bytes::Bytes;
 use meerkat_base::future::Fut;
 use meerkat_base::time::Millis;
 use parking_lot::Mutex;
-use xmpp_core::{BareJid, Jid};
+use xmpp_core::BareJid;
 
 use crate::archive::{ArchiveFilter, PageEnd};
 use crate::impl_local_nodes;
@@ -270,15 +271,6 @@ impl Rosters for MemoryStore {
             Ok(requests)
         })
     }
-
-    fn blocked<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, Vec<Jid>> {
-        self.read(|state| {
-            let blocked = state
-                .owned(owner)
-                .map(|record| record.blocked.iter().cloned().collect());
-            Ok(blocked.unwrap_or_default())
-        })
-    }
 }
 
 impl OfflineQueue for MemoryStore {
@@ -482,6 +474,10 @@ impl Leases for MemoryStore {
 
 impl Store for MemoryStore {
     fn pubsub(&self) -> &dyn PubsubStore {
+        self
+    }
+
+    fn small_tables(&self) -> &dyn SmallTables {
         self
     }
 

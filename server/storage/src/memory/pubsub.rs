@@ -8,7 +8,7 @@ use xmpp_core::{BareJid, Jid};
 use super::MemoryStore;
 use super::state::State;
 use crate::pubsub::*;
-use crate::{AccountNumber, Rosters, StoreError, StoreFut, Users, WriteResult};
+use crate::{AccountNumber, Rosters, SmallTables, StoreError, StoreFut, Users, WriteResult};
 
 #[derive(Default)]
 pub struct PubsubNodes {

@@ -7,7 +7,7 @@ use xmpp_core::BareJid;
 
 use super::state::State;
 use crate::roster::REMEMBERED_REMOVALS;
-use crate::subscription::{Effect, Pair, Party, RosterLocation, Side};
+use crate::subscription::{Effect, Pair, Party, PartyJid, RosterLocation, Side};
 use crate::{
     Roster, RosterChange, RosterItem, RosterLimits, RosterVersion, StoreError, WriteResult,
 };
@@ -174,22 +174,6 @@ impl MemoryRoster {
     }
 }
 
-/// One party of a subscription, before its roster is loaded.
-pub struct PartyJid {
-    pub jid: BareJid,
-    /// Whether this server serves the JID's domain.
-    pub is_local: bool,
-}
-
-impl PartyJid {
-    fn local(jid: BareJid) -> PartyJid {
-        PartyJid {
-            jid,
-            is_local: true,
-        }
-    }
-}
-
 impl State {
     /// Loads both parties of a subscription.
     pub fn pair(&self, from: PartyJid, to: PartyJid, limits: RosterLimits) -> Pair {
@@ -232,7 +216,7 @@ impl State {
             jid: contact,
             is_local: contact_is_local,
         };
-        let mut pair = self.pair(PartyJid::local(owner), contact, RosterLimits::NONE);
+        let mut pair = self.pair(PartyJid::new(owner, true), contact, RosterLimits::NONE);
         let effects = pair.remove()?;
         let written = pair.written(effects);
         self.write_back(pair);
@@ -252,7 +236,11 @@ impl State {
                 is_local: self.accounts.contains_key(&contact),
                 jid: contact,
             };
-            let mut pair = self.pair(PartyJid::local(jid.clone()), contact, RosterLimits::NONE);
+            let mut pair = self.pair(
+                PartyJid::new(jid.clone(), true),
+                contact,
+                RosterLimits::NONE,
+            );
             effects.extend(pair.remove_account());
             self.write_back(pair);
         }

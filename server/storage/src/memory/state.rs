@@ -5,15 +5,17 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 use bytes::Bytes;
 use meerkat_base::time::Millis;
 use tokio::time::Instant;
+use xmpp_core::BareJid;
 use xmpp_core::sasl::ScramSecret;
-use xmpp_core::{BareJid, Jid};
 
 use super::outbox::Rows;
 use super::pubsub::PubsubNodes;
-use super::roster::{MemoryRoster, PartyJid};
+use super::roster::MemoryRoster;
+use super::small_tables::SmallTableRows;
 use crate::archive::{ArchiveFilter, search_terms};
 use crate::leases::LocalLeases;
 use crate::refusal::check_key;
+use crate::subscription::PartyJid;
 use crate::*;
 
 #[derive(Default)]
@@ -29,6 +31,7 @@ pub struct State {
     pub files: BTreeMap<String, UploadedFile>,
     pub outbox: Rows,
     pub pubsub: PubsubNodes,
+    pub small_tables: SmallTableRows,
     /// The start of a simulated upgrade that is prepared but not finished.
     pub prepared: Option<Instant>,
 }
@@ -39,7 +42,6 @@ pub struct Record {
     pub secrets: Vec<ScramSecret>,
     pub last_logout: Option<(Millis, String)>,
     pub roster: MemoryRoster,
-    pub blocked: BTreeSet<Jid>,
     pub items: BTreeMap<String, BTreeMap<String, Bytes>>,
     pub waiting: BTreeSet<MessageId>,
     /// The fencing epoch, if the account is a room.
@@ -153,24 +155,15 @@ impl State {
                 stanza,
                 limits,
             } => {
-                let from = PartyJid {
-                    jid: from,
-                    is_local: from_is_local,
-                };
-                let to = PartyJid {
-                    jid: to,
-                    is_local: to_is_local,
-                };
+                let from = PartyJid::new(from, from_is_local);
+                let to = PartyJid::new(to, to_is_local);
                 let mut pair = self.pair(from, to, limits);
                 let effects = pair.send(verb, &stanza)?;
                 let written = pair.written(effects);
                 self.write_back(pair);
                 Ok(written)
             }
-            Write::Block { owner, jids, limit } => block(self.owner(owner)?, jids, limit),
-            Write::Unblock { owner, jids } => {
-                Ok(WriteResult::Jids(unblock(self.owner(owner)?, &jids)))
-            }
+            Write::SmallTable(write) => self.write_small_table(write),
             Write::SetItem {
                 owner,
                 collection,
@@ -465,7 +458,6 @@ impl State {
             secrets,
             last_logout: None,
             roster: MemoryRoster::new(roster_epoch),
-            blocked: BTreeSet::new(),
             items: BTreeMap::new(),
             waiting: BTreeSet::new(),
             epoch: 0,
@@ -482,35 +474,13 @@ impl State {
         self.numbers.remove(&number);
         self.disown_files(number);
         self.pubsub.remove_all_of(number);
+        self.small_tables.remove_all_of(number);
         let mine: Vec<MessageId> = self.messages.keys().copied().collect();
         for id in mine {
             self.remove_entries(id, |owner| owner.account == number);
         }
         Ok(WriteResult::Effects(effects, Vec::new()))
     }
-}
-
-fn block(record: &mut Record, jids: Vec<Jid>, limit: u32) -> Result<WriteResult, StoreError> {
-    let mut blocked = record.blocked.clone();
-    let added: Vec<Jid> = jids
-        .into_iter()
-        .filter(|jid| blocked.insert(jid.clone()))
-        .collect();
-    if blocked.len() > limit as usize {
-        return Err(StoreError::block_list_full(limit));
-    }
-    added.iter().try_for_each(|jid| check_key(jid.as_str()))?;
-    record.blocked = blocked;
-    Ok(WriteResult::Jids(added))
-}
-
-fn unblock(record: &mut Record, jids: &[Jid]) -> Vec<Jid> {
-    if jids.is_empty() {
-        return std::mem::take(&mut record.blocked).into_iter().collect();
-    }
-    jids.iter()
-        .filter_map(|jid| record.blocked.take(jid))
-        .collect()
 }
 
 fn set_item(

@@ -128,6 +128,22 @@ pub struct Side {
     had_request: bool,
 }
 
+/// One party of a subscription, before its state is loaded.
+#[derive(Debug, Clone)]
+pub struct PartyJid {
+    /// The party's JID.
+    pub jid: BareJid,
+    /// True if this server serves the JID's domain.
+    pub is_local: bool,
+}
+
+impl PartyJid {
+    /// Creates a party.
+    pub fn new(jid: BareJid, is_local: bool) -> PartyJid {
+        PartyJid { jid, is_local }
+    }
+}
+
 /// One party of a subscription, with its stored state.
 #[derive(Debug, Clone)]
 pub struct Party {

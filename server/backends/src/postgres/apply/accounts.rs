@@ -1,6 +1,7 @@
-//! Account writes: creation, credentials, bans, and removal with all of an account's data.
+//! Account writes: creation, the last logout, and removal with all of an account's data.
 
 use meerkat_base::time::Millis;
+use meerkat_storage::subscription::PartyJid;
 use meerkat_storage::{AccountNumber, RosterLimits, StoreError, WriteResult};
 use sqlx::postgres::PgConnection;
 use xmpp_core::BareJid;
@@ -9,20 +10,7 @@ use xmpp_core::sasl::ScramSecret;
 use super::roster::Parties;
 use crate::postgres::failure::{ErrorContext, WriteFailure};
 use crate::postgres::rows::contact;
-
-/// Locks the account until the transaction ends. Fails if it does not exist.
-pub async fn lock_jid(
-    connection: &mut PgConnection,
-    jid: &BareJid,
-) -> Result<AccountNumber, WriteFailure> {
-    let number: Option<i64> =
-        sqlx::query_scalar("SELECT number FROM account WHERE jid = $1 FOR NO KEY UPDATE")
-            .bind(jid.as_str())
-            .fetch_optional(connection)
-            .await?;
-    let number = number.map(|number| AccountNumber(number as u64));
-    number.ok_or(WriteFailure::Refused(StoreError::no_account(jid)))
-}
+use crate::sql::accounts::{lock_jid, set_secrets};
 
 pub async fn create(
     connection: &mut PgConnection,
@@ -50,75 +38,6 @@ pub async fn create(
     let owner = AccountNumber(number as u64);
     set_secrets(connection, owner, secrets).await?;
     Ok(WriteResult::Account(owner))
-}
-
-pub async fn set_secrets(
-    connection: &mut PgConnection,
-    owner: AccountNumber,
-    secrets: Vec<ScramSecret>,
-) -> Result<WriteResult, WriteFailure> {
-    let forget = sqlx::query("DELETE FROM secret WHERE owner = $1").bind(owner.0 as i64);
-    forget.execute(&mut *connection).await?;
-    for secret in secrets {
-        let (saslprep_stored_key, saslprep_server_key) = secret
-            .saslprep
-            .map(|keys| (keys.stored_key, keys.server_key))
-            .unzip();
-        sqlx::query(
-            "INSERT INTO secret (owner, hash, salt, iterations, stored_key, server_key, saslprep_stored_key,
-                 saslprep_server_key)
-             VALUES ($1, $2, $3, $4, $5, $6, $7, $8)
-             ON CONFLICT (owner, hash) DO UPDATE SET salt = $3, iterations = $4, stored_key = $5, server_key = $6,
-                 saslprep_stored_key = $7, saslprep_server_key = $8",
-        )
-        .bind(owner.0 as i64)
-        .bind(secret.hash.name())
-        .bind(secret.salt)
-        .bind(i32::try_from(secret.iterations).unwrap_or(i32::MAX))
-        .bind(secret.stored_key)
-        .bind(secret.server_key)
-        .bind(saslprep_stored_key)
-        .bind(saslprep_server_key)
-        .execute(&mut *connection)
-        .await?;
-    }
-    Ok(WriteResult::Done)
-}
-
-pub async fn swap_secrets(
-    connection: &mut PgConnection,
-    jid: &BareJid,
-    expected: Vec<u8>,
-    secrets: Vec<ScramSecret>,
-) -> Result<WriteResult, WriteFailure> {
-    let owner = lock_jid(connection, jid).await?;
-    let has_expected = sqlx::query_scalar(
-        "SELECT EXISTS (SELECT FROM secret WHERE owner = $1 AND stored_key = $2)",
-    );
-    let has_expected: bool = has_expected
-        .bind(owner.0 as i64)
-        .bind(expected)
-        .fetch_one(&mut *connection)
-        .await?;
-    if has_expected {
-        set_secrets(connection, owner, secrets).await
-    } else {
-        Err(StoreError::password_changed(jid).into())
-    }
-}
-
-pub async fn set_ban(
-    connection: &mut PgConnection,
-    jid: &BareJid,
-    reason: Option<String>,
-) -> Result<WriteResult, WriteFailure> {
-    let ban = sqlx::query("UPDATE account SET banned = $1 WHERE jid = $2")
-        .bind(reason)
-        .bind(jid.as_str());
-    match ban.execute(connection).await?.rows_affected() {
-        0 => Err(StoreError::no_account(jid).into()),
-        _ => Ok(WriteResult::Done),
-    }
 }
 
 pub async fn set_last_logout(
@@ -171,11 +90,10 @@ pub async fn remove(
     .await?;
     let mut effects = Vec::new();
     for (text, is_local) in contacts {
-        let contact = contact(&text, named)?;
+        let own = PartyJid::new(jid.clone(), true);
+        let contact = PartyJid::new(contact(&text, named)?, is_local);
         let mut parties = Parties::new(&mut *connection, named);
-        let mut pair = parties
-            .pair((jid.clone(), true), (contact, is_local), RosterLimits::NONE)
-            .await?;
+        let mut pair = parties.pair(own, contact, RosterLimits::NONE).await?;
         effects.extend(pair.remove_account());
         parties.write_back(pair).await?;
     }

@@ -6,7 +6,6 @@
 
 mod accounts;
 mod cold;
-mod files;
 mod items;
 mod messages;
 mod rooms;
@@ -16,8 +15,9 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicI32, Ordering};
 use std::time::Duration;
 
+use meerkat_storage::subscription::PartyJid;
 use meerkat_storage::{
-    AccountNumber, InDoubtCommit, Operation, QueueFull, StoreError, Write, WriteResult,
+    ColdChange, InDoubtCommit, Operation, QueueFull, StoreError, Write, WriteResult,
 };
 use parking_lot::Mutex;
 use sqlx::postgres::PgConnection;
@@ -31,7 +31,7 @@ use super::failure::{ErrorClass, ErrorContext, WriteFailure, classify};
 use super::pool::{Pool, PooledConnection};
 use super::primary::history::Commit;
 use super::{Options, in_doubt_commit, leases, outbox};
-use crate::sql::pubsub;
+use crate::sql;
 
 /// The maximum number of attempts for a write. Writes are retried after a deadlock or a lost
 /// connection.
@@ -283,6 +283,9 @@ impl Inner {
         let ended = transaction.rollback().await;
         match failure {
             WriteFailure::Refused(error) => ended.map(|()| Err(error)),
+            WriteFailure::Damaged(error) => {
+                ended.map(|()| Err(self.options.context.damaged(error)))
+            }
             WriteFailure::Broken(error) => Err(error),
         }
     }
@@ -343,16 +346,6 @@ async fn apply(
             time,
             roster_epoch,
         } => accounts::create(connection, jid, secrets, time, roster_epoch).await,
-        Write::SetSecrets { jid, secrets } => {
-            let owner = accounts::lock_jid(connection, &jid).await?;
-            accounts::set_secrets(connection, owner, secrets).await
-        }
-        Write::SwapSecrets {
-            jid,
-            expected,
-            secrets,
-        } => accounts::swap_secrets(connection, &jid, expected, secrets).await,
-        Write::SetBan { jid, reason } => accounts::set_ban(connection, &jid, reason).await,
         Write::RemoveAccount { jid } => accounts::remove(connection, named, jid).await,
         Write::SetLastLogout {
             owner,
@@ -365,7 +358,7 @@ async fn apply(
             name,
             groups,
             limit,
-        } => roster::set(connection, named, owner, contact, (name, groups), limit).await,
+        } => roster::set(connection, named, owner, contact, name, groups, limit).await,
         Write::PutRosterItem { owner, item, limit } => {
             roster::put(connection, named, owner, item, limit).await
         }
@@ -373,7 +366,7 @@ async fn apply(
             owner,
             contact,
             contact_is_local,
-        } => roster::remove(connection, named, owner, (contact, contact_is_local)).await,
+        } => roster::remove(connection, named, owner, contact, contact_is_local).await,
         Write::Subscribe {
             from,
             to,
@@ -385,44 +378,16 @@ async fn apply(
         } => {
             let mut parties = roster::Parties::new(connection, named);
             let mut pair = parties
-                .pair((from, from_is_local), (to, to_is_local), limits)
+                .pair(
+                    PartyJid::new(from, from_is_local),
+                    PartyJid::new(to, to_is_local),
+                    limits,
+                )
                 .await?;
             let effects = pair.send(verb, &stanza)?;
             let written = pair.written(effects);
             parties.write_back(pair).await?;
             Ok(written)
-        }
-        Write::Block { owner, jids, limit } => {
-            items::block(connection, named, owner, jids, limit).await
-        }
-        Write::Unblock { owner, jids } => items::unblock(connection, named, owner, jids).await,
-        Write::SetItem {
-            owner,
-            collection,
-            key,
-            value,
-            limit_bytes,
-        } => items::set(connection, owner, (&collection, &key), &value, limit_bytes).await,
-        Write::RemoveItem {
-            owner,
-            collection,
-            key,
-        } => items::remove(connection, owner, (&collection, &key)).await,
-        Write::SwapItem {
-            owner,
-            collection,
-            key,
-            expected,
-            value,
-            limit_bytes,
-        } => {
-            items::expect(connection, owner, (&collection, &key), expected.as_deref()).await?;
-            match value {
-                Some(value) => {
-                    items::set(connection, owner, (&collection, &key), &value, limit_bytes).await
-                }
-                None => items::remove(connection, owner, (&collection, &key)).await,
-            }
         }
         Write::SetSharedItem {
             collection,
@@ -430,24 +395,11 @@ async fn apply(
             value,
             limit,
         } => items::set_shared(connection, &collection, &key, &value, limit).await,
-        Write::SwapSharedItem {
-            collection,
-            key,
-            expected,
-            value,
-        } => items::swap_shared(connection, &collection, &key, expected.as_deref(), &value).await,
         Write::PurgeArchive {
             owner,
             before,
             limit,
-        } => items::purge(connection, owner, before, limit).await,
-        Write::GrantFile { file, quota } => files::grant(connection, file, quota).await,
-        Write::StoreFile {
-            name,
-            blob,
-            media_type,
-        } => files::store(connection, &name, &blob, media_type).await,
-        Write::RemoveFile { name } => files::remove(connection, &name).await,
+        } => messages::purge(connection, owner, before, limit).await,
         Write::ConfirmEvents { places } => outbox::confirm(connection, &places).await,
         Write::DiscardEvents {
             bytes,
@@ -456,20 +408,7 @@ async fn apply(
         } => outbox::discard(connection, bytes, before, limit).await,
         Write::Retract { id, tombstone, .. } => messages::replace(connection, id, &tombstone).await,
         Write::Room(write) => rooms::apply(connection, named, write).await,
-        Write::Pubsub(write) => pubsub::apply(connection, write).await,
-        Write::Cold(change) => cold::apply(connection, change).await,
-        Write::WithLease { lease, .. } => Err(StoreError::lease_lost(lease.job.name()).into()),
+        Write::Cold(ColdChange::Add { file, parts }) => cold::add(connection, file, &parts).await,
+        write => sql::apply(connection, write).await,
     }
-}
-
-/// Locks the account until the transaction ends. Fails if it does not exist.
-async fn lock(connection: &mut PgConnection, owner: AccountNumber) -> Result<(), WriteFailure> {
-    let found: Option<i64> =
-        sqlx::query_scalar("SELECT number FROM account WHERE number = $1 FOR NO KEY UPDATE")
-            .bind(owner.0 as i64)
-            .fetch_optional(connection)
-            .await?;
-    found
-        .map(|_| ())
-        .ok_or(WriteFailure::Refused(StoreError::no_owner(owner)))
 }

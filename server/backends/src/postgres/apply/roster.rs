@@ -5,7 +5,7 @@
 //! has for the other, and one statement per account writes them back.
 
 use meerkat_storage::roster::REMEMBERED_REMOVALS;
-use meerkat_storage::subscription::{Pair, Party, RosterLocation, Side};
+use meerkat_storage::subscription::{Pair, Party, PartyJid, RosterLocation, Side};
 use meerkat_storage::{
     AccountNumber, RosterItem, RosterLimits, RosterVersion, StoreError, WriteResult,
 };
@@ -13,9 +13,9 @@ use smallvec::SmallVec;
 use sqlx::postgres::PgConnection;
 use xmpp_core::BareJid;
 
-use super::lock;
 use crate::postgres::failure::{ErrorContext, WriteFailure};
 use crate::postgres::rows::SideRow;
+use crate::sql::accounts::lock;
 
 /// Selects two accounts, each with its roster row for the other.
 const SIDES: &str = "SELECT roster_epoch # (SELECT generation FROM lineage WHERE one) AS roster_epoch,
@@ -68,7 +68,8 @@ pub async fn set(
     named: &ErrorContext,
     owner: AccountNumber,
     contact: BareJid,
-    (name, groups): (String, Vec<String>),
+    name: String,
+    groups: Vec<String>,
     limit: u32,
 ) -> Result<WriteResult, WriteFailure> {
     let own = side(connection, named, owner, &contact).await?;
@@ -128,11 +129,13 @@ pub async fn remove(
     connection: &mut PgConnection,
     named: &ErrorContext,
     owner: BareJid,
-    contact: (BareJid, bool),
+    contact: BareJid,
+    contact_is_local: bool,
 ) -> Result<WriteResult, WriteFailure> {
+    let contact = PartyJid::new(contact, contact_is_local);
     let mut parties = Parties::new(connection, named);
     let mut pair = parties
-        .pair((owner, true), contact, RosterLimits::NONE)
+        .pair(PartyJid::new(owner, true), contact, RosterLimits::NONE)
         .await?;
     let effects = pair.remove()?;
     let written = pair.written(effects);
@@ -157,15 +160,15 @@ impl<'a> Parties<'a> {
         }
     }
 
-    /// Locks and loads both parties. The flag beside each JID is true if its domain is local.
+    /// Locks and loads both parties.
     pub async fn pair(
         &mut self,
-        from: (BareJid, bool),
-        to: (BareJid, bool),
+        from: PartyJid,
+        to: PartyJid,
         limits: RosterLimits,
     ) -> Result<Pair, WriteFailure> {
-        let local = [&from, &to].into_iter().filter(|party| party.1);
-        let local: Vec<&str> = local.map(|party| party.0.as_str()).collect();
+        let local = [&from, &to].into_iter().filter(|party| party.is_local);
+        let local: Vec<&str> = local.map(|party| party.jid.as_str()).collect();
         let hold =
             "SELECT number FROM account WHERE jid = ANY ($1) ORDER BY number FOR NO KEY UPDATE";
         sqlx::query(hold)
@@ -175,8 +178,8 @@ impl<'a> Parties<'a> {
         // A separate statement, so that it sees the commits of the transactions that the previous
         // statement waited for.
         let rows = sqlx::query_as(SIDES)
-            .bind(from.0.as_str())
-            .bind(to.0.as_str());
+            .bind(from.jid.as_str())
+            .bind(to.jid.as_str());
         let rows: Vec<SideRow> = rows.fetch_all(&mut *self.connection).await?;
         let sides: Vec<AccountSide> = rows
             .into_iter()
@@ -204,13 +207,13 @@ impl<'a> Parties<'a> {
             )
             .await?;
         let from = Party {
-            jid: from.0,
+            jid: from.jid,
             home: from_home,
         };
         Ok(Pair {
             from,
             to: Party {
-                jid: to.0,
+                jid: to.jid,
                 home: to_home,
             },
             limits,
@@ -220,10 +223,11 @@ impl<'a> Parties<'a> {
     async fn home(
         &mut self,
         sides: &[AccountSide],
-        (jid, local): &(BareJid, bool),
+        party: &PartyJid,
         limits: RosterLimits,
     ) -> Result<RosterLocation, WriteFailure> {
-        if !local {
+        let jid = &party.jid;
+        if !party.is_local {
             return Ok(RosterLocation::Remote);
         }
         let Some(own) = sides.iter().find(|own| own.jid == jid.as_str()) else {

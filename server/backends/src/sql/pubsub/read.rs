@@ -2,11 +2,12 @@
 
 use meerkat_base::time::Millis;
 use meerkat_storage::pubsub::*;
-use meerkat_storage::{AccountNumber, StoreError, StoreFut};
+use meerkat_storage::{AccountNumber, StoreFut};
 use xmpp_core::{BareJid, Jid};
 
-use super::SqlValue::Number;
-use super::{SqlPubsub, SqlReader, SqlRow, SqlValue, list, text};
+use crate::sql::executor::{SqlReader, SqlReads};
+use crate::sql::value::SqlValue::Number;
+use crate::sql::value::{InvalidRow, SqlRow, bare_jid, list, text};
 
 pub(super) const COUNTERS: &str = "n.sequence, audience, items, subscribers, n.bytes";
 /// The columns of a PubSub node. Affiliations are separated by spaces, which a bare JID cannot
@@ -15,7 +16,7 @@ const NODE: &str = "service, name, number, version, account, config,
     (SELECT string_agg(jid || ' ' || state, ' ') FROM pubsub_entity WHERE node = number AND relation = 0)";
 const ITEM: &str = "id, i.sequence, published, publisher, i.bytes";
 
-impl<S: SqlReader> PubsubStore for SqlPubsub<S> {
+impl<S: SqlReader> PubsubStore for SqlReads<S> {
     fn find_nodes<'a>(
         &'a self,
         filter: NodeFilter<'a>,
@@ -60,10 +61,9 @@ impl<S: SqlReader> PubsubStore for SqlPubsub<S> {
             .map(Number)
             .into_iter()
             .chain(more);
-        read(
-            &self.0,
+        self.all(
             format!("SELECT {COUNTERS}, {NODE} FROM pubsub_node n WHERE {condition} LIMIT $1"),
-            values.collect(),
+            values.collect::<Vec<_>>(),
             node,
         )
     }
@@ -95,9 +95,9 @@ impl<S: SqlReader> PubsubStore for SqlPubsub<S> {
             filter.limit,
         ]
         .map(Number);
-        let values = values.into_iter().chain(filter.ids.map(list)).collect();
+        let values: Vec<_> = values.into_iter().chain(filter.ids.map(list)).collect();
         Box::pin(async move {
-            let mut items = read(&self.0, sql, values, item).await?;
+            let mut items = self.all(sql, values, item).await?;
             items.sort_by_key(|item| item.sequence);
             Ok(items)
         })
@@ -105,10 +105,7 @@ impl<S: SqlReader> PubsubStore for SqlPubsub<S> {
 
     fn count_items(&self, node: u64, since: Millis, before: u64) -> StoreFut<'_, u64> {
         let sql = "SELECT count(*) FROM pubsub_item WHERE node = $1 AND published + 0 >= $2 AND sequence < $3";
-        let rows = self
-            .0
-            .rows(sql.into(), [node, since, before].map(Number).into());
-        Box::pin(async { rows.await?.first_mut().map_or(Ok(0), SqlRow::number) })
+        self.one(sql, [node, since, before].map(Number), SqlRow::number)
     }
 
     fn last_items<'a>(
@@ -122,12 +119,9 @@ impl<S: SqlReader> PubsubStore for SqlPubsub<S> {
             AND i.sequence = (SELECT max(sequence) FROM pubsub_item WHERE node = number) LIMIT $2",
             (S::DIALECT.one_of)("$1")
         );
-        read(
-            &self.0,
-            sql,
-            vec![list(services), Number(limit as u64)],
-            |row| Ok((node(row)?, item(row)?)),
-        )
+        self.all(sql, vec![list(services), Number(limit as u64)], |row| {
+            Ok((node(row)?, item(row)?))
+        })
     }
 
     fn subscriptions<'a>(
@@ -143,13 +137,8 @@ impl<S: SqlReader> PubsubStore for SqlPubsub<S> {
         let sql = format!(
             "SELECT jid, state FROM pubsub_entity WHERE node = $1 AND {condition} ORDER BY jid"
         );
-        let values = [Number(node)].into_iter().chain(of.map(text)).collect();
-        read(&self.0, sql, values, |row| {
-            Ok((
-                Jid::parse_stored(&row.text()?).map_err(invalid_jid)?,
-                row.text()?,
-            ))
-        })
+        let values: Vec<_> = [Number(node)].into_iter().chain(of.map(text)).collect();
+        self.all(sql, values, |row| Ok((row.jid()?, row.text()?)))
     }
 
     fn hidden_from<'a>(
@@ -170,35 +159,11 @@ impl<S: SqlReader> PubsubStore for SqlPubsub<S> {
             text(viewer),
             text(viewer.domain()),
         ];
-        read(&self.0, sql, values, |row| bare_jid(&row.text()?))
+        self.all(sql, values, SqlRow::bare_jid)
     }
 }
 
-fn read<T: 'static>(
-    store: &impl SqlReader,
-    sql: String,
-    values: Vec<SqlValue>,
-    parse: fn(&mut SqlRow) -> Result<T, StoreError>,
-) -> StoreFut<'_, Vec<T>> {
-    Box::pin(async move {
-        store
-            .rows(sql, values)
-            .await?
-            .iter_mut()
-            .map(parse)
-            .collect()
-    })
-}
-
-fn bare_jid(text: &str) -> Result<BareJid, StoreError> {
-    BareJid::parse_stored(text).map_err(invalid_jid)
-}
-
-fn invalid_jid(error: impl std::fmt::Display) -> StoreError {
-    StoreError::Corrupt(format!("invalid JID in a PubSub table: {error}"))
-}
-
-pub(super) fn counters(row: &mut SqlRow) -> Result<NodeCounters, StoreError> {
+pub(super) fn counters(row: &mut SqlRow) -> Result<NodeCounters, InvalidRow> {
     Ok(NodeCounters {
         sequence: row.number()?,
         audience: row.number()?,
@@ -208,10 +173,10 @@ pub(super) fn counters(row: &mut SqlRow) -> Result<NodeCounters, StoreError> {
     })
 }
 
-fn node(row: &mut SqlRow) -> Result<StoredNode, StoreError> {
+fn node(row: &mut SqlRow) -> Result<StoredNode, InvalidRow> {
     let counters = counters(row)?;
     let at = NodeRef {
-        service: bare_jid(&row.text()?)?,
+        service: row.bare_jid()?,
         name: row.text()?,
         number: row.number()?,
         version: row.number()?,
@@ -232,7 +197,7 @@ fn node(row: &mut SqlRow) -> Result<StoredNode, StoreError> {
     })
 }
 
-fn item(row: &mut SqlRow) -> Result<PubsubItem, StoreError> {
+fn item(row: &mut SqlRow) -> Result<PubsubItem, InvalidRow> {
     Ok(PubsubItem {
         id: row.text()?,
         sequence: row.number()?,

@@ -4,9 +4,10 @@
 use meerkat_storage::WriteResult;
 use meerkat_storage::pubsub::*;
 
-use super::SqlValue::{Blob, Number};
 use super::read::{COUNTERS, counters};
-use super::{SqlRow, SqlTransaction, list, text};
+use crate::sql::executor::SqlTransaction;
+use crate::sql::value::SqlValue::{Blob, Number};
+use crate::sql::value::{SqlRow, list, text};
 
 const CREATE: &str = "INSERT INTO pubsub_node (service, name, account) VALUES ($1, $2, nullif($3, 0)) ON CONFLICT DO NOTHING RETURNING number";
 const CONFIGURE: &str =
@@ -66,7 +67,7 @@ async fn plan<T: SqlTransaction>(sql: &mut T, change: &NodeChange) -> Result<Pla
     let at = &change.at;
     let account = change.at.account.map_or(0, |account| account.0);
     let mut generation = 0;
-    if let Some(lock) = T::DIALECT.lock
+    if let Some(lock) = T::DIALECT.lock_pubsub_node
         && let Some(mut row) = sql
             .rows(lock, &[account, at.number].map(Number))
             .await?

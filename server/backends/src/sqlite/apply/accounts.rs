@@ -1,7 +1,7 @@
-//! Account writes: creation, credentials, bans, and removal with all of an account's data.
+//! Account writes: creation, and removal with all of an account's data.
 
 use meerkat_base::time::Millis;
-use meerkat_storage::subscription::Effect;
+use meerkat_storage::subscription::{Effect, PartyJid};
 use meerkat_storage::{AccountNumber, RosterLimits, StoreError, WriteResult};
 use sqlx::SqliteConnection;
 use xmpp_core::BareJid;
@@ -9,17 +9,9 @@ use xmpp_core::date::format_utc;
 use xmpp_core::sasl::ScramSecret;
 
 use super::sides::RosterWorkingSet;
+use crate::sql::accounts::{lock_jid, set_secrets};
 use crate::sqlite::failure::{ErrorContext, WriteFailure};
 use crate::sqlite::read::contact;
-
-pub async fn number(
-    connection: &mut SqliteConnection,
-    jid: &BareJid,
-) -> Result<AccountNumber, WriteFailure> {
-    find(connection, jid)
-        .await?
-        .ok_or(WriteFailure::Refused(StoreError::no_account(jid)))
-}
 
 async fn find(
     connection: &mut SqliteConnection,
@@ -56,73 +48,6 @@ pub async fn create(
     Ok(WriteResult::Account(owner))
 }
 
-pub async fn set_secrets(
-    connection: &mut SqliteConnection,
-    owner: AccountNumber,
-    secrets: Vec<ScramSecret>,
-) -> Result<WriteResult, WriteFailure> {
-    let forget = sqlx::query("DELETE FROM secret WHERE owner = ?").bind(owner.0 as i64);
-    forget.execute(&mut *connection).await?;
-    for secret in secrets {
-        let (saslprep_stored_key, saslprep_server_key) = secret
-            .saslprep
-            .map(|keys| (keys.stored_key, keys.server_key))
-            .unzip();
-        sqlx::query(
-            "INSERT OR REPLACE INTO secret (owner, hash, salt, iterations, stored_key, server_key, saslprep_stored_key,
-                 saslprep_server_key)
-             VALUES (?, ?, ?, ?, ?, ?, ?, ?)",
-        )
-        .bind(owner.0 as i64)
-        .bind(secret.hash.name())
-        .bind(secret.salt)
-        .bind(i64::from(secret.iterations))
-        .bind(secret.stored_key)
-        .bind(secret.server_key)
-        .bind(saslprep_stored_key)
-        .bind(saslprep_server_key)
-        .execute(&mut *connection)
-        .await?;
-    }
-    Ok(WriteResult::Done)
-}
-
-pub async fn swap_secrets(
-    connection: &mut SqliteConnection,
-    jid: &BareJid,
-    expected: Vec<u8>,
-    secrets: Vec<ScramSecret>,
-) -> Result<WriteResult, WriteFailure> {
-    let owner = number(connection, jid).await?;
-    let has_expected = sqlx::query_scalar(
-        "SELECT EXISTS (SELECT 1 FROM secret WHERE owner = ? AND stored_key = ?)",
-    );
-    let has_expected: bool = has_expected
-        .bind(owner.0 as i64)
-        .bind(expected)
-        .fetch_one(&mut *connection)
-        .await?;
-    if has_expected {
-        set_secrets(connection, owner, secrets).await
-    } else {
-        Err(StoreError::password_changed(jid).into())
-    }
-}
-
-pub async fn set_ban(
-    connection: &mut SqliteConnection,
-    jid: &BareJid,
-    reason: Option<String>,
-) -> Result<WriteResult, WriteFailure> {
-    let ban = sqlx::query("UPDATE account SET banned = ? WHERE jid = ?")
-        .bind(reason)
-        .bind(jid.as_str());
-    match ban.execute(connection).await?.rows_affected() {
-        0 => Err(StoreError::no_account(jid).into()),
-        _ => Ok(WriteResult::Done),
-    }
-}
-
 /// Removes an account. Its data is deleted through foreign keys. Its messages are deleted shortly
 /// afterwards in batches, and are inaccessible until then.
 pub async fn remove(
@@ -130,7 +55,7 @@ pub async fn remove(
     named: &ErrorContext,
     jid: BareJid,
 ) -> Result<(AccountNumber, Vec<Effect>), WriteFailure> {
-    let owner = number(connection, &jid).await?;
+    let owner = lock_jid(connection, &jid).await?;
     let contacts: Vec<String> =
         sqlx::query_scalar("SELECT contact FROM roster WHERE owner = ? ORDER BY contact")
             .bind(owner.0 as i64)
@@ -144,9 +69,10 @@ pub async fn remove(
     let mut sides = RosterWorkingSet::of(connection, named, &pairs).await?;
     let mut effects = Vec::new();
     for contact in &contacts {
-        let contact = (contact.clone(), sides.has(contact));
+        let own = PartyJid::new(jid.clone(), true);
+        let contact = PartyJid::new(contact.clone(), sides.has(contact));
         let mut pair = sides
-            .pair(connection, (jid.clone(), true), contact, RosterLimits::NONE)
+            .pair(connection, own, contact, RosterLimits::NONE)
             .await?;
         effects.extend(pair.remove_account());
         sides.put_back(pair);

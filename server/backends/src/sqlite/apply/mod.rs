@@ -5,7 +5,6 @@
 
 mod accounts;
 mod cold;
-mod files;
 mod items;
 mod messages;
 mod rooms;
@@ -14,7 +13,10 @@ pub mod sides;
 
 use meerkat_base::time::Millis;
 use meerkat_storage::outbox::AccountEvent;
-use meerkat_storage::{AccountNumber, Finish, MessageId, StoreError, Write, WriteResult};
+use meerkat_storage::subscription::PartyJid;
+use meerkat_storage::{
+    AccountNumber, ColdChange, Finish, MessageId, StoreError, Write, WriteResult,
+};
 use sqlx::SqliteConnection;
 use xmpp_core::BareJid;
 
@@ -24,7 +26,7 @@ use super::logouts::{self, Logout};
 use super::outbox::{self, Events};
 use super::schema;
 use super::writer::time;
-use crate::sql::pubsub;
+use crate::sql;
 use sides::RosterWorkingSet;
 
 /// A write requested by the server, or an internal operation of the store.
@@ -133,6 +135,7 @@ pub async fn apply(
                     Ok(written)
                 }
                 Err(WriteFailure::Refused(error)) => Err(error),
+                Err(WriteFailure::Damaged(error)) => Err(named.damaged(error)),
                 Err(WriteFailure::Broken(error)) => return Err(error),
             },
         );
@@ -191,16 +194,6 @@ async fn apply_write(
             time,
             roster_epoch,
         } => accounts::create(connection, jid, secrets, time, roster_epoch).await,
-        Write::SetSecrets { jid, secrets } => {
-            let owner = accounts::number(connection, &jid).await?;
-            accounts::set_secrets(connection, owner, secrets).await
-        }
-        Write::SwapSecrets {
-            jid,
-            expected,
-            secrets,
-        } => accounts::swap_secrets(connection, &jid, expected, secrets).await,
-        Write::SetBan { jid, reason } => accounts::set_ban(connection, &jid, reason).await,
         Write::RemoveAccount { jid } => {
             let (owner, effects) = accounts::remove(connection, named, jid).await?;
             removed.push(owner);
@@ -232,7 +225,7 @@ async fn apply_write(
             name,
             groups,
             limit,
-        } => roster::set(connection, named, owner, contact, (name, groups), limit).await,
+        } => roster::set(connection, named, owner, contact, name, groups, limit).await,
         Write::PutRosterItem { owner, item, limit } => {
             roster::put(connection, named, owner, item, limit).await
         }
@@ -240,7 +233,7 @@ async fn apply_write(
             owner,
             contact,
             contact_is_local,
-        } => roster::remove(connection, named, owner, (contact, contact_is_local)).await,
+        } => roster::remove(connection, named, owner, contact, contact_is_local).await,
         Write::Subscribe {
             from,
             to,
@@ -250,45 +243,13 @@ async fn apply_write(
             stanza,
             limits,
         } => {
-            let from = (from, from_is_local);
-            let to = (to, to_is_local);
+            let from = PartyJid::new(from, from_is_local);
+            let to = PartyJid::new(to, to_is_local);
             let mut pair = sides.pair(connection, from, to, limits).await?;
             let effects = pair.send(verb, &stanza)?;
             let written = pair.written(effects);
             sides.put_back(pair);
             Ok(written)
-        }
-        Write::Block { owner, jids, limit } => {
-            items::block(connection, named, owner, jids, limit).await
-        }
-        Write::Unblock { owner, jids } => items::unblock(connection, named, owner, jids).await,
-        Write::SetItem {
-            owner,
-            collection,
-            key,
-            value,
-            limit_bytes,
-        } => items::set(connection, owner, (&collection, &key), &value, limit_bytes).await,
-        Write::RemoveItem {
-            owner,
-            collection,
-            key,
-        } => items::remove(connection, owner, (&collection, &key)).await,
-        Write::SwapItem {
-            owner,
-            collection,
-            key,
-            expected,
-            value,
-            limit_bytes,
-        } => {
-            items::expect(connection, owner, (&collection, &key), expected.as_deref()).await?;
-            match value {
-                Some(value) => {
-                    items::set(connection, owner, (&collection, &key), &value, limit_bytes).await
-                }
-                None => items::remove(connection, owner, (&collection, &key)).await,
-            }
         }
         Write::SetSharedItem {
             collection,
@@ -296,12 +257,6 @@ async fn apply_write(
             value,
             limit,
         } => items::set_shared(connection, &collection, &key, &value, limit).await,
-        Write::SwapSharedItem {
-            collection,
-            key,
-            expected,
-            value,
-        } => items::swap_shared(connection, &collection, &key, expected.as_deref(), &value).await,
         Write::PurgeArchive {
             owner,
             before,
@@ -309,13 +264,6 @@ async fn apply_write(
         } => Ok(WriteResult::Dropped(
             purge(connection, owner, before, limit).await?,
         )),
-        Write::GrantFile { file, quota } => files::grant(connection, file, quota).await,
-        Write::StoreFile {
-            name,
-            blob,
-            media_type,
-        } => files::store(connection, &name, &blob, media_type).await,
-        Write::RemoveFile { name } => files::remove(connection, &name).await,
         Write::ConfirmEvents { places } => outbox::confirm(connection, &places).await,
         Write::DiscardEvents {
             bytes,
@@ -324,22 +272,7 @@ async fn apply_write(
         } => outbox::discard(connection, bytes, before, limit).await,
         Write::Retract { id, tombstone, .. } => messages::replace(connection, id, &tombstone).await,
         Write::Room(write) => rooms::apply(connection, named, write, removed).await,
-        Write::Pubsub(write) => pubsub::apply(connection, write).await,
-        Write::Cold(change) => cold::apply(connection, change).await,
-        Write::WithLease { lease, .. } => Err(StoreError::lease_lost(lease.job.name()).into()),
+        Write::Cold(ColdChange::Add { file, parts }) => cold::add(connection, file, &parts).await,
+        write => sql::apply(connection, write).await,
     }
-}
-
-/// Fails if the account does not exist.
-async fn exists(
-    connection: &mut SqliteConnection,
-    owner: AccountNumber,
-) -> Result<(), WriteFailure> {
-    let found: Option<i64> = sqlx::query_scalar("SELECT number FROM account WHERE number = ?")
-        .bind(owner.0 as i64)
-        .fetch_optional(connection)
-        .await?;
-    found
-        .map(|_| ())
-        .ok_or(WriteFailure::Refused(StoreError::no_owner(owner)))
 }

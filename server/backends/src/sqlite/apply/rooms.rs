@@ -3,7 +3,8 @@
 use meerkat_storage::{AccountNumber, ItemChange, RoomWrite, WriteResult};
 use sqlx::SqliteConnection;
 
-use super::{accounts, exists, messages};
+use super::{accounts, messages};
+use crate::sql::accounts::lock;
 use crate::sqlite::failure::{ErrorContext, WriteFailure};
 
 pub async fn apply(
@@ -21,14 +22,14 @@ pub async fn apply(
             return Ok(created);
         }
         RoomWrite::Change { fence, items } => {
-            exists(connection, fence.room).await?;
+            lock(connection, fence.room).await?;
             change_items(connection, fence.room, items).await?;
         }
         RoomWrite::Retract { id, tombstone, .. } => {
             return messages::replace(connection, id, &tombstone).await;
         }
         RoomWrite::Remove { fence, jid } => {
-            exists(connection, fence.room).await?;
+            lock(connection, fence.room).await?;
             removed.push(accounts::remove(connection, named, jid).await?.0);
         }
     }

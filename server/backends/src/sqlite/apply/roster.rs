@@ -1,5 +1,6 @@
 //! Roster writes: changes to one account's items, and removals, which affect two rosters.
 
+use meerkat_storage::subscription::PartyJid;
 use meerkat_storage::{AccountNumber, RosterItem, RosterLimits, StoreError, WriteResult};
 use sqlx::SqliteConnection;
 use xmpp_core::BareJid;
@@ -14,7 +15,8 @@ pub async fn set(
     named: &ErrorContext,
     owner: AccountNumber,
     contact: BareJid,
-    (name, groups): (String, Vec<String>),
+    name: String,
+    groups: Vec<String>,
     limit: u32,
 ) -> Result<WriteResult, WriteFailure> {
     list(connection, named, owner, contact.clone(), limit, |before| {
@@ -80,11 +82,18 @@ pub async fn remove(
     connection: &mut SqliteConnection,
     named: &ErrorContext,
     owner: BareJid,
-    contact: (BareJid, bool),
+    contact: BareJid,
+    contact_is_local: bool,
 ) -> Result<WriteResult, WriteFailure> {
-    let mut sides = RosterWorkingSet::of(connection, named, &[[&owner, &contact.0]]).await?;
+    let mut sides = RosterWorkingSet::of(connection, named, &[[&owner, &contact]]).await?;
+    let contact = PartyJid::new(contact, contact_is_local);
     let mut pair = sides
-        .pair(connection, (owner, true), contact, RosterLimits::NONE)
+        .pair(
+            connection,
+            PartyJid::new(owner, true),
+            contact,
+            RosterLimits::NONE,
+        )
         .await?;
     let effects = pair.remove()?;
     let written = pair.written(effects);

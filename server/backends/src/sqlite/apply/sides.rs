@@ -8,7 +8,7 @@ use std::fmt::Write;
 
 use ahash::HashMap;
 use meerkat_storage::roster::REMEMBERED_REMOVALS;
-use meerkat_storage::subscription::{Pair, Party, RosterLocation, Side};
+use meerkat_storage::subscription::{Pair, Party, PartyJid, RosterLocation, Side};
 use meerkat_storage::{AccountNumber, RosterItem, RosterLimits, RosterVersion, StoreError};
 use sqlx::{AssertSqlSafe, Sqlite, SqliteConnection};
 use xmpp_core::BareJid;
@@ -179,13 +179,12 @@ impl RosterWorkingSet {
         row.map_or(Ok(None), |row| row.item.clone())
     }
 
-    /// Returns both parties of a subscription. The flag beside each JID is true if its domain is
-    /// local.
+    /// Returns both parties of a subscription.
     pub async fn pair(
         &mut self,
         connection: &mut SqliteConnection,
-        from: (BareJid, bool),
-        to: (BareJid, bool),
+        from: PartyJid,
+        to: PartyJid,
         limits: RosterLimits,
     ) -> Result<Pair, WriteFailure> {
         // `from` may gain an item, and `to` a request.
@@ -197,16 +196,16 @@ impl RosterWorkingSet {
             items: u32::MAX,
             ..limits
         };
-        let from_home = self.home(connection, &from, &to.0, items).await?;
-        let to_home = self.home(connection, &to, &from.0, requests).await?;
+        let from_home = self.home(connection, &from, &to.jid, items).await?;
+        let to_home = self.home(connection, &to, &from.jid, requests).await?;
         let from = Party {
-            jid: from.0,
+            jid: from.jid,
             home: from_home,
         };
         Ok(Pair {
             from,
             to: Party {
-                jid: to.0,
+                jid: to.jid,
                 home: to_home,
             },
             limits,
@@ -216,11 +215,12 @@ impl RosterWorkingSet {
     async fn home(
         &mut self,
         connection: &mut SqliteConnection,
-        (jid, local): &(BareJid, bool),
+        party: &PartyJid,
         contact: &BareJid,
         limits: RosterLimits,
     ) -> Result<RosterLocation, WriteFailure> {
-        if !local {
+        let jid = &party.jid;
+        if !party.is_local {
             return Ok(RosterLocation::Remote);
         }
         let Some(owner) = self.owners.get(jid) else {

@@ -6,41 +6,7 @@ use xmpp_core::sasl::{ScramHash, ScramSecret};
 use xmpp_core::{BareJid, Jid};
 
 use super::*;
-
-/// Every table with per-account data, and the column that identifies the account. **Add each new
-/// table here or to `UNOWNED`**, and populate it in `populate`.
-const OWNED: [(&str, &str); 15] = [
-    ("pubsub_node", "account"),
-    ("pubsub_usage", "account"),
-    // Each account has one PubSub node, which therefore has the same number.
-    ("pubsub_item", "node"),
-    ("pubsub_entity", "node"),
-    ("account", "number"),
-    ("secret", "owner"),
-    ("roster", "owner"),
-    ("roster_removed", "owner"),
-    ("blocked", "owner"),
-    ("item", "owner"),
-    ("waiting", "owner"),
-    ("archive", "owner"),
-    ("cold_part", "owner"),
-    ("run", "owner"),
-    // The row stays, without an owner, until its blob is deleted.
-    ("file", "owner"),
-];
-/// The tables without per-account data. A message belongs to the accounts that have entries for it,
-/// and the outbox drains by itself.
-const UNOWNED: [&str; 9] = [
-    "progress",
-    "account_removed",
-    "shared_item",
-    "shared_secret",
-    "message",
-    "outbox",
-    "cold_file",
-    "cold_note",
-    "meerkat_schema",
-];
+use crate::sql::tables::{self, Database, Ownership};
 
 const ROMEO: &str = "romeo.of.verona@montague.example";
 const JULIET: &str = "juliet@capulet.example";
@@ -106,11 +72,11 @@ async fn populate(store: &Sqlite, jid: &str, contact: &str) -> AccountNumber {
     let jids = vec![Jid::parse("tybalt@elsewhere.example").expect("a JID")];
     done(
         store,
-        Write::Block {
+        Write::SmallTable(SmallTableWrite::Block {
             owner,
             jids,
             limit: 9,
-        },
+        }),
     )
     .await;
     let value = Bytes::from(format!("<x>{jid}</x>"));
@@ -286,45 +252,31 @@ async fn account_removal_covers_every_table() {
     let romeo = populate(&store, ROMEO, JULIET).await;
     let juliet = populate(&store, JULIET, ROMEO).await;
     save_messages(&store, romeo, juliet).await;
-    let tables = place
-        .texts("SELECT name FROM sqlite_schema WHERE type = 'table' AND name NOT LIKE 'sqlite_%'")
-        .await;
-    for table in &tables {
-        let is_owned = OWNED.iter().any(|(owned, _)| owned == table);
-        assert!(
-            is_owned || UNOWNED.contains(&table.as_str()),
-            "the table {table} is not classified as per-account or shared"
-        );
-        if !is_owned {
-            let columns = format!("SELECT name FROM pragma_table_info('{table}')");
-            for column in place.texts(&columns).await {
-                let is_address = ["owner", "jid", "contact", "account", "domain", "user"]
-                    .contains(&column.as_str());
-                assert!(
-                    !is_address,
-                    "{table}.{column} suggests that the table belongs to accounts"
-                );
-            }
+    let mut populated = Vec::new();
+    for table in tables::of(Database::Sqlite) {
+        let column = match table.ownership {
+            Ownership::Cascade(column) | Ownership::Explicit(column) => column,
+            // Each account has one PubSub node, which therefore has the same number.
+            Ownership::Parent(column) => column,
+            Ownership::Unowned | Ownership::Entries => continue,
+        };
+        let name = table.name;
+        let rows = format!("SELECT count(*) FROM {name} WHERE {column} = {}", romeo.0);
+        if place.sql(&rows).await > 0 {
+            populated.push(rows);
+        } else {
+            // A foreign key is checked without rows, by `declarations_match_the_migrations`.
+            assert!(
+                table.cascading_column().is_some(),
+                "Romeo has no rows in {name}, so the test does not cover it"
+            );
         }
     }
-    assert_eq!(tables.len(), OWNED.len() + UNOWNED.len(), "{tables:?}");
-    let rows = |table: &str, column: &str| {
-        format!("SELECT count(*) FROM {table} WHERE {column} = {}", romeo.0)
-    };
-    for (table, column) in OWNED {
-        assert!(
-            place.sql(&rows(table, column)).await > 0,
-            "Romeo has no rows in {table}, so the test does not cover it"
-        );
-    }
+    assert!(populated.len() >= 15, "{populated:#?}");
     done(&store, Write::RemoveAccount { jid: bare(ROMEO) }).await;
     finish(&store).await;
-    for (table, column) in OWNED {
-        assert_eq!(
-            place.sql(&rows(table, column)).await,
-            0,
-            "Romeo left something in {table}"
-        );
+    for rows in populated {
+        assert_eq!(place.sql(&rows).await, 0, "Romeo left something: {rows}");
     }
     // The cold file is marked for rewriting without his messages.
     assert_eq!(place.sql("SELECT stale FROM cold_file").await, 1);
@@ -338,16 +290,13 @@ async fn account_removal_covers_every_table() {
     assert_eq!(hers.len(), 2);
     assert_eq!(place.sql("SELECT count(*) FROM message").await, 2);
     assert_eq!(store.verify_archives().await.expect("reads").faults(), 0);
-    for table in tables {
-        let columns = place
-            .texts(&format!("SELECT name FROM pragma_table_info('{table}')"))
-            .await;
-        for column in columns {
+    for table in tables::of(Database::Sqlite) {
+        for (column, _) in table.columns_in(Database::Sqlite) {
+            let table = table.name;
             let named = format!(
                 "SELECT count(*) FROM {table} WHERE instr(CAST({column} AS TEXT), '{ROMEO}') > 0"
             );
-            let is_hers =
-                [("message", "stanza"), ("roster", "contact")].contains(&(&*table, &*column));
+            let is_hers = [("message", "stanza"), ("roster", "contact")].contains(&(table, column));
             let found = place.sql(&named).await;
             assert_eq!(found > 0, is_hers, "{found} times in {table}.{column}");
         }

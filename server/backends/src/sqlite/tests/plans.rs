@@ -1,8 +1,10 @@
 //! Tests that the archive and roster statements use indexes, and never scan a whole table.
 
+use meerkat_storage::archive::PageEnd;
 use sqlx::Row;
 
 use super::*;
+use crate::sql::cold::{select_files, select_parts};
 use crate::sqlite::apply::sides::sides_of;
 use crate::sqlite::{archive, cold, delete, logouts, outbox, text, verify, writer};
 
@@ -118,16 +120,11 @@ fn statements() -> Vec<(&'static str, Vec<&'static str>)> {
         ),
     ];
     let file = "SEARCH cold_file USING INTEGER PRIMARY KEY (rowid";
-    all.extend(cold::PARTS.map(|sql| {
-        (
-            sql,
-            vec![
-                "SEARCH cold_part USING PRIMARY KEY (owner=? AND last>?)",
-                file,
-            ],
-        )
-    }));
-    all.extend(cold::FILES.map(|sql| (sql, vec!["SEARCH cold_file"])));
+    let part = "SEARCH cold_part USING PRIMARY KEY (owner=? AND last>?)";
+    let parts = [PageEnd::Oldest, PageEnd::Newest].map(select_parts);
+    all.extend(parts.map(|sql| (&*sql.leak(), vec![part, file])));
+    let files = [false, true].map(select_files);
+    all.extend(files.map(|sql| (&*sql.leak(), vec!["SEARCH cold_file"])));
     all.extend(archive::OF_ALL.map(|sql| (sql, vec![BY_OWNER, MESSAGE])));
     all.extend(archive::OF_PEER.map(|sql| (sql, vec![BY_RUN, OF_RUN, MESSAGE])));
     all.extend(archive::OF_IDS.map(|sql| {

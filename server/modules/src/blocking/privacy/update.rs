@@ -8,7 +8,7 @@ use meerkat_router::account_cache::AccountInfo;
 use meerkat_router::account_cache::privacy::{COLLECTION, KEY, PrivacyLists};
 use meerkat_router::{Router, retry_later_error, stanza_error};
 use meerkat_storage::records::{decode, encode};
-use meerkat_storage::{StoreError, Write};
+use meerkat_storage::{SmallTableWrite, StoreError, Write};
 use meerkat_telemetry::limit::LimitKind;
 use xmpp_core::{Jid, StanzaError};
 
@@ -68,7 +68,12 @@ async fn store(
             .item(owner, COLLECTION, KEY)
             .await
             .map_err(failed)?;
-        let blocked = router.store().blocked(owner).await.map_err(failed)?;
+        let blocked = router
+            .store()
+            .small_tables()
+            .blocked(owner)
+            .await
+            .map_err(failed)?;
         let stored: Option<PrivacyLists> = expected
             .as_deref()
             .map(decode)
@@ -132,11 +137,11 @@ async fn replace_block_list(
         let jids = new.difference(old).cloned().collect();
         write(
             account,
-            Write::Block {
+            Write::SmallTable(SmallTableWrite::Block {
                 owner,
                 jids,
                 limit: u32::MAX,
-            },
+            }),
             router,
         )
         .await?;
@@ -144,10 +149,10 @@ async fn replace_block_list(
     if !old.is_subset(new) {
         write(
             account,
-            Write::Unblock {
+            Write::SmallTable(SmallTableWrite::Unblock {
                 owner,
                 jids: old.difference(new).cloned().collect(),
-            },
+            }),
             router,
         )
         .await?;

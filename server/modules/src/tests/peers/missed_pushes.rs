@@ -5,7 +5,7 @@
 use std::time::Duration;
 
 use cluster::NodeId;
-use meerkat_storage::{RosterItem, Write};
+use meerkat_storage::{RosterItem, SmallTableWrite, Write};
 
 use super::stale_table::keep_busy;
 use crate::testing::{Client, TestCluster, bare};
@@ -218,11 +218,11 @@ async fn change_committed_by_a_failed_node_reaches_the_accounts_other_clients() 
     let jids = vec![crate::testing::bare("paris@example.com").jid()];
     meerkat_storage::Store::write(
         &*cluster.store,
-        Write::Block {
+        Write::SmallTable(SmallTableWrite::Block {
             owner,
             jids,
             limit: 10,
-        },
+        }),
     )
     .await
     .expect("a store");

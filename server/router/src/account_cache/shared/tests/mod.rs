@@ -6,7 +6,7 @@ use std::collections::HashMap;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use meerkat_storage::memory::MemoryStore;
-use meerkat_storage::{AccountNumber, Rosters, Store, StoreError, Write, WriteResult};
+use meerkat_storage::{AccountNumber, SmallTableWrite, Store, StoreError, Write, WriteResult};
 use parking_lot::Mutex;
 use rand::rngs::StdRng;
 use rand::{Rng, SeedableRng};
@@ -80,13 +80,20 @@ impl Fixture {
     async fn block(&self, node: usize) {
         let accounts = &self.nodes[node].0;
         let change = accounts.begin(std::slice::from_ref(&self.juliet)).await;
-        let next = self.store.blocked(self.number).await.expect("a list").len() + 1;
+        let next = self
+            .store
+            .small_tables()
+            .blocked(self.number)
+            .await
+            .expect("a list")
+            .len()
+            + 1;
         let jids = vec![Jid::parse(&format!("a{next}@b")).expect("valid JID")];
-        let write = Write::Block {
+        let write = Write::SmallTable(SmallTableWrite::Block {
             owner: self.number,
             jids,
             limit: u32::MAX,
-        };
+        });
         let written = self.store.write(write).await;
         change.end(&written, &[]).await;
         self.announced.fetch_max(next, Ordering::SeqCst);
@@ -239,11 +246,11 @@ async fn change_that_was_never_ended_is_visible() {
     let jids = vec![Jid::parse("a1@b").expect("valid JID")];
     fixture
         .store
-        .write(Write::Block {
+        .write(Write::SmallTable(SmallTableWrite::Block {
             owner: fixture.number,
             jids,
             limit: 10,
-        })
+        }))
         .await
         .expect("writes");
     drop(change);
@@ -284,11 +291,11 @@ async fn unanswered_change_that_commits_late_is_visible() {
         let jids = vec![Jid::parse("a1@b").expect("valid JID")];
         fixture
             .store
-            .write(Write::Block {
+            .write(Write::SmallTable(SmallTableWrite::Block {
                 owner: fixture.number,
                 jids,
                 limit: 10,
-            })
+            }))
             .await
             .expect("writes");
         fixture.announced.store(1, Ordering::SeqCst);

@@ -1,7 +1,5 @@
 //! Reads. Each read is one statement on a pooled connection, and sees all earlier commits.
 
-mod items;
-
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -9,9 +7,9 @@ use meerkat_base::time::Millis;
 use meerkat_storage::*;
 use sqlx::sqlite::SqliteRow;
 use sqlx::{Connection, FromRow};
+use xmpp_core::BareJid;
 use xmpp_core::date::parse_utc;
 use xmpp_core::sasl::{ScramHash, ScramKeys, ScramSecret};
-use xmpp_core::{BareJid, Jid};
 
 use super::Sqlite;
 use super::apply::Change;
@@ -187,16 +185,6 @@ impl Rosters for Sqlite {
                 .into_iter()
                 .map(|(jid, stanza)| Ok((contact(&jid, &self.context)?, stanza.into())));
             requests.collect()
-        })
-    }
-
-    fn blocked<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, Vec<Jid>> {
-        Box::pin(async move {
-            let sql = "SELECT jid FROM blocked WHERE owner = ? ORDER BY jid";
-            let rows: Vec<(String,)> = self.all(sqlx::query_as(sql).bind(owner.0 as i64)).await?;
-            rows.iter()
-                .map(|row| full_jid(&row.0, &self.context))
-                .collect()
         })
     }
 }
@@ -480,14 +468,8 @@ pub fn contact(text: &str, named: &ErrorContext) -> Result<BareJid, StoreError> 
         .map_err(|error| named.damaged(format!("invalid JID {text:?}: {error}")))
 }
 
-pub fn full_jid(text: &str, named: &ErrorContext) -> Result<Jid, StoreError> {
-    Jid::parse_stored(text).map_err(|error| named.damaged(format!("invalid JID {text:?}: {error}")))
-}
-
-fn account(
-    (number, jid, created, banned): AccountRow,
-    named: &ErrorContext,
-) -> Result<Account, StoreError> {
+fn account(row: AccountRow, named: &ErrorContext) -> Result<Account, StoreError> {
+    let (number, jid, created, banned) = row;
     let jid = contact(&jid, named)?;
     let created = millis(&created, named)?;
     Ok(Account {

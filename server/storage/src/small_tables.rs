@@ -1,0 +1,59 @@
+//! Tables that need only a few reads and writes, and therefore no module of their own: so far, the
+//! block lists.
+//!
+//! Every store passes [`SmallTables`] and [`SmallTableWrite`] on as a whole, so a new table here
+//! changes no wrapper and no dispatch. See `docs/development/adding-a-table.md`.
+
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+use xmpp_core::Jid;
+
+use crate::{AccountNumber, StoreError, StoreFut};
+
+/// Read access to the small tables.
+pub trait SmallTables: Send + Sync {
+    /// Returns the block list (XEP-0191), ordered by JID.
+    fn blocked(&self, owner: AccountNumber) -> StoreFut<'_, Vec<Jid>>;
+}
+
+/// A change to one of the small tables.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub enum SmallTableWrite {
+    /// Adds JIDs to the block list, all or none. `WriteResult::Jids` lists those that are new.
+    /// Fails with `Conflict` if a new JID is longer than `refusal::KEY_BYTES`.
+    Block {
+        /// The account that owns the block list.
+        owner: AccountNumber,
+        /// The JIDs to block.
+        jids: Vec<Jid>,
+        /// The maximum number of entries. Exceeding it fails with `Full`.
+        limit: u32,
+    },
+    /// Removes JIDs from the block list. `WriteResult::Jids` lists those that were on it.
+    Unblock {
+        /// The account that owns the block list.
+        owner: AccountNumber,
+        /// The JIDs to unblock. If empty, the whole list is cleared.
+        jids: Vec<Jid>,
+    },
+}
+
+/// An account's rows in one table, for the export of its personal data.
+pub struct ExportedRows {
+    /// The key in the exported document.
+    pub key: &'static str,
+    /// One value for each row.
+    pub rows: Vec<Value>,
+}
+
+/// Returns an account's personal data in the small tables.
+pub async fn export(
+    tables: &dyn SmallTables,
+    owner: AccountNumber,
+) -> Result<Vec<ExportedRows>, StoreError> {
+    let blocked = tables.blocked(owner).await?;
+    Ok(vec![ExportedRows {
+        key: "blocked",
+        rows: blocked.iter().map(|jid| json!(jid.as_str())).collect(),
+    }])
+}
