@@ -23,14 +23,13 @@ pub(crate) fn overlay(
     environment: &[(OsString, OsString)],
     problems: &mut Vec<ConfigError>,
 ) {
-    let variables: Vec<(&str, &OsString)> = environment
+    let mut variables: Vec<(&str, &OsString)> = environment
         .iter()
         .filter_map(|(name, value)| Some((name.to_str()?, value)))
         .filter(|(name, _)| name.starts_with(PREFIX))
         .collect();
     let names: BTreeSet<&str> = variables.iter().map(|(name, _)| *name).collect();
-    // Sorted by name, so that list entries are applied in index order.
-    let variables: BTreeMap<&str, &OsString> = variables.into_iter().collect();
+    variables.sort_by_cached_key(|(name, _)| sort_key(name));
 
     for (name, value) in variables {
         let bare_name = name
@@ -57,6 +56,14 @@ pub(crate) fn overlay(
             });
         }
     }
+}
+
+/// Orders names by their parts, and indexes by value, because entry 10 can only be appended to a
+/// list after entry 9.
+fn sort_key(name: &str) -> Vec<(Option<usize>, &str)> {
+    name.split("__")
+        .map(|part| (part.parse().ok(), part))
+        .collect()
 }
 
 fn text(value: &OsString, is_file: bool) -> Result<String, ConfigErrorKind> {

@@ -199,3 +199,21 @@ fn disabling_registration_by_variable_disables_self_service() {
         "{ enabled = false }"
     )]));
 }
+
+#[test]
+fn variables_append_more_than_ten_entries_to_a_list() {
+    let ports: Vec<u16> = (6000..6012).collect();
+    let owned: Vec<(String, String)> = (1..ports.len())
+        .map(|index| {
+            let name = format!("MEERKAT__LISTEN__C2S__{index}__PORT");
+            (name, ports[index].to_string())
+        })
+        .collect();
+    let variables: Vec<(&str, &str)> = owned
+        .iter()
+        .map(|(name, value)| (name.as_str(), value.as_str()))
+        .collect();
+    let config = read_with("[[listen.c2s]]\nport = 6000\n", &variables).unwrap();
+    let listeners = config.listen.c2s.iter();
+    assert_eq!(Vec::from_iter(listeners.map(|c2s| c2s.port)), ports);
+}
