@@ -30,17 +30,20 @@ pub fn diagnose(config: &Config, data_dir: &Path, is_server: bool) -> Vec<Findin
 
 fn disk(data_dir: &Path, denied: Option<Denied>) -> Vec<Finding> {
     // A directory that does not exist yet will be created on the disk of its nearest ancestor.
-    let Some(folder) = data_dir.ancestors().find(|folder| folder.is_dir()) else {
+    // The last ancestor of a relative path is empty, and stands for the working directory.
+    let mut ancestors = data_dir.ancestors().map(|folder| {
+        if folder.as_os_str().is_empty() {
+            Path::new(".")
+        } else {
+            folder
+        }
+    });
+    let Some(folder) = ancestors.find(|folder| folder.is_dir()) else {
         return vec![Finding::failed(
             "disk",
             format!("{} cannot be created", data_dir.display()),
             "specify another data directory",
         )];
-    };
-    let folder = if folder.as_os_str().is_empty() {
-        Path::new(".")
-    } else {
-        folder
     };
     let mut findings = vec![free_space(data_dir, folder)];
     if let Some(denied) = denied {
@@ -151,5 +154,16 @@ fn open_files(config: &Config, is_server: bool) -> Finding {
         Finding::ok("limits", seen)
     } else {
         Finding::warning("limits", seen, budget.advice())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn missing_relative_data_directory_is_checked_on_the_current_disk() {
+        let findings = format!("{:?}", disk(Path::new("missing/data"), None));
+        assert!(findings.contains("free"), "{findings}");
     }
 }
