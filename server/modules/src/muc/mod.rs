@@ -48,7 +48,7 @@ use occupant::OccupantSession;
 use remote_rooms::RemoteRooms;
 use replica::{Event, ReplicaHandle, Waiter};
 use room::Claims;
-use wire::{Action, Outcome, PeerMessage, Request, ToOwner, ToReplica};
+use wire::{Action, Outcome, Request, RoomPeerMessage, ToOwner, ToReplica};
 
 /// How long an empty room stays in memory after its last use.
 const IDLE_TIMEOUT: Duration = Duration::from_secs(60);
@@ -192,9 +192,9 @@ impl Rooms {
         &self,
         node: NodeId,
         room: &BareJid,
-        message: PeerMessage,
+        message: RoomPeerMessage,
         router: &Arc<Router>,
-    ) -> Option<PeerMessage> {
+    ) -> Option<RoomPeerMessage> {
         if node == router.node() {
             self.receive(node, room, message, router);
             return None;
@@ -204,14 +204,20 @@ impl Rooms {
         (!is_taken).then_some(message)
     }
 
-    fn receive(&self, from: NodeId, room: &BareJid, message: PeerMessage, router: &Arc<Router>) {
+    fn receive(
+        &self,
+        from: NodeId,
+        room: &BareJid,
+        message: RoomPeerMessage,
+        router: &Arc<Router>,
+    ) {
         let answer = match message {
-            PeerMessage::ToOwner(message) => self
+            RoomPeerMessage::ToOwner(message) => self
                 .receive_as_owner(from, room, message, router)
-                .map(PeerMessage::ToReplica),
-            PeerMessage::ToReplica(message) => self
+                .map(RoomPeerMessage::ToReplica),
+            RoomPeerMessage::ToReplica(message) => self
                 .receive_as_replica(from, room, message, router)
-                .map(PeerMessage::ToOwner),
+                .map(RoomPeerMessage::ToOwner),
         };
         if let Some(answer) = answer {
             self.send(from, room, answer, router);

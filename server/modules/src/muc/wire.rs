@@ -15,7 +15,7 @@ use super::log::{Mark, Message, RequestId};
 use super::occupant::{Occupant, OccupantSession, PresenceDetails};
 
 #[derive(Serialize, Deserialize)]
-pub enum PeerMessage {
+pub enum RoomPeerMessage {
     ToOwner(ToOwner),
     ToReplica(ToReplica),
 }

@@ -12,7 +12,7 @@ use xmpp_core::{BareJid, StanzaError};
 
 use super::access::Affiliation;
 use super::config::NodeConfig;
-use super::events::{PeerMessage, PendingRead};
+use super::events::{PendingRead, PubsubPeerMessage};
 use super::node::{Node, NodeCursor, affiliate, subscriber};
 use super::{Pubsub, Request};
 
@@ -31,7 +31,7 @@ impl OnPubsub for PubsubHooks {
 
     fn on_presence_granted(&self, account: &BareJid, viewer: &BareJid, router: &Arc<Router>) {
         self.0.broadcast(
-            PeerMessage::ScheduleRead(
+            PubsubPeerMessage::ScheduleRead(
                 viewer.jid(),
                 account.clone(),
                 PendingRead::LastItemsOf(account.clone()),
@@ -51,8 +51,10 @@ impl OnAccountRemoval for PubsubHooks {
     }
 
     fn on_account_removed(&self, account: &BareJid, router: &Arc<Router>) {
-        self.0
-            .broadcast(PeerMessage::InvalidateLastItems(account.clone()), router);
+        self.0.broadcast(
+            PubsubPeerMessage::InvalidateLastItems(account.clone()),
+            router,
+        );
     }
 }
 

@@ -24,7 +24,7 @@ use xmpp_core::{BareJid, Jid, Stanza, Type};
 use super::link::{EstimateSize, Inbox, Link, RETRY};
 use super::log::RequestId;
 use super::occupant::{Occupant, OccupantSession, avatar_update};
-use super::wire::{Action, Entry, Item, Outcome, PeerMessage, Request, ToOwner, ToReplica};
+use super::wire::{Action, Entry, Item, Outcome, Request, RoomPeerMessage, ToOwner, ToReplica};
 use super::{IDLE_TIMEOUT, Rooms, is_light, temporary_error};
 use catch_up::CatchUp;
 use follower::Follower;
@@ -324,10 +324,10 @@ impl Replica {
             match self.rooms.send(
                 node,
                 &self.view.room,
-                PeerMessage::ToOwner(ToOwner::Slice(slice)),
+                RoomPeerMessage::ToOwner(ToOwner::Slice(slice)),
                 &self.router,
             )? {
-                PeerMessage::ToOwner(ToOwner::Slice(slice)) => Some(slice),
+                RoomPeerMessage::ToOwner(ToOwner::Slice(slice)) => Some(slice),
                 _ => None,
             }
         });

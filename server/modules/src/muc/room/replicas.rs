@@ -15,7 +15,7 @@ use crate::muc::link::{Link, Slice, boot_of};
 use crate::muc::log::{Log, Mark, Message};
 use crate::muc::occupant::{Occupant, OccupantSession, PresenceDetails};
 use crate::muc::wire::{
-    Direct, Entry, Item, Outcome, PeerMessage, Position, RoomState, ToOwner, ToReplica,
+    Direct, Entry, Item, Outcome, Position, RoomPeerMessage, RoomState, ToOwner, ToReplica,
 };
 
 /// How long the room waits for the reports of the nodes that it called. The occupants of a node
@@ -139,7 +139,7 @@ impl Room {
             self.rooms.send(
                 node,
                 &self.jid,
-                PeerMessage::ToReplica(ToReplica::Detached(slice.token)),
+                RoomPeerMessage::ToReplica(ToReplica::Detached(slice.token)),
                 &router,
             );
             return;
@@ -177,7 +177,7 @@ impl Room {
             self.rooms.send(
                 link.node,
                 &self.jid,
-                PeerMessage::ToReplica(ToReplica::Detached(link.token)),
+                RoomPeerMessage::ToReplica(ToReplica::Detached(link.token)),
                 &self.router,
             );
             self.requests.retain(|((from, _), _)| *from != link.node);
@@ -249,7 +249,7 @@ impl Room {
         self.rooms.send(
             node,
             &self.jid,
-            PeerMessage::ToReplica(ToReplica::AttachRequest { is_needed }),
+            RoomPeerMessage::ToReplica(ToReplica::AttachRequest { is_needed }),
             &self.router,
         );
     }
@@ -546,10 +546,10 @@ impl Room {
                 match self.rooms.send(
                     node,
                     &self.jid,
-                    PeerMessage::ToReplica(ToReplica::Slice(slice)),
+                    RoomPeerMessage::ToReplica(ToReplica::Slice(slice)),
                     &self.router,
                 )? {
-                    PeerMessage::ToReplica(ToReplica::Slice(slice)) => Some(slice),
+                    RoomPeerMessage::ToReplica(ToReplica::Slice(slice)) => Some(slice),
                     _ => None,
                 }
             });

@@ -16,7 +16,7 @@ use xmpp_core::BareJid;
 
 use super::{Room, Tenure, message};
 use crate::muc::link::{Inbox, RETRY, boot_of};
-use crate::muc::wire::{Entry, PeerMessage, Request};
+use crate::muc::wire::{Entry, Request, RoomPeerMessage};
 use crate::muc::{IDLE_TIMEOUT, RoomInbox, Rooms, is_light, store_unavailable};
 
 const MAINTENANCE_INTERVAL: Duration = Duration::from_secs(30);
@@ -239,8 +239,12 @@ impl Room {
             .for_each(|replica| replica.link.push(Entry::Detached));
         self.flush();
         for (from, message) in self.inbox.take() {
-            self.rooms
-                .receive(from, &self.jid, PeerMessage::ToOwner(message), &self.router);
+            self.rooms.receive(
+                from,
+                &self.jid,
+                RoomPeerMessage::ToOwner(message),
+                &self.router,
+            );
         }
     }
 }

@@ -19,7 +19,7 @@ use xmpp_core::ns;
 
 use super::event::{Event, key_of};
 use super::listener::MARGIN;
-use super::{PeerMessage, Wire, send};
+use super::{PubsubPeerMessage, Wire, send};
 use crate::pubsub::node::{Node, NodeCursor};
 use crate::pubsub::{Pubsub, Request};
 
@@ -91,7 +91,11 @@ pub async fn close_gaps(pubsub: Weak<Pubsub>, router: Weak<Router>) {
         gaps.open.lock().retain(|server, since| {
             *server == own
                 || router.cluster().nodes().contains(server)
-                    && !send(*server, &Wire::Other(PeerMessage::CatchUp(*since)), &router)
+                    && !send(
+                        *server,
+                        &Wire::Other(PubsubPeerMessage::CatchUp(*since)),
+                        &router,
+                    )
         });
         let second = again
             .take_if(|(_, due)| *due <= now || first.is_some())

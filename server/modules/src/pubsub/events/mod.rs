@@ -46,7 +46,7 @@ pub struct Audience {
 }
 
 #[derive(Serialize, Deserialize)]
-pub enum PeerMessage {
+pub enum PubsubPeerMessage {
     /// Invalidates the cached last items of an account.
     InvalidateLastItems(BareJid),
     /// Schedules a read for a JID's listeners, from the given service.
@@ -61,7 +61,7 @@ pub enum PeerMessage {
 #[derive(Serialize, Deserialize)]
 enum Wire<'a> {
     Event(Cow<'a, Event>, Cow<'a, Audience>),
-    Other(PeerMessage),
+    Other(PubsubPeerMessage),
 }
 
 impl Pubsub {
@@ -126,7 +126,7 @@ impl Pubsub {
     }
 
     /// Sends a message to all cluster nodes, including this one.
-    pub(super) fn broadcast(self: &Arc<Self>, message: PeerMessage, router: &Arc<Router>) {
+    pub(super) fn broadcast(self: &Arc<Self>, message: PubsubPeerMessage, router: &Arc<Router>) {
         let message = Wire::Other(message);
         for server in other_cluster_nodes(router)
             .into_iter()
@@ -147,14 +147,14 @@ impl Pubsub {
     fn handle(self: &Arc<Self>, message: Wire, router: &Arc<Router>) {
         match message {
             Wire::Event(event, audience) => self.deliver(&event, &audience, false, router),
-            Wire::Other(PeerMessage::InvalidateLastItems(account)) => {
+            Wire::Other(PubsubPeerMessage::InvalidateLastItems(account)) => {
                 self.cache.invalidate_last_items(&account)
             }
-            Wire::Other(PeerMessage::CatchUp(since)) => self.gaps.open(router.node(), since),
-            Wire::Other(PeerMessage::RemoveRemoteListener(jid, account)) => {
+            Wire::Other(PubsubPeerMessage::CatchUp(since)) => self.gaps.open(router.node(), since),
+            Wire::Other(PubsubPeerMessage::RemoveRemoteListener(jid, account)) => {
                 self.listeners.remove_remote(&jid, &account)
             }
-            Wire::Other(PeerMessage::ScheduleRead(jid, service, pending)) => {
+            Wire::Other(PubsubPeerMessage::ScheduleRead(jid, service, pending)) => {
                 let mut listeners = Vec::new();
                 match pending {
                     PendingRead::LastItem(_) if router.is_served(jid.domain()) => {

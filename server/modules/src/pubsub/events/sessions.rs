@@ -16,7 +16,7 @@ use smallvec::SmallVec;
 use tokio::sync::Semaphore;
 use xmpp_core::{BareJid, Jid, Type};
 
-use super::PeerMessage;
+use super::PubsubPeerMessage;
 use super::catch_up::{PendingRead, notify_nodes};
 use super::listener::{Listener, MARGIN, Recipient};
 use crate::pubsub::Pubsub;
@@ -237,7 +237,7 @@ impl Pubsub {
         let is_new = type_ == Type::None && self.listeners.find_remote(jid, account).is_none();
         if is_new || matches!(type_, Type::Unavailable | Type::Error) {
             self.broadcast(
-                PeerMessage::RemoveRemoteListener(jid.clone(), account.clone()),
+                PubsubPeerMessage::RemoveRemoteListener(jid.clone(), account.clone()),
                 router,
             );
         }

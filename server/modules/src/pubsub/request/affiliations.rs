@@ -13,7 +13,7 @@ use xmpp_core::{BareJid, Element, Jid, Stanza, StanzaError, Type, forms, ns};
 use super::subscriptions::subscription;
 use super::{Effect, Request, jid_in, store_error};
 use crate::pubsub::access::Affiliation;
-use crate::pubsub::events::{PeerMessage, PendingRead};
+use crate::pubsub::events::{PendingRead, PubsubPeerMessage};
 use crate::pubsub::node::{NodeCursor, affiliate, subscriber};
 
 /// Maximum number of affiliations per node. They are loaded together with the node.
@@ -171,7 +171,7 @@ impl Request {
                     .entities
                     .extend(ended.iter().map(|(jid, _)| subscriber(jid, None)));
             } else if !could_read && rights.may_read() && rights.sees_presence {
-                admitted.push(Effect::Broadcast(PeerMessage::ScheduleRead(
+                admitted.push(Effect::Broadcast(PubsubPeerMessage::ScheduleRead(
                     jid.jid(),
                     self.service.clone(),
                     PendingRead::LastItem(node.at.clone()),

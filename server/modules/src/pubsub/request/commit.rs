@@ -10,14 +10,14 @@ use xmpp_core::{BareJid, Condition, ErrorType, Stanza, StanzaError, ns};
 use super::{Request, store_error};
 use crate::pubsub::access::Affiliation;
 use crate::pubsub::error;
-use crate::pubsub::events::{Audience, Event, PeerMessage};
+use crate::pubsub::events::{Audience, Event, PubsubPeerMessage};
 use crate::pubsub::node::Node;
 
 pub enum Effect {
     /// An event to send. Unless the audience was determined before the change, it is that of the
     /// changed node.
     Event(Box<Node>, Event, Option<Audience>),
-    Broadcast(PeerMessage),
+    Broadcast(PubsubPeerMessage),
     Message(Stanza),
 }
 
@@ -104,7 +104,7 @@ impl Request {
             // Once the request is answered, no cluster node may deliver a last item under the old
             // access rules.
             self.pubsub.broadcast(
-                PeerMessage::InvalidateLastItems(self.service.clone()),
+                PubsubPeerMessage::InvalidateLastItems(self.service.clone()),
                 &self.router,
             );
             self.router.peers().until_all_have_read().await;

@@ -13,7 +13,7 @@ use xmpp_core::{Condition, Element, ErrorType, Jid, StanzaError, Type, ns};
 use super::affiliations::entries_of;
 use super::{Effect, Request, jid_in, store_error};
 use crate::pubsub::config::{Field, NEVER};
-use crate::pubsub::events::{Notice, PeerMessage, PendingRead};
+use crate::pubsub::events::{Notice, PendingRead, PubsubPeerMessage};
 use crate::pubsub::node::{Node, PAUSED, PENDING, SUBSCRIBED, subscriber};
 use crate::pubsub::{Pubsub, error, unsupported};
 
@@ -231,7 +231,7 @@ impl Request {
             }
             if self.router.is_served(jid.domain()) {
                 self.effects
-                    .push(Effect::Broadcast(PeerMessage::ScheduleRead(
+                    .push(Effect::Broadcast(PubsubPeerMessage::ScheduleRead(
                         jid,
                         self.service.clone(),
                         PendingRead::LastItem(node.at.clone()),
