@@ -66,6 +66,14 @@ pub enum StoreLimit {
     Capacity(String),
 }
 
+impl StoreLimit {
+    /// Whether the server has run out of space. Unlike the limits of one account or request, this
+    /// is a temporary error, and its description is only for the operator.
+    pub fn is_server_wide(&self) -> bool {
+        matches!(self, StoreLimit::OutboxBytes | StoreLimit::Capacity(_))
+    }
+}
+
 impl StoreError {
     /// Returns the description without the prefix that names the kind of error.
     pub fn reason(&self) -> String {

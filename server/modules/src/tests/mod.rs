@@ -2,5 +2,6 @@
 
 mod accounts;
 mod federation;
+mod full_disk;
 mod message;
 mod peers;
