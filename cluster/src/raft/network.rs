@@ -2,6 +2,7 @@
 
 use std::future::Future;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use openraft::OptionalSend;
@@ -33,13 +34,16 @@ pub struct RaftNetwork {
     pub transport: Arc<dyn Transport>,
     /// Provides the version in which requests are encoded.
     pub table: Arc<SessionTable>,
+    /// Numbers the snapshot transfers. All connections share it, because a follower tells transfers
+    /// apart by their sender and number, and openraft may replace a connection at any time.
+    pub transfers: Arc<AtomicU64>,
 }
 
 pub struct RaftConnection {
     transport: Arc<dyn Transport>,
     table: Arc<SessionTable>,
     to: NodeId,
-    transfers: u64,
+    transfers: Arc<AtomicU64>,
 }
 
 impl RaftNetworkFactory<Types> for RaftNetwork {
@@ -52,7 +56,7 @@ impl RaftNetworkFactory<Types> for RaftNetwork {
             transport: self.transport.clone(),
             table: self.table.clone(),
             to,
-            transfers: 0,
+            transfers: self.transfers.clone(),
         }
     }
 }
@@ -137,8 +141,7 @@ impl RaftNetworkV2<Types> for RaftConnection {
         _option: RPCOption,
     ) -> Result<SnapshotResponse<Types>, StreamingError<Types>> {
         let mut cancel = std::pin::pin!(cancel);
-        self.transfers += 1;
-        let transfer = self.transfers;
+        let transfer = self.transfers.fetch_add(1, Ordering::Relaxed) + 1;
         let body = snapshot.snapshot;
         let mut offset = 0;
         loop {

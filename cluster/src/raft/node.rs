@@ -128,6 +128,7 @@ impl RaftNode {
         let links = RaftNetwork {
             transport,
             table: table.clone(),
+            transfers: Arc::default(),
         };
         let stop = |error: &dyn std::fmt::Display| StartError::Raft(error.to_string());
         let mut on_disk = None;
