@@ -41,7 +41,10 @@ pub async fn diagnose(config: &Config, listening: &Listening) -> Vec<Finding> {
     }
     let trust = match TrustStore::new(config.s2s.ca.as_deref()) {
         Ok(trust) => trust,
-        Err(error) => return vec![Finding::failed("s2s", error.to_string(), "correct s2s.ca")],
+        Err(error) => {
+            findings.push(Finding::failed("s2s", error.to_string(), "correct s2s.ca"));
+            return findings;
+        }
     };
     for ((address, tls), settings) in listening.s2s.iter().zip(config.listen.s2s.iter()) {
         let check = format!("s2s {address}");
