@@ -64,7 +64,10 @@ impl std::fmt::Display for SchemaStatus {
         } = self;
         match self {
             _ if self.is_too_new() => {
-                write!(f, "{version}, of a newer Meerkat; this one knows {newest}")
+                write!(
+                    f,
+                    "{version}, of a newer Meerkat; this one supports {newest}"
+                )
             }
             _ if prepared < newest => write!(f, "{version}; {newest} is the newest"),
             _ if self.can_be_finished() => {
@@ -141,7 +144,7 @@ mod tests {
             (
                 of(11, 11),
                 true,
-                "11, of a newer Meerkat; this one knows 10",
+                "11, of a newer Meerkat; this one supports 10",
             ),
         ] {
             assert_eq!(

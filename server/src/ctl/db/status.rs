@@ -111,7 +111,7 @@ fn status_lines(status: &DatabaseStatus) -> Vec<String> {
         };
         line(
             "server",
-            &format!("{} knows schema {}{older}", server.name, server.knows),
+            &format!("{} supports schema {}{older}", server.name, server.knows),
         )
     }));
     lines.extend(status.unindexed.map(|messages| match messages {
