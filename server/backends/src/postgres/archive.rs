@@ -244,7 +244,6 @@ pub fn message_of(entry: &str, span: Span) -> String {
 }
 
 impl ArchiveQuery<'_> {
-    /// Returns the exclusive lower and upper id bounds.
     fn page(&self, end: PageEnd, span: Span) -> String {
         let order = match end {
             PageEnd::Oldest => "",
