@@ -173,7 +173,7 @@ async fn random_changes_match_the_memory_store(fixture: Fixture) {
         .iter()
         .zip(&found)
         .for_each(|(expected, found)| assert_eq!(found, expected));
-    for refusal in ["Conflict", "3 nodes", "1000 bytes"] {
+    for refusal in ["Conflict", "PubsubNodes(3)", "PubsubBytes(1000)"] {
         assert!(found.iter().any(|line| line.contains(refusal)), "{refusal}");
     }
 }
