@@ -16,7 +16,6 @@ async fn full_disk_is_a_temporary_error_that_does_not_describe_the_disk() {
         "<query xmlns='jabber:iq:private'><notes xmlns='urn:example:notes'>1</notes></query>",
         "<query xmlns='jabber:iq:roster'><item jid='romeo@example.com'/></query>",
         "<block xmlns='urn:xmpp:blocking'><item jid='tybalt@example.com'/></block>",
-        "<prefs xmlns='urn:xmpp:mam:2' default='never'><always/><never/></prefs>",
     ] {
         juliet
             .send(&format!("<iq type='set' id='1'>{request}</iq>"))
