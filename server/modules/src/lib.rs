@@ -1,7 +1,9 @@
 //! Server features beyond routing: one module per XEP, plus the rosters and presence of RFC 6121.
 //!
-//! A module uses hooks, storage traits and the router. It never uses a socket, a backend or another
-//! module. **Modules are called in the order in which [`install`] adds them.**
+//! A module uses hooks, storage traits and the router. It never uses a socket or a backend. Of the
+//! other modules it may use only `muc`, `pubsub`, `push` and the capabilities cache.
+//!
+//! **Modules are called in the order in which [`install`] adds them.**
 
 #![warn(missing_docs)]
 
