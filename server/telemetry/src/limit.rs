@@ -136,15 +136,19 @@ mod tests {
         }
     }
 
-    /// Appends the source code below a directory to `text`, without inline test modules.
+    /// Appends the source code below a directory to `text`, without its tests.
     fn code(folder: &Path, text: &mut String) {
         for entry in std::fs::read_dir(folder).expect("a directory").flatten() {
             let path = entry.path();
+            if path.file_stem().is_some_and(|name| name == "tests") {
+                continue;
+            }
             if path.is_dir() {
                 code(&path, text);
             } else {
                 let file = std::fs::read_to_string(&path).expect("a source file");
-                text.push_str(file.split("#[cfg(test)]").next().unwrap_or_default());
+                let mut parts = file.split("#[cfg(test)]\nmod tests {");
+                text.push_str(parts.next().unwrap_or_default());
             }
         }
     }
