@@ -25,7 +25,6 @@ fn command_line_definition_is_consistent() {
     Arguments::command().debug_assert();
 }
 
-/// A new command need not be added here: the next test requires its row in the reference.
 #[test]
 fn command_names_are_stable() {
     let expected = "\
@@ -46,10 +45,7 @@ fn command_names_are_stable() {
         cluster transfer-leader, cluster drain, cluster upgrade, cluster snapshot, cluster bootstrap, cluster certificate, mnesia running_db_nodes, \
         db status, db migrate, db check, db accept, db copy, db backup, db restore, db forgetCluster, doctor, \
         join_cluster, leave_cluster, remove_from_cluster, started, status, stop, version, completions, manual";
-    let known: Vec<&str> = expected.split(", ").collect();
-    let mut found = commands();
-    found.retain(|command| known.contains(&command.as_str()));
-    assert_eq!(found, known);
+    assert_eq!(commands().join(", "), expected);
 }
 
 /// `docs/reference/meerkatctl.md` lists every command and all its options.
