@@ -63,6 +63,6 @@ while read -r line; do
         kill) kill -9 "$pid"; wait "$pid"; pid=; echo done ;;
         pause) kill -STOP "$pid" && echo done ;;
         resume) kill -CONT "$pid" && echo done ;;
-        log) wc -l <"$dir/log"; cat "$dir/log" ;;
+        log) lines=$(wc -l <"$dir/log"); echo "$lines"; head -n "$lines" "$dir/log" ;;
     esac 2>/dev/null
 done

@@ -36,7 +36,7 @@ while read -r line; do
         fill) dd if=/dev/zero of="$dir/ballast" bs=64k >/dev/null 2>&1 || true; echo done ;;
         free) rm -f "$dir/ballast"; echo done ;;
         pid) head -n 1 "$dir/data/postmaster.pid" ;;
-        log) wc -l <"$dir/log"; cat "$dir/log" ;;
+        log) lines=$(wc -l <"$dir/log"); echo "$lines"; head -n "$lines" "$dir/log" ;;
     esac
 done
 "$bin/pg_ctl" -D "$dir/data" -m immediate -w stop >/dev/null 2>&1 || true

@@ -2,24 +2,24 @@
 //! replies with one line. At the end of its input it stops the service and exits, so the service
 //! never outlives the tests.
 
-use std::io::{BufRead, BufReader, Lines, Write};
+use std::io::{BufRead, BufReader, Write};
 use std::process::{Child, ChildStdin, ChildStdout};
 
 pub(crate) struct Keeper {
     child: Child,
     stdin: Option<ChildStdin>,
-    lines: Lines<BufReader<ChildStdout>>,
+    stdout: Option<BufReader<ChildStdout>>,
 }
 
 impl Keeper {
     /// Wraps `child`, whose stdin and stdout must be piped.
     pub fn new(mut child: Child) -> Keeper {
         let stdin = child.stdin.take();
-        let lines = BufReader::new(child.stdout.take().expect("stdout is piped")).lines();
+        let stdout = child.stdout.take().map(BufReader::new);
         Keeper {
             child,
             stdin,
-            lines,
+            stdout,
         }
     }
 
@@ -32,7 +32,12 @@ impl Keeper {
     }
 
     pub fn read_reply(&mut self) -> String {
-        self.lines.next().and_then(Result::ok).unwrap_or_default()
+        let stdout = self.stdout.as_mut().expect("stdout is piped");
+        stdout
+            .lines()
+            .next()
+            .and_then(Result::ok)
+            .unwrap_or_default()
     }
 }
 
@@ -40,6 +45,34 @@ impl Drop for Keeper {
     fn drop(&mut self) {
         // Closing stdin makes the keeper exit.
         self.stdin = None;
+        // A keeper that is blocked on unread output would never see the end of its input. Its
+        // service may hold the pipe open for longer, so do not wait for the end of the output.
+        if let Some(mut unread) = self.stdout.take() {
+            std::thread::spawn(move || std::io::copy(&mut unread, &mut std::io::sink()));
+        }
         let _ = self.child.wait();
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::process::{Command, Stdio};
+
+    use super::*;
+
+    #[test]
+    fn keeper_with_unread_output_exits() {
+        let folder = tempfile::tempdir().expect("a directory");
+        let child = Command::new("bash")
+            .args(["-c", "read -r; seq 100000; read -r; touch stopped"])
+            .current_dir(folder.path())
+            .stdin(Stdio::piped())
+            .stdout(Stdio::piped())
+            .spawn()
+            .expect("bash runs");
+        let mut keeper = Keeper::new(child);
+        assert_eq!(keeper.query("log"), "1");
+        drop(keeper);
+        assert!(folder.path().join("stopped").exists());
     }
 }
