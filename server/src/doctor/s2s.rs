@@ -75,7 +75,7 @@ pub async fn diagnose(config: &Config, listening: &Listening) -> Vec<Finding> {
                     format!(
                         "{host}: most servers will reject this domain, because its certificate {distrust}"
                     ),
-                    "use a certificate from a public CA, with its chain (docs/configure/tls.md)",
+                    advice(&distrust, host),
                 ),
                 Err(error) => Finding::failed(
                     check,
@@ -86,6 +86,19 @@ pub async fn diagnose(config: &Config, listening: &Listening) -> Vec<Finding> {
         }
     }
     findings
+}
+
+fn advice(distrust: &TrustError, host: &str) -> String {
+    let action = match distrust {
+        TrustError::NameMismatch(_) => format!("use a certificate that includes the name {host}"),
+        TrustError::Expired(_) => "renew the certificate".to_owned(),
+        TrustError::NotYetValid(_) => "check the system clock".to_owned(),
+        TrustError::Missing
+        | TrustError::SelfSigned
+        | TrustError::UnknownAuthority(_)
+        | TrustError::Invalid(_) => "use a certificate from a public CA, with its chain".to_owned(),
+    };
+    format!("{action} (docs/configure/tls.md)")
 }
 
 async fn certificate(
@@ -102,4 +115,18 @@ async fn certificate(
             .check(host)
             .map(|()| peer_certificate.description)
     }))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn advice_addresses_the_cause() {
+        let advice = |distrust| advice(&distrust, "example.com");
+        let mismatch = TrustError::NameMismatch("example.org".to_owned());
+        assert!(advice(mismatch).contains("includes the name example.com"));
+        assert!(advice(TrustError::Expired(0)).contains("renew"));
+        assert!(advice(TrustError::SelfSigned).contains("public CA"));
+    }
 }
