@@ -46,7 +46,7 @@ const MOVED: &[(&str, &str)] = &[
     ("server::admin::commands::domain", "server::admin::domain"),
     ("server::admin::commands::export", "server::admin::export"),
     ("server::admin::commands::mam", "server::admin::mam"),
-    ("server::admin::commands::muc", "server::admin::muc"),
+    ("server::admin::commands::muc::target", "server::admin::muc"),
     ("server::admin::commands::pubsub", "server::admin::pubsub"),
     ("server::admin::commands::s2s", "server::admin::s2s"),
     ("server::admin::commands::server", "server::admin::server"),
