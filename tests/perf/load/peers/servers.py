@@ -88,6 +88,9 @@ class Server:
         shutil.rmtree(self.folder, ignore_errors=True)
         (self.folder / "data").mkdir(parents=True)
         if self.archive == "postgres":
+            # Without its driver ejabberd still delivers messages, slowly, and archives none.
+            if self.kind == "ejabberd" and not any(Path("/usr/lib/erlang/lib").glob("p1_pgsql*")):
+                raise Unavailable("ejabberd's PostgreSQL driver is not installed (apt-get install erlang-p1-pgsql)")
             self.database = Postgres(self.folder / "postgres", self.port + 2, self.other_core)
         if self.streamed:
             self.broker = Kafka(self.folder / "kafka", self.port + 3, self.other_core)
