@@ -10,8 +10,7 @@
 //! an earlier run with the same MESSAGES, and only pages are measured. CPU time covers this process
 //! only, not the database server.
 //!
-//! With the default of one million messages, the heavy account has 20,000. The figures in
-//! docs/reference/benchmarks.md use ten million.
+//! With the default of one million messages, the heavy account has 20,000.
 
 use std::path::Path;
 use std::time::{Duration, Instant};
