@@ -124,7 +124,7 @@ impl PrivateXml {
                 .write(write)
                 .await
                 .map_err(|error| match error {
-                    StoreError::Full(reached) if !reached.is_server_wide() => {
+                    StoreError::Full(reached) => {
                         router.metrics().limit_reached(LimitKind::PrivateBytes);
                         limit_error(reached.to_string())
                     }

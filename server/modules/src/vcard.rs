@@ -110,7 +110,7 @@ impl Vcard {
         };
         match router.store().write(write).await {
             Ok(_) => Ok(None),
-            Err(StoreError::Full(reached)) if !reached.is_server_wide() => {
+            Err(StoreError::Full(reached)) => {
                 router.metrics().limit_reached(LimitKind::VcardBytes);
                 Err(StanzaError::not_acceptable().with_text(reached.to_string()))
             }

@@ -465,9 +465,10 @@ pub fn retry_later_error() -> StanzaError {
 /// more specific meaning of `Conflict` or `Full` must handle those itself.
 pub fn stanza_error(error: &StoreError) -> StanzaError {
     match error {
-        StoreError::Unavailable(_) | StoreError::Corrupt(_) | StoreError::Full(_) => {
-            retry_later_error()
-        }
+        StoreError::Unavailable(_)
+        | StoreError::Corrupt(_)
+        | StoreError::Full(_)
+        | StoreError::OutOfSpace(_) => retry_later_error(),
         StoreError::Conflict(_) => StanzaError::new(Condition::Conflict),
         StoreError::InDoubt(_) => in_doubt(),
     }

@@ -94,6 +94,7 @@ impl From<StoreError> for Refusal {
             // These messages are about an account or a contact, and need not mention the store.
             StoreError::Conflict(why) => Refusal::new(Code::NotFound, why),
             StoreError::Full(limit) => Refusal::new(Code::Limit, limit.to_string()),
+            StoreError::OutOfSpace(space) => Refusal::new(Code::Limit, space.to_string()),
             StoreError::Unavailable(_) | StoreError::Corrupt(_) | StoreError::InDoubt(_) => {
                 Refusal::new(Code::Unavailable, error.to_string())
             }

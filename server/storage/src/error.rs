@@ -17,9 +17,13 @@ pub enum StoreError {
     /// does not exist.
     #[error("the store refused: {0}")]
     Conflict(String),
-    /// A limit of the store or of the account is reached, or the disk is full.
+    /// A limit of the account or of the request is reached. Clients may see the description.
     #[error("the store is full: {0}")]
     Full(StoreLimit),
+    /// The server has run out of space. The error is temporary, and its description is only for the
+    /// operator.
+    #[error("the store is full: {0}")]
+    OutOfSpace(Space),
     /// The stored data is corrupt.
     #[error("the store is damaged: {0}")]
     Corrupt(String),
@@ -55,23 +59,20 @@ pub enum StoreLimit {
     /// The total size of an account's PubSub nodes.
     #[error("the nodes of an account may hold at most {0} bytes")]
     PubsubBytes(u64),
-    /// The size of the event outbox.
-    #[error("the event outbox is full (outbox.max_bytes)")]
-    OutboxBytes,
     /// The amount of the cold archive that one query may read.
     #[error("the query scans too many old messages: request a shorter time range")]
     ColdScanBytes,
-    /// The capacity of a disk, database or bucket, with the backend's description.
-    #[error("{0}")]
-    Capacity(String),
 }
 
-impl StoreLimit {
-    /// Whether the server has run out of space. Unlike the limits of one account or request, this
-    /// is a temporary error, and its description is only for the operator.
-    pub fn is_server_wide(&self) -> bool {
-        matches!(self, StoreLimit::OutboxBytes | StoreLimit::Capacity(_))
-    }
+/// The space that a [`StoreError::OutOfSpace`] has used up.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum Space {
+    /// The event outbox.
+    #[error("the event outbox is full (outbox.max_bytes)")]
+    Outbox,
+    /// A disk, database or bucket, with the backend's description.
+    #[error("{0}")]
+    Device(String),
 }
 
 impl StoreError {
@@ -82,6 +83,7 @@ impl StoreError {
                 why.clone()
             }
             StoreError::Full(limit) => limit.to_string(),
+            StoreError::OutOfSpace(space) => space.to_string(),
             StoreError::InDoubt(doubt) => doubt.reason().to_owned(),
         }
     }

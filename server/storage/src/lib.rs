@@ -60,7 +60,7 @@ pub use blobs::{
 };
 pub use cache::{Cache, CacheError, CacheObserver};
 pub use cold::{Catalogue, ColdCandidate, ColdChange, ColdFile, ColdPart, ColdUsage};
-pub use error::{StoreError, StoreLimit};
+pub use error::{Space, StoreError, StoreLimit};
 pub use failover::{Failover, Lineage, Mismatch};
 pub use files::{FileQuota, Files, UploadedFile};
 pub use in_doubt::InDoubtCommit;

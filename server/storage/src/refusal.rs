@@ -2,7 +2,7 @@
 
 use xmpp_core::BareJid;
 
-use crate::{AccountNumber, NewMessage, StoreError, StoreLimit};
+use crate::{AccountNumber, NewMessage, Space, StoreError, StoreLimit};
 
 /// The maximum size of a message's stanza in bytes.
 pub const MESSAGE_BYTES: usize = (4 << 20) - 1;
@@ -97,9 +97,9 @@ impl StoreError {
         StoreError::Full(StoreLimit::UploadQuota)
     }
 
-    /// Returns `Full` for a disk, database or bucket that cannot hold the data.
+    /// Returns `OutOfSpace` for a disk, database or bucket that cannot hold the data.
     pub fn no_space(description: String) -> StoreError {
-        StoreError::Full(StoreLimit::Capacity(description))
+        StoreError::OutOfSpace(Space::Device(description))
     }
 
     /// Returns `Conflict` for an upload without a usable slot.

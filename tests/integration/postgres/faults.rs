@@ -253,7 +253,7 @@ async fn full_disk_rejects_writes_until_space_is_freed() {
         };
         assert!(saved.len() < 2000, "the disk is never full");
     };
-    let StoreError::Full(meerkat_storage::StoreLimit::Capacity(report)) = refused else {
+    let StoreError::OutOfSpace(meerkat_storage::Space::Device(report)) = refused else {
         panic!("{refused:?}")
     };
     assert!(

@@ -154,6 +154,7 @@ fn kind(error: StoreError) -> &'static str {
         StoreError::Unavailable(_) => "unavailable",
         StoreError::Conflict(_) => "conflict",
         StoreError::Full(_) => "full",
+        StoreError::OutOfSpace(_) => "out of space",
         StoreError::Corrupt(_) => "damaged",
         StoreError::InDoubt(_) => "in doubt",
     }

@@ -388,7 +388,7 @@ async fn full_outbox_rejects_messages_under_the_wait_policy(fixture: Fixture) {
         .save(vec![draft([(romeo, Role::QUEUED)], "no")])
         .await;
     assert!(
-        matches!(&refused, Err(StoreError::Full(limit)) if limit.to_string().contains("outbox.max_bytes")),
+        matches!(&refused, Err(StoreError::OutOfSpace(space)) if space.to_string().contains("outbox.max_bytes")),
         "{refused:?}"
     );
     // Other writes still succeed: an operator must be able to ban an account.

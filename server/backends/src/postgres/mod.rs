@@ -269,7 +269,7 @@ impl Store for Postgres {
         Box::pin(async {
             match self.probe().await {
                 // No node can save to a database that is full or read-only.
-                Err(StoreError::Full(_)) => Ok(()),
+                Err(StoreError::OutOfSpace(_)) => Ok(()),
                 Err(_) if self.pool.primary.is_read_only() => Ok(()),
                 probed => probed,
             }

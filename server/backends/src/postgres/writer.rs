@@ -256,7 +256,7 @@ impl Writer {
     /// Rejects saves while the outbox is full, and probes while the disk is full.
     fn refuse_unadmitted(&self, savings: &mut Vec<SaveRequest>) {
         let options = &self.primary.options;
-        if let Some((error @ StoreError::Full(_), since)) = &self.failed
+        if let Some((error @ StoreError::OutOfSpace(_), since)) = &self.failed
             && since.elapsed() < FULL_FOR
         {
             let probes = savings.extract_if(.., |saving| saving.is_probe());

@@ -172,7 +172,7 @@ async fn change(
     let written = router.store().write(write).await;
     change.end(&written, &[]).await;
     written.map_err(|error| match error {
-        StoreError::Full(reached) if !reached.is_server_wide() => {
+        StoreError::Full(reached) => {
             router.metrics().limit_reached(LimitKind::BlockListItems);
             StanzaError::resource_constraint_wait().with_text(reached.to_string())
         }

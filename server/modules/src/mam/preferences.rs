@@ -49,7 +49,7 @@ impl Mam {
         let written = router.store().write(write).await;
         change.end(&written, &[]).await;
         written.map_err(|error| match error {
-            StoreError::Full(reached) if !reached.is_server_wide() => {
+            StoreError::Full(reached) => {
                 StanzaError::not_acceptable().with_text(reached.to_string())
             }
             error => stanza_error(&error),

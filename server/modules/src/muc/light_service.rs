@@ -238,7 +238,7 @@ async fn block(owner: AccountNumber, query: &Element, router: &Router) -> Outcom
             .write(write)
             .await
             .map_err(|error| match error {
-                StoreError::Full(reached) if !reached.is_server_wide() => {
+                StoreError::Full(reached) => {
                     StanzaError::not_acceptable().with_text(reached.to_string())
                 }
                 StoreError::InDoubt(_) => in_doubt(),

@@ -266,7 +266,7 @@ impl RosterModule {
         match done {
             Ok(()) => Ok(None),
             Err(StoreError::Conflict(_)) => Err(StanzaError::item_not_found()),
-            Err(StoreError::Full(reached)) if !reached.is_server_wide() => {
+            Err(StoreError::Full(reached)) => {
                 router.metrics().limit_reached(LimitKind::RosterItems);
                 Err(StanzaError::resource_constraint_wait().with_text(reached.to_string()))
             }

@@ -151,7 +151,7 @@ impl SubscriptionModule {
         };
         match router.change_rosters(&[sender, recipient], write).await {
             Ok(_) => Verdict::Done,
-            Err(StoreError::Full(reached)) if !reached.is_server_wide() => {
+            Err(StoreError::Full(reached)) => {
                 router.metrics().limit_reached(LimitKind::RosterItems);
                 Verdict::Refuse(
                     StanzaError::resource_constraint_wait().with_text(reached.to_string()),

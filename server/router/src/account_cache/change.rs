@@ -65,7 +65,10 @@ impl Change<'_> {
         more.iter().for_each(|jid| self.accounts.invalidate(jid));
         self.end_shared(written, more).await;
         if let Some(others) = self.accounts.others.get()
-            && !matches!(written, Err(StoreError::Conflict(_) | StoreError::Full(_)))
+            && !matches!(
+                written,
+                Err(StoreError::Conflict(_) | StoreError::Full(_) | StoreError::OutOfSpace(_))
+            )
         {
             others
                 .invalidate(self.changed.iter().chain(more).cloned().collect())

@@ -246,9 +246,7 @@ impl Uploads {
         let size = file.size;
         match self.store.write(Write::GrantFile { file, quota }).await {
             Ok(_) => Ok(slot),
-            Err(StoreError::Full(reached)) if !reached.is_server_wide() => {
-                Err(self.quota_error(owner, quota, size).await)
-            }
+            Err(StoreError::Full(_)) => Err(self.quota_error(owner, quota, size).await),
             Err(error) => Err(SlotError::Store(error)),
         }
     }

@@ -187,7 +187,7 @@ async fn add(admin: &Admin, arguments: AddContact) -> Result<String, Refusal> {
         .router
         .change_rosters(&[account.jid], write)
         .await;
-    if matches!(&changed, Err(StoreError::Full(reached)) if !reached.is_server_wide()) {
+    if matches!(&changed, Err(StoreError::Full(_))) {
         admin.node.metrics.limit_reached(LimitKind::RosterItems);
     }
     changed?;

@@ -6,7 +6,7 @@ use std::sync::atomic::Ordering::Relaxed;
 use tokio::sync::Notify;
 
 use super::OutboxSize;
-use crate::{StoreError, StoreLimit};
+use crate::{Space, StoreError};
 
 /// The minimum headroom above the limit, which absorbs new events until the oldest are discarded.
 const SLACK_BYTES: u64 = 64 << 20;
@@ -51,8 +51,9 @@ impl OutboxGate {
         }
     }
 
-    /// Fails with `Full` if the outbox has no room for more messages. With [`WhenFull::Drop`], the
-    /// threshold is so far above the limit that it is reached only if no node is discarding events.
+    /// Fails with `OutOfSpace` if the outbox has no room for more messages. With
+    /// [`WhenFull::Drop`], the threshold is so far above the limit that it is reached only if no
+    /// node is discarding events.
     pub fn admit(&self) -> Result<(), StoreError> {
         let most = match self.limits.when_full {
             WhenFull::Wait => self.limits.max_bytes,
@@ -61,7 +62,7 @@ impl OutboxGate {
         if self.bytes.load(Relaxed) < most {
             return Ok(());
         }
-        Err(StoreError::Full(StoreLimit::OutboxBytes))
+        Err(StoreError::OutOfSpace(Space::Outbox))
     }
 
     /// Records the rows and bytes that a commit has added, and wakes the relay.
@@ -113,7 +114,7 @@ mod tests {
         gate.record_added(1, 799);
         assert_eq!(gate.admit(), Ok(()));
         gate.record_added(1, 1);
-        assert!(matches!(gate.admit(), Err(StoreError::Full(_))));
+        assert!(matches!(gate.admit(), Err(StoreError::OutOfSpace(_))));
         gate.record_deleted(1, 1);
         assert_eq!(gate.admit(), Ok(()));
         gate.record_deleted(9, 9_999);

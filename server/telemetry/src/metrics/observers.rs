@@ -22,7 +22,7 @@ impl StoreObserver for Metrics {
         let failure = match error {
             StoreError::Unavailable(_) | StoreError::InDoubt(_) => StoreFailure::Unavailable,
             StoreError::Conflict(_) => StoreFailure::Conflict,
-            StoreError::Full(_) => StoreFailure::Full,
+            StoreError::Full(_) | StoreError::OutOfSpace(_) => StoreFailure::Full,
             StoreError::Corrupt(_) => StoreFailure::Damaged,
         };
         self.store_failures.of(failure).add(1);

@@ -30,7 +30,7 @@ pub fn plain_text(status: StatusCode, text: impl Into<String>) -> Response<Body>
 pub fn store_error(error: &StoreError) -> Response<Body> {
     tracing::warn!(%error, "an upload or download failed");
     match error {
-        StoreError::Full(_) => plain_text(
+        StoreError::OutOfSpace(_) => plain_text(
             StatusCode::INSUFFICIENT_STORAGE,
             "The server is out of storage space",
         ),

@@ -208,7 +208,8 @@ fn error_line(error: &StoreError) -> String {
     let kind = match error {
         StoreError::Unavailable(_) => "unavailable",
         StoreError::Conflict(_) => "conflict",
-        StoreError::Full(_) => "full",
+        StoreError::Full(_) => "limit",
+        StoreError::OutOfSpace(_) => "full",
         StoreError::Corrupt(_) => "damaged",
         StoreError::InDoubt(_) => "in doubt",
     };

@@ -59,7 +59,7 @@ async fn full_file_rejects_saves_until_space_is_freed() {
             .await
         {
             Ok(saved) => ids.extend(saved),
-            Err(StoreError::Full(limit)) => break limit.to_string(),
+            Err(StoreError::OutOfSpace(space)) => break space.to_string(),
             Err(other) => panic!("{other:?}"),
         }
     };

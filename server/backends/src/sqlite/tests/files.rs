@@ -95,7 +95,10 @@ async fn interrupted_upgrade_leaves_the_previous_schema() {
     })
     .await
     .map(|_| ());
-    assert!(matches!(refused, Err(StoreError::Full(_))), "{refused:?}");
+    assert!(
+        matches!(refused, Err(StoreError::OutOfSpace(_))),
+        "{refused:?}"
+    );
     assert_eq!(place.sql("PRAGMA user_version").await, 9);
     assert_eq!(
         place

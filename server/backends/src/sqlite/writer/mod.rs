@@ -444,7 +444,7 @@ impl Writer {
         if self.failed.as_ref() != Some(&error) {
             tracing::error!(%error, "failed to write to the store");
         }
-        self.maintenance.is_disk_full = matches!(error, StoreError::Full(_));
+        self.maintenance.is_disk_full = matches!(error, StoreError::OutOfSpace(_));
         self.failed = Some(error.clone());
         self.connection = None;
         error

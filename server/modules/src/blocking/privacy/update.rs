@@ -115,7 +115,7 @@ async fn store(
                     .map_err(failed);
             }
             Err(StoreError::Conflict(_)) => {}
-            Err(StoreError::Full(reached)) if !reached.is_server_wide() => {
+            Err(StoreError::Full(reached)) => {
                 return Err(StanzaError::not_acceptable().with_text(reached.to_string()));
             }
             Err(error) => return Err(failed(error)),
