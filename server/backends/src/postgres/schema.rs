@@ -290,11 +290,11 @@ fn refused(error: sqlx::Error, named: &ErrorContext) -> OpenError {
     match &*code {
         // The table, function or object already exists.
         "42P07" | "42723" | "42710" => OpenError::Permanent(StoreError::Unavailable(format!(
-            "{} holds tables of another program ({said}): give storage.postgres.url a database of its own",
+            "{} holds tables of another program ({said}): set storage.postgres.url to a dedicated database",
             named.place
         ))),
         "42501" => OpenError::Permanent(StoreError::Unavailable(format!(
-            "in {} this user may not create tables ({said}): GRANT CREATE ON SCHEMA public, or make it the owner",
+            "permission to create tables in {} is denied ({said}): GRANT CREATE ON SCHEMA public, or make the user its owner",
             named.place
         ))),
         // A starting node retries.

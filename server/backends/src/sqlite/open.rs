@@ -265,7 +265,7 @@ async fn check(
     if application != APPLICATION_ID && tables > 0 {
         let path = path.display();
         return Err(StoreError::Unavailable(format!(
-            "{path} is a database of another program: give storage.sqlite.path a file of its own"
+            "{path} is a database of another program: set storage.sqlite.path to another file"
         )));
     }
     // On a file system without shared memory, SQLite silently stays in its previous journal mode.
