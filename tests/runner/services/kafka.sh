@@ -56,12 +56,21 @@ run() {
     done
     echo failed
 }
+# SIGSTOP is asynchronous: other threads keep answering until the thread that received it is scheduled.
+pause() {
+    kill -STOP "$1" || return
+    for _ in $(seq 1000); do
+        grep -qs '^State:.[^TZX]' /proc/"$1"/task/*/status || return 0
+        sleep 0.01
+    done
+    return 1
+}
 while read -r line; do
     case $line in
         start) run ;;
         stop) kill "$pid"; wait "$pid"; pid=; echo done ;;
         kill) kill -9 "$pid"; wait "$pid"; pid=; echo done ;;
-        pause) kill -STOP "$pid" && echo done ;;
+        pause) pause "$pid" && echo done ;;
         resume) kill -CONT "$pid" && echo done ;;
         log) lines=$(wc -l <"$dir/log"); echo "$lines"; head -n "$lines" "$dir/log" ;;
     esac 2>/dev/null
