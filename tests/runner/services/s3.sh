@@ -4,15 +4,6 @@
 dir=$1 port=$2
 shift 2
 trap 'exec 2>/dev/null; kill -KILL $server; wait; rm -rf "$dir"' EXIT
-# SIGSTOP is asynchronous: other threads keep answering until the thread that received it is scheduled.
-pause() {
-    kill -STOP "$1" || return
-    for _ in $(seq 1000); do
-        grep -qs '^State:.[^TZX]' /proc/"$1"/task/*/status || return 0
-        sleep 0.01
-    done
-    return 1
-}
 while read -r line; do
     case $line in
         start)
@@ -25,7 +16,7 @@ while read -r line; do
             done
             ;;
         kill) kill -KILL $server; wait $server 2>/dev/null ;;
-        pause) pause $server ;;
+        pause) pause $server || { echo "not paused"; continue; } ;;
         resume) kill -CONT $server ;;
     esac
     kill -0 $server 2>/dev/null && echo up || echo down

@@ -28,7 +28,10 @@ const ADDRESS: &str = "127.0.0.1";
 pub const PARTITIONS: i32 = 3;
 
 /// The script that supervises the broker and executes commands.
-const KEEPER: &str = include_str!("../../runner/services/kafka.sh");
+const KEEPER: &str = concat!(
+    include_str!("../../runner/services/pause.sh"),
+    include_str!("../../runner/services/kafka.sh")
+);
 
 pub struct KafkaServer {
     port: u16,

@@ -19,7 +19,10 @@ pub const ACCESS_KEY: &str = "meerkat";
 pub const SECRET_KEY: &str = "not-so-secret";
 
 /// The script that supervises the server and executes commands.
-const KEEPER: &str = include_str!("../../runner/services/s3.sh");
+const KEEPER: &str = concat!(
+    include_str!("../../runner/services/pause.sh"),
+    include_str!("../../runner/services/s3.sh")
+);
 
 pub struct S3Server {
     port: u16,
