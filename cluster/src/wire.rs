@@ -14,6 +14,7 @@
 //! 2  the command V and the request V, which raise the version (`command.rs`, `envelope.rs`)
 //! 3  claims in the session table (`owner_node.rs`); peer messages for routes to other servers and
 //!    components, for MUC rooms and for PubSub
+//! 4  peer messages that go only to the nodes concerned, and the notice of an orderly stop
 //! ```
 //!
 //! Add any new or changed command, request or peer message to the newest version in this table.
@@ -27,7 +28,7 @@ use xmpp_core::Jid;
 pub const FIRST: u8 = 1;
 /// The newest version that this build supports, and the version of a new cluster. All earlier
 /// versions are supported too, because they may be on disk.
-pub const READS: u8 = 3;
+pub const READS: u8 = 4;
 
 /// The input is not valid in the version that it declares.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
