@@ -6,7 +6,7 @@ use std::sync::{Arc, LazyLock};
 
 use ahash::RandomState;
 use meerkat_base::time::Millis;
-use meerkat_storage::StoreError;
+use meerkat_storage::{AccountNumber, StoreError};
 use xmpp_core::{BareJid, Kind, Stanza, StanzaError, ns};
 
 use crate::hooks::{RoutedStanza, Sender};
@@ -149,11 +149,11 @@ impl Router {
             .collect()
     }
 
-    /// Waits until the saves in flight on all nodes are visible or have failed, so that a read
-    /// finds the original of a retry.
-    pub async fn until_saves_settle(&self) -> Result<(), StoreError> {
+    /// Waits until the owner's saves in flight on all nodes are visible or have failed, so that a
+    /// read finds the original of a retry.
+    pub async fn until_saves_settle(&self, owner: AccountNumber) -> Result<(), StoreError> {
         drop(self.committing.lock().await);
-        self.store.barrier().await
+        self.store.barrier(owner).await
     }
 
     /// Triggers delivery of the recipient's backlog. The original of a retry was saved, but the

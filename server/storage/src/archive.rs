@@ -1,7 +1,7 @@
 //! Queries on MAM archives (XEP-0313).
 //!
-//! An archive is ordered by message id, and ids increase in commit order. A reader that continues
-//! after the last id it has seen therefore misses no message.
+//! An archive is ordered by message id, and its ids increase in commit order. A reader that
+//! continues after the last id it has seen therefore misses no message.
 
 use std::cell::RefCell;
 use std::num::NonZeroUsize;

@@ -86,8 +86,8 @@ pub type StoreFut<'a, T> = Fut<'a, Result<T, StoreError>>;
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct AccountNumber(pub u64);
 
-/// The internal id of a message. Ids increase in commit order within one store. They are never sent
-/// to clients (see `router/src/stanza_id.rs`).
+/// The internal id of a message. The ids of one owner increase in commit order, but those of
+/// different owners need not. They are never sent to clients (see `router/src/stanza_id.rs`).
 #[derive(
     Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize, Default,
 )]
@@ -334,8 +334,9 @@ pub trait Store:
         let saving = self.save(drafts);
         Box::pin(async move { saving.await.map(Some) })
     }
-    /// Waits until the saves in progress on other nodes are visible and durable, or have failed.
-    fn barrier<'a>(&'a self) -> StoreFut<'a, ()> {
+    /// Waits until the saves in progress for this owner on other nodes are visible and durable, or
+    /// have failed.
+    fn barrier<'a>(&'a self, _owner: AccountNumber) -> StoreFut<'a, ()> {
         Box::pin(std::future::ready(Ok(())))
     }
     /// Returns the recommended interval between message commits under load, which amortizes the

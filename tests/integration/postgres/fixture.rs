@@ -3,6 +3,7 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -65,6 +66,27 @@ pub async fn waiting(store: &Postgres, owner: AccountNumber) -> BTreeMap<String,
         assert_eq!(twice, None, "{body} is stored twice");
     }
     bodies
+}
+
+/// Reads the queue page by page, each after the last ID of the previous page, and returns the
+/// number of messages.
+pub async fn read_on(
+    store: Arc<Postgres>,
+    owner: AccountNumber,
+    written: Arc<AtomicBool>,
+) -> usize {
+    let mut after = MessageId(0);
+    let mut count = 0;
+    loop {
+        let was_written = written.load(Ordering::SeqCst);
+        let page = store.waiting(owner, after, 50).await.expect("reads");
+        count += page.len();
+        match page.last() {
+            Some(last) => after = last.id,
+            None if was_written => return count,
+            None => {}
+        }
+    }
 }
 
 /// Repeats the attempt until it succeeds.

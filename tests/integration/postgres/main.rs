@@ -13,6 +13,7 @@ mod locks;
 mod missed_partitions;
 mod multi_node;
 mod owned;
+mod owner_locks;
 mod partitions;
 mod passwords;
 mod plans;

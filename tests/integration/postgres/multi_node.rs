@@ -7,14 +7,14 @@ use std::time::Duration;
 use meerkat_backends::postgres::Postgres;
 use meerkat_storage::subscription::SubscriptionType;
 use meerkat_storage::{
-    AccountNumber, MessageId, NewMessage, OfflineQueue, Owner, RemoteJidHash, Role, RosterLimits,
-    Rosters, Store, StoreError, Subscription, Write,
+    MessageId, NewMessage, OfflineQueue, Owner, RemoteJidHash, Role, RosterLimits, Rosters, Store,
+    StoreError, Subscription, Write,
 };
 use meerkat_tests::postgres::PostgresServer;
 use sqlx::Connection;
 use sqlx::postgres::PgConnection;
 
-use crate::fixture::{bare, create, open, save, waiting};
+use crate::fixture::{bare, create, open, read_on, save, waiting};
 
 const SENDERS: usize = 8;
 const EACH: usize = 200;
@@ -48,23 +48,6 @@ async fn ids_increase_in_commit_order_over_two_servers() {
     let read = reader.await.expect("reads");
     assert_eq!(read, SENDERS * EACH, "the reader missed some");
     assert_eq!(waiting(&stores[1], romeo).await.len(), SENDERS * EACH);
-}
-
-/// Reads the queue page by page, each after the last ID of the previous page, and returns the
-/// number of messages.
-async fn read_on(store: Arc<Postgres>, owner: AccountNumber, written: Arc<AtomicBool>) -> usize {
-    let mut after = MessageId(0);
-    let mut count = 0;
-    loop {
-        let was_written = written.load(Ordering::SeqCst);
-        let page = store.waiting(owner, after, 50).await.expect("reads");
-        count += page.len();
-        match page.last() {
-            Some(last) => after = last.id,
-            None if was_written => return count,
-            None => {}
-        }
-    }
 }
 
 /// Two sessions on two servers acknowledge the last two entries of each message concurrently.

@@ -15,7 +15,7 @@ use crate::in_doubt_commit::Pair;
 const SYNC_BYTES: usize = 5;
 
 #[tokio::test]
-async fn a_node_that_dies_holding_the_id_lock_does_not_stall_the_others() {
+async fn a_node_that_dies_holding_an_owner_lock_does_not_stall_the_others() {
     let pair = Pair::new().await;
     let trap = pair.proxy.arm(
         "truncated",

@@ -22,4 +22,5 @@ pub mod scenario;
 mod shared;
 pub mod test_cluster;
 pub mod test_server;
+pub mod writers;
 pub mod xml;

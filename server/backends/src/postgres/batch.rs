@@ -20,6 +20,8 @@ pub struct Batch {
     events: Vec<PackedRow>,
     /// The fences of the rooms among the owners.
     pub fences: Vec<Fence>,
+    /// The accounts whose earlier saves, on any node, must end before this commit does.
+    pub barriers: Vec<AccountNumber>,
 }
 
 /// The result of saving a batch.
@@ -43,15 +45,15 @@ const SENT: i16 = 4;
 const ALONE: i16 = 8;
 
 const SAVE: &str = "SELECT first, complete
-        FROM meerkat_save(meerkat_fence(meerkat_admit($1, $13, $14), $11, $12), $2, $3, $4, $5, $6, $7, $8, $9, $10)";
+    FROM meerkat_save_batch($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16)";
 
-/// Saves messages and their events. Outbox positions are assigned while the id lock is held.
+/// Saves messages and their events. Outbox positions are assigned while the owners are locked.
 const SAVE_WITH_EVENTS: &str = "WITH saved AS MATERIALIZED (
         SELECT first, complete
-        FROM meerkat_save(meerkat_fence(meerkat_admit($1, $13, $14), $11, $12), $2, $3, $4, $5, $6, $7, $8, $9, $10)
+        FROM meerkat_save_batch($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16)
     ), told AS (
         INSERT INTO outbox (first, events, content) SELECT saved.first, e.events, e.content
-        FROM saved, unnest($15::integer[], $16::bytea[]) WITH ORDINALITY AS e (events, content, place)
+        FROM saved, unnest($17::integer[], $18::bytea[]) WITH ORDINALITY AS e (events, content, place)
         ORDER BY e.place
     )
     SELECT first, complete FROM saved";
@@ -142,6 +144,16 @@ impl Batch {
             .map(|(owner, _)| AccountNumber(*owner as u64))
     }
 
+    /// Returns the accounts to lock. They are sorted, so that concurrent commits cannot deadlock.
+    fn accounts_to_lock(&self) -> Vec<i64> {
+        let rooms = self.fences.iter().map(|fence| &fence.room);
+        let others = rooms.chain(&self.barriers).map(|account| account.0 as i64);
+        let mut accounts: Vec<i64> = self.owners.iter().copied().chain(others).collect();
+        accounts.sort_unstable();
+        accounts.dedup();
+        accounts
+    }
+
     /// Saves the batch. It is durable when this returns.
     pub async fn save(
         &self,
@@ -174,7 +186,9 @@ impl Batch {
             .bind(rooms)
             .bind(epochs)
             .bind(guard.deadline)
-            .bind(guard.last_id);
+            .bind(guard.last_id)
+            .bind(self.accounts_to_lock())
+            .bind(!self.barriers.is_empty());
         if !self.events.is_empty() {
             let events: Vec<i32> = self.events.iter().map(|row| row.events as i32).collect();
             let contents: Vec<&[u8]> = self

@@ -43,6 +43,8 @@ impl Catalogue for Postgres {
                 .pool
                 .one(|| sqlx::query_as(BORDER).bind(before))
                 .await?;
+            // A save that began before the partition ended may still be in progress.
+            super::locks::await_saves(&self.pool).await?;
             Ok(MessageId(row.map_or(0, |row| row.0 as u64)))
         })
     }

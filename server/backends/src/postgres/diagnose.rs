@@ -273,13 +273,20 @@ async fn connection_capacity(
     })
 }
 
-/// Checks that the lock table is large enough for the existing monthly partitions.
-async fn locks(connection: &mut PgConnection) -> Result<Option<Finding>, sqlx::Error> {
-    if schema::read_status(connection).await?.version < schema::FIRST_WITH_PARTITIONS {
-        return Ok(None);
+/// Checks that the lock table is large enough for the existing partitions, and for the saves of the
+/// running nodes.
+async fn locks(connection: &mut PgConnection) -> Result<Vec<Finding>, sqlx::Error> {
+    let version = schema::read_status(connection).await?.version;
+    if version < schema::FIRST_WITH_PARTITIONS {
+        return Ok(Vec::new());
     }
-    let too_few = LockTable::query(connection).await?.shortage();
-    Ok(too_few.map(|(seen, advice)| Finding::warning(CHECK, seen, advice)))
+    let table = LockTable::query(connection).await?;
+    let mut shortages = Vec::from_iter(table.shortage());
+    if version >= schema::FIRST_WITH_OWNER_LOCKS {
+        shortages.extend(table.shortage_for_saves(connection).await?);
+    }
+    let warning = |(seen, advice): (String, String)| Finding::warning(CHECK, seen, advice);
+    Ok(shortages.into_iter().map(warning).collect())
 }
 
 /// Checks the clock skew. Timestamps assigned by one node are compared by all, so clocks must

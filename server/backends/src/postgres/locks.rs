@@ -1,8 +1,16 @@
-//! Checks that PostgreSQL's lock table is large enough for all message partitions. Page queries
-//! open a bounded number of partitions (`spans.rs`), but deletions open all of them.
+//! The locks that order saves (migration 16), and checks of the size of PostgreSQL's lock table.
+//!
+//! Half of the table is for the owners that saves lock, and half for message partitions. Page
+//! queries open a bounded number of partitions (`spans.rs`), but deletions open all of them.
 
+use meerkat_storage::StoreError;
 use sqlx::postgres::PgConnection;
 
+use super::pool::Pool;
+use super::writer::COMMIT_ROWS;
+
+/// The owners of a full batch, each of whose messages has a sender and a recipient.
+const OWNERS_PER_COMMIT: u64 = 2 * COMMIT_ROWS as u64;
 /// The locks per partition: three tables and five indexes.
 const LOCKS_PER_PARTITION: u64 = 8;
 /// The number of connections that may open all partitions at once: those that delete acknowledged,
@@ -11,7 +19,16 @@ const CONCURRENT_DELETERS: u64 = 4;
 /// PostgreSQL's default for `max_locks_per_transaction`. The recommended value is a multiple of it.
 const DEFAULT_LOCKS_PER_TRANSACTION: u64 = 64;
 
-/// The inputs for sizing the lock table. Half of the table is reserved for other uses.
+/// Waits for the saves in progress on all nodes, and returns an id up to which no further message
+/// can appear. A reader of several owners needs it, because only each owner's ids are in commit
+/// order. New saves are delayed meanwhile, for about the time of one commit.
+pub async fn await_saves(pool: &Pool) -> Result<i64, StoreError> {
+    let query = || sqlx::query_as("SELECT meerkat_await_saves()");
+    let row: Option<(i64,)> = pool.one(query).await?;
+    Ok(row.map_or(-1, |row| row.0))
+}
+
+/// The inputs for sizing the lock table.
 pub struct LockTable {
     partitions: u64,
     locks_per_connection: u64,
@@ -35,28 +52,50 @@ impl LockTable {
         })
     }
 
-    /// Returns the problem and advice, or `None` if the lock table is large enough.
+    /// Returns the problem and advice if the running nodes cannot each lock the owners of a full
+    /// batch. Needs schema 16.
+    pub async fn shortage_for_saves(
+        &self,
+        connection: &mut PgConnection,
+    ) -> Result<Option<(String, String)>, sqlx::Error> {
+        let limit: i64 = sqlx::query_scalar("SELECT meerkat_owner_lock_limit()")
+            .fetch_one(connection)
+            .await?;
+        let limit = limit.max(1) as u64;
+        Ok((limit < OWNERS_PER_COMMIT).then(|| {
+            let seen = format!(
+                "max_locks_per_transaction is {}: each running node can lock {limit} accounts, and a commit for more \
+                 accounts (up to {OWNERS_PER_COMMIT}) blocks the saves of all other nodes",
+                self.locks_per_connection
+            );
+            let enough = (self.locks_per_connection * OWNERS_PER_COMMIT).div_ceil(limit);
+            (seen, advice(enough))
+        }))
+    }
+
+    /// Returns the problem and advice, or `None` if the lock table holds all partitions.
     pub fn shortage(&self) -> Option<(String, String)> {
         let room = self.locks_per_connection * self.connections;
         let wanted = self.partitions * LOCKS_PER_PARTITION * CONCURRENT_DELETERS;
         if wanted * 2 <= room {
             return None;
         }
-        let enough = (wanted * 2)
-            .div_ceil(self.connections.max(1))
-            .div_ceil(DEFAULT_LOCKS_PER_TRANSACTION)
-            * DEFAULT_LOCKS_PER_TRANSACTION;
         Some((
             format!(
                 "max_locks_per_transaction is {}: with {} connections that is room for {room} locks, and {} months of \
                  messages take up to {wanted}",
                 self.locks_per_connection, self.connections, self.partitions
             ),
-            format!(
-                "set max_locks_per_transaction = {enough} in the database server's configuration, and restart it"
-            ),
+            advice((wanted * 2).div_ceil(self.connections.max(1))),
         ))
     }
+}
+
+fn advice(locks_per_connection: u64) -> String {
+    let enough = locks_per_connection.next_multiple_of(DEFAULT_LOCKS_PER_TRANSACTION);
+    format!(
+        "set max_locks_per_transaction = {enough} in the database server's configuration, and restart it"
+    )
 }
 
 #[cfg(test)]

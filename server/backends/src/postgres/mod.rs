@@ -1,10 +1,10 @@
 //! The PostgreSQL store, for one node or for several that share a database.
 //!
 //! One task saves messages (`writer`). It batches the requests and commits them in one statement,
-//! which takes the global id lock, so ids increase in commit order across all nodes. Each other
-//! write is a transaction on a bounded connection pool, which reads also use. Nothing that another
-//! node may have changed is served from memory: `write_state` holds only this node's unwritten
-//! acknowledgements, and counts that are hints.
+//! which locks their owners, so each owner's ids increase in commit order across all nodes. Each
+//! other write is a transaction on a bounded connection pool, which reads also use. Nothing that
+//! another node may have changed is served from memory: `write_state` holds only this node's
+//! unwritten acknowledgements, and counts that are hints.
 //!
 //! If the reply to a commit is lost, its outcome is looked up before the next save
 //! (`in_doubt_commit`, `writer`). `primary` follows the database through failovers.
@@ -66,7 +66,7 @@ pub use schema::STEPS;
 pub use schema::pgsql;
 use spans::Spans;
 use write_state::WriteState;
-use writer::{Job, SaveRequest, Writer};
+use writer::{Job, SaveConditions, SaveRequest, Writer};
 
 /// The maximum delay between connection attempts at startup.
 const RETRY_AT_MOST: Duration = Duration::from_secs(5);
@@ -166,29 +166,35 @@ impl Postgres {
         if drafts.is_empty() && !self.jobs.is_closed() {
             return Ok(Vec::new());
         }
-        self.submit(drafts, fence, None)
+        let conditions = SaveConditions {
+            fence,
+            ..SaveConditions::default()
+        };
+        self.submit(drafts, conditions)
             .await
             .map(Option::unwrap_or_default)
     }
 
-    /// Commits no message, but takes the same path and the same lock as a save.
-    async fn probe(&self) -> Result<(), StoreError> {
-        self.submit(Vec::new(), None, None).await.map(drop)
+    /// Commits no message, but takes the same path as a save.
+    async fn probe(&self, barrier: Option<AccountNumber>) -> Result<(), StoreError> {
+        let conditions = SaveConditions {
+            barrier,
+            ..SaveConditions::default()
+        };
+        self.submit(Vec::new(), conditions).await.map(drop)
     }
 
     async fn submit(
         &self,
         drafts: Vec<NewMessage>,
-        fence: Option<Fence>,
-        deadline: Option<Instant>,
+        conditions: SaveConditions,
     ) -> Result<Option<Vec<MessageId>>, StoreError> {
         drafts.iter().try_for_each(NewMessage::check)?;
         let room = self.reserve_bytes(&drafts)?;
         let (answer, answered) = oneshot::channel();
         self.enqueue(Job::Save(SaveRequest {
             drafts,
-            fence,
-            deadline,
+            conditions,
             reply: answer,
             byte_permits: room,
         }))?;
@@ -262,12 +268,16 @@ impl Store for Postgres {
         drafts: Vec<NewMessage>,
         deadline: Instant,
     ) -> StoreFut<'a, Option<Vec<MessageId>>> {
-        Box::pin(self.submit(drafts, None, Some(deadline)))
+        let conditions = SaveConditions {
+            deadline: Some(deadline),
+            ..SaveConditions::default()
+        };
+        Box::pin(self.submit(drafts, conditions))
     }
 
-    fn barrier<'a>(&'a self) -> StoreFut<'a, ()> {
-        Box::pin(async {
-            match self.probe().await {
+    fn barrier<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, ()> {
+        Box::pin(async move {
+            match self.probe(Some(owner)).await {
                 // No node can save to a database that is full or read-only.
                 Err(StoreError::OutOfSpace(_)) => Ok(()),
                 Err(_) if self.pool.primary.is_read_only() => Ok(()),
@@ -283,7 +293,7 @@ impl Store for Postgres {
             tokio::select! {
                 biased;
                 error = primary.until_unresponsive() => Err(error),
-                probed = self.probe() => probed,
+                probed = self.probe(None) => probed,
             }
         })
     }

@@ -21,6 +21,8 @@ pub static STEPS: Migrations = Migrations(&include!(concat!(
 
 /// The first schema version with partitioned messages.
 pub const FIRST_WITH_PARTITIONS: u32 = 4;
+/// The first schema version in which a save locks only its owners.
+pub const FIRST_WITH_OWNER_LOCKS: u32 = 16;
 
 /// The single-row table that holds the schema version. Migration 10 adds columns to it.
 const VERSION_TABLE: &str = "\

@@ -12,8 +12,8 @@ use sqlx::postgres::PgConnection;
 use sqlx::{Connection, Postgres as Database, Transaction};
 use xmpp_core::{Stanza, ns};
 
-use super::Postgres;
 use super::pool::Pool;
+use super::{Postgres, locks};
 
 /// The number of messages indexed per transaction.
 const BATCH_SIZE: i64 = 256;
@@ -24,12 +24,16 @@ const CATCH_UP_BATCHES: usize = 16;
 const INDEXED_BYTES: usize = 256 << 10;
 const WORD_CHARS: usize = 250;
 
-/// Selects the messages after $1, each with the owners that archive it. The rows are locked, so
-/// that a message is not deleted before its index row exists and can be deleted with it.
+/// Selects a row if there are messages to index.
+const HAS_WORK: &str = "SELECT id FROM message
+    WHERE id > (SELECT indexed FROM text_progress WHERE one) ORDER BY id LIMIT 1";
+/// Selects the messages after $1 up to $3, each with the owners that archive it. The rows are
+/// locked, so that a message is not deleted before its index row exists and can be deleted with it.
 const READ: &str = "SELECT message.id, CASE WHEN owners IS NOT NULL THEN stanza END, ARRAY(
         SELECT archive.owner FROM unnest(message.owners) AS o (account)
         JOIN archive ON archive.owner = o.account AND archive.id = message.id)
-    FROM message WHERE message.id > $1 ORDER BY message.id LIMIT $2 FOR KEY SHARE OF message";
+    FROM message WHERE message.id > $1 AND message.id <= $3
+    ORDER BY message.id LIMIT $2 FOR KEY SHARE OF message";
 const PUT: &str = "INSERT INTO message_text (id, words)
     SELECT id, array_to_tsvector(string_to_array(words, ' ')) FROM unnest($1::bigint[], $2::text[]) AS t (id, words)
     ON CONFLICT (id) DO NOTHING";
@@ -61,8 +65,14 @@ pub fn lexemes(owner: AccountNumber, text: &str) -> Option<String> {
 
 /// Indexes one batch of messages. Returns false if no more are pending.
 pub async fn fill(pool: &Pool) -> Result<bool, StoreError> {
+    let next: Option<(i64,)> = pool.one(|| sqlx::query_as(HAS_WORK)).await?;
+    if next.is_none() {
+        return Ok(false);
+    }
+    // The index advances by id, so it must not pass a message that is still being saved.
+    let settled = locks::await_saves(pool).await?;
     let mut taken = pool.acquire().await?;
-    let filling = fill_batch(&mut taken.connection);
+    let filling = fill_batch(&mut taken.connection, settled);
     match pool
         .primary
         .supervise(taken.backend, pool.options.statement_timeout, filling)
@@ -94,14 +104,15 @@ impl Postgres {
     }
 }
 
-async fn fill_batch(connection: &mut PgConnection) -> Result<bool, sqlx::Error> {
+async fn fill_batch(connection: &mut PgConnection, settled: i64) -> Result<bool, sqlx::Error> {
     let mut transaction: Transaction<'_, Database> = connection.begin().await?;
     // The row lock makes nodes take turns.
     let read = sqlx::query_scalar("SELECT indexed FROM text_progress FOR UPDATE");
     let indexed: Option<i64> = read.fetch_optional(&mut *transaction).await?;
     let read = sqlx::query_as(READ)
         .bind(indexed.unwrap_or(i64::MAX))
-        .bind(BATCH_SIZE);
+        .bind(BATCH_SIZE)
+        .bind(settled);
     let messages: Vec<(i64, Option<Vec<u8>>, Vec<i64>)> = read.fetch_all(&mut *transaction).await?;
     let Some(last) = messages.last().map(|message| message.0) else {
         transaction.rollback().await?;

@@ -37,7 +37,7 @@ use super::write_state::WriteState;
 
 /// The limits on saves, messages and stanza bytes per commit. The last save may exceed them.
 const COMMIT_JOBS: usize = 512;
-const COMMIT_ROWS: usize = 512;
+pub const COMMIT_ROWS: usize = 512;
 const COMMIT_BYTES: usize = 1 << 20;
 /// The maximum number of attempts for a commit. Commits are retried after a deadlock or a lost
 /// connection.
@@ -59,12 +59,21 @@ pub enum Job {
 pub struct SaveRequest {
     /// Empty for a probe, which commits like any other save.
     pub drafts: Vec<NewMessage>,
-    pub fence: Option<Fence>,
-    /// No attempt starts after this time. The result is then `None`.
-    pub deadline: Option<Instant>,
+    pub conditions: SaveConditions,
     pub reply: oneshot::Sender<Result<Option<Vec<MessageId>>, StoreError>>,
     /// Permits for the bytes of the drafts, released when they are committed.
     pub byte_permits: OwnedSemaphorePermit,
+}
+
+/// What must hold for a save to be committed.
+#[derive(Default)]
+pub struct SaveConditions {
+    /// The room still has this epoch.
+    pub fence: Option<Fence>,
+    /// No attempt starts after this time. The result is then `None`.
+    pub deadline: Option<Instant>,
+    /// The saves that are in progress for this account, on any node, have ended.
+    pub barrier: Option<AccountNumber>,
 }
 
 pub struct Writer {
@@ -208,7 +217,10 @@ impl Writer {
             };
             let now = Instant::now();
             let expired = savings.extract_if(.., |saving| {
-                saving.deadline.is_some_and(|deadline| deadline < now)
+                saving
+                    .conditions
+                    .deadline
+                    .is_some_and(|deadline| deadline < now)
             });
             expired.for_each(|saving| saving.finish(Ok(None)));
             if savings.is_empty() {
@@ -231,7 +243,10 @@ impl Writer {
                 }
                 Attempt::Fenced(rooms) => {
                     let is_fenced = |saving: &mut SaveRequest| {
-                        saving.fence.is_some_and(|f| rooms.contains(&f.room))
+                        saving
+                            .conditions
+                            .fence
+                            .is_some_and(|f| rooms.contains(&f.room))
                     };
                     let fenced = savings.extract_if(.., is_fenced);
                     fenced.for_each(|saving| saving.finish(Err(StoreError::stale_fence())));
@@ -290,7 +305,10 @@ impl Writer {
             None => Batch::new(drafts),
             Some(_) => Batch::with_events(drafts),
         };
-        batch.fences = savings.iter().filter_map(|saving| saving.fence).collect();
+        for SaveRequest { conditions, .. } in savings {
+            batch.fences.extend(conditions.fence);
+            batch.barriers.extend(conditions.barrier);
+        }
         batch
     }
 

@@ -75,7 +75,7 @@ impl Resent {
 }
 
 async fn read(owner: Owner, since: Millis, router: &Router) -> Result<Latest, StoreError> {
-    router.until_saves_settle().await?;
+    router.until_saves_settle(owner.account).await?;
     let mut filter = ArchiveFilter {
         with: Some(owner.peer),
         start: Some(since),

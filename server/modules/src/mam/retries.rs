@@ -92,7 +92,7 @@ async fn read_with_retries(session: &Session, router: &Router) -> Result<HashSet
 }
 
 async fn read(owner: AccountNumber, router: &Router) -> Result<HashSet<u64>, StoreError> {
-    router.until_saves_settle().await?;
+    router.until_saves_settle(owner).await?;
     let start = Some(router.now().saturating_sub(RETRY_MAX_AGE));
     let filter = ArchiveFilter {
         sent: true,

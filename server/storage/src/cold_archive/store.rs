@@ -271,8 +271,8 @@ impl Store for TieredStore {
         self.store.save_before(drafts, deadline)
     }
 
-    fn barrier<'a>(&'a self) -> StoreFut<'a, ()> {
-        self.store.barrier()
+    fn barrier<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, ()> {
+        self.store.barrier(owner)
     }
 
     fn failover(&self) -> Option<&dyn Failover> {

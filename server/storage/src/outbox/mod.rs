@@ -6,7 +6,7 @@
 //!
 //! **A reader must delete exactly the confirmed rows**, never everything up to a position, because
 //! other transactions may later commit rows with a smaller position. For a given key, positions
-//! increase in commit order: a message's position is allocated under the global id lock, and an
+//! increase in commit order: a message's position is allocated while its owners are locked, and an
 //! account event's under the account's lock.
 
 mod gate;
