@@ -29,7 +29,9 @@ impl OnSent for StanzaId {
         routed: &'a mut RoutedStanza,
         _: &'a Arc<Router>,
     ) -> MaybeReady<'a, Verdict> {
-        if let Some(sender) = routed.stanza.from.as_ref().map(Jid::bare) {
+        if has_id(&routed.stanza)
+            && let Some(sender) = routed.stanza.from.as_ref().map(Jid::bare)
+        {
             remove_forged(&mut routed.stanza, &sender);
         }
         MaybeReady::Now(Verdict::Pass)
@@ -42,6 +44,9 @@ impl OnReceived for StanzaId {
         routed: &'a mut RoutedStanza,
         _: &'a Arc<Router>,
     ) -> MaybeReady<'a, Verdict> {
+        if !has_id(&routed.stanza) {
+            return MaybeReady::Now(Verdict::Pass);
+        }
         // A stanza without `to` is addressed to the sender's own account.
         let recipient = routed
             .stanza
@@ -56,12 +61,13 @@ impl OnReceived for StanzaId {
     }
 }
 
+fn has_id(stanza: &Stanza) -> bool {
+    stanza.kind == Kind::Message && stanza.payload.has("stanza-id", ns::STANZA_ID)
+}
+
 /// Removes the ids that claim to be from `account` (XEP-0359 section 5, second rule). Other
 /// entities' ids and `<origin-id/>` are kept.
 fn remove_forged(stanza: &mut Stanza, account: &BareJid) {
-    if stanza.kind != Kind::Message || !stanza.payload.has("stanza-id", ns::STANZA_ID) {
-        return;
-    }
     stanza.payload.retain(|child| {
         let by = || {
             child

@@ -2,8 +2,6 @@
 //! message ID. An ID is opaque, is the same wherever the message appears, and does not reveal the
 //! number of messages.
 
-use std::io::Write;
-
 use aes::Aes128;
 use aes::cipher::{Block, BlockCipherDecrypt, BlockCipherEncrypt, KeyInit};
 use base64::Engine;
@@ -43,7 +41,9 @@ impl StanzaIds {
         let mut encoded = [0; 22];
         let written = URL_SAFE_NO_PAD.encode_slice(self.block(owner, id), &mut encoded);
         debug_assert_eq!(written, Ok(22));
-        let _ = write!(out, "<stanza-id xmlns='{}' by='", ns::STANZA_ID);
+        out.extend_from_slice(b"<stanza-id xmlns='");
+        out.extend_from_slice(ns::STANZA_ID.as_bytes());
+        out.extend_from_slice(b"' by='");
         xmpp_core::xml::escape::value(by.as_str(), &mut out);
         out.extend_from_slice(b"' id='");
         out.extend_from_slice(&encoded);

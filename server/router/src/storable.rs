@@ -19,17 +19,18 @@ pub fn is_queued(stanza: &Stanza) -> bool {
     if !of_the_kind || forbids_storing(stanza) {
         return false;
     }
-    stanza.payload.children().any(|child| {
-        let says_nothing = match child.ns {
-            ns::CHAT_STATES | ns::HINTS | ns::OCCUPANT_ID => true,
-            // The empty marker of a private MUC message.
-            ns::MUC_USER => child.raw().ends_with(b"/>"),
-            ns::STANZA_ID => child.name == "origin-id" || child.name == "stanza-id",
-            ns::CLIENT => child.name == "thread",
-            _ => false,
-        };
-        !says_nothing
-    })
+    has_body(stanza)
+        || stanza.payload.children().any(|child| {
+            let says_nothing = match child.ns {
+                ns::CHAT_STATES | ns::HINTS | ns::OCCUPANT_ID => true,
+                // The empty marker of a private MUC message.
+                ns::MUC_USER => child.raw().ends_with(b"/>"),
+                ns::STANZA_ID => child.name == "origin-id" || child.name == "stanza-id",
+                ns::CLIENT => child.name == "thread",
+                _ => false,
+            };
+            !says_nothing
+        })
 }
 
 /// Returns whether a message is archived: a normal or chat message with content worth reading
@@ -44,16 +45,18 @@ pub fn is_archived(stanza: &Stanza) -> bool {
 pub fn is_worth_archiving(stanza: &Stanza) -> bool {
     let is_forbidden =
         forbids_storing(stanza) || stanza.payload.has("no-permanent-store", ns::HINTS);
+    let mut children = stanza.payload.children();
     !is_forbidden
-        && stanza
-            .payload
-            .children()
-            .any(|child| is_archivable_child(child.name, child.ns))
+        && (has_body(stanza) || children.any(|child| is_archivable_child(child.name, child.ns)))
+}
+
+/// This is cheaper than iterating over the children, and decides most cases.
+fn has_body(stanza: &Stanza) -> bool {
+    stanza.payload.has("body", ns::CLIENT)
 }
 
 fn is_archivable_child(name: &str, of: &str) -> bool {
     match of {
-        ns::CLIENT => name == "body",
         ns::HINTS => name == "store",
         ns::RECEIPTS => name == "received",
         ns::CHAT_MARKERS => matches!(name, "received" | "displayed" | "acknowledged"),

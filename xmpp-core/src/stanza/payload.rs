@@ -236,7 +236,7 @@ impl Payload {
 
     /// Returns a copy with `element` appended.
     pub fn with(&self, element: &Element) -> Payload {
-        let mut builder = self.to_builder();
+        let mut builder = self.to_builder(0);
         builder.push(element);
         builder.finish()
     }
@@ -249,7 +249,7 @@ impl Payload {
     /// Appends one element, given as canonical bytes that this server wrote, such as from
     /// `ChildRef::raw`.
     pub fn push_raw(&mut self, xml: &[u8]) {
-        let mut builder = self.to_builder();
+        let mut builder = self.to_builder(xml.len());
         builder.push_raw(xml);
         *self = builder.finish();
     }
@@ -279,10 +279,13 @@ impl Payload {
         self.0.as_deref().map_or(&[], |inner| &inner.children)
     }
 
-    fn to_builder(&self) -> Builder {
+    /// Returns a builder with a copy of the payload, and room for exactly `more` bytes.
+    fn to_builder(&self, more: usize) -> Builder {
+        let mut bytes = Vec::with_capacity(self.len_bytes() + more);
+        bytes.extend_from_slice(self.bytes());
         Builder {
-            bytes: self.bytes().to_vec(),
-            children: self.index().into(),
+            bytes,
+            children: SmallVec::from_slice(self.index()),
         }
     }
 }
@@ -345,7 +348,11 @@ impl Builder {
     }
 
     fn finish(self) -> Payload {
-        Payload::from_canonical(&self.bytes, self.children)
+        // Payloads can be queued for long, so spare capacity is worth a copy.
+        if self.bytes.len() < self.bytes.capacity() {
+            return Payload::from_canonical(&self.bytes, self.children);
+        }
+        Payload::from_shared(Bytes::from(self.bytes), self.children)
     }
 }
 

@@ -92,8 +92,7 @@ fn skip_plain(bytes: &[u8], special: impl Fn(u8) -> bool, class: u8) -> usize {
 /// compile to vector instructions.
 fn skip_blocks(bytes: &[u8], special: impl Fn(u8) -> bool, class: u8) -> usize {
     let (blocks, _) = bytes.as_chunks::<16>();
-    let clean =
-        |block: &&[u8; 16]| u128::from_ne_bytes(block.map(|byte| u8::from(special(byte)))) == 0;
+    let clean = |block: &&[u8; 16]| !block.iter().fold(false, |any, byte| any | special(*byte));
     let skipped = blocks.iter().take_while(clean).count() * 16;
     skipped + span(bytes.get(skipped..).unwrap_or_default(), class)
 }
