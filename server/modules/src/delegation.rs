@@ -82,6 +82,10 @@ impl OnReceived for Delegation {
             _ => MaybeReady::Now(Verdict::Pass),
         }
     }
+
+    fn ignores_messages(&self) -> bool {
+        true
+    }
 }
 
 impl Delegation {

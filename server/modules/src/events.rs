@@ -58,6 +58,10 @@ impl OnSent for Events {
         }
         MaybeReady::Now(Verdict::Pass)
     }
+
+    fn ignores_messages(&self) -> bool {
+        true
+    }
 }
 
 impl OnDelivered for Events {

@@ -132,6 +132,10 @@ impl OnReceived for LastActivity {
             Verdict::Refuse(StanzaError::forbidden())
         })
     }
+
+    fn ignores_messages(&self) -> bool {
+        true
+    }
 }
 
 impl OnSent for LastActivity {
@@ -152,6 +156,10 @@ impl OnSent for LastActivity {
             }
         }
         MaybeReady::Now(Verdict::Pass)
+    }
+
+    fn ignores_messages(&self) -> bool {
+        true
     }
 }
 

@@ -318,6 +318,10 @@ impl OnSent for Privilege {
         }
         MaybeReady::Now(Verdict::Pass)
     }
+
+    fn ignores_messages(&self) -> bool {
+        true
+    }
 }
 
 impl OnSession for Privilege {

@@ -57,10 +57,10 @@ impl Router {
     /// must then save it, and the hooks are called after that.
     pub(crate) fn deliver_unsaved(
         self: &Arc<Self>,
-        routed: RoutedStanza,
+        routed: Box<RoutedStanza>,
         to: &Jid,
         entries: &[Entry],
-    ) -> Option<RoutedStanza> {
+    ) -> Option<Box<RoutedStanza>> {
         let delivery = routed.delivery();
         let given = self.fill_mailboxes(&delivery, to, entries);
         if !given.is_empty() && self.finish_delivery(&routed, &delivery, given, entries) {

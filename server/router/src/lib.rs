@@ -44,19 +44,18 @@ use std::sync::{Arc, OnceLock};
 
 use arc_swap::ArcSwap;
 use cluster::{Cluster, NodeId};
+use meerkat_base::future::MaybeReady;
 use meerkat_base::time::{Clock, Millis};
 use meerkat_storage::{Store, StoreError};
 use meerkat_telemetry::metrics::Metrics;
 use meerkat_telemetry::tasks::Tasks;
 use meerkat_telemetry::traces::Tracer;
 use tokio::sync::{mpsc, watch};
-use tokio::time::Instant;
 use xmpp_core::{BareJid, Condition, ErrorType, Jid, Kind, Stanza, StanzaError, Type};
 
 use account_cache::Accounts;
 use account_changes::AccountChanges;
 use commit::PendingStanza;
-use commit::pacing::Pace;
 pub use domains::{Domain, Domains, Save};
 use federation::{Federation, Routes};
 use hooks::registry::ModuleRegistry;
@@ -175,17 +174,18 @@ impl Router {
             is_database_agreed: watch::Sender::new(true),
         });
         router.accounts.set_peers(PeerInvalidation::of(&router));
-        let pace = Pace::new(router.store.commit_interval());
+        let max_delay = router.store.commit_delay();
         tasks.spawn(
             "commit queue",
-            commit::run(Arc::downgrade(&router), pending, pace),
+            commit::run(Arc::downgrade(&router), pending, max_delay),
         );
         router.peers().spawn_tasks(tasks);
         router
     }
 
     /// Installs the modules' hooks. Called once, before the first connection.
-    pub fn set_modules(&self, modules: ModuleRegistry) {
+    pub fn set_modules(&self, mut modules: ModuleRegistry) {
+        modules.select_message_hooks();
         if self.modules.set(modules).is_err() {
             unreachable!("modules are installed only once, at startup");
         }
@@ -276,15 +276,9 @@ impl Router {
 
     /// Routes a stanza from a client. Its `from` must already be the session's full JID.
     pub async fn submit(self: &Arc<Self>, session: &Arc<Session>, stanza: Stanza) -> Handled {
-        let came = Instant::now();
-        let handled = self
-            .sent(
-                Sender::Session(session.clone()),
-                &session.jid.bare(),
-                stanza,
-                came,
-            )
-            .await;
+        let routed = self.begin(stanza, Sender::Session(session.clone()));
+        let came = routed.received_at;
+        let handled = self.sent(routed, &session.jid.bare()).await;
         if handled == Handled::Now {
             self.metrics.routed(came.elapsed());
         }
@@ -302,28 +296,21 @@ impl Router {
             .map(Jid::bare)
         {
             Some(account) => {
-                until_handled(|sender| self.sent(sender, &account, stanza, Instant::now())).await
+                until_handled(|sender| self.sent(self.begin(stanza, sender), &account)).await
             }
             None => until_handled(|sender| self.receive(self.begin(stanza, sender))).await,
         }
     }
 
-    /// Wraps a newly arrived stanza and starts its trace.
-    fn begin(&self, stanza: Stanza, sender: Sender) -> RoutedStanza {
-        let mut routed = RoutedStanza::new(stanza, sender, self.now());
+    /// Wraps a newly arrived stanza and starts its trace. It is boxed because each stage of the
+    /// pipeline would otherwise copy it.
+    fn begin(&self, stanza: Stanza, sender: Sender) -> Box<RoutedStanza> {
+        let mut routed = Box::new(RoutedStanza::new(stanza, sender, self.now()));
         routed.span = self.tracer.root(&routed.stanza, routed.time);
         routed
     }
 
-    async fn sent(
-        self: &Arc<Self>,
-        sender: Sender,
-        account: &BareJid,
-        stanza: Stanza,
-        came: Instant,
-    ) -> Handled {
-        let mut routed = self.begin(stanza, sender);
-        routed.received_at = came;
+    async fn sent(self: &Arc<Self>, mut routed: Box<RoutedStanza>, account: &BareJid) -> Handled {
         match self.accounts.find(account).get().await {
             Ok(account) => routed.sender_account = account,
             Err(_) => return self.refuse(&routed, &routed.refusal_if_unchecked()),
@@ -336,8 +323,13 @@ impl Router {
             session.end(End::Removed);
             return self.refuse(&routed, &StanzaError::new(Condition::NotAuthorized));
         }
-        for (_, hook) in &self.modules().sent {
-            match hook.on_sent(&mut routed, self).get().await {
+        for (_, hook) in self.modules().sent_hooks(routed.stanza.kind) {
+            let verdict = match hook.on_sent(&mut routed, self) {
+                // The usual answer skips the future, which would copy it twice.
+                MaybeReady::Now(Verdict::Pass) => continue,
+                verdict => verdict.get(),
+            };
+            match verdict.await {
                 Verdict::Pass => {}
                 Verdict::Done | Verdict::Drop => return Handled::Now,
                 // Rejected before it left its sender, so no carbons are sent.
@@ -367,17 +359,18 @@ impl Router {
 
     /// Looks up the recipient. For a served domain, calls the *received* hooks and then dispatches
     /// by stanza kind.
-    async fn receive(self: &Arc<Self>, mut routed: RoutedStanza) -> Handled {
+    async fn receive(self: &Arc<Self>, mut routed: Box<RoutedStanza>) -> Handled {
         // RFC 6120 section 10.3: a stanza without `to` is for the sender's own account.
         let to = match (&routed.stanza.to, &routed.stanza.from) {
             (Some(to), _) => to.clone(),
             (None, Some(from)) => from.to_bare(),
             (None, None) => return Handled::Now,
         };
+        // The other paths are boxed, to keep the future of a local message small.
         if !self.is_served(to.domain()) {
             return match self.service(to.domain()) {
                 Some((service, _)) => Box::pin(self.to_service(service, routed, to)).await,
-                None => self.federation().route_stanza(routed, to).await,
+                None => Box::pin(self.federation().route_stanza(routed, to)).await,
             };
         }
         if to.local().is_some() {
@@ -386,16 +379,20 @@ impl Router {
                 Err(_) => return self.apply_verdict(&routed, Verdict::Refuse(retry_later_error())),
             }
         }
-        for (_, hook) in &self.modules().received {
-            match hook.on_received(&mut routed, self).get().await {
+        for (_, hook) in self.modules().received_hooks(routed.stanza.kind) {
+            let verdict = match hook.on_received(&mut routed, self) {
+                MaybeReady::Now(Verdict::Pass) => continue,
+                verdict => verdict.get(),
+            };
+            match verdict.await {
                 Verdict::Pass => {}
                 verdict => return self.archive_for_sender(routed, verdict).await,
             }
         }
         match routed.stanza.kind {
             Kind::Message => self.message(routed, to).await,
-            Kind::Presence => self.presence(routed, to),
-            Kind::Iq => self.iq(routed, to).await,
+            Kind::Presence => self.presence(*routed, to),
+            Kind::Iq => Box::pin(self.iq(*routed, to)).await,
         }
     }
 

@@ -24,12 +24,12 @@ pub(crate) enum Targets<'a> {
 /// The remaining work for a message.
 enum Next {
     Done,
-    Commit(RoutedStanza),
-    ArchiveForSender(RoutedStanza, Verdict),
+    Commit(Box<RoutedStanza>),
+    ArchiveForSender(Box<RoutedStanza>, Verdict),
 }
 
 impl Router {
-    pub(crate) async fn message(self: &Arc<Self>, routed: RoutedStanza, to: Jid) -> Handled {
+    pub(crate) async fn message(self: &Arc<Self>, routed: Box<RoutedStanza>, to: Jid) -> Handled {
         if to.local().is_none() {
             let verdict = server_message_verdict(routed.stanza.type_);
             return self.archive_for_sender(routed, verdict).await;
@@ -54,7 +54,7 @@ impl Router {
     }
 
     /// Delivers a message that need not be saved first. Otherwise returns what to do with it.
-    fn deliver_or_decide(self: &Arc<Self>, routed: RoutedStanza, to: &Jid) -> Next {
+    fn deliver_or_decide(self: &Arc<Self>, routed: Box<RoutedStanza>, to: &Jid) -> Next {
         let _fence = self.peers().hold_fence();
         let entries = self.cluster.find(&to.bare());
         match targets(&routed.stanza, to, &entries) {
@@ -100,7 +100,7 @@ impl Router {
     /// archive (delivery: saved-first), unless the error is temporary and the sender will retry.
     pub(crate) async fn archive_for_sender(
         self: &Arc<Self>,
-        mut routed: RoutedStanza,
+        mut routed: Box<RoutedStanza>,
         verdict: Verdict,
     ) -> Handled {
         routed.owners.retain(|owner| owner.role.sent);

@@ -67,7 +67,7 @@ impl Router {
     pub(crate) async fn to_service(
         self: &Arc<Self>,
         service: &Service,
-        mut routed: RoutedStanza,
+        mut routed: Box<RoutedStanza>,
         to: Jid,
     ) -> Handled {
         match (
@@ -75,8 +75,8 @@ impl Router {
             self.modules().rooms.as_ref().filter(|_| service.has_rooms),
         ) {
             _ if self.take_answer(&routed.stanza) => Handled::Now,
-            (_, Some(rooms)) => rooms.on_stanza(routed, self).await,
-            (Kind::Iq, _) if to.is_domain() => self.iq(routed, to).await,
+            (_, Some(rooms)) => rooms.on_stanza(*routed, self).await,
+            (Kind::Iq, _) if to.is_domain() => self.iq(*routed, to).await,
             (Kind::Presence, _) => Handled::Now,
             (Kind::Iq | Kind::Message, _) => {
                 let verdict = match service.message.as_ref().filter(|_| to.is_domain()) {
@@ -104,11 +104,12 @@ impl Router {
     ) -> Handled {
         match refusal {
             Some(error) => {
-                self.archive_for_sender(routed, Verdict::Refuse(error))
+                self.archive_for_sender(Box::new(routed), Verdict::Refuse(error))
                     .await
             }
             None if routed.stanza.kind == Kind::Message => {
-                self.commit(PendingStanza::for_copies(routed)).await
+                self.commit(PendingStanza::for_copies(Box::new(routed)))
+                    .await
             }
             None => Handled::Now,
         }
@@ -145,7 +146,8 @@ impl Router {
         }
         let stanza = routed.stanza.clone();
         let owner = routed.recipient_owner().copied();
-        let Some((owner, draft)) = owner.zip(PendingStanza::new(routed, to.clone()).draft()) else {
+        let Some((owner, draft)) = owner.zip(PendingStanza::new(routed, to.clone()).take_draft())
+        else {
             return Ok((stanza, None));
         };
         let id = match self.store.save(vec![draft]).await {

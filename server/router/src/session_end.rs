@@ -121,7 +121,7 @@ impl Router {
         // Add `<delay/>` even if another session receives the message immediately, because it
         // arrived earlier.
         add_delay(&mut stanza, account.domain(), delivery.time);
-        let mut routed = RoutedStanza::new(stanza, Sender::Server, delivery.time);
+        let mut routed = Box::new(RoutedStanza::new(stanza, Sender::Server, delivery.time));
         routed.span = self
             .tracer
             .context(&routed.stanza, routed.time)

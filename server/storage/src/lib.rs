@@ -339,9 +339,9 @@ pub trait Store:
     fn barrier<'a>(&'a self, _owner: AccountNumber) -> StoreFut<'a, ()> {
         Box::pin(std::future::ready(Ok(())))
     }
-    /// Returns the recommended interval between message commits under load, which amortizes the
-    /// cost of each commit.
-    fn commit_interval(&self) -> Duration {
+    /// Returns how long a message should wait, under load, for others to share the cost of its
+    /// commit.
+    fn commit_delay(&self) -> Duration {
         Duration::ZERO
     }
     /// Checks whether the store is writable, for `/readyz` and the operator. The error gives the

@@ -21,6 +21,10 @@ use xmpp_core::date::format_utc;
 use super::packed::{Pair, pack_owners, pack_pairs};
 
 const TIME_BYTES: usize = "2026-11-21T11:50:00.123Z".len();
+/// The packed size of a sender and a recipient.
+const USUAL_OWNERS_BYTES: usize = 2 * 18;
+/// The usual length of a number in `places`, with its comma.
+const PLACE_BYTES: usize = 17;
 
 /// `OFFSET` prevents SQLite from flattening the subquery, which would parse each number again for
 /// each of its six uses.
@@ -60,12 +64,15 @@ pub struct Batch {
 }
 
 impl Batch {
-    pub fn new(first: MessageId) -> Batch {
+    /// Creates a batch with room for this many messages, whose stanzas total `bytes`.
+    pub fn with_capacity(first: MessageId, messages: usize, bytes: usize) -> Batch {
+        let mut places = String::with_capacity((messages + 1) * PLACE_BYTES);
+        places.push('[');
         Batch {
             first,
             count: 0,
-            data: Vec::new(),
-            places: String::from("["),
+            data: Vec::with_capacity(bytes + messages * (TIME_BYTES + USUAL_OWNERS_BYTES)),
+            places,
             stamp: None,
         }
     }

@@ -1,6 +1,6 @@
 //! Background maintenance: indexing the tail, deleting unreferenced rows and the data of removed
 //! accounts, and updating the full-text index. It runs between commits in *slices*, each a
-//! transaction of about two milliseconds.
+//! transaction of about a millisecond.
 
 use std::collections::VecDeque;
 use std::fmt::Write;
@@ -23,7 +23,10 @@ const BULK_BYTES: usize = 16 << 20;
 const LONG_TAIL: usize = 4;
 /// The maximum number of full-text slices that a search waits for.
 const TEXT_SLICES: usize = 16;
-const SLICE_TIME: Duration = Duration::from_millis(2);
+/// The duration of a slice, which delays the next commit.
+const SLICE_TIME: Duration = Duration::from_millis(1);
+/// The duration of a slice while the tail is lagging. Longer slices cost less per row.
+const LAGGING_SLICE_TIME: Duration = Duration::from_millis(4);
 /// The range of rows per slice. The size is halved or doubled to match `SLICE_TIME`. With fewer
 /// rows, disk latency would dominate.
 pub const SLICE_ROWS: std::ops::RangeInclusive<usize> = 128..=1024;
@@ -174,9 +177,14 @@ impl Maintenance {
         }
         let time = start.elapsed();
         let rows = self.slice_rows;
-        let rows = if time > SLICE_TIME {
+        let limit = if self.is_lagging(write_state.lock().tail()) {
+            LAGGING_SLICE_TIME
+        } else {
+            SLICE_TIME
+        };
+        let rows = if time > limit {
             rows / 2
-        } else if time < SLICE_TIME / 2 {
+        } else if time < limit / 2 {
             rows * 2
         } else {
             rows

@@ -36,6 +36,7 @@ pub(crate) mod tools;
 mod unindexed_tail;
 mod verify;
 mod wal;
+mod wal_space;
 mod write_state;
 mod writer;
 
@@ -67,9 +68,9 @@ use wal::Wal;
 use write_state::WriteState;
 use writer::{Job, SaveRequest, Writer};
 
-/// The minimum interval between commits under load. A sync and its overhead cost as much as routing
-/// ten messages.
-const COMMIT_INTERVAL: Duration = Duration::from_millis(3);
+/// The longest time that a message waits for others to share its commit. A sync and its overhead
+/// cost as much as routing ten messages.
+const COMMIT_DELAY: Duration = Duration::from_millis(3);
 
 /// The store backed by an SQLite file. It holds the file's lock until it is closed.
 pub struct Sqlite {
@@ -257,8 +258,8 @@ impl Store for Sqlite {
         })
     }
 
-    fn commit_interval(&self) -> Duration {
-        COMMIT_INTERVAL
+    fn commit_delay(&self) -> Duration {
+        COMMIT_DELAY
     }
 
     fn health<'a>(&'a self) -> StoreFut<'a, ()> {

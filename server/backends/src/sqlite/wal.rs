@@ -17,7 +17,8 @@
 use sqlx::{Connection, SqliteConnection};
 use tokio::task::JoinHandle;
 
-use super::open::Options;
+use super::open::{Options, suffixed};
+use super::wal_space::WalSpace;
 
 /// The log size, in pages, that triggers a checkpoint. A page that was written several times
 /// meanwhile is copied only once.
@@ -28,7 +29,7 @@ const MAX_INLINE_PAGES: i64 = 400;
 /// The log size at which commits wait because background checkpoints do not keep up. This bounds
 /// the log.
 const MAX_PAGES: i64 = 4 * CHECKPOINT_PAGES;
-const PAGE_BYTES: usize = 4096;
+pub const PAGE_BYTES: usize = 4096;
 /// The approximate number of pages between checks of the log size. Each check costs a statement.
 const CHECK_EVERY_PAGES: usize = 500;
 // https://www.sqlite.org/rescode.html
@@ -43,6 +44,7 @@ pub struct Wal {
     checkpoint: Option<JoinHandle<Result<SqliteConnection, sqlx::Error>>>,
     /// The connection kept for the next checkpoint.
     connection: Option<SqliteConnection>,
+    space: WalSpace,
 }
 
 /// The result of a checkpoint: whether it was blocked, the pages in the log, and the pages
@@ -124,6 +126,10 @@ impl Wal {
         // A checkpoint that is still running has not kept up, so wait for it.
         self.checkpoint_ended().await?;
         self.written = 0;
+        // Appending is not atomic on a network file system.
+        if !options.network_disk {
+            self.space.allocate(suffixed(&options.path, "-wal"));
+        }
         let look = sqlx::query_as("PRAGMA wal_checkpoint(NOOP)").fetch_one(&mut *connection);
         let (_, pages, folded): Checkpoint = look.await?;
         if pages < CHECKPOINT_PAGES || folded >= pages {
@@ -155,6 +161,7 @@ impl Wal {
     /// Closes the checkpoint connection. Call this before the writer closes its own, which must be
     /// the last.
     pub async fn close(&mut self) {
+        self.space.finish().await;
         let _ = self.checkpoint_ended().await;
         if let Some(connection) = self.connection.take() {
             let _ = connection.close().await;

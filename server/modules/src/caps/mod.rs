@@ -178,6 +178,10 @@ impl OnSent for Caps {
         }
         MaybeReady::Now(Verdict::Pass)
     }
+
+    fn ignores_messages(&self) -> bool {
+        true
+    }
 }
 
 impl OnRemote for Caps {

@@ -60,6 +60,10 @@ impl OnSent for PresenceModule {
             _ => MaybeReady::Now(Verdict::Pass),
         }
     }
+
+    fn ignores_messages(&self) -> bool {
+        true
+    }
 }
 
 impl OnReceived for PresenceModule {
@@ -76,6 +80,10 @@ impl OnReceived for PresenceModule {
             }
             _ => MaybeReady::Now(Verdict::Pass),
         }
+    }
+
+    fn ignores_messages(&self) -> bool {
+        true
     }
 }
 

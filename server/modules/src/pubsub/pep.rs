@@ -77,6 +77,10 @@ impl OnSent for Pep {
             _ => MaybeReady::Now(Verdict::Pass),
         }
     }
+
+    fn ignores_messages(&self) -> bool {
+        true
+    }
 }
 
 impl OnReceived for Pep {

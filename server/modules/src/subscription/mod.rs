@@ -50,6 +50,10 @@ impl OnSent for SubscriptionModule {
             None => MaybeReady::Now(Verdict::Pass),
         }
     }
+
+    fn ignores_messages(&self) -> bool {
+        true
+    }
 }
 
 /// Handles stanzas that bypass the sent hooks: those from remote servers, and those that the server
@@ -64,6 +68,10 @@ impl OnReceived for SubscriptionModule {
             Some(verb) => MaybeReady::later(self.send(verb, routed, router)),
             None => MaybeReady::Now(Verdict::Pass),
         }
+    }
+
+    fn ignores_messages(&self) -> bool {
+        true
     }
 }
 

@@ -1,6 +1,7 @@
 //! Tests of the router and the services that need a whole server with its modules.
 
 mod accounts;
+mod commit;
 mod federation;
 mod full_disk;
 mod message;

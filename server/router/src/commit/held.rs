@@ -10,7 +10,7 @@ use futures_util::future::join_all;
 use meerkat_storage::in_doubt::Outcome;
 use meerkat_storage::{InDoubtCommit, MessageId};
 
-use super::PendingStanza;
+use super::{AfterSave, PendingStanza};
 use crate::hooks::Sender;
 use crate::session::Session;
 use crate::{Router, in_doubt};
@@ -95,7 +95,7 @@ impl InDoubtBatch {
             let Some(session) = pending.routed.session() else {
                 return false;
             };
-            if !matches!(pending.after, super::AfterSave::Copy) {
+            if !matches!(pending.after, AfterSave::Copy) {
                 blocked.insert(session.id);
             }
             !blocked.contains(&session.id)
@@ -110,7 +110,7 @@ impl InDoubtBatch {
     /// them again elsewhere.
     pub async fn resolve(mut self, outcome: Outcome, router: &Arc<Router>) -> Vec<PendingStanza> {
         match outcome {
-            Outcome::Aborted => router.decide_batch(&mut self.take_delivered(), Vec::new()),
+            Outcome::Aborted => router.decide_batch(&mut self.take_delivered()),
             Outcome::Committed(ids) => {
                 let committed = self
                     .stanzas
@@ -122,7 +122,7 @@ impl InDoubtBatch {
                     skip_delivery_if_acknowledged(pending, router)
                 });
                 join_all(checks).await;
-                router.decide_batch(&mut self.stanzas, Vec::new());
+                router.decide_batch(&mut self.stanzas);
             }
             Outcome::Unknown => {
                 let all = self.stanzas.drain(..).chain(self.followers.drain(..));
@@ -153,6 +153,6 @@ async fn skip_delivery_if_acknowledged(pending: &mut PendingStanza, router: &Rou
         .waiting(owner.account, MessageId(id.0.saturating_sub(1)), 1)
         .await;
     if next.is_ok_and(|next| next.first().is_none_or(|saved| saved.id != id)) {
-        pending.after = super::AfterSave::Copy;
+        pending.after = AfterSave::Copy;
     }
 }

@@ -1,27 +1,34 @@
 //! Group commit: messages from all sessions are batched, saved in one transaction, and delivered in
 //! ID order (delivery: saved-first, sender-order, commit-order).
 //!
-//! Batches form under load: the task awaits one stanza and drains the rest. A store may also set a
-//! minimum interval between commits. A stanza that needs no save also passes through here if it
-//! follows one that does, so that a session's stanzas stay in order.
+//! The commit task is the only serial part of a message's path, so it does no more than order the
+//! messages and call the store. Senders serialize their own stanzas (`pending.rs`), and other tasks
+//! deliver them (`deliveries.rs`).
+//!
+//! Batches form under load: the task awaits one stanza and drains the rest. It may also wait for
+//! more (`pacing.rs`). A stanza that needs no save also passes through here if it follows one that
+//! does, so that a session's stanzas stay in order.
 
+mod deliveries;
+mod groups;
 mod held;
-pub mod pacing;
+mod pacing;
+mod pending;
 
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use bytes::Bytes;
-use meerkat_storage::{MessageId, NewMessage, StoreError};
+use meerkat_storage::{MessageId, StoreError};
 use meerkat_telemetry::traces::Span;
 use tokio::sync::mpsc;
-use tokio::time::{Instant, sleep_until, timeout};
-use xmpp_core::{Jid, StanzaError};
+use tokio::time::{Instant, timeout};
 
-use crate::hooks::{RoutedStanza, Verdict};
 use crate::{Handled, Router, retry_later_error};
+use deliveries::Deliveries;
 use held::InDoubtBatch;
 use pacing::Pace;
+pub(crate) use pending::PendingStanza;
+use pending::{AfterSave, assign_ids};
 
 /// Capacity of the commit task's queue, in stanzas. Senders wait when it is full.
 pub(crate) const QUEUE: usize = 8_192;
@@ -34,70 +41,6 @@ const START_WITHIN_SECONDS: [u64; 4] = [1, 2, 4, 8];
 const LONG_STALL: Duration = Duration::from_secs(4);
 /// How long a save waits for a starting node to compare its database with the cluster's.
 const AGREEMENT: Duration = Duration::from_secs(2);
-
-/// A stanza in the commit queue.
-pub(crate) struct PendingStanza {
-    routed: RoutedStanza,
-    after: AfterSave,
-    bytes: usize,
-}
-
-/// The action to take after the save.
-enum AfterSave {
-    Deliver(Jid),
-    /// Pass the stanza to the route with this address.
-    Route(Jid),
-    /// Apply the verdict. Only the sender's archive stores the stanza.
-    SenderOnly(Verdict),
-    /// A service or another node has delivered the stanza. Send carbons to the sender's other
-    /// sessions.
-    Copy,
-}
-
-impl PendingStanza {
-    pub(crate) fn new(routed: RoutedStanza, to: Jid) -> PendingStanza {
-        PendingStanza::with_action(routed, AfterSave::Deliver(to))
-    }
-
-    pub(crate) fn for_route(routed: RoutedStanza, address: Jid) -> PendingStanza {
-        PendingStanza::with_action(routed, AfterSave::Route(address))
-    }
-
-    pub(crate) fn for_sender_only(routed: RoutedStanza, verdict: Verdict) -> PendingStanza {
-        PendingStanza::with_action(routed, AfterSave::SenderOnly(verdict))
-    }
-
-    pub(crate) fn for_copies(routed: RoutedStanza) -> PendingStanza {
-        PendingStanza::with_action(routed, AfterSave::Copy)
-    }
-
-    fn with_action(routed: RoutedStanza, behind: AfterSave) -> PendingStanza {
-        let bytes = routed.stanza.payload.len_bytes() + 200;
-        PendingStanza {
-            routed,
-            after: behind,
-            bytes,
-        }
-    }
-
-    /// Returns whether the stanza still has to be saved.
-    fn needs_save(&self) -> bool {
-        !self.routed.owners.is_empty() && self.routed.saved.is_none()
-    }
-
-    pub(crate) fn draft(&self) -> Option<NewMessage> {
-        if !self.needs_save() {
-            return None;
-        }
-        let mut stanza = Vec::with_capacity(self.bytes + 100);
-        self.routed.stanza.write(&mut stanza);
-        Some(NewMessage {
-            time: self.routed.time,
-            owners: self.routed.owners.clone(),
-            stanza: Bytes::from(stanza),
-        })
-    }
-}
 
 impl Router {
     /// Queues a stanza for the commit task.
@@ -116,11 +59,12 @@ impl Router {
         Handled::AfterCommit
     }
 
-    /// Commits a batch. Returns the stanzas whose commit is in doubt; all others are delivered or
-    /// rejected.
+    /// Commits a batch. Returns the stanzas whose commit is in doubt; all others are being
+    /// delivered or rejected.
     async fn commit_batch(
         self: &Arc<Self>,
         batch: &mut Vec<PendingStanza>,
+        deliveries: &mut Deliveries,
     ) -> Option<InDoubtBatch> {
         let saving = batch.iter().filter(|pending| pending.needs_save());
         let spans: Vec<Span> = saving
@@ -137,19 +81,22 @@ impl Router {
                 span.fail(error);
             }
         }
-        let (ids, held) = match saved {
-            Ok(ids) => (ids, None),
+        match saved {
+            Ok(ids) => assign_ids(batch, ids),
             Err(StoreError::InDoubt(doubt)) => {
-                (Vec::new(), Some(InDoubtBatch::new(doubt, batch, self)))
+                // Senders are disconnected now, so their earlier stanzas must be counted first.
+                deliveries.finish().await;
+                let held = InDoubtBatch::new(doubt, batch, self);
+                self.decide_batch(batch);
+                return Some(held);
             }
             Err(error) => {
                 // The store logs when it begins to fail, and when it recovers.
                 tracing::debug!(%error, "failed to save messages: their senders get a temporary error");
-                (Vec::new(), None)
             }
-        };
-        self.decide_batch(batch, ids);
-        held
+        }
+        deliveries.start(batch, self).await;
+        None
     }
 
     async fn save_batch(
@@ -160,7 +107,8 @@ impl Router {
         let mut limits = START_WITHIN_SECONDS.into_iter();
         loop {
             self.drop_abandoned(batch);
-            let drafts: Vec<NewMessage> = batch.iter().filter_map(PendingStanza::draft).collect();
+            let mut drafts = Vec::with_capacity(batch.len());
+            drafts.extend(batch.iter_mut().filter_map(PendingStanza::take_draft));
             if drafts.is_empty() {
                 return Ok(Vec::new());
             }
@@ -227,79 +175,32 @@ impl Router {
             StoreError::Unavailable("this node has not joined its cluster".to_owned())
         })
     }
-
-    /// Delivers the stanzas in order. Those that need a save and get no ID from `ids` are rejected.
-    fn decide_batch(self: &Arc<Self>, batch: &mut Vec<PendingStanza>, ids: Vec<MessageId>) {
-        let mut ids = ids.into_iter();
-        for mut pending in batch.drain(..) {
-            if pending.needs_save() {
-                pending.routed.saved = ids.next();
-            }
-            // An error for a message that a service has delivered would invite a duplicate.
-            if pending.needs_save() && !matches!(pending.after, AfterSave::Copy) {
-                self.refuse_pending(pending, retry_later_error());
-                continue;
-            }
-            let PendingStanza {
-                routed,
-                after: behind,
-                bytes,
-            } = pending;
-            let session = routed.session().cloned();
-            let came = routed.received_at;
-            self.after_save(routed, behind);
-            if let Some(session) = session {
-                self.metrics.routed(came.elapsed());
-                session.inbound.finish(bytes);
-            }
-        }
-    }
-
-    fn refuse_pending(self: &Arc<Self>, pending: PendingStanza, error: StanzaError) {
-        self.refuse(&pending.routed, &error);
-        if let Some(session) = pending.routed.session() {
-            self.metrics.routed(pending.routed.received_at.elapsed());
-            session.inbound.finish(pending.bytes);
-        }
-    }
-
-    /// Completes a stanza after its save, or in its queue order if it needed none.
-    fn after_save(self: &Arc<Self>, routed: RoutedStanza, behind: AfterSave) {
-        match behind {
-            AfterSave::Deliver(to) => self.deliver(&routed, &to),
-            AfterSave::Route(address) => self.federation().deliver_to_route(&routed, &address),
-            AfterSave::Copy => self.copy_undelivered(&routed),
-            AfterSave::SenderOnly(verdict) => drop(self.apply_verdict(&routed, verdict)),
-        }
-    }
 }
 
-/// Runs the commit task until the router is dropped.
+/// Runs the commit task until the router is dropped. `max_delay` is the time that a message may
+/// wait for others to share its commit.
 pub(crate) async fn run(
     router: Weak<Router>,
     mut pending: mpsc::Receiver<PendingStanza>,
-    mut pace: Pace,
+    max_delay: Duration,
 ) {
+    let mut pace = Pace::new(max_delay);
+    let mut deliveries = Deliveries::new();
     let mut batch = Vec::new();
     while pending.recv_many(&mut batch, BATCH).await > 0 {
-        if batch.iter().any(PendingStanza::needs_save) {
-            if let Some(until) = pace.waits_until() {
-                sleep_until(until).await;
-                let came = batch.len();
-                while batch.len() < BATCH
-                    && let Ok(more) = pending.try_recv()
-                {
-                    batch.push(more);
-                }
-                pace.waited(batch.len() > came);
-            }
-            pace.record_start();
+        if let Some(first) = batch.iter().find(|pending| pending.needs_save()) {
+            let first = first.routed.received_at;
+            pace.collect(first, &mut batch, &mut pending).await;
         }
         let Some(router) = router.upgrade() else {
             return;
         };
-        while let Some(held) = router.commit_batch(&mut batch).await {
+        while let Some(held) = router.commit_batch(&mut batch, &mut deliveries).await {
             batch = Box::pin(until_resolved(held, &mut pending, &router)).await;
+        }
+        // Without further work, a panic in a delivery would go unnoticed.
+        if pending.is_empty() {
+            deliveries.finish().await;
         }
     }
 }
@@ -319,7 +220,7 @@ async fn until_resolved(
             outcome = doubt.outcome() => return held.resolve(outcome, router).await,
             1.. = pending.recv_many(&mut batch, BATCH) => {
                 held.take_followers(&mut batch);
-                router.decide_batch(&mut batch, Vec::new());
+                router.decide_batch(&mut batch);
             }
         }
     }

@@ -213,7 +213,7 @@ impl Federation<'_> {
         };
         self.router.metrics.stanza_error(error.condition);
         let saved = until_handled(|watcher: Sender| {
-            let mut routed = RoutedStanza::new(reply, watcher, self.router.now());
+            let mut routed = Box::new(RoutedStanza::new(reply, watcher, self.router.now()));
             routed.owners.push(Owner::queued(account.number));
             routed.recipient = Some(account);
             self.router

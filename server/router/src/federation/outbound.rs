@@ -95,7 +95,7 @@ impl Federation<'_> {
     }
 
     /// Routes a stanza to a domain that is neither served nor a service.
-    pub(crate) async fn route_stanza(self, mut routed: RoutedStanza, to: Jid) -> Handled {
+    pub(crate) async fn route_stanza(self, mut routed: Box<RoutedStanza>, to: Jid) -> Handled {
         let address = match self.admit_to_route(&mut routed, &to).await {
             Ok(address) => address,
             Err(error) => {

@@ -4,7 +4,7 @@
 use std::collections::HashMap;
 use std::sync::{Arc, OnceLock};
 
-use xmpp_core::{Element, ns};
+use xmpp_core::{Element, Kind, ns};
 
 use crate::hooks::ad_hoc::Commands;
 use crate::hooks::{
@@ -111,6 +111,9 @@ pub struct ModuleRegistry {
     /// The operator's ad-hoc commands. Set together with the control socket, after the node is
     /// built.
     pub operator_commands: OnceLock<Arc<dyn Commands>>,
+    /// The hooks of `sent` and `received` that messages pass through.
+    sent_messages: Vec<(&'static str, Arc<dyn OnSent>)>,
+    received_messages: Vec<(&'static str, Arc<dyn OnReceived>)>,
     commands: Vec<Arc<dyn Commands>>,
     server_forms: Vec<Form>,
     server_nodes: Vec<Node>,
@@ -340,6 +343,32 @@ impl RegistryBuilder {
 }
 
 impl ModuleRegistry {
+    /// Selects the hooks for messages. Call it when no more hooks will be added.
+    pub(crate) fn select_message_hooks(&mut self) {
+        self.sent_messages = self.sent.clone();
+        self.sent_messages
+            .retain(|(_, hook)| !hook.ignores_messages());
+        self.received_messages = self.received.clone();
+        self.received_messages
+            .retain(|(_, hook)| !hook.ignores_messages());
+    }
+
+    /// Returns the *sent* hooks for this kind of stanza.
+    pub(crate) fn sent_hooks(&self, kind: Kind) -> &[(&'static str, Arc<dyn OnSent>)] {
+        match kind {
+            Kind::Message => &self.sent_messages,
+            Kind::Presence | Kind::Iq => &self.sent,
+        }
+    }
+
+    /// Returns the *received* hooks for this kind of stanza.
+    pub(crate) fn received_hooks(&self, kind: Kind) -> &[(&'static str, Arc<dyn OnReceived>)] {
+        match kind {
+            Kind::Message => &self.received_messages,
+            Kind::Presence | Kind::Iq => &self.received,
+        }
+    }
+
     /// Builds the disco information of a served domain (XEP-0030 section 3), including its
     /// extensions.
     pub fn server_info(&self) -> Element {

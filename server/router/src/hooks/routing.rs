@@ -25,6 +25,11 @@ pub trait OnSent: Send + Sync {
         routed: &'a mut RoutedStanza,
         router: &'a Arc<Router>,
     ) -> MaybeReady<'a, Verdict>;
+
+    /// Returns whether messages skip this hook, which makes them cheaper.
+    fn ignores_messages(&self) -> bool {
+        false
+    }
 }
 
 /// Called once per stanza to a served domain, on the node where the stanza entered, after the
@@ -36,6 +41,11 @@ pub trait OnReceived: Send + Sync {
         routed: &'a mut RoutedStanza,
         router: &'a Arc<Router>,
     ) -> MaybeReady<'a, Verdict>;
+
+    /// Returns whether messages skip this hook, which makes them cheaper.
+    fn ignores_messages(&self) -> bool {
+        false
+    }
 }
 
 /// A hook's decision about a stanza.

@@ -279,8 +279,8 @@ impl Store for TieredStore {
         self.store.failover()
     }
 
-    fn commit_interval(&self) -> Duration {
-        self.store.commit_interval()
+    fn commit_delay(&self) -> Duration {
+        self.store.commit_delay()
     }
 
     fn health<'a>(&'a self) -> StoreFut<'a, ()> {

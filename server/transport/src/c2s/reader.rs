@@ -153,7 +153,8 @@ impl Reader {
             }
             let handled = match frame {
                 Frame::Stanza(stanza) => self.stanza(stanza).await,
-                Frame::Malformed(malformed) => self.malformed(malformed).await,
+                // Boxed, to keep the future that every read allocates small.
+                Frame::Malformed(malformed) => Box::pin(self.malformed(malformed)).await,
                 // RFC 6120 section 4.9.1.1: the recipient of a stream error closes the stream
                 // without sending its own.
                 Frame::Element(element) if element.is("error", ns::STREAM) => {

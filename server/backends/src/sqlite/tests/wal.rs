@@ -3,6 +3,7 @@
 use super::*;
 use crate::sqlite::open::suffixed;
 use crate::sqlite::wal::CHECKPOINT_PAGES;
+use crate::sqlite::wal_space::ALLOCATED_BYTES;
 
 /// The size of a message in bytes, and in pages.
 const BYTES: usize = 60_000;
@@ -39,4 +40,29 @@ async fn long_wal_is_checkpointed_in_the_background_and_restarts() {
         !suffixed(&place.path(), "-wal").exists(),
         "closing the last connection deletes the log"
     );
+}
+
+#[tokio::test]
+async fn wal_is_allocated_under_load_and_recovers_every_commit() {
+    let place = TestDir::new();
+    let store = place.open().await;
+    let romeo = account(&store, "romeo@example.com").await;
+    let wal = suffixed(&place.path(), "-wal");
+    let length = || wal.metadata().expect("a log").len();
+    assert!(length() < ALLOCATED_BYTES / 4, "an idle log stays short");
+    // These commits run concurrently with the allocation, and alone would fill half of the space.
+    let mut saved = 0;
+    while length() < ALLOCATED_BYTES {
+        assert!(saved < 2_000, "the log has {} bytes", length());
+        save(&store, romeo, saved..saved + 1).await;
+        saved += 1;
+    }
+    save(&store, romeo, saved..saved + 1).await;
+
+    // A copy of the files is what a crash leaves.
+    let crashed = TestDir::new();
+    std::fs::copy(place.path(), crashed.path()).expect("copies");
+    std::fs::copy(&wal, suffixed(&crashed.path(), "-wal")).expect("copies");
+    let recovered = crashed.open().await;
+    assert_eq!(bodies(&recovered, romeo).await, Vec::from_iter(0..=saved));
 }

@@ -79,6 +79,12 @@ pub struct SaveRequest {
     pub byte_permits: OwnedSemaphorePermit,
 }
 
+impl SaveRequest {
+    fn bytes(&self) -> usize {
+        self.byte_permits.num_permits()
+    }
+}
+
 pub struct Writer {
     pub options: Options,
     pub context: ErrorContext,
@@ -199,7 +205,7 @@ impl Writer {
             match job {
                 Job::Save(saving) => {
                     rows += saving.drafts.len();
-                    bytes += saving.byte_permits.num_permits();
+                    bytes += saving.bytes();
                     gathered.savings.push(saving);
                 }
                 Job::Change { change, answer } => {
@@ -233,9 +239,11 @@ impl Writer {
             ..
         } = gathered;
         let savings = self.admitted(savings);
-        let mut batch = Batch::new(self.next);
+        let messages = savings.iter().map(|saving| saving.drafts.len()).sum();
+        let bytes = savings.iter().map(SaveRequest::bytes).sum();
+        let mut batch = Batch::with_capacity(self.next, messages, bytes);
         let mut events = Events::of(&self.options);
-        let mut rows: Vec<Row> = Vec::new();
+        let mut rows: Vec<Row> = Vec::with_capacity(messages + 1);
         for draft in savings.iter().flat_map(|saving| &saving.drafts) {
             let id = batch.push(draft);
             let bytes = draft.stanza.len();
@@ -332,7 +340,12 @@ impl Writer {
         if !(self.acks_are_due() || goes_along && !rows.is_empty()) {
             return Vec::new();
         }
-        let notes = self.state.lock().notes(ACK_BATCH_SIZE);
+        let mut write_state = self.state.lock();
+        let notes = write_state.notes(ACK_BATCH_SIZE);
+        // Otherwise later acknowledgements would inherit the deadline, and need their own commit.
+        if !write_state.has_acks_or_notes() {
+            self.acks_at = None;
+        }
         if !notes.is_empty() {
             let id = batch.push_note(time(), &notes);
             let bytes = notes.len();
