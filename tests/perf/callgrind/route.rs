@@ -1,5 +1,5 @@
-//! `route COUNT` routes COUNT chat messages between two sessions in this process, so that callgrind
-//! can count instructions. See tests/perf/callgrind.
+//! `route COUNT [saved|unsaved]` routes COUNT chat messages between two sessions in this process,
+//! so that Valgrind can count instructions, allocations and copies. See tests/perf/callgrind.
 
 use std::io::ErrorKind;
 use std::net::SocketAddr;
@@ -18,12 +18,14 @@ const WINDOW: usize = 10;
 async fn main() {
     let argument = std::env::args().nth(1).and_then(|count| count.parse().ok());
     let Some(count) = argument else {
-        panic!("usage: route COUNT")
+        panic!("usage: route COUNT [saved|unsaved]")
     };
     let mut config = Config::default();
-    config.messages.save = Save::UnlessDelivered;
-    // With MAM enabled, every message would be saved before delivery.
-    config.modules.mam.enabled = false;
+    if std::env::args().nth(2).is_none_or(|kind| kind != "saved") {
+        config.messages.save = Save::UnlessDelivered;
+        // With MAM enabled, every message would be saved before delivery.
+        config.modules.mam.enabled = false;
+    }
     config.limits.bytes_per_second = Limit::None;
     let test_server = TestServer::new(config, 1)
         .await
