@@ -16,6 +16,7 @@ use crate::error::Result;
 use crate::mark::{self, Template};
 use crate::measure::meter::Meter;
 use crate::measure::sequence::Sequence;
+use crate::pacing::Pacing;
 use crate::xmpp::scan;
 use crate::xmpp::session::Session;
 
@@ -40,13 +41,17 @@ struct Gate {
 }
 
 /// The pacing of a talker.
-#[derive(Clone, Copy)]
+#[derive(Clone)]
 pub enum Pace {
     /// Closed loop: `messages` are in flight at a time, and each is delivered `fan` times.
     Window { messages: u64, fan: u64 },
-    /// Open loop: message `n` is due at `first + n * interval` nanoseconds after the epoch,
+    /// Open loop: the talker's message `n` is message `n * flows + flow` of the schedule,
     /// regardless of the server's progress.
-    Schedule { first: u64, interval: u64 },
+    Schedule {
+        pacing: Pacing,
+        flow: u64,
+        flows: u64,
+    },
 }
 
 pub struct Sender {
@@ -149,13 +154,17 @@ impl Sender {
         let arrived = self.flow.arrived(cx.waker());
         let now = self.meter.now();
         let end = self.meter.end_of_sending();
-        match self.pace {
+        match &self.pace {
             Pace::Window { .. } if now >= end => self.flow.sent(),
             Pace::Window { messages, fan } => messages + arrived / fan,
-            Pace::Schedule { first, interval } => match now.min(end).checked_sub(first) {
-                Some(elapsed) => elapsed / interval + 1,
-                None => 0,
-            },
+            Pace::Schedule {
+                pacing,
+                flow,
+                flows,
+            } => pacing
+                .due(now.min(end))
+                .saturating_sub(*flow)
+                .div_ceil(*flows),
         }
     }
 
@@ -163,9 +172,13 @@ impl Sender {
         let begin = self.flow.sent();
         let mut number = begin;
         while number < due && self.session.outbox().unwritten_bytes() < UNWRITTEN_MAX_BYTES {
-            let sent_at = match self.pace {
+            let sent_at = match &self.pace {
                 Pace::Window { .. } => now,
-                Pace::Schedule { first, interval } => first + number * interval,
+                Pace::Schedule {
+                    pacing,
+                    flow,
+                    flows,
+                } => pacing.time_of(number * flows + flow),
             };
             self.template
                 .write(number, sent_at, self.session.outbox().stanza());

@@ -4,10 +4,12 @@
 
 mod echo_server;
 mod error;
+mod floor_server;
 mod flow;
 mod mark;
 mod measure;
 mod options;
+mod pacing;
 mod workloads;
 mod xmpp;
 
@@ -65,6 +67,8 @@ enum Workload {
     Archive(archive::Archive),
     /// Hold idle sessions and measure the server's memory.
     Idle(idle::Idle),
+    /// Run a server that only relays bytes, to measure the least CPU time that any server needs.
+    FloorServer(floor_server::FloorServer),
     /// Run a stub server that only forwards stanzas, to measure this tool itself.
     #[command(hide = true)]
     EchoServer(echo_server::EchoServer),
@@ -129,7 +133,7 @@ impl Workload {
             Workload::Offline(options) => Some(&options.output),
             Workload::Archive(options) => Some(&options.output),
             Workload::Idle(options) => Some(&options.output),
-            Workload::EchoServer(_) => None,
+            Workload::FloorServer(_) | Workload::EchoServer(_) => None,
         }
     }
 
@@ -150,6 +154,8 @@ impl Workload {
             Workload::Offline(options) => offline::run(options).await.map(Some),
             Workload::Archive(options) => archive::run(options).await.map(Some),
             Workload::Idle(options) => idle::run(options).await.map(Some),
+            // This blocks the runtime, which has no other task.
+            Workload::FloorServer(options) => floor_server::run(options).map(|()| None),
             Workload::EchoServer(options) => echo_server::run(options).await.map(|()| None),
         }
     }

@@ -1,4 +1,5 @@
-//! Runs the tool against its stub server. The tool must report every injected fault and no others.
+//! Runs the tool against its stub server and its floor server. The tool must report every injected
+//! fault and no others.
 
 use std::io::{BufRead, BufReader};
 use std::process::{Child, Command, Output, Stdio};
@@ -14,9 +15,17 @@ struct Stub {
 
 impl Stub {
     fn start(faults: &[&str]) -> Stub {
+        Stub::spawn("echo-server", faults)
+    }
+
+    fn floor(options: &[&str]) -> Stub {
+        Stub::spawn("floor-server", options)
+    }
+
+    fn spawn(command: &str, options: &[&str]) -> Stub {
         let mut process = Command::new(TOOL)
-            .args(["echo-server", "--port", "0"])
-            .args(faults)
+            .args([command, "--port", "0"])
+            .args(options)
             .stdout(Stdio::piped())
             .spawn()
             .unwrap();
@@ -99,6 +108,24 @@ fn an_open_loop_sends_at_its_rate() {
     // Every message that was due within the 0.4 seconds is timed, however late it arrived.
     let timed = report["phases"][0]["latency_us"]["count"].as_u64().unwrap();
     assert!((390..=450).contains(&timed), "{report}");
+}
+
+#[test]
+fn random_arrivals_keep_the_rate() {
+    let chat = [
+        "chat",
+        "--pairs",
+        "5",
+        "--rate",
+        "1000",
+        "--arrivals",
+        "random",
+    ];
+    let (code, report) = Stub::start(&[]).report(&chat);
+    assert_eq!(code, 0, "{report}");
+    let phase = &report["phases"][0];
+    let rate = phase["latency_us"]["count"].as_f64().unwrap() / phase["seconds"].as_f64().unwrap();
+    assert!((700.0..1300.0).contains(&rate), "{report}");
 }
 
 #[test]
@@ -230,4 +257,58 @@ fn accounts_are_printed_for_import() {
         .unwrap();
     let expected = "jid,password\nload0@montague.example,p\nload1@montague.example,p\n";
     assert_eq!(String::from_utf8(output.stdout).unwrap(), expected);
+}
+
+#[test]
+fn floor_relays_chat_without_faults() {
+    let floor = Stub::floor(&[]);
+    // These windows exceed the read buffer, so that reads end within a message.
+    for workload in [
+        &["chat", "--pairs", "1", "--window", "300", "--size", "10000"][..],
+        &["many-to-one", "--senders", "3", "--window", "1000"],
+    ] {
+        let (code, report) = floor.report(workload);
+        assert_eq!(code, 0, "{report}");
+        assert!(report["phases"][0]["operations"].as_u64().unwrap() > 10);
+    }
+}
+
+#[test]
+fn floor_completes_scram_logins_with_presence() {
+    let login = [
+        "login",
+        "--accounts",
+        "3",
+        "--mechanism",
+        "scram-sha-1",
+        "--presence",
+        "--await-echo",
+    ];
+    let (code, report) = Stub::floor(&[]).report(&login);
+    assert_eq!(code, 0, "{report}");
+    assert!(report["phases"][0]["operations"].as_u64().unwrap() > 3);
+
+    let output = Stub::floor(&["--password", "another"]).run(&login);
+    assert_eq!(output.status.code(), Some(3));
+    assert!(String::from_utf8_lossy(&output.stderr).contains("signature is wrong"));
+}
+
+#[test]
+fn floor_saves_messages_in_a_new_file() {
+    let folder = tempfile::tempdir().unwrap();
+    let journal = folder.path().join("journal");
+    let sync = ["--sync", journal.to_str().unwrap()];
+    let (code, report) = Stub::floor(&sync).report(&["chat", "--pairs", "1", "--rate", "100"]);
+    assert_eq!(code, 0, "{report}");
+    let saved = std::fs::read_to_string(&journal).unwrap();
+    let timed = report["phases"][0]["latency_us"]["count"].as_u64().unwrap();
+    assert!(timed > 0 && saved.matches("</message>").count() as u64 >= timed);
+
+    let second = Command::new(TOOL)
+        .args(["floor-server", "--port", "0"])
+        .args(sync)
+        .output()
+        .unwrap();
+    assert_eq!(second.status.code(), Some(3));
+    assert!(std::fs::read_to_string(&journal).unwrap() == saved);
 }

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use clap::Args;
 use serde_json::json;
 
-use super::conversation::{Conversation, Pacing};
+use super::conversation::Conversation;
 use super::{dialer, log_in_at, process};
 use crate::error::{LoadError, Result};
 use crate::flow::{Flow, Listener, Pace, Sender};
@@ -14,6 +14,7 @@ use crate::mark::Template;
 use crate::measure::meter::Meter;
 use crate::measure::report::Report;
 use crate::options::{Acknowledgement, Address, Output, Period, Target};
+use crate::pacing::{Arrivals, Pacing};
 use crate::xmpp::session::Session;
 
 /// Delay between the logins and the start of the open loop.
@@ -40,6 +41,9 @@ pub struct Chat {
     /// progress.
     #[arg(long)]
     pub rate: Option<f64>,
+    /// Open loop: the distribution of the messages over time.
+    #[arg(long, value_enum, default_value_t = Arrivals::Even, requires = "rate")]
+    pub arrivals: Arrivals,
     /// Size of a sent message in bytes, including tags.
     #[arg(long, default_value_t = 300)]
     pub size: usize,
@@ -80,10 +84,8 @@ pub async fn run(options: &Chat) -> Result<Report> {
     let sessions = log_in_at(&dialers, &options.target, first, options.pairs * 2, every).await?;
 
     let meter = Arc::new(Meter::new());
-    let pacing = pacing.map(|interval| Pacing {
-        first: meter.now() + HEAD_START_NS,
-        interval,
-    });
+    let pacing =
+        pacing.map(|interval| Pacing::new(meter.now() + HEAD_START_NS, interval, options.arrivals));
     let mut conversation = Conversation {
         meter: meter.clone(),
         talkers: Vec::new(),
@@ -107,7 +109,7 @@ pub async fn run(options: &Chat) -> Result<Report> {
         );
         size = template.size();
         let flow = Arc::new(Flow::default());
-        let pace = pace(options, pacing, pair as u64);
+        let pace = pace(options, conversation.pacing.clone(), pair as u64);
         conversation.flows.push(flow.clone());
         conversation.listeners.push(Listener::new(
             juliet,
@@ -169,8 +171,9 @@ fn pace(options: &Chat, pacing: Option<Pacing>, pair: u64) -> Pace {
             fan: 1,
         },
         Some(pacing) => Pace::Schedule {
-            first: pacing.first + pair * pacing.interval,
-            interval: pacing.interval * options.pairs as u64,
+            pacing,
+            flow: pair,
+            flows: options.pairs as u64,
         },
     }
 }
@@ -187,6 +190,7 @@ pub fn interval(rate: f64) -> Result<u64> {
 
 fn settings(options: &Chat, size: usize) -> BTreeMap<&'static str, serde_json::Value> {
     let loop_of = match options.rate {
+        Some(rate) if options.arrivals == Arrivals::Random => format!("open, {rate}/s, random"),
         Some(rate) => format!("open, {rate}/s"),
         None => format!("closed, window {}", options.window),
     };

@@ -16,6 +16,7 @@ use crate::measure::meter::Meter;
 use crate::measure::process::Measured;
 use crate::measure::report::{Faults, Phase, Stopwatch};
 use crate::options::Period;
+use crate::pacing::Pacing;
 
 /// Idle time after which missing messages count as lost.
 const QUIET: Duration = Duration::from_secs(5);
@@ -35,15 +36,8 @@ pub struct Conversation {
     pub fan: u64,
     pub unit: &'static str,
     pub name: &'static str,
-    /// The open loop's start time and interval, in nanoseconds. `None` in a closed loop.
+    /// The open loop's schedule. `None` in a closed loop.
     pub pacing: Option<Pacing>,
-}
-
-/// The open loop's schedule: message `k` of the run belongs to flow `k % flows`.
-#[derive(Clone, Copy)]
-pub struct Pacing {
-    pub first: u64,
-    pub interval: u64,
 }
 
 impl Conversation {
@@ -151,10 +145,7 @@ impl Pacer {
         let thread = thread::spawn(move || {
             let mut woken = 0;
             while !stopping.load(Ordering::Relaxed) {
-                let now = meter.now();
-                let due = now
-                    .checked_sub(pacing.first)
-                    .map_or(0, |elapsed| elapsed / pacing.interval + 1);
+                let due = pacing.due(meter.now());
                 // One wake-up covers all due messages of a flow.
                 let from = woken.max(due.saturating_sub(flows.len() as u64));
                 for flow in (from..due)
@@ -163,7 +154,7 @@ impl Pacer {
                     flow.wake();
                 }
                 woken = due;
-                let next = pacing.first + due * pacing.interval;
+                let next = pacing.time_of(due);
                 thread::sleep(
                     Duration::from_nanos(next.saturating_sub(meter.now())).max(PACER_STEP),
                 );
@@ -180,7 +171,7 @@ impl Drop for Pacer {
     fn drop(&mut self) {
         self.stop.store(true, Ordering::Relaxed);
         if let Some(thread) = self.thread.take() {
-            // The thread sleeps for at most one interval, so this does not block for long.
+            // The thread sleeps only until the next message, so this does not block for long.
             let _ = thread.join();
         }
     }

@@ -10,7 +10,7 @@ use serde_json::json;
 use tokio::time::{sleep, timeout};
 
 use super::chat::at;
-use super::{dialer, in_parallel, process};
+use super::{ROUND_TRIP_TIMEOUT, dialer, in_parallel, process};
 use crate::error::{LoadError, Result};
 use crate::measure::meter::Meter;
 use crate::measure::report::{Faults, Report, Stopwatch};
@@ -43,6 +43,19 @@ pub struct Login {
     /// Send initial presence before logging out.
     #[arg(long)]
     pub presence: bool,
+    /// Log out only after the server has echoed the initial presence (RFC 6121, section 4.2.2).
+    #[arg(long, requires = "presence")]
+    pub await_echo: bool,
+}
+
+/// A client's initial presence.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum InitialPresence {
+    None,
+    /// Sent together with the end of the stream.
+    Sent,
+    /// Sent, and echoed by the server.
+    Echoed,
 }
 
 pub async fn run(options: &Login) -> Result<Report> {
@@ -60,7 +73,11 @@ pub async fn run(options: &Login) -> Result<Report> {
     // here aborts the run.
     let accounts = options.accounts.max(1);
     let first = target.first;
-    let presence = options.presence;
+    let presence = match (options.presence, options.await_echo) {
+        (false, _) => InitialPresence::None,
+        (true, false) => InitialPresence::Sent,
+        (true, true) => InitialPresence::Echoed,
+    };
     in_parallel(accounts, options.concurrency, |number| {
         let nodes = nodes.clone();
         async move {
@@ -104,7 +121,8 @@ pub async fn run(options: &Login) -> Result<Report> {
         ("tls", json!(format!("{:?}", target.tls))),
         ("tls resumption", json!(target.tls_resume)),
         ("across", json!(options.across)),
-        ("presence", json!(presence)),
+        ("presence", json!(options.presence)),
+        ("await echo", json!(options.await_echo)),
     ]);
     let faults = Faults::of(&meter);
     let resumed: u64 = nodes.0.iter().map(|node| node.resumed()).sum();
@@ -137,7 +155,7 @@ struct Turn {
     stop: AtomicBool,
     accounts: usize,
     first: usize,
-    presence: bool,
+    presence: InitialPresence,
 }
 
 async fn work(nodes: Arc<Nodes>, turn: Arc<Turn>, meter: Arc<Meter>) {
@@ -159,18 +177,28 @@ async fn work(nodes: Arc<Nodes>, turn: Arc<Turn>, meter: Arc<Meter>) {
 }
 
 /// Logs in and out. Returns the time from connecting to the bound session, excluding the logout.
-async fn log_in_and_out(dialer: &Dialer, account: usize, presence: bool) -> Result<Duration> {
+async fn log_in_and_out(
+    dialer: &Dialer,
+    account: usize,
+    presence: InitialPresence,
+) -> Result<Duration> {
     let started = Instant::now();
     // Use a new resource for each login, to avoid a conflict with a session that is still closing.
     let resource = format!("load-{:08x}", rand::random::<u32>());
     let login_options = LoginOptions {
         account,
         resource: &resource,
-        presence,
+        presence: presence != InitialPresence::None,
         acknowledge_every: None,
     };
-    let session = dialer.log_in(login_options).await?;
+    let mut session = dialer.log_in(login_options).await?;
     let taken = started.elapsed();
+    if presence == InitialPresence::Echoed {
+        let echoed = session.until(|stanza, _| stanza.starts_with(b"<presence"));
+        timeout(ROUND_TRIP_TIMEOUT, echoed)
+            .await
+            .map_err(|_| LoadError::Timeout("initial presence"))??;
+    }
     session.close().await;
     Ok(taken)
 }

@@ -9,7 +9,7 @@ use serde_json::json;
 use tokio::sync::{Barrier, Semaphore};
 use tokio::time::timeout;
 
-use super::conversation::{Conversation, Pacing};
+use super::conversation::Conversation;
 use super::{chat, dialer, each, log_in_accounts, process};
 use crate::error::{LoadError, Result};
 use crate::flow::{Flow, Listener, Pace, Sender};
@@ -17,6 +17,7 @@ use crate::mark::Template;
 use crate::measure::meter::Meter;
 use crate::measure::report::{Report, Stopwatch};
 use crate::options::{Acknowledgement, Output, Period, Target};
+use crate::pacing::{Arrivals, Pacing};
 use crate::xmpp::scan;
 use crate::xmpp::session::Session;
 
@@ -212,10 +213,7 @@ fn conversation(
         .rate
         .map(chat::interval)
         .transpose()?
-        .map(|interval| Pacing {
-            first: meter.now(),
-            interval,
-        });
+        .map(|interval| Pacing::new(meter.now(), interval, Arrivals::Even));
     let flows: Vec<Arc<Flow>> = (0..options.senders).map(|_| Arc::default()).collect();
     let listeners: Vec<_> = sessions
         .drain(options.senders..)
@@ -227,10 +225,11 @@ fn conversation(
         template: Template::of_type("groupchat", room, meter.run, number as u32, options.size),
         flow: flows[number].clone(),
         meter: meter.clone(),
-        pace: match pacing {
-            Some(Pacing { first, interval }) => Pace::Schedule {
-                first: first + number as u64 * interval,
-                interval: interval * flows.len() as u64,
+        pace: match pacing.clone() {
+            Some(pacing) => Pace::Schedule {
+                pacing,
+                flow: number as u64,
+                flows: flows.len() as u64,
             },
             None => Pace::Window {
                 messages: options.window.max(1),

@@ -14,7 +14,8 @@ use super::wire::Wire;
 use crate::error::{LoadError, Result};
 use crate::options::{Mechanism, TlsMode};
 
-const SASL: &str = "urn:ietf:params:xml:ns:xmpp-sasl";
+/// The namespace of SASL negotiation.
+pub const SASL: &str = "urn:ietf:params:xml:ns:xmpp-sasl";
 
 /// The parameters of a login.
 #[derive(Clone, Copy)]
@@ -236,7 +237,8 @@ pub(super) fn expect(answer: &[u8], beginning: &str, step: &'static str) -> Resu
     })
 }
 
-fn sasl_text(stanza: &[u8], element: &str) -> Result<String> {
+/// Returns the decoded content of a SASL element.
+pub fn sasl_text(stanza: &[u8], element: &str) -> Result<String> {
     let encoded = scan::texts(stanza, element).next().unwrap_or_default();
     let decoded = BASE64
         .decode(encoded.trim())
