@@ -156,6 +156,7 @@ def lint(source):
         Job("dependencies", ["python3", "-B", "tests/runner/checks/dependencies.py"], folder=source),
         Job("scripts", ["python3", "-B", "tests/runner/checks/scripts.py"], folder=source),
         Job("harness", ["python3", "-B", "-m", "unittest", "discover", "--start-directory", "tests/runner/checks"], folder=source),
+        Job("targets", ["python3", "-B", "-m", "unittest", "targets.test_table"], folder=source / "tests/perf/load"),
     ]
 
 

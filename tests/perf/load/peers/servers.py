@@ -122,6 +122,10 @@ class Server:
         # `taskset`, and the shell script `erl`, become the server by exec.
         return self.process.pid
 
+    @property
+    def listening_ports(self):
+        return [self.port, self.direct]
+
     def configured(self):
         """Writes the configuration; returns the command that runs the server, and its environment."""
         configuration = self.folder / CONFIGURATIONS[self.kind]
@@ -172,7 +176,7 @@ class Server:
             if self.process.poll() is not None:
                 break
             try:
-                for port in (self.port, self.direct):
+                for port in self.listening_ports:
                     socket.create_connection((self.address, port), 1).close()
                 time.sleep(1)
                 return

@@ -1,0 +1,87 @@
+"""The targets and their workloads."""
+
+from dataclasses import dataclass
+from enum import Enum
+
+# Columns of `compare`.
+DEFAULT, UNSAVED = "meerkat-archive", "meerkat"
+FLOOR, DURABLE_FLOOR = "floor", "floor-sync"
+PEERS = ("prosody", "ejabberd")
+
+
+class Quantity(Enum):
+    """A figure of a report. The value is its unit."""
+
+    CPU = "µs"
+    P99 = "ms"
+    MEMORY = "KB"
+
+
+class Basis(Enum):
+    """The figure that a target is relative to. The value follows the limit in the table."""
+
+    PEER = "of the peer"
+    FLOOR = "times the floor"
+
+
+@dataclass(frozen=True)
+class Workload:
+    """A command of the load tool, with the attributes that `compare` needs to run it."""
+
+    name: str
+    accounts: int
+    command: tuple[str, ...]
+    # The number of the table's operations in one operation of the load tool.
+    operations: int = 1
+
+    @property
+    def about_memory(self):
+        return self.command[0] == "idle"
+
+
+@dataclass(frozen=True)
+class Target:
+    """An upper limit for a figure of Meerkat. Without a basis, the limit is in the unit of the quantity."""
+
+    workload: Workload
+    quantity: Quantity
+    limit: float
+    basis: Basis | None = None
+    floor: str | None = None
+    meerkat: str = DEFAULT
+
+    @property
+    def peers(self):
+        return () if self.quantity is Quantity.MEMORY else PEERS
+
+
+def rows(options):
+    """Returns the targets of each row of the table, by its title."""
+    period = f"--warmup {options.warmup} --duration {options.duration}"
+    pairs = f"chat --pairs 100 --size 300 {period}"
+    held = f"idle --sessions {options.idle_sessions} --settle {options.settle} --duration 1"
+
+    def workload(name, accounts, command, operations=1):
+        return Workload(name, accounts, tuple(command.split()), operations)
+
+    chat = workload("chat", 200, f"{pairs} --window 10")
+    fast = workload("chat-rate", 200, f"{pairs} --rate 2000 --arrivals {options.arrivals}")
+    slow = workload("chat-rate-500", 200, f"{pairs} --rate 500 --arrivals {options.arrivals}")
+    login = workload("login", 200,
+                     f"login --accounts 200 --concurrency 8 --mechanism scram-sha-1 --presence --await-echo {period}")
+    # The load tool counts a pair of contacts, which is two subscriptions.
+    subscribe = workload("subscribe", 120, "roster --users 100 --contacts 20", operations=2)
+    room = workload("room", 100, f"room --occupants 100 --senders 1 --window 10 --size 300 {period}")
+    idle = workload("idle", options.idle_sessions, held)
+    idle_tls = workload("idle-tls", options.idle_sessions, f"{held} --tls starttls --insecure")
+    return {
+        "chat, 100 pairs, 10 in flight each": [Target(chat, Quantity.CPU, 0.11, Basis.PEER, FLOOR)],
+        "the same, `unless-delivered`, no archive": [Target(chat, Quantity.CPU, 2, Basis.FLOOR, FLOOR, UNSAVED)],
+        "chat at 2,000/s; p99": [Target(fast, Quantity.CPU, 0.33, Basis.PEER, FLOOR), Target(fast, Quantity.P99, 5)],
+        "chat at 500/s; p99": [Target(slow, Quantity.CPU, 1.5, Basis.FLOOR, DURABLE_FLOOR), Target(slow, Quantity.P99, 4)],
+        "login: connect, SCRAM-SHA-1, bind, initial presence, close; 200 accounts in turn, 8 at a time":
+            [Target(login, Quantity.CPU, 0.125, Basis.PEER, FLOOR)],
+        "a subscription": [Target(subscribe, Quantity.CPU, 0.08, Basis.PEER)],
+        "room of 100, per delivery": [Target(room, Quantity.CPU, 0.04, Basis.PEER)],
+        "idle session, plain; TLS": [Target(idle, Quantity.MEMORY, 3), Target(idle_tls, Quantity.MEMORY, 10)],
+    }

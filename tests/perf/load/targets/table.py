@@ -1,0 +1,142 @@
+"""Computes the ratios and verdicts from the load tool's reports, and formats them as Markdown."""
+
+import statistics
+
+from runs import faults
+
+from .rows import DURABLE_FLOOR, FLOOR, Basis, Quantity
+
+
+def earlier(column):
+    """Returns the name under which the results of `--before` are kept."""
+    return f"{column}-before"
+
+
+class Results:
+    """The reports of all runs, by "WORKLOAD/COLUMN"."""
+
+    def __init__(self, reports):
+        self.reports = reports
+
+    def of(self, workload, column):
+        return self.reports.get(f"{workload.name}/{column}", [])
+
+    def figures(self, workload, column, quantity):
+        """Returns the figure of each run, or nothing if any run had faults: a server that loses messages has no figure."""
+        reports = self.of(workload, column)
+        if any(map(faults, reports)):
+            return []
+        figures = [figure(workload, report, quantity) for report in reports]
+        return [] if None in figures else figures
+
+    def median(self, workload, column, quantity):
+        figures = self.figures(workload, column, quantity)
+        return statistics.median(figures) if figures else None
+
+    def better_peer(self, target):
+        """Returns the peer with the least CPU time, or None unless all peers have a figure."""
+        times = {peer: self.median(target.workload, peer, Quantity.CPU) for peer in target.peers}
+        return min(times, key=times.get) if times and None not in times.values() else None
+
+    def score(self, target, column):
+        """Returns the number that is compared with the target's limit, or None if a measurement is missing."""
+        own = self.median(target.workload, column, target.quantity)
+        if own is None or target.basis is None:
+            return own
+        other = target.floor if target.basis is Basis.FLOOR else self.better_peer(target)
+        basis = self.median(target.workload, other, target.quantity)
+        return own / basis if basis else None
+
+
+def figure(workload, report, quantity):
+    """Returns a report's figure in the unit of the quantity, or None if the run was too short to have one."""
+    if quantity is Quantity.MEMORY:
+        size = report["findings"]["bytes per session"]
+        return size / 1000 if size > 0 else None
+    phase = report["phases"][0]
+    if not phase["operations"]:
+        return None
+    if quantity is Quantity.P99:
+        return phase["latency_us"]["p99"] / 1000 if phase["latency_us"] else None
+    return phase["server"]["cpu_us_per_operation"] / workload.operations or None
+
+
+def summary(rows, results, with_before):
+    """Returns the table of targets. A cell has one part for each target of its row."""
+    columns = {
+        "floor": lambda target: floor_cell(target, results),
+        "Meerkat before": lambda target: median_cell(target, earlier(target.meerkat), results),
+        "Meerkat": lambda target: median_cell(target, target.meerkat, results),
+        "better peer, saving nothing": lambda target: peer_cell(target, results),
+        "ratio before": lambda target: ratio_cell(target, earlier(target.meerkat), results),
+        "ratio": lambda target: ratio_cell(target, target.meerkat, results),
+        "target": lambda target: f"{target.limit:g} {(target.basis or target.quantity).value}",
+        "result": lambda target: verdict(target, results),
+    }
+    if not with_before:
+        del columns["Meerkat before"], columns["ratio before"]
+    lines = [[title, *("; ".join(filter(None, map(cell, targets))) for cell in columns.values())]
+             for title, targets in rows.items()]
+    return markdown(["server CPU per operation, µs", *columns], lines)
+
+
+def details(plan, results):
+    """Returns a table of every measurement, with the range of its runs."""
+    lines = []
+    for workload, columns in plan.items():
+        quantities = [Quantity.MEMORY] if workload.about_memory else [Quantity.CPU]
+        quantities += [Quantity.P99] if "--rate" in workload.command else []
+        for column in columns:
+            cells = [spread(results.figures(workload, column, quantity), quantity) for quantity in quantities]
+            lines.append([workload.name, column, "; p99 ".join(cells)])
+    return markdown(["workload", "server", "median (minimum to maximum)"], lines)
+
+
+def verdict(target, results):
+    score = results.score(target, target.meerkat)
+    if score is None:
+        return "**unknown**"
+    return "met" if score <= target.limit else "**missed**"
+
+
+def median_cell(target, column, results):
+    median = results.median(target.workload, column, target.quantity)
+    return number(median) if median is None or target.quantity is Quantity.CPU else f"{number(median)} {target.quantity.value}"
+
+
+def floor_cell(target, results):
+    if target.floor == DURABLE_FLOOR:
+        relay, durable = (results.median(target.workload, column, target.quantity) for column in (FLOOR, DURABLE_FLOOR))
+        if relay and durable and durable > relay:
+            return f"{number(relay)} + {number(durable - relay)}"
+    return target.floor and median_cell(target, target.floor, results)
+
+
+def peer_cell(target, results):
+    if not target.peers:
+        return None
+    peer = results.better_peer(target)
+    cell = median_cell(target, peer, results)
+    return f"{cell} ({peer})" if peer and target.quantity is Quantity.CPU else cell
+
+
+def ratio_cell(target, column, results):
+    return target.basis and number(results.score(target, column))
+
+
+def spread(figures, quantity):
+    if not figures:
+        return number(None)
+    text = f"{number(statistics.median(figures))} {quantity.value}"
+    return f"{text} ({number(min(figures))} to {number(max(figures))})" if len(figures) > 1 else text
+
+
+def number(value):
+    """Formats a figure with at least three significant digits."""
+    if value is None:
+        return "n/a"
+    return f"{value:,.0f}" if abs(value) >= 99.95 else f"{value:#.3g}"
+
+
+def markdown(header, lines):
+    return "".join(f"| {' | '.join(cells)} |\n" for cells in [header, ["---"] * len(header), *lines])
