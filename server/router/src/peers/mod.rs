@@ -29,6 +29,7 @@ mod session_details;
 mod session_transfer;
 mod snapshot_codec;
 mod state;
+mod table_barrier;
 mod table_events;
 #[cfg(test)]
 mod tests;

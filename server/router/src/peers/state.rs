@@ -13,6 +13,7 @@ use super::resync_queue::ResyncQueue;
 use super::retry_queue::RetryQueue;
 use super::send_fence::SendFence;
 use super::session_transfer::IncomingTransfers;
+use super::table_barrier::TableBarrier;
 
 /// The router's state for communicating with other nodes.
 #[derive(Default)]
@@ -37,6 +38,8 @@ pub(crate) struct PeerState {
     pub(super) presence: Arc<RemotePresence>,
     /// Held from a session lookup until the stanza is on a link.
     pub(super) fence: SendFence,
+    /// Shows when the session table is current.
+    pub(super) table_barrier: TableBarrier,
     /// Sessions being transferred to this node.
     pub(super) transfers: IncomingTransfers,
 }

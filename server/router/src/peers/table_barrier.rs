@@ -1,0 +1,52 @@
+//! A read barrier for the session table. A lookup reads the local copy, which can lack a session
+//! that another node has already bound. A sender that selects nodes by a lookup therefore repeats
+//! the lookup after a barrier.
+//!
+//! The barrier is a Raft command without effect. Once this node has applied it, it has also applied
+//! every command that was committed before.
+
+use std::time::Duration;
+
+use cluster::{CANDIDATES, ClusterError};
+use tokio::sync::Mutex;
+use tokio::time::{Instant, sleep};
+
+use super::Peers;
+
+/// The first cluster version in which messages go only to the nodes concerned.
+const TARGETING_VERSION: u8 = 4;
+/// Delay before each barrier. All callers share one, so a node adds at most two entries a second to
+/// the Raft log.
+const INTERVAL: Duration = Duration::from_millis(500);
+
+/// The time at which the last completed barrier was submitted. The lock is held while a barrier is
+/// in progress, which queues the other callers.
+#[derive(Default)]
+pub struct TableBarrier(Mutex<Option<Instant>>);
+
+impl Peers<'_> {
+    /// Returns whether every node expects only the events, room messages and confirmation requests
+    /// that concern it. Until an upgrade is finished, they go to all nodes.
+    pub fn supports_targeting(self) -> bool {
+        self.router.cluster.version() >= TARGETING_VERSION
+    }
+
+    /// Waits until the local session table includes every change that any node had applied at
+    /// `time`, or until this node stops. Without a quorum it keeps waiting.
+    pub async fn until_table_includes(self, time: Instant) {
+        let cluster = &self.router.cluster;
+        let mut completed = self.state().table_barrier.0.lock().await;
+        while *completed <= Some(time) {
+            sleep(INTERVAL).await;
+            let submitted = Instant::now();
+            match cluster
+                .close(&CANDIDATES.jid(), cluster.next_session())
+                .await
+            {
+                Ok(_) | Err(ClusterError::Unknown) => *completed = Some(submitted),
+                Err(ClusterError::NoQuorum) => {}
+                Err(ClusterError::Stopped) => return,
+            }
+        }
+    }
+}
