@@ -17,7 +17,7 @@ use meerkat_telemetry::limit::LimitKind;
 use xmpp_core::{BareJid, Element, Payload, Stanza, Type, ns};
 
 use crate::Router;
-use crate::account_cache::AccountInfo;
+use crate::account_cache::{AccountInfo, Confirmation};
 use crate::account_locks::{AccountGuard, AccountLocks};
 use crate::peers::{Audience, PeerMessage, PushTransition};
 use crate::session::{Delivery, PushResult, Session, Wants};
@@ -51,7 +51,8 @@ impl Router {
             accounts
         };
         let _turn = self.lock_accounts(whose).await;
-        let change = self.accounts.begin(accounts).await;
+        let awaited = self.confirmation_for(accounts, &write).await;
+        let change = self.accounts.begin(accounts).await.confirmed_by(awaited);
         let written = self.store.write(change.without_distant_limits(write)).await;
         let more: BTreeSet<&BareJid> = match &written {
             Ok(WriteResult::Effects(effects, _)) => effects.iter().flat_map(accounts_of).collect(),
@@ -84,6 +85,34 @@ impl Router {
             _ => {}
         }
         Ok(written)
+    }
+
+    /// Returns the nodes that must confirm a roster change. A node without the accounts' sessions
+    /// may apply it a moment later only if it takes no permission away.
+    async fn confirmation_for(
+        self: &Arc<Self>,
+        accounts: &[BareJid],
+        write: &Write,
+    ) -> Confirmation {
+        let only_grants = matches!(
+            write,
+            Write::SetRosterItem { .. }
+                | Write::Subscribe {
+                    verb: SubscriptionType::Subscribe | SubscriptionType::Subscribed,
+                    ..
+                }
+        );
+        if !only_grants || self.peers().is_alone() || !self.peers().supports_targeting() {
+            return Confirmation::AllNodes;
+        }
+        for account in accounts.iter().filter(|jid| self.is_served(jid.domain())) {
+            // A privacy list can deny stanzas by roster group or by subscription state.
+            let info = self.accounts.find(account).get().await;
+            if !info.is_ok_and(|info| info.is_none_or(|info| info.privacy.is_none())) {
+                return Confirmation::AllNodes;
+            }
+        }
+        Confirmation::SessionNodes
     }
 
     /// Sends the notifications of an in-doubt change if it was committed. The client's retry would

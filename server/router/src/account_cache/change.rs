@@ -20,9 +20,25 @@ pub struct Change<'a> {
     pub(super) known: SmallVec<[Option<Arc<AccountInfo>>; 2]>,
     pub(super) begun: Option<OpenChange>,
     pub(super) is_ended: bool,
+    pub(super) awaited: Confirmation,
+}
+
+/// The nodes whose confirmation a change waits for. Every node gets the invalidation either way.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Confirmation {
+    /// All nodes that are up. Required if the old state permits anything that the new one denies.
+    AllNodes,
+    /// The nodes with sessions of the changed accounts.
+    SessionNodes,
 }
 
 impl Change<'_> {
+    /// Selects the nodes that `end` waits for. The default is all.
+    pub fn confirmed_by(mut self, awaited: Confirmation) -> Self {
+        self.awaited = awaited;
+        self
+    }
+
     /// Removes limits that are far from being reached from a write, because the store counts every
     /// row of a roster to enforce one. The cached count may miss concurrent changes on other nodes,
     /// but half of the limit is enough margin for those.
@@ -71,7 +87,10 @@ impl Change<'_> {
             )
         {
             others
-                .invalidate(self.changed.iter().chain(more).cloned().collect())
+                .invalidate(
+                    self.changed.iter().chain(more).cloned().collect(),
+                    self.awaited,
+                )
                 .await;
         }
     }

@@ -30,7 +30,7 @@ use parking_lot::Mutex;
 use tokio::time::Instant;
 use xmpp_core::{BareJid, Jid};
 
-pub use change::Change;
+pub use change::{Change, Confirmation};
 pub use contacts::{Contact, Contacts};
 use preferences::Preferences;
 use privacy::{Privacy, Traffic};
@@ -90,9 +90,9 @@ pub struct Accounts {
 
 /// The account caches of the other cluster nodes.
 pub trait PeerCaches: Send + Sync {
-    /// Invalidates these accounts on the other nodes. Completes when they have confirmed, or after
-    /// one second.
-    fn invalidate(&self, accounts: Vec<BareJid>) -> Fut<'static, ()>;
+    /// Invalidates these accounts on the other nodes. Completes when the awaited nodes have
+    /// confirmed, or after one second.
+    fn invalidate(&self, accounts: Vec<BareJid>, awaited: Confirmation) -> Fut<'static, ()>;
     /// Returns whether there is any other node.
     fn has_peers(&self) -> bool;
 }
@@ -212,6 +212,7 @@ impl Accounts {
             known,
             begun,
             is_ended: false,
+            awaited: Confirmation::AllNodes,
         }
     }
 

@@ -15,12 +15,12 @@ use xmpp_core::BareJid;
 
 use super::{PeerMessage, PeerReply, PeerRequest, Peers};
 use crate::Router;
-use crate::account_cache::PeerCaches;
+use crate::account_cache::{Confirmation, PeerCaches};
 
 /// Maximum requests that await a reply.
 const LIMIT: usize = 16_384;
-/// How long a change waits for other nodes to confirm its invalidation. Their cache entries expire
-/// within one minute anyway.
+/// How long a change waits for other nodes to confirm its invalidation. The invalidation stays
+/// queued for a node that is slower.
 const INVALIDATION_TIMEOUT: Duration = Duration::from_secs(1);
 
 #[derive(Default)]
@@ -69,7 +69,14 @@ impl Peers<'_> {
         ask: PeerRequest,
         limit: Duration,
     ) -> Option<PeerReply> {
-        let (number, told) = self.state().requests.begin(node)?;
+        let Some((number, told)) = self.state().requests.begin(node) else {
+            if let PeerRequest::InvalidateAccounts { accounts } = ask
+                && !accounts.is_empty()
+            {
+                self.send_invalidation(node, accounts);
+            }
+            return None;
+        };
         let is_sent = self.send_or_queue(
             node,
             &PeerMessage::Request {
@@ -87,6 +94,16 @@ impl Peers<'_> {
         };
         self.state().requests.forget(number);
         told
+    }
+
+    /// Invalidates accounts on another node without a reply. If the link is full, the retry queue
+    /// sends the invalidation later.
+    fn send_invalidation(self, node: NodeId, accounts: Vec<BareJid>) {
+        let message = PeerMessage::Request {
+            number: u64::MAX,
+            request: PeerRequest::ResyncAccounts { accounts },
+        };
+        self.send_or_queue(node, &message);
     }
 
     /// Waits until the other nodes have read everything that this node has sent so far, for at most
@@ -140,7 +157,7 @@ impl PeerCaches for PeerInvalidation {
             .is_some_and(|router| !router.peers().is_alone())
     }
 
-    fn invalidate(&self, accounts: Vec<BareJid>) -> Fut<'static, ()> {
+    fn invalidate(&self, accounts: Vec<BareJid>, awaited: Confirmation) -> Fut<'static, ()> {
         let Some(router) = self
             .0
             .upgrade()
@@ -150,11 +167,21 @@ impl PeerCaches for PeerInvalidation {
         };
         Box::pin(async move {
             let nodes = router.cluster.nodes();
-            let others: Vec<NodeId> = nodes
+            let mut others: Vec<NodeId> = nodes
                 .iter()
                 .copied()
                 .filter(|node| *node != router.node)
                 .collect();
+            if awaited == Confirmation::SessionNodes {
+                let peers = router.peers();
+                let with_sessions: Vec<NodeId> = accounts
+                    .iter()
+                    .flat_map(|account| peers.nodes_of(account))
+                    .collect();
+                for node in others.extract_if(.., |node| !with_sessions.contains(node)) {
+                    peers.send_invalidation(node, accounts.clone());
+                }
+            }
             let heard = router
                 .peers()
                 .request_from_all(
