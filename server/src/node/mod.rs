@@ -319,6 +319,7 @@ impl Node {
             }
         };
         let _ = tokio::time::timeout(CLOSE_TIMEOUT, ended).await;
+        self.pubsub.finish_events(&self.router).await;
         self.drain_routes().await;
         self.rooms.stop();
         if tokio::time::timeout(CLOSE_TIMEOUT, self.until_connections_closed())

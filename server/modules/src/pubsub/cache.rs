@@ -1,6 +1,6 @@
 //! The PubSub caches of one cluster node. Cached PubSub nodes and subscribers are validated by
-//! version. An account's last items are invalidated by each of its events, which every cluster node
-//! receives.
+//! version. An account's last items are invalidated by each of its events. In a cluster, only the
+//! nodes with a session of the account receive all of those, so only they cache its last items.
 
 use std::collections::BTreeMap;
 use std::hash::Hash;
@@ -119,10 +119,11 @@ impl Cache {
     }
 
     /// Reads the last items of a prefix of `accounts`: as many accounts as fit in one read, and at
-    /// least one.
+    /// least one. Caches the items of the accounts that are `cacheable`.
     pub async fn read_last_items(
         &self,
         mut accounts: &[BareJid],
+        cacheable: impl Fn(&BareJid) -> bool,
         router: &Router,
     ) -> Result<Vec<LastItems>, StoreError> {
         let events_before = self.last.lock().events;
@@ -148,7 +149,8 @@ impl Cache {
                 .remove(account)
                 .map(|(items, bytes)| (Arc::new(items), bytes))
                 .unwrap_or_default();
-            if last.cleared <= events_before
+            if cacheable(account)
+                && last.cleared <= events_before
                 && last.last_event.get(&last.bucket_of(account)) <= Some(&events_before)
             {
                 last.items

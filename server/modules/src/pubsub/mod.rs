@@ -17,6 +17,7 @@ pub(crate) mod service;
 mod views;
 
 use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
 use arc_swap::ArcSwap;
@@ -43,6 +44,9 @@ pub struct Pubsub {
     order: events::EventOrder,
     listeners: events::Listeners,
     gaps: events::Gaps,
+    unconfirmed: events::UnconfirmedEvents,
+    /// See [`Pubsub::targets_events`].
+    is_targeting: AtomicBool,
     publishes: Mutex<RateLimit>,
 }
 
@@ -60,6 +64,8 @@ impl Pubsub {
             order: Default::default(),
             listeners: Default::default(),
             gaps: Default::default(),
+            unconfirmed: Default::default(),
+            is_targeting: AtomicBool::new(false),
             publishes,
         });
         tokio::spawn(events::close_gaps(

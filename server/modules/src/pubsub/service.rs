@@ -72,10 +72,10 @@ impl OnReceived for PubsubService {
 impl OnSession for PubsubService {
     fn on_node_down<'a>(
         &'a self,
-        _: &'a [LostSession],
+        lost: &'a [LostSession],
         router: &'a Arc<Router>,
     ) -> MaybeReady<'a, ()> {
-        self.pubsub.recover(router);
+        self.pubsub.recover(lost, router);
         MaybeReady::Now(())
     }
 

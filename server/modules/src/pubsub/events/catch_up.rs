@@ -174,11 +174,15 @@ impl<'a> CatchUpReader<'a> {
     /// that hide from the listener.
     async fn last_items(&mut self, accounts: &[BareJid], names: &BTreeSet<String>) -> Done {
         let cache = &self.pubsub.cache;
+        // A contact's event may not have been sent to this cluster node before the listener came.
+        let viewer = self.listener.jid.bare();
+        let gets_all_events = !self.pubsub.targets_events(self.router);
+        let cacheable = |account: &BareJid| gets_all_events || *account == viewer;
         let mut known = Vec::new();
         let mut missing = Vec::new();
         for account in accounts {
             match cache.last_items(account, self.router) {
-                Some((items, true)) => known.push(items),
+                Some((items, true)) if cacheable(account) => known.push(items),
                 _ => missing.push(account.clone()),
             }
         }
@@ -187,6 +191,7 @@ impl<'a> CatchUpReader<'a> {
                 let read = cache
                     .read_last_items(
                         &missing[..missing.len().min(ACCOUNT_BATCH_SIZE)],
+                        cacheable,
                         self.router,
                     )
                     .await?;

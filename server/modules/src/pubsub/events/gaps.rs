@@ -1,27 +1,24 @@
-//! Recovery from missed events, which are never saved. A cluster node that may have missed events
-//! reads the items published in that period, and delivers those that it has not seen
-//! (delivery: item-catch-up).
+//! Recovery from missed events, which are never saved (delivery: item-catch-up). A *gap* is a
+//! period whose events may have been lost. A cluster node that has a gap reads the items of that
+//! period from the store. If all cluster nodes have it, one of them reads the items and sends them
+//! to those with recipients. An event that was not sent to a cluster node on purpose is no gap.
 
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use ahash::{HashMap, HashSet};
-use cluster::NodeId;
+use cluster::{LostSession, NodeId};
 use meerkat_base::time::Millis;
 use meerkat_router::Router;
-use meerkat_storage::StoreError;
-use meerkat_storage::pubsub::{ItemFilter, NodeFilter};
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 use tokio::time::{sleep, timeout};
-use xmpp_core::ns;
 
-use super::event::{Event, key_of};
 use super::listener::MARGIN;
-use super::{PubsubPeerMessage, Wire, send};
-use crate::pubsub::node::{Node, NodeCursor};
-use crate::pubsub::{Pubsub, Request};
+use super::recovery::{Gap, RecoveredItems};
+use super::{PubsubPeerMessage, Wire, other_cluster_nodes, send};
+use crate::pubsub::Pubsub;
 
 const WATCH_INTERVAL: Duration = Duration::from_secs(1);
 const SINGLE_NODE_WATCH_INTERVAL: Duration = Duration::from_secs(60);
@@ -29,7 +26,13 @@ const SINGLE_NODE_WATCH_INTERVAL: Duration = Duration::from_secs(60);
 const GAP_LOOKBACK: Millis = 60_000;
 /// A gap is read a second time after this delay, because a commit may have been in progress.
 const SECOND_READ_DELAY: Millis = 10_000;
-const ITEM_BATCH_SIZE: usize = 32;
+/// Upper bound on the time from an item's timestamp to its commit.
+pub const MAX_COMMIT_DELAY: Millis = SECOND_READ_DELAY + MARGIN;
+/// How long the gap of a failed cluster node is remembered, in case its reader leaves too.
+const TAKEOVER_PERIOD: Millis = 300_000;
+/// How long a stopping cluster node waits for the second lookup of its last events.
+const STOP_TIMEOUT: Duration = Duration::from_secs(2);
+const STOP_POLL_INTERVAL: Duration = Duration::from_millis(20);
 /// Number of presence probes after which sending pauses, so that routes can drain.
 const PROBE_BATCH_SIZE: usize = 256;
 
@@ -37,6 +40,12 @@ const PROBE_BATCH_SIZE: usize = 256;
 pub struct Gaps {
     /// The cluster nodes that have missed events, each with the start of its gap.
     open: Mutex<HashMap<NodeId, Millis>>,
+    /// The start of a gap of all cluster nodes, which this one must read for them.
+    shared: Mutex<Option<Millis>>,
+    /// The start of the shared gap that is being read, until its second read has finished.
+    shared_in_progress: Mutex<Option<Millis>>,
+    /// The start of the gap that failed cluster nodes left, and when the last of them failed.
+    failure: Mutex<Option<(Millis, Millis)>>,
     opened: Arc<Notify>,
     /// When this cluster node last had contact with the leader.
     last_leader_contact: AtomicU64,
@@ -52,12 +61,42 @@ impl Gaps {
         self.opened.notify_one();
     }
 
-    pub fn open_everywhere(&self, since: Millis, router: &Router) {
-        router
-            .cluster()
-            .nodes()
-            .iter()
-            .for_each(|server| self.open(*server, since));
+    fn open_shared(&self, since: Millis) {
+        let mut shared = self.shared.lock();
+        *shared = Some(shared.unwrap_or(since).min(since));
+        self.opened.notify_one();
+    }
+
+    /// Takes the gaps that this cluster node must read.
+    fn take(&self, own: NodeId) -> Option<Gap> {
+        let local = self.open.lock().remove(&own).map(Gap::local);
+        let shared = self.shared.lock().take().map(Gap::shared);
+        local.into_iter().chain(shared).reduce(Gap::merge)
+    }
+
+    fn reopen(&self, gap: Gap, own: NodeId) {
+        if gap.is_local {
+            self.open(own, gap.since);
+        }
+        if gap.is_shared {
+            self.open_shared(gap.since);
+        }
+    }
+
+    /// Takes on the gap of failed cluster nodes if this one has been up the longest. That node has
+    /// seen every failure that the others have seen, and stays the longest up until it leaves.
+    fn adopt_failure(&self, router: &Router) {
+        let cluster = router.cluster();
+        let is_reader = || {
+            let servers = cluster.nodes();
+            let boot = |server: &&NodeId| cluster.node(**server).map(|record| record.boot);
+            servers.iter().min_by_key(boot) == Some(&router.node())
+        };
+        let mut failure = self.failure.lock();
+        failure.take_if(|(_, failed)| *failed + TAKEOVER_PERIOD < router.now());
+        if let Some((since, _)) = failure.take_if(|_| is_reader()) {
+            self.open_shared(since);
+        }
     }
 }
 
@@ -70,24 +109,29 @@ pub async fn close_gaps(pubsub: Weak<Pubsub>, router: Weak<Router>) {
     };
     let mut last_contact = started;
     let mut pause = WATCH_INTERVAL;
-    let mut again = None;
+    let mut again: Option<(Gap, Millis)> = None;
+    let mut recovered = RecoveredItems::default();
     while let Some((pubsub, router)) = pubsub.upgrade().zip(router.upgrade()) {
         let now = router.now();
         let own = router.node();
         let gaps = &pubsub.gaps;
+        // Records that events are targeted, even if none arrives before the other nodes leave.
+        pubsub.targets_events(&router);
         if router.cluster().hears_leader() && router.cluster().nodes().contains(&own) {
             // This cluster node was partitioned or stalled. The others may also have missed its
             // events.
             let was_disconnected = now > last_contact + pause.as_millis() as Millis + MARGIN
                 || boot != router.cluster().this_node().1;
             if was_disconnected && !router.peers().is_alone() {
-                gaps.open_everywhere(last_contact, &router);
+                gaps.open(own, last_contact);
+                pubsub.open_gap_everywhere(last_contact, &router);
             }
             last_contact = now;
             boot = router.cluster().this_node().1;
             gaps.last_leader_contact.store(now, Ordering::Relaxed);
         }
-        let first = gaps.open.lock().remove(&own);
+        gaps.adopt_failure(&router);
+        let first = gaps.take(own);
         gaps.open.lock().retain(|server, since| {
             *server == own
                 || router.cluster().nodes().contains(server)
@@ -99,14 +143,23 @@ pub async fn close_gaps(pubsub: Weak<Pubsub>, router: Weak<Router>) {
         });
         let second = again
             .take_if(|(_, due)| *due <= now || first.is_some())
-            .map(|(since, _)| since);
-        if let Some(since) = first.into_iter().chain(second).min() {
+            .map(|(gap, _)| gap);
+        if let Some(gap) = first.into_iter().chain(second).reduce(Gap::merge) {
+            if first.is_some() {
+                recovered = RecoveredItems::default();
+            }
+            *gaps.shared_in_progress.lock() = gap.is_shared.then_some(gap.since);
+            let since = gap.since.saturating_sub(GAP_LOOKBACK).max(started);
             match pubsub
-                .catch_up(since.saturating_sub(GAP_LOOKBACK).max(started), &router)
+                .catch_up(Gap { since, ..gap }, &mut recovered, &router)
                 .await
             {
-                Ok(()) => again = first.map(|since| (since, now + SECOND_READ_DELAY)),
-                Err(_) => gaps.open(own, since),
+                Ok(()) => again = first.map(|gap| (gap, now + SECOND_READ_DELAY)),
+                Err(_) => gaps.reopen(gap, own),
+            }
+            if again.is_none() {
+                recovered = RecoveredItems::default();
+                *gaps.shared_in_progress.lock() = None;
             }
             // Do not mistake a long read for a loss of contact.
             last_contact += router.now().saturating_sub(now);
@@ -133,81 +186,58 @@ impl Pubsub {
             && router.now() > self.gaps.last_leader_contact.load(Ordering::Relaxed) + node_timeout
     }
 
+    /// Records that the events of this cluster node since this time may not have been sent.
+    pub(in crate::pubsub) fn open_gap_everywhere(&self, since: Millis, router: &Arc<Router>) {
+        if self.targets_events(router) {
+            return self.gaps.open_shared(since);
+        }
+        for server in router.cluster().nodes().iter() {
+            self.gaps.open(*server, since);
+        }
+    }
+
     /// Recovers from the failure of a cluster node. It may have failed between a commit and its
     /// event, and its remote listeners are lost.
-    pub fn recover(&self, router: &Arc<Router>) {
-        self.gaps.open(
-            router.node(),
-            router
-                .now()
-                .saturating_sub(self.config.load().cluster.node_timeout_ms.into()),
-        );
+    pub fn recover(&self, lost: &[LostSession], router: &Arc<Router>) {
+        let now = router.now();
+        let since = now.saturating_sub(self.config.load().cluster.node_timeout_ms.into());
+        if self.targets_events(router) {
+            // A catch-up finds only new items, but these clients may have removed some.
+            for session in lost {
+                self.cache.invalidate_last_items(&session.entry.jid.bare());
+            }
+            let mut failure = self.gaps.failure.lock();
+            let earliest = failure.map_or(since, |(earlier, _)| earlier);
+            *failure = Some((earliest.max(now.saturating_sub(TAKEOVER_PERIOD)), now));
+            self.gaps.opened.notify_one();
+        } else {
+            self.gaps.open(router.node(), since);
+        }
         tokio::spawn(probe_remote_contacts(router.clone()));
     }
 
-    async fn catch_up(
-        self: &Arc<Self>,
-        since: Millis,
-        router: &Arc<Router>,
-    ) -> Result<(), StoreError> {
-        self.cache.invalidate_all_last_items();
-        let store = router.store().pubsub();
-        let mut nodes = NodeCursor::of(router.store(), NodeFilter::PublishedSince(since));
-        while let Some(node) = nodes.next().await? {
-            // A later item may be subject to a stricter access model.
-            let unexpired = ItemFilter {
-                before: node.counters.sequence + 1,
-                ..node.items(router.now())
-            };
-            let mut recent = store
-                .find_items(ItemFilter {
-                    since: since.max(unexpired.since),
-                    with_payloads: false,
-                    ..unexpired
-                })
-                .await?;
-            recent.retain(|item| {
-                !self
-                    .order
-                    .has_seen(key_of(&node, item), (node.at.number, item.sequence))
-            });
-            let missed: Vec<String> = recent.into_iter().map(|item| item.id).collect();
-            for ids in missed.chunks(ITEM_BATCH_SIZE) {
-                let items = store
-                    .find_items(ItemFilter {
-                        ids: Some(ids),
-                        ..unexpired
-                    })
-                    .await?;
-                let mut event = Event::new(&node, since);
-                items.iter().for_each(|item| event.add_stored(&node, item));
-                self.deliver_late(&node, &event, router).await?;
+    /// Completes the delivery of this cluster node's events before it stops. The other cluster
+    /// nodes are instructed to catch up on whatever remains.
+    pub async fn finish_events(&self, router: &Arc<Router>) {
+        let confirmed = async {
+            while !self.unconfirmed.is_empty() {
+                sleep(STOP_POLL_INTERVAL).await;
+            }
+        };
+        let unconfirmed = timeout(STOP_TIMEOUT, confirmed).await.is_err();
+        let gaps = &self.gaps;
+        let shared = [
+            *gaps.shared.lock(),
+            *gaps.shared_in_progress.lock(),
+            unconfirmed.then(|| router.now()),
+        ];
+        for server in other_cluster_nodes(router) {
+            let own = gaps.open.lock().remove(&server);
+            if let Some(since) = shared.into_iter().flatten().chain(own).min() {
+                let message = Wire::Other(PubsubPeerMessage::CatchUp(since));
+                send(server, &message, router);
             }
         }
-        Ok(())
-    }
-
-    async fn deliver_late(
-        self: &Arc<Self>,
-        node: &Node,
-        event: &Event,
-        router: &Arc<Router>,
-    ) -> Result<(), StoreError> {
-        let owner = router.accounts().find(&node.at.service).get().await?;
-        let audience = self.audience(node, owner.as_deref(), router).await?;
-        self.deliver(
-            event,
-            &audience,
-            router.cluster().owner_node(&node.at.service) == router.node(),
-            router,
-        );
-        if owner.is_some() && node.at.name == ns::BOOKMARKS {
-            let (event, audience) = Request::new(self, node.at.service.clone(), owner, router)
-                .bookmarks_event(node)
-                .await?;
-            self.deliver(&event, &audience, false, router);
-        }
-        Ok(())
     }
 }
 

@@ -32,6 +32,11 @@ use crate::pubsub::views::SeenBySession;
 const QUEUE_BYTES: usize = 1 << 20;
 /// Maximum number of pending reads, and of items tracked as delivered ahead of their events.
 const ENTRIES: usize = 4_096;
+/// Maximum number of events that a new listener remembers, so that it does not get them again.
+const NEW_LISTENER_ENTRIES: usize = 256;
+/// An item that is read within this time of its publication may still arrive as an event, even if
+/// this cluster node has already delivered that event to other listeners.
+const MAX_REPEAT_DELAY: Millis = 60_000;
 /// Upper bound on the time that an event is in flight.
 const MAX_EVENT_DELAY: Millis = 600_000;
 /// Allows for the delay between an item's timestamp and its commit, and for clock skew.
@@ -58,10 +63,13 @@ pub struct ListenerState {
     /// Set if the listener received its last items on another cluster node. It has received no
     /// event since this time.
     pub resumed_since: Option<Millis>,
+    /// When the session was transferred to this cluster node, or 0. It may have received events
+    /// before that this cluster node has not seen.
+    pub transferred_at: Millis,
     pub seen: SeenBySession,
     /// Present while the listener's task runs.
     pub backlog: Option<Box<Backlog>>,
-    /// Items that were delivered from a read, and whose events have not arrived yet.
+    /// Items that were delivered, and whose events may still arrive.
     ahead: HashMap<u64, Stamp>,
 }
 
@@ -76,6 +84,17 @@ pub struct Backlog {
     pub missed_since: Option<Millis>,
     queue: VecDeque<Notice>,
     growth: usize,
+}
+
+/// Selects among the listeners of an event's audience.
+pub struct Selection {
+    /// Sessions that were opened after this time are skipped.
+    pub opened_until: Millis,
+    /// A session that has arrived on this cluster node since this time is *new*: the event's origin
+    /// may not have known it. A new listener remembers the event, because it may be sent again.
+    pub new_since: Millis,
+    /// Whether the other listeners already have the event.
+    pub is_only_for_new: bool,
 }
 
 enum Step {
@@ -107,6 +126,7 @@ impl Listener {
         self: &Arc<Self>,
         notices: &[Notice],
         feature: Option<&str>,
+        selection: &Selection,
         pubsub: &Arc<Pubsub>,
         router: &Arc<Router>,
     ) -> usize {
@@ -115,10 +135,27 @@ impl Listener {
         {
             return 0;
         }
+        let opened = self.session().map(|session| session.opened);
+        let is_new =
+            opened.is_some_and(|opened| opened.max(state.transferred_at) >= selection.new_since);
+        if opened > Some(selection.opened_until) || selection.is_only_for_new && !is_new {
+            return 0;
+        }
         for notice in notices {
-            if covers(&state.ahead, notice)
-                || state.backlog.is_none() && self.offer(notice, &mut state.seen, router)
-            {
+            if covers(&state.ahead, notice) {
+                continue;
+            }
+            if is_new && state.ahead.len() < NEW_LISTENER_ENTRIES {
+                state.ahead.insert(notice.key.subject, notice.stamp);
+            }
+            // The session may have received a newer version on its previous cluster node, so it
+            // gets the stored one (delivery: item-order).
+            if notice.delivery.time < state.transferred_at {
+                self.backlog(state, pubsub, router)
+                    .schedule_read(PendingRead::Since(notice.delivery.time));
+                continue;
+            }
+            if state.backlog.is_none() && self.offer(notice, &mut state.seen, router) {
                 continue;
             }
             let backlog = self.backlog(state, pubsub, router);
@@ -237,7 +274,7 @@ impl Listener {
             match Box::pin(CatchUpReader::new(self, info.as_deref(), pubsub, router).all(pending))
                 .await
             {
-                Ok(read) => return self.merge(read, pubsub, router.now()),
+                Ok(read) => return self.merge(read, pubsub, router),
                 Err(error) => {
                     tracing::debug!(jid = %self.jid, %error, "failed to read PubSub items for a client; retrying")
                 }
@@ -249,10 +286,13 @@ impl Listener {
 
     /// Merges the result of a read into the queue. If an item also arrived as an event in the
     /// meantime, the newer version is kept.
-    fn merge(&self, read: Vec<Notice>, pubsub: &Pubsub, now: Millis) {
+    fn merge(&self, read: Vec<Notice>, pubsub: &Pubsub, router: &Arc<Router>) {
+        let now = router.now();
+        let may_repeat = pubsub.targets_events(router);
         let is_ahead = |notice: &Notice| {
-            notice.delivery.time + MAX_EVENT_DELAY > now
-                && !pubsub.order.has_seen(notice.key, notice.stamp)
+            may_repeat && notice.delivery.time + MAX_REPEAT_DELAY > now
+                || notice.delivery.time + MAX_EVENT_DELAY > now
+                    && !pubsub.order.has_seen(notice.key, notice.stamp)
         };
         let read: Vec<_> = read
             .into_iter()
@@ -324,7 +364,15 @@ impl Listener {
 
 impl Backlog {
     pub fn schedule_read(&mut self, pending: PendingRead) {
-        if self.pending_reads.len() < ENTRIES && !self.pending_reads.contains(&pending) {
+        // A read from an earlier time includes one from a later time.
+        if let PendingRead::Since(time) = pending
+            && let Some(PendingRead::Since(earliest)) = self
+                .pending_reads
+                .iter_mut()
+                .find(|other| matches!(other, PendingRead::Since(_)))
+        {
+            *earliest = time.min(*earliest);
+        } else if self.pending_reads.len() < ENTRIES && !self.pending_reads.contains(&pending) {
             self.pending_reads.push(pending);
         }
     }

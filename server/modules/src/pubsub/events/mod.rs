@@ -1,18 +1,19 @@
-//! Event distribution. An event is sent once to every cluster node, together with its audience.
-//! Each cluster node delivers it to the interested sessions.
-//!
-//! The event is also sent to cluster nodes for which the session table lists no recipient. The
-//! table may be stale, and a client that has just read its last items would miss the next item.
+//! Event distribution. An event is sent once to each cluster node that has recipients, together
+//! with that node's part of the audience (`targets.rs`). Each cluster node delivers it to the
+//! interested sessions. Until an upgrade is finished, every cluster node gets every event.
 
 mod catch_up;
 mod event;
 mod gaps;
 mod listener;
 mod order;
+mod recovery;
 mod sessions;
+mod targets;
 
 use std::borrow::Cow;
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 
 use ahash::HashSet;
 use cluster::NodeId;
@@ -28,11 +29,13 @@ use super::node::Node;
 pub use catch_up::PendingRead;
 pub use event::{Event, Notice};
 pub use gaps::{Gaps, close_gaps};
+use listener::{MARGIN, Selection};
 pub use order::EventOrder;
 pub use sessions::Listeners;
+pub use targets::UnconfirmedEvents;
 
-/// With more subscribers than this, each cluster node is sent only the subscribers that have a
-/// session on it.
+/// With more subscribers than this, an event that goes to all cluster nodes lists only the
+/// subscribers that have a session on each.
 const MAX_UNFILTERED_SUBSCRIBERS: usize = 1_000;
 
 #[derive(Clone, Default, Serialize, Deserialize)]
@@ -62,6 +65,20 @@ pub enum PubsubPeerMessage {
 enum Wire<'a> {
     Event(Cow<'a, Event>, Cow<'a, Audience>),
     Other(PubsubPeerMessage),
+    /// An event that the receiver may already have. Requires cluster version 4.
+    Repeat(Cow<'a, Event>, Cow<'a, Audience>, Occasion),
+}
+
+/// The reason why an event is delivered.
+#[derive(Clone, Copy, PartialEq, Serialize, Deserialize)]
+enum Occasion {
+    /// The change has just been committed.
+    Commit,
+    /// The recipients were missing from the origin's session table when it sent the event, `age`
+    /// milliseconds ago. An age does not depend on the difference between two clocks.
+    Late { age: Millis },
+    /// A catch-up has read the item from the store.
+    CatchUp,
 }
 
 impl Pubsub {
@@ -104,25 +121,59 @@ impl Pubsub {
         })
     }
 
+    /// Returns whether events go only to the cluster nodes with recipients, so that this one may not
+    /// have seen an event. That remains so after the other cluster nodes have left.
+    pub(super) fn targets_events(&self, router: &Arc<Router>) -> bool {
+        if self.is_targeting.load(Ordering::Relaxed) {
+            return true;
+        }
+        let is_targeting = router.peers().supports_targeting() && !router.peers().is_alone();
+        if is_targeting {
+            self.is_targeting.store(true, Ordering::Relaxed);
+        }
+        is_targeting
+    }
+
     pub(super) fn announce(
         self: &Arc<Self>,
-        event: &Event,
-        audience: &Audience,
+        event: Event,
+        audience: Audience,
         router: &Arc<Router>,
     ) {
+        if self.targets_events(router) && !router.peers().is_alone() {
+            let sessions = self.send_to_recipients(&event, &audience, Occasion::Commit, router);
+            self.deliver(&event, &audience, Occasion::Commit, true, router);
+            return self.confirm_later(event, audience, sessions, router);
+        }
         for server in other_cluster_nodes(router) {
-            let mut audience = Cow::Borrowed(audience);
+            let mut audience = Cow::Borrowed(&audience);
             if audience.subscribers.len() > MAX_UNFILTERED_SUBSCRIBERS {
                 audience
                     .to_mut()
                     .subscribers
                     .retain(|jid| router.peers().nodes_of(&jid.bare()).contains(&server));
             }
-            if !send(server, &Wire::Event(Cow::Borrowed(event), audience), router) {
-                self.gaps.open(server, event.time);
-            }
+            self.send_event(server, &event, audience, Occasion::Commit, router);
         }
-        self.deliver(event, audience, true, router);
+        self.deliver(&event, &audience, Occasion::Commit, true, router);
+    }
+
+    /// Sends an event to a cluster node. If the link is full, that node catches up later.
+    fn send_event(
+        &self,
+        server: NodeId,
+        event: &Event,
+        audience: Cow<Audience>,
+        occasion: Occasion,
+        router: &Arc<Router>,
+    ) {
+        let message = match occasion {
+            Occasion::Commit => Wire::Event(Cow::Borrowed(event), audience),
+            _ => Wire::Repeat(Cow::Borrowed(event), audience, occasion),
+        };
+        if !send(server, &message, router) {
+            self.gaps.open(server, event.time);
+        }
     }
 
     /// Sends a message to all cluster nodes, including this one.
@@ -146,7 +197,12 @@ impl Pubsub {
 
     fn handle(self: &Arc<Self>, message: Wire, router: &Arc<Router>) {
         match message {
-            Wire::Event(event, audience) => self.deliver(&event, &audience, false, router),
+            Wire::Event(event, audience) => {
+                self.deliver(&event, &audience, Occasion::Commit, false, router)
+            }
+            Wire::Repeat(event, audience, occasion) => {
+                self.deliver(&event, &audience, occasion, false, router)
+            }
             Wire::Other(PubsubPeerMessage::InvalidateLastItems(account)) => {
                 self.cache.invalidate_last_items(&account)
             }
@@ -177,13 +233,16 @@ impl Pubsub {
         self: &Arc<Self>,
         event: &Event,
         audience: &Audience,
+        occasion: Occasion,
         is_origin: bool,
         router: &Arc<Router>,
     ) {
         self.cache.invalidate_last_items(&event.service);
         // The same lock covers ordering the event and filling the mailboxes (delivery: item-order).
         let mut order = self.order.lock(&event.service);
-        let notices = order.admit(event, router.now());
+        let is_seen = occasion != Occasion::Commit && order.has_seen_any(event);
+        let notices = order.admit(event, occasion != Occasion::Commit, router.now());
+        let selection = self.selection(event, occasion, is_seen, router);
         let mut notified = HashSet::default();
         let mut count = 0;
         for jid in &audience.subscribers {
@@ -192,10 +251,10 @@ impl Pubsub {
                     if !audience.except.contains(&listener.jid)
                         && notified.insert(listener.jid.clone())
                     {
-                        count += listener.deliver(&notices, None, self, router);
+                        count += listener.deliver(&notices, None, &selection, self, router);
                     }
                 }
-            } else if notified.insert(jid.clone()) && is_origin {
+            } else if notified.insert(jid.clone()) && is_origin && !is_seen {
                 notices.iter().for_each(|notice| {
                     router
                         .federation()
@@ -211,7 +270,7 @@ impl Pubsub {
                     && (notified.contains(&listener.jid)
                         || notified.contains(&listener.jid.to_bare()));
                 if !is_notified && !audience.except.contains(&listener.jid) {
-                    count += listener.deliver(&notices, Some(&feature), self, router);
+                    count += listener.deliver(&notices, Some(&feature), &selection, self, router);
                 }
             });
         drop(order);
@@ -221,6 +280,33 @@ impl Pubsub {
                 self.clone()
                     .broadcast_avatar_change(event.service.clone(), router.clone()),
             );
+        }
+    }
+
+    /// Returns which listeners of the audience an event is due to. `is_seen` means that this
+    /// cluster node has delivered the event before, perhaps to a part of its listeners.
+    fn selection(
+        &self,
+        event: &Event,
+        occasion: Occasion,
+        is_seen: bool,
+        router: &Arc<Router>,
+    ) -> Selection {
+        // A cluster node stops publishing when it has had no contact with a leader for this long.
+        let table_lag = || Millis::from(self.config.load().cluster.node_timeout_ms) + MARGIN;
+        Selection {
+            // A session that was opened after the commit has read the item, or was offline for it.
+            opened_until: match occasion {
+                Occasion::Commit => Millis::MAX,
+                Occasion::Late { age } => router.now().saturating_sub(age),
+                Occasion::CatchUp => event.time + gaps::MAX_COMMIT_DELAY,
+            },
+            new_since: if self.targets_events(router) {
+                event.time.saturating_sub(table_lag())
+            } else {
+                Millis::MAX
+            },
+            is_only_for_new: is_seen && occasion == Occasion::CatchUp,
         }
     }
 }

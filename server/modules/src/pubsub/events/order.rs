@@ -76,15 +76,20 @@ impl EventOrder {
 }
 
 impl SeenChanges {
-    /// Records an event, and returns the notices for the changes that are neither duplicates nor
-    /// outdated.
-    pub fn admit(&mut self, event: &Event, now: Millis) -> Vec<Notice> {
+    /// Records an event, and returns the notices for the changes that are not outdated. Duplicates
+    /// are included only `with_duplicates`.
+    pub fn admit(&mut self, event: &Event, with_duplicates: bool, now: Millis) -> Vec<Notice> {
         let mut notices = Vec::new();
         for change in &event.changes {
             let key = Key::new(&event.service, &event.name, &change.subject);
             // A late purge would remove a newer item.
             let is_overtaken = self.get(key.newest()) > Some(change.stamp);
-            if self.has(key, change.stamp) || is_overtaken && change.subject == Subject::AllItems {
+            let is_dropped = if with_duplicates {
+                self.newest_for(key) > Some(change.stamp)
+            } else {
+                self.has(key, change.stamp)
+            };
+            if is_dropped || is_overtaken && change.subject == Subject::AllItems {
                 continue;
             }
             if self.current.len() >= ENTRIES {
@@ -105,8 +110,21 @@ impl SeenChanges {
         notices
     }
 
+    /// Returns whether any change of the event is a duplicate or outdated.
+    pub fn has_seen_any(&self, event: &Event) -> bool {
+        event.changes.iter().any(|change| {
+            let key = Key::new(&event.service, &event.name, &change.subject);
+            self.has(key, change.stamp)
+        })
+    }
+
     fn has(&self, key: Key, stamp: Stamp) -> bool {
-        self.get(key.subject).max(self.get(key.node)) >= Some(stamp)
+        self.newest_for(key) >= Some(stamp)
+    }
+
+    /// Returns the newest change of the key's subject, or of all items of its node.
+    fn newest_for(&self, key: Key) -> Option<Stamp> {
+        self.get(key.subject).max(self.get(key.node))
     }
 
     fn get(&self, key: u64) -> Option<Stamp> {
@@ -160,7 +178,7 @@ mod tests {
                 changes,
             };
             assert_eq!(
-                seen.admit(&event, 0).len(),
+                seen.admit(&event, false, 0).len(),
                 usize::from(is_notified),
                 "{reason}"
             );

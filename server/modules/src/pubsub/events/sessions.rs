@@ -203,6 +203,14 @@ impl Pubsub {
         }
     }
 
+    /// Drops the cached last items of an account that has a new session on this cluster node, which
+    /// may not have received the account's events until now.
+    pub(in crate::pubsub) fn forget_last_items(&self, account: &BareJid, router: &Arc<Router>) {
+        if self.targets_events(router) {
+            self.cache.invalidate_last_items(account);
+        }
+    }
+
     /// Stops the `+notify` events for a session that has become unavailable.
     pub fn unlisten(&self, session: &Session) {
         if let Some(listener) = self.listeners.find(session) {
@@ -297,8 +305,12 @@ impl Pubsub {
             .missed_since
             .unwrap_or(Millis::MAX)
             .min(router.now().saturating_sub(MARGIN));
+        self.forget_last_items(&session.jid.bare(), router);
         let listener = self.listeners.of(session);
         let state = &mut *listener.state.lock();
+        if self.targets_events(router) {
+            state.transferred_at = router.now();
+        }
         state.seen = carried.shown;
         state.resumed_since = carried.had_last_items.then_some(since);
         listener

@@ -174,10 +174,10 @@ impl Request {
                     .await?
             }
         };
-        self.pubsub.announce(&event, &audience, &self.router);
+        self.pubsub.announce(event, audience, &self.router);
         if node.is_personal() && node.at.name == ns::BOOKMARKS {
             let (event, audience) = Box::pin(self.bookmarks_event(node)).await?;
-            self.pubsub.announce(&event, &audience, &self.router);
+            self.pubsub.announce(event, audience, &self.router);
         }
         Ok(())
     }
@@ -188,7 +188,14 @@ impl Request {
 impl Drop for Request {
     fn drop(&mut self) {
         if self.unannounced_commits > 0 {
-            self.pubsub.gaps.open_everywhere(self.time, &self.router);
+            // A catch-up finds only new items, but the commit may have removed some.
+            if self.owner.is_some() {
+                self.pubsub.broadcast(
+                    PubsubPeerMessage::InvalidateLastItems(self.service.clone()),
+                    &self.router,
+                );
+            }
+            self.pubsub.open_gap_everywhere(self.time, &self.router);
         }
     }
 }

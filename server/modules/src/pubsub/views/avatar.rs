@@ -204,6 +204,7 @@ impl Pubsub {
         account: BareJid,
         router: &'a Arc<Router>,
     ) -> MaybeReady<'a, ()> {
+        self.forget_last_items(&account, router);
         match self.cache.last_items(&account, router) {
             Some(_) => MaybeReady::Now(()),
             None => {
@@ -289,7 +290,7 @@ impl Pubsub {
         tokio::time::timeout(
             STORE_TIMEOUT,
             self.cache
-                .read_last_items(std::slice::from_ref(account), router),
+                .read_last_items(std::slice::from_ref(account), |_| true, router),
         )
         .await
         .ok()?

@@ -1,0 +1,213 @@
+//! Sends an event only to the cluster nodes on which the session table lists a recipient.
+//!
+//! The local table can lack a session that has already read its last items. A sent event is
+//! therefore kept until the table is known to be current, and its recipients are looked up again.
+
+use std::borrow::Cow;
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use cluster::{AccountSessions, NodeId};
+use meerkat_base::time::Millis;
+use meerkat_router::Router;
+use parking_lot::Mutex;
+use smallvec::SmallVec;
+use tokio::time::Instant;
+use xmpp_core::Jid;
+
+use super::{Audience, Event, Occasion, other_cluster_nodes};
+use crate::pubsub::Pubsub;
+
+/// Limit on the events that await their second lookup. Further events are sent by a catch-up.
+const UNCONFIRMED_BYTES: usize = 32 << 20;
+/// Approximate memory for one recipient, and for one change without its payload.
+const RECIPIENT_BYTES: usize = 64;
+const CHANGE_BYTES: usize = 512;
+
+/// The events that await their second lookup.
+#[derive(Default)]
+pub struct UnconfirmedEvents(Mutex<Queue>);
+
+#[derive(Default)]
+struct Queue {
+    events: Vec<SentEvent>,
+    /// Includes the events that the task has taken. The task runs while this is not zero.
+    bytes: usize,
+}
+
+struct SentEvent {
+    event: Event,
+    audience: Audience,
+    /// The result of the first lookup.
+    sessions: Vec<AccountSessions>,
+    sent: Instant,
+}
+
+impl Audience {
+    /// Returns the contacts, followed by the subscribers.
+    fn recipients(&self) -> impl Iterator<Item = Jid> {
+        let contacts = self.contacts.iter().map(|contact| contact.jid());
+        contacts.chain(self.subscribers.iter().cloned())
+    }
+
+    /// Returns whether a recipient is on another server or a component. The session table does not
+    /// show which cluster node serves it.
+    fn has_remote_recipients(&self, router: &Router) -> bool {
+        self.recipients().any(|jid| !router.is_served(jid.domain()))
+    }
+
+    /// Looks up the sessions of each recipient, in the order of [`Audience::recipients`].
+    fn sessions(&self, router: &Router) -> Vec<AccountSessions> {
+        self.recipients()
+            .map(|jid| router.cluster().find(&jid.bare()))
+            .collect()
+    }
+
+    /// Returns the part of the audience for each other cluster node that has one. A recipient is
+    /// omitted for the cluster nodes on which `earlier` lists it.
+    fn split(
+        &self,
+        sessions: &[AccountSessions],
+        earlier: &[AccountSessions],
+        router: &Router,
+    ) -> BTreeMap<NodeId, Audience> {
+        let mut parts = BTreeMap::new();
+        for (index, (jid, sessions)) in self.recipients().zip(sessions).enumerate() {
+            let served = earlier.get(index).map(|earlier| servers_of(&jid, earlier));
+            for server in servers_of(&jid, sessions) {
+                if server == router.node() || served.iter().flatten().any(|s| *s == server) {
+                    continue;
+                }
+                let part = parts.entry(server).or_insert_with(|| Audience {
+                    except: self.except.clone(),
+                    ..Audience::default()
+                });
+                if index < self.contacts.len() {
+                    part.contacts.push(jid.bare());
+                } else {
+                    part.subscribers.push(jid.clone());
+                }
+            }
+        }
+        parts
+    }
+}
+
+/// Returns the cluster nodes of a full JID's session, or of all sessions of a bare JID.
+fn servers_of(jid: &Jid, sessions: &AccountSessions) -> SmallVec<[NodeId; 4]> {
+    let mut servers = SmallVec::new();
+    for entry in sessions.iter() {
+        if (jid.is_bare() || entry.jid == *jid) && !servers.contains(&entry.session.node) {
+            servers.push(entry.session.node);
+        }
+    }
+    servers
+}
+
+impl Pubsub {
+    /// Sends an event to the other cluster nodes that have recipients, each with its part of the
+    /// audience. Returns the result of the lookup.
+    pub(super) fn send_to_recipients(
+        &self,
+        event: &Event,
+        audience: &Audience,
+        occasion: Occasion,
+        router: &Arc<Router>,
+    ) -> Vec<AccountSessions> {
+        let sessions = audience.sessions(router);
+        let mut parts = audience.split(&sessions, &[], router);
+        if audience.has_remote_recipients(router) {
+            let mut remote = audience.clone();
+            remote
+                .contacts
+                .retain(|jid| !router.is_served(jid.domain()));
+            remote
+                .subscribers
+                .retain(|jid| !router.is_served(jid.domain()));
+            for server in other_cluster_nodes(router) {
+                let part = parts.entry(server).or_default();
+                part.contacts.extend_from_slice(&remote.contacts);
+                part.subscribers.extend_from_slice(&remote.subscribers);
+                part.except.clone_from(&remote.except);
+            }
+        }
+        for (server, part) in parts {
+            self.send_event(server, event, Cow::Owned(part), occasion, router);
+        }
+        sessions
+    }
+
+    /// Keeps a sent event for its second lookup. `sessions` is the result of the first.
+    pub(super) fn confirm_later(
+        self: &Arc<Self>,
+        event: Event,
+        audience: Audience,
+        sessions: Vec<AccountSessions>,
+        router: &Arc<Router>,
+    ) {
+        let sent = SentEvent {
+            event,
+            audience,
+            sessions,
+            sent: Instant::now(),
+        };
+        let mut queue = self.unconfirmed.0.lock();
+        if queue.bytes > UNCONFIRMED_BYTES {
+            drop(queue);
+            return self.open_gap_everywhere(sent.event.time, router);
+        }
+        if queue.bytes == 0 {
+            tokio::spawn(self.clone().confirm_events(router.clone()));
+        }
+        queue.bytes += sent.bytes();
+        queue.events.push(sent);
+    }
+
+    async fn confirm_events(self: Arc<Self>, router: Arc<Router>) {
+        loop {
+            let events = std::mem::take(&mut self.unconfirmed.0.lock().events);
+            if let Some(newest) = events.iter().map(|sent| sent.sent).max() {
+                router.peers().until_table_includes(newest).await;
+            }
+            let bytes: usize = events.iter().map(SentEvent::bytes).sum();
+            for sent in events {
+                self.send_to_new_recipients(&sent, &router);
+                tokio::task::coop::consume_budget().await;
+            }
+            let mut queue = self.unconfirmed.0.lock();
+            queue.bytes -= bytes;
+            if queue.bytes == 0 {
+                return;
+            }
+        }
+    }
+
+    fn send_to_new_recipients(&self, sent: &SentEvent, router: &Arc<Router>) {
+        let sessions = sent.audience.sessions(router);
+        let age = sent.sent.elapsed().as_millis() as Millis;
+        for (server, part) in sent.audience.split(&sessions, &sent.sessions, router) {
+            let occasion = Occasion::Late { age };
+            self.send_event(server, &sent.event, Cow::Owned(part), occasion, router);
+        }
+    }
+}
+
+impl UnconfirmedEvents {
+    pub fn is_empty(&self) -> bool {
+        self.0.lock().bytes == 0
+    }
+}
+
+impl SentEvent {
+    /// Returns the approximate size in memory, which is never zero.
+    fn bytes(&self) -> usize {
+        let changes = self.event.changes.iter();
+        let payloads = changes.flat_map(|change| &change.message);
+        size_of::<SentEvent>()
+            + self.sessions.len() * RECIPIENT_BYTES
+            + self.event.changes.len() * CHANGE_BYTES
+            + payloads
+                .map(|message| message.payload.len_bytes())
+                .sum::<usize>()
+    }
+}
