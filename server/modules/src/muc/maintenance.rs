@@ -4,7 +4,7 @@ use std::sync::atomic::Ordering;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use cluster::CANDIDATES;
+use cluster::{AccountSessions, Boot, CANDIDATES, NodeId};
 use futures_util::future::join_all;
 use meerkat_router::Router;
 use meerkat_storage::rooms::GUEST;
@@ -24,20 +24,21 @@ const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(2);
 /// Timeout for finding the rooms that have remote occupants and are not loaded.
 const LOAD_ROOMS_TIMEOUT: Duration = Duration::from_secs(5);
 
+/// Time within which a replica notices that it is detached, at the latest by a ping, and attaches
+/// again.
+const REATTACH_PERIOD: Duration = Duration::from_secs(60);
+
+/// The nodes that are up, with their boots, and the candidates for owner nodes.
+pub type ClusterLayout = (Vec<(NodeId, Option<Boot>)>, AccountSessions);
+
 /// Notifies every room and replica when a node joins, leaves or starts draining.
 pub async fn watch_cluster(rooms: Weak<Rooms>, router: Weak<Router>) {
-    let mut known = None;
     let mut last_leader_contact = Instant::now();
     while let Some((rooms, router)) = rooms.upgrade().zip(router.upgrade()) {
         let cluster = router.cluster();
-        let boots: Vec<_> = cluster
-            .nodes()
-            .iter()
-            .map(|node| (*node, boot_of(*node, &router)))
-            .collect();
-        let now = Some((boots, cluster.find(&CANDIDATES)));
-        if known != now {
-            known = now;
+        let layout = Some(layout_of(&router));
+        if rooms.layout.lock().0 != layout {
+            *rooms.layout.lock() = (layout, Instant::now());
             rooms.signal_cluster_change();
         }
         let has_rooms = !rooms.replicas.lock().is_empty() || !rooms.owned.lock().is_empty();
@@ -62,7 +63,27 @@ pub async fn watch_cluster(rooms: Weak<Rooms>, router: Weak<Router>) {
     }
 }
 
+fn layout_of(router: &Router) -> ClusterLayout {
+    let nodes = router.cluster().nodes();
+    let boots = nodes.iter().map(|node| (*node, boot_of(*node, router)));
+    (boots.collect(), router.cluster().find(&CANDIDATES))
+}
+
 impl Rooms {
+    /// Returns whether every replica of this node's rooms has had time to attach. A room that is
+    /// not loaded then has no occupants on other nodes.
+    pub(super) fn are_replicas_attached(&self, router: &Router) -> bool {
+        // The watcher may not have seen the latest change yet.
+        let current = Some(layout_of(router));
+        let (layout, since) = &*self.layout.lock();
+        *layout == current && since.elapsed() >= REATTACH_PERIOD
+    }
+
+    /// Records that a room has ended while it had replicas, which will attach again.
+    pub(super) fn note_detached_replicas(&self) {
+        self.layout.lock().1 = Instant::now();
+    }
+
     fn signal_cluster_change(&self) {
         self.owned
             .lock()

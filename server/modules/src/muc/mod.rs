@@ -41,9 +41,11 @@ use meerkat_router::federation::WIRE_VERSION;
 use meerkat_router::{Router, retry_later_error};
 use parking_lot::Mutex;
 use tokio::sync::{Notify, Semaphore, oneshot};
+use tokio::time::Instant;
 use xmpp_core::{BareJid, StanzaError, ns};
 
 use link::Inbox;
+use maintenance::ClusterLayout;
 use occupant::OccupantSession;
 use remote_rooms::RemoteRooms;
 use replica::{Event, ReplicaHandle, Waiter};
@@ -78,6 +80,8 @@ pub struct Rooms {
     relays: Arc<Semaphore>,
     /// Wakes the cluster watcher in `muc/maintenance.rs` immediately.
     cluster_changed: Arc<Notify>,
+    /// The cluster as last seen, and when it last changed or a room last detached all its replicas.
+    layout: Mutex<(Option<ClusterLayout>, Instant)>,
     /// Set when this node has had no contact with a leader for so long that other nodes may own its
     /// rooms.
     is_partitioned: AtomicBool,
@@ -103,6 +107,7 @@ impl Rooms {
             messages: RateLimit::per(Duration::from_secs(1)).into(),
             relays: Arc::new(Semaphore::new(MAX_RELAYED_IQS)),
             cluster_changed: Arc::default(),
+            layout: Mutex::new((None, Instant::now())),
             is_partitioned: AtomicBool::new(false),
             is_stopped: AtomicBool::new(false),
             reloads: AtomicU64::new(0),

@@ -87,6 +87,10 @@ pub enum Entry {
     Decided(Box<Outcome>),
     Pong,
     Detached,
+    /// Part of a MUC Light snapshot: the newest messages, which were published before the node was
+    /// known to need them. Each is given as its age and the position before it, oldest first.
+    /// Requires cluster version 4.
+    Unconfirmed(Vec<(Millis, Mark)>),
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -307,6 +311,7 @@ impl EstimateSize for Entry {
                 _ => HEADER_BYTES,
             },
             Entry::State(state) => state.subject.bytes(),
+            Entry::Unconfirmed(positions) => HEADER_BYTES + size_of_val(positions.as_slice()),
             Entry::Synced { .. } | Entry::Pong | Entry::Detached => HEADER_BYTES,
         }
     }

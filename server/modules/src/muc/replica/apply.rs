@@ -4,12 +4,13 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use ahash::HashMap;
+use ahash::{HashMap, HashSet};
 use cluster::Presence;
+use meerkat_base::time::Millis;
 use meerkat_router::hooks::{OwnCopies, RoomBatch};
 use meerkat_router::session::Delivery;
 use tokio::time::Instant;
-use xmpp_core::{Stanza, Type};
+use xmpp_core::{Jid, Stanza, Type};
 
 use super::follower::{Follower, FollowerStatus};
 use super::view::ReplicaView;
@@ -67,6 +68,7 @@ impl Replica {
                 (Entry::Retracted(tombstone), _) => self.view.log.replace(&tombstone),
                 (Entry::Notice(audience, stanza), _) => self.apply_notice(audience, *stanza),
                 (Entry::Direct(direct), _) => self.apply_direct(*direct),
+                (Entry::Unconfirmed(_), None) => {}
             }
         }
     }
@@ -346,12 +348,14 @@ impl Replica {
     fn apply_snapshot(&mut self, floor: Mark, start: Option<Position>) {
         let before = self.view.position();
         let mut joined = HashMap::default();
+        let mut unconfirmed = Vec::new();
         self.view = ReplicaView::new(self.view.room.clone());
         self.view.log = Log::starting_after(floor);
         for entry in self.snapshot.take().unwrap_or_default() {
             match entry {
                 Entry::State(state) => self.view.state = Some(state),
                 Entry::Message(message) => self.view.log.push(message),
+                Entry::Unconfirmed(positions) => unconfirmed = positions,
                 Entry::Present { occupant, .. } => {
                     joined.extend(occupant.occupant_sessions().map(|occupant_session| {
                         (
@@ -411,7 +415,11 @@ impl Replica {
                 .into_values()
                 .map(|(occupant_session, member)| (occupant_session.jid.bare(), member))
                 .collect();
-            self.add_member_followers(before.or(start).as_ref());
+            let known: HashSet<_> = self.followers.keys().cloned().collect();
+            self.add_member_followers(before.as_ref().or(start.as_ref()));
+            if before.is_none() {
+                self.rewind_to_unconfirmed(&unconfirmed, &known);
+            }
         } else if serves_remote_occupants {
             joined
                 .values()
@@ -421,6 +429,25 @@ impl Replica {
                 });
         }
         self.schedule_catch_up();
+    }
+
+    /// Moves each follower that is not in `known` back to the first unconfirmed message that was
+    /// published after its session was opened.
+    fn rewind_to_unconfirmed(&mut self, unconfirmed: &[(Millis, Mark)], known: &HashSet<Jid>) {
+        let now = self.router.now();
+        for (jid, follower) in &mut self.followers {
+            let session = follower.session.as_ref().filter(|_| !known.contains(jid));
+            let Some(&(_, mark)) = session.and_then(|session| {
+                let mut positions = unconfirmed.iter();
+                positions.find(|(age, _)| session.opened + age <= now)
+            }) else {
+                continue;
+            };
+            follower.open_gap(self.view.position(), true);
+            if let Some(gap) = &mut follower.backlog().gap {
+                gap.position.mark = gap.position.mark.min(mark);
+            }
+        }
     }
 
     fn serves_remote_occupants(&self) -> bool {
@@ -515,7 +542,7 @@ impl Replica {
         )
     }
 
-    pub(super) fn remove_follower(&mut self, address: &xmpp_core::Jid) -> Option<Follower> {
+    pub(super) fn remove_follower(&mut self, address: &Jid) -> Option<Follower> {
         let follower = self.followers.remove(address)?;
         follower
             .occupant_session

@@ -78,6 +78,8 @@ pub struct Replica {
     link: Option<Link<Item>>,
     /// The part of the snapshot received so far. `None` once it is applied.
     snapshot: Option<Vec<Entry>>,
+    /// Whether the room has removed this replica, and does not expect it to attach again.
+    is_released: bool,
     /// When to attach, abandon the current attempt, or ping.
     link_due: Instant,
     /// Undecided requests in order, each with its deadline. The first `sent` are in flight to the
@@ -101,6 +103,7 @@ pub fn spawn(rooms: Arc<Rooms>, router: Arc<Router>, room: BareJid) -> Arc<Repli
         catch_up: Default::default(),
         link: None,
         snapshot: None,
+        is_released: false,
         link_due: now,
         pending: Default::default(),
         sent: 0,
@@ -165,7 +168,9 @@ impl Replica {
         }
         self.fail_expired_requests(now);
         let catch_up_due = self.serve_backlogs(handle, now);
-        if self.rooms.is_stopped() || (self.link.is_none() && self.is_idle()) {
+        if self.rooms.is_stopped()
+            || (self.link.is_none() && (self.is_idle() || self.is_unneeded()))
+        {
             return (!self.end(handle)).then_some(now);
         }
         if self.link_due <= now {
@@ -211,7 +216,11 @@ impl Replica {
                 self.last_used = Instant::now();
                 self.detach(Duration::ZERO);
             }
-            (ToReplica::Detached(token), Some(link)) if link.token == token => self.detach(RETRY),
+            (ToReplica::Detached(token), Some(link)) if link.token == token => {
+                let was_synced = self.snapshot.is_none();
+                self.detach(RETRY);
+                self.is_released = was_synced;
+            }
             (ToReplica::Slice(slice), Some(link)) if link.token == slice.token => {
                 if link.accept(slice.number) {
                     self.apply_all(slice.content)
@@ -225,6 +234,7 @@ impl Replica {
 
     fn detach(&mut self, pause: Duration) {
         self.link = None;
+        self.is_released = false;
         self.snapshot = None;
         self.link_due = Instant::now() + pause;
         self.sent = 0;
@@ -410,6 +420,20 @@ impl Replica {
         self.pending.is_empty()
             && !has_followers
             && (self.view.is_missing || self.last_used.elapsed() >= IDLE_TIMEOUT)
+    }
+
+    /// Returns whether a released MUC Light replica has nothing left to do on this node.
+    /// The room attaches a new one when a member has a session here.
+    fn is_unneeded(&self) -> bool {
+        self.view.is_light
+            && self.is_released
+            && self.pending.is_empty()
+            && self.followers.is_empty()
+            && self.router.peers().supports_targeting()
+            && self
+                .members
+                .keys()
+                .all(|member| self.router.sessions_of(member).is_empty())
     }
 
     /// Unregisters the replica. Returns false if new events have arrived in the meantime.

@@ -215,9 +215,11 @@ impl Room {
             version: 1,
             ..RoomRecord::default()
         };
+        let members: Vec<BareJid> = changes.keys().cloned().collect();
+        self.attach_member_nodes(&members).await;
         self.create(record, self.as_members(&changes), Some(&creator))
             .await?;
-        self.announce_members(&changes, changes.keys().cloned().collect(), None, request)
+        self.announce_members(&changes, members, None, request)
             .await;
         Ok(())
     }
@@ -388,11 +390,13 @@ impl Room {
             }
             _ => {}
         }
-        let newcomers = changes
+        let newcomers: Vec<BareJid> = changes
             .keys()
             .filter(|jid| !self.members.contains_key(*jid))
             .cloned()
             .collect();
+        // A snapshot after the commit would list them as members too early.
+        self.attach_member_nodes(&newcomers).await;
         let previous = self.light_version("prev-version", AFFILIATIONS);
         let record = RoomRecord {
             version: self.record.version + 1,

@@ -213,6 +213,7 @@ impl Room {
         let message = Arc::new(message);
         self.add_to_history(&message);
         self.notify_absent_members(&message);
+        self.note_unconfirmed_message();
         self.log.push(message.clone());
         self.publish(Entry::Message(message));
     }

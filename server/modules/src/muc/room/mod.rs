@@ -1,9 +1,9 @@
 //! A room on its owner node: one task that processes requests sequentially.
 //!
 //! This file defines the room's state and dispatches requests. `task.rs` runs the task,
-//! `replicas.rs` tracks the replicas, and `stored.rs` claims the room and writes to the store. Each
-//! other file implements a part of the protocol. Section numbers refer to XEP-0045 unless stated
-//! otherwise.
+//! `replicas.rs` tracks the replicas, `targets.rs` selects their nodes, and `stored.rs` claims the
+//! room and writes to the store. Each other file implements a part of the protocol. Section numbers
+//! refer to XEP-0045 unless stated otherwise.
 
 mod admin;
 mod avatar;
@@ -24,6 +24,7 @@ mod register;
 mod replicas;
 mod retract;
 mod stored;
+mod targets;
 mod task;
 mod versions;
 mod voice;
@@ -53,6 +54,7 @@ use super::{RoomInbox, Rooms, is_light, nick, temporary_error};
 use invite::SentInvitation;
 use replicas::AttachedReplica;
 pub use stored::Claims;
+use targets::UnconfirmedMessages;
 pub use task::spawn;
 
 struct Room {
@@ -83,6 +85,8 @@ struct Room {
     /// Nodes that were requested to attach and have not done so, each with the starting position
     /// for its new followers.
     awaited_nodes: Vec<(NodeId, Option<Position>)>,
+    /// `None` unless this is a MUC Light room in a cluster that has just published a message.
+    unconfirmed: Option<Box<UnconfirmedMessages>>,
     requests: VecDeque<(Origin, Box<Request>)>,
     /// Remote occupants whose item in the store is out of date.
     changed_remote_occupants: HashSet<Jid>,

@@ -35,6 +35,8 @@ pub struct AttachedReplica {
     /// session that the room lacks was removed, and is not restored.
     is_known: bool,
     snapshot_bytes: usize,
+    /// Until this time, a MUC Light replica stays attached even if its node has no members.
+    pub kept_until: Option<Instant>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -129,6 +131,7 @@ impl Room {
                 report: Report::default(),
                 is_known,
                 snapshot_bytes: 0,
+                kept_until: Some(Room::keep_new_replica_until()),
             });
         }
         let Some(replica) = self
@@ -168,7 +171,7 @@ impl Room {
     }
 
     /// Detaches the matching replicas, and removes their occupants.
-    fn remove_replicas(&mut self, predicate: impl Fn(&AttachedReplica) -> bool) {
+    pub(super) fn remove_replicas(&mut self, predicate: impl Fn(&AttachedReplica) -> bool) {
         let removed: Vec<AttachedReplica> = self
             .replicas
             .extract_if(.., |replica| predicate(replica))
@@ -386,6 +389,7 @@ impl Room {
                 .map(present),
         );
         entries.extend(self.log.messages.iter().cloned().map(Entry::Message));
+        entries.extend(self.unconfirmed_entry());
         entries.push(Entry::Synced {
             floor: self.log.floor,
             start: start.map(Box::new),
@@ -416,7 +420,7 @@ impl Room {
         }))
     }
 
-    fn replica_on(&mut self, node: NodeId) -> Option<&mut AttachedReplica> {
+    pub(super) fn replica_on(&mut self, node: NodeId) -> Option<&mut AttachedReplica> {
         self.replicas
             .iter_mut()
             .find(|replica| replica.link.node == node)

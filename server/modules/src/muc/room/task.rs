@@ -47,6 +47,7 @@ pub fn spawn(rooms: Arc<Rooms>, router: Arc<Router>, jid: BareJid) -> Arc<RoomIn
         history: None,
         replicas: Default::default(),
         awaited_nodes: Default::default(),
+        unconfirmed: None,
         requests: Default::default(),
         changed_remote_occupants: Default::default(),
         postponed: Default::default(),
@@ -77,6 +78,13 @@ impl Room {
             let were_remote_occupants_stored = self.changed_remote_occupants.is_empty();
             while self.tenure == Tenure::Held && !self.requests.is_empty() {
                 self.decide_next().await;
+            }
+            if self.tenure == Tenure::Held && self.unconfirmed.is_some() {
+                Box::pin(self.confirm_messages()).await;
+                // Attaching a node also receives requests, whose wake-up is then consumed.
+                if !self.requests.is_empty() {
+                    continue;
+                }
             }
             if self.tenure == Tenure::Held && maintenance_due <= Instant::now() {
                 Box::pin(self.run_maintenance()).await;
@@ -121,7 +129,7 @@ impl Room {
             return;
         }
         self.awaited_nodes.clear();
-        self.request_attach(&self.router.cluster().nodes(), is_light(&self.jid))
+        self.request_attach(&self.nodes_to_report(), is_light(&self.jid))
             .await;
         if self.check_tenure()
             && let Err(error) = self.claim().await
@@ -148,8 +156,11 @@ impl Room {
     }
 
     async fn decide_next(&mut self) {
-        if is_light(&self.jid) && self.replicas.len() < self.router.cluster().nodes().len() {
-            Box::pin(self.request_attach(&self.router.cluster().nodes(), true)).await;
+        if is_light(&self.jid) {
+            // A busy room may never run out of requests.
+            Box::pin(self.confirm_messages()).await;
+            let needed = Box::pin(self.attach_member_nodes(&[])).await;
+            self.detach_other_nodes(&needed);
         }
         let plain = self
             .requests
@@ -227,6 +238,9 @@ impl Room {
     }
 
     fn end(&mut self) {
+        if !self.replicas.is_empty() {
+            self.rooms.note_detached_replicas();
+        }
         self.rooms.owned.lock().remove(&self.jid);
         self.router.metrics().rooms.rooms.add(-1);
         self.router
