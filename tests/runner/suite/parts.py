@@ -52,6 +52,8 @@ SLOW_TESTS = {
                     "full::drop_policy_discards_the_oldest_events_and_chat_continues", "logins::client_certificate_authenticates_to_the_broker",
                     "logins::tokens_are_refreshed_and_an_endpoint_outage_does_not_block_chat",
                     "logins::a_token_file_is_read_again", "full::wait_policy_rejects_messages_and_loses_no_events"],
+    "server/server": ["node::tests::fan_out::only_nodes_with_recipients_get_messages_among_50",
+                      "node::tests::fan_out::all_nodes_get_messages_during_an_upgrade_among_50"],
     "tests/postgres": ["pooler::store_survives_a_database_restart_behind_pgbouncer",
                        "owner_locks::fifty_nodes_commit_ten_times_as_often_as_one"],
     "tests/redis": ["sentinel::failover_to_a_stale_replica_causes_no_wrong_results"],

@@ -5,6 +5,7 @@
 mod client;
 mod concurrent_resumption;
 mod disconnects;
+mod fan_out;
 mod links;
 mod node_failure;
 mod presence;

@@ -1,14 +1,16 @@
 //! A test cluster: nodes that share one store and an in-memory network, and their clients.
 
 use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD as BASE64;
 use cluster::transport::{MemoryNetwork, NetworkConditions};
+use cluster::wire::READS;
 use cluster::{
-    Disk, Member, MemberParts, MemoryDisk, MessageReceiver, NodeAddress, NodeId, SessionTable,
-    Settings,
+    Disk, EncodedMessage, Member, MemberParts, MemoryDisk, MessageReceiver, NodeAddress, NodeId,
+    SessionTable, Settings,
 };
 use meerkat_base::time::Clock;
 use meerkat_config::{Config, TlsMode};
@@ -32,8 +34,25 @@ pub struct Servers {
     pub store: Arc<MemoryStore>,
     pub network: MemoryNetwork,
     members: Vec<Arc<Member>>,
-    _arrivals: Vec<Arc<PeerReceiver>>,
+    arrivals: Vec<Arc<CountingReceiver>>,
     _folder: TempDir,
+}
+
+/// Counts the peer messages that a node receives.
+struct CountingReceiver {
+    receiver: Arc<PeerReceiver>,
+    count: AtomicUsize,
+}
+
+impl MessageReceiver for CountingReceiver {
+    fn received(&self, from: NodeId, message: EncodedMessage) {
+        self.count.fetch_add(1, Ordering::Relaxed);
+        self.receiver.received(from, message);
+    }
+
+    fn returned(&self, to: NodeId, messages: Vec<EncodedMessage>) {
+        self.receiver.returned(to, messages);
+    }
 }
 
 impl Servers {
@@ -50,6 +69,21 @@ impl Servers {
         count: u32,
         configure: impl Fn(&mut Config),
         view: impl Fn(&Arc<MemoryStore>) -> Arc<MemoryStore>,
+    ) -> Servers {
+        Servers::start(count, configure, view, |_| READS).await
+    }
+
+    /// Starts a cluster whose first node, and so the cluster, is limited to the version `reads`.
+    pub async fn mixed(count: u32, reads: u8) -> Servers {
+        let reads = |id| if id == NodeId(1) { reads } else { READS };
+        Servers::start(count, |_| {}, Arc::clone, reads).await
+    }
+
+    async fn start(
+        count: u32,
+        configure: impl Fn(&mut Config),
+        view: impl Fn(&Arc<MemoryStore>) -> Arc<MemoryStore>,
+        reads: impl Fn(NodeId) -> u8,
     ) -> Servers {
         let network = MemoryNetwork::new(u64::from(count), NetworkConditions::reliable());
         let store = Arc::new(MemoryStore::new());
@@ -72,7 +106,7 @@ impl Servers {
                 settings: Settings::default(),
                 seed: u64::from(id.0),
                 start: 1_000_000,
-                table: Arc::new(SessionTable::seeded(1)),
+                table: Arc::new(SessionTable::seeded(1).reading(reads(id))),
                 events: on_server_runtime(arrivals.clone()),
             };
             let member = Arc::new(
@@ -83,7 +117,11 @@ impl Servers {
                     .expect("a member"),
             );
             network.attach(id, &member.answers());
-            let receives: Arc<dyn MessageReceiver> = arrivals.clone();
+            let counting = Arc::new(CountingReceiver {
+                receiver: arrivals.clone(),
+                count: AtomicUsize::new(0),
+            });
+            let receives: Arc<dyn MessageReceiver> = counting.clone();
             network.receive(id, &receives);
             match members.first() {
                 None => member.create_cluster().await.expect("a cluster of one"),
@@ -107,14 +145,14 @@ impl Servers {
             .await;
             nodes.push(node.expect("a node"));
             members.push(member);
-            all_arrivals.push(arrivals);
+            all_arrivals.push(counting);
         }
         let servers = Servers {
             nodes,
             store,
             network,
             members,
-            _arrivals: all_arrivals,
+            arrivals: all_arrivals,
             _folder: folder,
         };
         pause(1500).await;
@@ -157,6 +195,13 @@ impl Servers {
             };
             self.store.write(write).await.expect("a store");
         }
+    }
+
+    /// Returns the nodes that have received peer messages since the last call, each with its count.
+    pub fn take_peer_messages(&self) -> Vec<(usize, usize)> {
+        let counts = self.arrivals.iter();
+        let counts = counts.map(|receiver| receiver.count.swap(0, Ordering::Relaxed));
+        counts.enumerate().filter(|(_, count)| *count > 0).collect()
     }
 
     /// Kills a node abruptly. Its clients must not be used afterwards.
