@@ -3,6 +3,7 @@
 #![warn(missing_docs)]
 
 mod admin;
+pub mod allocator;
 mod banner;
 pub mod ctl;
 pub mod daemon;

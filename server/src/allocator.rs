@@ -1,0 +1,98 @@
+//! The server's memory allocator: mimalloc, called through its plain entry points.
+//!
+//! The `mimalloc` crate always calls `mi_malloc_aligned`. Unless a free block is at hand or the
+//! size is a power of two, that function takes a slow path and over-allocates into the next size
+//! class, even for the alignment that every block has. This cost a tenth of a session's memory.
+
+#![expect(unsafe_code, reason = "an allocator has no safe interface")]
+
+use std::alloc::{GlobalAlloc, Layout};
+use std::ffi::c_void;
+
+use mimalloc::MiMalloc;
+
+/// `MI_MAX_ALIGN_SIZE`: the alignment of every block of at least this size.
+const NATURAL_ALIGNMENT: usize = 16;
+
+unsafe extern "C" {
+    safe fn mi_malloc(size: usize) -> *mut c_void;
+    fn mi_realloc(block: *mut c_void, size: usize) -> *mut c_void;
+}
+
+/// The global allocator of the program `meerkat`.
+pub struct Allocator;
+
+// SAFETY: all blocks come from mimalloc, which frees and resizes them whichever of its functions
+// allocated them. Each method ensures the alignment.
+unsafe impl GlobalAlloc for Allocator {
+    #[inline]
+    unsafe fn alloc(&self, layout: Layout) -> *mut u8 {
+        // This also succeeds for Tokio's tasks, whose size is a multiple of their large alignment.
+        let block = mi_malloc(layout.size()).cast::<u8>();
+        if block.addr() & (layout.align() - 1) == 0 {
+            return block;
+        }
+        // SAFETY: the block was just allocated, and the caller vouches for the layout.
+        unsafe {
+            MiMalloc.dealloc(block, layout);
+            MiMalloc.alloc(layout)
+        }
+    }
+
+    #[inline]
+    unsafe fn alloc_zeroed(&self, layout: Layout) -> *mut u8 {
+        // SAFETY: the contract is the caller's.
+        unsafe { MiMalloc.alloc_zeroed(layout) }
+    }
+
+    #[inline]
+    unsafe fn dealloc(&self, block: *mut u8, layout: Layout) {
+        // SAFETY: the contract is the caller's.
+        unsafe { MiMalloc.dealloc(block, layout) }
+    }
+
+    #[inline]
+    unsafe fn realloc(&self, block: *mut u8, layout: Layout, size: usize) -> *mut u8 {
+        // SAFETY: the contract is the caller's. A block smaller than the natural alignment is
+        // aligned to at least its own size, rounded down to a power of two.
+        unsafe {
+            if layout.align() <= NATURAL_ALIGNMENT.min(size) {
+                mi_realloc(block.cast(), size).cast()
+            } else {
+                MiMalloc.realloc(block, layout, size)
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn blocks_keep_their_alignment_and_content() {
+        for alignment in (0..13).map(|bits| 1 << bits) {
+            // Holding the blocks makes the allocator use every position of its pages.
+            let blocks: Vec<_> = (1..1500).map(|size| resized(size, alignment)).collect();
+            for (block, layout) in blocks {
+                // SAFETY: `resized` returned this block with this layout.
+                unsafe { Allocator.dealloc(block, layout) };
+            }
+        }
+    }
+
+    fn resized(size: usize, alignment: usize) -> (*mut u8, Layout) {
+        let old = Layout::from_size_align(size, alignment).unwrap();
+        let new = Layout::from_size_align(size * 7 % 1499 + 1, alignment).unwrap();
+        // SAFETY: neither size is zero, and only the first byte is accessed.
+        unsafe {
+            let block = Allocator.alloc(old);
+            assert!(!block.is_null() && block.addr().is_multiple_of(alignment));
+            block.write(size as u8);
+            let block = Allocator.realloc(block, old, new.size());
+            assert!(!block.is_null() && block.addr().is_multiple_of(alignment));
+            assert_eq!(block.read(), size as u8);
+            (block, new)
+        }
+    }
+}
