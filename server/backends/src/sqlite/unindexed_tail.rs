@@ -110,10 +110,7 @@ impl UnindexedTail {
         if id <= self.indexed {
             return AckedIn::Entries;
         }
-        let Ok(row) = self.rows.binary_search_by_key(&id, |row| row.id) else {
-            return AckedIn::Nowhere;
-        };
-        let Some(row) = self.rows.get_mut(row) else {
+        let Some(row) = self.position(id).and_then(|at| self.rows.get_mut(at)) else {
             return AckedIn::Nowhere;
         };
         let waiting = row
@@ -246,6 +243,16 @@ impl UnindexedTail {
         self.removed
             .retain(|_, newest| newest.0.saturating_add(REMEMBERED) >= end.0);
         std::mem::take(&mut self.late)
+    }
+
+    /// Returns the index of a row. IDs are consecutive unless a commit has failed, which usually
+    /// spares the cache misses of a search.
+    fn position(&self, id: MessageId) -> Option<usize> {
+        let newer = self.rows.back()?.id.0.checked_sub(id.0)?;
+        let expected = (self.rows.len() - 1).checked_sub(newer as usize);
+        expected
+            .filter(|at| self.rows[*at].id == id)
+            .or_else(|| self.rows.binary_search_by_key(&id, |row| row.id).ok())
     }
 
     fn forget(&mut self, owner: AccountNumber, id: MessageId) {

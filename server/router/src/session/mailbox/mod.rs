@@ -131,6 +131,9 @@ impl Session {
         let queued = self.bounds.queued_bytes.load(Ordering::Relaxed);
         let mut bytes = 0;
         let mut count = 0;
+        state
+            .queue
+            .reserve(deliveries.len().min(self.bounds.stanzas / 3));
         for delivery in deliveries {
             if state.queue.len() >= self.bounds.stanzas / 3
                 || queued + bytes > self.bounds.bytes / 3
