@@ -13,7 +13,7 @@ settings! {
         /// moved, but existing files can still be queried.
         restart store: Option<ColdStore> = None, like "\"s3\"";
         /// The age at which messages are moved. With "none", only `meerkatctl mam cold move` moves
-        /// them. PostgreSQL moves whole months.
+        /// them. PostgreSQL moves whole partitions.
         now after_days: Limit = Limit::None, in 1..=36_500;
         /// The directory for `store = "disk"`. Default: `cold` in the data directory.
         restart path: Option<PathBuf> = None, like "\"/srv/meerkat/cold\"";

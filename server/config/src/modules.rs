@@ -127,6 +127,10 @@ settings! {
     pub struct Offline {
         /// Store messages for offline accounts. If false, their senders get `service-unavailable`.
         restart enabled: bool = true;
+        /// The age at which an undelivered message is removed from the offline queue, or "none" to
+        /// keep it until it is delivered. Expired messages are removed once a day, and stay in the
+        /// archives. Their senders are not notified.
+        now retention_days: Limit = Limit::None, in 1..=36_500;
     }
 }
 
@@ -147,8 +151,8 @@ settings! {
         now preference_addresses: u32 = 1_000, in 0..=100_000;
         /// The retention period of archived messages, or "none" to keep them forever. Expired
         /// messages are deleted once a day; undelivered offline messages stay queued. In
-        /// PostgreSQL, domains with the longest retention period are purged by whole months, up to
-        /// a month late, if that period is 120 days or more.
+        /// PostgreSQL, domains with the longest retention period are purged by whole partitions, up
+        /// to a month late, if that period is at least 120 days or four partitions.
         now retention_days: Limit = Limit::None, in 1..=36_500;
         /// Enable full-text search in archives (XEP-0431), which stores a second copy of message
         /// bodies. Existing messages are indexed gradually after you enable it. All nodes that

@@ -190,6 +190,9 @@ settings! {
         restart connect_seconds: u32 = 5, in 1..=300;
         /// The timeout for one SQL statement.
         restart statement_seconds: u32 = 10, in 1..=3600;
+        /// The target size of a partition of the messages. A month that is expected to exceed it is
+        /// split into partitions of one or more days.
+        restart partition_bytes: u64 = 256 << 30, in 1 << 20..=1 << 44;
     }
 }
 

@@ -13,5 +13,6 @@ pub mod devices;
 pub mod domains;
 pub mod events;
 pub mod invites;
+pub mod offline_retention;
 mod sealed;
 pub mod uploads;

@@ -122,6 +122,7 @@ pub(super) fn events(
         limits: meerkat_backends::outbox_bounds(config),
         max_age: Duration::from_secs(u64::from(config.outbox.max_days) * 86_400),
         buffer_events: config.storage.kafka.buffer_events as usize,
+        leases: events::RelayLeases::default(),
     };
     Ok(Some(Events::new(
         store.clone(),

@@ -126,10 +126,10 @@ pub trait Archive: Send + Sync {
     /// Checks every message and archive entry for consistency, in batches, while the store is in
     /// use. This can take minutes.
     fn verify_archives<'a>(&'a self) -> StoreFut<'a, ArchiveCheckReport>;
-    /// Returns true if [`Archive::maintain_archives`] drops expired messages as monthly partitions.
-    /// Otherwise they are only deleted in batches.
-    fn drops_partitions(&self) -> bool {
-        false
+    /// Returns the length in days of the partition that [`Archive::maintain_archives`] drops next.
+    /// Returns `None` if the store has no partitions, and deletes messages only in batches.
+    fn oldest_partition_days<'a>(&'a self) -> StoreFut<'a, Option<u64>> {
+        Box::pin(std::future::ready(Ok(None)))
     }
     /// Maintains the partitions or files that hold the archives, if the store has any. Runs under
     /// the lease of a job.
@@ -155,7 +155,7 @@ pub struct RetentionPolicy {
 /// The result of [`Archive::maintain_archives`].
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct MaintenanceReport {
-    /// The monthly partitions that were created in advance.
+    /// The partitions that were created in advance.
     pub created: Vec<String>,
     /// The partitions and cold files that were dropped.
     pub dropped: Vec<String>,

@@ -148,7 +148,7 @@ pub trait Catalogue: Send + Sync {
         limit: usize,
     ) -> StoreFut<'a, Vec<ColdCandidate>>;
     /// Deletes the store's archive entries up to `up_to`, all of which must be in files. Offline
-    /// queue entries are kept. Returns the number of entries or monthly partitions deleted.
+    /// queue entries are kept. Returns the number of entries or partitions deleted.
     fn clear_cold<'a>(&'a self, lease: &'a Lease, up_to: MessageId) -> StoreFut<'a, u64>;
 
     /// Returns the owner's parts that have ids strictly between `after` and `before`, starting from
@@ -176,6 +176,12 @@ pub trait Catalogue: Send + Sync {
         stale: bool,
         limit: usize,
     ) -> StoreFut<'a, Vec<ColdFile>>;
+    /// Returns those of `owners` whose first part is in a file with messages older than `before`.
+    fn cold_expired_owners<'a>(
+        &'a self,
+        owners: &'a [AccountNumber],
+        before: Millis,
+    ) -> StoreFut<'a, Vec<AccountNumber>>;
     /// Returns the total size of the cold archive.
     fn cold_usage<'a>(&'a self) -> StoreFut<'a, ColdUsage>;
     /// Returns the locations of the blobs that are due for deletion at the time `due`.

@@ -18,12 +18,18 @@ use crate::{StoreError, StoreFut};
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Job {
-    /// Creates future monthly partitions and drops expired ones.
+    /// Creates future partitions and drops expired ones.
     Partitions,
     /// Deletes archived messages that are older than their domain's retention period.
     Retention,
     /// Relays the outbox to the event stream.
     Outbox,
+    /// Relays the second shard of the outbox, while the outbox has a backlog.
+    OutboxShard1,
+    /// Relays the third shard of the outbox.
+    OutboxShard2,
+    /// Relays the fourth shard of the outbox.
+    OutboxShard3,
     /// Deletes expired uploads.
     Expiry,
     /// Moves old messages to the cold archive.
@@ -34,13 +40,24 @@ pub enum Job {
 
 impl Job {
     /// All jobs.
-    pub const ALL: [Job; 6] = [
+    pub const ALL: [Job; 9] = [
         Job::Partitions,
         Job::Retention,
         Job::Outbox,
+        Job::OutboxShard1,
+        Job::OutboxShard2,
+        Job::OutboxShard3,
         Job::Expiry,
         Job::Cold,
         Job::Certificates,
+    ];
+
+    /// The jobs of the outbox's shards, in the order of their bits.
+    pub const OUTBOX_SHARDS: [Job; 4] = [
+        Job::Outbox,
+        Job::OutboxShard1,
+        Job::OutboxShard2,
+        Job::OutboxShard3,
     ];
 
     /// Returns the name that is stored in the database and shown to operators.
@@ -49,6 +66,9 @@ impl Job {
             Job::Partitions => "partitions",
             Job::Retention => "retention",
             Job::Outbox => "outbox",
+            Job::OutboxShard1 => "outbox-1",
+            Job::OutboxShard2 => "outbox-2",
+            Job::OutboxShard3 => "outbox-3",
             Job::Expiry => "expiry",
             Job::Cold => "cold",
             Job::Certificates => "certificates",

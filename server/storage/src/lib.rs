@@ -294,6 +294,15 @@ impl Role {
     };
 }
 
+/// The two kinds of entries by which an account stores a message.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum EntryKind {
+    /// An entry of its archive.
+    Archived,
+    /// An entry of its offline queue.
+    Queued,
+}
+
 /// A message to be saved. It becomes one row plus one entry per owner.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct NewMessage {
@@ -360,12 +369,19 @@ pub trait Store:
     fn failover(&self) -> Option<&dyn Failover> {
         None
     }
+    /// Returns those of `owners` whose oldest entry of this kind is older than `before`, in any
+    /// order. The result may include others, and repetitions.
+    fn expired_owners<'a>(
+        &'a self,
+        kind: EntryKind,
+        owners: &'a [AccountNumber],
+        before: Millis,
+    ) -> StoreFut<'a, Vec<AccountNumber>>;
     /// Returns the number of writes that are queued for a transaction.
     fn queued_writes(&self) -> usize {
         0
     }
-    /// Writes buffered acknowledgements to disk before the store is copied. A store that is copied
-    /// by other means need not implement this.
+    /// Writes buffered acknowledgements to disk, for example before the store is copied.
     fn flush<'a>(&'a self) -> StoreFut<'a, ()> {
         Box::pin(std::future::ready(Ok(())))
     }

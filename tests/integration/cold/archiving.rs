@@ -213,3 +213,26 @@ async fn move_is_invisible_to_concurrent_readers_and_writers() {
         assert_eq!(seen.len() as u64, MESSAGES + written);
     }
 }
+
+/// The database answers no read of messages for three lease periods.
+#[tokio::test]
+async fn move_ends_under_a_lease_of_one_second() {
+    let fixture = Fixture::new(Kind::Postgres).await;
+    let before = fixture.now - 60 * DAY;
+    let movable = fixture.cold.movable(before).await.expect("counts");
+    let second = std::time::Duration::from_secs(1);
+    let mut job_lease = fixture.job_lease().with_duration(second);
+    let first = job_lease.acquire().await.expect("asks");
+    let (_, moved) = tokio::join!(
+        execute(&fixture.url, "LOCK TABLE message; SELECT pg_sleep(3)"),
+        fixture
+            .cold
+            .move_before(&mut job_lease, before, fixture.now)
+    );
+    let moved = moved.expect("moves").expect("it holds the lease");
+    assert_eq!(
+        (moved.files, moved.entries),
+        (movable.files, movable.entries)
+    );
+    assert_eq!(job_lease.acquire().await, Ok(first));
+}

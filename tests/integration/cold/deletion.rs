@@ -5,7 +5,7 @@ use meerkat_base::time::DAY;
 use meerkat_services::archive::retention;
 use meerkat_storage::archive::{ArchiveFilter, PageEnd, RetentionPolicy};
 use meerkat_storage::{
-    Archive, Job, Leases, MessageId, OfflineQueue, RoomStore, RoomWrite, Store, Write,
+    Archive, EntryKind, Job, Leases, MessageId, OfflineQueue, RoomStore, RoomWrite, Store, Write,
 };
 use xmpp_core::BareJid;
 
@@ -155,6 +155,25 @@ async fn purged_messages_are_removed_from_files() {
         assert_eq!(dropped as usize + left.len(), romeos.len());
         assert!(left.iter().all(|seen| seen.1 >= fixture.now - 30 * DAY));
         assert_eq!(fixture.cold.count_queued(fixture.juliet).await, Ok(waiting));
+    }
+}
+
+/// Retention finds an account even if the database has none of its expired messages.
+#[tokio::test]
+async fn expired_owners_include_those_of_files() {
+    for kind in BOTH {
+        let fixture = Fixture::new(kind).await;
+        fixture.move_older(60).await;
+        let owners = [fixture.juliet];
+        let expired = async |store: &dyn Store, days: u64| {
+            let before = fixture.now - days * DAY;
+            store
+                .expired_owners(EntryKind::Archived, &owners, before)
+                .await
+        };
+        assert_eq!(expired(&*fixture.store, 150).await, Ok(vec![]));
+        assert_eq!(expired(&*fixture.cold, 150).await, Ok(owners.to_vec()));
+        assert_eq!(expired(&*fixture.cold, 250).await, Ok(vec![]));
     }
 }
 

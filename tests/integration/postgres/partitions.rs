@@ -18,18 +18,18 @@ use sqlx::{AssertSqlSafe, Connection};
 
 use crate::fixture::{create, open, save};
 
-const ARCHIVED: Role = Role {
+pub const ARCHIVED: Role = Role {
     waits: false,
     archived: true,
     sent: false,
 };
-const QUEUED: Role = Role {
+pub const QUEUED: Role = Role {
     waits: true,
     archived: true,
     sent: false,
 };
 
-async fn execute(url: &str, sql: &str) {
+pub async fn execute(url: &str, sql: &str) {
     let mut connection = PgConnection::connect(url).await.expect("connects");
     sqlx::raw_sql(AssertSqlSafe(sql))
         .execute(&mut connection)
@@ -37,7 +37,7 @@ async fn execute(url: &str, sql: &str) {
         .expect("valid SQL");
 }
 
-async fn number(url: &str, sql: &'static str) -> i64 {
+pub async fn number(url: &str, sql: &'static str) -> i64 {
     let mut connection = PgConnection::connect(url).await.expect("connects");
     sqlx::query_scalar(sql)
         .fetch_one(&mut connection)
@@ -45,7 +45,7 @@ async fn number(url: &str, sql: &'static str) -> i64 {
         .expect("valid SQL")
 }
 
-async fn names(url: &str) -> Vec<String> {
+pub async fn names(url: &str) -> Vec<String> {
     let mut connection = PgConnection::connect(url).await.expect("connects");
     sqlx::query_scalar("SELECT name FROM part ORDER BY first")
         .fetch_all(&mut connection)
@@ -53,7 +53,7 @@ async fn names(url: &str) -> Vec<String> {
         .expect("valid SQL")
 }
 
-async fn lease(store: &Postgres) -> Lease {
+pub async fn lease(store: &Postgres) -> Lease {
     let time = Duration::from_secs(60);
     store
         .lease(Job::Partitions, "test", time)
@@ -62,7 +62,7 @@ async fn lease(store: &Postgres) -> Lease {
         .expect("it is free")
 }
 
-fn draft(time: Millis, owners: &[(AccountNumber, Role)]) -> NewMessage {
+pub fn draft(time: Millis, owners: &[(AccountNumber, Role)]) -> NewMessage {
     let own = |(account, role): &(AccountNumber, Role)| Owner {
         account: *account,
         role: *role,
@@ -75,7 +75,7 @@ fn draft(time: Millis, owners: &[(AccountNumber, Role)]) -> NewMessage {
     }
 }
 
-async fn archive(store: &Postgres, owner: AccountNumber) -> Vec<MessageId> {
+pub async fn archive(store: &Postgres, owner: AccountNumber) -> Vec<MessageId> {
     let messages = store
         .archived(owner, &ArchiveFilter::default(), PageEnd::Oldest, 9_999)
         .await
@@ -86,7 +86,7 @@ async fn archive(store: &Postgres, owner: AccountNumber) -> Vec<MessageId> {
 /// Creates `months` past partitions, each with one message per day for the first 20 days. All are
 /// in the archive of `owner`, and every second one is also queued and archived for `other`. Each
 /// day also has an unarchived message queued for `other`.
-async fn aged(url: &str, months: i64, owner: AccountNumber, other: AccountNumber) {
+pub async fn aged(url: &str, months: i64, owner: AccountNumber, other: AccountNumber) {
     let owner = owner.0;
     let other = other.0;
     let sql = format!(
@@ -116,7 +116,7 @@ async fn aged(url: &str, months: i64, owner: AccountNumber, other: AccountNumber
 }
 
 /// Returns the start of the month that is `age` months before the current one.
-async fn month(url: &str, age: i32) -> Millis {
+pub async fn month(url: &str, age: i32) -> Millis {
     let mut connection = PgConnection::connect(url).await.expect("connects");
     let first =
         sqlx::query_scalar("SELECT first >> 20 FROM meerkat_month(meerkat_now(), $1)").bind(-age);
@@ -124,14 +124,14 @@ async fn month(url: &str, age: i32) -> Millis {
     first as Millis
 }
 
-fn keep(before: Millis) -> RetentionPolicy {
+pub fn keep(before: Millis) -> RetentionPolicy {
     RetentionPolicy {
         domains: vec!["example.com".to_owned()],
         before: Some(before),
     }
 }
 
-async fn pair(store: &Postgres) -> (AccountNumber, AccountNumber) {
+pub async fn pair(store: &Postgres) -> (AccountNumber, AccountNumber) {
     let romeo = create(store, "romeo@example.com").await.expect("creates");
     (
         romeo,

@@ -3,6 +3,7 @@
 mod accounts;
 mod archives;
 mod equivalence;
+mod expiry;
 mod files;
 mod fixture;
 mod items;

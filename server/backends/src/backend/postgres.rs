@@ -98,6 +98,7 @@ impl PostgresBackend<'_> {
         options.acquire_timeout = seconds(settings.acquire_seconds);
         options.connect_timeout = seconds(settings.connect_seconds);
         options.statement_timeout = seconds(settings.statement_seconds);
+        options.partition_bytes = settings.partition_bytes;
         options.max_queued_writes = storage.waiting_writes as usize;
         options.max_queued_bytes = storage.waiting_bytes as usize;
         options.outbox = outbox_gate(self.config);

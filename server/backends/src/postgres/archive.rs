@@ -17,11 +17,11 @@ use meerkat_storage::archive::{
 use meerkat_storage::*;
 use sqlx::AssertSqlSafe;
 
-use super::Postgres;
 use super::pool::Query;
 use super::rows::{SavedRow, saved};
 use super::spans::Span;
 use super::text::lexemes;
+use super::{Postgres, partitions};
 
 /// Builds the query that brackets the time $1 between two ids.
 ///
@@ -146,8 +146,8 @@ impl Archive for Postgres {
         Box::pin(self.verify_all())
     }
 
-    fn drops_partitions(&self) -> bool {
-        true
+    fn oldest_partition_days<'a>(&'a self) -> StoreFut<'a, Option<u64>> {
+        Box::pin(partitions::oldest_days(&self.pool))
     }
 
     fn maintain_archives<'a>(
@@ -155,7 +155,7 @@ impl Archive for Postgres {
         lease: &'a Lease,
         keep: &'a RetentionPolicy,
     ) -> StoreFut<'a, MaintenanceReport> {
-        Box::pin(self.maintain_partitions(lease, keep))
+        Box::pin(partitions::maintain(&self.pool, lease, keep))
     }
 }
 
@@ -210,7 +210,7 @@ impl Postgres {
 
     /// Returns two ids. Messages below the first are earlier than `time`; messages from the second
     /// on are at `time` or later.
-    async fn ids_around(&self, time: Millis) -> Result<(i64, i64), StoreError> {
+    pub(super) async fn ids_around(&self, time: Millis) -> Result<(i64, i64), StoreError> {
         let time = millis(time);
         // Ids encode times, so try this span first. Imported ids and ids assigned under a wrong
         // clock need the full search.
@@ -375,7 +375,7 @@ impl ArchiveQuery<'_> {
 }
 
 /// Returns SQL that converts milliseconds since the Unix epoch to a timestamp.
-fn instant(value: &str) -> String {
+pub fn instant(value: &str) -> String {
     format!("('epoch'::timestamptz + {value}::bigint * interval '1 millisecond')")
 }
 
@@ -385,7 +385,7 @@ fn signed(number: u64) -> i64 {
 }
 
 /// Clamps a time to the range that the database supports.
-fn millis(time: Millis) -> i64 {
+pub fn millis(time: Millis) -> i64 {
     signed(time).min(END_OF_TIME)
 }
 

@@ -1,14 +1,14 @@
 //! Reads of the cold archive's catalogue, and selection of the archived messages to move there.
 //!
-//! Whole months are moved. Once all archive entries of a partition are in files, the partition is
+//! Whole partitions are moved. Once all archive entries of a partition are in files, it is
 //! dropped, so no rows are deleted individually.
 
 use meerkat_base::time::Millis;
 use meerkat_storage::archive::PageEnd;
 use meerkat_storage::*;
 
-use super::Postgres;
 use super::read::bounded;
+use super::{Postgres, partitions};
 
 /// id, time, stanza, owners.
 type MessageRow = (i64, i64, Vec<u8>, Option<Vec<i64>>);
@@ -17,7 +17,7 @@ type EntryRow = (i64, i64, i64, bool);
 
 /// Selects the upper id bound of the last partition that has ended, and had ended by the time $1.
 const BORDER: &str = "SELECT coalesce(max(behind), 0) FROM part WHERE name NOT IN ('kept', 'rest')
-    AND behind <= least($1::bigint << 20, (SELECT first FROM meerkat_month(meerkat_now(), 0)))";
+    AND behind <= least($1::bigint << 20, meerkat_ended())";
 const MESSAGES: &str =
     "SELECT id, (extract(epoch FROM time) * 1000)::bigint, stanza, owners FROM message
     WHERE id > $1 AND id < $2 ORDER BY id LIMIT $3";
@@ -26,9 +26,6 @@ const ENTRIES: &str = "SELECT archive.owner, archive.id, peer, sent
     FROM unnest($1::bigint[], $2::bigint[]) AS of (owner, id)
     JOIN archive ON archive.owner = of.owner AND archive.id = of.id
     WHERE EXISTS (SELECT FROM account WHERE number = of.owner) ORDER BY archive.id, archive.owner";
-/// Selects the oldest partition that has ended and has no ids above $1.
-const OLDEST: &str = "SELECT name FROM part WHERE name NOT IN ('kept', 'rest') AND behind - 1 <= $1
-    AND behind <= (SELECT first FROM meerkat_month(meerkat_now(), 0)) ORDER BY first LIMIT 1";
 
 impl Catalogue for Postgres {
     fn cold_high_water_mark<'a>(&'a self) -> StoreFut<'a, MessageId> {
@@ -103,14 +100,13 @@ impl Catalogue for Postgres {
         Box::pin(async move {
             let up_to = i64::try_from(up_to.0).unwrap_or(i64::MAX);
             let mut dropped = 0;
-            loop {
-                let oldest = self.pool.one(|| sqlx::query_as(OLDEST).bind(up_to)).await?;
-                let Some((name,)): Option<(String,)> = oldest else {
-                    return Ok(dropped);
-                };
-                self.drop_partition(&name, lease).await?;
+            while let Some(partition) = partitions::oldest_ended(&self.pool).await?
+                && partition.upper_bound - 1 <= up_to
+            {
+                partitions::drop_partition(&self.pool, &partition, lease).await?;
                 dropped += 1;
             }
+            Ok(dropped)
         })
     }
 
@@ -141,6 +137,14 @@ impl Catalogue for Postgres {
         limit: usize,
     ) -> StoreFut<'a, Vec<ColdFile>> {
         self.sql.cold_files(after, stale, limit)
+    }
+
+    fn cold_expired_owners<'a>(
+        &'a self,
+        owners: &'a [AccountNumber],
+        before: Millis,
+    ) -> StoreFut<'a, Vec<AccountNumber>> {
+        self.sql.cold_expired_owners(owners, before)
     }
 
     fn cold_usage<'a>(&'a self) -> StoreFut<'a, ColdUsage> {

@@ -82,8 +82,8 @@ impl LockTable {
         }
         Some((
             format!(
-                "max_locks_per_transaction is {}: with {} connections that is room for {room} locks, and {} months of \
-                 messages take up to {wanted}",
+                "max_locks_per_transaction is {}: with {} connections that is room for {room} locks, and {} partitions \
+                 of messages take up to {wanted}",
                 self.locks_per_connection, self.connections, self.partitions
             ),
             advice((wanted * 2).div_ceil(self.connections.max(1))),
@@ -112,7 +112,7 @@ mod tests {
         assert!(after(5).shortage().is_none());
         let (seen, advice) = after(20).shortage().expect("too few");
         assert!(
-            seen.contains("room for 6400 locks, and 243 months"),
+            seen.contains("room for 6400 locks, and 243 partitions"),
             "{seen}"
         );
         assert!(

@@ -104,6 +104,15 @@ async fn write_acks(
     }
 }
 
+/// Writes the pending acknowledgements. The number of statements is limited, because new ones keep
+/// arriving.
+pub async fn flush_acks(pool: &Pool, write_state: &WriteState) -> Result<(), StoreError> {
+    for _ in 0..write_state.count_acks().div_ceil(ACK_BATCH_SIZE) {
+        write_batch_of_acks(pool, write_state).await?;
+    }
+    Ok(())
+}
+
 async fn write_batch_of_acks(pool: &Pool, write_state: &WriteState) -> Result<(), StoreError> {
     let pairs: Vec<Pair> = write_state.acks(ACK_BATCH_SIZE);
     let owners: Vec<i64> = pairs.iter().map(|(owner, _)| owner.0 as i64).collect();

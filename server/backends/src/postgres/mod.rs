@@ -16,6 +16,7 @@ mod cold;
 mod connect;
 pub mod diagnose;
 mod executor;
+mod expiry;
 mod failure;
 mod hosts;
 #[cfg(feature = "sqlite")]
@@ -24,10 +25,10 @@ mod in_doubt_commit;
 mod leases;
 mod locks;
 mod maintenance;
-mod missed_partitions;
 mod nodes;
 mod options;
 mod outbox;
+mod outbox_shards;
 mod partitions;
 mod pool;
 mod primary;
@@ -49,6 +50,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use meerkat_base::future::Fut;
+use meerkat_base::time::Millis;
 use meerkat_storage::*;
 use tokio::sync::mpsc::error::TrySendError;
 use tokio::sync::{Notify, OwnedSemaphorePermit, Semaphore, mpsc, oneshot};
@@ -304,6 +306,19 @@ impl Store for Postgres {
 
     fn catalogue(&self) -> Option<&dyn Catalogue> {
         Some(self)
+    }
+
+    fn expired_owners<'a>(
+        &'a self,
+        kind: EntryKind,
+        owners: &'a [AccountNumber],
+        before: Millis,
+    ) -> StoreFut<'a, Vec<AccountNumber>> {
+        Box::pin(self.find_expired_owners(kind, owners, before))
+    }
+
+    fn flush<'a>(&'a self) -> StoreFut<'a, ()> {
+        Box::pin(maintenance::flush_acks(&self.pool, &self.write_state))
     }
 
     fn queued_writes(&self) -> usize {

@@ -42,6 +42,8 @@ pub struct Options {
     pub max_queued_writes: usize,
     /// The maximum total size of queued stanzas. Further saves are rejected.
     pub max_queued_bytes: usize,
+    /// A month that is expected to exceed this size is split into several partitions.
+    pub partition_bytes: u64,
     /// Admits events to the outbox. If `None`, no event stream is configured and no events are
     /// written.
     pub outbox: Option<Arc<OutboxGate>>,
@@ -97,6 +99,7 @@ impl Options {
             ping_after_idle: Duration::from_secs(60),
             max_queued_writes: 16_384,
             max_queued_bytes: 64 << 20,
+            partition_bytes: 256 << 30,
             outbox: None,
             full_text: false,
             state_file: None,

@@ -3,7 +3,7 @@
 
 use meerkat_base::future::Fut;
 use meerkat_base::time::Millis;
-use meerkat_storage::outbox::{AccountEvent, PackedRow, Packer};
+use meerkat_storage::outbox::{AccountEvent, PackedRow, Packer, ShardedOutbox};
 use meerkat_storage::*;
 use sqlx::postgres::PgConnection;
 
@@ -148,6 +148,10 @@ impl Outbox for Postgres {
                 .for_each(|gate| gate.set(&size));
             Ok(size)
         })
+    }
+
+    fn outbox_shards(&self) -> Option<&dyn ShardedOutbox> {
+        Some(self)
     }
 
     fn outbox_filled<'a>(&'a self) -> Fut<'a, ()> {

@@ -245,8 +245,8 @@ async fn apply(
     Ok(())
 }
 
-/// Returns whether the migration failed only because other sessions are using the tables.
-fn is_lock_conflict(error: &sqlx::Error) -> bool {
+/// Returns whether a statement failed only because other sessions are using the tables.
+pub fn is_lock_conflict(error: &sqlx::Error) -> bool {
     postgres(error).is_some_and(|error| matches!(error.code(), LOCK_TIMEOUT | DEADLOCK_DETECTED))
 }
 

@@ -16,7 +16,7 @@ use tokio::time::Instant;
 use super::pool::Pool;
 
 /// The number of partitions per span. The newest span covers three future partitions and a few past
-/// months, which satisfies most queries.
+/// months, which satisfies most queries. With daily partitions, it covers seven and the current one.
 const PARTITIONS_PER_SPAN: usize = 8;
 /// The lifetime of the cached partition bounds. Other nodes create and drop partitions, but stale
 /// bounds affect only how many are opened, never the results.

@@ -253,9 +253,10 @@ const CONSISTENCY_CHECKS: [(&str, &str); 10] = [
         "full-text index rows whose message is missing",
         "SELECT count(*) FROM message_text WHERE NOT EXISTS (SELECT FROM message WHERE message.id = message_text.id)",
     ),
+    // The partition job builds `waiting_by_id`, and builds it again after an interruption.
     (
         "indexes that are not valid: REINDEX them",
         "SELECT count(*) FROM pg_index JOIN pg_class ON pg_class.oid = indexrelid
-         WHERE relnamespace = current_schema()::regnamespace AND NOT indisvalid",
+         WHERE relnamespace = current_schema()::regnamespace AND NOT indisvalid AND relname <> 'waiting_by_id'",
     ),
 ];

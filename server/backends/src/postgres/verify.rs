@@ -11,8 +11,8 @@ use super::Postgres;
 
 const MESSAGE_BATCH_SIZE: i64 = 500;
 const ENTRY_BATCH_SIZE: i64 = 5_000;
-/// The batch size for checking single-entry messages. It is large because the offline queue has no
-/// index by message id.
+/// The batch size for checking single-entry messages. It is large because the offline queue may
+/// have no index by message id.
 const ALONE: usize = 100_000;
 
 /// Selects the messages after $1 up to $2: id, time, stanza, whether it is a single-entry message,

@@ -163,8 +163,12 @@ impl WriteState {
         }
     }
 
+    pub fn count_acks(&self) -> usize {
+        self.0.lock().acks_len
+    }
+
     pub fn has_acks(&self) -> bool {
-        self.0.lock().acks_len > 0
+        self.count_acks() > 0
     }
 }
 

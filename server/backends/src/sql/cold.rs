@@ -11,7 +11,7 @@ use super::accounts::lock;
 use super::executor::{SqlReader, SqlReads, SqlTransaction};
 use super::tables::{Ownership, Table, Transfer, Type};
 use super::value::SqlValue::{self, Number};
-use super::value::{InvalidRow, SqlRow, text};
+use super::value::{InvalidRow, SqlRow, list, text};
 
 /// The tables of the catalogue.
 pub const TABLES: &[Table] = &[
@@ -116,6 +116,23 @@ impl<S: SqlReader> SqlReads<S> {
     /// Returns a page of files.
     pub fn cold_files(&self, after: u64, stale: bool, limit: usize) -> StoreFut<'_, Vec<ColdFile>> {
         self.all(select_files(stale), [after, limit as u64].map(Number), file)
+    }
+
+    /// Returns those of `owners` whose first part is in a file with messages older than `before`.
+    pub fn cold_expired_owners(
+        &self,
+        owners: &[AccountNumber],
+        before: Millis,
+    ) -> StoreFut<'_, Vec<AccountNumber>> {
+        let sql = format!(
+            "SELECT asked.owner FROM (SELECT CAST(value AS BIGINT) AS owner FROM {}) AS asked
+             WHERE (SELECT oldest FROM cold_part JOIN cold_file ON number = file
+                 WHERE cold_part.owner = asked.owner ORDER BY cold_part.last LIMIT 1) < $2",
+            (S::DIALECT.table_of)("$1")
+        );
+        self.all(sql, [list(owners), Number(before)], |row| {
+            row.number().map(AccountNumber)
+        })
     }
 
     /// Returns the total size of the cold archive.

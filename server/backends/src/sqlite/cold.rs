@@ -145,6 +145,14 @@ impl Catalogue for Sqlite {
         self.sql.cold_files(after, stale, limit)
     }
 
+    fn cold_expired_owners<'a>(
+        &'a self,
+        owners: &'a [AccountNumber],
+        before: Millis,
+    ) -> StoreFut<'a, Vec<AccountNumber>> {
+        self.sql.cold_expired_owners(owners, before)
+    }
+
     fn cold_usage<'a>(&'a self) -> StoreFut<'a, ColdUsage> {
         self.sql.cold_usage()
     }

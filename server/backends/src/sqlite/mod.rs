@@ -16,6 +16,7 @@ mod cold;
 mod delete;
 mod entries;
 mod executor;
+mod expiry;
 #[cfg(feature = "postgres")]
 pub(crate) mod export;
 mod failure;
@@ -44,6 +45,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use meerkat_base::future::Fut;
+use meerkat_base::time::Millis;
 use meerkat_storage::impl_local_nodes;
 use meerkat_storage::leases::LocalLeases;
 use meerkat_storage::nodes::LocalNodes;
@@ -268,6 +270,15 @@ impl Store for Sqlite {
 
     fn catalogue(&self) -> Option<&dyn Catalogue> {
         Some(self)
+    }
+
+    fn expired_owners<'a>(
+        &'a self,
+        kind: EntryKind,
+        owners: &'a [AccountNumber],
+        before: Millis,
+    ) -> StoreFut<'a, Vec<AccountNumber>> {
+        Box::pin(self.find_expired_owners(kind, owners, before))
     }
 
     fn queued_writes(&self) -> usize {

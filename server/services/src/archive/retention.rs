@@ -4,22 +4,13 @@
 use meerkat_base::time::{DAY, Millis};
 use meerkat_config::Config;
 use meerkat_storage::archive::{MaintenanceReport, RetentionPolicy};
+use meerkat_storage::jobs::expired_owners::ExpiredOwners;
 use meerkat_storage::jobs::lease::JobLease;
-use meerkat_storage::{AccountNumber, AccountPager, Store, StoreError, Write, WriteResult};
-use xmpp_core::BareJid;
+use meerkat_storage::{AccountNumber, EntryKind, Store, StoreError, Write, WriteResult};
 
 /// The number of entries deleted per write. A batch takes a few milliseconds, and other writes run
 /// between batches.
 const BATCH_SIZE: u32 = 256;
-
-/// The shortest retention, in days, for which expiry is left to dropping monthly partitions.
-///
-/// A partition is dropped only when all of it has expired. The domain with the longest retention
-/// thus keeps messages up to a month longer, which is small relative to this period.
-const PARTITION_MIN_DAYS: u64 = 120;
-/// The additional delay after which messages that no partition drop has removed are deleted in
-/// batches.
-const PARTITION_GRACE_PERIOD: Millis = 62 * DAY;
 
 /// The name of this step in the job's cursor, whose position is the last account that is done.
 pub const STEP: &str = "archives";
@@ -32,45 +23,56 @@ pub async fn expire_archives(
     now: Millis,
 ) -> Result<u64, StoreError> {
     let store = job_lease.store.clone();
+    let partition_days = store.oldest_partition_days().await?;
+    let longest = longest(config);
+    let cutoff = |(host, domain): (&str, String)| {
+        let days = config.retention_days(host).at_most()?;
+        let delay = partition_days
+            .filter(|_| Some(days) == longest)
+            .map_or(0, |length| days_left_to_partitions(days, length));
+        Some((
+            domain,
+            now.saturating_sub((days + delay).saturating_mul(DAY)),
+        ))
+    };
+    let domains = domains(config).into_iter().filter_map(cutoff).collect();
+    let mut owners = ExpiredOwners::resume(job_lease, STEP, EntryKind::Archived, domains);
     let mut dropped = 0;
-    let domains = domains(config);
-    let resumed = job_lease
-        .position(STEP)
-        .and_then(|jid| BareJid::parse(jid).ok());
-    let is_resumed = |domain: &str| resumed.as_ref().is_some_and(|last| last.domain() == domain);
-    let first = domains
-        .iter()
-        .position(|(_, domain)| is_resumed(domain))
-        .unwrap_or(0);
-    for (host, domain) in domains.into_iter().skip(first) {
-        let Some(days) = config.retention_days(host).at_most() else {
-            continue;
-        };
-        let by_months =
-            store.drops_partitions() && days >= PARTITION_MIN_DAYS && Some(days) == longest(config);
-        let before = now.saturating_sub(
-            days.saturating_mul(DAY) + if by_months { PARTITION_GRACE_PERIOD } else { 0 },
-        );
-        let mut accounts = AccountPager::new(&*store, &domain);
-        accounts.last = resumed.clone().filter(|_| is_resumed(&domain));
-        while let Some(account) = accounts.next().await? {
-            loop {
-                let Some(lease) = job_lease.acquire().await? else {
-                    return Ok(dropped);
-                };
-                let write = Box::new(purge_batch(account.number, before));
-                match store.write(Write::WithLease { lease, write }).await? {
-                    WriteResult::Dropped(count) if count > 0 => dropped += count,
-                    _ => break,
-                }
-            }
-            job_lease.advance(STEP, account.jid.as_str()).await?;
+    while let Some((owner, before)) = owners.next(job_lease).await? {
+        let mut count = u64::from(BATCH_SIZE);
+        while count >= u64::from(BATCH_SIZE) {
+            let Some(lease) = job_lease.acquire().await? else {
+                return Ok(dropped);
+            };
+            let write = Box::new(purge_batch(owner, before));
+            count = match store.write(Write::WithLease { lease, write }).await? {
+                WriteResult::Dropped(count) => count,
+                _ => 0,
+            };
+            dropped += count;
         }
     }
     Ok(dropped)
 }
 
-/// Creates future monthly partitions and drops those that have expired in every domain, if the
+/// Returns the number of days for which expired messages of the domain with the longest retention
+/// are left to the drop of their partition, before they are deleted in batches.
+///
+/// A partition is dropped only when all of it has expired, so its messages are kept longer by up to
+/// its length. That is accepted if the retention is at least four times as long.
+fn days_left_to_partitions(retention_days: u64, partition_days: u64) -> u64 {
+    let (min_retention, delay) = match partition_days {
+        28.. => (120, 62),
+        days => (4 * days, 2 * days + 1),
+    };
+    if retention_days >= min_retention {
+        delay
+    } else {
+        0
+    }
+}
+
+/// Creates future partitions and drops those that have expired in every domain, if the
 /// store has partitions.
 pub async fn maintain_partitions(
     job_lease: &mut JobLease,
@@ -156,6 +158,8 @@ mod tests {
         Archive, Job, MessageId, NewMessage, OfflineQueue, Owner, RemoteJidHash, Role,
     };
 
+    use xmpp_core::BareJid;
+
     use super::*;
 
     const NOW: Millis = 1_795_261_800_000;
@@ -221,6 +225,20 @@ mod tests {
             let text = format!("{text}{days}");
             let config = meerkat_config::parse(&text, std::path::Path::new("test"), &[]);
             assert_eq!(longest(&config.expect("a configuration")), expected);
+        }
+    }
+
+    #[test]
+    fn expiry_is_left_to_partitions_that_are_short_relative_to_the_retention() {
+        for (retention, partition, delay) in [
+            (119, 28, 0),
+            (120, 31, 62),
+            (120, 20_000, 62),
+            (3, 1, 0),
+            (4, 1, 3),
+            (30, 7, 15),
+        ] {
+            assert_eq!(days_left_to_partitions(retention, partition), delay);
         }
     }
 

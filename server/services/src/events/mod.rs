@@ -1,7 +1,7 @@
 //! The producer side of the event stream: formats events and sends them.
 //!
 //! ```text
-//!   a commit --> outbox (in the store) --> relay (one node, by lease) --> EventStream::publish
+//!   a commit --> outbox (in the store) --> relay (by lease) ------------> EventStream::publish
 //!   a hook ----> bounded in-memory queue --> sender --------------------> EventStream::offer
 //! ```
 //!
@@ -14,6 +14,7 @@ mod head;
 mod json;
 mod outbox_limits;
 mod relay;
+mod relay_leases;
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -29,6 +30,7 @@ use tokio::task::JoinHandle;
 
 pub use best_effort::BestEffortEvents;
 pub use format::{BestEffortEvent, EventFormatter, MessageSummary, PresenceSummary, SCHEMA};
+pub use relay_leases::RelayLeases;
 
 /// The time to wait at shutdown for queued best-effort events, in units of 10 ms.
 const SHUTDOWN_DRAIN_TICKS: u32 = 50;
@@ -42,7 +44,7 @@ pub struct PipelineStatus {
     pub outbox: OutboxSize,
     /// The configured limits of the outbox.
     pub limits: OutboxLimits,
-    /// True if this node relays the outbox to the stream.
+    /// True if this node relays the outbox, or one of its shards, to the stream.
     pub relays: bool,
 }
 
@@ -56,9 +58,10 @@ pub struct Events {
     limits: OutboxLimits,
     /// The age after which an event is discarded from the outbox.
     max_age: Duration,
+    leases: RelayLeases,
     /// The name of this process as a lease holder.
     holder: Arc<str>,
-    /// The lease, while this node is the relay. The mutex is synchronous because no critical
+    /// The lease, while this node is a relay. The mutex is synchronous because no critical
     /// section blocks or awaits.
     lease: Mutex<Option<Lease>>,
     running: Mutex<Option<JoinHandle<()>>>,
@@ -74,6 +77,8 @@ pub struct EventSettings {
     pub max_age: Duration,
     /// The capacity of the queue of best-effort events.
     pub buffer_events: usize,
+    /// The settings of the relays' leases.
+    pub leases: RelayLeases,
 }
 
 impl Events {
@@ -99,6 +104,7 @@ impl Events {
             metrics,
             limits: settings.limits,
             max_age: settings.max_age,
+            leases: settings.leases,
             holder: meerkat_storage::jobs::lease::holder(),
             lease: Mutex::new(None),
             running: Mutex::new(None),

@@ -1,12 +1,12 @@
 //! Measures the outbox every second and updates the metrics and the store's size estimate. The
-//! relaying node also discards events that exceed the size or age limit. This continues while the
+//! main relay also discards events that exceed the size or age limit. This continues while the
 //! relay is blocked on an unavailable stream.
 
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 
 use meerkat_storage::outbox::{OutboxLimits, WhenFull};
-use meerkat_storage::{OutboxDeletion, OutboxSize, Write, WriteResult};
+use meerkat_storage::{Job, OutboxDeletion, OutboxSize, Write, WriteResult};
 use tokio::time::{Instant, sleep};
 
 use super::Events;
@@ -85,7 +85,9 @@ impl Events {
     async fn discard(&self, mut bytes: u64) {
         loop {
             let lease = self.lease.lock().clone();
-            let Some(lease) = lease else { return };
+            let Some(lease) = lease.filter(|lease| lease.job == Job::Outbox) else {
+                return;
+            };
             let discard = Write::DiscardEvents {
                 bytes,
                 before: self.oldest_kept(),

@@ -1,135 +1,91 @@
 //! The relay, which publishes the outbox to the event stream in order and deletes confirmed rows.
 //!
-//! The node that holds the lease reads the oldest rows, sends their events, waits for the outcome
-//! of each, and deletes exactly those rows. After a crash at any point, the rows still exist and
-//! are sent again. Each event is therefore delivered at least once, and first deliveries are in
-//! order for each key.
+//! A node that holds a lease (`relay_leases.rs`) reads the oldest rows, sends their events, waits
+//! for the outcome of each, and confirms exactly those rows. After a crash at any point, the rows
+//! still exist and are sent again. Each event is therefore delivered at least once, and first
+//! deliveries are in order for each key.
 
+use std::ops::ControlFlow;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use meerkat_base::time::Millis;
 use meerkat_base::topic::Topic;
 use meerkat_storage::events::{Event, EventBatch};
-use meerkat_storage::{Job, Lease, OutboxPosition, OutboxRow, StoreError, Write};
+use meerkat_storage::outbox::ShardSet;
+use meerkat_storage::{Lease, OutboxPosition, OutboxRow, StoreError, Write};
 use tokio::time::{Instant, sleep, sleep_until, timeout};
 
 use super::Events;
 
-/// The duration of the lease, and its renewal interval.
-const LEASE: Duration = Duration::from_secs(10);
-const RENEW_EVERY: Duration = Duration::from_secs(3);
 /// The limits of one batch.
-const BATCH_BYTES: u64 = 2 << 20;
+pub(super) const BATCH_BYTES: u64 = 2 << 20;
 const BATCH_ROWS: u32 = 1_024;
 /// The polling interval for rows written by other nodes.
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
 /// The delay after a commit, so that its row is batched with later ones.
 const BATCH_DELAY: Duration = Duration::from_millis(20);
 /// The delay before a retry.
-const RETRY_DELAY: Duration = Duration::from_secs(1);
+pub(super) const RETRY_DELAY: Duration = Duration::from_secs(1);
 /// The time without a response after which the stream is reported as unavailable.
 const UNAVAILABLE_AFTER: Duration = Duration::from_secs(3);
-
-/// The outcome of one relay iteration.
-enum RelayOutcome {
-    /// The outbox is empty.
-    Idle,
-    Busy,
-    /// Another node holds the lease.
-    Lost,
-    Failed,
-}
 
 /// The part of a batch that the event stream has confirmed.
 enum Sent {
     All,
     Some,
-    /// The lease was lost meanwhile.
-    LeaseLost,
 }
 
 impl Events {
-    pub(super) async fn relay(&self) {
-        loop {
-            match self.store.lease(Job::Outbox, &self.holder, LEASE).await {
-                Ok(Some(lease)) => {
-                    *self.lease.lock() = Some(lease.clone());
-                    self.relay_with_lease(&lease).await;
-                    *self.lease.lock() = None;
-                }
-                Ok(None) => {}
-                Err(error) => tracing::debug!(%error, "failed to acquire the outbox lease"),
+    /// Relays one batch, or waits briefly if there is none. Breaks if the lease is lost.
+    pub(super) async fn relay_batch(&self, lease: &Lease) -> ControlFlow<()> {
+        match self.try_relay_batch(lease).await {
+            Ok(()) => {}
+            Err(StoreError::Conflict(_)) => return ControlFlow::Break(()),
+            Err(error) => {
+                tracing::debug!(%error, "failed to read or update the outbox");
+                sleep(RETRY_DELAY).await;
             }
+        }
+        ControlFlow::Continue(())
+    }
+
+    async fn try_relay_batch(&self, lease: &Lease) -> Result<(), StoreError> {
+        let rows = self.read(lease).await?;
+        if rows.is_empty() {
+            let _ = timeout(POLL_INTERVAL, self.store.outbox_filled()).await;
+            sleep(BATCH_DELAY).await;
+            return Ok(());
+        }
+        let published: Vec<(OutboxPosition, ShardSet)> = rows
+            .iter()
+            .map(|(row, shards)| (row.position, *shards))
+            .collect();
+        let mut batch = self.batch(rows);
+        while let Sent::Some = self.deliver(&mut batch).await {
             sleep(RETRY_DELAY).await;
         }
+        self.confirm(lease, &published).await
     }
 
-    /// Relays events until the lease is lost.
-    async fn relay_with_lease(&self, lease: &Lease) {
-        let mut renew_at = Instant::now() + RENEW_EVERY;
-        loop {
-            if Instant::now() >= renew_at {
-                if !self.renew(lease).await {
-                    return;
-                }
-                renew_at = Instant::now() + RENEW_EVERY;
-            }
-            match self.relay_batch(lease, &mut renew_at).await {
-                RelayOutcome::Idle => {
-                    let _ = timeout(POLL_INTERVAL, self.store.outbox_filled()).await;
-                    sleep(BATCH_DELAY).await;
-                }
-                RelayOutcome::Busy => {}
-                RelayOutcome::Lost => return,
-                RelayOutcome::Failed => sleep(RETRY_DELAY).await,
-            }
+    async fn read(&self, lease: &Lease) -> Result<Vec<(OutboxRow, ShardSet)>, StoreError> {
+        if let Some(shards) = self.store.outbox_shards() {
+            return shards.unpublished(lease.job, BATCH_BYTES, BATCH_ROWS).await;
         }
-    }
-
-    /// Renews the lease. Returns false if it is lost or may be lost.
-    async fn renew(&self, lease: &Lease) -> bool {
-        match self.store.lease(Job::Outbox, &self.holder, LEASE).await {
-            Ok(Some(renewed)) => renewed.epoch == lease.epoch,
-            Ok(None) => false,
-            Err(error) => {
-                tracing::debug!(%error, "failed to renew the outbox lease");
-                false
-            }
-        }
-    }
-
-    async fn relay_batch(&self, lease: &Lease, renew_at: &mut Instant) -> RelayOutcome {
-        let rows = match self
+        let rows = self
             .store
             .outbox(OutboxPosition(0), BATCH_BYTES, BATCH_ROWS)
-            .await
-        {
-            Ok(rows) if rows.is_empty() => return RelayOutcome::Idle,
-            Ok(rows) => rows,
-            Err(error) => {
-                tracing::debug!(%error, "failed to read the outbox");
-                return RelayOutcome::Failed;
-            }
-        };
-        let positions: Vec<OutboxPosition> = rows.iter().map(|row| row.position).collect();
-        let mut batch = self.batch(rows);
-        loop {
-            match self.deliver(&mut batch, lease, renew_at).await {
-                Sent::All => break,
-                Sent::Some => sleep(RETRY_DELAY).await,
-                Sent::LeaseLost => return RelayOutcome::Lost,
-            }
-        }
-        self.delete(lease, positions).await
+            .await?;
+        Ok(rows.into_iter().map(|row| (row, ShardSet::ALL)).collect())
     }
 
-    fn batch(&self, rows: Vec<OutboxRow>) -> EventBatch {
+    fn batch(&self, rows: Vec<(OutboxRow, ShardSet)>) -> EventBatch {
         let mut events: Vec<Event> = Vec::new();
-        for row in rows {
+        for (row, shards) in rows {
             if self
                 .formatter
                 .events(
                     &row,
+                    shards,
                     |topic: Topic| self.stream.is_enabled(topic),
                     &mut events,
                 )
@@ -161,7 +117,7 @@ impl Events {
     }
 
     /// Sends the unconfirmed events of the batch.
-    async fn deliver(&self, batch: &mut EventBatch, lease: &Lease, renew_at: &mut Instant) -> Sent {
+    async fn deliver(&self, batch: &mut EventBatch) -> Sent {
         let before = batch.pending().count() as u64;
         if before == 0 {
             return Sent::All;
@@ -175,13 +131,6 @@ impl Events {
                 tokio::select! {
                     biased;
                     outcome = &mut publishing => break outcome,
-                    () = sleep_until(*renew_at) => {
-                        // Returning drops the future, which cancels the unsent events.
-                        if !self.renew(lease).await {
-                            return Sent::LeaseLost;
-                        }
-                        *renew_at = Instant::now() + RENEW_EVERY;
-                    }
                     () = sleep_until(unavailable_at) => {
                         unavailable_at += UNAVAILABLE_AFTER;
                         self.mark_stream_down();
@@ -233,19 +182,22 @@ impl Events {
         }
     }
 
-    async fn delete(&self, lease: &Lease, positions: Vec<OutboxPosition>) -> RelayOutcome {
+    async fn confirm(
+        &self,
+        lease: &Lease,
+        published: &[(OutboxPosition, ShardSet)],
+    ) -> Result<(), StoreError> {
+        if let Some(shards) = self.store.outbox_shards()
+            && published.iter().any(|row| row.1 != ShardSet::ALL)
+        {
+            return shards.confirm_shards(lease, published).await;
+        }
+        let places = published.iter().map(|row| row.0).collect();
         let confirm = Write::WithLease {
             lease: lease.clone(),
-            write: Box::new(Write::ConfirmEvents { places: positions }),
+            write: Box::new(Write::ConfirmEvents { places }),
         };
-        match self.store.write(confirm).await {
-            Ok(_) => RelayOutcome::Busy,
-            Err(StoreError::Conflict(_)) => RelayOutcome::Lost,
-            Err(error) => {
-                tracing::debug!(%error, "failed to delete confirmed events from the outbox");
-                RelayOutcome::Failed
-            }
-        }
+        self.store.write(confirm).await.map(drop)
     }
 }
 

@@ -6,6 +6,7 @@ use std::time::Duration;
 use meerkat_base::time::Millis;
 use meerkat_config::Config;
 use meerkat_services::archive::retention;
+use meerkat_services::offline_retention;
 use meerkat_storage::archive::MaintenanceReport;
 use meerkat_storage::jobs::lease::{self, JobLease};
 use meerkat_storage::{AccountNumber, Job, StoreError, Write, WriteResult, jobs};
@@ -21,16 +22,18 @@ enum Step {
     PubsubItems,
     Devices,
     Invitations,
+    OfflineQueues,
     Archives,
 }
 
 impl Step {
-    const ALL: [Step; 6] = [
+    const ALL: [Step; 7] = [
         Step::Events,
         Step::Rooms,
         Step::PubsubItems,
         Step::Devices,
         Step::Invitations,
+        Step::OfflineQueues,
         Step::Archives,
     ];
 
@@ -42,6 +45,7 @@ impl Step {
             Step::PubsubItems => "pubsub",
             Step::Devices => "devices",
             Step::Invitations => "invitations",
+            Step::OfflineQueues => offline_retention::STEP,
             Step::Archives => retention::STEP,
         }
     }
@@ -90,7 +94,7 @@ impl Node {
                 ?made,
                 ?dropped,
                 still_waiting,
-                "updated the monthly archive partitions"
+                "updated the archive partitions"
             );
         }
         Ok(())
@@ -152,6 +156,12 @@ impl Node {
                     .invites
                     .remove(|_, invite| !invite.is_open(now))
                     .await?
+            }
+            Step::OfflineQueues => {
+                let expired = offline_retention::expire_queues(turn, config, now).await?;
+                if expired > 0 {
+                    tracing::info!(expired, "removed expired messages from offline queues");
+                }
             }
             Step::Archives => {
                 let dropped = retention::expire_archives(turn, config, now).await?;

@@ -96,8 +96,8 @@ impl Archive for TieredStore {
         self.store.verify_archives()
     }
 
-    fn drops_partitions(&self) -> bool {
-        self.store.drops_partitions()
+    fn oldest_partition_days<'a>(&'a self) -> StoreFut<'a, Option<u64>> {
+        self.store.oldest_partition_days()
     }
 
     fn maintain_archives<'a>(
@@ -291,6 +291,22 @@ impl Store for TieredStore {
         self.store.catalogue()
     }
 
+    fn expired_owners<'a>(
+        &'a self,
+        kind: EntryKind,
+        owners: &'a [AccountNumber],
+        before: Millis,
+    ) -> StoreFut<'a, Vec<AccountNumber>> {
+        Box::pin(async move {
+            // Read the inner store first: any message already deleted from it is in a file.
+            let mut expired = self.store.expired_owners(kind, owners, before).await?;
+            if kind == EntryKind::Archived {
+                expired.extend(self.files()?.cold_expired_owners(owners, before).await?);
+            }
+            Ok(expired)
+        })
+    }
+
     fn queued_writes(&self) -> usize {
         self.store.queued_writes()
     }
@@ -389,6 +405,7 @@ delegate_to_store!(Nodes {
 delegate_to_store!(Outbox {
     fn outbox<'a>(&'a self, after: OutboxPosition, bytes: u64, rows: u32) -> StoreFut<'a, Vec<OutboxRow>>;
     fn outbox_size<'a>(&'a self) -> StoreFut<'a, OutboxSize>;
+    fn outbox_shards<'a>(&'a self) -> Option<&'a dyn outbox::ShardedOutbox>;
     fn outbox_filled<'a>(&'a self) -> Fut<'a, ()>;
 });
 

@@ -12,8 +12,6 @@ use crate::{Job, Lease, Store, StoreError, Write};
 
 /// The lease duration: how long a crashed node blocks the job.
 const LEASE_DURATION: Duration = Duration::from_secs(90);
-/// The age at which a lease is renewed on its next use.
-const RENEWED_AFTER: Duration = Duration::from_secs(20);
 /// The interval at which a node tries to acquire a lease. The holder must use the lease at least
 /// this often.
 pub const POLL_INTERVAL: Duration = Duration::from_secs(30);
@@ -28,6 +26,7 @@ pub struct JobLease {
     pub store: Arc<dyn Store>,
     job: Job,
     holder: Arc<str>,
+    duration: Duration,
     held: Option<(Lease, Instant)>,
     /// The cursor as it is stored.
     cursor: String,
@@ -49,17 +48,28 @@ impl JobLease {
             store,
             job,
             holder,
+            duration: LEASE_DURATION,
             held: None,
             cursor: String::new(),
             cursor_synced: Instant::now(),
         }
     }
 
+    /// Replaces the default duration of the lease.
+    pub fn with_duration(self, duration: Duration) -> JobLease {
+        JobLease { duration, ..self }
+    }
+
+    /// Returns the age at which the lease is renewed.
+    fn renewal_interval(&self) -> Duration {
+        self.duration / 4
+    }
+
     /// Acquires or renews the lease, and returns `None` if another node holds it. Call this before
     /// each step of the job.
     pub async fn acquire(&mut self) -> Result<Option<Lease>, StoreError> {
         if let Some((lease, renewed)) = &self.held
-            && renewed.elapsed() < RENEWED_AFTER
+            && renewed.elapsed() < self.renewal_interval()
         {
             return Ok(Some(lease.clone()));
         }
@@ -67,7 +77,7 @@ impl JobLease {
         let had = self.held.take().map(|(lease, _)| lease.epoch);
         let lease = self
             .store
-            .lease(self.job, &self.holder, LEASE_DURATION)
+            .lease(self.job, &self.holder, self.duration)
             .await?;
         if let Some(lease) = &lease
             && had != Some(lease.epoch)
@@ -87,11 +97,12 @@ impl JobLease {
         let store = self.store.clone();
         let job = self.job;
         let holder = self.holder.clone();
+        let (duration, interval) = (self.duration, self.renewal_interval());
         let mut task = JoinSet::new();
         task.spawn(async move {
             loop {
-                sleep(RENEWED_AFTER).await;
-                if let Err(error) = store.lease(job, &holder, LEASE_DURATION).await {
+                sleep(interval).await;
+                if let Err(error) = store.lease(job, &holder, duration).await {
                     tracing::debug!(%error, job = job.name(), "failed to renew a lease");
                 }
             }

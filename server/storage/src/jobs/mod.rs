@@ -1,5 +1,6 @@
 //! Background jobs that one node runs for all nodes of a store.
 
+pub mod expired_owners;
 pub mod expiry_clock;
 pub mod lease;
 

@@ -477,6 +477,24 @@ impl Store for MemoryStore {
         self
     }
 
+    fn expired_owners<'a>(
+        &'a self,
+        kind: EntryKind,
+        owners: &'a [AccountNumber],
+        before: Millis,
+    ) -> StoreFut<'a, Vec<AccountNumber>> {
+        self.read(move |state| {
+            let all = ArchiveFilter::default();
+            let oldest = |owner| match kind {
+                EntryKind::Archived => Some(state.archived(owner, &all).next()?.1.time),
+                EntryKind::Queued => Some(state.waiting(owner, MessageId(0), 1).first()?.time),
+            };
+            let is_expired =
+                |owner: &AccountNumber| oldest(*owner).is_some_and(|time| time < before);
+            Ok(owners.iter().copied().filter(is_expired).collect())
+        })
+    }
+
     fn small_tables(&self) -> &dyn SmallTables {
         self
     }

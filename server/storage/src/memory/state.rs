@@ -50,7 +50,7 @@ pub struct Record {
 
 /// A message row. It exists as long as an owner has it queued or archived.
 pub struct MessageRow {
-    time: Millis,
+    pub time: Millis,
     owners: Vec<Owner>,
     pub stanza: Bytes,
 }

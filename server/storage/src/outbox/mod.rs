@@ -11,6 +11,7 @@
 
 mod gate;
 mod packed;
+mod shards;
 
 use bytes::Bytes;
 use meerkat_base::future::Fut;
@@ -22,6 +23,7 @@ use xmpp_core::BareJid;
 use crate::{AccountNumber, MessageId, Owner, StoreFut, Write};
 pub use gate::{OutboxGate, OutboxLimits, WhenFull};
 pub use packed::{PackedRow, Packer};
+pub use shards::{ShardSet, ShardedOutbox};
 
 /// The position of a row in the outbox. Positions are never reused.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -169,6 +171,10 @@ pub trait Outbox: Send + Sync {
     /// Measures the outbox. This also corrects the store's own estimate, which counts only this
     /// node's writes.
     fn outbox_size<'a>(&'a self) -> StoreFut<'a, OutboxSize>;
+    /// Returns the shards of the outbox, if several nodes can share the store.
+    fn outbox_shards(&self) -> Option<&dyn ShardedOutbox> {
+        None
+    }
     /// Resolves when this node has written a row since the last call. Never resolves if the outbox
     /// is disabled.
     fn outbox_filled<'a>(&'a self) -> Fut<'a, ()>;

@@ -1,5 +1,7 @@
 //! The tables that the message path writes. Each database has its own statements for them.
 
+use meerkat_storage::EntryKind;
+
 use super::{Ownership, Table, Transfer, Type};
 
 /// The tables of messages and events.
@@ -56,5 +58,14 @@ pub const TABLES: &[Table] = &[
             ("events", Type::Integer),
             ("content", Type::Blob),
         ],
-    ),
+    )
+    .in_postgres(&[("published", Type::Integer)]),
 ];
+
+/// Returns the name of the table with this kind of entries.
+pub fn entry_table(kind: EntryKind) -> &'static str {
+    match kind {
+        EntryKind::Archived => "archive",
+        EntryKind::Queued => "waiting",
+    }
+}

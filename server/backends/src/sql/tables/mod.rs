@@ -7,6 +7,7 @@ mod internal;
 mod messages;
 
 use super::{accounts, cold, files, items, pubsub, small_tables};
+pub use messages::entry_table;
 
 /// Returns every table. A table follows those that it references and that are copied in the same
 /// way.

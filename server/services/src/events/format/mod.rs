@@ -8,7 +8,7 @@ use meerkat_base::time::Millis;
 use meerkat_base::topic::Topic;
 use meerkat_router::StanzaIds;
 use meerkat_storage::events::Event;
-use meerkat_storage::outbox::{AccountEvent, OutboxEvent, SavedMessage};
+use meerkat_storage::outbox::{AccountEvent, OutboxEvent, SavedMessage, ShardSet};
 use meerkat_storage::{AccountNumber, MessageId, OutboxRow, Owner};
 use smallvec::SmallVec;
 use xmpp_core::date::format_utc;
@@ -36,11 +36,12 @@ impl EventFormatter {
         EventFormatter { ids, max_bytes }
     }
 
-    /// Appends the events of one row to `out`, for the topics that `takes` accepts. Returns `None`
-    /// if the row is corrupt.
+    /// Appends the events of one row to `out`, for these shards and the topics that `takes`
+    /// accepts. Returns `None` if the row is corrupt.
     pub fn events(
         &self,
         row: &OutboxRow,
+        shards: ShardSet,
         takes: impl Fn(Topic) -> bool,
         out: &mut Vec<Event>,
     ) -> Option<()> {
@@ -49,8 +50,10 @@ impl EventFormatter {
                 // Subscription stanzas queued for a remote server are stored like messages, but
                 // produce no event.
                 OutboxEvent::Message(message) if message.stanza.starts_with(b"<presence") => {}
-                OutboxEvent::Message(message) => self.message(&message, &takes, out),
-                OutboxEvent::Account(event) if takes(Topic::Account) => {
+                OutboxEvent::Message(message) => self.message(&message, shards, &takes, out),
+                OutboxEvent::Account(event)
+                    if takes(Topic::Account) && shards.has_account_events() =>
+                {
                     // The id encodes the row's position and the index in the row, so it is stable
                     // across retries.
                     let id = self.ids.encode(
@@ -68,6 +71,7 @@ impl EventFormatter {
     fn message(
         &self,
         message: &SavedMessage,
+        shards: ShardSet,
         takes: &impl Fn(Topic) -> bool,
         out: &mut Vec<Event>,
     ) {
@@ -78,6 +82,16 @@ impl EventFormatter {
         let head = head(&stanza);
         let from = head.from.as_deref().unwrap_or_default();
         let to = head.to.as_deref().unwrap_or_default();
+        let is_accepted =
+            takes(Topic::MessageAccepted) && shards.has_conversation(bare(from), bare(to));
+        let is_archived = |owner: &Owner| {
+            owner.role.archived
+                && takes(Topic::MessageArchived)
+                && shards.has_archive(owner_jid(owner, from, to))
+        };
+        if !is_accepted && !message.owners.iter().any(is_archived) {
+            return;
+        }
         let mut common = Object::new(BASE_CAPACITY / 2);
         common.text("from", from).text("to", to);
         common.text(
@@ -99,21 +113,19 @@ impl EventFormatter {
         let ids: Vec<(&str, String)> = message
             .owners
             .iter()
-            .map(|owner| (reported.account(owner), self.id(owner, message.id)))
+            .map(|owner| (owner_jid(owner, from, to), self.id(owner, message.id)))
             .collect();
-        if takes(Topic::MessageAccepted) {
+        if is_accepted {
             out.push(self.accepted(&reported, message, &ids));
         }
-        if takes(Topic::MessageArchived) {
-            let archived = message
-                .owners
-                .iter()
-                .zip(&ids)
-                .filter(|(owner, _)| owner.role.archived);
-            out.extend(
-                archived.map(|(owner, (account, id))| self.archived(&reported, owner, account, id)),
-            );
-        }
+        let archived = message
+            .owners
+            .iter()
+            .zip(&ids)
+            .filter(|(owner, _)| is_archived(owner));
+        out.extend(
+            archived.map(|(owner, (account, id))| self.archived(&reported, owner, account, id)),
+        );
     }
 
     fn id(&self, owner: &Owner, id: MessageId) -> String {
@@ -216,11 +228,9 @@ struct MessageFields<'m> {
     to: &'m str,
 }
 
-impl MessageFields<'_> {
-    /// Returns the owner's bare JID.
-    fn account(&self, owner: &Owner) -> &str {
-        bare(if owner.role.sent { self.from } else { self.to })
-    }
+/// Returns the bare JID of an owner of the message with these addresses.
+fn owner_jid<'m>(owner: &Owner, from: &'m str, to: &'m str) -> &'m str {
+    bare(if owner.role.sent { from } else { to })
 }
 
 fn start_event(topic: Topic, id: Option<&str>, time: &str, room: usize) -> Object {

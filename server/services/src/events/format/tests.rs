@@ -65,7 +65,7 @@ fn row(owners: &[(u64, Role)], stanza: Vec<u8>) -> OutboxRow {
 fn events(formatter: &EventFormatter, row: &OutboxRow) -> Vec<(Topic, String, Value)> {
     let mut events = Vec::new();
     formatter
-        .events(row, |_| true, &mut events)
+        .events(row, ShardSet::ALL, |_| true, &mut events)
         .expect("valid row");
     events
         .into_iter()
@@ -163,7 +163,12 @@ fn disabled_topics_are_skipped() {
     let mut found = Vec::new();
     let row = row(&[(1, SENT), (2, RECEIVED)], stanza("a@x/1", "b@x", "hi"));
     formatter(1_000_000)
-        .events(&row, |topic| topic == Topic::MessageAccepted, &mut found)
+        .events(
+            &row,
+            ShardSet::ALL,
+            |topic| topic == Topic::MessageAccepted,
+            &mut found,
+        )
         .expect("valid row");
     assert_eq!(found.len(), 1);
 }
@@ -256,7 +261,7 @@ fn corrupt_row_produces_no_event() {
         content: Bytes::from_static(b"\x01\x07"),
     };
     assert_eq!(
-        formatter(1_000).events(&row, |_| true, &mut Vec::new()),
+        formatter(1_000).events(&row, ShardSet::ALL, |_| true, &mut Vec::new()),
         None
     );
 }
