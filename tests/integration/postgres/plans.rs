@@ -5,7 +5,9 @@ use std::time::Duration;
 
 use meerkat_backends::postgres::Postgres;
 use meerkat_storage::archive::{ArchiveFilter, PageEnd, RemoteJidHash};
-use meerkat_storage::{AccountNumber, Archive, MessageId, OfflineQueue, Store, Write};
+use meerkat_storage::{
+    AccountNumber, Archive, Catalogue, EntryKind, MessageId, OfflineQueue, Store, Write,
+};
 use meerkat_tests::postgres::PostgresServer;
 use sqlx::postgres::PgConnection;
 use sqlx::{AssertSqlSafe, Connection};
@@ -340,6 +342,24 @@ async fn count_queue_and_purge_queries_use_bounded_index_scans() {
         !plan.contains("Sort") && read(&plan, "message") <= 20,
         "{plan}"
     );
+
+    filled.check_plans().await;
+    let candidates = store.cold_candidates(middle, MessageId(u64::MAX >> 1), 20);
+    assert_eq!(candidates.await.expect("reads").len(), 20);
+    let plan = filled.plans().concat();
+    is_by_index("cold candidates", &plan);
+    assert!(read(&plan, "archive") <= 40, "{plan}");
+
+    filled.check_plans().await;
+    let expired = store.expired_owners(
+        EntryKind::Archived,
+        std::slice::from_ref(&owner),
+        middle.0 >> 20,
+    );
+    assert_eq!(expired.await, Ok(vec![owner]));
+    let plan = filled.plans().concat();
+    is_by_index("expired owners", &plan);
+    assert_eq!(read(&plan, "archive"), 1, "{plan}");
 
     filled.check_plans().await;
     let before = filled.ids[30].0 >> 20;

@@ -21,11 +21,12 @@ const BORDER: &str = "SELECT coalesce(max(behind), 0) FROM part WHERE name NOT I
 const MESSAGES: &str =
     "SELECT id, (extract(epoch FROM time) * 1000)::bigint, stanza, owners FROM message
     WHERE id > $1 AND id < $2 ORDER BY id LIMIT $3";
-/// Selects the archive entries of the given messages.
-const ENTRIES: &str = "SELECT archive.owner, archive.id, peer, sent
+/// Selects the archive entries of the given messages. Without `OFFSET 0`, the planner may look them
+/// up by owner alone, and read the owner's whole archive for each entry.
+const ENTRIES: &str = "SELECT of.owner, of.id, peer, sent
     FROM unnest($1::bigint[], $2::bigint[]) AS of (owner, id)
-    JOIN archive ON archive.owner = of.owner AND archive.id = of.id
-    WHERE EXISTS (SELECT FROM account WHERE number = of.owner) ORDER BY archive.id, archive.owner";
+    CROSS JOIN LATERAL (SELECT peer, sent FROM archive WHERE owner = of.owner AND id = of.id OFFSET 0) AS entry
+    WHERE EXISTS (SELECT FROM account WHERE number = of.owner OFFSET 0) ORDER BY of.id, of.owner";
 
 impl Catalogue for Postgres {
     fn cold_high_water_mark<'a>(&'a self) -> StoreFut<'a, MessageId> {
