@@ -34,6 +34,9 @@ use pending::{AfterSave, assign_ids};
 pub(crate) const QUEUE: usize = 8_192;
 /// Maximum stanzas in one commit.
 const BATCH: usize = 512;
+/// The size at which a commit takes no further stanza. A batch is copied on its way to the store,
+/// and the memory budget leaves little room for that.
+const BATCH_BYTES: usize = 4 << 20;
 /// Successive timeouts for a commit to start. After each, the batch is checked again for stanzas
 /// that their senders have abandoned.
 const START_WITHIN_SECONDS: [u64; 4] = [1, 2, 4, 8];
@@ -187,8 +190,10 @@ pub(crate) async fn run(
     let mut pace = Pace::new(max_delay);
     let mut deliveries = Deliveries::new();
     let mut batch = Vec::new();
-    while pending.recv_many(&mut batch, BATCH).await > 0 {
-        if let Some(first) = batch.iter().find(|pending| pending.needs_save()) {
+    while let Some(stanza) = pending.recv().await {
+        batch.push(stanza);
+        let has_room = fill_batch(&mut batch, &mut pending);
+        if has_room && let Some(first) = batch.iter().find(|pending| pending.needs_save()) {
             let first = first.routed.received_at;
             pace.collect(first, &mut batch, &mut pending).await;
         }
@@ -203,6 +208,19 @@ pub(crate) async fn run(
             deliveries.finish().await;
         }
     }
+}
+
+/// Adds queued stanzas to a batch, up to its limits. Returns whether it is below [`BATCH_BYTES`].
+fn fill_batch(batch: &mut Vec<PendingStanza>, pending: &mut mpsc::Receiver<PendingStanza>) -> bool {
+    let mut bytes: usize = batch.iter().map(|stanza| stanza.bytes).sum();
+    while batch.len() < BATCH
+        && bytes < BATCH_BYTES
+        && let Ok(more) = pending.try_recv()
+    {
+        bytes += more.bytes;
+        batch.push(more);
+    }
+    bytes < BATCH_BYTES
 }
 
 /// Rejects other senders' saves until the outcome of a commit is known. Returns the stanzas that
