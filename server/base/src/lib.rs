@@ -9,6 +9,7 @@ pub mod atomic_file;
 pub mod finding;
 pub mod future;
 pub mod key_file;
+pub mod memory_pressure;
 pub mod percent;
 pub mod random;
 pub mod rate_limit;

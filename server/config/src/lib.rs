@@ -59,7 +59,7 @@ pub use credentials::{is_local_host, is_well_known, well_known as well_known_cre
 pub use error::{ConfigError, ConfigErrorKind, ConfigErrors, Origin};
 pub use events::*;
 pub use files::{UnreadableFile, unreadable_files};
-pub use limits::Limits;
+pub use limits::{Limits, MemoryBudget};
 pub use listen::*;
 pub use locate::{config_file, data_dir, default_data_dirs, generated_config_file};
 pub use login::*;

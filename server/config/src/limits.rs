@@ -2,9 +2,25 @@
 
 use crate::Limit;
 
+/// The value of `limits.memory_bytes`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum MemoryBudget {
+    /// The memory limit of the process's cgroup, if it has one.
+    Auto,
+    /// No budget.
+    None,
+    /// A limit on the resident set size.
+    Bytes(u64),
+}
+
 settings! {
     /// Resource limits.
     pub struct Limits {
+        /// The memory budget of the process, near which the server sheds load. "auto" uses the
+        /// memory limit of its cgroup (a container's limit, or systemd's MemoryMax or MemoryHigh),
+        /// and no budget if there is none. A number limits the resident set size, and "none"
+        /// disables the budget. See docs/operate/overload.md.
+        now memory_bytes: MemoryBudget = MemoryBudget::Auto, in 1 << 20..=1 << 50;
         /// The maximum number of concurrent connections.
         now connections: u32 = 100_000, in 1..=100_000_000;
         /// The maximum number of concurrent connections from one IP address, or "none".

@@ -40,6 +40,13 @@ settings! {
         /// The maximum number of concurrent connections on this listener, or "none".
         /// `limits.connections` also applies.
         restart max_connections: Limit = Limit::None;
+        /// The maximum rate of new connections on this listener, or "none". Further connections
+        /// wait in the backlog.
+        restart connections_per_second: Limit = Limit::None, in 1..=1_000_000;
+        /// Overrides `limits.bytes_per_second` for the sessions of this listener.
+        restart bytes_per_second: Option<Limit> = None, in 1_000..=1 << 40, like "10_000";
+        /// Overrides `limits.burst_bytes` for the sessions of this listener.
+        restart burst_bytes: Option<u64> = None, in 10_000..=1 << 40, like "100_000";
         /// The TCP listen backlog: the number of connections that the operating system queues until
         /// they are accepted.
         restart backlog: u32 = 1024, in 1..=65_535;
@@ -84,6 +91,9 @@ settings! {
         /// The maximum number of concurrent connections on this listener, or "none".
         /// `limits.connections_per_address` also applies.
         restart max_connections: Limit = Limit::AtMost(16_384);
+        /// The maximum rate of new connections on this listener, or "none". Further connections
+        /// wait in the backlog.
+        restart connections_per_second: Limit = Limit::None, in 1..=1_000_000;
         /// The TCP listen backlog: the number of connections that the operating system queues until
         /// they are accepted.
         restart backlog: u32 = 1024, in 1..=65_535;
@@ -110,6 +120,14 @@ settings! {
         restart port: u16 = 5347;
         /// The maximum number of concurrent connections on this listener, or "none".
         restart max_connections: Limit = Limit::AtMost(1_024);
+        /// The maximum rate of new connections on this listener, or "none". Further connections
+        /// wait in the backlog.
+        restart connections_per_second: Limit = Limit::None, in 1..=1_000_000;
+        /// The rate limit for data from one connection, or "none". A component that exceeds it is
+        /// throttled.
+        restart bytes_per_second: Limit = Limit::None, in 1_000..=1 << 40;
+        /// The burst size for `bytes_per_second`.
+        restart burst_bytes: u64 = 8 << 20, in 10_000..=1 << 40;
     }
 }
 
@@ -140,6 +158,13 @@ settings! {
         /// The maximum number of concurrent connections on this listener, or "none".
         /// `limits.connections_per_address` also applies.
         restart max_connections: Limit = Limit::AtMost(1_024);
+        /// The maximum rate of new connections on this listener, or "none". Further connections
+        /// wait in the backlog.
+        restart connections_per_second: Limit = Limit::None, in 1..=1_000_000;
+        /// Overrides `limits.bytes_per_second` for the WebSocket and BOSH sessions of this listener.
+        restart bytes_per_second: Option<Limit> = None, in 1_000..=1 << 40, like "10_000";
+        /// Overrides `limits.burst_bytes` for the WebSocket and BOSH sessions of this listener.
+        restart burst_bytes: Option<u64> = None, in 10_000..=1 << 40, like "100_000";
         /// The TCP listen backlog: the number of connections that the operating system queues until
         /// they are accepted.
         restart backlog: u32 = 1024, in 1..=65_535;

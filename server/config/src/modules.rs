@@ -147,6 +147,12 @@ settings! {
         now default_page: u32 = 50, in 1..=1_000;
         /// The maximum number of messages in a result page. A page also ends when it reaches 1 MiB.
         now max_page: u32 = 250, in 1..=1_000;
+        /// The maximum number of archive queries per account, minute and node, or "none". Each page
+        /// is one query. Queries on the account's own archive and on room archives are counted
+        /// separately.
+        now queries_per_minute: Limit = Limit::None, in 1..=100_000_000;
+        /// The maximum number of full-text searches among those queries, or "none".
+        now searches_per_minute: Limit = Limit::None, in 1..=100_000_000;
         /// The maximum number of JIDs in an account's archiving preferences.
         now preference_addresses: u32 = 1_000, in 0..=100_000;
         /// The retention period of archived messages, or "none" to keep them forever. Expired

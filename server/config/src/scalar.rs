@@ -10,6 +10,7 @@ use crate::cluster::{HostPort, NodeName, Seed};
 use crate::component::DelegatedNamespace;
 use crate::error::ConfigErrorKind;
 use crate::events::{Broker, TopicName};
+use crate::limits::MemoryBudget;
 use crate::read::ConfigReader;
 use crate::s2s::DomainPattern;
 use crate::schema::{Key, Setting, SettingView, Toml};
@@ -249,6 +250,36 @@ impl Scalar for Limit {
 
     fn to_toml(&self) -> Option<String> {
         Some(self.at_most().map_or_else(|| quoted("none"), grouped))
+    }
+}
+
+impl Scalar for MemoryBudget {
+    fn type_name() -> String {
+        "\"auto\", \"none\" or an integer".to_owned()
+    }
+
+    fn from_node(node: &Node, key: &Key, path: &str, reader: &mut ConfigReader) -> Option<Self> {
+        match &node.content {
+            Content::String(text) | Content::Text(text) if text == "auto" => {
+                Some(MemoryBudget::Auto)
+            }
+            Content::String(text) | Content::Text(text) if text == "none" => {
+                Some(MemoryBudget::None)
+            }
+            Content::String(_) => {
+                reader.wrong_type(node, path, "\"auto\", \"none\" or a number of bytes");
+                None
+            }
+            _ => number(node, key, i64::MAX as u64, path, reader).map(MemoryBudget::Bytes),
+        }
+    }
+
+    fn to_toml(&self) -> Option<String> {
+        Some(match self {
+            MemoryBudget::Auto => quoted("auto"),
+            MemoryBudget::None => quoted("none"),
+            MemoryBudget::Bytes(bytes) => grouped(*bytes),
+        })
     }
 }
 

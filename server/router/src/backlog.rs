@@ -16,6 +16,7 @@ use crate::{Router, SessionLocation};
 
 /// Messages read from the store per page.
 const PAGE: usize = 64;
+const PAGE_UNDER_PRESSURE: usize = 4;
 /// Delay before a failed read of the backlog is retried.
 const RETRY_DELAY: Duration = Duration::from_secs(1);
 
@@ -128,7 +129,7 @@ impl Router {
         let mut after = MessageId(0);
         let held_elsewhere = self.unacknowledged_elsewhere(&account).await;
         loop {
-            let page = self.store.waiting(session.account, after, PAGE).await?;
+            let page = self.read_backlog_page(session.account, after).await?;
             let Some(last) = page.last() else {
                 return Ok(());
             };
@@ -172,6 +173,32 @@ impl Router {
                 }
             }
         }
+    }
+
+    /// Reads the next offline messages. A page stays in memory until the client has taken it, so
+    /// pages shrink as the process nears its memory budget.
+    async fn read_backlog_page(
+        &self,
+        account: AccountNumber,
+        after: MessageId,
+    ) -> Result<Vec<StoredMessage>, StoreError> {
+        let pressure = &self.memory_pressure;
+        let limit = || {
+            if pressure.is_raised() {
+                PAGE_UNDER_PRESSURE
+            } else {
+                PAGE
+            }
+        };
+        let mut page = self.store.waiting(account, after, limit()).await?;
+        // Many reads can be queued before the first of them raises the pressure.
+        page.truncate(limit());
+        if pressure.is_critical() {
+            page.truncate(1);
+            let bytes = page.first().map_or(0, |message| message.stanza.len());
+            Box::pin(pressure.throttle(bytes)).await;
+        }
+        Ok(page)
     }
 
     /// Returns the messages that the account's sessions on other nodes have not acknowledged

@@ -45,6 +45,7 @@ use std::sync::{Arc, OnceLock};
 use arc_swap::ArcSwap;
 use cluster::{Cluster, NodeId};
 use meerkat_base::future::MaybeReady;
+use meerkat_base::memory_pressure::MemoryPressure;
 use meerkat_base::time::{Clock, Millis};
 use meerkat_storage::{Store, StoreError};
 use meerkat_telemetry::metrics::Metrics;
@@ -84,6 +85,8 @@ pub struct Router {
     clock: Clock,
     /// The node's metrics.
     metrics: Arc<Metrics>,
+    /// How close the process is to its memory budget.
+    memory_pressure: Arc<MemoryPressure>,
     /// Creates the tracing spans of stanzas.
     tracer: Tracer,
     /// The served domains and their routing settings. Replaced on reload.
@@ -158,6 +161,7 @@ impl Router {
             store,
             cluster,
             sessions: Sessions::default(),
+            memory_pressure: Arc::default(),
             clock,
             metrics,
             tracer,
@@ -249,6 +253,12 @@ impl Router {
     #[inline]
     pub fn metrics(&self) -> &Arc<Metrics> {
         &self.metrics
+    }
+
+    /// Returns how close the process is to its memory budget.
+    #[inline]
+    pub fn memory_pressure(&self) -> &Arc<MemoryPressure> {
+        &self.memory_pressure
     }
 
     /// Returns the tracer, which creates the spans of stanzas.

@@ -203,6 +203,7 @@ async fn serve(
         _ = interrupt.recv() => return Ok(ExitReason::Stopped),
     };
     let socket = ControlSocket::bind(&data_dir.join(SOCKET_NAME))?;
+    node.enforce_memory_budget();
     let listening = node.listen()?;
     // Keep running even if standard output is closed.
     let _ = write!(

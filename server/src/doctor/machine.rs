@@ -4,9 +4,12 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use meerkat_base::finding::Finding;
+use meerkat_base::memory_pressure::OverloadStage;
 use meerkat_config::permissions::{self, Denied};
 use meerkat_config::{Config, IgnoredPostgresUrl};
 use meerkat_net::open_files::{Budget, Limits};
+
+use crate::node::MemoryReport;
 
 const MEGABYTE: u64 = 1 << 20;
 /// Thresholds below which a check warns or fails.
@@ -126,6 +129,24 @@ fn memory() -> Option<Finding> {
     } else {
         Finding::ok("memory", seen)
     })
+}
+
+/// Checks the memory budget of a running server.
+pub fn memory_budget(report: MemoryReport) -> Finding {
+    const CHECK: &str = "memory budget";
+    let (used, budget) = (report.used_bytes / MEGABYTE, report.budget_bytes / MEGABYTE);
+    let seen = format!("{used} of {budget} MB are in use");
+    let advice =
+        "raise the memory limit or limits.memory_bytes, or add a node (docs/operate/overload.md)";
+    match report.stage {
+        OverloadStage::Normal => Finding::ok(CHECK, seen),
+        OverloadStage::Caches | OverloadStage::Hibernating => {
+            Finding::warning(CHECK, format!("{seen}, and load is being shed"), advice)
+        }
+        OverloadStage::Logins | OverloadStage::Critical => {
+            Finding::failed(CHECK, format!("{seen}, and new logins are refused"), advice)
+        }
+    }
 }
 
 fn open_files(config: &Config, is_server: bool) -> Finding {

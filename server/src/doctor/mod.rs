@@ -159,6 +159,10 @@ async fn diagnose(subject: &Subject<'_>) -> Vec<Finding> {
     findings.extend(cluster);
     findings.extend(collector);
     findings.extend(machine::diagnose(config, data_dir, listening.is_some()));
+    findings.extend(
+        node.and_then(Node::memory_report)
+            .map(machine::memory_budget),
+    );
     findings
 }
 

@@ -3,9 +3,12 @@
 use std::net::SocketAddr;
 use std::sync::Arc;
 
+use meerkat_base::rate_limit::token_bucket::Rate;
 use meerkat_config::{Config, HttpTls, Limit, Listen, Network, S2sTls, TlsMode};
 use meerkat_net::open_files::Budget;
+use meerkat_transport::admission::pacing::AcceptPacing;
 use meerkat_transport::admission::reserve::Reserve;
+use meerkat_transport::c2s::ListenerRate;
 use meerkat_transport::listener::{AcceptedConnection, Listener};
 use meerkat_transport::socks5;
 
@@ -80,9 +83,16 @@ impl Ports<'_> {
             }
             addresses.push((listener.address, tls));
             let c2s = self.node.c2s.clone();
-            self.spawn("c2s listener", listener, move |connection| {
-                c2s.clone().serve(connection, tls)
-            });
+            let rate = ListenerRate {
+                bytes_per_second: at.bytes_per_second,
+                burst_bytes: at.burst_bytes,
+            };
+            self.spawn(
+                "c2s listener",
+                listener,
+                at.connections_per_second,
+                move |connection| c2s.clone().serve(connection, tls, rate),
+            );
         }
         Ok(addresses)
     }
@@ -101,9 +111,12 @@ impl Ports<'_> {
             let http = self.node.http.clone();
             let at = Arc::new(at.clone());
             let closing = self.node.closing.subscribe();
-            self.spawn("HTTP listener", listener, move |connection| {
-                http.clone().serve(connection, at.clone(), closing.clone())
-            });
+            self.spawn(
+                "HTTP listener",
+                listener,
+                at.connections_per_second,
+                move |connection| http.clone().serve(connection, at.clone(), closing.clone()),
+            );
         }
         Ok(addresses)
     }
@@ -126,9 +139,12 @@ impl Ports<'_> {
             let tls = at.tls;
             addresses.push((listener.address, tls));
             let s2s = self.node.s2s.clone();
-            self.spawn("s2s listener", listener, move |connection| {
-                s2s.clone().serve(connection, tls)
-            });
+            self.spawn(
+                "s2s listener",
+                listener,
+                at.connections_per_second,
+                move |connection| s2s.clone().serve(connection, tls),
+            );
         }
         Ok(addresses)
     }
@@ -146,9 +162,16 @@ impl Ports<'_> {
             };
             addresses.push(listener.address);
             let components = self.node.components.clone();
-            self.spawn("component listener", listener, move |connection| {
-                components.clone().serve(connection)
+            let rate = at.bytes_per_second.at_most().map(|per_second| Rate {
+                per_second,
+                burst: at.burst_bytes,
             });
+            self.spawn(
+                "component listener",
+                listener,
+                at.connections_per_second,
+                move |connection| components.clone().serve(connection, rate),
+            );
         }
         Ok(addresses)
     }
@@ -160,9 +183,12 @@ impl Ports<'_> {
         let listener = self.bind(key, address, BACKLOG, socks5::CONNECTIONS, &[])?;
         let socks5 = self.node.socks5.clone();
         let _ = socks5.proxy.address.set(listener.address);
-        self.spawn("SOCKS5 listener", listener, move |connection| {
-            socks5.clone().serve(connection)
-        });
+        self.spawn(
+            "SOCKS5 listener",
+            listener,
+            Limit::None,
+            move |connection| socks5.clone().serve(connection),
+        );
         Ok(())
     }
 
@@ -189,10 +215,15 @@ impl Ports<'_> {
         &self,
         name: &'static str,
         listener: Listener,
+        connections_per_second: Limit,
         serve: impl Fn(AcceptedConnection) -> F + Send + Sync + 'static,
     ) {
         let closing = self.node.closing.subscribe();
-        self.node.tasks.spawn(name, listener.run(closing, serve));
+        let pressure = self.node.router.memory_pressure().clone();
+        let pacing = AcceptPacing::new(connections_per_second, pressure, self.node.metrics.clone());
+        self.node
+            .tasks
+            .spawn(name, listener.run(pacing, closing, serve));
     }
 }
 

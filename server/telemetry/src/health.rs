@@ -76,6 +76,12 @@ impl Condition {
         self.set(State::Bad(reason.into()));
     }
 
+    /// Whether the condition holds.
+    pub fn is_good(&self) -> bool {
+        let conditions = self.health.conditions.lock();
+        matches!(conditions.get(self.index), Some((_, State::Good)))
+    }
+
     fn set(&self, state: State) {
         // Conditions are never removed, so the index stays valid.
         if let Some((_, current)) = self.health.conditions.lock().get_mut(self.index) {

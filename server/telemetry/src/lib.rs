@@ -5,6 +5,7 @@
 
 #![warn(missing_docs)]
 
+pub mod archive;
 mod backends;
 pub mod blobs;
 pub mod cluster;
@@ -18,6 +19,7 @@ pub mod limit;
 pub mod logging;
 pub mod metrics;
 pub mod otlp;
+pub mod overload;
 mod page;
 mod process;
 mod pubsub;

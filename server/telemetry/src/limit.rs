@@ -9,6 +9,7 @@ words! {
     /// A limit. Its name is the last part of its configuration key.
     pub enum LimitKind {
         // limits
+        MemoryBytes = "memory_bytes",
         Connections = "connections",
         ConnectionsPerAddress = "connections_per_address",
         UnauthenticatedSeconds = "unauthenticated_seconds",
@@ -41,6 +42,8 @@ words! {
         OpenFiles = "open_files",
         // listen.c2s, listen.http
         MaxConnections = "max_connections",
+        /// Delays the connection instead of rejecting it.
+        ConnectionsPerSecond = "connections_per_second",
         // auth
         AttemptsPerStream = "attempts_per_stream",
         FailedLoginsPerAddress = "failed_logins_per_address",
@@ -65,6 +68,8 @@ words! {
         // modules
         RegistrationsPerAddress = "registrations_per_address",
         PendingQueries = "pending_queries",
+        QueriesPerMinute = "queries_per_minute",
+        SearchesPerMinute = "searches_per_minute",
         MaxFileBytes = "max_file_bytes",
         FilesPerDay = "files_per_day",
         BytesPerDay = "bytes_per_day",

@@ -9,6 +9,7 @@ use std::time::Duration;
 
 use cluster::{Presence, SessionId};
 use meerkat_base::random::random_id;
+use meerkat_base::rate_limit::token_bucket::{Rate, TokenBucket};
 use meerkat_config::{Component, Config, ConnectionPolicy};
 use meerkat_net::socket::Socket;
 use meerkat_net::xml_stream::{
@@ -21,6 +22,7 @@ use meerkat_router::federation::{
 use meerkat_router::{Router, forwarded};
 use meerkat_storage::StoreError;
 use meerkat_telemetry::federation::StreamKind;
+use parking_lot::Mutex;
 use tokio::sync::oneshot;
 use tokio::time::{Instant, sleep, timeout};
 use xmpp_core::s2s::Pair;
@@ -30,6 +32,7 @@ use crate::admission::Admission;
 use crate::exchange::sender::{Attachment, Detached};
 use crate::exchange::{Control, Exchange};
 use crate::listener::AcceptedConnection;
+use crate::overload::refuse_login;
 
 /// How often a connection checks the component's other connections and the configuration.
 const CHECK_INTERVAL: Duration = Duration::from_millis(250);
@@ -53,8 +56,9 @@ impl Components {
         })
     }
 
-    /// Authenticates an accepted connection, and exchanges stanzas on it until it closes.
-    pub async fn serve(self: Arc<Self>, arrival: AcceptedConnection) {
+    /// Authenticates an accepted connection, and exchanges stanzas on it until it closes. `rate`
+    /// limits its input.
+    pub async fn serve(self: Arc<Self>, arrival: AcceptedConnection, rate: Option<Rate>) {
         let Some((stream, address, _permit)) =
             arrival.admit(&self.admission, self.router.metrics()).await
         else {
@@ -75,7 +79,7 @@ impl Components {
         match claimed {
             Ok((component, route)) => {
                 tracing::info!(name = %component.name, %address, "component connected");
-                Box::pin(self.exchange(xml, &component, &route)).await;
+                Box::pin(self.exchange(xml, &component, &route, rate)).await;
             }
             Err(end) => {
                 if let Some(error) = end.sent() {
@@ -101,6 +105,10 @@ impl Components {
         let Frame::Header(header) = xml.negotiate().await? else {
             return Err(StreamEnd::Received(None));
         };
+        if self.router.memory_pressure().refuses_logins() {
+            component::write_header(None, id, &mut xml.out);
+            return Err(refuse_login(self.router.metrics()).into());
+        }
         let name = header.to.and_then(|to| Jid::parse(&to).ok());
         let name = name.as_ref().map_or("", Jid::as_str);
         let known = self
@@ -167,7 +175,13 @@ impl Components {
         Ok(route)
     }
 
-    async fn exchange(&self, mut xml: XmlStream, component: &Component, route: &Arc<Route>) {
+    async fn exchange(
+        &self,
+        mut xml: XmlStream,
+        component: &Component,
+        route: &Arc<Route>,
+        rate: Option<Rate>,
+    ) {
         let router = &self.router;
         let config = self.config();
         xml.out.extend_from_slice(component::ACCEPTED);
@@ -190,6 +204,7 @@ impl Components {
             StreamKind::Component,
             Some(route.address.clone()),
         );
+        exchange.bucket = rate.map(|rate| Arc::new(Mutex::new(TokenBucket::new(Some(rate)))));
         exchange.attach(Attachment {
             route: route.clone(),
             pair,

@@ -11,5 +11,6 @@ pub mod component;
 mod exchange;
 pub mod http;
 pub mod listener;
+mod overload;
 pub mod s2s;
 pub mod socks5;

@@ -15,6 +15,7 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
 
+use crate::admission::pacing::AcceptPacing;
 use crate::admission::reserve::Reserve;
 use crate::admission::{Admission, ListenerLimit, Permit};
 
@@ -114,6 +115,7 @@ impl Listener {
     /// Accepts connections until the server stops, and serves each in its own task.
     pub async fn run<F>(
         mut self,
+        mut pacing: AcceptPacing,
         mut stopping: watch::Receiver<bool>,
         serve: impl Fn(AcceptedConnection) -> F + Send + Sync + 'static,
     ) where
@@ -149,7 +151,14 @@ impl Listener {
             };
             // A refused socket is closed in this loop, so that a burst cannot use up the reserve.
             if self.reserve.admits(&arrival.stream, port) {
-                tokio::spawn(serve(arrival));
+                let slot = tokio::select! {
+                    slot = pacing.next_turn() => slot,
+                    _ = stopping.changed() => return,
+                };
+                match slot {
+                    Some(slot) => tokio::spawn(slot.serve(serve(arrival))),
+                    None => tokio::spawn(serve(arrival)),
+                };
             } else if let Some(waiting) = &mut self.health_checks {
                 make_room(waiting).await;
                 let serve = serve.clone();

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD as BASE64;
+use sha1::{Digest, Sha1};
 
 /// Read timeout, long enough for a heavily loaded machine.
 const TIMEOUT: Duration = Duration::from_secs(30);
@@ -30,14 +31,33 @@ impl Client {
 
     /// Opens a stream to one of the server's domains and reads the first stream features.
     pub fn connected(server: SocketAddr, domain: &str) -> Client {
-        let stream = TcpStream::connect(server).expect("a connection");
-        stream.set_read_timeout(Some(TIMEOUT)).expect("a timeout");
-        let mut client = Client {
-            stream,
-            received: String::new(),
-        };
+        let mut client = Client::without_stream(server);
         client.open(domain);
         client
+    }
+
+    /// Connects as an external component, and performs the handshake.
+    pub fn component(server: SocketAddr, name: &str, secret: &str) -> Client {
+        let mut client = Client::without_stream(server);
+        client.send(&format!(
+            "<stream:stream xmlns='jabber:component:accept' \
+             xmlns:stream='http://etherx.jabber.org/streams' to='{name}'>"
+        ));
+        client.read_until(" id='");
+        let id = client.read_until("'").replace('\'', "");
+        let digest = hex::encode(Sha1::digest(id + secret));
+        client.send(&format!("<handshake>{digest}</handshake>"));
+        client.read_until("<handshake");
+        client
+    }
+
+    fn without_stream(server: SocketAddr) -> Client {
+        let stream = TcpStream::connect(server).expect("a connection");
+        stream.set_read_timeout(Some(TIMEOUT)).expect("a timeout");
+        Client {
+            stream,
+            received: String::new(),
+        }
     }
 
     /// Authenticates and restarts the stream, without binding a resource.
@@ -88,6 +108,11 @@ impl Client {
             self.received
                 .push_str(std::str::from_utf8(&buffer[..read]).expect("UTF-8"));
         }
+    }
+
+    /// Returns the connection, and discards the text that was received but not consumed.
+    pub fn into_stream(self) -> TcpStream {
+        self.stream
     }
 
     /// Returns the remaining text once the server closes the connection.

@@ -20,6 +20,7 @@ mod lifecycle;
 mod local_page;
 mod old_clients;
 mod open_files;
+mod overload;
 mod reload;
 mod reports;
 mod rooms;

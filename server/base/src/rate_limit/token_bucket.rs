@@ -7,13 +7,13 @@ use tokio::time::Instant;
 /// The rate limit of a [`TokenBucket`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Rate {
-    /// The sustained rate, in bytes per second.
+    /// The sustained rate, in tokens per second.
     pub per_second: u64,
-    /// The capacity of the bucket, in bytes.
+    /// The capacity of the bucket, in tokens.
     pub burst: u64,
 }
 
-/// A token bucket in which one token is one byte.
+/// A token bucket in which one token is one byte, or one connection.
 pub struct TokenBucket {
     /// `None` means unlimited.
     rate: Option<Rate>,

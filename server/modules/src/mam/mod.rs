@@ -18,7 +18,7 @@ use meerkat_router::hooks::{
 };
 use meerkat_router::storable::is_archived;
 use meerkat_services::archive::reference::is_retraction;
-use meerkat_services::archive::{self, ArchiveSource, MAM_1};
+use meerkat_services::archive::{self, ArchiveQueries, ArchiveSource, MAM_1};
 use meerkat_storage::archive::RemoteJidHash;
 use xmpp_core::{Jid, Kind, StanzaError, ns};
 
@@ -28,6 +28,7 @@ use retries::Retries;
 
 pub struct Mam {
     live: Arc<ArcSwap<Config>>,
+    queries: ArchiveQueries,
     retries: Retries,
     resent: Resent,
     retractions: Retractions,
@@ -37,6 +38,7 @@ impl Mam {
     pub fn new(live: Arc<ArcSwap<Config>>) -> Mam {
         Mam {
             live,
+            queries: ArchiveQueries::default(),
             retries: Retries::default(),
             resent: Resent::default(),
             retractions: Retractions::default(),
@@ -202,15 +204,17 @@ impl AnswerIq for Mam {
                     room: None,
                 };
                 let config = self.live.load_full();
-                let (results, fin) = archive::answer(
-                    &source,
-                    &iq.query,
-                    iq.is_set,
-                    iq.from,
-                    &config.modules.mam,
-                    router,
-                )
-                .await?;
+                let (results, fin) = self
+                    .queries
+                    .answer(
+                        &source,
+                        &iq.query,
+                        iq.is_set,
+                        iq.from,
+                        &config.modules.mam,
+                        router,
+                    )
+                    .await?;
                 archive::send_results(iq, session, results, fin)
             }),
         }

@@ -285,15 +285,17 @@ impl Rooms {
                     room: Some(view),
                 };
                 let config = self.config.load_full();
-                match archive::answer(
-                    &source,
-                    &query,
-                    is_set,
-                    &requester,
-                    &config.modules.mam,
-                    router,
-                )
-                .await
+                match self
+                    .archive_queries
+                    .answer(
+                        &source,
+                        &query,
+                        is_set,
+                        &requester,
+                        &config.modules.mam,
+                        router,
+                    )
+                    .await
                 {
                     Ok((results, fin)) => send_page(routed, results, fin, router).await,
                     Err(error) => router.reply(&routed, Err(error)).await,

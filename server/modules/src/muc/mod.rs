@@ -39,6 +39,7 @@ use meerkat_base::rate_limit::window::RateLimit;
 use meerkat_config::{Config, MUC_LIGHT_LABEL};
 use meerkat_router::federation::WIRE_VERSION;
 use meerkat_router::{Router, retry_later_error};
+use meerkat_services::archive::ArchiveQueries;
 use parking_lot::Mutex;
 use tokio::sync::{Notify, Semaphore, oneshot};
 use tokio::time::Instant;
@@ -77,6 +78,7 @@ pub struct Rooms {
     claims: Claims,
     creations: Mutex<RateLimit>,
     messages: Mutex<RateLimit>,
+    archive_queries: ArchiveQueries,
     relays: Arc<Semaphore>,
     /// Wakes the cluster watcher in `muc/maintenance.rs` immediately.
     cluster_changed: Arc<Notify>,
@@ -105,6 +107,7 @@ impl Rooms {
             claims: Claims::start(router.shared_store()),
             creations: RateLimit::per(Duration::from_secs(86_400)).into(),
             messages: RateLimit::per(Duration::from_secs(1)).into(),
+            archive_queries: ArchiveQueries::default(),
             relays: Arc::new(Semaphore::new(MAX_RELAYED_IQS)),
             cluster_changed: Arc::default(),
             layout: Mutex::new((None, Instant::now())),

@@ -82,6 +82,11 @@ impl Pubsub {
         self.order.clear();
     }
 
+    /// Drops the cached PubSub nodes, subscribers and last items, but keeps the order of events.
+    pub fn free_cache_memory(&self) {
+        self.cache.clear();
+    }
+
     fn limits(&self) -> meerkat_config::Pubsub {
         self.config.load().modules.pubsub.clone()
     }

@@ -3,6 +3,7 @@
 
 pub mod bosh;
 pub mod buffers;
+mod kernel_buffers;
 pub mod memory;
 pub mod websocket;
 

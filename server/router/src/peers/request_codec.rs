@@ -268,7 +268,7 @@ fn accounts(reader: &mut Reader) -> Result<Vec<BareJid>, Malformed> {
 fn end_byte(end: End) -> u8 {
     match end {
         End::Closed => b'c',
-        End::Lost | End::InDoubt | End::RolledBack => b'l',
+        End::Lost | End::InDoubt | End::RolledBack | End::Overloaded => b'l',
         End::Replaced => b'r',
         End::Kicked => b'k',
         End::Removed => b'x',

@@ -7,6 +7,7 @@
 
 pub mod control;
 mod delivery;
+mod held_memory;
 mod ids;
 mod inbound;
 mod lists;
@@ -36,6 +37,7 @@ use xmpp_core::{Jid, Stanza, Type};
 use crate::account_cache::AccountInfo;
 use control::SessionControl;
 pub use delivery::{Addressing, Delivery};
+pub use held_memory::HeldMemory;
 use ids::Ids;
 pub use inbound::Inbound;
 pub use lists::PushResult;
@@ -84,6 +86,8 @@ pub struct Session {
     pub control: SessionControl,
     /// The counters of stanzas from the client.
     pub inbound: Inbound,
+    /// The sizes of the buffers outside the mailbox.
+    pub held: HeldMemory,
     /// The bits of `Wants`, the state of their lists (`lists.rs`), and the flags defined above.
     flags: AtomicU16,
     /// Number of MAM result pages waiting for mailbox space.
@@ -150,6 +154,8 @@ pub enum End {
     /// The database has lost roster changes that the client has seen
     /// (delivery: unique-identifiers).
     RolledBack,
+    /// The server is close to its memory budget (delivery: shedding-loses-nothing).
+    Overloaded,
 }
 
 /// The change to a session's set of senders of directed presence.
@@ -293,6 +299,7 @@ impl Session {
             last_activity: AtomicU64::new(opened),
             control: SessionControl::default(),
             inbound: Inbound::default(),
+            held: HeldMemory::default(),
             flags: AtomicU16::new(0),
             pages: AtomicU8::new(0),
             sm_id: OnceLock::new(),

@@ -1,6 +1,7 @@
 //! Queries on the MAM archive (XEP-0313) of an account or a MUC room.
 
 mod page;
+mod queries;
 mod query;
 pub mod reference;
 pub mod retention;
@@ -9,13 +10,14 @@ pub mod rsm;
 use std::sync::Arc;
 
 use meerkat_base::future::Fut;
-use meerkat_config::Mam;
 use meerkat_router::hooks::{Iq, IqResult};
 use meerkat_router::session::{Delivery, PutResult, Session};
 use meerkat_router::{Router, stanza_error};
 use meerkat_storage::AccountNumber;
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
-use xmpp_core::{BareJid, Element, Jid, Stanza, StanzaError, date, ns};
+use xmpp_core::{BareJid, Element, Stanza, StanzaError, date, ns};
+
+pub use queries::ArchiveQueries;
 
 /// The namespace of XEP-0313 up to version 0.5, which apps written for MongooseIM use. Its queries
 /// are a subset of the current ones.
@@ -48,25 +50,6 @@ pub struct RoomView {
 
 /// The result messages for the requester, and the payload of the IQ result that follows them.
 pub type QueryResponse = Result<(Vec<Arc<Delivery>>, Element), StanzaError>;
-
-/// Handles a MAM request: a query, a request for the query form, or a metadata request.
-pub async fn answer(
-    source: &ArchiveSource,
-    query: &Element,
-    is_set: bool,
-    requester: &Jid,
-    settings: &Mam,
-    router: &Router,
-) -> QueryResponse {
-    match (query.name(), is_set) {
-        ("query", true) => page::query(source, query, requester, settings, router).await,
-        ("query", false) => Ok((Vec::new(), query::form(query.ns(), settings.full_text))),
-        ("metadata", false) if query.ns() == ns::MAM => {
-            Ok((Vec::new(), metadata(source, router).await?))
-        }
-        _ => Err(StanzaError::bad_request()),
-    }
-}
 
 /// Sends the result messages, followed by the IQ result `fin` (section 4.2).
 pub fn send_results(

@@ -10,7 +10,7 @@ use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::{AccountNumber, MessageId, StoredMessage};
 use xmpp_core::{Element, Jid, Payload, Stanza, StanzaError, Type, date, ns};
 
-use super::query::{Page, Query, QueryParser, is_with};
+use super::query::{Page, Query, is_with};
 use super::rsm::set;
 use super::{ArchiveSource, QueryResponse};
 
@@ -35,18 +35,12 @@ struct Found {
 
 pub async fn query(
     source: &ArchiveSource,
-    query: &Element,
+    namespace: &str,
+    query: Query,
     requester: &Jid,
     settings: &Mam,
     router: &Router,
 ) -> QueryResponse {
-    let namespace = query.ns();
-    let query = QueryParser {
-        source,
-        ids: router.stanza_ids(),
-        full_text: settings.full_text,
-    }
-    .read(query)?;
     let owner = source.number;
     if !all_archived(owner, &query.referenced_ids, router).await? {
         return Err(StanzaError::item_not_found());

@@ -78,6 +78,9 @@ pub struct Status {
     pub components: Vec<String>,
     pub metrics: Vec<String>,
     pub sessions: usize,
+    /// Absent if the server has no memory budget.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub memory: Option<MemoryStatus>,
     /// Whether all `conditions` are good.
     pub ready: bool,
     /// The readiness conditions, one line each, such as `store: good`.
@@ -85,6 +88,16 @@ pub struct Status {
     /// The cluster status; also present for a single node.
     #[serde(default)]
     pub cluster: Option<ClusterReport>,
+}
+
+/// The memory budget and its use.
+#[derive(Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct MemoryStatus {
+    pub used_bytes: u64,
+    pub budget_bytes: u64,
+    /// The stage of load shedding, such as `normal`.
+    pub stage: String,
 }
 
 /// A listener and its TLS mode.
@@ -136,6 +149,14 @@ impl fmt::Display for Status {
         }
         row(f, "data", &self.data_dir)?;
         row(f, "sessions", self.sessions)?;
+        if let Some(memory) = &self.memory {
+            let (used, budget) = (memory.used_bytes >> 20, memory.budget_bytes >> 20);
+            row(
+                f,
+                "memory",
+                format!("{used} of {budget} MB, stage {}", memory.stage),
+            )?;
+        }
         row(f, "ready", if self.ready { "yes" } else { "no" })?;
         for condition in &self.conditions {
             if !condition.ends_with(": good") {
@@ -369,6 +390,11 @@ async fn status(admin: &Admin) -> Result<Status, Refusal> {
             .map(|address| address.to_string())
             .collect(),
         sessions: node.router.sessions().len(),
+        memory: node.memory_report().map(|report| MemoryStatus {
+            used_bytes: report.used_bytes,
+            budget_bytes: report.budget_bytes,
+            stage: report.stage.as_str().to_owned(),
+        }),
         ready: node.health.is_ready(),
         conditions: node.health.report().lines().map(str::to_owned).collect(),
         cluster: Some(node.membership.local_report()),

@@ -62,6 +62,12 @@ impl BlockCache {
         }
     }
 
+    pub fn clear(&self) {
+        let mut parts = self.parts.lock();
+        parts.by_key.clear();
+        parts.bytes = 0;
+    }
+
     /// Evicts all parts of a deleted file.
     pub fn evict(&self, place: &str) {
         let mut parts = self.parts.lock();

@@ -99,6 +99,11 @@ impl TieredStore {
         })
     }
 
+    /// Drops the cached blocks and indexes.
+    pub fn free_cache_memory(&self) {
+        self.blocks.clear();
+    }
+
     /// Returns the total size of the cold archive.
     pub async fn usage(&self) -> Result<ColdUsage, StoreError> {
         self.files()?.cold_usage().await

@@ -36,6 +36,8 @@ impl Collector for Metrics {
         let mut page = Page(encoder);
         self.traffic(&mut page)?;
         self.remote.write_metrics(&mut page)?;
+        self.archive.write_metrics(&mut page)?;
+        self.overload.write_metrics(&mut page)?;
         self.rooms.write_metrics(&mut page)?;
         self.pubsub.write_metrics(&mut page)?;
         self.push.write_metrics(&mut page)?;

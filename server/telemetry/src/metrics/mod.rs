@@ -15,6 +15,7 @@ use meerkat_storage::cache::{CacheAction, CacheOutcome};
 use parking_lot::Mutex;
 use xmpp_core::{Condition, Kind, StreamCondition, StreamError};
 
+use crate::archive::ArchiveMetrics;
 use crate::backends::BackendMetrics;
 use crate::blobs::BlobMetrics;
 use crate::cluster::ClusterMetrics;
@@ -23,6 +24,7 @@ use crate::federation::RemoteMetrics;
 use crate::instruments::{Counter, Gauge, Histogram, Per};
 use crate::labels::{LoginResult, Mechanism, Queue, SessionState, StoreFailure};
 use crate::limit::LimitKind;
+use crate::overload::OverloadMetrics;
 use crate::pubsub::PubsubMetrics;
 use crate::push::PushMetrics;
 use crate::rooms::RoomMetrics;
@@ -88,6 +90,10 @@ pub struct Metrics {
     pub cluster: ClusterMetrics,
     /// Metrics of federation and components.
     pub remote: RemoteMetrics,
+    /// Metrics of archive queries.
+    pub archive: ArchiveMetrics,
+    /// Metrics of the memory budget and of load shedding.
+    pub overload: OverloadMetrics,
     /// Metrics of MUC rooms.
     pub rooms: RoomMetrics,
     /// Metrics of PubSub and PEP.
@@ -136,6 +142,8 @@ impl Default for Metrics {
             events: Arc::default(),
             cluster: ClusterMetrics::default(),
             remote: RemoteMetrics::default(),
+            archive: ArchiveMetrics::default(),
+            overload: OverloadMetrics::default(),
             rooms: RoomMetrics::default(),
             pubsub: PubsubMetrics::default(),
             push: PushMetrics::default(),

@@ -15,7 +15,7 @@ const NAMED_VALUES: usize = 8;
 
 /// The sections of the page in reverse order, with the name prefixes of their metrics. The last
 /// entry takes all remaining metrics.
-const HEADINGS: [(&str, &[&str]); 10] = [
+const HEADINGS: [(&str, &[&str]); 12] = [
     (
         "Process, certificates and tracing",
         &[
@@ -26,6 +26,7 @@ const HEADINGS: [(&str, &[&str]); 10] = [
             "meerkat_spans_",
         ],
     ),
+    ("Overload", &["meerkat_memory_", "meerkat_overload_"]),
     ("Cluster", &["meerkat_cluster_"]),
     ("Event stream", &["meerkat_events_", "meerkat_outbox_"]),
     (
@@ -43,6 +44,7 @@ const HEADINGS: [(&str, &[&str]); 10] = [
     ("Uploads", &["meerkat_upload"]),
     ("Push notifications", &["meerkat_push_"]),
     ("PubSub", &["meerkat_pubsub_"]),
+    ("Message archive", &["meerkat_mam_"]),
     ("Group chat", &["meerkat_muc_"]),
     ("Clients and routing", &[""]),
 ];

@@ -4,6 +4,7 @@
 //! grouped by /64 prefix, because one host controls a whole prefix.
 
 mod logins;
+pub mod pacing;
 pub mod reserve;
 mod shared;
 #[cfg(test)]

@@ -13,8 +13,10 @@ use meerkat_telemetry::limit::LimitKind;
 use tokio::time::Instant;
 use xmpp_core::{Element, ErrorType, Jid, Kind, Stanza, StreamCondition, StreamError, Type, ns};
 
+use super::overload::SHED_WRITE_TIMEOUT;
 use super::resume::try_end_stream;
 use super::task::{PendingPing, Task};
+use crate::overload::overloaded;
 
 /// Timeout for the final write to a closing stream.
 const CLOSE_TIMEOUT: Duration = Duration::from_secs(2);
@@ -147,7 +149,7 @@ impl Task {
         let left = self.take_undelivered();
         // `h` counts rejected stanzas too: a client that missed an error must not assume that its
         // stanza was delivered.
-        if matches!(end, End::Lost | End::InDoubt)
+        if matches!(end, End::Lost | End::InDoubt | End::Overloaded)
             && !left.iter().any(|left| is_temporary_error(&left.stanza))
         {
             self.c2s.timed_out.record(&self.session);
@@ -194,7 +196,13 @@ impl Task {
         }
         self.router.metrics().bytes_out(out.0.len());
         let socket = connection.socket;
-        let done = tokio::time::timeout(CLOSE_TIMEOUT, socket.write_all(&out.0)).await;
+        let limit = if end == End::Overloaded {
+            self.prepare_to_shed(&socket);
+            SHED_WRITE_TIMEOUT
+        } else {
+            CLOSE_TIMEOUT
+        };
+        let done = tokio::time::timeout(limit, socket.write_all(&out.0)).await;
         if matches!(done, Ok(Ok(()))) {
             written
                 .iter()
@@ -259,6 +267,7 @@ fn stream_error(end: End, reason: Option<String>) -> Option<StreamError> {
         End::Slow(_) => Some(
             StreamError::new(StreamCondition::ResourceConstraint).with_text("too slow to keep up"),
         ),
+        End::Overloaded => Some(overloaded()),
         End::InDoubt => Some(
             StreamError::new(StreamCondition::InternalServerError)
                 .with_text("the outcome of the last stanza is unknown"),

@@ -12,6 +12,7 @@ pub(crate) mod bosh;
 mod finish;
 mod hibernation;
 mod negotiation;
+mod overload;
 mod reader;
 mod resume;
 mod send_queue;
@@ -26,6 +27,7 @@ use std::sync::Arc;
 
 use arc_swap::ArcSwap;
 use meerkat_base::future::Fut;
+use meerkat_base::memory_pressure::MemoryPressure;
 use meerkat_config::{Config, TlsMode};
 use meerkat_net::socket::{Socket, memory};
 use meerkat_net::tls::{AcceptError, Tls};
@@ -35,12 +37,15 @@ use meerkat_services::accounts::hashing::HashingPool;
 use meerkat_services::devices::Devices;
 use meerkat_services::invites::Invites;
 use meerkat_telemetry::limit::LimitKind;
+use meerkat_telemetry::metrics::Metrics;
 use tokio::sync::watch;
 use tokio::time::Instant;
 
 use crate::admission::Admission;
 use crate::listener::AcceptedConnection;
+use crate::overload::refuse_login;
 use negotiation::Negotiator;
+pub use settings::ListenerRate;
 use settings::Settings;
 pub use web::{WebClient, WebPeer};
 
@@ -124,7 +129,12 @@ impl C2s {
     }
 
     /// Serves an accepted connection until it is bound or closed.
-    pub async fn serve(self: Arc<Self>, arrival: AcceptedConnection, mode: TlsMode) {
+    pub async fn serve(
+        self: Arc<Self>,
+        arrival: AcceptedConnection,
+        mode: TlsMode,
+        rate: ListenerRate,
+    ) {
         self.router.metrics().connections_accepted.add(1);
         let settings = self.settings.load_full();
         let until = settings.unauthenticated_until();
@@ -134,27 +144,44 @@ impl C2s {
             return;
         };
         let (socket, tls) = match mode {
-            TlsMode::Direct => match self
-                .tls
-                .accept(stream, None, true, until - Instant::now())
-                .await
-            {
-                Ok(accepted) => (
-                    Socket::tls(accepted.socket, accepted.connection),
-                    Some(accepted.info),
-                ),
-                Err(AcceptError::TimedOut) => {
-                    return self.refuse(peer, LimitKind::UnauthenticatedSeconds);
+            TlsMode::Direct => {
+                let handshake = tokio::select! {
+                    biased;
+                    handshake = self.tls.accept(stream, None, true, until - Instant::now()) => handshake,
+                    () = self.memory_pressure().until_login_is_cut_off() => {
+                        return drop(refuse_login(self.metrics()));
+                    }
+                };
+                match handshake {
+                    Ok(accepted) => (
+                        Socket::tls(accepted.socket, accepted.connection),
+                        Some(accepted.info),
+                    ),
+                    Err(AcceptError::TimedOut) => {
+                        return self.refuse(peer, LimitKind::UnauthenticatedSeconds);
+                    }
+                    Err(error) => {
+                        return tracing::debug!(%peer, %error, "the TLS handshake failed");
+                    }
                 }
-                Err(error) => return tracing::debug!(%peer, %error, "the TLS handshake failed"),
-            },
+            }
             TlsMode::Starttls | TlsMode::StarttlsOptional | TlsMode::None => {
                 (Socket::Plain(stream), None)
             }
         };
         Negotiator::new(self, settings, socket, tls, peer, mode, Some(permit))
+            .with_rate(rate)
             .run(until)
             .await;
+    }
+
+    /// Returns how close the process is to its memory budget.
+    pub(crate) fn memory_pressure(&self) -> &MemoryPressure {
+        self.router.memory_pressure()
+    }
+
+    pub(crate) fn metrics(&self) -> &Metrics {
+        self.router.metrics()
     }
 
     fn refuse(&self, peer: SocketAddr, limit: LimitKind) {

@@ -4,7 +4,8 @@
 use std::io::ErrorKind;
 use std::sync::Arc;
 
-use meerkat_base::rate_limit::token_bucket::{Rate, TokenBucket};
+use meerkat_base::memory_pressure::THROTTLED_READ_BYTES;
+use meerkat_base::rate_limit::token_bucket::TokenBucket;
 use meerkat_net::socket::{Socket, buffers};
 use meerkat_router::session::{Delivery, End, Session};
 use meerkat_router::{Handled, Router};
@@ -20,8 +21,6 @@ use crate::admission::Permit;
 const ANSWERS_DUE_MAX: usize = 1000;
 
 pub struct ReaderSettings {
-    /// The limit on the rate of input, if any.
-    pub rate: Option<Rate>,
     pub pending_stanzas: usize,
     pub pending_bytes: usize,
     /// How long a session can be resumed, or `None` if resumption is disabled.
@@ -63,6 +62,9 @@ impl Reader {
             self.session.inbound.resume();
         }
         let stopped = self.read().await;
+        // Free an incomplete stanza now, since the reader may linger.
+        self.scanner.take_rest();
+        self.session.held.set_input(0);
         // Finish all pending stanzas before `h` is read for a resumption (delivery: resume-whole).
         self.session.inbound.until_empty().await;
         if let Stop::Lost = stopped {
@@ -103,9 +105,16 @@ impl Reader {
             if let Some(stop) = self.handle_frames().await {
                 return Some(stop);
             }
+            self.session.held.set_input(self.scanner.memory());
+            let is_throttled = self.router.memory_pressure().is_critical();
             let read = {
                 let mut buffer = buffers::read_buffer();
-                match self.socket.try_read(&mut buffer) {
+                let limit = if is_throttled {
+                    THROTTLED_READ_BYTES
+                } else {
+                    buffer.len()
+                };
+                match self.socket.try_read(&mut buffer[..limit]) {
                     Ok(0) => return Some(Stop::Lost),
                     Ok(read) => {
                         self.scanner.feed(&buffer[..read]);
@@ -120,6 +129,9 @@ impl Reader {
             if let Some(until) = self.bucket.take(read) {
                 self.router.metrics().throttled();
                 tokio::time::sleep_until(until).await;
+            }
+            if is_throttled && !Box::pin(self.throttle(read)).await {
+                return Some(Stop::Ended);
             }
             // After a stall, keep the checkpoint until the socket is drained: the client may have
             // given up in the meantime.

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use meerkat_base::rate_limit::token_bucket::Rate;
-use meerkat_config::{AuthBackend, Config, TlsMode};
+use meerkat_config::{AuthBackend, Config, Limit, TlsMode};
 use meerkat_router::Router;
 use tokio::time::Instant;
 use xmpp_core::ns;
@@ -23,6 +23,27 @@ pub struct Settings {
     required: Arc<stream::Settings>,
     optional: Arc<stream::Settings>,
     off: Arc<stream::Settings>,
+}
+
+/// A listener's overrides of the rate limit for the data of its sessions.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct ListenerRate {
+    /// Overrides `limits.bytes_per_second`.
+    pub bytes_per_second: Option<Limit>,
+    /// Overrides `limits.burst_bytes`.
+    pub burst_bytes: Option<u64>,
+}
+
+impl ListenerRate {
+    /// Returns the rate limit of a session on this listener, if there is one.
+    pub(super) fn resolve(self, config: &Config) -> Option<Rate> {
+        let limits = &config.limits;
+        let per_second = self.bytes_per_second.unwrap_or(limits.bytes_per_second);
+        Some(Rate {
+            per_second: per_second.at_most()?,
+            burst: self.burst_bytes.unwrap_or(limits.burst_bytes),
+        })
+    }
 }
 
 impl Settings {
@@ -83,13 +104,8 @@ fn task_settings(config: &Config) -> TaskSettings {
 }
 
 fn reader_settings(config: &Config) -> ReaderSettings {
-    let rate = config.limits.bytes_per_second.at_most();
     let resume = config.c2s.resume_seconds;
     ReaderSettings {
-        rate: rate.map(|per_second| Rate {
-            per_second,
-            burst: config.limits.burst_bytes,
-        }),
         pending_stanzas: config.limits.pending_commit_stanzas as usize,
         pending_bytes: config.limits.pending_commit_bytes as usize,
         resume_seconds: Some(resume).filter(|seconds| *seconds > 0),

@@ -14,7 +14,7 @@ use meerkat_base::time::Millis;
 use meerkat_net::socket::{Socket, buffers};
 use meerkat_router::Router;
 use meerkat_router::session::control::Signals;
-use meerkat_router::session::{Delivery, Session};
+use meerkat_router::session::{Delivery, End, Session};
 use meerkat_telemetry::labels::SessionState;
 use meerkat_telemetry::limit::LimitKind;
 use tokio::time::Instant;
@@ -22,6 +22,7 @@ use xmpp_core::Kind;
 use xmpp_core::sm::{self, Outgoing};
 
 use super::C2s;
+use super::overload::UNSENT_BYTES;
 use super::resume::refuse;
 use super::send_queue::{SendQueue, is_unimportant};
 use super::transfer_out::TransferOut;
@@ -176,6 +177,7 @@ impl Task {
                     continue;
                 }
             }
+            self.report_held_output(0);
             let deadline = self.deadline();
             if deadline < timer.deadline() {
                 timer.as_mut().reset(deadline);
@@ -293,6 +295,9 @@ impl Task {
         let idle = out.len() < WRITE_BYTES;
         self.request_acknowledgement(idle, out);
         self.router.metrics().bytes_out(out.len());
+        if self.router.memory_pressure().is_raised() {
+            socket.limit_unsent_bytes(Some(UNSENT_BYTES));
+        }
         match batch.send(&socket) {
             Err(e) if e.kind() == ErrorKind::WouldBlock => return WriteOutcome::Stalled(batch),
             sent => self.sent(batch, sent.is_ok()),
@@ -307,6 +312,8 @@ impl Task {
         };
         let socket = connection.socket.clone();
         let generation = connection.generation;
+        // The kernel's buffer is full too.
+        self.report_held_output(batch.out.0.len() + UNSENT_BYTES as usize);
         let written = self.wait_and_write(&socket, generation, &mut batch).await;
         // A BOSH write is complete even while it is unconfirmed, so a stream error can still follow
         // it.
@@ -321,6 +328,17 @@ impl Task {
                 }
                 None => {}
             }
+        } else if !written
+            && self.session.ended() == Some(End::Overloaded)
+            && self
+                .complete_last_write(&socket, &batch.out.0[batch.sent..])
+                .await
+        {
+            // The client is unlikely to read these messages, so they stay unacknowledged.
+            return batch
+                .messages
+                .into_iter()
+                .for_each(|delivery| self.requeue(delivery));
         }
         self.sent(batch, written);
     }

@@ -10,8 +10,8 @@ use meerkat_net::socket::Socket;
 use meerkat_net::socket::websocket::WebSocket;
 use xmpp_core::sasl::TlsInfo;
 
-use super::C2s;
 use super::negotiation::Negotiator;
+use super::{C2s, ListenerRate};
 use crate::admission::Permit;
 
 /// The origin of a request, as seen on the connection or as reported by a trusted proxy.
@@ -29,6 +29,8 @@ pub struct WebClient {
     pub peer: WebPeer,
     /// Set if the client reached this server at localhost without TLS.
     pub local_origin: Option<LocalOrigin>,
+    /// The rate limit of the listener on which the client arrived.
+    pub rate: ListenerRate,
 }
 
 impl C2s {
@@ -57,7 +59,11 @@ impl C2s {
         client: WebClient,
         permit: Option<Permit>,
     ) {
-        let WebClient { peer, local_origin } = client;
+        let WebClient {
+            peer,
+            local_origin,
+            rate,
+        } = client;
         self.router.metrics().connections_accepted.add(1);
         let settings = self.settings.load_full();
         let until = settings.unauthenticated_until();
@@ -72,6 +78,7 @@ impl C2s {
                 permit,
             )
             .with_local_origin(local_origin)
+            .with_rate(rate)
             .run(until),
         );
     }

@@ -12,6 +12,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
+use meerkat_base::memory_pressure::UNTHROTTLED_BYTES;
 use meerkat_base::rate_limit::token_bucket::TokenBucket;
 use meerkat_net::socket::Socket;
 use meerkat_net::socket::buffers::READ_BYTES;
@@ -19,6 +20,7 @@ use meerkat_net::xml_stream::{SENDING_TIMEOUT, StreamEnd, XmlStream, set_tcp_tim
 use meerkat_router::Router;
 use meerkat_router::federation::{RecentMessages, RemoteInbound};
 use meerkat_telemetry::federation::StreamKind;
+use meerkat_telemetry::overload::ShedAction;
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 use tokio::time::{Instant, Sleep, timeout};
@@ -27,6 +29,7 @@ use xmpp_core::{
     ns, sm,
 };
 
+use crate::overload::overloaded;
 use sender::{Attachment, ConfirmationMode, Sender, WRITE_BYTES, is_presence};
 
 const TICK: Duration = Duration::from_secs(1);
@@ -42,6 +45,10 @@ const SETTLE_TIMEOUT: Duration = Duration::from_secs(10);
 const ACKS_DUE: usize = 1_024;
 /// Reading pauses while this much output is unsent.
 const UNSENT_BYTES: usize = 1 << 20;
+/// The pause after each read in the critical stage of an overload.
+const OVERLOAD_PAUSE: Duration = Duration::from_secs(1);
+/// A stream is closed if it holds this much incomplete input for two ticks of that stage.
+const OVERLOAD_INPUT_BYTES: usize = 64 << 10;
 
 /// A handle with which other tasks control an exchange.
 #[derive(Default)]
@@ -71,6 +78,8 @@ pub struct Exchange {
     timer: Pin<Box<Sleep>>,
     had_stanza: bool,
     stanza_ticks: u32,
+    /// At the last tick, the stream held too much input for an overloaded server.
+    held_too_much: bool,
     closing: Option<Box<Closing>>,
 }
 
@@ -128,6 +137,7 @@ impl Exchange {
             timer: Box::pin(tokio::time::sleep(TICK)),
             had_stanza: false,
             stanza_ticks: 0,
+            held_too_much: false,
             closing: None,
         }
     }
@@ -350,6 +360,9 @@ impl Exchange {
         if self.paused_until.is_some() {
             self.router.metrics().throttled();
         }
+        if bytes >= UNTHROTTLED_BYTES && self.router.memory_pressure().is_critical() {
+            self.paused_until = self.paused_until.max(Some(Instant::now() + OVERLOAD_PAUSE));
+        }
         Ok(bytes)
     }
 
@@ -360,6 +373,7 @@ impl Exchange {
                 "the outcome of a stanza is unknown",
             ));
         }
+        self.shed_if_overloaded()?;
         let is_reading = self.may_read() && self.paused_until.is_none();
         self.sender
             .tick(&self.router, self.xml.is_blocked, is_reading)?;
@@ -385,6 +399,19 @@ impl Exchange {
             self.had_stanza = true;
         }
         Ok(())
+    }
+
+    fn shed_if_overloaded(&mut self) -> Result<(), StreamEnd> {
+        let holds_too_much = self.router.memory_pressure().is_critical()
+            && self.xml.scanner.memory() >= OVERLOAD_INPUT_BYTES;
+        let held_too_much = std::mem::replace(&mut self.held_too_much, holds_too_much);
+        if !(held_too_much && holds_too_much) {
+            return Ok(());
+        }
+        self.xml.scanner.take_rest();
+        let shed = &self.router.metrics().overload.shed;
+        shed.of(ShedAction::LargeSender).add(1);
+        Err(overloaded().into())
     }
 
     fn begin_closing(&mut self) -> Result<(), StreamEnd> {

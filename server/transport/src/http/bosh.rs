@@ -4,19 +4,32 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use axum::Extension;
-use axum::body::{Body, to_bytes};
+use axum::body::Body;
 use axum::extract::State;
 use axum::http::{HeaderMap, HeaderValue, Method, StatusCode, header};
 use axum::response::Response;
+use futures_util::StreamExt;
+use meerkat_base::memory_pressure::MemoryPressure;
+use meerkat_telemetry::overload::ShedAction;
 
 use super::Site;
 use super::caller::Caller;
 use super::response::{empty, plain_text, set, with};
+use crate::c2s::C2s;
 use crate::c2s::bosh::{TRY_AGAIN, terminate};
 
 pub const PATH: &str = "/http-bind";
 /// Timeout for receiving a request body.
 const BODY_TIMEOUT: Duration = Duration::from_secs(60);
+/// The largest request body that is accepted in the critical stage of an overload.
+const CRITICAL_BODY_BYTES: usize = 8 * 1024;
+
+/// The reason why a request body was not read.
+enum BodyError {
+    /// The body is too large, or its connection failed.
+    Invalid,
+    Overloaded,
+}
 
 pub async fn answer(
     State(site): State<Arc<Site>>,
@@ -58,32 +71,30 @@ pub async fn answer(
             "This is an XMPP over BOSH endpoint. Clients send POST requests to it",
         );
     }
-    let xml =
-        match tokio::time::timeout(BODY_TIMEOUT, to_bytes(body, site.c2s.bosh_request_bytes()))
-            .await
-        {
-            Ok(Ok(bytes)) => {
-                // Count held requests as client connections, so that they do not use up the slots
-                // for uploads. A proxy's connection serves many clients, so it is not counted per
-                // address.
-                let admission = &site.c2s.admission;
-                if let Ok(permit) = if caller.is_proxy() {
-                    admission.admit_without_address()
-                } else {
-                    admission.admit(client.peer.address.ip())
-                } {
-                    *caller.permit.lock() = Some(permit);
-                }
-                site.c2s
-                    .answer_bosh(
-                        &bytes,
-                        client,
-                        Duration::from_secs(u64::from(caller.listener.idle_seconds) - 5),
-                    )
-                    .await
+    let xml = match tokio::time::timeout(BODY_TIMEOUT, read_body(body, &site.c2s)).await {
+        Ok(Ok(bytes)) => {
+            // Count held requests as client connections, so that they do not use up the slots
+            // for uploads. A proxy's connection serves many clients, so it is not counted per
+            // address.
+            let admission = &site.c2s.admission;
+            if let Ok(permit) = if caller.is_proxy() {
+                admission.admit_without_address()
+            } else {
+                admission.admit(client.peer.address.ip())
+            } {
+                *caller.permit.lock() = Some(permit);
             }
-            _ => terminate("policy-violation"),
-        };
+            site.c2s
+                .answer_bosh(
+                    &bytes,
+                    client,
+                    Duration::from_secs(u64::from(caller.listener.idle_seconds) - 5),
+                )
+                .await
+        }
+        Ok(Err(BodyError::Overloaded)) => TRY_AGAIN.to_owned(),
+        _ => terminate("policy-violation"),
+    };
     // strophe.js treats a recoverable error with status 200 as a success. It repeats a request only
     // after a 5xx status.
     let status = if xml == TRY_AGAIN {
@@ -94,4 +105,31 @@ pub async fn answer(
     let mut answer = with(status, xml.into());
     set(&mut answer, header::CONTENT_TYPE, "text/xml; charset=utf-8");
     answer
+}
+
+/// Reads a request body. Anybody can send one, so a large body is dropped when memory runs out.
+async fn read_body(body: Body, c2s: &C2s) -> Result<Vec<u8>, BodyError> {
+    let pressure = c2s.memory_pressure();
+    let mut chunks = body.into_data_stream();
+    let mut bytes = Vec::new();
+    loop {
+        let is_large = bytes.len() > CRITICAL_BODY_BYTES;
+        let chunk = tokio::select! {
+            biased;
+            () = pressure.until(MemoryPressure::is_critical), if is_large => {
+                c2s.metrics().overload.shed.of(ShedAction::LargeSender).add(1);
+                return Err(BodyError::Overloaded);
+            }
+            chunk = chunks.next() => chunk,
+        };
+        let Some(chunk) = chunk else {
+            pressure.throttle(bytes.len()).await;
+            return Ok(bytes);
+        };
+        let chunk = chunk.map_err(|_| BodyError::Invalid)?;
+        if bytes.len() + chunk.len() > c2s.bosh_request_bytes() {
+            return Err(BodyError::Invalid);
+        }
+        bytes.extend_from_slice(&chunk);
+    }
 }

@@ -13,7 +13,7 @@ use xmpp_core::sasl::TlsInfo;
 
 use super::response::text;
 use crate::admission::Permit;
-use crate::c2s::{WebClient, WebPeer};
+use crate::c2s::{ListenerRate, WebClient, WebPeer};
 
 /// The connection state that all its requests share.
 pub struct Caller {
@@ -97,7 +97,15 @@ impl Caller {
         let plain_host = self.host(headers).filter(|_| peer.tls.is_none());
         let local_origin =
             plain_host.and_then(|host| LocalOrigin::new(host.host(), host.port_u16()));
-        let client = WebClient { peer, local_origin };
+        let rate = ListenerRate {
+            bytes_per_second: self.listener.bytes_per_second,
+            burst_bytes: self.listener.burst_bytes,
+        };
+        let client = WebClient {
+            peer,
+            local_origin,
+            rate,
+        };
         let Some(origin) = headers.get(header::ORIGIN) else {
             return Ok(client);
         };

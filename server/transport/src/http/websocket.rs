@@ -13,6 +13,7 @@ use sha1::{Digest, Sha1};
 use super::Site;
 use super::caller::Caller;
 use super::response::{plain_text, text};
+use crate::overload::refuse_login;
 
 pub const PATH: &str = "/ws-xmpp";
 const GUID: &str = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
@@ -57,6 +58,12 @@ pub async fn upgrade(
         Ok(client) => client,
         Err(error) => return plain_text(StatusCode::FORBIDDEN, error.to_string()),
     };
+    if site.c2s.memory_pressure().refuses_logins() {
+        refuse_login(site.c2s.metrics());
+        let refusal = plain_text(StatusCode::SERVICE_UNAVAILABLE, "The server is overloaded");
+        let headers = [(header::RETRY_AFTER, "5"), (header::CONNECTION, "close")];
+        return (headers, refusal).into_response();
+    }
     let Some(permit) = site.c2s.admit(&client.peer) else {
         return plain_text(StatusCode::SERVICE_UNAVAILABLE, "Too many connections");
     };

@@ -20,6 +20,7 @@ use super::S2s;
 use super::connect::Security;
 use super::stream::Stream;
 use crate::listener::AcceptedConnection;
+use crate::overload::refuse_login;
 
 /// The peer of a connection that is being negotiated.
 struct IncomingPeer<'a> {
@@ -51,7 +52,13 @@ impl S2s {
             certificate: None,
             security: None,
         };
-        let negotiated = timeout_at(until, caller.negotiate(&mut xml, &mut incoming, tls)).await;
+        let negotiated = tokio::select! {
+            biased;
+            negotiated = timeout_at(until, caller.negotiate(&mut xml, &mut incoming, tls)) => negotiated,
+            () = self.router.memory_pressure().until_login_is_cut_off() => {
+                Ok(Err(refuse_login(self.router.metrics()).into()))
+            }
+        };
         let end = match (negotiated, caller.security.take()) {
             (Ok(Ok(step)), Some(security)) => {
                 return Stream::accept(&self, xml, incoming, security, step, until, permit);
@@ -146,6 +153,10 @@ impl IncomingPeer<'_> {
 
 impl Host for IncomingPeer<'_> {
     fn admit(&self, ours: &str, theirs: Option<&str>) -> Result<(), StreamError> {
+        let router = &self.s2s.router;
+        if router.memory_pressure().refuses_logins() {
+            return Err(refuse_login(router.metrics()));
+        }
         self.s2s.admit(ours, theirs)
     }
 

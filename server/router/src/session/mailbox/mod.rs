@@ -284,6 +284,11 @@ impl Session {
         self.state.lock().queue.len()
     }
 
+    /// Returns the size of the stanzas in the mailbox and in the task's send queue.
+    pub fn queued_bytes(&self) -> usize {
+        self.bounds.queued_bytes.load(Ordering::Relaxed)
+    }
+
     /// Wakes the session's task and all tasks waiting for space, after the session has ended.
     pub(super) fn wake_for_end(&self) {
         self.wake.notify_one();

@@ -18,9 +18,10 @@ use parking_lot::Mutex;
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::timeout;
 use xmpp_core::framing::Piece;
-use xmpp_core::{Element, Frame, Limits, Scanner, StreamCondition};
+use xmpp_core::{Element, Frame, Limits, Scanner, StreamCondition, StreamError};
 
 use super::{C2s, WebClient, WebPeer};
+use crate::overload::refuse_login;
 use session::{BoshSession, Request};
 
 const HTTPBIND: &str = "http://jabber.org/protocol/httpbind";
@@ -164,7 +165,16 @@ impl C2s {
     }
 
     fn begin_bosh(self: &Arc<Self>, request: Request, client: WebClient, longest: Duration) {
-        let WebClient { peer, local_origin } = client;
+        if self.memory_pressure().refuses_logins() {
+            let error = refuse_login(self.metrics());
+            self.metrics().stream_error(&error);
+            return drop(request.reply.send(terminate_with(&error)));
+        }
+        let WebClient {
+            peer,
+            local_origin,
+            rate,
+        } = client;
         let config = self.settings.load().config.clone();
         let mut all = self.bosh.by_sid.lock();
         let has_room = all.len() < config.modules.bosh.sessions as usize;
@@ -205,7 +215,15 @@ impl C2s {
             tls: peer.tls.map(|_| xmpp_core::sasl::TlsInfo::of_proxy()),
             ..peer
         };
-        self.serve_web_stream(socket, WebClient { peer, local_origin }, None);
+        self.serve_web_stream(
+            socket,
+            WebClient {
+                peer,
+                local_origin,
+                rate,
+            },
+            None,
+        );
         let c2s = self.clone();
         tokio::spawn(async move {
             session.run(requests).await;
@@ -276,6 +294,15 @@ impl Drop for Relay<'_> {
 
 pub fn terminate(condition: &str) -> String {
     format!("<body xmlns='{HTTPBIND}' type='terminate' condition='{condition}'/>")
+}
+
+/// Returns the response that ends a session with a stream error (XEP-0206 section 6).
+fn terminate_with(error: &StreamError) -> String {
+    let error = Piece::Element(&error.to_xml()).standalone().concat();
+    let error = String::from_utf8_lossy(&error);
+    format!(
+        "<body xmlns='{HTTPBIND}' type='terminate' condition='remote-stream-error'>{error}</body>"
+    )
 }
 
 fn number(body: &Element, name: &str) -> Option<u64> {

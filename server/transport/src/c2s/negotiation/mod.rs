@@ -27,10 +27,11 @@ use xmpp_core::{BareJid, Condition, Jid, StanzaError, StreamCondition, StreamErr
 
 use super::bind::{BoundSession, bind};
 use super::reader::Reader;
-use super::settings::Settings;
+use super::settings::{ListenerRate, Settings};
 use super::task::{Connection, Task};
 use super::{C2s, resume};
 use crate::admission::Permit;
+use crate::overload::refuse_login;
 use login::LoginState;
 
 pub struct Negotiator {
@@ -46,6 +47,7 @@ pub struct Negotiator {
     /// Whether TLS is in use, here or at a trusted proxy.
     is_encrypted: bool,
     local_origin: Option<LocalOrigin>,
+    rate: ListenerRate,
     /// Output that is flushed when there is no more input, so that pipelined requests cost one
     /// write.
     unsent: Vec<u8>,
@@ -110,6 +112,7 @@ impl Negotiator {
             registration: RegistrationState::default(),
             is_encrypted,
             local_origin: None,
+            rate: ListenerRate::default(),
             unsent: Vec::new(),
             to: None,
             received: 0,
@@ -124,9 +127,15 @@ impl Negotiator {
         self
     }
 
+    pub fn with_rate(mut self, rate: ListenerRate) -> Negotiator {
+        self.rate = rate;
+        self
+    }
+
     /// Runs until a session is established, the client disconnects, or the deadline passes.
     pub async fn run(mut self, until: Instant) {
         let mut stopping = self.c2s.stopping.clone();
+        let pressure = self.c2s.router.memory_pressure().clone();
         let mut until = until;
         let ended = loop {
             tokio::select! {
@@ -134,6 +143,10 @@ impl Negotiator {
                 _ = tokio::time::sleep_until(until) => {
                     self.c2s.router.metrics().limit_reached(LimitKind::UnauthenticatedSeconds);
                     self.negotiation.handle_timeout();
+                    break false;
+                }
+                () = pressure.until_login_is_cut_off() => {
+                    self.negotiation.handle_error(refuse_login(self.c2s.metrics()));
                     break false;
                 }
                 _ = stopping.wait_for(|stopping| *stopping) => {
@@ -153,6 +166,7 @@ impl Negotiator {
         if !self.handed_over {
             // End a session that the client was not informed of, or can no longer use.
             self.outcome = None;
+            self.scanner.take_rest();
             self.socket.close();
             self.socket.linger().await;
         }
@@ -170,6 +184,10 @@ impl Negotiator {
                 Progress::Continue => {}
                 Progress::Finished => return true,
                 Progress::NeedsInput => match self.scanner.next() {
+                    Ok(Some(Frame::Header(_))) if self.c2s.memory_pressure().refuses_logins() => {
+                        let error = refuse_login(self.c2s.metrics());
+                        self.negotiation.handle_error(error);
+                    }
                     Ok(Some(frame)) => {
                         if let Frame::Header(header) = &frame {
                             self.to.clone_from(&header.to);
@@ -199,15 +217,16 @@ impl Negotiator {
     }
 
     async fn feed(&mut self) {
-        let mut buffer = buffers::read_buffer();
-        let read = loop {
+        let (buffer, read) = loop {
+            let mut buffer = buffers::read_buffer();
             match self.socket.try_read(&mut buffer) {
-                Ok(read) => break read,
-                Err(e) if e.kind() == ErrorKind::WouldBlock => {}
-                Err(_) => break 0,
+                Ok(read) => break (buffer, read),
+                // A silent connection must not hold a buffer.
+                Err(e) if e.kind() == ErrorKind::WouldBlock => drop(buffer),
+                Err(_) => break (buffer, 0),
             }
             if self.socket.readable().await.is_err() {
-                break 0;
+                return self.negotiation.handle_eof();
             }
         };
         if read == 0 {
@@ -454,7 +473,7 @@ impl Negotiator {
             generation,
             lang: established.lang.as_deref().map(Arc::from),
             handled: 0,
-            bucket: TokenBucket::new(self.settings.reader.rate),
+            bucket: TokenBucket::new(self.rate.resolve(&self.settings.config)),
             _permit: self.permit.take(),
         };
         tokio::spawn(Box::new(reader).run());

@@ -1,0 +1,92 @@
+//! Determines the memory budget, and measures the memory that counts against it.
+
+use std::fs;
+use std::time::{Duration, Instant};
+
+use meerkat_config::MemoryBudget;
+
+use super::cgroup::{Cgroup, CgroupLimit};
+
+/// How often the cgroup's limit is read again. It changes when a pod is resized, for example.
+const LIMIT_LIFETIME: Duration = Duration::from_secs(1);
+
+/// A measurement, in bytes.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct Usage {
+    pub used: u64,
+    pub budget: u64,
+}
+
+impl Usage {
+    /// Returns the share of the budget that is in use, rounded down.
+    pub fn percent(self) -> u64 {
+        self.used * 100 / self.budget.max(1)
+    }
+
+    /// Returns `percent` of the budget.
+    pub fn bytes_at(self, percent: u64) -> u64 {
+        self.budget / 100 * percent
+    }
+}
+
+/// Follows the setting and the cgroup's limit.
+#[derive(Default)]
+pub struct BudgetSource {
+    /// The content of /proc/self/cgroup, and the cgroup that it names.
+    membership: String,
+    cgroup: Option<Cgroup>,
+    limit: Option<CgroupLimit>,
+    limit_read: Option<Instant>,
+    /// The budget that was last logged.
+    logged: Option<u64>,
+}
+
+impl BudgetSource {
+    /// Returns the current usage, or `None` if there is no budget.
+    pub fn measure(&mut self, setting: MemoryBudget) -> Option<Usage> {
+        let (budget, used, source) = match setting {
+            MemoryBudget::None => return None,
+            MemoryBudget::Bytes(bytes) => (bytes, resident_bytes()?, "limits.memory_bytes"),
+            MemoryBudget::Auto => {
+                let limit = self.cgroup_limit()?;
+                // Sandboxes such as gVisor show a limit, but no statistics.
+                let used = limit.unreclaimable_bytes().or_else(resident_bytes)?;
+                (limit.bytes, used, "cgroup")
+            }
+        };
+        if self.logged.replace(budget) != Some(budget) {
+            tracing::info!(budget, source, "enforcing a memory budget");
+        }
+        Some(Usage { used, budget })
+    }
+
+    fn cgroup_limit(&mut self) -> Option<&CgroupLimit> {
+        if self
+            .limit_read
+            .is_none_or(|at| at.elapsed() >= LIMIT_LIFETIME)
+        {
+            self.limit_read = Some(Instant::now());
+            self.read_limit();
+        }
+        self.limit.as_ref()
+    }
+
+    /// Keeps the previous limit if /proc cannot be read, as when no file descriptor is left.
+    fn read_limit(&mut self) -> Option<()> {
+        let membership = fs::read_to_string("/proc/self/cgroup").ok()?;
+        if membership != self.membership {
+            let mounts = fs::read("/proc/self/mountinfo").ok()?;
+            self.cgroup = Cgroup::locate(&membership, &String::from_utf8_lossy(&mounts));
+            self.membership = membership;
+        }
+        self.limit = self.cgroup.as_ref().and_then(Cgroup::lowest_limit);
+        Some(())
+    }
+}
+
+/// Returns the resident set size of this process.
+fn resident_bytes() -> Option<u64> {
+    let statm = fs::read_to_string("/proc/self/statm").ok()?;
+    let pages: u64 = statm.split(' ').nth(1)?.parse().ok()?;
+    Some(pages * rustix::param::page_size() as u64)
+}

@@ -1,0 +1,230 @@
+//! Reads the memory limit and usage of the process's control group, in version 1 or 2.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+/// Version 1 shows "no limit" as a number just below 2^63.
+const UNLIMITED: u64 = 1 << 62;
+/// The entries of `memory.stat` that the kernel cannot reclaim without swap. The page cache is not
+/// among them. Version 1 does not charge socket buffers against the limit.
+const UNRECLAIMABLE_V1: &[&str] = &["total_rss", "total_shmem"];
+const UNRECLAIMABLE_V2: &[&str] = &[
+    "anon",
+    "shmem",
+    "sock",
+    "kernel_stack",
+    "pagetables",
+    "percpu",
+    "vmalloc",
+    "slab_unreclaimable",
+];
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Version {
+    V1,
+    V2,
+}
+
+/// The process's group in the hierarchy that has the memory controller.
+#[derive(Debug)]
+pub struct Cgroup {
+    version: Version,
+    /// The highest group that is visible, which in a container is the container's own.
+    mount_point: PathBuf,
+    directory: PathBuf,
+}
+
+/// A memory limit, and the group to which it applies.
+#[derive(Debug)]
+pub struct CgroupLimit {
+    pub bytes: u64,
+    version: Version,
+    directory: PathBuf,
+}
+
+impl Cgroup {
+    /// Finds the group, given the contents of /proc/self/cgroup and /proc/self/mountinfo.
+    pub fn locate(membership: &str, mounts: &str) -> Option<Cgroup> {
+        let has_memory = |list: &str| list.split(',').any(|name| name == "memory");
+        let path_where = |is_wanted: &dyn Fn(&str) -> bool| {
+            membership.lines().find_map(|line| {
+                let (controllers, path) = line.split_once(':')?.1.split_once(':')?;
+                is_wanted(controllers).then_some(Path::new(path))
+            })
+        };
+        // A system with both versions has each controller in only one of them.
+        let (version, path) = match path_where(&has_memory) {
+            Some(path) => (Version::V1, path),
+            None => (Version::V2, path_where(&str::is_empty)?),
+        };
+        mounts.lines().find_map(|line| {
+            // proc_pid_mountinfo(5).
+            let (mount, filesystem) = line.split_once(" - ")?;
+            let mut mount = mount.split(' ').skip(3).map(unescape);
+            let (root, mount_point) = (mount.next()?, PathBuf::from(mount.next()?));
+            let mut filesystem = filesystem.split(' ');
+            let (kind, options) = (filesystem.next()?, filesystem.nth(1)?);
+            let is_hierarchy = match version {
+                Version::V1 => kind == "cgroup" && has_memory(options),
+                Version::V2 => kind == "cgroup2",
+            };
+            let below = path.strip_prefix(root).ok().filter(|_| is_hierarchy)?;
+            Some(Cgroup {
+                version,
+                directory: mount_point.join(below),
+                mount_point,
+            })
+        })
+    }
+
+    /// Returns the lowest limit of the group and its ancestors. Among equal limits it returns the
+    /// outermost, whose usage includes that of the others.
+    pub fn lowest_limit(&self) -> Option<CgroupLimit> {
+        let files: &[&str] = match self.version {
+            Version::V1 => &["memory.limit_in_bytes"],
+            // Above `memory.high` the kernel throttles the process until it is useless.
+            Version::V2 => &["memory.max", "memory.high"],
+        };
+        let mut limits = Vec::new();
+        if self.version == Version::V1 {
+            // This includes the ancestors that a container cannot see.
+            let inherited = sum_of_stat(&self.directory, &["hierarchical_memory_limit"]);
+            limits.extend(inherited.map(|bytes| (bytes, self.directory.as_path())));
+        }
+        let visible = |group: &&Path| group.starts_with(&self.mount_point);
+        for group in self.directory.ancestors().take_while(visible) {
+            let own = files.iter().filter_map(|file| number(&group.join(file)));
+            limits.extend(own.map(|bytes| (bytes, group)));
+        }
+        let (bytes, directory) = limits.into_iter().rev().min_by_key(|(bytes, _)| *bytes)?;
+        (bytes < UNLIMITED).then(|| CgroupLimit {
+            bytes,
+            version: self.version,
+            directory: directory.to_owned(),
+        })
+    }
+}
+
+impl CgroupLimit {
+    /// Returns the memory of all processes in the limited group that the kernel can free only by
+    /// killing one of them.
+    pub fn unreclaimable_bytes(&self) -> Option<u64> {
+        match self.version {
+            Version::V1 => {
+                let kernel = number(&self.directory.join("memory.kmem.usage_in_bytes"));
+                Some(sum_of_stat(&self.directory, UNRECLAIMABLE_V1)? + kernel.unwrap_or(0))
+            }
+            Version::V2 => sum_of_stat(&self.directory, UNRECLAIMABLE_V2),
+        }
+    }
+}
+
+/// Reads a file that holds one number. Returns `None` for version 2's `max`.
+fn number(file: &Path) -> Option<u64> {
+    fs::read_to_string(file).ok()?.trim().parse().ok()
+}
+
+/// Adds up entries of a group's `memory.stat`. Returns `None` if it has none of them.
+fn sum_of_stat(group: &Path, names: &[&str]) -> Option<u64> {
+    let stat = fs::read_to_string(group.join("memory.stat")).ok()?;
+    let entries = stat.lines().filter_map(|line| line.split_once(' '));
+    entries
+        .filter(|(name, _)| names.contains(name))
+        .filter_map(|(_, value)| value.parse().ok())
+        .reduce(u64::saturating_add)
+}
+
+/// Decodes a path of /proc/self/mountinfo. The names of systemd's units can contain backslashes.
+fn unescape(path: &str) -> String {
+    path.replace("\\040", " ").replace("\\134", "\\")
+}
+
+#[cfg(test)]
+mod tests {
+    use tempfile::TempDir;
+
+    use super::*;
+
+    const V1_UNLIMITED: &str = "9223372036854771712\n";
+
+    /// Returns the limit and the usage that a process sees in a hierarchy with these files. `mount`
+    /// has the root of the mount, and the end of its line in mountinfo.
+    fn read(membership: &str, mount: (&str, &str), files: &[(&str, &str)]) -> Option<(u64, u64)> {
+        let directory = TempDir::new().unwrap();
+        for (name, content) in files {
+            let file = directory.path().join(name);
+            fs::create_dir_all(file.parent().unwrap()).unwrap();
+            fs::write(file, content).unwrap();
+        }
+        let mounts = format!(
+            "20 1 8:1 / / rw shared:1 - ext4 /dev/sda1 rw\n\
+             29 20 0:25 / /nowhere rw - cgroup cgroup rw,cpu,cpuacct\n\
+             30 20 0:26 {} {} rw,nosuid shared:4 - {}\n",
+            mount.0,
+            directory.path().display(),
+            mount.1
+        );
+        let limit = Cgroup::locate(membership, &mounts)?.lowest_limit()?;
+        Some((limit.bytes, limit.unreclaimable_bytes()?))
+    }
+
+    const V2: (&str, &str) = ("/", "cgroup2 cgroup2 rw,nsdelegate");
+
+    #[test]
+    fn version_2_counts_sockets_but_not_the_page_cache() {
+        let stat =
+            "anon 100\nfile 5000\nsock 20\nshmem 3\nslab_reclaimable 700\nslab_unreclaimable 4\n";
+        let files = [
+            ("memory.max", "1000\n"),
+            ("memory.high", "max\n"),
+            ("memory.stat", stat),
+        ];
+        assert_eq!(read("0::/\n", V2, &files), Some((1000, 127)));
+    }
+
+    #[test]
+    fn the_lowest_limit_applies_with_the_usage_of_its_group() {
+        let membership = "0::/a.slice/meerkat.service\n";
+        let with_high = |high| {
+            let files = [
+                ("a.slice/memory.max", "2000\n"),
+                ("a.slice/memory.stat", "anon 900\n"),
+                ("a.slice/meerkat.service/memory.max", "3000\n"),
+                ("a.slice/meerkat.service/memory.high", high),
+                ("a.slice/meerkat.service/memory.stat", "anon 100\n"),
+            ];
+            read(membership, V2, &files)
+        };
+        assert_eq!(with_high("max\n"), Some((2000, 900)));
+        assert_eq!(with_high("2000\n"), Some((2000, 900)));
+        assert_eq!(with_high("1500\n"), Some((1500, 100)));
+    }
+
+    #[test]
+    fn a_version_1_container_sees_its_group_at_the_mount_point() {
+        let membership = "5:cpu,cpuacct:/other\n4:memory:/docker/a\\x2db\n0::/other\n";
+        let mount = ("/docker/a\\134x2db", "cgroup cgroup rw,memory");
+        let stat = "rss 1\nhierarchical_memory_limit 1000\ntotal_cache 800\ntotal_rss 100\n";
+        for own_limit in ["1000\n", V1_UNLIMITED] {
+            let files = [
+                ("memory.limit_in_bytes", own_limit),
+                ("memory.kmem.usage_in_bytes", "20\n"),
+                ("memory.stat", stat),
+            ];
+            assert_eq!(read(membership, mount, &files), Some((1000, 120)));
+        }
+    }
+
+    #[test]
+    fn a_group_without_a_limit_gives_no_budget() {
+        let files = [("memory.max", "max\n"), ("memory.stat", "anon 1\n")];
+        assert_eq!(read("0::/\n", V2, &files), None);
+        let files = [
+            ("memory.limit_in_bytes", V1_UNLIMITED),
+            ("memory.stat", "total_rss 1\n"),
+        ];
+        let mount = ("/", "cgroup cgroup rw,memory");
+        assert_eq!(read("4:memory:/\n", mount, &files), None);
+        assert_eq!(read("", V2, &[]), None);
+    }
+}

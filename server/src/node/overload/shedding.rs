@@ -1,0 +1,195 @@
+//! Frees memory: drops caches, and ends hibernating sessions and those that hold the most data.
+//!
+//! A session ends here as it does for any other cause, so its unacknowledged messages are kept
+//! (delivery: session-end).
+
+use std::cmp::Reverse;
+use std::collections::HashSet;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use meerkat_base::memory_pressure::OverloadStage;
+use meerkat_config::Save;
+use meerkat_router::session::{End, Session};
+use meerkat_telemetry::overload::ShedAction;
+
+use super::budget::Usage;
+use super::{Node, stages};
+
+/// How often caches are dropped while the stage stays the same, and at most when it rises.
+const CACHE_INTERVAL: Duration = Duration::from_secs(60);
+const MIN_CACHE_INTERVAL: Duration = Duration::from_secs(1);
+/// The time that ended sessions get to free their memory before more are chosen.
+const ROUND_INTERVAL: Duration = Duration::from_millis(100);
+/// The pause after a round that ended no session, outside the critical stage.
+const IDLE_ROUND_INTERVAL: Duration = Duration::from_secs(1);
+/// The most sessions of one kind that a round ends. Ending a session briefly takes more memory.
+const MAX_ENDED_PER_ROUND: usize = 1_000;
+/// The memory of a session that holds no data.
+const IDLE_SESSION_BYTES: usize = 3 << 10;
+/// A connected session that holds less is never ended.
+const MIN_HELD_BYTES: usize = 8 << 10;
+/// Below the critical stage, a connected session is ended only if it has held this much for this
+/// long while logins were refused.
+const PERSISTENT_BYTES: usize = 32 << 10;
+const PERSISTENT_FOR: Duration = Duration::from_secs(3);
+
+/// Decides when to shed, and what.
+#[derive(Default)]
+pub struct Shedder {
+    stage: OverloadStage,
+    caches_dropped: Option<Instant>,
+    next_round: Option<Instant>,
+    /// The sessions that have held [`PERSISTENT_BYTES`] in every round since the given time.
+    watched: Option<(Instant, HashSet<u64>)>,
+}
+
+/// A session, and the bytes that it held when the round began.
+struct Holder {
+    session: Arc<Session>,
+    output: usize,
+    input: usize,
+}
+
+impl Shedder {
+    /// Sheds the load that is due in `stage`.
+    pub fn shed(&mut self, node: &Node, stage: OverloadStage, usage: Usage, now: Instant) {
+        let has_risen = stage > std::mem::replace(&mut self.stage, stage);
+        let interval = if has_risen {
+            MIN_CACHE_INTERVAL
+        } else {
+            CACHE_INTERVAL
+        };
+        if stage >= OverloadStage::Caches
+            && self.caches_dropped.is_none_or(|at| now - at >= interval)
+        {
+            self.caches_dropped = Some(now);
+            drop_caches(node);
+        }
+        if stage < OverloadStage::Logins {
+            self.watched = None;
+        }
+        let is_due = has_risen || self.next_round.is_none_or(|at| at <= now);
+        if stage >= OverloadStage::Hibernating && is_due {
+            let ended = self.end_sessions(node, usage, now);
+            let pause = if ended > 0 || stage == OverloadStage::Critical {
+                ROUND_INTERVAL
+            } else {
+                IDLE_ROUND_INTERVAL
+            };
+            self.next_round = Some(now + pause);
+        }
+    }
+
+    /// Ends enough sessions to get back to the first threshold, as far as the stage allows. Returns
+    /// their number.
+    fn end_sessions(&mut self, node: &Node, usage: Usage, now: Instant) -> usize {
+        let target = usage.bytes_at(stages::threshold(OverloadStage::Caches));
+        let mut excess = usage.used.saturating_sub(target) as usize;
+        let mut hibernating = Vec::new();
+        let mut connected = Vec::new();
+        for holder in holders(node) {
+            let is_hibernating = holder.session.control.is_hibernating();
+            if !is_hibernating && holder.bytes() < MIN_HELD_BYTES {
+                continue;
+            }
+            if holder.session.ended().is_some() {
+                excess = excess.saturating_sub(holder.bytes());
+            } else if is_hibernating {
+                hibernating.push(holder);
+            } else {
+                connected.push(holder);
+            }
+        }
+        match self.stage {
+            OverloadStage::Critical => {}
+            OverloadStage::Logins => connected = self.persistent(connected, usage, now),
+            _ => connected.clear(),
+        }
+        let hibernating = end_largest(node, hibernating, &mut excess);
+        let connected = end_largest(node, connected, &mut excess);
+        if hibernating + connected > 0 {
+            tracing::warn!(hibernating, connected, "ended sessions to free memory");
+        }
+        hibernating + connected
+    }
+
+    /// Returns the holders that keep logins refused without driving usage any higher. Returns none
+    /// if ending all of them would hardly help.
+    fn persistent(&mut self, mut holders: Vec<Holder>, usage: Usage, now: Instant) -> Vec<Holder> {
+        let (since, earlier) = self.watched.take().unzip();
+        holders.retain(|holder| {
+            let is_watched = |ids: &HashSet<u64>| ids.contains(&holder.session.id.number);
+            holder.bytes() >= PERSISTENT_BYTES && earlier.as_ref().is_none_or(is_watched)
+        });
+        let since = since.unwrap_or(now);
+        if now - since < PERSISTENT_FOR {
+            let ids = holders.iter().map(|holder| holder.session.id.number);
+            self.watched = Some((since, ids.collect()));
+            return Vec::new();
+        }
+        let held: usize = holders.iter().map(Holder::bytes).sum();
+        if (held as u64) < usage.bytes_at(1) {
+            holders.clear();
+        }
+        holders
+    }
+}
+
+impl Holder {
+    fn bytes(&self) -> usize {
+        self.output + self.input
+    }
+}
+
+fn drop_caches(node: &Node) {
+    node.router.accounts().invalidate_all();
+    node.pubsub.free_cache_memory();
+    if let Some(cold) = &node.cold {
+        cold.free_cache_memory();
+    }
+    node.metrics.overload.shed.of(ShedAction::Caches).add(1);
+}
+
+/// Returns the sessions that may be ended. While the store is down, this excludes those that may
+/// hold the only copy of a message (delivery: save-mode).
+fn holders(node: &Node) -> impl Iterator<Item = Holder> {
+    let config = node.config();
+    let can_save = node.store_condition.is_good();
+    let sessions = node.router.sessions().all().into_iter();
+    sessions
+        .filter(move |session| can_save || config.save(session.jid.domain()) == Save::Always)
+        .map(|session| Holder {
+            output: session.queued_bytes() + session.held.output(),
+            input: session.held.input(),
+            session,
+        })
+}
+
+/// Ends sessions until their memory covers `excess`: the largest first, and among those of about
+/// the same size, the one that has been silent longest. Returns their number.
+fn end_largest(node: &Node, mut holders: Vec<Holder>, excess: &mut usize) -> usize {
+    holders.sort_by_cached_key(|holder| {
+        let size = holder.bytes() / MIN_HELD_BYTES;
+        (Reverse(size), holder.session.last_activity())
+    });
+    let mut ended = 0;
+    for holder in holders.iter().take(MAX_ENDED_PER_ROUND) {
+        if *excess == 0 {
+            break;
+        }
+        *excess = excess.saturating_sub(holder.bytes() + IDLE_SESSION_BYTES);
+        let action = if holder.session.control.is_hibernating() {
+            ShedAction::Hibernating
+        } else if holder.input > holder.output {
+            ShedAction::LargeSender
+        } else {
+            ShedAction::SlowReader
+        };
+        if holder.session.end(End::Overloaded) {
+            node.metrics.overload.shed.of(action).add(1);
+            ended += 1;
+        }
+    }
+    ended
+}
