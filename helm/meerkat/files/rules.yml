@@ -73,12 +73,22 @@ groups:
       - alert: CapacityReached
         expr: >-
           sum by (namespace, job, instance, bound) (increase(meerkat_refusals_total{
-          bound=~"connections|max_connections|open_files|hashing_queue|waiting_writes|waiting_bytes"}[5m])) > 0
+          bound=~"connections|max_connections|memory_bytes|open_files|hashing_queue|waiting_writes|waiting_bytes"}[5m])) > 0
         for: 5m
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} refuses clients: {{ $labels.bound }} is reached"
           runbook_url: docs/operate/runbooks.md#capacityreached
+      # An overload can begin and end between two scrapes, so the counter is checked too.
+      - alert: MemoryPressure
+        expr: >-
+          max by (namespace, job, instance) (meerkat_overload_stage) > 0
+          or sum by (namespace, job, instance) (increase(meerkat_overload_shed_total[10m])) > 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} sheds load to stay within its memory budget"
+          runbook_url: docs/operate/runbooks.md#memorypressure
       - alert: OpenFilesHigh
         expr: process_open_fds{job=~".*meerkat.*"} / process_max_fds > 0.8
         for: 5m

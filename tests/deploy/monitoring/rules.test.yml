@@ -134,6 +134,34 @@ tests:
               summary: "a has 81% of its open-file limit in use"
               runbook_url: docs/operate/runbooks.md#openfileshigh
 
+  - name: lasting memory pressure and an overload between two scrapes both alert
+    interval: 1m
+    input_series:
+      - { series: 'meerkat_overload_stage{job="meerkat",instance="a"}', values: "0 0 1x20" }
+      - { series: 'meerkat_overload_stage{job="meerkat",instance="b"}', values: "0x22" }
+      - { series: 'meerkat_overload_shed_total{job="meerkat",instance="b",action="slow_reader"}', values: "0 0 40x20" }
+      - { series: 'meerkat_overload_stage{job="meerkat",instance="c"}', values: "0x22" }
+      - { series: 'meerkat_overload_shed_total{job="meerkat",instance="c",action="slow_reader"}', values: "7x22" }
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: MemoryPressure
+        exp_alerts:
+          - exp_labels: { severity: warning, job: meerkat, instance: a }
+            exp_annotations:
+              summary: "a sheds load to stay within its memory budget"
+              runbook_url: docs/operate/runbooks.md#memorypressure
+          - exp_labels: { severity: warning, job: meerkat, instance: b }
+            exp_annotations:
+              summary: "b sheds load to stay within its memory budget"
+              runbook_url: docs/operate/runbooks.md#memorypressure
+      - eval_time: 20m
+        alertname: MemoryPressure
+        exp_alerts:
+          - exp_labels: { severity: warning, job: meerkat, instance: a }
+            exp_annotations:
+              summary: "a sheds load to stay within its memory budget"
+              runbook_url: docs/operate/runbooks.md#memorypressure
+
   - name: a full disk is told at once, a database that was away for a moment is not
     interval: 1m
     input_series:
