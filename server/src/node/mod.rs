@@ -334,6 +334,7 @@ impl Node {
         if let Some(events) = &self.events {
             events.stop().await;
         }
+        self.router.peers().announce_stop().await;
         self.membership.stop().await;
         self.router.store().close().await;
         self.router.tracer().stop().await;

@@ -195,6 +195,25 @@ pub trait OfflineQueue: Send + Sync {
         after: MessageId,
         limit: usize,
     ) -> StoreFut<'a, Vec<StoredMessage>>;
+    /// Returns the ids of the first `limit` messages in each of these queues, omitting the empty
+    /// ones. It may include messages that were just acknowledged. A shared store first waits for
+    /// the saves in progress on all nodes, and reads many queues per statement.
+    fn queued_ids<'a>(
+        &'a self,
+        owners: &'a [AccountNumber],
+        limit: usize,
+    ) -> StoreFut<'a, Vec<(AccountNumber, Vec<MessageId>)>> {
+        Box::pin(async move {
+            let mut queues = Vec::new();
+            for owner in owners {
+                let page = self.waiting(*owner, MessageId(0), limit).await?;
+                if !page.is_empty() {
+                    queues.push((*owner, page.iter().map(|message| message.id).collect()));
+                }
+            }
+            Ok(queues)
+        })
+    }
     /// Returns the length of the owner's queue. After the first call for an owner, the count comes
     /// from memory, so it is cheap enough to call for every message to an offline account.
     fn count_queued<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, u64>;
@@ -352,6 +371,15 @@ pub trait Store:
     /// commit.
     fn commit_delay(&self) -> Duration {
         Duration::ZERO
+    }
+    /// Returns the next accounts after `after` that may be due a push notification for a queued
+    /// message. A store may omit those whose messages are all notified, or older than `max_age`.
+    fn push_candidates<'a>(
+        &'a self,
+        after: AccountNumber,
+        _max_age: Millis,
+    ) -> StoreFut<'a, push::PushCandidates> {
+        Box::pin(push::candidates_one_by_one(self, after))
     }
     /// Checks whether the store is writable, for `/readyz` and the operator. The error gives the
     /// reason if it is not.

@@ -11,10 +11,23 @@ use crate::{AccountNumber, MessageId, Store, StoreError};
 
 /// The collection that stores the [`PushRecord`].
 pub const COLLECTION: &str = "push";
-const KEY: &str = "registrations";
+/// The key of the [`PushRecord`] in its collection.
+pub const KEY: &str = "registrations";
 /// The collection of extensions. It is separate because a node of an earlier release drops unknown
 /// fields when it rewrites the registrations.
 const EXTENSIONS: &str = "push-extensions";
+
+/// The accounts per page of a store that reads them one by one.
+const CANDIDATE_PAGE: usize = 100;
+
+/// One page of [`Store::push_candidates`].
+#[derive(Default)]
+pub struct PushCandidates {
+    /// The accounts. Empty if none of those examined for this page is a candidate.
+    pub accounts: Vec<BareJid>,
+    /// The account after which the next page starts, or `None` at the end.
+    pub next: Option<AccountNumber>,
+}
 
 /// The push notification state of an account.
 #[derive(Default, Serialize, Deserialize)]
@@ -244,4 +257,20 @@ impl PushRecord {
                 .retain(|known| Some(&known.node) != gone.node.as_ref());
         }
     }
+}
+
+/// Returns the next accounts that have both a push registration and a queued message.
+pub(crate) async fn candidates_one_by_one<S: Store + ?Sized>(
+    store: &S,
+    after: AccountNumber,
+) -> Result<PushCandidates, StoreError> {
+    let page = store.owners(COLLECTION, after, CANDIDATE_PAGE).await?;
+    let next = page.last().map(|(owner, _)| *owner);
+    let mut accounts = Vec::new();
+    for (owner, jid) in page {
+        if store.count_queued(owner).await? > 0 {
+            accounts.push(jid);
+        }
+    }
+    Ok(PushCandidates { accounts, next })
 }

@@ -4,6 +4,7 @@
 mod backup;
 mod collector;
 mod cookie;
+mod departures;
 mod directories;
 mod failover;
 mod joining;

@@ -64,6 +64,7 @@ SLOW_TESTS = {
                          "aws_credentials::every_source_signs_requests_that_s3_accepts",
                          "overload::flood::ten_times_the_load_that_fits", "overload::flood::many_senders_of_large_stanzas"],
     "tests/cluster": ["backup::another_identity_is_final_only_when_no_other_node_is_joining",
+                      "departures::statements::statements_do_not_grow_with_sessions",
                       "directories::separate_directories_are_reported",
                       "joining::unresolvable_address_is_reported_on_both_nodes",
                       "lost_disks::survivor_of_two_nodes_accepts_logins_again",

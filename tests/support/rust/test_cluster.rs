@@ -15,7 +15,9 @@ use server::node::ClusterParts;
 const TIMEOUT: Duration = Duration::from_secs(20);
 
 pub struct TestCluster {
-    network: MemoryNetwork,
+    pub network: MemoryNetwork,
+    /// The newest cluster version that the members started from now on can read.
+    pub reads: u8,
     members: Vec<Arc<Member>>,
     /// Keeps the receivers alive: the network holds only weak references to them.
     arrivals: Vec<Arc<PeerReceiver>>,
@@ -25,6 +27,7 @@ impl Default for TestCluster {
     fn default() -> TestCluster {
         TestCluster {
             network: MemoryNetwork::new(1, NetworkConditions::reliable()),
+            reads: cluster::wire::READS,
             members: Vec::new(),
             arrivals: Vec::new(),
         }
@@ -48,7 +51,7 @@ impl TestCluster {
             settings: Settings::default(),
             seed: u64::from(id.0),
             start: 1_000_000,
-            table: Arc::new(SessionTable::seeded(1)),
+            table: Arc::new(SessionTable::seeded(1).reading(self.reads)),
             events: on_server_runtime(arrivals.clone()),
         };
         let member = Arc::new(
@@ -69,6 +72,13 @@ impl TestCluster {
         self.members.push(member.clone());
         self.arrivals.push(arrivals.clone());
         Ok(ClusterParts::of(member, arrivals))
+    }
+
+    /// Disconnects and stops a member, as the end of its process does. Members are indexed from 0.
+    pub async fn kill(&self, index: usize) {
+        let member = &self.members[index];
+        self.network.kill(member.this_node().0);
+        member.stop().await;
     }
 
     /// Waits until every member sees the full membership.

@@ -32,6 +32,7 @@ mod outbox_shards;
 mod partitions;
 mod pool;
 mod primary;
+mod queue_scans;
 mod read;
 mod replication;
 mod rooms;
@@ -286,6 +287,14 @@ impl Store for Postgres {
                 probed => probed,
             }
         })
+    }
+
+    fn push_candidates<'a>(
+        &'a self,
+        after: AccountNumber,
+        max_age: Millis,
+    ) -> StoreFut<'a, push::PushCandidates> {
+        Box::pin(self.read_push_candidates(after, max_age))
     }
 
     fn health<'a>(&'a self) -> StoreFut<'a, ()> {

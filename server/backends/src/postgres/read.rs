@@ -239,6 +239,14 @@ impl OfflineQueue for Postgres {
         })
     }
 
+    fn queued_ids<'a>(
+        &'a self,
+        owners: &'a [AccountNumber],
+        limit: usize,
+    ) -> StoreFut<'a, Vec<(AccountNumber, Vec<MessageId>)>> {
+        Box::pin(self.read_queued_ids(owners, limit))
+    }
+
     fn count_queued<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, u64> {
         Box::pin(async move {
             let mut count = 0;

@@ -188,6 +188,10 @@ impl PendingNotifications {
             });
     }
 
+    pub(super) fn accounts(&self) -> Vec<BareJid> {
+        self.by_account.lock().keys().cloned().collect()
+    }
+
     pub(super) fn has(&self, account: &BareJid, registration: u64) -> bool {
         find(&mut self.by_account.lock(), account, registration).is_some()
     }

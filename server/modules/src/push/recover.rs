@@ -1,57 +1,159 @@
-//! Recovers notifications that were lost with a node or dropped on overflow, by scanning the
-//! offline queues once.
+//! Recovers notifications that were lost with a node or dropped on overflow, from the offline
+//! queues.
+//!
+//! A node that stops in an orderly way hands over its accounts with pending notifications. After a
+//! crash any account may be affected, and the node that has been up the longest scans them all.
 
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
+use cluster::NodeId;
 use meerkat_base::time::Millis;
 use meerkat_router::Router;
-use meerkat_storage::push::{COLLECTION, PushRecord};
+use meerkat_storage::push::PushRecord;
 use meerkat_storage::{AccountNumber, StoreError};
+use parking_lot::Mutex;
 use tokio::sync::Notify;
-use tokio::time::sleep;
+use tokio::time::{Instant, sleep};
 use xmpp_core::{BareJid, Stanza};
 
-use super::Push;
 use super::summary::{Notification, Priority};
+use super::{MAX_CONCURRENT_LOOKUPS, Push};
 
 /// Older messages do not trigger a notification.
 const RECENT: Millis = 3_600_000;
-/// Number of accounts, and of messages per account, read at a time.
+/// Number of messages per account read at a time.
 const PAGE: usize = 100;
-/// Time for devices to reconnect on their own, and for nodes to agree on owner nodes.
+/// Time for devices to reconnect on their own, and for nodes to agree on which of them are up.
 const SETTLE_DELAY: Duration = Duration::from_secs(2);
 const RETRY_DELAY: Duration = Duration::from_secs(60);
+/// The first cluster version in which one node scans for all. Earlier releases scan only the
+/// accounts for which they are the owner node.
+const SINGLE_SCAN_VERSION: u8 = 4;
+/// How long a node that left a scan to another one takes it over if that one stops.
+const TAKEOVER_PERIOD: Duration = Duration::from_secs(60);
+/// Maximum accounts that have been handed over and are not recovered yet.
+const MAX_HANDED_OVER: usize = 65_536;
 
-/// Triggers a scan of the offline queues for lost notifications.
+/// The requests to look for lost notifications.
 #[derive(Default)]
 pub struct Recovery {
     requested: Notify,
-    /// If set, this node scans all accounts, not only those for which it is the owner node.
-    has_overflowed: AtomicBool,
+    state: Mutex<RecoveryState>,
+}
+
+#[derive(Default)]
+struct RecoveryState {
+    requested: Work,
+    is_working: bool,
+    /// The time of the last crash, unless this node has scanned for it.
+    last_crash: Option<Instant>,
+    /// This node has listed its own unfinished work, and can accept no more.
+    is_stopping: bool,
+}
+
+#[derive(Default)]
+struct Work {
+    /// A node has crashed, or this one has started.
+    after_crash: bool,
+    /// This node has dropped notifications, so it scans whether or not it is its turn.
+    has_overflowed: bool,
+    handed_over: Vec<BareJid>,
+}
+
+/// The accounts that a node scans.
+#[derive(Clone, Copy)]
+enum Scope {
+    All,
+    Owned,
 }
 
 impl Recovery {
-    /// Schedules a scan of the accounts that this node owns, after another node has failed.
-    pub fn after_node_down(&self) {
-        self.requested.notify_one();
+    /// Schedules a scan after another node has crashed.
+    pub(super) fn after_crash(&self) {
+        self.request(|state| {
+            state.requested.after_crash = true;
+            state.last_crash = Some(Instant::now());
+        });
+    }
+
+    /// Reconsiders a recent crash after another node has left. That node may have been the one to
+    /// scan, and may have stopped before it learned of the crash.
+    pub(super) fn after_node_down(&self) {
+        let last_crash = self.state.lock().last_crash;
+        if last_crash.is_some_and(|time| time.elapsed() < TAKEOVER_PERIOD) {
+            self.request(|state| state.requested.after_crash = true);
+        }
     }
 
     pub(super) fn after_overflow(&self) {
-        self.has_overflowed.store(true, Ordering::Relaxed);
+        self.request(|state| state.requested.has_overflowed = true);
+    }
+
+    /// Schedules the recovery of a stopping node's accounts. Returns `false` if they are refused.
+    pub(super) fn take_over(&self, accounts: &[BareJid]) -> bool {
+        self.request(|state| {
+            let handed_over = &mut state.requested.handed_over;
+            let is_accepted =
+                !state.is_stopping && handed_over.len() + accounts.len() <= MAX_HANDED_OVER;
+            if is_accepted {
+                handed_over.extend_from_slice(accounts);
+            }
+            is_accepted
+        })
+    }
+
+    fn request<T>(&self, change: impl FnOnce(&mut RecoveryState) -> T) -> T {
+        let result = change(&mut self.state.lock());
         self.requested.notify_one();
+        result
+    }
+
+    fn begin_work(&self) -> Work {
+        let mut state = self.state.lock();
+        state.is_working = true;
+        std::mem::take(&mut state.requested)
+    }
+
+    /// Returns the accounts to scan, if it is this node's turn.
+    fn claim_scan(&self, work: &Work, router: &Router) -> Option<Scope> {
+        if work.has_overflowed {
+            return Some(Scope::All);
+        }
+        if !work.after_crash {
+            return None;
+        }
+        if router.cluster().version() < SINGLE_SCAN_VERSION {
+            return Some(Scope::Owned);
+        }
+        is_longest_up(router).then(|| {
+            self.state.lock().last_crash = None;
+            Scope::All
+        })
     }
 }
 
+/// Returns whether no other node has been up for longer than this one. That node has seen every
+/// crash that the others have seen, and stays the longest up until it leaves.
+fn is_longest_up(router: &Router) -> bool {
+    let cluster = router.cluster();
+    let boot = |node: &&NodeId| cluster.node(**node).map(|record| record.boot);
+    let nodes = cluster.nodes();
+    let longest_up = nodes.iter().min_by_key(boot);
+    longest_up.is_none_or(|node| *node == router.node())
+}
+
 impl Push {
-    /// Runs a scan at startup and whenever one is requested. Never returns.
+    /// Recovers notifications at startup and whenever that is requested. Never returns.
     pub async fn recover(self: Arc<Self>, router: Arc<Router>) {
+        let recovery = &self.recovery;
+        recovery.after_crash();
         loop {
-            let is_for_all = self.recovery.has_overflowed.swap(false, Ordering::Relaxed);
+            recovery.requested.notified().await;
+            let work = recovery.begin_work();
             // Newer messages are handled by a live node.
             let until = router.now();
-            sleep(if is_for_all {
+            sleep(if work.has_overflowed {
                 RETRY_DELAY
             } else {
                 SETTLE_DELAY
@@ -60,35 +162,54 @@ impl Push {
             while !router.cluster().hears_leader() {
                 sleep(SETTLE_DELAY).await;
             }
-            while let Err(error) = self.recover_all(is_for_all, until, &router).await {
+            let scope = recovery.claim_scan(&work, &router);
+            while let Err(error) = self.recover_all(&work, scope, until, &router).await {
                 tracing::debug!(%error, "failed to recover missed push notifications; retrying");
                 sleep(RETRY_DELAY).await;
             }
-            self.recovery.requested.notified().await;
+            recovery.state.lock().is_working = false;
         }
+    }
+
+    /// Returns the accounts whose notifications this node has not sent, because it is stopping.
+    /// Returns `None` if only a scan can find them.
+    pub(super) fn hand_over(&self) -> Option<Vec<BareJid>> {
+        let is_looking_up = self.lookups.available_permits() < MAX_CONCURRENT_LOOKUPS;
+        let mut state = self.recovery.state.lock();
+        state.is_stopping = true;
+        let requested = &state.requested;
+        let is_idle = !state.is_working
+            && !requested.after_crash
+            && !requested.has_overflowed
+            && requested.handed_over.is_empty();
+        drop(state);
+        (is_idle && !is_looking_up).then(|| self.pending.accounts())
     }
 
     async fn recover_all(
         self: &Arc<Self>,
-        is_for_all: bool,
+        work: &Work,
+        scope: Option<Scope>,
         until: Millis,
         router: &Arc<Router>,
     ) -> Result<(), StoreError> {
-        let mut after = AccountNumber(0);
-        loop {
-            let page = router.store().owners(COLLECTION, after, PAGE).await?;
-            let Some((last, _)) = page.last() else {
-                return Ok(());
-            };
-            after = *last;
-            for (owner, jid) in page {
-                if (is_for_all || router.cluster().owner_node(&jid) == router.node())
-                    && router.store().count_queued(owner).await? > 0
+        for jid in &work.handed_over {
+            // The clock of the stopped node may be ahead, so no message counts as too new.
+            self.recover_account(jid, Millis::MAX, router).await?;
+        }
+        let Some(scope) = scope else { return Ok(()) };
+        let mut next = Some(AccountNumber(0));
+        while let Some(after) = next {
+            let page = router.store().push_candidates(after, RECENT).await?;
+            next = page.next;
+            for jid in page.accounts {
+                if matches!(scope, Scope::All) || router.cluster().owner_node(&jid) == router.node()
                 {
                     self.recover_account(&jid, until, router).await?;
                 }
             }
         }
+        Ok(())
     }
 
     async fn recover_account(

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use cluster::LostSession;
-use xmpp_core::Stanza;
+use xmpp_core::{BareJid, Stanza};
 
 use super::MaybeReady;
 use crate::Router;
@@ -63,14 +63,31 @@ pub trait OnSession: Send + Sync {
     /// Called when the session has been resumed on a new connection.
     fn on_resume(&self, _session: &Arc<Session>, _router: &Arc<Router>) {}
 
-    /// Called on every surviving node with the sessions of a failed node, where no hook ran for
-    /// them.
+    /// Called on every surviving node when another node has stopped, failed or restarted, with the
+    /// sessions for which no hook ran there.
     fn on_node_down<'a>(
         &'a self,
         _gone: &'a [LostSession],
         _router: &'a Arc<Router>,
     ) -> MaybeReady<'a, ()> {
         MaybeReady::Now(())
+    }
+
+    /// Called before `on_node_down`, unless the other node announced an orderly stop. That node may
+    /// have committed changes without notifying anyone.
+    fn on_node_crash(&self, _gone: &[LostSession], _router: &Arc<Router>) {}
+
+    /// Called when this node is about to announce an orderly stop. Returns the accounts for which
+    /// the module has unfinished work, for `on_handover` on other nodes. With `None`, the stop is
+    /// handled as a crash.
+    fn on_stop(&self) -> Option<Vec<BareJid>> {
+        Some(Vec::new())
+    }
+
+    /// Called with some of the accounts that `on_stop` returned on another node. Returns `false` if
+    /// the module cannot take on their work.
+    fn on_handover(&self, _accounts: &[BareJid]) -> bool {
+        true
     }
 
     /// Called when the session is transferred to another node. Returns the module's state, for

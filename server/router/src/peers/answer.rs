@@ -110,6 +110,9 @@ impl Peers<'_> {
                     .await
                     .map_or(PeerReply::Failed, PeerReply::Command);
             }
+            PeerRequest::Stopping { node } => return self.answer_stopping(node).await,
+            PeerRequest::HandOver { accounts } => return self.answer_handover(&accounts),
+            PeerRequest::Stopped { node, boot } => self.record_stop(node, boot),
             PeerRequest::Readiness => return PeerReply::Readiness(self.readiness()),
             PeerRequest::DescribeSessions { sessions } => {
                 return PeerReply::Described(self.described(&sessions));

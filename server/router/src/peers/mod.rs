@@ -6,12 +6,14 @@
 //! stanzas that a session receives from another node also stay in order.
 
 mod answer;
+mod backlog_check;
 mod codec;
 mod commands;
 mod directed_presence;
 mod missed_pushes;
 mod node_down;
 mod node_return;
+mod orderly_stop;
 mod presence_checks;
 mod protocol;
 mod readiness;
@@ -43,6 +45,7 @@ use meerkat_telemetry::tasks::Tasks;
 
 use crate::Router;
 pub use commands::{CommandHandler, NodeCommand};
+pub use orderly_stop::Departure;
 pub use protocol::{
     Audience, PeerMessage, PeerReply, PeerRequest, PushTransition, RemoteDelivery, SessionNumber,
 };

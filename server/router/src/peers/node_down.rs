@@ -1,5 +1,6 @@
 //! Handling of a node failure. Every surviving node sends its own sessions unavailable presence for
-//! the lost sessions, and reads their backlogs again (delivery: session-end, nobody-left-waiting).
+//! the lost sessions. Unless the node stopped in an orderly way, they also look for messages that it
+//! did not forward (delivery: session-end, nobody-left-waiting).
 //!
 //! Each node notifies its own sessions, so that none depends on a node that might fail before it
 //! has finished. This also keeps the unavailable presence ahead of new presence from a reconnected
@@ -16,15 +17,13 @@ use parking_lot::Mutex;
 use xmpp_core::{BareJid, Jid};
 
 use super::remote_presence::PendingUnavailable;
-use super::{Peers, SessionNumber};
+use super::{Departure, Peers, SessionNumber};
 use crate::account_cache::AccountInfo;
 use crate::presence_broadcast::{PresenceBroadcast, unavailable_from};
 use crate::session::{Delivery, Session};
 
 /// Batch size for loading accounts and reading backlogs.
 const BATCH_SIZE: usize = 64;
-/// Delay between batches of backlog reads, to limit the load on the store.
-const PAUSE: Duration = Duration::from_millis(10);
 /// Attempts, one second apart, to load an account while the store is unavailable.
 const READ_ATTEMPTS: usize = 60;
 
@@ -63,6 +62,7 @@ impl Peers<'_> {
     pub async fn handle_node_down(
         self,
         node: NodeId,
+        departure: Departure,
         gone: Vec<LostSession>,
         ends: PendingUnavailable,
     ) {
@@ -97,6 +97,12 @@ impl Peers<'_> {
                 hook.on_node_down(&gone, self.router).get().await;
             }
         };
+        if departure == Departure::Orderly {
+            return hooks.await;
+        }
+        for (_, hook) in &self.router.modules().session {
+            hook.on_node_crash(&gone, self.router);
+        }
         tokio::join!(hooks, self.recheck_backlogs());
     }
 
@@ -197,24 +203,6 @@ impl Peers<'_> {
             .and_then(|first| self.router.sessions.find(first))
         {
             self.router.deliver_backlog(&session);
-        }
-    }
-
-    /// Delivers the backlog of every account whose first eligible session is on this node, because
-    /// the node that saved a message may have failed before announcing it
-    /// (delivery: nobody-left-waiting). Runs in batches, since each account costs one query.
-    pub(super) async fn recheck_backlogs(self) {
-        let mut asked = 0;
-        for session in self.router.sessions.all() {
-            if session.is_available()
-                && self.router.first_willing(&session.jid.bare()) == Some(session.id)
-            {
-                self.router.deliver_backlog(&session);
-                asked += 1;
-                if asked % BATCH_SIZE == 0 {
-                    tokio::time::sleep(PAUSE).await;
-                }
-            }
         }
     }
 }

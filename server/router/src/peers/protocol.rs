@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use cluster::{NodeId, SessionId};
+use cluster::{Boot, NodeId, SessionId};
 use meerkat_base::time::Millis;
 use meerkat_storage::{AccountNumber, MessageId, RosterVersion};
 use xmpp_core::{BareJid, Jid, Payload, Stanza};
@@ -291,6 +291,24 @@ pub enum PeerRequest {
     Readiness,
     /// A `NodeCommand` as JSON, for the node's `CommandHandler`. Requires version 3.
     Command(String),
+    /// Reply once the receiving node sends nothing more to the sessions of a stopping node. This
+    /// variant and the next two require version 4.
+    Stopping {
+        /// The stopping node.
+        node: NodeId,
+    },
+    /// Continue the work that the modules of a stopping node have not finished.
+    HandOver {
+        /// The accounts that the work concerns.
+        accounts: Vec<BareJid>,
+    },
+    /// Record that a node stops, and has forwarded every message that it saved.
+    Stopped {
+        /// The stopping node.
+        node: NodeId,
+        /// Its current boot.
+        boot: Boot,
+    },
 }
 
 /// The reply to a [`PeerRequest`].

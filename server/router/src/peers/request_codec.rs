@@ -1,7 +1,7 @@
 //! The wire format of peer requests and replies: a tag byte, followed by the fields.
 
-use cluster::NodeId;
 use cluster::wire::{Malformed, Reader, put_number, put_option, put_text};
+use cluster::{Boot, NodeId};
 use xmpp_core::BareJid;
 
 use super::codec::{
@@ -106,6 +106,19 @@ pub(super) fn put_request(out: &mut Vec<u8>, ask: &PeerRequest) {
             out.push(b'X');
             put_text(out, command);
         }
+        PeerRequest::Stopping { node } => {
+            out.push(b'G');
+            put_number(out, u64::from(node.0));
+        }
+        PeerRequest::HandOver { accounts } => {
+            out.push(b'J');
+            put_accounts(out, accounts);
+        }
+        PeerRequest::Stopped { node, boot } => {
+            out.push(b'Z');
+            put_number(out, u64::from(node.0));
+            put_number(out, boot.0);
+        }
         PeerRequest::Readiness => out.push(b'A'),
         PeerRequest::DescribeSessions { sessions } => {
             out.push(b'D');
@@ -169,6 +182,16 @@ pub(super) fn request(reader: &mut Reader) -> Result<PeerRequest, Malformed> {
             reason: reader.option(Reader::text)?,
         },
         b'X' => PeerRequest::Command(reader.text()?),
+        b'G' => PeerRequest::Stopping {
+            node: NodeId(reader.small()?),
+        },
+        b'J' => PeerRequest::HandOver {
+            accounts: accounts(reader)?,
+        },
+        b'Z' => PeerRequest::Stopped {
+            node: NodeId(reader.small()?),
+            boot: Boot(reader.number()?),
+        },
         b'A' => PeerRequest::Readiness,
         b'D' => PeerRequest::DescribeSessions {
             sessions: numbers(reader)?,

@@ -5,6 +5,7 @@ use std::sync::{Arc, OnceLock, Weak};
 use super::commands::CommandHandler;
 use super::missed_pushes::MissedPushes;
 use super::node_down::ValidBoots;
+use super::orderly_stop::StopNotices;
 use super::readiness::DrainState;
 use super::remote_iqs::RemoteIqs;
 use super::remote_presence::RemotePresence;
@@ -34,6 +35,8 @@ pub(crate) struct PeerState {
     pub(super) resync_queue: ResyncQueue,
     /// The boots with which presence from other nodes is accepted.
     pub(super) valid_boots: ValidBoots,
+    /// The nodes that have announced their stop.
+    pub(super) stop_notices: StopNotices,
     /// Sessions on other nodes that local clients see as available.
     pub(super) presence: Arc<RemotePresence>,
     /// Held from a session lookup until the stanza is on a link.

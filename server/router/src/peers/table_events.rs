@@ -45,9 +45,13 @@ impl Events for PeerReceiver {
         router.peers.requests.node_down(node);
         // Synchronous, so that later presence is ordered after the unavailable presence.
         let ends = router.peers().begin_node_down(node, &gone);
+        let departure = router.peers().take_departure(node, &gone);
         let bouncing = router.clone();
         tokio::spawn(async move { bouncing.peers().bounce_iqs_to(node).await });
-        tokio::spawn(async move { router.peers().handle_node_down(node, gone, ends).await });
+        tokio::spawn(async move {
+            let peers = router.peers();
+            peers.handle_node_down(node, departure, gone, ends).await
+        });
     }
 
     fn unavailable(&self, jid: &Jid) {

@@ -33,6 +33,29 @@ fn version_1_encoding_is_stable() {
     }
 }
 
+#[test]
+fn encoding_of_an_orderly_stop_is_stable() {
+    let (node, boot) = (NodeId(3), cluster::Boot(300));
+    let accounts = vec![BareJid::parse("romeo@example.com").expect("a JID")];
+    let requests: [(_, &[u8]); 3] = [
+        (PeerRequest::Stopping { node }, b"\x01A\x01G\x03"),
+        (
+            PeerRequest::HandOver { accounts },
+            b"\x01A\x01J\x01\x11romeo@example.com",
+        ),
+        (
+            PeerRequest::Stopped { node, boot },
+            b"\x01A\x01Z\x03\xac\x02",
+        ),
+    ];
+    for (request, stored) in requests {
+        let bytes = PeerMessage::Request { number: 1, request }.body_of_version_1();
+        assert_eq!(bytes, stored);
+        let decoded = PeerMessage::decode_body(bytes).expect("decodes");
+        assert_eq!(decoded.body_of_version_1(), stored);
+    }
+}
+
 /// Returns at least one message of each kind.
 fn peer_messages() -> [PeerMessage; 34] {
     let stanza = || {

@@ -283,6 +283,14 @@ impl Store for TieredStore {
         self.store.commit_delay()
     }
 
+    fn push_candidates<'a>(
+        &'a self,
+        after: AccountNumber,
+        max_age: Millis,
+    ) -> StoreFut<'a, push::PushCandidates> {
+        self.store.push_candidates(after, max_age)
+    }
+
     fn health<'a>(&'a self) -> StoreFut<'a, ()> {
         self.store.health()
     }
@@ -340,6 +348,14 @@ impl OfflineQueue for TieredStore {
         limit: usize,
     ) -> StoreFut<'a, Vec<StoredMessage>> {
         self.store.waiting(owner, after, limit)
+    }
+
+    fn queued_ids<'a>(
+        &'a self,
+        owners: &'a [AccountNumber],
+        limit: usize,
+    ) -> StoreFut<'a, Vec<(AccountNumber, Vec<MessageId>)>> {
+        self.store.queued_ids(owners, limit)
     }
 
     fn count_queued<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, u64> {

@@ -125,6 +125,18 @@ impl OnSession for PushModule {
         self.push.recovery.after_node_down();
         MaybeReady::Now(())
     }
+
+    fn on_node_crash(&self, _: &[LostSession], _: &Arc<Router>) {
+        self.push.recovery.after_crash();
+    }
+
+    fn on_stop(&self) -> Option<Vec<BareJid>> {
+        self.push.hand_over()
+    }
+
+    fn on_handover(&self, accounts: &[BareJid]) -> bool {
+        self.push.recovery.take_over(accounts)
+    }
 }
 
 impl AnswerIq for PushModule {

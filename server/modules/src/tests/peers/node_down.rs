@@ -1,6 +1,7 @@
 //! The effects on clients when nodes fail or are partitioned, are declared down, and return.
 
 use cluster::{Entry, LostSession, NodeId, Presence, SessionId};
+use meerkat_router::peers::Departure;
 use meerkat_router::session::End;
 use meerkat_storage::Subscription;
 use xmpp_core::Jid;
@@ -360,7 +361,7 @@ async fn failure_of_a_node_with_twenty_thousand_sessions_is_handled_in_batches()
     server
         .router
         .peers()
-        .handle_node_down(NodeId(2), lost.clone(), ends)
+        .handle_node_down(NodeId(2), Departure::Crash, lost.clone(), ends)
         .await;
     eprintln!(
         "{SESSIONS} sessions: {at_once:?} while applying the log, {:?} in total",
@@ -371,7 +372,7 @@ async fn failure_of_a_node_with_twenty_thousand_sessions_is_handled_in_batches()
     server
         .router
         .peers()
-        .handle_node_down(NodeId(2), lost, ends)
+        .handle_node_down(NodeId(2), Departure::Crash, lost, ends)
         .await;
     for viewer in &mut viewers {
         assert_eq!(viewer.received().await.len(), SESSIONS / VIEWERS);

@@ -1,0 +1,70 @@
+//! Finds the local sessions whose backlog has a message that they did not receive, because the node
+//! that saved it failed before announcing it (delivery: nobody-left-waiting).
+//!
+//! Such a message can be for any account. One bulk read of IDs finds the few accounts concerned, and
+//! only those read their backlog.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use ahash::HashSet;
+use meerkat_storage::{AccountNumber, StoreError};
+
+use super::Peers;
+use crate::session::Session;
+
+/// The number of IDs read per account. An account with this many pending messages always reads its
+/// backlog.
+const IDS_PER_ACCOUNT: usize = 32;
+/// Backlog reads per batch, and the delay between batches, to limit the load on the store.
+const BATCH_SIZE: usize = 64;
+const PAUSE: Duration = Duration::from_millis(10);
+/// Sessions examined before the task yields.
+const SESSIONS_PER_TURN: usize = 1024;
+
+impl Peers<'_> {
+    /// Delivers the missed messages of every account whose first eligible session is on this node.
+    pub(super) async fn recheck_backlogs(self) {
+        let mut sessions = Vec::new();
+        for slice in self.router.sessions.all().chunks(SESSIONS_PER_TURN) {
+            let first = slice.iter().filter(|session| self.reads_backlog(session));
+            sessions.extend(first.cloned());
+            tokio::task::yield_now().await;
+        }
+        match self.accounts_with_missed_messages(&mut sessions).await {
+            Ok(missed) => sessions.retain(|session| missed.contains(&session.account)),
+            // A backlog read is retried until it succeeds.
+            Err(error) => {
+                tracing::warn!(%error, "failed to check for undelivered messages: reading every backlog")
+            }
+        }
+        for slice in sessions.chunks(BATCH_SIZE) {
+            let first = slice.iter().filter(|session| self.reads_backlog(session));
+            first.for_each(|session| self.router.deliver_backlog(session));
+            tokio::time::sleep(PAUSE).await;
+        }
+    }
+
+    fn reads_backlog(self, session: &Session) -> bool {
+        session.is_available() && self.router.first_willing(&session.jid.bare()) == Some(session.id)
+    }
+
+    /// Sorts `sessions` by account, which is also the order of the store's index.
+    async fn accounts_with_missed_messages(
+        self,
+        sessions: &mut [Arc<Session>],
+    ) -> Result<HashSet<AccountNumber>, StoreError> {
+        sessions.sort_unstable_by_key(|session| session.account);
+        let owners: Vec<AccountNumber> = sessions.iter().map(|session| session.account).collect();
+        let store = &self.router.store;
+        let mut missed = HashSet::default();
+        for (owner, ids) in store.queued_ids(&owners, IDS_PER_ACCOUNT).await? {
+            // Most pending messages have been delivered, and only await their acknowledgement.
+            let has_all = |at: usize| ids.iter().all(|id| sessions[at].was_delivered(*id));
+            if ids.len() == IDS_PER_ACCOUNT || !owners.binary_search(&owner).is_ok_and(has_all) {
+                missed.insert(owner);
+            }
+        }
+        Ok(missed)
+    }
+}

@@ -1,0 +1,219 @@
+//! The notice of an orderly stop. It tells the other nodes that the stopping node has forwarded
+//! every message that it saved, so that its departure causes no reads of the store
+//! (delivery: nobody-left-waiting).
+//!
+//! ```text
+//! stopping node                         each other node
+//!   Stopping ------------------------->  replies once it sends nothing more to that node's sessions
+//!   delivers its last commits
+//!   catches up with the session table
+//!   HandOver ------------------------->  continues its modules' work for some accounts
+//!   Stopping ------------------------->  replies after it has read everything before
+//!   Stopped  ------------------------->  records the notice
+//! ```
+//!
+//! If any step fails, no notice is sent, and the departure is handled as a crash.
+
+use std::time::Duration;
+
+use ahash::HashMap;
+use cluster::{Boot, CANDIDATES, ClusterError, LostSession, NodeId};
+use futures_util::future::{join_all, try_join_all};
+use meerkat_storage::StoreError;
+use parking_lot::Mutex;
+use tokio::time::{sleep, timeout};
+use xmpp_core::{BareJid, Stanza, Type};
+
+use super::{PeerReply, PeerRequest, Peers};
+use crate::commit::PendingStanza;
+use crate::hooks::Verdict;
+use crate::until_handled;
+
+/// The first cluster version with the requests of an orderly stop.
+const WIRE_VERSION: u8 = 4;
+/// Timeout for all steps together.
+const TIMEOUT: Duration = Duration::from_secs(2);
+const POLL_INTERVAL: Duration = Duration::from_millis(5);
+/// Accounts per `HandOver` request.
+const HANDOVER_BATCH_SIZE: usize = 256;
+
+/// The way in which a node has left the cluster.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Departure {
+    /// The node had forwarded every message that it saved, and had handed its work over.
+    Orderly,
+    /// Anything else, including a partition, and a stop whose notice did not arrive.
+    Crash,
+}
+
+/// The boot in which each node announced its stop. An entry lasts until the node starts again.
+#[derive(Default)]
+pub struct StopNotices(Mutex<HashMap<NodeId, Boot>>);
+
+/// The reason why a stop could not be announced.
+#[derive(Debug, thiserror::Error)]
+enum Unannounced {
+    #[error("some sessions have not ended")]
+    Sessions,
+    #[error("a commit may be unfinished: {0}")]
+    Store(#[from] StoreError),
+    #[error("there is no quorum")]
+    NoQuorum,
+    #[error("a module has work that it cannot hand over")]
+    Module,
+    #[error("node {} did not confirm", .0.0)]
+    Unconfirmed(NodeId),
+    #[error("timed out")]
+    TimedOut,
+}
+
+impl Peers<'_> {
+    /// Announces that this node stops. Call it after the last session and route have ended, and
+    /// just before the links are closed.
+    pub async fn announce_stop(self) {
+        let cluster = &self.router.cluster;
+        let mut others = cluster.nodes().to_vec();
+        let notices = &self.state().stop_notices.0;
+        others.retain(|node| *node != self.router.node && !notices.lock().contains_key(node));
+        if others.is_empty() || cluster.version() < WIRE_VERSION {
+            return;
+        }
+        let announced = timeout(TIMEOUT, self.announce_stop_to(&others)).await;
+        if let Err(error) = announced.unwrap_or(Err(Unannounced::TimedOut)) {
+            tracing::info!(%error, "failed to announce the stop: the other nodes will check for undelivered messages");
+        }
+    }
+
+    async fn announce_stop_to(self, others: &[NodeId]) -> Result<(), Unannounced> {
+        let router = self.router;
+        let (node, boot) = router.cluster.this_node();
+        if !router.cluster.hears_leader() {
+            return Err(Unannounced::NoQuorum);
+        }
+        if !router.sessions.is_empty() {
+            return Err(Unannounced::Sessions);
+        }
+        let flush_links = || {
+            let flush = |to: &NodeId| self.confirm(*to, PeerRequest::Stopping { node });
+            try_join_all(others.iter().map(flush))
+        };
+        flush_links().await?;
+        self.flush_commits().await?;
+        // This command has no effect. Once it is applied here, the sessions that appeared for
+        // watched accounts have been told to read their backlogs.
+        let (jid, unused) = (CANDIDATES.jid(), router.cluster.next_session());
+        match router.cluster.close(&jid, unused).await {
+            Ok(_) | Err(ClusterError::Unknown) => {}
+            Err(ClusterError::NoQuorum | ClusterError::Stopped) => {
+                return Err(Unannounced::NoQuorum);
+            }
+        }
+        self.hand_over(others).await?;
+        flush_links().await?;
+        let notify = |to: &NodeId| self.confirm(*to, PeerRequest::Stopped { node, boot });
+        // The notice is true whichever nodes receive it.
+        let confirmed = join_all(others.iter().map(notify)).await;
+        confirmed.into_iter().collect()
+    }
+
+    /// Waits until every stanza in the commit queue has been delivered or rejected.
+    async fn flush_commits(self) -> Result<(), StoreError> {
+        self.pass_commit_queue().await;
+        // Other stanzas overtake those of an in-doubt commit, but the store fails until it is
+        // resolved.
+        self.router.store.health().await?;
+        self.pass_commit_queue().await;
+        Ok(())
+    }
+
+    /// Sends a stanza that is neither saved nor delivered through the commit queue.
+    async fn pass_commit_queue(self) {
+        let router = self.router;
+        let passed = until_handled(|sender| {
+            let routed = router.begin(Stanza::message(Type::Headline), sender);
+            router.commit(PendingStanza::for_sender_only(routed, Verdict::Drop))
+        });
+        // A rejection means that the commit task has ended.
+        let _ = passed.await;
+    }
+
+    /// Distributes the accounts for which modules have unfinished work among the other nodes.
+    async fn hand_over(self, others: &[NodeId]) -> Result<(), Unannounced> {
+        let mut accounts = Vec::new();
+        for (_, hook) in &self.router.modules().session {
+            accounts.extend(hook.on_stop().ok_or(Unannounced::Module)?);
+        }
+        let shares = accounts
+            .chunks(HANDOVER_BATCH_SIZE)
+            .zip(others.iter().cycle());
+        let mut requests = Vec::new();
+        for (accounts, to) in shares {
+            let accounts = accounts.to_vec();
+            requests.push(self.confirm(*to, PeerRequest::HandOver { accounts }));
+        }
+        try_join_all(requests).await.map(drop)
+    }
+
+    /// Sends a request after everything that is queued for the node, and waits for its success.
+    async fn confirm(self, to: NodeId, request: PeerRequest) -> Result<(), Unannounced> {
+        while self.state().retry_queue.has_items_for(to) {
+            sleep(POLL_INTERVAL).await;
+        }
+        match self.request_from(to, request, TIMEOUT).await {
+            Some(PeerReply::Done) => Ok(()),
+            _ => Err(Unannounced::Unconfirmed(to)),
+        }
+    }
+
+    /// Answers `Stopping`, once nothing more is sent to the sessions that the node had.
+    pub(super) async fn answer_stopping(self, node: NodeId) -> PeerReply {
+        let emptied = async {
+            while !self.router.cluster.sessions_on(node).is_empty() {
+                sleep(POLL_INTERVAL).await;
+            }
+            self.state().fence.pass().await;
+        };
+        let emptied = timeout(TIMEOUT, emptied).await;
+        emptied.map_or(PeerReply::Failed, |()| PeerReply::Done)
+    }
+
+    /// Answers `HandOver`.
+    pub(super) fn answer_handover(self, accounts: &[BareJid]) -> PeerReply {
+        let mut hooks = self.router.modules().session.iter();
+        if hooks.all(|(_, hook)| hook.on_handover(accounts)) {
+            PeerReply::Done
+        } else {
+            PeerReply::Failed
+        }
+    }
+
+    /// Records a notice, unless the node's departure has already been handled.
+    pub(super) fn record_stop(self, node: NodeId, boot: Boot) {
+        let mut notices = self.state().stop_notices.0.lock();
+        let record = self.router.cluster.node(node);
+        if record.is_some_and(|record| record.is_up && record.boot == boot) {
+            notices.insert(node, boot);
+        }
+    }
+
+    /// Returns how a node has left. Call it while the Raft log is applied.
+    ///
+    /// A node is reported as down again when it starts, because it may have restarted before its
+    /// absence was noticed. The notice covers that report too, and expires with it.
+    pub(super) fn take_departure(self, node: NodeId, gone: &[LostSession]) -> Departure {
+        let mut notices = self.state().stop_notices.0.lock();
+        let record = self.router.cluster.node(node);
+        let (Some(stopped), Some(record)) = (notices.remove(&node), record) else {
+            return Departure::Crash;
+        };
+        let is_same_boot = record.boot == stopped;
+        if is_same_boot && !record.is_removed {
+            notices.insert(node, stopped);
+        }
+        if gone.is_empty() && (is_same_boot || record.is_up) {
+            Departure::Orderly
+        } else {
+            Departure::Crash
+        }
+    }
+}
