@@ -24,7 +24,8 @@ const JULIET: AccountNumber = AccountNumber(2);
 const NURSE: AccountNumber = AccountNumber(3);
 const ALL: [AccountNumber; 3] = [ROMEO, JULIET, NURSE];
 
-/// The arguments that both save functions share: one archived and pending message for Romeo.
+const SLOW: &str = "<message><body>slow</body></message>";
+/// The arguments that both save functions share: `SLOW`, archived and pending for Romeo.
 const MESSAGE_FOR_ROMEO: &str = "pg_backend_pid(), 'slow', 1, '{1}',
     ARRAY['<message><body>slow</body></message>']::bytea[], ARRAY['{1}'], '{1}', '{1}', '{3}', '{0}'";
 
@@ -148,7 +149,7 @@ async fn a_slow_commit_delays_only_its_owners() {
     let blocked = database.blocked_save(&[JULIET, ROMEO]).await;
     database.execute("COMMIT").await;
     let later = blocked.await.expect("saves");
-    assert!(waiting(&store, ROMEO).await["slow"] < later);
+    assert!(waiting(&store, ROMEO).await[SLOW] < later);
 }
 
 #[tokio::test]
@@ -239,7 +240,7 @@ async fn saves_of_an_earlier_release_and_saves_with_owner_locks_exclude_each_oth
     let blocked = database.blocked_save(&[JULIET]).await;
     database.execute("COMMIT").await;
     let new = blocked.await.expect("saves");
-    assert!(waiting(&database.store, ROMEO).await["slow"] < new);
+    assert!(waiting(&database.store, ROMEO).await[SLOW] < new);
 
     let mut old_node = PgConnection::connect(&database.url)
         .await
