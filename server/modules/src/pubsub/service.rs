@@ -10,7 +10,7 @@ use meerkat_router::hooks::{
     AnswerIq, Iq, IqResult, MaybeReady, OnReceived, OnSession, RoutedStanza, Verdict,
 };
 use meerkat_router::session::Session;
-use xmpp_core::ns;
+use xmpp_core::{BareJid, ns};
 
 use super::maintenance::PubsubHooks;
 use crate::pubsub::{Pubsub, Request};
@@ -72,11 +72,19 @@ impl OnReceived for PubsubService {
 impl OnSession for PubsubService {
     fn on_node_down<'a>(
         &'a self,
-        lost: &'a [LostSession],
+        _: &'a [LostSession],
         router: &'a Arc<Router>,
     ) -> MaybeReady<'a, ()> {
-        self.pubsub.recover(lost, router);
+        self.pubsub.restore_remote_listeners(router);
         MaybeReady::Now(())
+    }
+
+    fn on_node_crash(&self, lost: &[LostSession], router: &Arc<Router>) {
+        self.pubsub.recover(lost, router);
+    }
+
+    fn on_stop(&self) -> Option<Vec<BareJid>> {
+        (!self.pubsub.has_unfinished_events()).then(Vec::new)
     }
 
     fn on_transfer_out(&self, session: &Session) -> Option<String> {

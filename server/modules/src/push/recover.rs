@@ -7,7 +7,6 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use cluster::NodeId;
 use meerkat_base::time::Millis;
 use meerkat_router::Router;
 use meerkat_storage::push::PushRecord;
@@ -116,7 +115,7 @@ impl Recovery {
     }
 
     /// Returns the accounts to scan, if it is this node's turn.
-    fn claim_scan(&self, work: &Work, router: &Router) -> Option<Scope> {
+    fn claim_scan(&self, work: &Work, router: &Arc<Router>) -> Option<Scope> {
         if work.has_overflowed {
             return Some(Scope::All);
         }
@@ -126,21 +125,11 @@ impl Recovery {
         if router.cluster().version() < SINGLE_SCAN_VERSION {
             return Some(Scope::Owned);
         }
-        is_longest_up(router).then(|| {
+        router.peers().is_longest_up().then(|| {
             self.state.lock().last_crash = None;
             Scope::All
         })
     }
-}
-
-/// Returns whether no other node has been up for longer than this one. That node has seen every
-/// crash that the others have seen, and stays the longest up until it leaves.
-fn is_longest_up(router: &Router) -> bool {
-    let cluster = router.cluster();
-    let boot = |node: &&NodeId| cluster.node(**node).map(|record| record.boot);
-    let nodes = cluster.nodes();
-    let longest_up = nodes.iter().min_by_key(boot);
-    longest_up.is_none_or(|node| *node == router.node())
 }
 
 impl Push {

@@ -58,6 +58,15 @@ impl Peers<'_> {
         self.ends_of(node, gone)
     }
 
+    /// Returns whether no other node has been up for longer than this one. That node recovers from
+    /// a crash on behalf of all: it has seen every crash that the others have seen, and stays the
+    /// longest up until it leaves.
+    pub fn is_longest_up(self) -> bool {
+        let cluster = &self.router.cluster;
+        let boot = |node: &&NodeId| cluster.node(**node).map(|record| record.boot);
+        cluster.nodes().iter().min_by_key(boot) == Some(&self.router.node)
+    }
+
     /// Applies the consequences of a node failure to the local sessions.
     pub async fn handle_node_down(
         self,

@@ -83,18 +83,11 @@ impl Gaps {
         }
     }
 
-    /// Takes on the gap of failed cluster nodes if this one has been up the longest. That node has
-    /// seen every failure that the others have seen, and stays the longest up until it leaves.
-    fn adopt_failure(&self, router: &Router) {
-        let cluster = router.cluster();
-        let is_reader = || {
-            let servers = cluster.nodes();
-            let boot = |server: &&NodeId| cluster.node(**server).map(|record| record.boot);
-            servers.iter().min_by_key(boot) == Some(&router.node())
-        };
+    /// Takes on the gap of failed cluster nodes if this one has been up the longest.
+    fn adopt_failure(&self, router: &Arc<Router>) {
         let mut failure = self.failure.lock();
         failure.take_if(|(_, failed)| *failed + TAKEOVER_PERIOD < router.now());
-        if let Some((since, _)) = failure.take_if(|_| is_reader()) {
+        if let Some((since, _)) = failure.take_if(|_| router.peers().is_longest_up()) {
             self.open_shared(since);
         }
     }
@@ -197,7 +190,7 @@ impl Pubsub {
     }
 
     /// Recovers from the failure of a cluster node. It may have failed between a commit and its
-    /// event, and its remote listeners are lost.
+    /// event.
     pub fn recover(&self, lost: &[LostSession], router: &Arc<Router>) {
         let now = router.now();
         let since = now.saturating_sub(self.config.load().cluster.node_timeout_ms.into());
@@ -213,7 +206,16 @@ impl Pubsub {
         } else {
             self.gaps.open(router.node(), since);
         }
+    }
+
+    /// Replaces the remote listeners that were lost with another cluster node.
+    pub fn restore_remote_listeners(&self, router: &Arc<Router>) {
         tokio::spawn(probe_remote_contacts(router.clone()));
+    }
+
+    /// Returns whether some event of this cluster node may not have reached all of its recipients.
+    pub fn has_unfinished_events(&self) -> bool {
+        !self.unconfirmed.is_empty() || !self.gaps.open.lock().is_empty()
     }
 
     /// Completes the delivery of this cluster node's events before it stops. The other cluster
