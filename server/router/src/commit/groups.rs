@@ -10,7 +10,7 @@ const BUCKETS: usize = 1 << BUCKET_BITS;
 const BUCKET_BITS: u32 = 12;
 
 /// Splits `items` into at most `count` groups. Items that have a key in common are in the same
-/// group, in their original order.
+/// group, in their original order. An item without keys is a barrier, so it prevents the split.
 pub fn split<T, K>(items: Vec<T>, count: usize, keys: impl Fn(&T) -> K) -> Vec<Vec<T>>
 where
     K: Iterator<Item = u64>,
@@ -19,10 +19,13 @@ where
         return vec![items];
     }
     let mut sets = DisjointSets::new();
-    let buckets: Vec<usize> = items
+    let buckets: Option<Vec<usize>> = items
         .iter()
         .map(|item| sets.join_all(keys(item).map(bucket)))
         .collect();
+    let Some(buckets) = buckets else {
+        return vec![items];
+    };
     let mut groups: Vec<Vec<T>> = std::iter::repeat_with(Vec::new).take(count).collect();
     for (item, bucket) in items.into_iter().zip(buckets) {
         groups[sets.root(bucket) % count].push(item);
@@ -53,14 +56,14 @@ impl DisjointSets {
         bucket
     }
 
-    /// Merges the sets of these buckets, and returns a member of the result.
-    fn join_all(&mut self, mut buckets: impl Iterator<Item = usize>) -> usize {
-        let root = self.root(buckets.next().unwrap_or_default());
+    /// Merges the sets of these buckets, and returns a member of the result, if there are any.
+    fn join_all(&mut self, mut buckets: impl Iterator<Item = usize>) -> Option<usize> {
+        let root = self.root(buckets.next()?);
         for bucket in buckets {
             let other = self.root(bucket);
             self.0[other] = root as u16;
         }
-        root
+        Some(root)
     }
 }
 
@@ -106,6 +109,12 @@ mod tests {
     fn later_message_joins_two_earlier_conversations() {
         let groups = groups_of([[1, 2], [3, 4], [2, 3]].into_iter(), 64);
         assert_eq!(groups.len(), 1);
+    }
+
+    #[test]
+    fn item_without_keys_follows_all_earlier_ones() {
+        let items: Vec<Option<u64>> = (0..100).map(Some).chain([None]).collect();
+        assert_eq!(split(items, 8, |key| (*key).into_iter()).len(), 1);
     }
 
     #[test]

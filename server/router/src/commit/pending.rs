@@ -81,7 +81,8 @@ impl PendingStanza {
         Bytes::from(stanza)
     }
 
-    /// Returns the accounts and the route that must see the stanza in its queue order.
+    /// Returns the accounts and the route that must see the stanza in its queue order. A stanza
+    /// without any, such as the one that flushes the queue, is ordered with all others.
     pub(super) fn order_keys(&self) -> smallvec::IntoIter<[u64; 6]> {
         let routed = &self.routed;
         let mut keys = SmallVec::<[u64; 6]>::new();
