@@ -3,7 +3,7 @@
 use cluster::{Entry, LostSession, NodeId, Presence, SessionId};
 use meerkat_router::peers::Departure;
 use meerkat_router::session::End;
-use meerkat_storage::Subscription;
+use meerkat_storage::{NewMessage, Owner, Store, Subscription};
 use xmpp_core::Jid;
 
 use crate::testing::{Client, TestCluster, TestServer};
@@ -478,4 +478,35 @@ async fn long_delayed_peer_message_is_not_delivered_twice() {
         !juliet.received().await.concat().contains("<body>0</body>"),
         "the session received the message twice"
     );
+}
+
+/// Only a check of the backlogs can find the message.
+#[tokio::test(start_paused = true)]
+async fn notice_of_a_stop_covers_the_next_start_but_no_later_crash() {
+    for is_absence_noticed in [true, false] {
+        let mut cluster = TestCluster::new(3).await;
+        let mut juliet = cluster.login(0, "juliet@example.com/balcony").await;
+        let unannounced = NewMessage {
+            time: 1,
+            owners: [Owner::queued(juliet.session.account)]
+                .into_iter()
+                .collect(),
+            stanza: message(JULIET, "unannounced").into(),
+        };
+        let saved = cluster.store.save(vec![unannounced]).await;
+        saved.expect("saves");
+        cluster.nodes[2].router.peers().announce_stop().await;
+        cluster.kill(2).await;
+        if is_absence_noticed {
+            cluster.until_failure_detected().await;
+        }
+        cluster.restart(2).await;
+        cluster.until_failure_detected().await;
+        assert_eq!(cluster.nodes[0].router.cluster().nodes().len(), 3);
+        assert_eq!(received_text(&mut juliet).await, "");
+
+        cluster.kill(2).await;
+        cluster.until_failure_detected().await;
+        assert!(received_text(&mut juliet).await.contains("unannounced"));
+    }
 }
