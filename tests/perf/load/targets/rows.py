@@ -70,7 +70,8 @@ def rows(options):
     login = workload("login", 200,
                      f"login --accounts 200 --concurrency 8 --mechanism scram-sha-1 --presence --await-echo {period}")
     # The load tool counts a pair of contacts, which is two subscriptions.
-    subscribe = workload("subscribe", 120, "roster --users 100 --contacts 20", operations=2)
+    # The rosters stay small, because large ones slow the peers down far more than Meerkat.
+    subscribe = workload("subscribe", 200, "roster --groups 20 --users 5 --contacts 5", operations=2)
     room = workload("room", 100, f"room --occupants 100 --senders 1 --window 10 --size 300 {period}")
     idle = workload("idle", options.idle_sessions, held)
     idle_tls = workload("idle-tls", options.idle_sessions, f"{held} --tls starttls --insecure")

@@ -38,6 +38,9 @@ pub struct Roster {
     pub output: Output,
     #[command(flatten)]
     pub size: Size,
+    /// Number of separate groups of users and contacts, in consecutive accounts.
+    #[arg(long, default_value_t = 1)]
+    pub groups: usize,
     /// Number of filler items added to every roster first: nonexistent JIDs without a subscription.
     #[arg(long, default_value_t = 0)]
     pub items: usize,
@@ -63,7 +66,7 @@ type Lacking = (Session, Vec<String>);
 pub async fn run(options: &Roster) -> Result<Report> {
     let process = process(&options.output)?;
     let size = options.size;
-    let count = size.users + size.contacts;
+    let count = (size.users + size.contacts) * options.groups;
     let dialer = dialer(&options.target, count).await?;
     let sessions =
         log_in_accounts(&dialer, &options.target, options.target.first, count, None).await?;
@@ -79,6 +82,7 @@ pub async fn run(options: &Roster) -> Result<Report> {
     let settings = BTreeMap::from([
         ("users", json!(size.users)),
         ("contacts", json!(size.contacts)),
+        ("groups", json!(options.groups)),
         ("items", json!(items)),
         ("window", json!(options.window)),
     ]);
@@ -155,15 +159,21 @@ async fn fill(mut session: Session, items: usize, domain: String) -> Result<Sess
     Ok(session)
 }
 
-/// Fetches every roster and determines the missing contacts.
+/// Fetches every roster and determines the contacts that are missing from the session's group.
 async fn find_missing(sessions: Vec<Session>, size: Size) -> Result<Vec<Lacking>> {
     let jids: Vec<String> = sessions.iter().map(bare).collect();
-    let (users, contacts) = jids.split_at(size.users.min(jids.len()));
-    let users: Arc<[String]> = users.into();
-    let contacts: Arc<[String]> = contacts.into();
+    let members = (size.users + size.contacts).max(1);
+    let groups: Vec<[Arc<[String]>; 2]> = jids
+        .chunks(members)
+        .map(|group| {
+            let (users, contacts) = group.split_at(size.users.min(group.len()));
+            [users.into(), contacts.into()]
+        })
+        .collect();
     let numbered: Vec<_> = sessions.into_iter().enumerate().collect();
     each(numbered, |(number, mut session)| {
-        let wanted = if number < size.users {
+        let [users, contacts] = &groups[number / members];
+        let wanted = if number % members < size.users {
             contacts.clone()
         } else {
             users.clone()
