@@ -90,3 +90,58 @@ fn zero_if_blocked(transferred: io::Result<usize>) -> io::Result<usize> {
         other => other,
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use std::net::TcpListener;
+    use std::thread;
+    use std::time::Duration;
+
+    use mio::{Events, Poll};
+
+    use super::*;
+
+    fn connect(poll: &Poll) -> (Connection, std::net::TcpStream) {
+        let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+        let socket = TcpStream::connect(listener.local_addr().unwrap()).unwrap();
+        let client = listener.accept().unwrap().0;
+        let connection = Connection::register(socket, Token(1), poll.registry()).unwrap();
+        (connection, client)
+    }
+
+    #[test]
+    fn blocked_output_is_written_in_order_when_the_client_reads() {
+        let mut poll = Poll::new().unwrap();
+        let (mut connection, mut client) = connect(&poll);
+        let mut sent = Vec::new();
+        while connection.unwritten.len() < 2 * READ_BYTES {
+            let chunk = vec![(sent.len() / READ_BYTES) as u8; READ_BYTES];
+            connection.send(&chunk, poll.registry()).unwrap();
+            sent.extend_from_slice(&chunk);
+        }
+        let reader = thread::spawn(move || {
+            let mut received = Vec::new();
+            client.read_to_end(&mut received).unwrap();
+            received
+        });
+        let mut events = Events::with_capacity(1);
+        while !connection.unwritten.is_empty() {
+            let limit = Some(Duration::from_secs(30));
+            poll.poll(&mut events, limit).unwrap();
+            assert!(events.iter().any(|event| event.is_writable()));
+            connection.flush(poll.registry()).unwrap();
+        }
+        drop(connection);
+        assert!(reader.join().unwrap() == sent);
+    }
+
+    #[test]
+    fn buffers_are_limited() {
+        let poll = Poll::new().unwrap();
+        let (mut connection, _client) = connect(&poll);
+        let chunk = vec![0; READ_BYTES];
+        assert!((0..1000).any(|_| connection.send(&chunk, poll.registry()).is_err()));
+        assert!(connection.unwritten.len() <= UNWRITTEN_MAX_BYTES);
+        assert!(connection.unread(&chunk).is_err());
+    }
+}
