@@ -17,7 +17,7 @@
 use std::time::Duration;
 
 use ahash::HashMap;
-use cluster::{Boot, CANDIDATES, ClusterError, LostSession, NodeId};
+use cluster::{Boot, LostSession, NodeId};
 use futures_util::future::{join_all, try_join_all};
 use meerkat_storage::StoreError;
 use parking_lot::Mutex;
@@ -99,15 +99,10 @@ impl Peers<'_> {
         };
         flush_links().await?;
         self.flush_commits().await?;
-        // This command has no effect. Once it is applied here, the sessions that appeared for
-        // watched accounts have been told to read their backlogs.
-        let (jid, unused) = (CANDIDATES.jid(), router.cluster.next_session());
-        match router.cluster.close(&jid, unused).await {
-            Ok(_) | Err(ClusterError::Unknown) => {}
-            Err(ClusterError::NoQuorum | ClusterError::Stopped) => {
-                return Err(Unannounced::NoQuorum);
-            }
-        }
+        // After the barrier, the sessions that appeared for watched accounts have been told to read
+        // their backlogs.
+        let passed = self.pass_table_barrier().await;
+        passed.map_err(|_| Unannounced::NoQuorum)?;
         self.hand_over(others).await?;
         flush_links().await?;
         let notify = |to: &NodeId| self.confirm(*to, PeerRequest::Stopped { node, boot });

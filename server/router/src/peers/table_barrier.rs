@@ -34,19 +34,25 @@ impl Peers<'_> {
     /// Waits until the local session table includes every change that any node had applied at
     /// `time`, or until this node stops. Without a quorum it keeps waiting.
     pub async fn until_table_includes(self, time: Instant) {
-        let cluster = &self.router.cluster;
         let mut completed = self.state().table_barrier.0.lock().await;
         while *completed <= Some(time) {
             sleep(INTERVAL).await;
             let submitted = Instant::now();
-            match cluster
-                .close(&CANDIDATES.jid(), cluster.next_session())
-                .await
-            {
-                Ok(_) | Err(ClusterError::Unknown) => *completed = Some(submitted),
-                Err(ClusterError::NoQuorum) => {}
+            match self.pass_table_barrier().await {
+                Ok(()) => *completed = Some(submitted),
                 Err(ClusterError::Stopped) => return,
+                Err(_) => {}
             }
+        }
+    }
+
+    /// Submits a barrier at once, and waits until this node has applied it.
+    pub(super) async fn pass_table_barrier(self) -> Result<(), ClusterError> {
+        let cluster = &self.router.cluster;
+        let (jid, unused) = (CANDIDATES.jid(), cluster.next_session());
+        match cluster.close(&jid, unused).await {
+            Ok(_) | Err(ClusterError::Unknown) => Ok(()),
+            Err(error) => Err(error),
         }
     }
 }
