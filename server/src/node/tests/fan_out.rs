@@ -137,6 +137,7 @@ async fn count(servers: &Servers, action: impl Future<Output = ()>) -> Vec<(usiz
 /// nodes 2 and 3.
 async fn measure(servers: &Servers) -> [Vec<(usize, usize)>; 4] {
     servers.befriend().await;
+    // The nodes have just joined, which must not cause a catch-up during the counts.
     let mut romeo = User::log_in(servers, 1, "romeo").await;
     let mut balcony = User::log_in(servers, 2, "juliet").await;
     let mut garden = User::log_in(servers, 3, "juliet").await;

@@ -8,7 +8,7 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use ahash::{HashMap, HashSet};
-use cluster::{LostSession, NodeId};
+use cluster::{Boot, LostSession, NodeId};
 use meerkat_base::time::Millis;
 use meerkat_router::Router;
 use parking_lot::Mutex;
@@ -46,6 +46,8 @@ pub struct Gaps {
     shared_in_progress: Mutex<Option<Millis>>,
     /// The start of the gap that failed cluster nodes left, and when the last of them failed.
     failure: Mutex<Option<(Millis, Millis)>>,
+    /// The cluster nodes that have been up since the last failure, each with its first boot.
+    boots: Mutex<HashMap<NodeId, Boot>>,
     opened: Arc<Notify>,
     /// When this cluster node last had contact with the leader.
     last_leader_contact: AtomicU64,
@@ -83,6 +85,27 @@ impl Gaps {
         }
     }
 
+    /// Records the cluster nodes that are up.
+    fn note_boots(&self, router: &Router) {
+        let mut boots = self.boots.lock();
+        for server in router.cluster().nodes().iter() {
+            if let Some(record) = router.cluster().node(*server) {
+                boots.entry(*server).or_insert(record.boot);
+            }
+        }
+    }
+
+    /// Forgets the boots that have ended, and returns whether there were any.
+    fn take_ended_boots(&self, router: &Router) -> bool {
+        let mut boots = self.boots.lock();
+        let before = boots.len();
+        boots.retain(|server, boot| {
+            let record = router.cluster().node(*server);
+            record.is_some_and(|record| record.is_up && record.boot == *boot)
+        });
+        boots.len() < before
+    }
+
     /// Takes on the gap of failed cluster nodes if this one has been up the longest.
     fn adopt_failure(&self, router: &Arc<Router>) {
         let mut failure = self.failure.lock();
@@ -113,16 +136,22 @@ pub async fn close_gaps(pubsub: Weak<Pubsub>, router: Weak<Router>) {
         if router.cluster().hears_leader() && router.cluster().nodes().contains(&own) {
             // This cluster node was partitioned or stalled. The others may also have missed its
             // events.
-            let was_disconnected = now > last_contact + pause.as_millis() as Millis + MARGIN
-                || boot != router.cluster().this_node().1;
-            if was_disconnected && !router.peers().is_alone() {
+            let was_down = boot != router.cluster().this_node().1;
+            let was_silent = now > last_contact + pause.as_millis() as Millis + MARGIN;
+            // Before its first boot, a cluster node has no listeners and sends no events.
+            if (was_down || was_silent) && boot != Boot(0) && !router.peers().is_alone() {
                 gaps.open(own, last_contact);
-                pubsub.open_gap_everywhere(last_contact, &router);
+                // Links keep their messages unless a node is declared down. When a quorum returns,
+                // not every cluster node should send all recent items to the others.
+                if was_down || !pubsub.targets_events(&router) {
+                    pubsub.open_gap_everywhere(last_contact, &router);
+                }
             }
             last_contact = now;
             boot = router.cluster().this_node().1;
             gaps.last_leader_contact.store(now, Ordering::Relaxed);
         }
+        gaps.note_boots(&router);
         gaps.adopt_failure(&router);
         let first = gaps.take(own);
         gaps.open.lock().retain(|server, since| {
@@ -195,6 +224,12 @@ impl Pubsub {
         let now = router.now();
         let since = now.saturating_sub(self.config.load().cluster.node_timeout_ms.into());
         if self.targets_events(router) {
+            // A cluster node that starts is reported as failed too.
+            let has_failed = self.gaps.take_ended_boots(router) || !lost.is_empty();
+            self.gaps.note_boots(router);
+            if !has_failed {
+                return;
+            }
             // A catch-up finds only new items, but these clients may have removed some.
             for session in lost {
                 self.cache.invalidate_last_items(&session.entry.jid.bare());
