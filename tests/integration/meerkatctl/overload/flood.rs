@@ -32,15 +32,16 @@ static FULL_SIZE: Mutex<()> = Mutex::new(());
 #[test]
 fn a_small_flood_stays_within_a_configured_budget() {
     let monitored = Monitored::start(&settings("unless-delivered"), &[], &[]);
-    let budget = 2 * monitored.process_bytes("VmRSS");
+    let room = 96 << 20;
+    let budget = monitored.process_bytes("VmRSS") + room as u64;
     monitored.set_budget(budget);
     let capped = Capped {
         monitored,
         cgroup: None,
         budget,
     };
-    // Even the readers that stay connected need the whole budget.
-    capped.survives_slow_readers(budget as usize / (MESSAGES_PER_READER * BODY_BYTES) * 4 / 3);
+    // Even the readers that stay connected need more than that room.
+    capped.survives_slow_readers(room / (MESSAGES_PER_READER * BODY_BYTES) * 3 / 2);
 }
 
 #[test]
