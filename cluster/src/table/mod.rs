@@ -4,8 +4,12 @@
 //! A reader holds a shard's lock only during a lookup, and gets a shared reference to the entries.
 //! Each account is in one shard, and a command changes an account under a single acquisition of
 //! that lock, so readers never see a partial change. Commands are applied one at a time.
+//!
+//! Only a command waits for another command. All other locks are held for a short time, whatever
+//! the size of the table, because Raft's thread and the message path take them.
 
 mod nodes;
+mod segments;
 mod snapshot;
 #[cfg(test)]
 mod tests;
@@ -16,8 +20,6 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 
 use ahash::RandomState;
-use hashbrown::HashTable;
-use hashbrown::hash_table::Entry as Place;
 use parking_lot::{Mutex, RwLock, RwLockWriteGuard};
 use tokio::time::Instant;
 use xmpp_core::{BareJid, Jid};
@@ -28,6 +30,7 @@ use crate::{
 };
 pub use nodes::NodeRecord;
 use nodes::Nodes;
+use segments::{AccountHash, SegmentedTable};
 pub use snapshot::{Frozen, SnapshotError};
 use version::Version;
 use watch::Watched;
@@ -37,13 +40,13 @@ use watch::Watched;
 const SHARDS: usize = 64;
 
 /// The accounts of a shard. No separate key is stored: it is the bare JID of the account's first
-/// entry.
-type Accounts = HashTable<AccountSessions>;
+/// entry. Segments are small, because copying one takes a cache miss per account.
+type Accounts = SegmentedTable<AccountSessions, 128>;
 
 #[derive(Default)]
 struct Shard {
     accounts: RwLock<Accounts>,
-    /// Accessed only while `accounts` is locked, for reading or writing.
+    /// A watch starts while `accounts` is locked, so that it is atomic with the lookup.
     watched: Mutex<Watched>,
     /// Lets commands skip locking `watched` when no account is watched.
     is_watching: AtomicBool,
@@ -54,6 +57,9 @@ pub struct SessionTable {
     shards: Vec<Shard>,
     hasher: RandomState,
     order: Mutex<ApplyState>,
+    /// Changed only while `order` is locked. It has its own lock, so that readers do not wait while
+    /// a command removes the sessions of a failed node. Never lock a shard while holding it.
+    nodes: Mutex<Nodes>,
     sessions: AtomicUsize,
     no_sessions: AccountSessions,
     /// The nodes that are up.
@@ -66,7 +72,6 @@ pub struct SessionTable {
 struct ApplyState {
     /// The current position in the command order. It timestamps `willing_since` and boots.
     applied: u64,
-    nodes: Nodes,
     /// Sessions of watched accounts that became `Willing`, kept until `take_appeared` is called.
     appeared: Vec<Entry>,
 }
@@ -100,6 +105,7 @@ impl SessionTable {
             shards: (0..SHARDS).map(|_| Shard::default()).collect(),
             hasher,
             order: Mutex::default(),
+            nodes: Mutex::default(),
             sessions: AtomicUsize::new(0),
             no_sessions: Arc::from([]),
             up: RwLock::new(Arc::from([])),
@@ -110,7 +116,7 @@ impl SessionTable {
     /// Returns all sessions of the account, in bind order.
     pub fn find(&self, account: &BareJid) -> AccountSessions {
         let hash = self.hash(account.as_str());
-        let shard = self.shards[shard_of(hash)].accounts.read();
+        let shard = self.shards[hash.shard()].accounts.read();
         shard
             .find(hash, matches_account(account.as_str()))
             .unwrap_or(&self.no_sessions)
@@ -119,9 +125,10 @@ impl SessionTable {
 
     /// Like [`SessionTable::find`], but if the account has no `Willing` session, also watches it
     /// for a minute. No session can become `Willing` between the lookup and the start of the watch.
+    /// When very many accounts are watched, a few others are treated as watched too.
     pub fn find_or_watch(&self, account: &BareJid) -> AccountSessions {
         let hash = self.hash(account.as_str());
-        let shard = &self.shards[shard_of(hash)];
+        let shard = &self.shards[hash.shard()];
         let accounts = shard.accounts.read();
         let found = accounts
             .find(hash, matches_account(account.as_str()))
@@ -137,7 +144,7 @@ impl SessionTable {
     /// be stale.
     pub fn watch(&self, account: &BareJid) {
         let hash = self.hash(account.as_str());
-        let shard = &self.shards[shard_of(hash)];
+        let shard = &self.shards[hash.shard()];
         let _accounts = shard.accounts.read();
         shard.watch(hash);
     }
@@ -173,7 +180,7 @@ impl SessionTable {
     pub fn apply_batch(&self, batch: &Batch) -> BatchReply {
         let mut order = self.order.lock();
         if batch.number > 0 {
-            match order.nodes.up_record_mut(batch.node) {
+            match self.nodes.lock().up_record_mut(batch.node) {
                 Some(seen) if seen.boot == batch.boot && seen.batch >= batch.number => {
                     return BatchReply::Repeated;
                 }
@@ -181,7 +188,7 @@ impl SessionTable {
                 _ => return BatchReply::Stale,
             }
         }
-        self.record_announcement(&mut order, batch);
+        self.record_announcement(batch);
         let commands = batch.commands.iter().cloned();
         BatchReply::Applied(
             commands
@@ -193,7 +200,7 @@ impl SessionTable {
     fn apply_one(&self, order: &mut ApplyState, command: Command) -> Reply {
         order.applied += 1;
         match command {
-            Command::Open { jid, session } => self.open(order, jid, session),
+            Command::Open { jid, session } => self.open(jid, session),
             Command::Reopen {
                 jid,
                 session,
@@ -205,16 +212,16 @@ impl SessionTable {
                 presence,
             } => self.set_presence(order, &jid, session, presence),
             Command::Close { jid, session } => self.close(order, &jid, session),
-            Command::Move { jid, session, from } => self.move_session(order, &jid, session, from),
+            Command::Move { jid, session, from } => self.move_session(&jid, session, from),
             Command::NodeUp { node, start } => self.node_up(order, node, start),
-            Command::NodeDown { node, boot } => self.node_down(order, node, boot),
-            Command::Remove { node } => self.remove_node(order, node),
-            Command::Upgrade { version } => self.upgrade(order, version),
+            Command::NodeDown { node, boot } => self.node_down(node, boot),
+            Command::Remove { node } => self.remove_node(node),
+            Command::Upgrade { version } => self.upgrade(version),
         }
     }
 
-    fn open(&self, order: &mut ApplyState, jid: Jid, session: SessionId) -> Reply {
-        if !order.nodes.is_up(session.node) {
+    fn open(&self, jid: Jid, session: SessionId) -> Reply {
+        if !self.nodes.lock().is_up(session.node) {
             return Reply::Unknown;
         }
         let (hash, mut shard) = self.write(jid.bare_str());
@@ -226,12 +233,12 @@ impl SessionTable {
             }
             Some(at) => {
                 let old = entries.remove(at).session;
-                self.unindex_session(order, old, hash, is_claim(&jid));
+                self.unindex_session(old, hash, is_claim(&jid));
                 replaced = Some(old);
             }
             None => {}
         }
-        self.index_session(order, session, hash, is_claim(&jid));
+        self.index_session(session, hash, is_claim(&jid));
         entries.push(Entry {
             jid: jid.clone(),
             session,
@@ -249,7 +256,7 @@ impl SessionTable {
         session: SessionId,
         presence: Presence,
     ) -> Reply {
-        if !order.nodes.is_up(session.node) {
+        if !self.nodes.lock().is_up(session.node) {
             return Reply::Unknown;
         }
         {
@@ -259,7 +266,7 @@ impl SessionTable {
                 Some(entry) if entry.session == session => {}
                 Some(_) => return Reply::Taken,
                 None => {
-                    self.index_session(order, session, hash, is_claim(&jid));
+                    self.index_session(session, hash, is_claim(&jid));
                     entries.push(Entry {
                         jid: jid.clone(),
                         session,
@@ -278,14 +285,8 @@ impl SessionTable {
 
     /// Transfers a session atomically: readers never see it missing, or with a different presence
     /// or position.
-    fn move_session(
-        &self,
-        order: &mut ApplyState,
-        jid: &Jid,
-        session: SessionId,
-        from: SessionId,
-    ) -> Reply {
-        if !order.nodes.is_up(session.node) {
+    fn move_session(&self, jid: &Jid, session: SessionId, from: SessionId) -> Reply {
+        if !self.nodes.lock().is_up(session.node) {
             return Reply::Unknown;
         }
         let (hash, mut shard) = self.write(jid.bare_str());
@@ -298,8 +299,8 @@ impl SessionTable {
             holder if holder != from => return Reply::Unknown,
             _ => entry.session = session,
         }
-        self.unindex_session(order, from, hash, is_claim(jid));
-        self.index_session(order, session, hash, is_claim(jid));
+        self.unindex_session(from, hash, is_claim(jid));
+        self.index_session(session, hash, is_claim(jid));
         self.put(&mut shard, hash, jid.bare_str(), entries);
         Reply::Moved
     }
@@ -322,7 +323,7 @@ impl SessionTable {
         entries[at].presence = presence;
         if becomes_willing {
             entries[at].willing_since = Since::new(order.applied);
-            if self.shards[shard_of(hash)].check_watch(hash) {
+            if self.shards[hash.shard()].check_watch(hash) {
                 order.appeared.push(entries[at].clone());
             }
         }
@@ -342,10 +343,10 @@ impl SessionTable {
         };
         let was_first = first_willing(&entries) == Some(session);
         entries.remove(at);
-        self.unindex_session(order, session, hash, is_claim(jid));
+        self.unindex_session(session, hash, is_claim(jid));
         let next_willing = first_willing(&entries).filter(|_| was_first);
         if let Some(next) = next_willing
-            && self.shards[shard_of(hash)].check_watch(hash)
+            && self.shards[hash.shard()].check_watch(hash)
         {
             order
                 .appeared
@@ -355,55 +356,48 @@ impl SessionTable {
         Reply::Closed { next_willing }
     }
 
-    fn index_session(&self, order: &mut ApplyState, session: SessionId, hash: u64, is_claim: bool) {
-        order.nodes.add(session.node, hash, is_claim);
+    fn index_session(&self, session: SessionId, hash: AccountHash, is_claim: bool) {
+        self.nodes.lock().add(session.node, hash, is_claim);
         self.sessions.fetch_add(1, Ordering::Relaxed);
     }
 
-    fn unindex_session(
-        &self,
-        order: &mut ApplyState,
-        session: SessionId,
-        hash: u64,
-        is_claim: bool,
-    ) {
-        order.nodes.remove(session.node, hash, is_claim);
+    fn unindex_session(&self, session: SessionId, hash: AccountHash, is_claim: bool) {
+        self.nodes.lock().remove(session.node, hash, is_claim);
         self.sessions.fetch_sub(1, Ordering::Relaxed);
     }
 
-    /// Hashes an account. The result has only 32 bits of information, because the per-node index
-    /// stores no more.
-    fn hash(&self, account: &str) -> u64 {
-        widened(self.hasher.hash_one(account) as u32)
+    fn hash(&self, account: &str) -> AccountHash {
+        hash_account(&self.hasher, account)
     }
 
-    fn write(&self, account: &str) -> (u64, RwLockWriteGuard<'_, Accounts>) {
+    fn write(&self, account: &str) -> (AccountHash, RwLockWriteGuard<'_, Accounts>) {
         let hash = self.hash(account);
-        (hash, self.shards[shard_of(hash)].accounts.write())
+        (hash, self.shards[hash.shard()].accounts.write())
     }
 
     /// Replaces the sessions of an account, and removes the account if there are none.
-    fn put(&self, shard: &mut Accounts, hash: u64, account: &str, entries: Vec<Entry>) {
-        let rehash = |sessions: &AccountSessions| self.hash(account_of(sessions));
-        match shard.entry(hash, matches_account(account), rehash) {
-            Place::Occupied(slot) if entries.is_empty() => drop(slot.remove()),
-            Place::Occupied(mut slot) => *slot.get_mut() = entries.into(),
-            Place::Vacant(_) if entries.is_empty() => {}
-            Place::Vacant(slot) => drop(slot.insert(entries.into())),
+    fn put(&self, shard: &mut Accounts, hash: AccountHash, account: &str, entries: Vec<Entry>) {
+        if entries.is_empty() {
+            shard.remove(hash, matches_account(account));
+        } else if let Some(sessions) = shard.find_mut(hash, matches_account(account)) {
+            *sessions = entries.into();
+        } else {
+            shard.insert(hash, entries.into(), |s| self.hash(account_of(s)));
         }
     }
 }
 
 impl Shard {
-    /// Watches an account. Like all methods of `Shard`, it must be called with `accounts` locked.
-    fn watch(&self, hash: u64) {
+    /// Watches an account. Must be called with `accounts` locked.
+    fn watch(&self, hash: AccountHash) {
         let mut watched = self.watched.lock();
         watched.watch(hash, Instant::now());
         self.is_watching.store(true, Ordering::Relaxed);
     }
 
-    /// Expires old watches, and returns whether the account is watched.
-    fn check_watch(&self, hash: u64) -> bool {
+    /// Expires old watches, and returns whether the account is watched. Must be called with
+    /// `accounts` locked.
+    fn check_watch(&self, hash: AccountHash) -> bool {
         if !self.is_watching.load(Ordering::Relaxed) {
             return false;
         }
@@ -415,15 +409,8 @@ impl Shard {
     }
 }
 
-/// Widens a hash to 64 bits by repeating it, because the hash tables use both the low bits and the
-/// top seven.
-fn widened(hash: u32) -> u64 {
-    u64::from(hash) << 32 | u64::from(hash)
-}
-
-/// Selects the shard by high bits of the hash, because the table within a shard uses the low bits.
-fn shard_of(hash: u64) -> usize {
-    (hash >> 48) as usize % SHARDS
+fn hash_account(hasher: &RandomState, account: &str) -> AccountHash {
+    AccountHash(hasher.hash_one(account) as u32)
 }
 
 fn account_of(sessions: &AccountSessions) -> &str {
@@ -434,7 +421,7 @@ fn matches_account<'a>(account: &'a str) -> impl Fn(&AccountSessions) -> bool + 
     move |sessions| account_of(sessions) == account
 }
 
-fn entries_of(shard: &Accounts, hash: u64, account: &str) -> Vec<Entry> {
+fn entries_of(shard: &Accounts, hash: AccountHash, account: &str) -> Vec<Entry> {
     shard
         .find(hash, matches_account(account))
         .map(|sessions| sessions.to_vec())

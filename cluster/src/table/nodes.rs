@@ -3,9 +3,12 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use hashbrown::HashTable;
+use ahash::RandomState;
 
-use super::{ApplyState, SessionTable, account_of, first_willing, shard_of, widened};
+use super::{
+    AccountHash, Accounts, ApplyState, SegmentedTable, SessionTable, account_of, first_willing,
+    hash_account,
+};
 use crate::{AccountSessions, Boot, Entry, LostSession, NodeId, Reply};
 
 /// The session table's record of a node.
@@ -27,21 +30,44 @@ pub struct NodeRecord {
     pub reads: Option<u8>,
 }
 
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(super) struct Nodes {
     known: BTreeMap<NodeId, Node>,
 }
 
+#[derive(Clone)]
 struct Node {
     record: NodeRecord,
-    /// The account hash of each session on the node. 32 bits hold the whole hash, so the index
-    /// takes 6 to 11 bytes per session.
-    accounts: HashTable<u32>,
+    accounts: SessionIndex,
     /// Number of entries in `accounts` that are claims rather than client sessions.
     claims: usize,
 }
 
+/// The account hash of each session on a node. It takes 6 to 11 bytes per session.
+#[derive(Clone, Default)]
+pub(super) struct SessionIndex(SegmentedTable<AccountHash, 512>);
+
+impl SessionIndex {
+    /// Returns each hash once, even if its account has several sessions on the node.
+    pub fn distinct(&self) -> Vec<AccountHash> {
+        let mut hashes: Vec<AccountHash> = self.0.iter().copied().collect();
+        hashes.sort_unstable();
+        hashes.dedup();
+        hashes
+    }
+}
+
 impl Nodes {
+    pub fn record(&self, node: NodeId) -> Option<NodeRecord> {
+        self.known.get(&node).map(|n| n.record)
+    }
+
+    /// Returns a copy of the node's index, which is cheap and can be read without a lock.
+    pub fn index(&self, node: NodeId) -> SessionIndex {
+        let known = self.known.get(&node);
+        known.map(|n| n.accounts.clone()).unwrap_or_default()
+    }
+
     pub fn is_up(&self, node: NodeId) -> bool {
         self.known.get(&node).is_some_and(|n| n.record.is_up)
     }
@@ -68,31 +94,30 @@ impl Nodes {
         }
     }
 
+    /// Sets the record of a node that has no sessions.
     pub fn insert(&mut self, node: NodeId, record: NodeRecord) {
         self.known.insert(
             node,
             Node {
                 record,
-                accounts: HashTable::new(),
+                accounts: SessionIndex::default(),
                 claims: 0,
             },
         );
     }
 
-    pub fn add(&mut self, node: NodeId, hash: u64, is_claim: bool) {
+    pub fn add(&mut self, node: NodeId, hash: AccountHash, is_claim: bool) {
         if let Some(node) = self.known.get_mut(&node) {
             node.claims += usize::from(is_claim);
-            node.accounts
-                .insert_unique(hash, hash as u32, |hash| widened(*hash));
+            node.accounts.0.insert(hash, hash, |hash| *hash);
         }
     }
 
     /// Removes one session from the index, even if the account has several on the node.
-    pub fn remove(&mut self, node: NodeId, hash: u64, is_claim: bool) {
+    pub fn remove(&mut self, node: NodeId, hash: AccountHash, is_claim: bool) {
         if let Some(node) = self.known.get_mut(&node)
-            && let Ok(found) = node.accounts.find_entry(hash, |have| *have == hash as u32)
+            && node.accounts.0.remove(hash, |have| *have == hash)
         {
-            found.remove();
             node.claims -= usize::from(is_claim);
         }
     }
@@ -101,12 +126,12 @@ impl Nodes {
 impl SessionTable {
     /// Returns the record of every node that the table has ever seen, ordered by id.
     pub fn nodes(&self) -> Vec<(NodeId, NodeRecord)> {
-        self.order.lock().nodes.all().collect()
+        self.nodes.lock().all().collect()
     }
 
     /// Returns the record of a node, whether it is up, down or removed.
     pub fn node(&self, node: NodeId) -> Option<NodeRecord> {
-        self.order.lock().nodes.known.get(&node).map(|n| n.record)
+        self.nodes.lock().record(node)
     }
 
     /// Returns the nodes that are up, ordered by id.
@@ -115,10 +140,9 @@ impl SessionTable {
     }
 
     /// Rebuilds the cached list of nodes that are up. Must be called after every change to that
-    /// set.
-    pub(super) fn refresh_nodes_up(&self, order: &ApplyState) {
-        let up: Vec<NodeId> = order
-            .nodes
+    /// set, before `nodes` is unlocked.
+    pub(super) fn refresh_nodes_up(&self, nodes: &Nodes) {
+        let up: Vec<NodeId> = nodes
             .all()
             .filter(|(_, record)| record.is_up)
             .map(|(id, _)| id)
@@ -128,39 +152,28 @@ impl SessionTable {
 
     /// Returns the number of client sessions on a node, excluding claims.
     pub fn count_of(&self, node: NodeId) -> usize {
-        self.order
+        self.nodes
             .lock()
-            .nodes
             .known
             .get(&node)
-            .map_or(0, |n| n.accounts.len() - n.claims)
+            .map_or(0, |n| n.accounts.0.len() - n.claims)
     }
 
-    /// Returns all sessions of a node, including claims.
+    /// Returns all sessions of a node, including claims. Commands are not blocked, so a session
+    /// that starts or ends meanwhile may or may not be included.
     pub fn sessions_of(&self, node: NodeId) -> Vec<Entry> {
-        let order = self.order.lock();
-        let Some(known) = order.nodes.known.get(&node) else {
-            return Vec::new();
-        };
-        let mut hashes: Vec<u64> = known.accounts.iter().map(|hash| widened(*hash)).collect();
-        hashes.sort_unstable();
-        hashes.dedup();
-        let mut entries = Vec::with_capacity(known.accounts.len());
-        for hash in hashes {
-            let shard = self.shards[shard_of(hash)].accounts.read();
-            let same_hash = shard
-                .iter_hash(hash)
-                .filter(|s| self.hash(account_of(s)) == hash);
-            entries.extend(
-                same_hash.flat_map(|s| s.iter().filter(|e| e.session.node == node).cloned()),
-            );
+        let index = self.nodes.lock().index(node);
+        let mut entries = Vec::with_capacity(index.0.len());
+        for hash in index.distinct() {
+            let shard = self.shards[hash.shard()].accounts.read();
+            let all = accounts_with_hash(&shard, hash, &self.hasher).flat_map(|s| s.iter());
+            entries.extend(all.filter(|e| e.session.node == node).cloned());
         }
         entries
     }
 
     pub(super) fn node_up(&self, order: &mut ApplyState, node: NodeId, start: u64) -> Reply {
-        if let Some(known) = order.nodes.known.get(&node) {
-            let record = known.record;
+        if let Some(record) = self.node(node) {
             match () {
                 _ if record.start == start && record.is_up => {
                     return Reply::NodeUp {
@@ -172,7 +185,6 @@ impl SessionTable {
                 _ => {}
             }
         }
-        let lost = self.take_sessions(order, node);
         // The start number is a timestamp, so boots keep increasing even if the cluster is
         // re-created with an empty log.
         order.applied = order.applied.max(start);
@@ -187,30 +199,20 @@ impl SessionTable {
             is_removed: false,
             reads: None,
         };
-        order.nodes.insert(node, record);
-        self.refresh_nodes_up(order);
-        Reply::NodeUp { boot, gone: lost }
+        let gone = self.reset_node(node, record);
+        Reply::NodeUp { boot, gone }
     }
 
-    pub(super) fn node_down(&self, order: &mut ApplyState, node: NodeId, boot: Boot) -> Reply {
-        if order
-            .nodes
-            .up_record_mut(node)
-            .is_none_or(|record| record.boot != boot)
-        {
+    pub(super) fn node_down(&self, node: NodeId, boot: Boot) -> Reply {
+        let Some(mut record) = self.node(node).filter(|r| r.is_up && r.boot == boot) else {
             return Reply::Unknown;
-        }
-        let lost = self.take_sessions(order, node);
-        if let Some(record) = order.nodes.up_record_mut(node) {
-            record.is_up = false;
-        }
-        self.refresh_nodes_up(order);
-        Reply::NodeDown { gone: lost }
+        };
+        record.is_up = false;
+        let gone = self.reset_node(node, record);
+        Reply::NodeDown { gone }
     }
 
-    pub(super) fn remove_node(&self, order: &mut ApplyState, node: NodeId) -> Reply {
-        let lost = self.take_sessions(order, node);
-        let record = order.nodes.known.get(&node).map(|known| known.record);
+    pub(super) fn remove_node(&self, node: NodeId) -> Reply {
         let never_seen = NodeRecord {
             start: 0,
             boot: Boot(0),
@@ -223,32 +225,34 @@ impl SessionTable {
             is_up: false,
             is_removed: true,
             reads: None,
-            ..record.unwrap_or(never_seen)
+            ..self.node(node).unwrap_or(never_seen)
         };
-        order.nodes.insert(node, record);
-        self.refresh_nodes_up(order);
-        Reply::NodeDown { gone: lost }
+        let gone = self.reset_node(node, record);
+        Reply::NodeDown { gone }
     }
 
-    /// Removes all sessions of a node, account by account, and returns them.
-    fn take_sessions(&self, order: &mut ApplyState, node: NodeId) -> Vec<LostSession> {
-        let Some(known) = order.nodes.known.get_mut(&node) else {
-            return Vec::new();
-        };
-        known.claims = 0;
-        let mut hashes: Vec<u64> = std::mem::take(&mut known.accounts)
-            .into_iter()
-            .map(widened)
-            .collect();
-        // Visit each account once, even if it has several sessions on the node.
-        hashes.sort_unstable();
-        hashes.dedup();
-        let mut lost = Vec::with_capacity(hashes.len());
-        for hash in hashes {
-            let mut shard = self.shards[shard_of(hash)].accounts.write();
-            let on_node = |s: &AccountSessions| s.iter().any(|e| e.session.node == node);
+    /// Removes and returns all sessions of a node, and then sets its record. A reader that sees the
+    /// new record therefore finds none of the sessions.
+    fn reset_node(&self, node: NodeId, record: NodeRecord) -> Vec<LostSession> {
+        let index = self.nodes.lock().index(node);
+        let lost = self.take_sessions(node, &index);
+        let mut nodes = self.nodes.lock();
+        nodes.insert(node, record);
+        self.refresh_nodes_up(&nodes);
+        lost
+    }
+
+    /// Removes all sessions of a node from the shards, account by account, and returns them.
+    fn take_sessions(&self, node: NodeId, index: &SessionIndex) -> Vec<LostSession> {
+        let mut lost = Vec::with_capacity(index.0.len());
+        for hash in index.distinct() {
+            let mut shard = self.shards[hash.shard()].accounts.write();
             // Several accounts may have the same hash.
-            while let Some(found) = shard.find(hash, on_node).cloned() {
+            let accounts: Vec<AccountSessions> = accounts_with_hash(&shard, hash, &self.hasher)
+                .filter(|s| s.iter().any(|e| e.session.node == node))
+                .cloned()
+                .collect();
+            for found in accounts {
                 let (removed, kept): (Vec<Entry>, Vec<Entry>) =
                     found.iter().cloned().partition(|e| e.session.node == node);
                 let first = first_willing(&found);
@@ -268,4 +272,14 @@ impl SessionTable {
         }
         lost
     }
+}
+
+/// Returns the accounts of a shard that have exactly this hash.
+pub(super) fn accounts_with_hash<'a>(
+    shard: &'a Accounts,
+    hash: AccountHash,
+    hasher: &'a RandomState,
+) -> impl Iterator<Item = &'a AccountSessions> {
+    let candidates = shard.candidates(hash);
+    candidates.filter(move |sessions| hash_account(hasher, account_of(sessions)) == hash)
 }

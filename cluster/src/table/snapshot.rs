@@ -13,13 +13,13 @@
 use std::io::{self, Read, Write};
 use std::sync::atomic::Ordering;
 
+use ahash::RandomState;
 use bytes::Bytes;
 use tokio::time::Instant;
 use xmpp_core::Jid;
 
-use super::{
-    Accounts, NodeRecord, Nodes, SHARDS, SessionTable, Shard, account_of, first_willing, shard_of,
-};
+use super::nodes::accounts_with_hash;
+use super::{Accounts, NodeRecord, Nodes, SHARDS, SessionTable, Shard, account_of, first_willing};
 use crate::command::{presence_byte, read_presence};
 use crate::wire::{FIRST, Malformed, Reader, TooNew, put_bytes, put_number, put_text};
 use crate::{AccountSessions, Boot, Entry, NodeId, Presence, SessionId, Since};
@@ -43,30 +43,30 @@ pub enum SnapshotError {
     TooNew(TooNew),
 }
 
-/// A point-in-time view of the session table. It shares its entries with the live table.
+/// A point-in-time view of the session table. It shares its memory with the live table, except for
+/// the parts that have changed since. Dropping it frees those, which can take long.
 pub struct Frozen {
     version: u8,
     applied: u64,
-    nodes: Vec<(NodeId, NodeRecord)>,
-    accounts: Vec<AccountSessions>,
+    records: Vec<(NodeId, NodeRecord)>,
+    nodes: Nodes,
+    shards: Vec<Accounts>,
+    hasher: RandomState,
 }
 
 impl SessionTable {
-    /// Takes a point-in-time view by copying pointers. Commands are blocked meanwhile, for about
-    /// 0.1 s per million sessions.
+    /// Takes a point-in-time view, by copying about one pointer for every 100 sessions. Commands
+    /// are blocked meanwhile.
     pub fn freeze(&self) -> Frozen {
         let order = self.order.lock();
-        let mut accounts = Vec::with_capacity(self.len());
-        for shard in &self.shards {
-            accounts.extend(shard.accounts.read().iter().cloned());
-        }
-        let version = self.version();
-        let nodes = order.nodes.all().collect();
+        let nodes = self.nodes.lock().clone();
         Frozen {
-            version,
+            version: self.version(),
             applied: order.applied,
+            records: nodes.all().collect(),
             nodes,
-            accounts,
+            shards: self.shards.iter().map(Shard::copy_accounts).collect(),
+            hasher: self.hasher.clone(),
         }
     }
 
@@ -89,7 +89,7 @@ impl SessionTable {
         if self.accepts_announcements() && head.has_more() {
             read_versions(&mut head, &mut nodes)?;
         }
-        let mut shards: Vec<Accounts> = (0..SHARDS).map(|_| Accounts::new()).collect();
+        let mut shards: Vec<Accounts> = (0..SHARDS).map(|_| Accounts::default()).collect();
         let mut sessions = 0;
         while let Some(block) = read_block(from)? {
             let mut reader = Reader::new(block);
@@ -100,55 +100,51 @@ impl SessionTable {
                     .iter()
                     .for_each(|e| nodes.add(e.session.node, hash, crate::is_claim(&e.jid)));
                 sessions += entries.len();
-                shards[shard_of(hash)]
-                    .insert_unique(hash, entries.into(), |s| self.hash(account_of(s)));
+                shards[hash.shard()].insert(hash, entries.into(), |s| self.hash(account_of(s)));
             }
             reader.end()?;
         }
         let mut order = self.order.lock();
-        for (old, new) in self.shards.iter().zip(shards) {
-            let mut accounts = old.accounts.write();
-            *accounts = new;
-            old.report_all_willing(&accounts, |s| self.hash(account_of(s)), &mut order.appeared);
+        // Swap, so that the old contents are freed only after the locks are released.
+        for (shard, accounts) in self.shards.iter().zip(&mut shards) {
+            std::mem::swap(&mut *shard.accounts.write(), accounts);
         }
         self.sessions.store(sessions, Ordering::Relaxed);
         order.applied = applied;
-        order.nodes = nodes;
-        self.refresh_nodes_up(&order);
-        self.set_version(version);
+        {
+            let mut current = self.nodes.lock();
+            std::mem::swap(&mut *current, &mut nodes);
+            self.refresh_nodes_up(&current);
+            self.set_version(version);
+        }
+        for shard in &self.shards {
+            self.report_all_willing(shard, &mut order.appeared);
+        }
         Ok(())
+    }
+
+    /// Reports every `Willing` session of a watched account, because a snapshot does not show which
+    /// of them are new.
+    ///
+    /// Scans copies, so that lookups are not blocked. A lookup that saw the shard's old accounts
+    /// started its watch before they were replaced, so that watch is in the copy.
+    fn report_all_willing(&self, shard: &Shard, appeared: &mut Vec<Entry>) {
+        let watched = shard.watched.lock().expire(Instant::now()).clone();
+        if watched.is_idle() {
+            return;
+        }
+        for sessions in shard.copy_accounts().iter() {
+            if watched.is_watched(self.hash(account_of(sessions))) {
+                let willing = sessions.iter().filter(|e| e.presence == Presence::Willing);
+                appeared.extend(willing.cloned());
+            }
+        }
     }
 }
 
 impl Shard {
-    /// Reports every `Willing` session of a watched account, because a snapshot does not show which
-    /// of them are new.
-    fn report_all_willing(
-        &self,
-        accounts: &Accounts,
-        hash_of: impl Fn(&AccountSessions) -> u64,
-        appeared: &mut Vec<Entry>,
-    ) {
-        let mut watched = self.watched.lock();
-        let now = Instant::now();
-        if watched.expire(now).is_idle() {
-            return;
-        }
-        let mut note = |sessions: &AccountSessions| {
-            let willing = sessions.iter().filter(|e| e.presence == Presence::Willing);
-            appeared.extend(willing.cloned());
-        };
-        if watched.is_all() {
-            accounts.iter().for_each(note);
-        } else {
-            // `iter_hash` matches only some bits of the hash, so compare it in full.
-            for hash in watched.accounts() {
-                accounts
-                    .iter_hash(hash)
-                    .filter(|sessions| hash_of(sessions) == hash)
-                    .for_each(&mut note);
-            }
-        }
+    fn copy_accounts(&self) -> Accounts {
+        self.accounts.read().clone()
     }
 }
 
@@ -160,11 +156,10 @@ impl Frozen {
 
     /// Returns the node records, ordered by id.
     pub fn nodes(&self) -> &[(NodeId, NodeRecord)] {
-        &self.nodes
+        &self.records
     }
 
     /// Returns every session of the node, and whether it is its account's first `Willing` session.
-    /// Scans the whole table.
     pub fn sessions_of(&self, node: NodeId) -> Vec<(Entry, bool)> {
         let entries_of = |sessions: &AccountSessions| -> Vec<(Entry, bool)> {
             let first = first_willing(sessions);
@@ -173,7 +168,11 @@ impl Frozen {
                 .map(|e| (e.clone(), first == Some(e.session)))
                 .collect()
         };
-        self.accounts.iter().flat_map(entries_of).collect()
+        let hashes = self.nodes.index(node).distinct().into_iter();
+        hashes
+            .flat_map(|hash| accounts_with_hash(&self.shards[hash.shard()], hash, &self.hasher))
+            .flat_map(entries_of)
+            .collect()
     }
 
     /// Serializes the table in the format that [`SessionTable::restore`] reads.
@@ -182,8 +181,8 @@ impl Frozen {
         to.write_all(&[self.version])?;
         let mut head = Vec::new();
         put_number(&mut head, self.applied);
-        put_number(&mut head, self.nodes.len() as u64);
-        for (id, record) in &self.nodes {
+        put_number(&mut head, self.records.len() as u64);
+        for (id, record) in &self.records {
             put_number(&mut head, u64::from(id.0));
             put_number(&mut head, record.start);
             put_number(&mut head, record.boot.0);
@@ -194,7 +193,7 @@ impl Frozen {
         write_block(to, &head)?;
         let mut block = Vec::with_capacity(BLOCK_BYTES * 2);
         let mut count = 0;
-        for sessions in &self.accounts {
+        for sessions in self.shards.iter().flat_map(Accounts::iter) {
             put_account(&mut block, sessions);
             count += 1;
             if block.len() >= BLOCK_BYTES {
@@ -211,7 +210,7 @@ impl Frozen {
     /// cluster's.
     fn put_versions(&self, head: &mut Vec<u8>) {
         let ahead: Vec<(NodeId, u8)> = self
-            .nodes
+            .records
             .iter()
             .filter_map(|(id, record)| Some((*id, record.reads?)))
             .collect();

@@ -431,13 +431,56 @@ fn restore_reports_available_sessions_of_watched_accounts() {
     }
     other.restore(&mut &bytes[..]).unwrap();
     assert_eq!(appeared(&other), [3]);
-    // With too many accounts to track individually, all accounts are watched.
+    // Too many accounts to track individually. The filter keeps the earlier watches.
+    let other = SessionTable::seeded(1);
+    other.find_or_watch(&jid("user3@m").bare());
     (0..100_000)
         .for_each(|number| drop(other.find_or_watch(&jid(&format!("absent{number}@m")).bare())));
+    other.find_or_watch(&jid("user5@m").bare());
     other.restore(&mut &bytes[..]).unwrap();
     let mut all = appeared(&other);
     all.sort_unstable();
-    assert_eq!(all, (0..10).collect::<Vec<_>>());
+    assert_eq!(all, [3, 5]);
+}
+
+#[test]
+fn frozen_view_is_unaffected_by_later_commands() {
+    // Enough sessions for several segments in every shard.
+    const SESSIONS: u64 = 40_000;
+    let table = table();
+    let name = |number| format!("user{number}@m/a");
+    (0..SESSIONS).for_each(|number| drop(open(&table, &name(number), number)));
+    let frozen = table.freeze();
+    presence(&table, &name(7), 7, Presence::Willing);
+    open(&table, "r@m/a", SESSIONS);
+    let Reply::NodeUp { gone, .. } = up(&table, 1, 2) else {
+        panic!("expected NodeUp")
+    };
+    assert_eq!((gone.len() as u64, table.len()), (SESSIONS + 1, 0));
+
+    assert_eq!(frozen.sessions_of(NodeId(1)).len() as u64, SESSIONS);
+    let mut bytes = Vec::new();
+    frozen.write(&mut bytes).unwrap();
+    table.restore(&mut &bytes[..]).unwrap();
+    assert_eq!(table.count_of(NodeId(1)) as u64, SESSIONS);
+    for number in 0..SESSIONS {
+        let found = table.find(&jid(&name(number)).bare());
+        assert_eq!(
+            (found[0].session, found[0].presence),
+            (id(number), Presence::None)
+        );
+    }
+}
+
+/// Raft's thread reads node records while another thread applies a node failure.
+#[test]
+fn readers_do_not_wait_for_a_command() {
+    let table = table();
+    open(&table, "r@m/a", 1);
+    let _command_in_progress = table.order.lock();
+    assert!(table.node(NodeId(1)).is_some() && table.nodes().len() == 1);
+    assert_eq!(table.count_of(NodeId(1)), 1);
+    assert_eq!(table.sessions_of(NodeId(1)).len(), 1);
 }
 
 #[test]

@@ -9,7 +9,7 @@ use std::sync::atomic::{AtomicU8, Ordering};
 
 use tokio::sync::watch;
 
-use super::{ApplyState, SessionTable};
+use super::SessionTable;
 use crate::wire::{FIRST, READS};
 use crate::{Batch, NodeId, Reply};
 
@@ -67,20 +67,20 @@ impl SessionTable {
         self.version.reads > FIRST
     }
 
-    pub(super) fn record_announcement(&self, order: &mut ApplyState, batch: &Batch) {
+    pub(super) fn record_announcement(&self, batch: &Batch) {
         if let (true, Some(reads)) = (self.accepts_announcements(), batch.announced_version())
-            && let Some(seen) = order.nodes.up_record_mut(batch.node)
+            && let Some(seen) = self.nodes.lock().up_record_mut(batch.node)
         {
             seen.reads = Some(reads).filter(|reads| *reads > self.version());
         }
     }
 
-    pub(super) fn upgrade(&self, order: &mut ApplyState, version: u8) -> Reply {
+    pub(super) fn upgrade(&self, version: u8) -> Reply {
         // A duplicate command may arrive after an upgrade to a later version.
         let version = version.max(self.version());
+        let mut nodes = self.nodes.lock();
         self.set_version(version);
-        order
-            .nodes
+        nodes
             .all_mut()
             .for_each(|seen| seen.reads = seen.reads.filter(|reads| *reads > version));
         Reply::Upgraded
