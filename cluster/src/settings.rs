@@ -20,7 +20,8 @@ pub struct Settings {
     pub replace_voter_after: Duration,
     /// Maximum number of voters: 1, 3 or 5. If `None`, only the number of nodes determines it.
     pub voters: Option<usize>,
-    /// Log growth since the last snapshot that triggers a new one: 64 KiB to 1 GiB.
+    /// Log growth since the last snapshot that triggers a new one: 64 KiB to 1 GiB. If the last
+    /// snapshot is larger, its size applies instead.
     pub snapshot_after_bytes: u64,
 }
 

@@ -1,5 +1,4 @@
-//! Periodic maintenance. The leader detects failed nodes and selects voters; every node snapshots
-//! its own log.
+//! The leader's periodic duties: it detects failed nodes and selects voters.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -30,10 +29,6 @@ pub async fn run(inner: Arc<Inner>) {
             watch = FailureDetector::default();
         }
         last = now;
-        if inner.log_observer.bytes_since_snapshot() >= inner.settings.snapshot_after_bytes {
-            inner.log_observer.reset_snapshot_counter();
-            inner.raft.snapshot().await;
-        }
         let status = inner.raft.status();
         if status.leader != Some(inner.id) {
             watch = FailureDetector::default();

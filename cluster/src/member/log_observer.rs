@@ -28,7 +28,7 @@ pub struct LogObserver {
     up: watch::Sender<Option<Boot>>,
     /// The latest boot of this process, or 0 before the first.
     boot: AtomicU64,
-    /// Bytes applied since the last snapshot.
+    /// Total size of the log entries that this process has applied.
     bytes: AtomicU64,
     /// The members that have been announced to the transport.
     members: Mutex<BTreeMap<NodeId, NodeAddress>>,
@@ -156,12 +156,8 @@ impl LogObserver {
             .is_some_and(|until| now < until)
     }
 
-    pub fn bytes_since_snapshot(&self) -> u64 {
+    pub fn applied_bytes(&self) -> u64 {
         self.bytes.load(Ordering::Relaxed)
-    }
-
-    pub fn reset_snapshot_counter(&self) {
-        self.bytes.store(0, Ordering::Relaxed);
     }
 
     fn applied(&self, command: &Command, reply: &Reply) {
@@ -215,10 +211,8 @@ impl LogObserver {
             // A node's sessions all belong to its latest boot. Those of an earlier process must not
             // be restored.
             let is_ours = self.boot() != Boot(0);
-            self.state
-                .lock()
-                .lost_sessions
-                .extend(lost.iter().filter(|_| is_ours).map(|g| g.entry.clone()));
+            let ours = lost.iter().filter(|_| is_ours).map(|g| g.entry.clone());
+            self.requeue_lost_sessions(ours.collect());
         } else {
             self.message_sender.node_down(node);
         }

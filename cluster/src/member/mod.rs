@@ -5,6 +5,7 @@
 //! change in `find`. On the leader, `leader_duties` detects failed nodes and selects voters.
 
 mod answers;
+mod compaction;
 mod leader_duties;
 mod log_observer;
 mod proposer;
@@ -40,6 +41,7 @@ pub use upgrade::UpgradeError;
 const QUEUE_MAX: usize = 16 * 1024;
 
 /// Callbacks for unsolicited cluster events. They run while the log is applied and must not block.
+/// Those for a node failure or an installed snapshot run on a thread of the blocking pool.
 ///
 /// No method has a default implementation, so that a wrapper cannot silently fail to forward an
 /// event.
@@ -138,6 +140,9 @@ struct Inner {
     /// Commands that did not fit in the queue but must not be lost.
     overflow: Overflow,
     next_session_number: AtomicU64,
+    /// The last applied log index when [`Member::snapshot`] was last called. The log up to it is
+    /// purged however recent it is.
+    compaction_requested_at: AtomicU64,
     /// On the leader, read-locked while a node joins or comes up, and write-locked while the
     /// cluster version is raised.
     join_lock: tokio::sync::RwLock<()>,
@@ -195,15 +200,17 @@ impl Member {
             queue,
             overflow,
             next_session_number: numbers,
+            compaction_requested_at: AtomicU64::new(0),
             join_lock: Default::default(),
         });
         let proposer = stall::spawn(Proposer::new(inner.clone(), pending, start).run());
         let duties = stall::spawn(leader_duties::run(inner.clone()));
         let rejoin = stall::spawn(rejoin::run(inner.clone()));
         let announcing = stall::spawn(upgrade::announce_version(inner.clone()));
+        let compaction = stall::spawn(compaction::run(inner.clone()));
         Ok(Member {
             inner,
-            tasks: Mutex::new(vec![proposer, duties, rejoin, announcing]),
+            tasks: Mutex::new(vec![proposer, duties, rejoin, announcing, compaction]),
         })
     }
 
@@ -294,9 +301,9 @@ impl Member {
             .is_ok()
     }
 
-    /// Triggers a Raft snapshot, without waiting for it to complete.
+    /// Triggers a Raft snapshot and a purge of the log that it covers, without waiting for them.
     pub fn snapshot(&self) -> Fut<'_, ()> {
-        Box::pin(self.inner.raft.snapshot())
+        Box::pin(compaction::request(&self.inner))
     }
 
     /// Returns whether this node was removed from the cluster.

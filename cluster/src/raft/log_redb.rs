@@ -1,5 +1,8 @@
 //! The on-disk Raft log, stored in one redb file. A single writer thread does group commit: all
 //! writes queued during one transaction go into the next.
+//!
+//! Raft sends no heartbeats while it waits for a purge. A purge therefore returns at once, and each
+//! later transaction deletes some of its entries, oldest first. The log on disk never has a gap.
 
 use std::fmt::Debug;
 use std::io;
@@ -12,7 +15,7 @@ use bytes::Bytes;
 use openraft::OptionalSend;
 use openraft::storage::{IOFlushed, LogState, RaftLogReader, RaftLogStorage};
 use parking_lot::Mutex;
-use redb::{Database, ReadableDatabase, ReadableTable, TableDefinition};
+use redb::{Database, ReadableDatabase, ReadableTable, Table, TableDefinition};
 use tokio::sync::{mpsc, oneshot};
 
 use super::codec::{put_entry, put_log_id, put_vote, read_entry, read_log_id, read_vote};
@@ -27,6 +30,10 @@ const JOBS_MAX: usize = 1024;
 /// Size of the in-memory cache of recent entries, which serves followers that are nearly up to
 /// date.
 const TAIL_MAX_BYTES: usize = 16 * 1024 * 1024;
+/// Size of redb's page cache. With its default of 1 GiB, the whole log would stay in memory.
+const PAGE_CACHE_BYTES: usize = 16 * 1024 * 1024;
+/// Approximate size of the purged entries that one transaction deletes.
+const PURGE_STEP_BYTES: usize = 128 * 1024;
 
 /// A failure to open the Raft log.
 #[derive(Debug, thiserror::Error)]
@@ -80,8 +87,10 @@ enum Job {
     Append(Vec<(u64, Vec<u8>)>, IOFlushed<Types>),
     /// Deletes the entries from this index on.
     Truncate(u64, Done),
-    /// Deletes the entries up to and including this index, and stores its log id.
-    Purge(u64, Vec<u8>, Done),
+    /// Deletes the entries up to and including this one in a single transaction.
+    Purge(LogId, Done),
+    /// Deletes the entries up to and including this one over as many transactions as needed.
+    PurgeGradually(LogId),
     SetMetadata(&'static str, Vec<u8>, Option<Done>),
 }
 
@@ -94,7 +103,10 @@ impl RedbLog {
             path: path.to_owned(),
             reason,
         };
-        let database = Database::create(path).map_err(|error| fail(error.to_string()))?;
+        let database = Database::builder()
+            .set_cache_size(PAGE_CACHE_BYTES)
+            .create(path)
+            .map_err(|error| fail(error.to_string()))?;
         let memory = read_state(&database).map_err(|error| fail(error.to_string()))?;
         let database = Arc::new(database);
         let memory = Arc::new(Mutex::new(memory));
@@ -135,14 +147,9 @@ impl RedbLog {
     }
 
     /// Reads entries from disk, at startup or for a follower that is far behind.
-    fn read_disk(
-        &self,
-        from: u64,
-        to: u64,
-        max_bytes: usize,
-        into: &mut Vec<Entry>,
-    ) -> io::Result<()> {
-        let mut read = || -> Result<(), redb::Error> {
+    fn read_disk(&self, from: u64, to: u64, max_bytes: usize) -> io::Result<Vec<Entry>> {
+        let read = || -> Result<Vec<Entry>, redb::Error> {
+            let mut into = Vec::new();
             let entries = self.shared.database.begin_read()?.open_table(ENTRIES)?;
             let mut bytes = 0;
             for found in entries.range(from..to)? {
@@ -153,14 +160,16 @@ impl RedbLog {
                 }
                 into.push(decode(value.value(), read_entry)?);
             }
-            Ok(())
+            Ok(into)
         };
         read().map_err(|error| super::snapshots::path_error(&self.shared.path, error))
     }
 
-    fn read(&self, from: u64, to: u64, max_bytes: usize) -> io::Result<Vec<Entry>> {
-        let (mut found, tail_from) = {
+    async fn read(&self, from: u64, to: u64, max_bytes: usize) -> io::Result<Vec<Entry>> {
+        let (mut found, from, tail_from) = {
             let memory = self.shared.memory.lock();
+            // Purged entries may still be on disk.
+            let from = from.max(memory.purged.map_or(0, |id| id.index + 1));
             let mut bytes = 0;
             let within = |entry: &&Entry| {
                 bytes += approximate_size(entry);
@@ -171,14 +180,14 @@ impl RedbLog {
                 .range(from..to.max(from))
                 .map(|(_, entry)| entry);
             let found: Vec<Entry> = in_tail.take_while(within).cloned().collect();
-            (
-                found,
-                memory.tail.keys().next().copied().unwrap_or(u64::MAX),
-            )
+            let tail_from = memory.tail.keys().next().copied().unwrap_or(u64::MAX);
+            (found, from, tail_from)
         };
-        if from < tail_from {
-            let mut older = Vec::new();
-            self.read_disk(from, to.min(tail_from), max_bytes, &mut older)?;
+        let disk_to = to.min(tail_from);
+        if from < disk_to {
+            let log = self.clone();
+            let read = move || log.read_disk(from, disk_to, max_bytes);
+            let mut older = tokio::task::spawn_blocking(read).await??;
             // A size-limited read leaves the cached entries to the next call, unless the disk had
             // none and the log starts in the cache.
             if older.is_empty() || max_bytes == usize::MAX {
@@ -205,7 +214,7 @@ impl RaftLogReader<Types> for RedbLog {
             Bound::Excluded(index) => *index,
             Bound::Unbounded => u64::MAX,
         };
-        self.read(from, to, usize::MAX)
+        self.read(from, to, usize::MAX).await
     }
 
     async fn limited_get_log_entries(
@@ -213,7 +222,7 @@ impl RaftLogReader<Types> for RedbLog {
         start: u64,
         end: u64,
     ) -> Result<Vec<Entry>, io::Error> {
-        self.read(start, end, READ_MAX_BYTES)
+        self.read(start, end, READ_MAX_BYTES).await
     }
 
     async fn read_vote(&mut self) -> Result<Option<Vote>, io::Error> {
@@ -294,18 +303,21 @@ impl RaftLogStorage<Types> for RedbLog {
     }
 
     async fn purge(&mut self, upto: LogId) -> Result<(), io::Error> {
-        let mut mark = Vec::new();
-        put_log_id(&mut mark, upto);
-        {
+        let is_log_left = {
             let mut memory = self.shared.memory.lock();
             let kept = memory.tail.split_off(&(upto.index + 1));
             let removed = std::mem::replace(&mut memory.tail, kept);
             memory.tail_bytes -= removed.values().map(approximate_size).sum::<usize>();
             memory.purged = Some(upto);
             memory.last = memory.last.max(Some(upto));
+            memory.flushed > upto.index
+        };
+        if is_log_left {
+            return self.submit(Job::PurgeGradually(upto)).await;
         }
-        self.submit_and_wait(|done| Job::Purge(upto.index, mark, done))
-            .await
+        // The log continues after an installed snapshot, so any entry that was left would be
+        // followed by a gap.
+        self.submit_and_wait(|done| Job::Purge(upto, done)).await
     }
 }
 
@@ -363,7 +375,7 @@ fn decode<T>(
 }
 
 /// Runs the writer thread: waits for one job, takes all others that are ready, and writes them in
-/// one transaction.
+/// one transaction. During a gradual purge it does not wait.
 fn run_writer(
     database: &Database,
     memory: &Mutex<Memory>,
@@ -371,21 +383,26 @@ fn run_writer(
     mut job_receiver: mpsc::Receiver<Job>,
 ) {
     let mut jobs = Vec::new();
-    while job_receiver
-        .blocking_recv()
-        .map(|job| jobs.push(job))
-        .is_some()
-    {
+    let mut purging = None;
+    loop {
+        // Closing the log abandons a gradual purge. The next purge includes its entries.
+        if purging.is_none() || job_receiver.is_closed() {
+            let Some(job) = job_receiver.blocking_recv() else {
+                return;
+            };
+            jobs.push(job);
+        }
         while jobs.len() < JOBS_MAX
             && let Ok(job) = job_receiver.try_recv()
         {
             jobs.push(job);
         }
         let committed = memory.lock().committed;
-        let result = write(database, &jobs, committed)
+        let result = write(database, &jobs, committed, &mut purging)
             .map_err(|error| format!("{}: {error}", path.display()));
         if let Err(error) = &result {
             tracing::error!(%error, "failed to write the Raft log");
+            purging = None;
         }
         for job in jobs.drain(..) {
             if let (Job::Append(entries, _), Ok(())) = (&job, &result)
@@ -399,18 +416,24 @@ fn run_writer(
             match job {
                 Job::Append(_, callback) => callback.io_completed(result),
                 Job::Truncate(_, done)
-                | Job::Purge(_, _, done)
+                | Job::Purge(_, done)
                 | Job::SetMetadata(_, _, Some(done)) => {
                     // The requester may have been stopped.
                     let _ = done.send(result);
                 }
-                Job::SetMetadata(_, _, None) => {}
+                Job::SetMetadata(_, _, None) | Job::PurgeGradually(_) => {}
             }
         }
     }
 }
 
-fn write(database: &Database, jobs: &[Job], committed: Option<LogId>) -> Result<(), redb::Error> {
+/// Writes one transaction. `purging` is the last entry of the gradual purge in progress.
+fn write(
+    database: &Database,
+    jobs: &[Job],
+    committed: Option<LogId>,
+    purging: &mut Option<LogId>,
+) -> Result<(), redb::Error> {
     let transaction = database.begin_write()?;
     {
         let mut entries = transaction.open_table(ENTRIES)?;
@@ -423,12 +446,18 @@ fn write(database: &Database, jobs: &[Job], committed: Option<LogId>) -> Result<
                     }
                 }
                 Job::Truncate(from, _) => entries.retain_in(*from.., |_, _| false)?,
-                Job::Purge(upto, mark, _) => {
-                    entries.retain_in(..=*upto, |_, _| false)?;
-                    marks.insert("purged", mark.as_slice())?;
+                Job::Purge(upto, _) => {
+                    *purging = None;
+                    purge(&mut entries, &mut marks, *upto)?;
                 }
+                Job::PurgeGradually(upto) => *purging = Some(*upto),
                 Job::SetMetadata(name, bytes, _) => drop(marks.insert(name, bytes.as_slice())?),
             }
+        }
+        if let Some(upto) = *purging {
+            let step = end_of_purge_step(&entries, upto)?;
+            purge(&mut entries, &mut marks, step)?;
+            *purging = Some(upto).filter(|_| step != upto);
         }
         // An entry committed by other nodes may not be on this disk yet. Do not store a commit
         // index beyond the local log, because startup reads every entry up to it.
@@ -442,6 +471,34 @@ fn write(database: &Database, jobs: &[Job], committed: Option<LogId>) -> Result<
         }
     }
     transaction.commit()?;
+    Ok(())
+}
+
+/// Returns the last entry that one transaction deletes of those up to `upto`.
+fn end_of_purge_step(
+    entries: &Table<'_, u64, &'static [u8]>,
+    upto: LogId,
+) -> Result<LogId, redb::Error> {
+    let mut bytes = 0;
+    for found in entries.range(..upto.index)? {
+        let value = found?.1;
+        bytes += value.value().len();
+        if bytes >= PURGE_STEP_BYTES {
+            return Ok(decode(value.value(), read_entry)?.log_id);
+        }
+    }
+    Ok(upto)
+}
+
+fn purge(
+    entries: &mut Table<'_, u64, &'static [u8]>,
+    marks: &mut Table<'_, &'static str, &'static [u8]>,
+    upto: LogId,
+) -> Result<(), redb::Error> {
+    let mut mark = Vec::new();
+    put_log_id(&mut mark, upto);
+    entries.retain_in(..=upto.index, |_, _| false)?;
+    marks.insert("purged", mark.as_slice())?;
     Ok(())
 }
 

@@ -1,4 +1,7 @@
 //! The Raft state machine, which applies log entries to the session table.
+//!
+//! It shares a thread with Raft's heartbeats and elections. Work that grows with the number of
+//! sessions runs on the blocking pool instead, and the next entry waits for it.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -13,9 +16,10 @@ use super::node::to_node_id;
 use super::snapshots::{SnapshotBody, SnapshotStore, write_snapshot};
 use super::{LogId, NodeAddress, Proposal, Snapshot, SnapshotMeta, StoredMembership, Types};
 use crate::wire::TooNew;
-use crate::{Batch, BatchReply, Frozen, NodeId, SessionTable};
+use crate::{BATCH_MAX_COMMANDS, Batch, BatchReply, Command, Frozen, NodeId, SessionTable};
 
-/// An observer of the state machine, called synchronously and in log order. It must not block.
+/// An observer of the state machine, called in log order and one call at a time, but not always on
+/// the same thread. It must not block.
 pub(crate) trait ApplyObserver: Send + Sync {
     fn batch(&self, batch: &Batch, reply: &BatchReply, bytes: usize);
     /// Reports the complete membership as of the last applied entry.
@@ -32,10 +36,13 @@ pub struct StateMachine {
     observer: Arc<dyn ApplyObserver>,
     last: Option<LogId>,
     membership: StoredMembership,
+    /// Number of commands applied since this task last let the others run.
+    commands_since_yield: usize,
 }
 
 pub struct TableSnapshotBuilder {
-    frozen: Arc<Frozen>,
+    /// Taken when the snapshot is built.
+    frozen: Option<Frozen>,
     meta: SnapshotMeta,
     snapshots: SnapshotStore,
 }
@@ -54,6 +61,7 @@ impl StateMachine {
             observer: applied,
             last: None,
             membership,
+            commands_since_yield: 0,
         };
         machine.snapshots.remove_incomplete()?;
         if let Some(body) = machine.snapshots.current()? {
@@ -78,7 +86,7 @@ impl StateMachine {
         );
     }
 
-    fn apply_batch(&self, bytes: Bytes) -> io::Result<()> {
+    async fn apply_batch(&mut self, bytes: Bytes) -> io::Result<()> {
         let length = bytes.len();
         // Every member supported this version when the entry was written, so this node has since
         // been downgraded.
@@ -93,9 +101,24 @@ impl StateMachine {
         // The leader decoded the batch before proposing it, so a failure here means corruption.
         // Continuing would make this node's table diverge from its peers'.
         let batch = Batch::decode(bytes)?;
-        let reply = self.table.apply_batch(&batch);
-        self.observer.batch(&batch, &reply, length);
-        Ok(())
+        // A node that catches up gets hundreds of full batches at once.
+        self.commands_since_yield += batch.commands.len();
+        if self.commands_since_yield > BATCH_MAX_COMMANDS {
+            self.commands_since_yield = batch.commands.len();
+            tokio::task::yield_now().await;
+        }
+        let is_long = batch.commands.iter().any(removes_sessions_of_a_node);
+        let table = self.table.clone();
+        let observer = self.observer.clone();
+        let apply = move || {
+            observer.batch(&batch, &table.apply_batch(&batch), length);
+            Ok(())
+        };
+        if is_long {
+            self.snapshots.offload(apply).await
+        } else {
+            apply()
+        }
     }
 }
 
@@ -115,7 +138,7 @@ impl RaftStateMachine<Types> for StateMachine {
             let (entry, responder) = next?;
             match entry.payload {
                 EntryPayload::Blank => {}
-                EntryPayload::Normal(Proposal(bytes)) => self.apply_batch(bytes)?,
+                EntryPayload::Normal(Proposal(bytes)) => self.apply_batch(bytes).await?,
                 EntryPayload::Membership(membership) => {
                     self.membership = StoredMembership::new(Some(entry.log_id), membership);
                     self.report_members();
@@ -135,7 +158,7 @@ impl RaftStateMachine<Types> for StateMachine {
             last_membership: self.membership.clone(),
         };
         TableSnapshotBuilder {
-            frozen: Arc::new(self.table.freeze()),
+            frozen: Some(self.table.freeze()),
             meta,
             snapshots: self.snapshots.clone(),
         }
@@ -146,18 +169,23 @@ impl RaftStateMachine<Types> for StateMachine {
         _meta: &SnapshotMeta,
         body: SnapshotBody,
     ) -> Result<(), io::Error> {
-        self.observer.before_restore();
+        let observer = self.observer.clone();
         let table = self.table.clone();
         let store = self.snapshots.clone();
         let install = move || -> io::Result<SnapshotMeta> {
+            observer.before_restore();
             let meta = load(&table, &body)?;
             store.make_current(&body)?;
             Ok(meta)
         };
-        let meta = blocking(&self.snapshots, install).await?;
+        let meta = self.snapshots.offload(install).await?;
         self.loaded(meta);
-        self.observer.restored();
-        Ok(())
+        let observer = self.observer.clone();
+        let report = move || {
+            observer.restored();
+            Ok(())
+        };
+        self.snapshots.offload(report).await
     }
 
     async fn get_current_snapshot(&mut self) -> Result<Option<Snapshot>, io::Error> {
@@ -172,7 +200,9 @@ impl RaftSnapshotBuilder<Types> for TableSnapshotBuilder {
     type SnapshotData = SnapshotBody;
 
     async fn build_snapshot(&mut self) -> Result<Snapshot, io::Error> {
-        let frozen = self.frozen.clone();
+        // The view is also dropped on the other thread, since that frees all that has changed.
+        let frozen = self.frozen.take();
+        let frozen = frozen.ok_or_else(|| io::Error::other("the snapshot was already built"))?;
         let meta = self.meta.clone();
         let store = self.snapshots.clone();
         let build = move || -> io::Result<SnapshotBody> {
@@ -182,7 +212,7 @@ impl RaftSnapshotBuilder<Types> for TableSnapshotBuilder {
             store.make_current(&body)?;
             Ok(body)
         };
-        let body = blocking(&self.snapshots, build).await?;
+        let body = self.snapshots.offload(build).await?;
         Ok(Snapshot {
             meta: self.meta.clone(),
             snapshot: body,
@@ -201,16 +231,9 @@ pub fn load(table: &SessionTable, body: &SnapshotBody) -> io::Result<SnapshotMet
     Ok(meta)
 }
 
-/// Runs file I/O on the blocking pool, so that it cannot delay heartbeats. In-memory work runs
-/// inline.
-async fn blocking<T: Send + 'static>(
-    store: &SnapshotStore,
-    work: impl FnOnce() -> io::Result<T> + Send + 'static,
-) -> io::Result<T> {
-    match store {
-        SnapshotStore::Memory(_) => work(),
-        SnapshotStore::Folder(_) => tokio::task::spawn_blocking(work)
-            .await
-            .map_err(io::Error::other)?,
-    }
+fn removes_sessions_of_a_node(command: &Command) -> bool {
+    matches!(
+        command,
+        Command::NodeUp { .. } | Command::NodeDown { .. } | Command::Remove { .. }
+    )
 }

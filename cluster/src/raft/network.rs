@@ -15,7 +15,7 @@ use openraft::raft::{
 };
 
 use super::message::{Request, Response, SnapshotChunk};
-use super::snapshots::SnapshotBody;
+use super::snapshots::{SnapshotBody, SnapshotStore};
 use super::{NodeAddress, Snapshot, Types};
 use crate::envelope;
 use crate::transport::{Transport, TransportError};
@@ -25,8 +25,9 @@ use crate::{NodeId, SessionTable};
 /// Size of a snapshot chunk. Chunks are sent sequentially.
 const CHUNK_BYTES: usize = 256 * 1024;
 const CHUNK_TIMEOUT: Duration = Duration::from_secs(5);
-/// Timeout for the last chunk, whose response is sent only after the whole snapshot is loaded.
-const INSTALL_TIMEOUT: Duration = Duration::from_secs(60);
+/// The response to the last chunk is sent only after the whole snapshot is loaded, so its timeout
+/// grows by a second for this many bytes of the snapshot.
+const INSTALL_BYTES_PER_SECOND: u64 = 2 * 1024 * 1024;
 /// Timeout for appending entries. A follower with a slower disk is treated as unavailable.
 const APPEND_TIMEOUT: Duration = Duration::from_secs(1);
 
@@ -37,6 +38,8 @@ pub struct RaftNetwork {
     /// Numbers the snapshot transfers. All connections share it, because a follower tells transfers
     /// apart by their sender and number, and openraft may replace a connection at any time.
     pub transfers: Arc<AtomicU64>,
+    /// Runs the reads of a snapshot that is being sent.
+    pub snapshots: SnapshotStore,
 }
 
 pub struct RaftConnection {
@@ -44,6 +47,7 @@ pub struct RaftConnection {
     table: Arc<SessionTable>,
     to: NodeId,
     transfers: Arc<AtomicU64>,
+    snapshots: SnapshotStore,
 }
 
 impl RaftNetworkFactory<Types> for RaftNetwork {
@@ -57,6 +61,7 @@ impl RaftNetworkFactory<Types> for RaftNetwork {
             table: self.table.clone(),
             to,
             transfers: self.transfers.clone(),
+            snapshots: self.snapshots.clone(),
         }
     }
 }
@@ -82,6 +87,51 @@ impl RaftConnection {
             .await
             .map_err(LinkError::Transport)?;
         envelope::read_raft(answer, Response::read).map_err(|Malformed| LinkError::Malformed)
+    }
+
+    async fn send_snapshot(
+        &self,
+        vote: VoteOf<Types>,
+        body: &SnapshotBody,
+        cancel: impl Future<Output = ReplicationClosed>,
+    ) -> Result<SnapshotResponse<Types>, StreamingError<Types>> {
+        let mut cancel = std::pin::pin!(cancel);
+        let transfer = self.transfers.fetch_add(1, Ordering::Relaxed) + 1;
+        let mut offset = 0;
+        loop {
+            let body = body.clone();
+            let read = move || {
+                let bytes = body.read_at(offset, CHUNK_BYTES)?;
+                let is_last = body.read_at(offset + bytes.len() as u64, 1)?.is_empty();
+                Ok((bytes, is_last))
+            };
+            let chunk = self.snapshots.offload(read).await;
+            let (bytes, is_last) =
+                chunk.map_err(|error| StreamingError::Network(NetworkError::new(&error)))?;
+            let next = offset + bytes.len() as u64;
+            let limit = if is_last {
+                CHUNK_TIMEOUT + Duration::from_secs(next / INSTALL_BYTES_PER_SECOND)
+            } else {
+                CHUNK_TIMEOUT
+            };
+            let request = Request::Snapshot(SnapshotChunk {
+                vote,
+                transfer,
+                offset,
+                is_last,
+                bytes,
+            });
+            let answer = tokio::select! {
+                biased;
+                closed = &mut cancel => return Err(closed.into()),
+                answer = self.send_rpc(&request, limit) => answer?,
+            };
+            match answer {
+                Response::NextChunk if !is_last => offset = next,
+                Response::Installed(vote) => return Ok(SnapshotResponse::new(vote)),
+                _ => return Err(LinkError::Failed.into()),
+            }
+        }
     }
 }
 
@@ -140,39 +190,15 @@ impl RaftNetworkV2<Types> for RaftConnection {
         cancel: impl Future<Output = ReplicationClosed> + OptionalSend + 'static,
         _option: RPCOption,
     ) -> Result<SnapshotResponse<Types>, StreamingError<Types>> {
-        let mut cancel = std::pin::pin!(cancel);
-        let transfer = self.transfers.fetch_add(1, Ordering::Relaxed) + 1;
         let body = snapshot.snapshot;
-        let mut offset = 0;
-        loop {
-            let read = |from| body.read_at(from, CHUNK_BYTES);
-            let unread = |error| StreamingError::Network(NetworkError::new(&error));
-            let bytes = read(offset).map_err(unread)?;
-            let next = offset + bytes.len() as u64;
-            let is_last = read(next).map_err(unread)?.is_empty();
-            let limit = if is_last {
-                INSTALL_TIMEOUT
-            } else {
-                CHUNK_TIMEOUT
-            };
-            let request = Request::Snapshot(SnapshotChunk {
-                vote,
-                transfer,
-                offset,
-                is_last,
-                bytes,
-            });
-            let answer = tokio::select! {
-                biased;
-                closed = &mut cancel => return Err(closed.into()),
-                answer = self.send_rpc(&request, limit) => answer?,
-            };
-            match answer {
-                Response::NextChunk if !is_last => offset = next,
-                Response::Installed(vote) => return Ok(SnapshotResponse::new(vote)),
-                _ => return Err(LinkError::Failed.into()),
-            }
-        }
+        let result = self.send_snapshot(vote, &body, cancel).await;
+        // If a newer snapshot has replaced the file, closing it frees its blocks.
+        let close = move || {
+            drop(body);
+            Ok(())
+        };
+        let _ = self.snapshots.offload(close).await;
+        result
     }
 
     async fn transfer_leader(

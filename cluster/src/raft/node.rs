@@ -67,7 +67,8 @@ pub(crate) enum ProposeError {
 
 pub(crate) struct RaftNode {
     raft: Raft,
-    incoming: SnapshotReceiver,
+    incoming: Arc<SnapshotReceiver>,
+    snapshots: SnapshotStore,
     /// Provides the version in which responses are encoded.
     table: Arc<SessionTable>,
     /// When this node last received an append or snapshot RPC from a leader.
@@ -125,37 +126,41 @@ impl RaftNode {
         } = parts;
         let own_table = table.clone();
         let raft_id = u64::from(id.0);
+        let store = match &disk {
+            Disk::Memory(disk) => SnapshotStore::Memory(disk.snapshot.clone()),
+            Disk::Folder(folder) => SnapshotStore::Folder(folder.clone()),
+        };
         let links = RaftNetwork {
             transport,
             table: table.clone(),
             transfers: Arc::default(),
+            snapshots: store.clone(),
         };
         let stop = |error: &dyn std::fmt::Display| StartError::Raft(error.to_string());
         let mut on_disk = None;
-        let (started, store) = match disk {
+        let started = match disk {
             Disk::Memory(disk) => {
-                let store = SnapshotStore::Memory(disk.snapshot.clone());
                 let machine = StateMachine::open(table, store.clone(), applied)
                     .map_err(StartError::Snapshot)?;
                 let start = Raft::new(raft_id, config, links, disk.log.clone(), machine);
-                (Runtime::scope(seed, start).await, store)
+                Runtime::scope(seed, start).await
             }
             Disk::Folder(folder) => {
-                let store = SnapshotStore::Folder(folder.clone());
                 let log = open_log(folder).await?;
                 on_disk = Some(log.flush_progress());
                 let machine = StateMachine::open(table, store.clone(), applied)
                     .map_err(StartError::Snapshot)?;
                 let start = Raft::new(raft_id, config, links, log, machine);
-                (Runtime::scope(seed, start).await, store)
+                Runtime::scope(seed, start).await
             }
         };
         let raft = started.map_err(|error| stop(&error))?;
-        let incoming = SnapshotReceiver::new(store);
+        let incoming = Arc::new(SnapshotReceiver::new(store.clone()));
         let led = Mutex::new(Instant::now());
         Ok(RaftNode {
             raft,
             incoming,
+            snapshots: store,
             table: own_table,
             last_leader_contact: led,
             on_disk,
@@ -230,6 +235,16 @@ impl RaftNode {
 
     pub async fn snapshot(&self) {
         let _ = self.raft.trigger().snapshot().await;
+    }
+
+    /// Returns the size of the current snapshot in bytes, or 0 if there is none.
+    pub fn snapshot_bytes(&self) -> u64 {
+        self.snapshots.current_bytes()
+    }
+
+    /// Deletes the log entries up to and including `index`, as far as the snapshot covers them.
+    pub async fn purge_log(&self, index: u64) {
+        let _ = self.raft.trigger().purge_log(index).await;
     }
 
     pub async fn serve(&self, from: NodeId, mut reader: Reader) -> Result<Bytes, Malformed> {
@@ -325,9 +340,10 @@ fn config(settings: &Settings) -> Result<Config, StartError> {
         enable_leader_restore: Some(false),
         install_snapshot_timeout: 60_000,
         max_payload_entries: 256,
-        // Entries vary in size, so `Settings::snapshot_after_bytes` triggers snapshots instead.
+        // openraft's policies count entries, which vary in size. `member/compaction.rs` triggers
+        // snapshots and purges instead.
         snapshot_policy: SnapshotPolicy::Never,
-        max_in_snapshot_log_to_keep: 256,
+        max_in_snapshot_log_to_keep: u64::MAX,
         replication_lag_threshold: 4096,
         ..Config::default()
     };

@@ -1,6 +1,7 @@
 //! Serves Raft RPCs from other nodes.
 
 use std::io::{self, Write};
+use std::sync::Arc;
 
 use openraft::raft::TransferLeaderRequest;
 use parking_lot::Mutex;
@@ -8,7 +9,7 @@ use parking_lot::Mutex;
 use super::message::{Request, Response, SnapshotChunk};
 use super::node::Raft;
 use super::snapshots::{SnapshotStore, SnapshotWriter};
-use super::{Types, Vote};
+use super::{Snapshot, Types};
 use crate::NodeId;
 
 /// Receives snapshots, one at a time. A new transfer replaces the one in progress.
@@ -24,12 +25,29 @@ struct PartialSnapshot {
     bytes: SnapshotWriter,
 }
 
+/// The outcome of receiving a chunk.
+enum Progress {
+    /// The snapshot is complete and on disk.
+    Complete(Box<Snapshot>),
+    Incomplete,
+    OutOfSequence,
+}
+
 impl SnapshotReceiver {
     pub fn new(store: SnapshotStore) -> SnapshotReceiver {
         SnapshotReceiver {
             snapshots: store,
             partial: Mutex::default(),
         }
+    }
+
+    /// Stores a chunk, and syncs the snapshot after the last one. Blocks on the disk.
+    fn receive(&self, from: NodeId, chunk: &SnapshotChunk) -> io::Result<Progress> {
+        Ok(match self.write_chunk(from, chunk)? {
+            Some(whole) => Progress::Complete(Box::new(whole.bytes.finish()?.into_snapshot()?)),
+            None if self.has_accepted(from, chunk) => Progress::Incomplete,
+            None => Progress::OutOfSequence,
+        })
     }
 
     /// Stores a chunk. Returns the complete snapshot after the last chunk, and `None` if more are
@@ -87,7 +105,7 @@ impl SnapshotReceiver {
 
 pub async fn serve(
     raft: &Raft,
-    incoming: &SnapshotReceiver,
+    incoming: &Arc<SnapshotReceiver>,
     from: NodeId,
     request: Request,
 ) -> Response {
@@ -111,34 +129,30 @@ pub async fn serve(
 
 async fn handle_chunk(
     raft: &Raft,
-    incoming: &SnapshotReceiver,
+    incoming: &Arc<SnapshotReceiver>,
     from: NodeId,
     chunk: SnapshotChunk,
 ) -> Response {
-    match incoming.write_chunk(from, &chunk) {
-        Ok(Some(whole)) => match install(raft, chunk.vote, whole.bytes).await {
-            Ok(vote) => Response::Installed(vote),
-            Err(error) => {
-                tracing::error!(%error, "failed to install a snapshot from another node");
-                Response::Failed
+    let vote = chunk.vote;
+    let receiver = incoming.clone();
+    let receive = move || receiver.receive(from, &chunk);
+    match incoming.snapshots.offload(receive).await {
+        Ok(Progress::Complete(snapshot)) => {
+            match raft.install_full_snapshot(vote, *snapshot).await {
+                Ok(answer) => Response::Installed(answer.vote),
+                Err(error) => {
+                    tracing::error!(%error, "failed to install a snapshot from another node");
+                    Response::Failed
+                }
             }
-        },
-        Ok(None) if incoming.has_accepted(from, &chunk) => Response::NextChunk,
-        Ok(None) => Response::RestartTransfer,
+        }
+        Ok(Progress::Incomplete) => Response::NextChunk,
+        Ok(Progress::OutOfSequence) => Response::RestartTransfer,
         Err(error) => {
             tracing::error!(%error, "failed to write a snapshot from another node");
             Response::Failed
         }
     }
-}
-
-async fn install(raft: &Raft, vote: Vote, writer: SnapshotWriter) -> io::Result<Vote> {
-    let snapshot = writer.finish()?.into_snapshot()?;
-    let answer = raft
-        .install_full_snapshot(vote, snapshot)
-        .await
-        .map_err(io::Error::other)?;
-    Ok(answer.vote)
 }
 
 async fn transfer_leader(raft: &Raft, transfer: TransferLeaderRequest<Types>) -> Response {
@@ -150,6 +164,7 @@ async fn transfer_leader(raft: &Raft, transfer: TransferLeaderRequest<Types>) ->
 
 #[cfg(test)]
 mod tests {
+    use super::super::Vote;
     use super::*;
 
     /// A new leader may start a transfer while the previous leader's snapshot is being installed.

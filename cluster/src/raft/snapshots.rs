@@ -24,6 +24,9 @@ const MAGIC: &[u8; 4] = b"MKRS";
 /// Makes comparing with the current snapshot and replacing it atomic.
 static REPLACE_LOCK: Mutex<()> = Mutex::new(());
 const HEAD_MAX_BYTES: usize = 1024 * 1024;
+/// A snapshot file is synced whenever it has grown by this much. One sync of the whole file would
+/// delay the syncs of the log, and so every bind.
+const SYNC_BYTES: usize = 8 * 1024 * 1024;
 
 /// A simulated disk, which outlives its node. Clones share the same state.
 #[derive(Clone, Default)]
@@ -61,10 +64,28 @@ pub enum SnapshotBody {
 /// A snapshot that is being built or received.
 pub enum SnapshotWriter {
     Memory(Vec<u8>),
-    File(BufWriter<File>, PathBuf),
+    File {
+        writer: BufWriter<File>,
+        path: PathBuf,
+        unsynced_bytes: usize,
+    },
 }
 
 impl SnapshotStore {
+    /// Runs long work or file I/O on the blocking pool, so that it cannot delay heartbeats. With
+    /// in-memory storage it runs inline, which keeps simulations deterministic.
+    pub async fn offload<T: Send + 'static>(
+        &self,
+        work: impl FnOnce() -> io::Result<T> + Send + 'static,
+    ) -> io::Result<T> {
+        match self {
+            SnapshotStore::Memory(_) => work(),
+            SnapshotStore::Folder(_) => tokio::task::spawn_blocking(work)
+                .await
+                .map_err(io::Error::other)?,
+        }
+    }
+
     pub fn begin(&self, name: &str) -> io::Result<SnapshotWriter> {
         match self {
             SnapshotStore::Memory(_) => Ok(SnapshotWriter::Memory(Vec::new())),
@@ -76,10 +97,11 @@ impl SnapshotStore {
                     .create(true)
                     .truncate(true)
                     .open(&path);
-                Ok(SnapshotWriter::File(
-                    BufWriter::new(with_path(&path, file)?),
+                Ok(SnapshotWriter::File {
+                    writer: BufWriter::new(with_path(&path, file)?),
                     path,
-                ))
+                    unsynced_bytes: 0,
+                })
             }
         }
     }
@@ -112,6 +134,16 @@ impl SnapshotStore {
                     Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
                     Err(error) => with_path(&path, Err(error)),
                 }
+            }
+        }
+    }
+
+    /// Returns the size of the current snapshot in bytes, or 0 if there is none.
+    pub fn current_bytes(&self) -> u64 {
+        match self {
+            SnapshotStore::Memory(kept) => kept.lock().as_ref().map_or(0, |b| b.len() as u64),
+            SnapshotStore::Folder(folder) => {
+                fs::metadata(folder.join("snapshot")).map_or(0, |file| file.len())
             }
         }
     }
@@ -153,7 +185,7 @@ impl SnapshotStore {
 impl SnapshotWriter {
     /// Deletes the incomplete snapshot.
     pub fn discard(self) {
-        if let SnapshotWriter::File(_, path) = self {
+        if let SnapshotWriter::File { path, .. } = self {
             // If this fails, the file is deleted at the next start.
             let _ = fs::remove_file(path);
         }
@@ -162,7 +194,7 @@ impl SnapshotWriter {
     pub fn finish(self) -> io::Result<SnapshotBody> {
         match self {
             SnapshotWriter::Memory(bytes) => Ok(SnapshotBody::Memory(bytes.into())),
-            SnapshotWriter::File(writer, path) => {
+            SnapshotWriter::File { writer, path, .. } => {
                 let file = writer.into_inner().map_err(|error| error.into_error());
                 let file = with_path(&path, file)?;
                 with_path(&path, file.sync_all())?;
@@ -176,14 +208,26 @@ impl Write for SnapshotWriter {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
         match self {
             SnapshotWriter::Memory(have) => have.write(bytes),
-            SnapshotWriter::File(writer, path) => with_path(path, writer.write(bytes)),
+            SnapshotWriter::File {
+                writer,
+                path,
+                unsynced_bytes,
+            } => {
+                if *unsynced_bytes >= SYNC_BYTES {
+                    with_path(path, writer.get_ref().sync_data())?;
+                    *unsynced_bytes = 0;
+                }
+                let written = with_path(path, writer.write(bytes))?;
+                *unsynced_bytes += written;
+                Ok(written)
+            }
         }
     }
 
     fn flush(&mut self) -> io::Result<()> {
         match self {
             SnapshotWriter::Memory(_) => Ok(()),
-            SnapshotWriter::File(writer, path) => with_path(path, writer.flush()),
+            SnapshotWriter::File { writer, path, .. } => with_path(path, writer.flush()),
         }
     }
 }

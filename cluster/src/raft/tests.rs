@@ -2,10 +2,12 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::thread::{self, ThreadId};
 
 use openraft::StorageError;
 use openraft::storage::{RaftLogReader, RaftLogStorage, RaftSnapshotBuilder, RaftStateMachine};
 use openraft::testing::log::{StoreBuilder, Suite};
+use parking_lot::Mutex;
 use tempfile::TempDir;
 
 use super::log_memory::MemoryLog;
@@ -14,7 +16,9 @@ use super::snapshots::{SnapshotStore, write_snapshot};
 use super::{
     ApplyObserver, Entry, LogId, NodeAddress, Proposal, RedbLog, Runtime, SnapshotMeta, Types, Vote,
 };
-use crate::{Batch, BatchReply, NodeId, SessionTable};
+use crate::{
+    BATCH_MAX_COMMANDS, Batch, BatchReply, Boot, Command, NodeId, SessionId, SessionTable,
+};
 
 struct NoopObserver;
 
@@ -132,6 +136,47 @@ fn flushed_state_survives_a_restart() {
 }
 
 #[test]
+fn large_purge_is_spread_over_transactions_and_leaves_no_gap() {
+    let folder = TempDir::new().unwrap();
+    let open = || RedbLog::open(&folder.path().join("raft.redb")).unwrap();
+    // Returns the first and the last index, which must agree with the log's state.
+    let extent = async |log: &mut RedbLog| {
+        let state = log.get_log_state().await.unwrap();
+        let first = state.last_purged_log_id.unwrap().index + 1;
+        let last = state.last_log_id.unwrap().index;
+        let entries = log.try_get_log_entries(..).await.unwrap();
+        assert!(entries.iter().map(|e| e.log_id.index).eq(first..=last));
+        (first, last)
+    };
+    run(async {
+        let mut log = open();
+        append(&mut log, (0..40).map(|i| entry(i, 100_000)).collect()).await;
+        log.purge(log_id(29)).await.unwrap();
+        assert_eq!(extent(&mut log).await, (30, 39));
+        // The log may be closed at any step of the purge.
+        drop(log);
+        let mut log = open();
+        assert!(extent(&mut log).await.0 <= 30);
+
+        // Each transaction deletes at least one entry.
+        log.purge(log_id(34)).await.unwrap();
+        for index in 40..80 {
+            append(&mut log, vec![entry(index, 100)]).await;
+        }
+        drop(log);
+        let mut log = open();
+        assert_eq!(extent(&mut log).await, (35, 79));
+
+        // A snapshot from the leader ends beyond the log.
+        log.purge(log_id(70)).await.unwrap();
+        log.purge(log_id(199)).await.unwrap();
+        append(&mut log, vec![entry(200, 100)]).await;
+        drop(log);
+        assert_eq!(extent(&mut open()).await, (200, 200));
+    });
+}
+
+#[test]
 fn stored_commit_index_never_exceeds_the_local_log() {
     let folder = TempDir::new().unwrap();
     let path = folder.path().join("raft.redb");
@@ -236,5 +281,105 @@ fn locally_built_snapshot_does_not_replace_a_newer_installed_one() {
         });
         let (last, _) = run(async { machine(store).applied_state().await }).unwrap();
         assert_eq!(last, Some(log_id(9)));
+    }
+}
+
+/// Records the thread of each call that may have to handle many sessions.
+#[derive(Default)]
+struct ThreadRecorder(Mutex<Vec<ThreadId>>);
+
+impl ThreadRecorder {
+    fn record(&self) {
+        self.0.lock().push(thread::current().id());
+    }
+
+    /// Returns for each call since the last time whether it ran on the current thread.
+    fn take_inline(&self) -> Vec<bool> {
+        let is_current = |id| id == thread::current().id();
+        self.0.lock().drain(..).map(is_current).collect()
+    }
+}
+
+impl ApplyObserver for ThreadRecorder {
+    fn batch(&self, _batch: &Batch, _reply: &BatchReply, _bytes: usize) {
+        self.record();
+    }
+
+    fn members(&self, _members: BTreeMap<NodeId, NodeAddress>) {}
+
+    fn before_restore(&self) {
+        self.record();
+    }
+
+    fn restored(&self) {
+        self.record();
+    }
+}
+
+/// Applies one log entry for each list of commands, in a single call.
+async fn apply(machine: &mut StateMachine, batches: Vec<Vec<Command>>) {
+    let entries = batches.into_iter().zip(1..).map(|(commands, index)| {
+        let batch = Batch {
+            node: NodeId(1),
+            boot: Boot(0),
+            number: 0,
+            commands,
+        };
+        let entry = Entry {
+            log_id: log_id(index),
+            payload: openraft::EntryPayload::Normal(Proposal(batch.encode(crate::wire::FIRST))),
+        };
+        Ok((entry, None))
+    });
+    let entries = futures_util::stream::iter(entries);
+    machine.apply(entries).await.unwrap();
+}
+
+fn open_command() -> Command {
+    Command::Open {
+        jid: xmpp_core::Jid::parse("juliet@example.com/balcony").unwrap(),
+        session: SessionId {
+            node: NodeId(1),
+            number: 1,
+        },
+    }
+}
+
+#[test]
+fn work_that_grows_with_the_table_runs_off_the_raft_thread() {
+    let folder = TempDir::new().unwrap();
+    let store = SnapshotStore::Folder(folder.path().to_owned());
+    let threads = Arc::new(ThreadRecorder::default());
+    let mut machine = StateMachine::open(Arc::default(), store, threads.clone()).unwrap();
+    run(async {
+        let (node, boot) = (NodeId(1), Boot(1));
+        let commands = [
+            Command::NodeUp { node, start: 1 },
+            open_command(),
+            Command::NodeDown { node, boot },
+            Command::Remove { node },
+        ];
+        apply(&mut machine, commands.map(|one| vec![one]).into()).await;
+        assert_eq!(threads.take_inline(), [false, true, false, false]);
+
+        let mut builder = machine.get_snapshot_builder().await;
+        builder.build_snapshot().await.unwrap();
+        let current = machine.get_current_snapshot().await.unwrap().unwrap();
+        let installed = machine.install_snapshot(&current.meta, current.snapshot);
+        installed.await.unwrap();
+        assert_eq!(threads.take_inline(), [false, false]);
+    });
+}
+
+#[tokio::test]
+async fn other_tasks_run_between_full_batches() {
+    let store = SnapshotStore::Memory(Arc::default());
+    let threads = Arc::new(ThreadRecorder::default());
+    let mut machine = StateMachine::open(Arc::default(), store, threads.clone()).unwrap();
+    let batches = vec![vec![open_command(); BATCH_MAX_COMMANDS]; 3];
+    let mut applying = std::pin::pin!(apply(&mut machine, batches));
+    for is_last in [false, false, true] {
+        let is_done = futures_util::FutureExt::now_or_never(&mut applying).is_some();
+        assert_eq!((threads.take_inline().len(), is_done), (1, is_last));
     }
 }

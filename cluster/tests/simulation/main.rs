@@ -4,6 +4,7 @@
 //! `MEERKAT_SEEDS=1000` runs more seeds than the default; `MEERKAT_SEED=17` runs only that seed. A
 //! failing seed is printed, and reproduces the run exactly.
 
+mod compaction;
 mod converge;
 mod dead_node;
 mod joining;

@@ -35,11 +35,14 @@ fn lagging_node_catches_up_from_a_snapshot() {
             sim.member(leader).status().snapshot > 0
         })
         .await;
+        // The purge follows within a second of simulated time.
+        tokio::time::sleep(Duration::from_secs(1)).await;
         sim.start(isolated).await;
         sim.within(Duration::from_secs(10), "agreement", |sim| {
             sim.member(isolated).table().len() == 400 && sim.tables_match()
         })
         .await;
+        assert_eq!(*sim.events(isolated).snapshots_installed.lock(), 1);
         assert!(
             bind(&sim.member(isolated), &jid("late@example.org/a"))
                 .await

@@ -56,6 +56,7 @@ pub struct EventRecorder {
     node: u32,
     happened: mpsc::UnboundedSender<(u32, NodeEvent)>,
     pub removed: Mutex<u32>,
+    pub snapshots_installed: Mutex<u32>,
     pub replaced: Mutex<Vec<SessionId>>,
     pub returned: Mutex<Vec<(Boot, Vec<SessionId>)>>,
     pub lost: Mutex<Vec<(NodeId, usize)>>,
@@ -82,7 +83,9 @@ impl Events for EventRecorder {
 
     fn moved(&self, _jid: &Jid, _to: SessionId) {}
 
-    fn snapshot_installed(&self) {}
+    fn snapshot_installed(&self) {
+        *self.snapshots_installed.lock() += 1;
+    }
 
     fn rejoined(&self, boot: Boot, kept: &[SessionId]) {
         self.returned.lock().push((boot, kept.to_vec()));
@@ -258,6 +261,7 @@ impl Sim {
             node: id,
             happened,
             removed,
+            snapshots_installed: Default::default(),
             replaced: Default::default(),
             returned: Default::default(),
             lost: Default::default(),

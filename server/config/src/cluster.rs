@@ -56,7 +56,8 @@ settings! {
         restart quorum_wait_ms: u32 = 3_000, in 100..=60_000;
         /// The time after which a voter that is down is replaced by another node.
         restart replace_voter_seconds: u32 = 30, in 1..=86_400;
-        /// The growth of the Raft log that triggers a snapshot and log compaction.
+        /// The growth of the Raft log that triggers a snapshot and log compaction. If the last
+        /// snapshot is larger, its size applies instead.
         restart snapshot_bytes: u64 = 32 << 20, in 64 << 10..=1 << 30;
     }
 }
