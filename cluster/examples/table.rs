@@ -1,4 +1,4 @@
-//! Measures the memory use of a million sessions, and the time needed to snapshot them.
+//! Measures the memory use of a million sessions, and the time of a lookup and of a snapshot.
 //!
 //! `cargo run --release -p cluster --example table [sessions]`
 
@@ -12,6 +12,7 @@ use xmpp_core::Jid;
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 const NODES: u64 = 50;
+const LOOKUPS: u64 = 200_000;
 
 fn main() {
     let wanted = std::env::args().nth(1).and_then(|text| text.parse().ok());
@@ -46,6 +47,19 @@ fn main() {
         "{} bytes per session (resident)",
         (resident_bytes() - before) / sessions
     );
+
+    let account = |number: u64| {
+        let text = format!("user{}@example.org", number * 7919 % sessions);
+        Jid::parse(&text).expect("an address").bare()
+    };
+    let accounts: Vec<_> = (0..LOOKUPS).map(account).collect();
+    let round = |_| {
+        let started = Instant::now();
+        assert!(accounts.iter().all(|one| table.find(one).len() == 1));
+        started.elapsed() / LOOKUPS as u32
+    };
+    let fastest = (0..10).map(round).min().unwrap_or_default();
+    println!("{fastest:?} per lookup");
 
     let mut file = tempfile::tempfile().expect("a file");
     let started = Instant::now();
