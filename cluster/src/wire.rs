@@ -14,7 +14,8 @@
 //! 2  the command V and the request V, which raise the version (`command.rs`, `envelope.rs`)
 //! 3  claims in the session table (`owner_node.rs`); peer messages for routes to other servers and
 //!    components, for MUC rooms and for PubSub
-//! 4  peer messages that go only to the nodes concerned, and the notice of an orderly stop
+//! 4  peer messages that go only to the nodes concerned, and the notice of an orderly stop; the
+//!    confirmation of account invalidations
 //! ```
 //!
 //! Add any new or changed command, request or peer message to the newest version in this table.

@@ -20,8 +20,8 @@ settings! {
         /// The maximum total size of queued database writes.
         restart waiting_bytes: u64 = 64 << 20, in 1 << 20..=64 << 30;
         /// The maximum number of accounts whose existence, block list and similar data are cached
-        /// in memory.
-        restart cached_accounts: u32 = 100_000, in 1..=100_000_000;
+        /// in memory. Default: 100,000, plus two for each session of the node.
+        restart cached_accounts: Option<u32> = None, in 1..=100_000_000, like "100_000";
         /// The time after which a schema upgrade is finished automatically, counted while only this
         /// release uses the database. Earlier releases cannot use the database afterwards. With
         /// "none", the operator finishes it. See docs/operate/upgrade.md.

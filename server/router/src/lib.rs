@@ -384,7 +384,12 @@ impl Router {
             };
         }
         if to.local().is_some() {
-            match self.accounts.find(&to.bare()).get().await {
+            match self
+                .accounts
+                .find_recipient(&to.bare(), routed.stanza.type_)
+                .get()
+                .await
+            {
                 Ok(recipient) => routed.recipient = recipient,
                 Err(_) => return self.apply_verdict(&routed, Verdict::Refuse(retry_later_error())),
             }

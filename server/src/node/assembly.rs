@@ -200,7 +200,10 @@ impl<'a> Assembly<'a> {
         let shared_accounts = cache
             .as_ref()
             .and_then(|cache| cache.accounts(config, store));
-        let cached_accounts = config.storage.cached_accounts as usize;
+        let accounts = match config.storage.cached_accounts {
+            Some(capacity) => Accounts::new(store.clone(), capacity as usize, shared_accounts),
+            None => Accounts::following_sessions(store.clone(), shared_accounts),
+        };
         let node_name = cluster.membership.name.as_str();
         let parts = RouterParts {
             store: store.clone(),
@@ -211,7 +214,7 @@ impl<'a> Assembly<'a> {
                 .map_err(StartError::Tracing)?,
             domains: wiring::domains(config),
             stanza_ids: StanzaIds::new(&storage.stanza_id_key),
-            accounts: Accounts::new(store.clone(), cached_accounts, shared_accounts),
+            accounts,
         };
         let router = Router::new(parts, &cluster.monitoring.tasks);
         router.federation().set_config(config.clone());

@@ -36,11 +36,13 @@ pub mod records;
 pub mod refusal;
 pub mod rooms;
 pub mod roster;
+pub mod routing;
 pub mod schema;
 pub mod small_tables;
 pub mod subscription;
 mod write;
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -74,6 +76,7 @@ pub use outbox::{Outbox, OutboxDeletion, OutboxPosition, OutboxRow, OutboxSize};
 pub use pubsub::PubsubStore;
 pub use rooms::{ClaimedRoom, Fence, ItemChange, RoomItem, RoomStore, RoomWrite};
 pub use roster::{Roster, RosterChange, RosterItem, RosterLimits, RosterVersion, Subscription};
+use routing::{RoutingRecord, WithRoster};
 pub use schema::{Finish, SchemaStatus, Upgrade};
 pub use small_tables::{SmallTableWrite, SmallTables};
 pub use write::{Write, WriteResult};
@@ -92,6 +95,14 @@ pub struct AccountNumber(pub u64);
     Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize, Default,
 )]
 pub struct MessageId(pub u64);
+
+/// Identifies one process among those that write to a shared database.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord, Default)]
+pub struct WriterId(pub u64);
+
+/// For each process that has recently written to a database, a number that changes with each of its
+/// writes. Message saves do not count.
+pub type WriteCounts = BTreeMap<WriterId, u64>;
 
 /// A stored account.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -132,9 +143,20 @@ pub struct LoginItem {
 pub trait Users: Send + Sync {
     /// Returns the account, or `None` if it does not exist.
     fn account<'a>(&'a self, jid: &'a BareJid) -> StoreFut<'a, Option<Account>>;
+    /// Returns the account data that routing needs, or `None` if the account does not exist.
+    fn routing_record<'a>(
+        &'a self,
+        jid: &'a BareJid,
+        with_roster: WithRoster,
+    ) -> StoreFut<'a, Option<RoutingRecord>>;
     /// Returns the account's credentials, or `None` if it does not exist. Both cases take equally
     /// long, so that login timing does not reveal which accounts exist (RFC 5802 section 9).
     fn secrets<'a>(&'a self, jid: &'a BareJid) -> StoreFut<'a, Option<Secrets>>;
+    /// Returns the same as [`Users::secrets`], but may answer from memory. Its timing therefore
+    /// reveals whether the account exists.
+    fn cached_secrets<'a>(&'a self, jid: &'a BareJid) -> StoreFut<'a, Option<Secrets>> {
+        self.secrets(jid)
+    }
     /// Returns the accounts of a domain ordered by JID, starting after `after`.
     fn accounts<'a>(
         &'a self,
@@ -405,6 +427,15 @@ pub trait Store:
         owners: &'a [AccountNumber],
         before: Millis,
     ) -> StoreFut<'a, Vec<AccountNumber>>;
+    /// Returns this process's id in [`Store::write_counts`].
+    fn writer_id(&self) -> WriterId {
+        WriterId::default()
+    }
+    /// Returns the counts from which a node learns which processes may have changed the data that
+    /// it caches. A store that only one process can write to need not implement this.
+    fn write_counts<'a>(&'a self) -> StoreFut<'a, WriteCounts> {
+        Box::pin(std::future::ready(Ok(WriteCounts::new())))
+    }
     /// Returns the number of writes that are queued for a transaction.
     fn queued_writes(&self) -> usize {
         0

@@ -7,12 +7,13 @@ use xmpp_core::{BareJid, Element, Jid};
 
 use crate::device_mark::mark_in;
 use crate::records::Collection;
+use crate::routing::PUSH_REGISTRATIONS;
 use crate::{AccountNumber, MessageId, Store, StoreError};
 
 /// The collection that stores the [`PushRecord`].
-pub const COLLECTION: &str = "push";
+pub const COLLECTION: &str = PUSH_REGISTRATIONS.collection;
 /// The key of the [`PushRecord`] in its collection.
-pub const KEY: &str = "registrations";
+pub const KEY: &str = PUSH_REGISTRATIONS.key;
 /// The collection of extensions. It is separate because a node of an earlier release drops unknown
 /// fields when it rewrites the registrations.
 const EXTENSIONS: &str = "push-extensions";

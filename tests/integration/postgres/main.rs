@@ -23,5 +23,6 @@ mod relays;
 mod rollback;
 mod schema;
 mod stalls;
+mod statement_counts;
 mod upgrade;
 mod verify;

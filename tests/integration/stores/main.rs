@@ -14,6 +14,7 @@ mod outbox;
 mod pubsub;
 mod rooms;
 mod rosters;
+mod routing;
 mod small_tables;
 mod subscriptions;
 mod texts;

@@ -57,6 +57,7 @@ SLOW_TESTS = {
     "tests/cold": ["archiving::move_ends_under_a_lease_of_one_second"],
     "tests/postgres": ["large_partitions::partition_job_ends_under_a_lease_of_one_second",
                        "relays::four_nodes_share_a_backlog_in_order_and_replace_each_other",
+                       "statement_counts::message_costs_at_most_one_read_beside_10_000_sessions",
                        "pooler::store_survives_a_database_restart_behind_pgbouncer",
                        "owner_locks::fifty_nodes_commit_ten_times_as_often_as_one"],
     "tests/redis": ["sentinel::failover_to_a_stale_replica_causes_no_wrong_results"],

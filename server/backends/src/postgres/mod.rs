@@ -24,6 +24,7 @@ pub(crate) mod import;
 mod in_doubt_commit;
 mod leases;
 mod locks;
+mod logouts;
 mod maintenance;
 mod nodes;
 mod options;
@@ -58,8 +59,10 @@ use tokio::sync::{Notify, OwnedSemaphorePermit, Semaphore, mpsc, oneshot};
 use tokio::time::Instant;
 
 use crate::sql::executor::SqlReads;
+use crate::sql::logouts::Logout;
 use apply::Changes;
 use connect::OpenError;
+use logouts::Logouts;
 use maintenance::Maintenance;
 pub use options::Options;
 use pool::Pool;
@@ -84,6 +87,9 @@ pub struct Postgres {
     /// The reads that both databases share.
     pub(crate) sql: SqlReads<Arc<Pool>>,
     changes: Changes,
+    logouts: Logouts,
+    /// Identifies this process in the table `committed`.
+    writer_id: WriterId,
     /// Shared with the maintenance tasks and the writer.
     write_state: Arc<WriteState>,
     /// Notifies the maintenance task of new acknowledgements.
@@ -147,11 +153,14 @@ impl Postgres {
             write_state.clone(),
         );
         tokio::spawn(writer.run(maintenance, monitors));
+        let changes = Changes::new(pool.clone(), boot, options);
         Ok(Postgres {
             jobs: sender,
             queue_bytes: Arc::new(Semaphore::new(waiting_bytes)),
             waiting_bytes,
-            changes: Changes::new(pool.clone(), boot, options),
+            logouts: Logouts::start(changes.clone(), pool.clone()),
+            changes,
+            writer_id: WriterId(boot as u64),
             sql: SqlReads(pool.clone()),
             pool,
             write_state,
@@ -248,6 +257,19 @@ impl Store for Postgres {
 
     fn write<'a>(&'a self, write: Write) -> StoreFut<'a, WriteResult> {
         Box::pin(async move {
+            if let Write::SetLastLogout {
+                owner,
+                time,
+                status,
+            } = write
+            {
+                let logout = Logout {
+                    owner,
+                    time,
+                    status,
+                };
+                return self.logouts.write(logout, self.pool.context()).await;
+            }
             let removed = match &write {
                 Write::RemoveAccount { jid } => {
                     self.account(jid).await?.map(|account| account.number)
@@ -313,6 +335,14 @@ impl Store for Postgres {
         Some(&*self.pool.primary)
     }
 
+    fn writer_id(&self) -> WriterId {
+        self.writer_id
+    }
+
+    fn write_counts<'a>(&'a self) -> StoreFut<'a, WriteCounts> {
+        Box::pin(self.read_write_counts())
+    }
+
     fn catalogue(&self) -> Option<&dyn Catalogue> {
         Some(self)
     }
@@ -331,7 +361,9 @@ impl Store for Postgres {
     }
 
     fn queued_writes(&self) -> usize {
-        self.jobs.max_capacity() - self.jobs.capacity() + self.changes.waiting()
+        self.jobs.max_capacity() - self.jobs.capacity()
+            + self.changes.waiting()
+            + self.logouts.waiting()
     }
 
     fn close<'a>(&'a self) -> Fut<'a, ()> {

@@ -2,10 +2,12 @@
 //! are the exception: they are read in id order, a few partitions at a time (`spans.rs`).
 
 use std::collections::BTreeSet;
+use std::sync::LazyLock;
 
 use bytes::Bytes;
 use meerkat_base::time::Millis;
 use meerkat_storage::archive::PageEnd;
+use meerkat_storage::routing::{RoutingRecord, WithRoster};
 use meerkat_storage::*;
 use sqlx::AssertSqlSafe;
 use xmpp_core::BareJid;
@@ -13,10 +15,18 @@ use xmpp_core::BareJid;
 use super::Postgres;
 use super::archive::message_of;
 use super::rows::*;
+use crate::sql::routing::RoutingStatements;
 
 /// The maximum number of attempts to read an offline queue while its acknowledged messages are
 /// being deleted.
 const ATTEMPTS: usize = 10;
+
+static ROUTING: LazyLock<RoutingStatements> = LazyLock::new(|| {
+    RoutingStatements::new(
+        "roster_epoch # (SELECT generation FROM lineage WHERE one)",
+        "(SELECT count(*) FROM waiting WHERE waiting.owner = number)",
+    )
+});
 
 impl Users for Postgres {
     fn account<'a>(&'a self, jid: &'a BareJid) -> StoreFut<'a, Option<Account>> {
@@ -28,6 +38,27 @@ impl Users for Postgres {
                 .one(|| sqlx::query_as(sql).bind(jid.as_str()))
                 .await?;
             row.map(|row| account(row, self.pool.context())).transpose()
+        })
+    }
+
+    /// For the recipient of a message, the statement also counts the offline queue. The check of
+    /// its limit, which follows if the account is offline, then needs no second one.
+    fn routing_record<'a>(
+        &'a self,
+        jid: &'a BareJid,
+        with_roster: WithRoster,
+    ) -> StoreFut<'a, Option<RoutingRecord>> {
+        Box::pin(async move {
+            let before = self.write_state.changes();
+            let read = self.sql.routing_record(&ROUTING, jid, with_roster).await?;
+            if let Some(read) = read
+                .as_ref()
+                .filter(|_| with_roster == WithRoster::ForMessage)
+            {
+                self.write_state
+                    .offer_count(read.record.number, read.queued, before);
+            }
+            Ok(read.map(|read| read.record))
         })
     }
 
@@ -290,6 +321,17 @@ impl OfflineQueue for Postgres {
 }
 
 impl Postgres {
+    /// Each write raises the number of one slot in `committed`. Slot 0 is for message saves.
+    pub(super) async fn read_write_counts(&self) -> Result<WriteCounts, StoreError> {
+        let sql = "SELECT boot, sum(number)::bigint FROM committed WHERE slot > 0
+                   GROUP BY boot HAVING max(time) > now() - interval '1 hour'";
+        let rows: Vec<(i64, i64)> = self.pool.all(|| sqlx::query_as(sql)).await?;
+        let counts = rows
+            .into_iter()
+            .map(|(boot, count)| (WriterId(boot as u64), count as u64));
+        Ok(counts.collect())
+    }
+
     async fn roster_rows(
         &self,
         sql: &'static str,

@@ -20,6 +20,8 @@ const MAX_PENDING_ACKS: usize = 65_536;
 /// after it expires.
 const COUNTS: NonZeroUsize = NonZeroUsize::new(65_536).unwrap();
 const COUNT_FOR: Duration = Duration::from_secs(1);
+/// The number of groups of owners whose last change is recorded.
+const STRIPES: usize = 1024;
 
 pub type Pair = (AccountNumber, MessageId);
 
@@ -31,6 +33,10 @@ struct Inner {
     counts: LruCache<AccountNumber, Count>,
     /// The owners whose queues are currently being read.
     readings: HashMap<AccountNumber, Changes, ahash::RandomState>,
+    /// The number of changes to all queues, and its value at the last change in each stripe. They
+    /// validate a count whose owner was not known before the read.
+    changes: u64,
+    last_changes: Box<[u64]>,
 }
 
 /// A cached queue length, excluding acknowledged messages.
@@ -67,6 +73,8 @@ impl Default for WriteState {
             acks_len: 0,
             counts: LruCache::new(COUNTS),
             readings: HashMap::default(),
+            changes: 0,
+            last_changes: vec![0; STRIPES].into(),
         }))
     }
 }
@@ -113,6 +121,21 @@ impl WriteState {
         (Instant::now() < count.until).then_some(count.count)
     }
 
+    /// Returns the value to pass to `offer_count` for a read that starts now.
+    pub fn changes(&self) -> u64 {
+        self.0.lock().changes
+    }
+
+    /// Caches the number of the owner's entries in the database, unless this node may have changed
+    /// the queue since `before`, or has acknowledgements that the number does not reflect.
+    pub fn offer_count(&self, owner: AccountNumber, count: u64, before: u64) {
+        let mut inner = self.0.lock();
+        if inner.last_changes[stripe(owner)] <= before && !inner.acks.contains_key(&owner) {
+            let until = Instant::now() + COUNT_FOR;
+            inner.counts.put(owner, Count { count, until });
+        }
+    }
+
     pub fn begin(&self, owner: AccountNumber) -> QueueRead<'_> {
         let mut inner = self.0.lock();
         let changes = inner.readings.entry(owner).or_default();
@@ -144,8 +167,8 @@ impl WriteState {
     pub fn deleted(&self, pairs: &[Pair]) {
         let mut inner = self.0.lock();
         for (owner, id) in pairs {
+            inner.changed(*owner);
             if let Some(changes) = inner.readings.get_mut(owner) {
-                changes.any += 1;
                 if changes.deleted.len() < MAX_PENDING_ACKS {
                     _ = changes.deleted.insert(*id)
                 } else {
@@ -174,10 +197,17 @@ impl WriteState {
 
 impl Inner {
     fn changed(&mut self, owner: AccountNumber) {
+        self.changes += 1;
+        self.last_changes[stripe(owner)] = self.changes;
         if let Some(changes) = self.readings.get_mut(&owner) {
             changes.any += 1;
         }
     }
+}
+
+/// Account numbers come from the clock, so their low bits are not uniform.
+fn stripe(owner: AccountNumber) -> usize {
+    (owner.0.wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 32) as usize % STRIPES
 }
 
 impl QueueRead<'_> {
@@ -239,6 +269,25 @@ mod tests {
     use super::*;
 
     const JULIET: AccountNumber = AccountNumber(2);
+
+    #[test]
+    fn offered_count_is_dropped_if_the_queue_has_changed() {
+        let write_state = WriteState::default();
+        let before = write_state.changes();
+        write_state.saved(JULIET, true);
+        write_state.offer_count(JULIET, 0, before);
+        assert_eq!(write_state.count(JULIET), None);
+
+        write_state.acknowledge(JULIET, MessageId(1));
+        let before = write_state.changes();
+        write_state.offer_count(JULIET, 1, before);
+        write_state.deleted(&[(JULIET, MessageId(1))]);
+        write_state.offer_count(JULIET, 1, before);
+        assert_eq!(write_state.count(JULIET), None);
+
+        write_state.offer_count(JULIET, 0, write_state.changes());
+        assert_eq!(write_state.count(JULIET), Some(0));
+    }
 
     fn learn(write_state: &WriteState, count: u64) -> bool {
         write_state.begin(JULIET).cache_count(count)

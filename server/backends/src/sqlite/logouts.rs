@@ -3,10 +3,8 @@
 //! No client waits for this write, and clients disconnect by the hundred. A transaction and a sync
 //! for each logout would cost a third as much as a login.
 
-use std::collections::{BTreeMap, HashSet};
-use std::time::Duration;
+use std::collections::HashSet;
 
-use meerkat_base::time::Millis;
 use meerkat_storage::{AccountNumber, WriteResult};
 use sqlx::SqliteConnection;
 use tokio::time::Instant;
@@ -14,23 +12,14 @@ use xmpp_core::date::format_utc;
 
 use super::delete::parsed;
 use super::writer::Reply;
-
-/// The minimum interval between two batches.
-const INTERVAL: Duration = Duration::from_millis(20);
-/// The batch size that triggers a write before the interval has passed.
-const BATCH_SIZE: usize = 512;
+pub use crate::sql::logouts::Logout;
+use crate::sql::logouts::{BATCH_SIZE, INTERVAL, latest};
 
 /// Updates accounts from a JSON array of `[account, time, status]`.
 pub const SET: &str = "UPDATE account SET last_logout = value ->> 1, last_status = value ->> 2
     FROM json_each(?) WHERE number = value ->> 0";
 pub const MISSING_ACCOUNTS: &str = "SELECT json_group_array(value ->> 0) FROM json_each(?)
     WHERE value ->> 0 NOT IN (SELECT number FROM account)";
-
-pub struct Logout {
-    pub owner: AccountNumber,
-    pub time: Millis,
-    pub status: String,
-}
 
 /// The pending logouts, each with the channel for its result.
 #[derive(Default)]
@@ -69,19 +58,10 @@ pub async fn write(
     connection: &mut SqliteConnection,
     logouts: &[Logout],
 ) -> Result<HashSet<AccountNumber>, sqlx::Error> {
-    // Only the latest logout of each account counts.
-    let latest: BTreeMap<u64, (String, &str)> = logouts
-        .iter()
-        .map(|logout| {
-            (
-                logout.owner.0,
-                (format_utc(logout.time), logout.status.as_str()),
-            )
-        })
-        .collect();
+    let latest = latest(logouts);
     let rows: Vec<_> = latest
         .iter()
-        .map(|(owner, (time, status))| (owner, time, status))
+        .map(|logout| (logout.owner.0, format_utc(logout.time), &logout.status))
         .collect();
     let rows = serde_json::json!(rows).to_string();
     let set = sqlx::query(SET)

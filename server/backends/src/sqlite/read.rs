@@ -1,9 +1,11 @@
 //! Reads. Each read is one statement on a pooled connection, and sees all earlier commits.
 
+use std::sync::LazyLock;
 use std::time::Duration;
 
 use bytes::Bytes;
 use meerkat_base::time::Millis;
+use meerkat_storage::routing::{RoutingRecord, WithRoster};
 use meerkat_storage::*;
 use sqlx::sqlite::SqliteRow;
 use sqlx::{Connection, FromRow};
@@ -17,6 +19,7 @@ use super::failure::ErrorContext;
 use super::packed::unpack_owners;
 use super::readers::Readers;
 use super::write_state::{Counted, WaitingCount};
+use crate::sql::routing::RoutingStatements;
 
 /// The maximum number of attempts to get an exact count of an offline queue while its entries are
 /// changing.
@@ -24,12 +27,27 @@ const COUNT_ATTEMPTS: usize = 100;
 /// The pause between those attempts, in which the writer can finish its changes.
 const COUNT_RETRY_DELAY: Duration = Duration::from_millis(5);
 
+/// The table `waiting` lacks the tail, so these statements do not count the offline queue.
+pub static ROUTING: LazyLock<RoutingStatements> =
+    LazyLock::new(|| RoutingStatements::new("roster_epoch", "0"));
+
 impl Users for Sqlite {
     fn account<'a>(&'a self, jid: &'a BareJid) -> StoreFut<'a, Option<Account>> {
         Box::pin(async move {
             let sql = "SELECT number, jid, created, banned FROM account WHERE jid = ?";
             let row: Option<AccountRow> = self.one(sqlx::query_as(sql).bind(jid.as_str())).await?;
             row.map(|row| account(row, &self.context)).transpose()
+        })
+    }
+
+    fn routing_record<'a>(
+        &'a self,
+        jid: &'a BareJid,
+        with_roster: WithRoster,
+    ) -> StoreFut<'a, Option<RoutingRecord>> {
+        Box::pin(async move {
+            let read = self.sql.routing_record(&ROUTING, jid, with_roster).await?;
+            Ok(read.map(|read| read.record))
         })
     }
 

@@ -9,14 +9,14 @@ mod retries;
 use std::sync::Arc;
 
 use arc_swap::ArcSwap;
-use meerkat_config::Config;
-use meerkat_router::Router;
+use meerkat_config::{Archiving, Config};
 use meerkat_router::account_cache::AccountInfo;
 use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
 use meerkat_router::hooks::{
     AnswerIq, Iq, IqResult, MaybeReady, OnReceived, OnSent, RoutedStanza, Target, Verdict,
 };
 use meerkat_router::storable::is_archived;
+use meerkat_router::{Router, retry_later_error};
 use meerkat_services::archive::reference::is_retraction;
 use meerkat_services::archive::{self, ArchiveQueries, ArchiveSource, MAM_1};
 use meerkat_storage::archive::RemoteJidHash;
@@ -47,6 +47,15 @@ impl Mam {
 
     fn should_archive(&self, account: &AccountInfo, peer: &Jid) -> bool {
         account.archives(peer, self.live.load().modules.mam.default)
+    }
+
+    /// Returns the recipient if it was read without its roster, which the configured mode needs.
+    fn recipient_lacking_roster(&self, routed: &RoutedStanza) -> Option<Arc<AccountInfo>> {
+        let recipient = routed
+            .recipient
+            .as_ref()
+            .filter(|account| !account.has_roster())?;
+        (self.live.load().modules.mam.default == Archiving::Roster).then(|| recipient.clone())
     }
 
     fn archive_sent<'a>(
@@ -156,10 +165,23 @@ impl OnReceived for Mam {
         if routed.stanza.kind != Kind::Message {
             return MaybeReady::Now(Verdict::Pass);
         }
-        if !retraction::is_remote_retraction(routed) {
+        let lacking_roster = self.recipient_lacking_roster(routed);
+        if lacking_roster.is_none() && !retraction::is_remote_retraction(routed) {
             return self.archive_received(routed, router);
         }
         MaybeReady::later(async move {
+            if let Some(recipient) = lacking_roster {
+                // Earlier hooks have named the account as an owner, so it must be the same one.
+                match router.accounts().find(&recipient.jid).get().await {
+                    Ok(Some(whole)) if whole.number == recipient.number => {
+                        routed.recipient = Some(whole)
+                    }
+                    _ => return Verdict::Refuse(retry_later_error()),
+                }
+            }
+            if !retraction::is_remote_retraction(routed) {
+                return self.archive_received(routed, router).get().await;
+            }
             match self.retractions.on_received(routed, router).get().await {
                 Verdict::Pass => self.archive_received(routed, router).get().await,
                 refusal => refusal,

@@ -27,6 +27,8 @@ pub struct TestCluster {
     starts: u64,
     /// The newest cluster version that nodes started from now on can read.
     pub reads: u8,
+    /// Whether each process has its own handle on the store, as it has with PostgreSQL.
+    has_separate_connections: bool,
 }
 
 impl TestCluster {
@@ -43,6 +45,19 @@ impl TestCluster {
     pub async fn with_max_version(count: u32, reads: u8) -> TestCluster {
         let network = MemoryNetwork::new(u64::from(count), NetworkConditions::reliable());
         TestCluster::on(network, count, meerkat_router::Save::Always, |_| {}, reads).await
+    }
+
+    /// Like `with_max_version`, but the store distinguishes the nodes' writes and faults.
+    pub async fn with_separate_connections(count: u32, reads: u8) -> TestCluster {
+        let network = MemoryNetwork::new(u64::from(count), NetworkConditions::reliable());
+        let cluster =
+            TestCluster::without_nodes(network, count, meerkat_router::Save::Always, |_| {}, reads);
+        TestCluster {
+            has_separate_connections: true,
+            ..cluster
+        }
+        .start(count)
+        .await
     }
 
     pub async fn configured(
@@ -67,9 +82,21 @@ impl TestCluster {
         configure: impl Fn(&mut Config),
         reads: u8,
     ) -> TestCluster {
+        TestCluster::without_nodes(network, count, save, configure, reads)
+            .start(count)
+            .await
+    }
+
+    fn without_nodes(
+        network: MemoryNetwork,
+        count: u32,
+        save: meerkat_router::Save,
+        configure: impl Fn(&mut Config),
+        reads: u8,
+    ) -> TestCluster {
         let mut config = Config::default();
         configure(&mut config);
-        let mut cluster = TestCluster {
+        TestCluster {
             nodes: Vec::new(),
             members: Vec::new(),
             network,
@@ -80,7 +107,12 @@ impl TestCluster {
             save,
             starts: 0,
             reads,
-        };
+            has_separate_connections: false,
+        }
+    }
+
+    async fn start(self, count: u32) -> TestCluster {
+        let mut cluster = self;
         for id in 1..=count {
             let (member, arrivals) = cluster.member(NodeId(id)).await;
             match cluster.members.first() {
@@ -104,10 +136,15 @@ impl TestCluster {
     }
 
     async fn server(&self, member: &Arc<Member>, arrivals: &PeerReceiver) -> TestServer {
+        let store = if self.has_separate_connections {
+            Arc::new(self.store.connect())
+        } else {
+            self.store.clone()
+        };
         let server = TestServer::on(
             self.config.clone(),
             self.save,
-            self.store.clone(),
+            store,
             member.clone(),
             |_| {},
         )

@@ -78,6 +78,15 @@ impl Change<'_> {
     /// change is announced. `more` lists further accounts that the commit turned out to change.
     pub async fn end(mut self, written: &Result<WriteResult, StoreError>, more: &[BareJid]) {
         self.update_local_cache(written);
+        if let Err(StoreError::InDoubt(doubt)) = written {
+            // The write may be committed after the invalidations below.
+            let unsettled = self.accounts.renewal.unsettled_write();
+            let doubt = doubt.clone();
+            tokio::spawn(async move {
+                doubt.outcome().await;
+                drop(unsettled);
+            });
+        }
         more.iter().for_each(|jid| self.accounts.invalidate(jid));
         self.end_shared(written, more).await;
         if let Some(others) = self.accounts.others.get()
@@ -140,6 +149,7 @@ impl Drop for Change<'_> {
         // If the change was never ended, the write may still be in flight. The open change prevents
         // all nodes from caching the accounts in the shared cache.
         if !self.is_ended {
+            drop(self.accounts.renewal.unsettled_write());
             self.changed
                 .iter()
                 .for_each(|jid| self.accounts.invalidate(jid));

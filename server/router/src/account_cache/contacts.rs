@@ -4,7 +4,7 @@
 
 use std::sync::Arc;
 
-use meerkat_storage::{Roster, Subscription};
+pub use meerkat_storage::routing::Contact;
 use xmpp_core::BareJid;
 
 /// Maximum contacts in a slice. A slice that grows beyond this is split.
@@ -12,19 +12,8 @@ const SLICE: usize = 64;
 /// The slices are rebuilt when they average fewer contacts than this.
 const SPARSE: usize = 8;
 
-/// The parts of a roster item that presence and access checks need.
-#[derive(Debug, Clone, PartialEq)]
-pub struct Contact {
-    /// The contact's bare JID.
-    pub jid: BareJid,
-    /// The presence subscription state, from the roster owner's side.
-    pub subscription: Subscription,
-    /// Whether the owner's subscription request to the contact is pending (`ask='subscribe'`).
-    pub ask: bool,
-}
-
 /// An immutable set of contacts, sorted by JID. No slice is empty.
-#[derive(Debug, Clone, Default)]
+#[derive(Debug, Clone, Default, PartialEq)]
 pub struct Contacts(Arc<[Arc<[Contact]>]>);
 
 impl Contacts {
@@ -32,19 +21,6 @@ impl Contacts {
     pub fn new(mut contacts: Vec<Contact>) -> Contacts {
         contacts.sort_unstable_by(|one, other| one.jid.cmp(&other.jid));
         Contacts(contacts.chunks(SLICE / 2).map(Arc::from).collect())
-    }
-
-    /// Builds the set from a roster, omitting items that are only an inbound subscription request.
-    pub fn of(roster: Roster) -> Contacts {
-        let items = roster.items.into_iter();
-        let known =
-            items.filter(|item| item.listed || item.subscription != Subscription::None || item.ask);
-        let contacts = known.map(|item| Contact {
-            jid: item.contact,
-            subscription: item.subscription,
-            ask: item.ask,
-        });
-        Contacts::new(contacts.collect())
     }
 
     /// Iterates over the contacts in JID order.
@@ -68,20 +44,24 @@ impl Contacts {
 
     /// Returns a copy in which the contact `jid` is set to `now`, or removed if `now` is `None`.
     pub fn with(&self, jid: &BareJid, now: Option<Contact>) -> Contacts {
+        if self.find(jid) == now.as_ref() {
+            return self.clone();
+        }
         let at = self.slice_of(jid);
         let mut slices = self.0.to_vec();
         let mut changed = slices.get(at).map_or_else(Vec::new, |slice| slice.to_vec());
         let place = changed.binary_search_by(|contact| contact.jid.cmp(jid));
         let (Ok(start) | Err(start)) = place;
         changed.splice(start..start + usize::from(place.is_ok()), now);
-        let longest = if changed.len() > SLICE {
-            changed.len().div_ceil(2)
+        let second_half = if changed.len() > SLICE {
+            changed.split_off(changed.len() / 2)
         } else {
-            SLICE
+            Vec::new()
         };
+        let halves = [changed, second_half].into_iter();
         slices.splice(
             at..slices.len().min(at + 1),
-            changed.chunks(longest).map(Arc::from),
+            halves.filter(|half| !half.is_empty()).map(Arc::from),
         );
         let contacts = Contacts(slices.into());
         if contacts.0.len() > SPARSE && contacts.count() < contacts.0.len() * SPARSE {
@@ -103,6 +83,8 @@ impl Contacts {
 #[cfg(test)]
 mod tests {
     use std::collections::BTreeMap;
+
+    use meerkat_storage::Subscription;
 
     use super::*;
 

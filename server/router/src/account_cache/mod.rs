@@ -4,52 +4,56 @@
 //! A change is begun, committed and ended before the client gets its reply, so the old state cannot
 //! be observed once the change has been announced. With a shared cache this holds across all nodes,
 //! and each local entry is validated against the shared cache before use.
+//!
+//! Without one, an entry expires after a minute, unless `renewal` finds that no invalidation can
+//! have been lost.
 
 mod cache_switch;
 mod change;
 mod contacts;
+mod load;
 pub mod preferences;
 pub mod privacy;
 mod record;
+pub(crate) mod renewal;
 pub mod reports;
 pub mod shared;
 
-use std::num::NonZeroUsize;
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
 use std::sync::{Arc, OnceLock};
-use std::time::Duration;
 
 use ahash::RandomState;
 use arc_swap::ArcSwap;
 use lru::LruCache;
 use meerkat_base::future::{Fut, MaybeReady};
 use meerkat_config::{Archiving, Config};
-use meerkat_storage::push::{self, PushDevice, PushRecord};
-use meerkat_storage::{AccountNumber, RosterChange, RosterVersion, Store, StoreError};
+use meerkat_storage::push::PushDevice;
+use meerkat_storage::routing::WithRoster;
+use meerkat_storage::{AccountNumber, RosterVersion, Store, StoreError};
 use parking_lot::Mutex;
 use tokio::time::Instant;
-use xmpp_core::{BareJid, Jid};
+use xmpp_core::{BareJid, Jid, Type};
 
 pub use change::{Change, Confirmation};
 pub use contacts::{Contact, Contacts};
 use preferences::Preferences;
 use privacy::{Privacy, Traffic};
+use renewal::{LIFETIME, Renewal, Second};
 use shared::{SharedAccounts, SharedLookup, Stamp};
 
 const SHARDS: usize = 16;
 /// Number of invalidation counters. JIDs are hashed onto them.
 const INVALIDATION_COUNTERS: usize = 1024;
-/// Lifetime of an entry if other nodes can change accounts. Limits the effect of a lost
-/// invalidation.
-const LIFETIME: Duration = Duration::from_secs(60);
-/// A roster with fewer contacts is reloaded in full, which takes one query instead of two.
-const LONG_ROSTER_CONTACTS: usize = 50;
+/// The capacity of a cache that follows the sessions, on a node without any.
+const BASE_CAPACITY: usize = 100_000;
+/// The additional capacity for each session: its own account, and one to which it sends messages.
+const CAPACITY_PER_SESSION: usize = 2;
 /// The account number of all anonymous users. No store assigns it: reads find nothing, and writes
 /// are rejected.
 const GUEST: AccountNumber = AccountNumber(0);
 
 /// The router's view of an account. Shared and immutable: a change creates a new value.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, PartialEq)]
 pub struct AccountInfo {
     /// The account's number in the store.
     pub number: AccountNumber,
@@ -71,13 +75,21 @@ pub struct AccountInfo {
     /// The version of the full roster, including names and groups.
     pub roster: RosterVersion,
     contacts: Contacts,
+    /// If false, `contacts` and `requests` are empty. See [`Accounts::find_recipient`].
+    has_roster: bool,
 }
 
 /// This node's sharded LRU cache of [`AccountInfo`], loaded from the store on demand.
 pub struct Accounts {
     store: Arc<dyn Store>,
-    shards: Vec<Mutex<LruCache<BareJid, Entry, RandomState>>>,
+    shards: Vec<Mutex<Shard>>,
     hasher: RandomState,
+    /// The maximum number of entries in a shard.
+    shard_capacity: AtomicUsize,
+    /// Whether the capacity grows and shrinks with the number of sessions.
+    follows_sessions: bool,
+    /// Decides whether an entry may outlive its first minute.
+    pub(crate) renewal: Arc<Renewal>,
     /// Invalidation counters. A value read before an invalidation is not cached after it.
     changes: Vec<AtomicU64>,
     /// The shared cache, if one is configured.
@@ -93,24 +105,18 @@ pub trait PeerCaches: Send + Sync {
     /// Invalidates these accounts on the other nodes. Completes when the awaited nodes have
     /// confirmed, or after one second.
     fn invalidate(&self, accounts: Vec<BareJid>, awaited: Confirmation) -> Fut<'static, ()>;
-    /// Returns whether there is any other node.
-    fn has_peers(&self) -> bool;
 }
 
-/// The parts of an account that are stored as items.
-#[derive(Default)]
-struct Settings {
-    archive: Preferences,
-    push: Box<[PushDevice]>,
-    privacy: Option<Arc<Privacy>>,
-}
+type Shard = LruCache<BareJid, Entry, RandomState>;
 
 struct Entry {
     /// `None` if the account does not exist. Negative results are cached too.
     info: Option<Arc<AccountInfo>>,
     until: Instant,
+    /// When the read of the account began.
+    read: Second,
     /// The entry's version in the shared cache, if there is one.
-    stamp: Option<Stamp>,
+    stamp: Option<Box<Stamp>>,
     /// The account has changed since. The stale value is the base for an incremental reload.
     is_stale: bool,
 }
@@ -122,16 +128,12 @@ impl Accounts {
         capacity: usize,
         shared: Option<Arc<SharedAccounts>>,
     ) -> Accounts {
-        let per_shard = NonZeroUsize::new(capacity / SHARDS).unwrap_or(NonZeroUsize::MIN);
-        let shard = || {
-            // Resized after creation, so that the hash table is not allocated up front.
-            let mut cache = LruCache::unbounded_with_hasher(RandomState::new());
-            cache.resize(per_shard);
-            Mutex::new(cache)
-        };
         Accounts {
             store,
-            shards: (0..SHARDS).map(|_| shard()).collect(),
+            shards: (0..SHARDS).map(|_| Mutex::new(empty_shard())).collect(),
+            shard_capacity: AtomicUsize::new((capacity / SHARDS).max(1)),
+            follows_sessions: false,
+            renewal: Arc::default(),
             hasher: RandomState::new(),
             changes: (0..INVALIDATION_COUNTERS)
                 .map(|_| AtomicU64::new(0))
@@ -139,6 +141,17 @@ impl Accounts {
             shared,
             others: OnceLock::new(),
             guests: OnceLock::new(),
+        }
+    }
+
+    /// Creates a cache whose capacity follows the number of this node's sessions.
+    pub fn following_sessions(
+        store: Arc<dyn Store>,
+        shared: Option<Arc<SharedAccounts>>,
+    ) -> Accounts {
+        Accounts {
+            follows_sessions: true,
+            ..Accounts::new(store, BASE_CAPACITY, shared)
         }
     }
 
@@ -152,6 +165,28 @@ impl Accounts {
     pub fn find<'a>(
         &'a self,
         jid: &BareJid,
+    ) -> MaybeReady<'a, Result<Option<Arc<AccountInfo>>, StoreError>> {
+        self.find_with(jid, WithRoster::Always)
+    }
+
+    /// Like [`Accounts::find`], for the recipient of a stanza. The recipient of a chat message may
+    /// lack its roster ([`AccountInfo::has_roster`]) if none of its own settings can refer to it.
+    #[inline]
+    pub(crate) fn find_recipient<'a>(
+        &'a self,
+        jid: &BareJid,
+        type_: Type,
+    ) -> MaybeReady<'a, Result<Option<Arc<AccountInfo>>, StoreError>> {
+        match type_ {
+            Type::Chat => self.find_with(jid, WithRoster::ForMessage),
+            _ => self.find_with(jid, WithRoster::Always),
+        }
+    }
+
+    fn find_with<'a>(
+        &'a self,
+        jid: &BareJid,
+        mut with_roster: WithRoster,
     ) -> MaybeReady<'a, Result<Option<Arc<AccountInfo>>, StoreError>> {
         if self
             .guests
@@ -168,22 +203,20 @@ impl Accounts {
             let jid = jid.clone();
             return MaybeReady::later(async move { self.find_shared(shared, jid).await });
         }
-        if let Some(entry) = self
-            .shard(jid)
-            .lock()
-            .get_mut(jid)
-            .filter(|entry| !entry.is_stale)
-        {
-            let now = Instant::now();
-            if entry.until <= now && self.is_only_writer() {
-                entry.until = now + LIFETIME;
+        if let Some(entry) = self.shard(jid).lock().get_mut(jid) {
+            let info = entry.info.as_deref();
+            if info.is_some_and(AccountInfo::has_roster) {
+                // It is likely to be needed again, and would then cost a second statement.
+                with_roster = WithRoster::Always;
             }
-            if entry.until > now {
+            let is_enough =
+                with_roster != WithRoster::Always || info.is_none_or(AccountInfo::has_roster);
+            if is_enough && !entry.is_stale && entry.renew_if_expired(&self.renewal) {
                 return MaybeReady::Now(Ok(entry.info.clone()));
             }
         }
         let jid = jid.clone();
-        MaybeReady::later(async move { self.load(jid).await })
+        MaybeReady::later(async move { self.load(jid, with_roster).await })
     }
 
     /// Returns the shared cache, if one is configured.
@@ -204,6 +237,7 @@ impl Accounts {
                 .filter(|entry| !entry.is_stale)?
                 .info
                 .clone()
+                .filter(|info| info.has_roster)
         };
         let known = changed.iter().map(known).collect();
         Change {
@@ -246,7 +280,48 @@ impl Accounts {
         self.changes
             .iter()
             .for_each(|changes| _ = changes.fetch_add(1, Ordering::SeqCst));
-        self.shards.iter().for_each(|shard| shard.lock().clear());
+        self.renewal.record_loss();
+        for shard in &self.shards {
+            let entries = std::mem::replace(&mut *shard.lock(), empty_shard());
+            drop(entries);
+        }
+    }
+
+    /// Frees memory by dropping the entries that nothing else refers to, and returns their number.
+    /// The account of a session stays, because the session would keep its memory in use.
+    pub fn release_unused(&self) -> usize {
+        let mut released = 0;
+        for shard in &self.shards {
+            let mut shard = shard.lock();
+            // A new shard frees the memory of the hash table too.
+            let mut entries = std::mem::replace(&mut *shard, empty_shard());
+            while let Some((jid, entry)) = entries.pop_lru() {
+                if entry
+                    .info
+                    .as_ref()
+                    .is_some_and(|info| Arc::strong_count(info) > 1)
+                {
+                    shard.put(jid, entry);
+                } else {
+                    released += 1;
+                }
+            }
+        }
+        released
+    }
+
+    /// Returns the maximum number of cached accounts.
+    pub fn capacity(&self) -> usize {
+        self.shard_capacity.load(Ordering::Relaxed) * SHARDS
+    }
+
+    /// Adjusts the capacity, unless it is fixed. Surplus entries are evicted by later insertions.
+    pub(crate) fn fit_to(&self, sessions: usize) {
+        if self.follows_sessions {
+            let capacity = BASE_CAPACITY + sessions * CAPACITY_PER_SESSION;
+            self.shard_capacity
+                .store(capacity / SHARDS, Ordering::Relaxed);
+        }
     }
 
     async fn find_shared(
@@ -260,7 +335,7 @@ impl Accounts {
             .get(&jid)
             .filter(|entry| !entry.is_stale)
             .and_then(|entry| {
-                let stamp = entry.stamp?;
+                let stamp = **entry.stamp.as_ref()?;
                 Some((entry.info.clone(), stamp))
             });
         let (info, stamp) = match (
@@ -272,161 +347,85 @@ impl Accounts {
             (SharedLookup::Unchanged, Some((info, _))) => return Ok(info),
             (SharedLookup::Hit(info, stamp), _) => (info.map(Arc::new), stamp),
             (SharedLookup::Miss(stamp), _) => {
-                let info = self.read(&jid).await?;
+                let info = self.read(&jid, WithRoster::Always).await?;
                 shared.put(&jid, info.as_deref(), stamp).await;
                 (info, stamp)
             }
-            (SharedLookup::Bypass | SharedLookup::Unchanged, _) => return self.read(&jid).await,
+            (SharedLookup::Bypass | SharedLookup::Unchanged, _) => {
+                return self.read(&jid, WithRoster::Always).await;
+            }
         };
-        self.shard(&jid)
-            .lock()
-            .put(jid, Entry::new(info.clone(), Some(stamp)));
+        let entry = Entry {
+            stamp: Some(Box::new(stamp)),
+            ..self.new_entry(info.clone())
+        };
+        self.insert(&mut self.shard(&jid).lock(), jid.clone(), entry);
         Ok(info)
     }
 
-    async fn load(&self, jid: BareJid) -> Result<Option<Arc<AccountInfo>>, StoreError> {
+    async fn load(
+        &self,
+        jid: BareJid,
+        with_roster: WithRoster,
+    ) -> Result<Option<Arc<AccountInfo>>, StoreError> {
         let changes = self.changes_of(&jid).load(Ordering::SeqCst);
-        let info = self.read(&jid).await?;
+        let mut entry = self.new_entry(None);
+        let mut info = self.read(&jid, with_roster).await?;
         let mut shard = self.shard(&jid).lock();
+        // Sessions still refer to the old value, so an equal one would only double its memory.
+        if let Some(old) = shard.peek(&jid).filter(|old| old.info == info) {
+            info.clone_from(&old.info);
+        }
         if self.changes_of(&jid).load(Ordering::SeqCst) == changes {
-            shard.put(jid, Entry::new(info.clone(), None));
+            entry.info.clone_from(&info);
+            self.insert(&mut shard, jid, entry);
         }
         Ok(info)
     }
 
-    async fn read(&self, jid: &BareJid) -> Result<Option<Arc<AccountInfo>>, StoreError> {
-        Ok(match self.store.account(jid).await? {
-            None => None,
-            Some(account) => {
-                let blocked = self.store.small_tables().blocked(account.number).await?;
-                let (roster, requests, contacts) = self.roster(jid, account.number).await?;
-                let Settings {
-                    archive,
-                    push,
-                    privacy,
-                } = self.settings(account.number, &blocked).await?;
-                Some(Arc::new(AccountInfo {
-                    number: account.number,
-                    jid: account.jid,
-                    banned: account.banned.is_some(),
-                    blocked: blocked.into(),
-                    privacy,
-                    archive,
-                    push,
-                    requests,
-                    roster,
-                    contacts,
-                }))
-            }
-        })
-    }
-
-    /// Loads the roster version, the number of pending subscription requests, and the contacts. For
-    /// a long roster that was cached before, only the changes are read.
-    async fn roster(
-        &self,
-        jid: &BareJid,
-        owner: AccountNumber,
-    ) -> Result<(RosterVersion, u32, Contacts), StoreError> {
-        let known = self
-            .shard(jid)
-            .lock()
-            .peek(jid)
-            .and_then(|entry| entry.info.clone());
-        if let Some(known) = known
-            .filter(|known| known.number == owner && known.contacts.count() >= LONG_ROSTER_CONTACTS)
-            && let Some(changes) = self.store.roster_since(owner, known.roster).await?
-        {
-            let requests = self.store.subscription_requests(owner).await?.len() as u32;
-            let mut version = known.roster;
-            let mut contacts = known.contacts.clone();
-            for change in changes {
-                let (contact, now) = match change {
-                    RosterChange::Put(item, at) => {
-                        version = at;
-                        let subscription = item.subscription;
-                        let ask = item.ask;
-                        (
-                            item.contact.clone(),
-                            Some(Contact {
-                                jid: item.contact,
-                                subscription,
-                                ask,
-                            }),
-                        )
-                    }
-                    RosterChange::Removed(contact, at) => {
-                        version = at;
-                        (contact, None)
-                    }
-                };
-                contacts = contacts.with(&contact, now);
-            }
-            return Ok((version, requests, contacts));
+    fn new_entry(&self, info: Option<Arc<AccountInfo>>) -> Entry {
+        let now = Instant::now();
+        Entry {
+            info,
+            until: now + LIFETIME,
+            read: self.renewal.second(now),
+            stamp: None,
+            is_stale: false,
         }
-        let roster = self.store.roster(owner).await?;
-        let requests = roster
-            .items
-            .iter()
-            .filter(|item| item.request.is_some())
-            .count() as u32;
-        Ok((roster.version, requests, Contacts::of(roster)))
     }
 
-    /// Loads the settings. Most accounts have none, which takes a single query to find out.
-    async fn settings(
-        &self,
-        owner: AccountNumber,
-        blocked: &[Jid],
-    ) -> Result<Settings, StoreError> {
-        let mut settings = Settings::default();
-        for collection in self.store.collections(owner).await? {
-            match collection.as_str() {
-                preferences::COLLECTION => {
-                    settings.archive = Preferences::read(
-                        &self
-                            .store
-                            .item(owner, &collection, preferences::KEY)
-                            .await?
-                            .unwrap_or_default(),
-                    )
-                }
-                push::COLLECTION => {
-                    settings.push = PushRecord::read(&*self.store, owner).await?.devices()
-                }
-                privacy::COLLECTION => {
-                    settings.privacy = Privacy::read(&*self.store, owner, blocked)
-                        .await?
-                        .map(Arc::new)
-                }
-                _ => {}
-            }
+    fn insert(&self, shard: &mut Shard, jid: BareJid, entry: Entry) {
+        shard.put(jid, entry);
+        while shard.len() > self.shard_capacity.load(Ordering::Relaxed) {
+            shard.pop_lru();
         }
-        Ok(settings)
     }
 
-    fn shard(&self, jid: &BareJid) -> &Mutex<LruCache<BareJid, Entry, RandomState>> {
+    fn shard(&self, jid: &BareJid) -> &Mutex<Shard> {
         &self.shards[(self.hasher.hash_one(jid) % SHARDS as u64) as usize]
     }
 
     fn changes_of(&self, jid: &BareJid) -> &AtomicU64 {
         &self.changes[(self.hasher.hash_one(jid) % INVALIDATION_COUNTERS as u64) as usize]
     }
+}
 
-    /// Returns whether only this node can change accounts, so that no invalidation can be lost.
-    fn is_only_writer(&self) -> bool {
-        !self.store.is_shared() && !self.others.get().is_some_and(|others| others.has_peers())
-    }
+/// The cache evicts entries itself, so that the capacity can change and no table is allocated up
+/// front.
+fn empty_shard() -> Shard {
+    LruCache::unbounded_with_hasher(RandomState::new())
 }
 
 impl Entry {
-    fn new(info: Option<Arc<AccountInfo>>, stamp: Option<Stamp>) -> Entry {
-        Entry {
-            info,
-            until: Instant::now() + LIFETIME,
-            stamp,
-            is_stale: false,
+    /// Returns whether the entry may be used.
+    fn renew_if_expired(&mut self, renewal: &Renewal) -> bool {
+        let now = Instant::now();
+        if self.until <= now
+            && let Some(until) = renewal.extend(self.read, now)
+        {
+            self.until = until;
         }
+        self.until > now
     }
 }
 
@@ -444,6 +443,7 @@ impl AccountInfo {
             requests: 0,
             roster: RosterVersion::default(),
             contacts: Contacts::default(),
+            has_roster: true,
         }
     }
 
@@ -462,14 +462,21 @@ impl AccountInfo {
         })
     }
 
+    /// Returns whether the contacts and the number of requests were read. Only the recipient of a
+    /// chat message can lack them; [`Accounts::find`] returns the whole account.
+    pub fn has_roster(&self) -> bool {
+        self.has_roster
+    }
+
     /// Returns the roster's contacts.
     pub fn contacts(&self) -> &Contacts {
+        debug_assert!(self.has_roster, "{} was read without its roster", self.jid);
         &self.contacts
     }
 
     /// Returns the contact with this JID, if it is in the roster.
     pub fn contact(&self, jid: &BareJid) -> Option<&Contact> {
-        self.contacts.find(jid)
+        self.contacts().find(jid)
     }
 
     /// Returns whether `jid` may see this account's presence. The account itself always may.
@@ -526,6 +533,29 @@ fn covers(entry: &Jid, jid: &Jid) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    /// Each account with a session has one of each.
+    #[test]
+    fn a_cached_account_is_small() {
+        assert!(
+            size_of::<AccountInfo>() <= 128,
+            "{}",
+            size_of::<AccountInfo>()
+        );
+        assert!(size_of::<Entry>() <= 40, "{}", size_of::<Entry>());
+    }
+
+    #[test]
+    fn capacity_follows_the_sessions_unless_it_is_configured() {
+        let store = Arc::new(meerkat_storage::memory::MemoryStore::new());
+        let following = Accounts::following_sessions(store.clone(), None);
+        let fixed = Accounts::new(store, 1_600, None);
+        for (sessions, capacity) in [(200_000, 500_000), (0, 100_000)] {
+            following.fit_to(sessions);
+            fixed.fit_to(sessions);
+            assert_eq!((following.capacity(), fixed.capacity()), (capacity, 1_600));
+        }
+    }
 
     /// XEP-0191 section 5.
     #[test]

@@ -1,18 +1,26 @@
 //! An account's MAM archiving preferences (XEP-0441): their stored form and their evaluation.
 
 use meerkat_config::Archiving;
+use meerkat_storage::routing::ARCHIVE_PREFERENCES;
 use xmpp_core::{Element, Jid, StanzaError, ns};
 
 /// The collection that stores the preferences, as a `<prefs/>` element.
-pub const COLLECTION: &str = "archive";
+pub const COLLECTION: &str = ARCHIVE_PREFERENCES.collection;
 /// The key of the preferences in [`COLLECTION`].
-pub const KEY: &str = "preferences";
+pub const KEY: &str = ARCHIVE_PREFERENCES.key;
 
 /// The rules that decide which of an account's messages are archived.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Preferences {
     /// `None` if the account has set no preferences, in which case the configured default applies.
     default: Option<Archiving>,
+    /// Boxed, because every cached account has preferences and few have exceptions.
+    exceptions: Option<Box<Exceptions>>,
+}
+
+/// The JIDs to which the default mode does not apply.
+#[derive(Debug, Clone, PartialEq)]
+struct Exceptions {
     always: Vec<Jid>,
     never: Vec<Jid>,
 }
@@ -24,16 +32,12 @@ impl Preferences {
             .attribute("default")
             .and_then(|word| Archiving::ALL.iter().find(|d| d.as_str() == word));
         let default = *default.ok_or_else(StanzaError::bad_request)?;
-        let preferences = Preferences {
-            default: Some(default),
-            always: addresses(prefs, "always")?,
-            never: addresses(prefs, "never")?,
-        };
-        if preferences.always.len() + preferences.never.len() > limit {
+        let (always, never) = (addresses(prefs, "always")?, addresses(prefs, "never")?);
+        if always.len() + never.len() > limit {
             let text = format!("at most {limit} JIDs may be listed");
             return Err(StanzaError::not_acceptable().with_text(text));
         }
-        Ok(preferences)
+        Ok(Preferences::from_parts(Some(default), always, never))
     }
 
     /// Parses stored preferences. Unreadable data yields the defaults, which loses nothing.
@@ -46,7 +50,10 @@ impl Preferences {
 
     /// Returns the default mode, the `always` list and the `never` list.
     pub fn parts(&self) -> (Option<Archiving>, &[Jid], &[Jid]) {
-        (self.default, &self.always, &self.never)
+        match &self.exceptions {
+            Some(exceptions) => (self.default, &exceptions.always, &exceptions.never),
+            None => (self.default, &[], &[]),
+        }
     }
 
     /// Creates preferences from the values that `parts` returns.
@@ -55,10 +62,10 @@ impl Preferences {
         always: Vec<Jid>,
         never: Vec<Jid>,
     ) -> Preferences {
+        let has_exceptions = !always.is_empty() || !never.is_empty();
         Preferences {
             default,
-            always,
-            never,
+            exceptions: has_exceptions.then(|| Box::new(Exceptions { always, never })),
         }
     }
 
@@ -74,10 +81,11 @@ impl Preferences {
             list.iter()
                 .any(|entry| *entry == *peer || *entry == peer.bare())
         };
-        if names(&self.never) {
+        let (_, always, never) = self.parts();
+        if names(never) {
             return false;
         }
-        names(&self.always)
+        names(always)
             || match self.default.unwrap_or(default) {
                 Archiving::Always => true,
                 Archiving::Never => false,
@@ -93,10 +101,11 @@ impl Preferences {
                 .map(|jid| Element::new("jid", ns::MAM).text(jid.as_str()));
             Element::new(name, ns::MAM).children(jids)
         };
+        let (_, always, never) = self.parts();
         Element::new("prefs", ns::MAM)
             .attr("default", self.default.unwrap_or(default).as_str())
-            .child(list("always", &self.always))
-            .child(list("never", &self.never))
+            .child(list("always", always))
+            .child(list("never", never))
     }
 }
 
@@ -162,7 +171,7 @@ mod tests {
         }
         let many =
             preferences("default='always'><never><jid>a@b</jid><jid>A@B</jid><jid>c</jid></never>");
-        assert_eq!(many.never.len(), 2);
+        assert_eq!(many.parts().2.len(), 2);
         assert!(Preferences::parse(&many.element(Archiving::Always), 1).is_err());
     }
 }

@@ -7,6 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use meerkat_storage::records::decode;
+use meerkat_storage::routing::PRIVACY_LISTS;
 use meerkat_storage::{AccountNumber, Store, StoreError, Subscription};
 use serde::{Deserialize, Serialize};
 use xmpp_core::{BareJid, Jid, Kind, Stanza, Type};
@@ -14,9 +15,9 @@ use xmpp_core::{BareJid, Jid, Kind, Stanza, Type};
 use super::{AccountInfo, covers};
 
 /// The collection that stores an account's privacy lists.
-pub const COLLECTION: &str = "privacy";
+pub const COLLECTION: &str = PRIVACY_LISTS.collection;
 /// The key of the [`PrivacyLists`] item in [`COLLECTION`].
-pub const KEY: &str = "lists";
+pub const KEY: &str = PRIVACY_LISTS.key;
 /// The block list appears under this name if the account has no default list. Psi+ keeps its
 /// blocked contacts there.
 const BLOCK_LIST_NAME: &str = "blocked";
@@ -88,15 +89,14 @@ pub struct Privacy {
 }
 
 impl Privacy {
+    /// Parses the stored item. Reads the roster only if a rule names a group.
     pub(super) async fn read(
+        item: &[u8],
         store: &dyn Store,
         owner: AccountNumber,
         blocked: &[Jid],
-    ) -> Result<Option<Privacy>, StoreError> {
-        let Some(item) = store.item(owner, COLLECTION, KEY).await? else {
-            return Ok(None);
-        };
-        let mut lists: PrivacyLists = decode(&item)?;
+    ) -> Result<Privacy, StoreError> {
+        let mut lists: PrivacyLists = decode(item)?;
         lists.merge_block_list(blocked);
         let mut groups: BTreeMap<String, BTreeSet<BareJid>> = BTreeMap::new();
         for rule in lists.lists.values().flatten() {
@@ -113,7 +113,7 @@ impl Privacy {
                 }
             }
         }
-        Ok(Some(Privacy { lists, groups }))
+        Ok(Privacy { lists, groups })
     }
 
     pub(super) fn uses_groups(&self) -> bool {

@@ -106,6 +106,7 @@ pub fn read(jid: &BareJid, record: &[u8]) -> Option<Option<AccountInfo>> {
         requests,
         roster: account.roster,
         contacts: Contacts::new(contacts.collect()),
+        has_roster: true,
     }))
 }
 

@@ -10,6 +10,7 @@ mod backlog_check;
 mod codec;
 mod commands;
 mod directed_presence;
+mod invalidation_audit;
 mod missed_pushes;
 mod node_down;
 mod node_return;
@@ -83,6 +84,7 @@ impl<'a> Peers<'a> {
         let router = || Arc::downgrade(self.router);
         tasks.spawn("peer retry queue", retry_queue::run(router()));
         tasks.spawn("presence checks", presence_checks::run(router()));
+        tasks.spawn("invalidation audit", invalidation_audit::run(router()));
         tasks.spawn("missed pushes", missed_pushes::run(router()));
     }
 

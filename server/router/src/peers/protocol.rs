@@ -208,6 +208,11 @@ pub enum PeerRequest {
         /// The accounts to reload. Empty means all.
         accounts: Vec<BareJid>,
     },
+    /// Confirm that the invalidations of all account changes were sent. Requires version 4.
+    ConfirmInvalidations {
+        /// The requesting node.
+        to: NodeId,
+    },
     /// Send the presence of one account's sessions to another account.
     ShowPresence {
         /// The account whose presence is sent.
@@ -316,6 +321,8 @@ pub enum PeerRequest {
 pub enum PeerReply {
     /// The request was carried out.
     Done,
+    /// The ID under which the node writes to the database. Confirms its invalidations.
+    Writer(meerkat_storage::WriterId),
     /// The IDs of the unacknowledged messages.
     Unacknowledged(Vec<MessageId>),
     /// The presence stanzas that answer a probe.

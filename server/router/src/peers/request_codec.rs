@@ -2,6 +2,7 @@
 
 use cluster::wire::{Malformed, Reader, put_number, put_option, put_text};
 use cluster::{Boot, NodeId};
+use meerkat_storage::WriterId;
 use xmpp_core::BareJid;
 
 use super::codec::{
@@ -24,6 +25,10 @@ pub(super) fn put_request(out: &mut Vec<u8>, ask: &PeerRequest) {
         PeerRequest::ResyncAccounts { accounts } => {
             out.push(b'N');
             put_accounts(out, accounts);
+        }
+        PeerRequest::ConfirmInvalidations { to } => {
+            out.push(b'I');
+            put_number(out, u64::from(to.0));
         }
         PeerRequest::ShowPresence {
             from,
@@ -135,6 +140,9 @@ pub(super) fn request(reader: &mut Reader) -> Result<PeerRequest, Malformed> {
         b'N' => PeerRequest::ResyncAccounts {
             accounts: accounts(reader)?,
         },
+        b'I' => PeerRequest::ConfirmInvalidations {
+            to: NodeId(reader.small()?),
+        },
         b'S' => PeerRequest::ShowPresence {
             from: bare(reader)?,
             to: bare(reader)?,
@@ -203,6 +211,10 @@ pub(super) fn request(reader: &mut Reader) -> Result<PeerRequest, Malformed> {
 pub(super) fn put_reply(out: &mut Vec<u8>, told: &PeerReply) {
     match told {
         PeerReply::Done => out.push(b'D'),
+        PeerReply::Writer(id) => {
+            out.push(b'I');
+            put_number(out, id.0);
+        }
         PeerReply::Unacknowledged(ids) => {
             out.push(b'H');
             put_number(out, ids.len() as u64);
@@ -249,6 +261,7 @@ pub(super) fn put_reply(out: &mut Vec<u8>, told: &PeerReply) {
 pub(super) fn reply(reader: &mut Reader) -> Result<PeerReply, Malformed> {
     Ok(match reader.byte()? {
         b'D' => PeerReply::Done,
+        b'I' => PeerReply::Writer(WriterId(reader.number()?)),
         b'H' => PeerReply::Unacknowledged(
             (0..reader.count()?)
                 .map(|_| message_id(reader))

@@ -151,12 +151,6 @@ impl PeerInvalidation {
 }
 
 impl PeerCaches for PeerInvalidation {
-    fn has_peers(&self) -> bool {
-        self.0
-            .upgrade()
-            .is_some_and(|router| !router.peers().is_alone())
-    }
-
     fn invalidate(&self, accounts: Vec<BareJid>, awaited: Confirmation) -> Fut<'static, ()> {
         let Some(router) = self
             .0

@@ -56,6 +56,24 @@ fn encoding_of_an_orderly_stop_is_stable() {
     }
 }
 
+#[test]
+fn invalidation_audit_encoding_is_stable() {
+    let request = PeerMessage::Request {
+        number: 1,
+        request: PeerRequest::ConfirmInvalidations { to: NodeId(3) },
+    };
+    let reply = PeerMessage::Reply {
+        number: 1,
+        reply: PeerReply::Writer(meerkat_storage::WriterId(300)),
+    };
+    for (message, stored) in [(request, &b"A\x01I\x03"[..]), (reply, b"T\x01I\xac\x02")] {
+        let bytes = message.encode(4, 77);
+        assert!(bytes.ends_with(stored), "{bytes:?}");
+        let (_, decoded) = PeerMessage::decode(bytes.clone()).expect("a valid message");
+        assert_eq!(decoded.encode(4, 77), bytes);
+    }
+}
+
 /// Returns at least one message of each kind.
 fn peer_messages() -> [PeerMessage; 34] {
     let stanza = || {

@@ -143,7 +143,7 @@ impl Holder {
 }
 
 fn drop_caches(node: &Node) {
-    node.router.accounts().invalidate_all();
+    node.router.accounts().release_unused();
     node.pubsub.free_cache_memory();
     if let Some(cold) = &node.cold {
         cold.free_cache_memory();

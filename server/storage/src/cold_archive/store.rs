@@ -10,6 +10,7 @@ use xmpp_core::BareJid;
 
 use super::TieredStore;
 use crate::archive::{ArchiveFilter, MaintenanceReport, PageEnd, RetentionPolicy};
+use crate::routing::{RoutingRecord, WithRoster};
 use crate::*;
 
 /// The maximum number of attempts to count messages while they are being moved.
@@ -315,6 +316,14 @@ impl Store for TieredStore {
         })
     }
 
+    fn writer_id(&self) -> WriterId {
+        self.store.writer_id()
+    }
+
+    fn write_counts<'a>(&'a self) -> StoreFut<'a, WriteCounts> {
+        self.store.write_counts()
+    }
+
     fn queued_writes(&self) -> usize {
         self.store.queued_writes()
     }
@@ -373,7 +382,9 @@ impl OfflineQueue for TieredStore {
 
 delegate_to_store!(Users {
     fn account<'a>(&'a self, jid: &'a BareJid) -> StoreFut<'a, Option<Account>>;
+    fn routing_record<'a>(&'a self, jid: &'a BareJid, with_roster: WithRoster) -> StoreFut<'a, Option<RoutingRecord>>;
     fn secrets<'a>(&'a self, jid: &'a BareJid) -> StoreFut<'a, Option<Secrets>>;
+    fn cached_secrets<'a>(&'a self, jid: &'a BareJid) -> StoreFut<'a, Option<Secrets>>;
     fn accounts<'a>(&'a self, domain: &'a str, after: Option<&'a BareJid>, limit: usize) -> StoreFut<'a, Vec<Account>>;
     fn count_accounts<'a>(&'a self, domain: &'a str) -> StoreFut<'a, u64>;
     fn last_logout<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, Option<(Millis, String)>>;

@@ -9,6 +9,7 @@ mod outbox;
 mod pubsub;
 mod rooms;
 mod roster;
+mod routing;
 mod small_tables;
 mod state;
 mod upgrade;
@@ -29,6 +30,7 @@ use crate::impl_local_nodes;
 use crate::leases::LocalLeases;
 use crate::nodes::LocalNodes;
 use crate::outbox::{AccountEvent, OutboxGate};
+use crate::routing::{RoutingRecord, WithRoster};
 use crate::*;
 pub use outage::Interruption;
 use state::State;
@@ -47,6 +49,8 @@ pub struct MemoryStore {
     nodes: LocalNodes,
     /// The number of roster rows read so far.
     roster_rows: AtomicUsize,
+    /// Distinguishes the handles that [`MemoryStore::connect`] returns.
+    writer_id: WriterId,
 }
 
 #[derive(Debug, Clone, Default)]
@@ -174,6 +178,14 @@ impl MemoryStore {
 impl Users for MemoryStore {
     fn account<'a>(&'a self, jid: &'a BareJid) -> StoreFut<'a, Option<Account>> {
         self.read(|state| Ok(state.accounts.get(jid).map(|record| record.account.clone())))
+    }
+
+    fn routing_record<'a>(
+        &'a self,
+        jid: &'a BareJid,
+        with_roster: WithRoster,
+    ) -> StoreFut<'a, Option<RoutingRecord>> {
+        self.read(|state| Ok(self.routing_record_in(state, jid, with_roster)))
     }
 
     fn secrets<'a>(&'a self, jid: &'a BareJid) -> StoreFut<'a, Option<Secrets>> {
@@ -506,6 +518,7 @@ impl Store for MemoryStore {
                 .as_ref()
                 .and_then(|_| AccountEvent::of(&write, now()));
             let written = state.apply(&self.leases, write)?;
+            *state.write_counts.entry(self.writer_id).or_default() += 1;
             if let Some(gate) = &self.gate {
                 let (rows, bytes) = event.map_or((0, 0), |event| state.put_event(&event));
                 gate.record_added(rows, bytes);
@@ -519,6 +532,18 @@ impl Store for MemoryStore {
 
     fn save<'a>(&'a self, drafts: Vec<NewMessage>) -> StoreFut<'a, Vec<MessageId>> {
         Box::pin(self.commit(|state| self.save_in(state, drafts)))
+    }
+
+    fn writer_id(&self) -> WriterId {
+        self.writer_id
+    }
+
+    fn write_counts<'a>(&'a self) -> StoreFut<'a, WriteCounts> {
+        Box::pin(std::future::ready(Ok(self
+            .state
+            .lock()
+            .write_counts
+            .clone())))
     }
 
     fn health<'a>(&'a self) -> StoreFut<'a, ()> {

@@ -30,8 +30,11 @@ pub(super) type Outage = (Interruption, watch::Receiver<()>);
 impl MemoryStore {
     /// Returns a handle on the same data for another node, with independent fault injection.
     pub fn connect(&self) -> MemoryStore {
+        let mut state = self.state.lock();
+        state.last_writer.0 += 1;
         MemoryStore {
             state: self.state.clone(),
+            writer_id: state.last_writer,
             ..MemoryStore::default()
         }
     }

@@ -16,6 +16,16 @@ pub struct SmallTableRows {
 }
 
 impl SmallTableRows {
+    /// Returns an account's block list, ordered by JID.
+    pub fn blocked_by(&self, owner: AccountNumber) -> Vec<Jid> {
+        self.blocked
+            .get(&owner)
+            .into_iter()
+            .flatten()
+            .cloned()
+            .collect()
+    }
+
     /// Deletes the rows of a removed account.
     pub fn remove_all_of(&mut self, owner: AccountNumber) {
         self.blocked.remove(&owner);
@@ -24,10 +34,7 @@ impl SmallTableRows {
 
 impl SmallTables for MemoryStore {
     fn blocked(&self, owner: AccountNumber) -> StoreFut<'_, Vec<Jid>> {
-        self.read(|state| {
-            let blocked = state.small_tables.blocked.get(&owner);
-            Ok(blocked.into_iter().flatten().cloned().collect())
-        })
+        self.read(|state| Ok(state.small_tables.blocked_by(owner)))
     }
 }
 

@@ -32,6 +32,9 @@ pub struct State {
     pub outbox: Rows,
     pub pubsub: PubsubNodes,
     pub small_tables: SmallTableRows,
+    pub write_counts: WriteCounts,
+    /// The id of the newest handle on this state.
+    pub last_writer: WriterId,
     /// The start of a simulated upgrade that is prepared but not finished.
     pub prepared: Option<Instant>,
 }

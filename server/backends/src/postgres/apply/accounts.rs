@@ -1,4 +1,4 @@
-//! Account writes: creation, the last logout, and removal with all of an account's data.
+//! Account writes: creation, and removal with all of an account's data.
 
 use meerkat_base::time::Millis;
 use meerkat_storage::subscription::PartyJid;
@@ -38,29 +38,6 @@ pub async fn create(
     let owner = AccountNumber(number as u64);
     set_secrets(connection, owner, secrets).await?;
     Ok(WriteResult::Account(owner))
-}
-
-pub async fn set_last_logout(
-    connection: &mut PgConnection,
-    owner: AccountNumber,
-    time: Millis,
-    status: String,
-) -> Result<WriteResult, WriteFailure> {
-    let set = sqlx::query(
-        "UPDATE account SET last_logout = 'epoch'::timestamptz + $1 * interval '1 millisecond', last_status = $2
-         WHERE number = $3",
-    );
-    match set
-        .bind(time as i64)
-        .bind(status)
-        .bind(owner.0 as i64)
-        .execute(connection)
-        .await?
-        .rows_affected()
-    {
-        0 => Err(StoreError::no_owner(owner).into()),
-        _ => Ok(WriteResult::Done),
-    }
 }
 
 /// Removes an account. Its data is deleted through foreign keys. Its messages are deleted shortly

@@ -30,8 +30,9 @@ use super::connect::OpenError;
 use super::failure::{ErrorClass, ErrorContext, WriteFailure, classify};
 use super::pool::{Pool, PooledConnection};
 use super::primary::history::Commit;
-use super::{Options, in_doubt_commit, leases, outbox};
+use super::{Options, in_doubt_commit, leases, logouts, outbox};
 use crate::sql;
+use crate::sql::logouts::Logout;
 
 /// The maximum number of attempts for a write. Writes are retried after a deadlock or a lost
 /// connection.
@@ -43,7 +44,15 @@ const STATEMENT_TIMEOUTS_PER_WRITE: u32 = 6;
 /// pool, because a backend that waits for a synchronous standby outlives its connection.
 const MAX_IN_DOUBT: usize = 4;
 
+#[derive(Clone)]
 pub struct Changes(Arc<Inner>);
+
+/// The content of one transaction.
+#[derive(Clone)]
+enum Change {
+    Write(Box<Write>),
+    Logouts(Arc<[Logout]>),
+}
 
 struct Inner {
     pool: Arc<Pool>,
@@ -83,11 +92,20 @@ impl Changes {
 
     /// Runs a write. It runs to completion even if the caller is cancelled.
     pub async fn write(&self, write: Write) -> Result<WriteResult, StoreError> {
+        self.run(Change::Write(Box::new(write))).await
+    }
+
+    /// Writes a batch of logouts in one transaction. See [`logouts::set`] for the result.
+    pub async fn write_logouts(&self, logouts: Arc<[Logout]>) -> Result<WriteResult, StoreError> {
+        self.run(Change::Logouts(logouts)).await
+    }
+
+    async fn run(&self, change: Change) -> Result<WriteResult, StoreError> {
         let place = self.0.reserve_queue_slot()?;
         let inner = self.0.clone();
         let written = tokio::spawn(async move {
             let _place = place;
-            inner.write(write).await
+            inner.write(change).await
         });
         written.await.map_err(|_| StoreError::closed())?
     }
@@ -109,10 +127,13 @@ impl Inner {
             .map_err(|_| self.options.context.queue_full(QueueFull::Writes))
     }
 
-    async fn write(&self, write: Write) -> Result<WriteResult, StoreError> {
+    async fn write(&self, change: Change) -> Result<WriteResult, StoreError> {
         let begun = Instant::now();
-        let told = outbox::event(&write);
-        let outcome = self.try_write(write).await;
+        let (told, writes) = match &change {
+            Change::Write(write) => (outbox::event(write), 1),
+            Change::Logouts(logouts) => (None, logouts.len()),
+        };
+        let outcome = self.try_write(change).await;
         let watch = &self.options.context.watch;
         let took = begun.elapsed();
         // A write that conflicts with the data is not a database failure.
@@ -122,13 +143,13 @@ impl Inner {
         );
         watch.operation_finished(Operation::PostgresWrite, took, well);
         if outcome.is_ok() {
-            watch.committed(1, took);
+            watch.committed(writes, took);
         }
         outbox::committed(&self.options, told, &outcome);
         outcome
     }
 
-    async fn try_write(&self, write: Write) -> Result<WriteResult, StoreError> {
+    async fn try_write(&self, change: Change) -> Result<WriteResult, StoreError> {
         let named = &self.options.context;
         let primary = &self.pool.primary;
         primary
@@ -156,7 +177,7 @@ impl Inner {
         let mut attempt = 1;
         let (outcome, is_connection_good) = loop {
             commit.number += 1;
-            let failed = match self.attempt(&mut taken, commit, write.clone()).await {
+            let failed = match self.attempt(&mut taken, commit, change.clone()).await {
                 Ok(outcome) => break (outcome, true),
                 Err(failed) => failed,
             };
@@ -204,7 +225,7 @@ impl Inner {
         &self,
         taken: &mut PooledConnection,
         commit: Commit,
-        write: Write,
+        change: Change,
     ) -> Result<Result<WriteResult, StoreError>, FailedAttempt> {
         let failed = |error: &sqlx::Error| FailedAttempt {
             connection_lost: !classify(error).keeps_connection(),
@@ -214,7 +235,7 @@ impl Inner {
         let primary = &self.pool.primary;
         let backend = taken.backend;
         let limit = self.options.statement_timeout;
-        let preparing = self.prepare(&mut taken.connection, commit, write);
+        let preparing = self.prepare(&mut taken.connection, commit, change);
         let (written, transaction) = match primary
             .supervise(backend, limit * STATEMENT_TIMEOUTS_PER_WRITE, preparing)
             .await
@@ -271,10 +292,10 @@ impl Inner {
         &self,
         connection: &'c mut PgConnection,
         commit: Commit,
-        write: Write,
+        change: Change,
     ) -> Result<Result<(WriteResult, Transaction<'c, Postgres>), StoreError>, sqlx::Error> {
         let mut transaction = connection.begin().await?;
-        let failure = match self.fill(&mut transaction, commit, write).await {
+        let failure = match self.fill(&mut transaction, commit, change).await {
             Ok(written) => return Ok(Ok((written, transaction))),
             Err(failure) => failure,
         };
@@ -294,7 +315,7 @@ impl Inner {
         &self,
         connection: &mut PgConnection,
         commit: Commit,
-        mut write: Write,
+        change: Change,
     ) -> Result<WriteResult, WriteFailure> {
         sqlx::query("SELECT meerkat_note($1, $2, $3, $4, NULL)")
             .bind(commit.boot)
@@ -303,6 +324,10 @@ impl Inner {
             .bind(commit.number)
             .execute(&mut *connection)
             .await?;
+        let mut write = match change {
+            Change::Write(write) => *write,
+            Change::Logouts(batch) => return Ok(logouts::set(connection, &batch).await?),
+        };
         while let Write::WithLease {
             lease,
             write: inner,
@@ -351,7 +376,19 @@ async fn apply(
             owner,
             time,
             status,
-        } => accounts::set_last_logout(connection, owner, time, status).await,
+        } => match logouts::set(
+            connection,
+            &[Logout {
+                owner,
+                time,
+                status,
+            }],
+        )
+        .await?
+        {
+            WriteResult::Done => Ok(WriteResult::Done),
+            _ => Err(StoreError::no_owner(owner).into()),
+        },
         Write::SetRosterItem {
             owner,
             contact,

@@ -1,6 +1,7 @@
 //! Tests of several nodes that share one store. Clients must not notice that they are on different
 //! nodes.
 
+mod account_cache;
 mod invariants;
 mod missed_pushes;
 mod node_down;

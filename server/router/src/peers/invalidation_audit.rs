@@ -1,0 +1,114 @@
+//! Checks that this node has received the invalidations of all account changes, so that its cached
+//! accounts can be renewed (`account_cache/renewal.rs`).
+//!
+//! The database reports which processes have written to it. The audit passes if each of them is a
+//! node of this cluster that confirms its invalidations. A node's reply is behind its invalidations
+//! on the link, and is not sent while its retry queue has any. A crashed node, a partitioned node,
+//! an earlier release and a server outside the cluster all fail to reply.
+
+use std::collections::BTreeSet;
+use std::sync::{Arc, Weak};
+use std::time::Duration;
+
+use cluster::NodeId;
+use meerkat_storage::{StoreError, WriteCounts, WriterId};
+use tokio::time::Instant;
+
+use super::{PeerReply, PeerRequest, Peers};
+use crate::Router;
+use crate::account_cache::renewal::AUDIT_INTERVAL;
+
+/// The first cluster version with `PeerRequest::ConfirmInvalidations`.
+const WIRE_VERSION: u8 = 4;
+const REPLY_TIMEOUT: Duration = Duration::from_secs(3);
+
+/// The observations of one audit.
+#[derive(Default)]
+struct Audit {
+    counts: WriteCounts,
+    /// The other processes that have written since the audit before.
+    writers: BTreeSet<WriterId>,
+    /// The nodes that were up.
+    nodes: Arc<[NodeId]>,
+}
+
+/// Audits, and fits the cache to the number of sessions, until the router is dropped.
+pub async fn run(router: Weak<Router>) {
+    let mut previous = Audit::default();
+    while let Some(strong) = router.upgrade() {
+        let begun = Instant::now();
+        strong.accounts.fit_to(strong.sessions.len());
+        // With a shared cache, entries are validated against it at each use.
+        if strong.accounts.shared().is_none() {
+            match strong.peers().audit(&mut previous).await {
+                Ok(has_passed) => strong.accounts.renewal.record_audit(begun, has_passed),
+                Err(error) => tracing::debug!(%error, "failed to audit the account cache"),
+            }
+        }
+        drop(strong);
+        tokio::time::sleep_until(begun + AUDIT_INTERVAL).await;
+    }
+}
+
+impl Peers<'_> {
+    /// Returns whether the audit has passed, and replaces `previous` with its observations.
+    async fn audit(self, previous: &mut Audit) -> Result<bool, StoreError> {
+        let nodes = self.router.cluster.nodes();
+        let counts = self.router.store.write_counts().await?;
+        let own = self.router.store.writer_id();
+        let writers: BTreeSet<WriterId> = counts
+            .iter()
+            .filter(|(id, count)| **id != own && previous.counts.get(*id) != Some(*count))
+            .map(|(id, _)| *id)
+            .collect();
+        // A writer is asked twice, because its first reply may fall between a commit and its
+        // invalidation.
+        let mut unconfirmed = &writers | &previous.writers;
+        if !unconfirmed.is_empty() {
+            // A node that has just joined may have written while it had no peers to notify.
+            let mut steady = nodes.to_vec();
+            steady.retain(|node| previous.nodes.contains(node));
+            let confirmed = self.confirmed_writers(steady).await;
+            unconfirmed.retain(|id| !confirmed.contains(id));
+        }
+        if !unconfirmed.is_empty() {
+            let writers = unconfirmed.len();
+            tracing::debug!(
+                writers,
+                "not renewing cached accounts: writers did not confirm their invalidations"
+            );
+        }
+        *previous = Audit {
+            counts,
+            writers,
+            nodes,
+        };
+        Ok(unconfirmed.is_empty())
+    }
+
+    /// Returns the writer IDs of those `nodes` that confirm their invalidations.
+    async fn confirmed_writers(self, mut nodes: Vec<NodeId>) -> BTreeSet<WriterId> {
+        let own = self.router.node;
+        if !nodes.contains(&own) || self.router.cluster.version() < WIRE_VERSION {
+            return BTreeSet::new();
+        }
+        nodes.retain(|node| *node != own);
+        let request = PeerRequest::ConfirmInvalidations { to: own };
+        let replies = self.request_from_all(&nodes, &request, REPLY_TIMEOUT).await;
+        let writer_id = |reply| match reply {
+            PeerReply::Writer(id) => Some(id),
+            _ => None,
+        };
+        replies.into_iter().filter_map(writer_id).collect()
+    }
+
+    /// Answers the audit of the node `to`. Invalidations are sent only to nodes that are up.
+    pub(super) fn confirm_invalidations(self, to: NodeId) -> PeerReply {
+        let router = self.router;
+        if router.cluster.nodes().contains(&to) && router.accounts.renewal.is_settled() {
+            PeerReply::Writer(router.store.writer_id())
+        } else {
+            PeerReply::Failed
+        }
+    }
+}
