@@ -73,6 +73,9 @@ pub fn listen(ip: IpAddr, port: u16, backlog: u32) -> io::Result<TcpListener> {
         socket.set_only_v6(false)?;
     }
     socket.set_reuse_address(true)?;
+    // Disable Nagle's algorithm: stanzas are small and latency-sensitive. Accepted sockets inherit
+    // the option, which saves a system call for each.
+    socket.set_tcp_nodelay(true)?;
     socket.set_nonblocking(true)?;
     socket.bind(&address.into())?;
     socket.listen(backlog.try_into().unwrap_or(i32::MAX))?;
@@ -142,8 +145,6 @@ impl Listener {
             // A dual-stack socket reports IPv4 peers as `::ffff:a.b.c.d`, but limits and proxy
             // lists use a.b.c.d.
             let peer = SocketAddr::new(peer.ip().to_canonical(), peer.port());
-            // Disable Nagle's algorithm: stanzas are small and latency-sensitive.
-            let _ = stream.set_nodelay(true);
             let arrival = AcceptedConnection {
                 stream,
                 peer,
@@ -236,5 +237,19 @@ impl AcceptedConnection {
             .map_err(|limit| refuse(peer, limit))
             .ok()?;
         Some((stream, peer, permit))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn accepted_sockets_inherit_nodelay() {
+        let listener = listen([127, 0, 0, 1].into(), 0, 1).expect("listens");
+        let address = listener.local_addr().expect("an address");
+        let _client = TcpStream::connect(address).await.expect("connects");
+        let (accepted, _) = listener.accept().await.expect("accepts");
+        assert!(accepted.nodelay().expect("a socket option"));
     }
 }

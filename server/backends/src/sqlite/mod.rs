@@ -13,6 +13,7 @@ mod apply;
 mod archive;
 pub(crate) mod backup;
 mod cold;
+mod credentials;
 mod delete;
 mod entries;
 mod executor;
@@ -32,6 +33,7 @@ mod read;
 mod readers;
 mod rooms;
 mod schema;
+mod subscriptions;
 mod text;
 pub(crate) mod tools;
 mod unindexed_tail;
@@ -57,6 +59,7 @@ use tokio::sync::{Notify, OwnedSemaphorePermit, Semaphore, mpsc, oneshot};
 
 use crate::sql::executor::SqlReads;
 use apply::Change;
+use credentials::RecentCredentials;
 use executor::PooledReader;
 use failure::ErrorContext;
 use logouts::{Logout, Logouts};
@@ -77,6 +80,9 @@ const COMMIT_DELAY: Duration = Duration::from_millis(3);
 /// The store backed by an SQLite file. It holds the file's lock until it is closed.
 pub struct Sqlite {
     jobs: mpsc::Sender<Job>,
+    /// The queue in front of `jobs` for subscription writes.
+    subscriptions: mpsc::Sender<subscriptions::Subscription>,
+    credentials: Arc<RecentCredentials>,
     /// Limits the total bytes of queued messages.
     queue_bytes: Arc<Semaphore>,
     waiting_bytes: usize,
@@ -140,6 +146,8 @@ impl Sqlite {
         tokio::spawn(writer.run());
         let room = Arc::new(Semaphore::new(waiting_bytes));
         Ok(Sqlite {
+            subscriptions: subscriptions::start(sender.clone()),
+            credentials: Arc::default(),
             jobs: sender,
             queue_bytes: room,
             waiting_bytes,
@@ -163,6 +171,32 @@ impl Sqlite {
         answered.await.map_err(|_| StoreError::closed())?
     }
 
+    /// Applies a write other than a logout.
+    async fn apply(&self, write: Write) -> Result<WriteResult, StoreError> {
+        let guard = self.credentials.guard(&write);
+        let is_subscription = matches!(write, Write::Subscribe { .. });
+        let change = Change::Write(Box::new(write));
+        let (answer, answered) = oneshot::channel();
+        if is_subscription {
+            let queued = self.subscriptions.try_send((change, answer));
+            queued.map_err(|error| self.refusal(&error))?;
+        } else {
+            self.enqueue(Job::Change { change, answer })?;
+        }
+        let answer = match guard {
+            None => answered.await.ok(),
+            // Spawned, because the write is committed even if the caller is cancelled.
+            Some(guard) => {
+                let committed = tokio::spawn(async move {
+                    let _guard = guard;
+                    answered.await.ok()
+                });
+                committed.await.ok().flatten()
+            }
+        };
+        answer.ok_or_else(StoreError::closed)?
+    }
+
     async fn log_out(&self, logout: Logout) -> Result<WriteResult, StoreError> {
         let (answer, answered) = oneshot::channel();
         self.enqueue(Job::Logout { logout, answer })?;
@@ -172,10 +206,16 @@ impl Sqlite {
     /// Queues a job for the writer. Fails if the queue is full, so that a slow disk cannot exhaust
     /// memory.
     fn enqueue(&self, job: Job) -> Result<(), StoreError> {
-        self.jobs.try_send(job).map_err(|error| match error {
+        self.jobs
+            .try_send(job)
+            .map_err(|error| self.refusal(&error))
+    }
+
+    fn refusal<T>(&self, error: &TrySendError<T>) -> StoreError {
+        match error {
             TrySendError::Full(_) => self.context.crowded(QueueFull::Writes),
             TrySendError::Closed(_) => StoreError::closed(),
-        })
+        }
     }
 
     fn reserve_bytes(&self, drafts: &[NewMessage]) -> Result<OwnedSemaphorePermit, StoreError> {
@@ -242,7 +282,7 @@ impl Store for Sqlite {
                     })
                     .await;
             }
-            self.change(Change::Write(Box::new(write))).await
+            self.apply(write).await
         })
     }
 
@@ -282,7 +322,8 @@ impl Store for Sqlite {
     }
 
     fn queued_writes(&self) -> usize {
-        self.jobs.max_capacity() - self.jobs.capacity()
+        let subscriptions = self.subscriptions.max_capacity() - self.subscriptions.capacity();
+        self.jobs.max_capacity() - self.jobs.capacity() + subscriptions
     }
 
     fn flush<'a>(&'a self) -> StoreFut<'a, ()> {

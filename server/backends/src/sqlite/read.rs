@@ -15,6 +15,7 @@ use xmpp_core::sasl::{ScramHash, ScramKeys, ScramSecret};
 
 use super::Sqlite;
 use super::apply::Change;
+use super::credentials::Lookup;
 use super::failure::ErrorContext;
 use super::packed::unpack_owners;
 use super::readers::Readers;
@@ -78,6 +79,19 @@ impl Users for Sqlite {
         })
     }
 
+    fn cached_secrets<'a>(&'a self, jid: &'a BareJid) -> StoreFut<'a, Option<Secrets>> {
+        match self.credentials.lookup(jid) {
+            Lookup::Hit(secrets) => Box::pin(std::future::ready(Ok(Some(secrets)))),
+            Lookup::Miss(ticket) => Box::pin(async move {
+                let secrets = self.secrets(jid).await?;
+                if let Some((ticket, secrets)) = ticket.zip(secrets.as_ref()) {
+                    self.credentials.put(ticket, jid, secrets);
+                }
+                Ok(secrets)
+            }),
+        }
+    }
+
     fn accounts<'a>(
         &'a self,
         domain: &'a str,
@@ -139,28 +153,27 @@ impl Users for Sqlite {
 impl Rosters for Sqlite {
     fn roster<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, Roster> {
         Box::pin(async move {
-            let mut reader = self
-                .readers
-                .get()
-                .await
-                .map_err(|error| self.context.error(&error))?;
-            let mut reading = reader
-                .begin()
-                .await
-                .map_err(|error| self.context.error(&error))?;
-            let Some((version, _)) = self.version(&mut reading, owner).await? else {
-                return Ok(Roster::default());
-            };
-            let items = sqlx::query_as(ITEMS)
-                .bind(owner.0 as i64)
-                .fetch_all(&mut *reading)
-                .await;
-            let items: Vec<ItemRow> = items.map_err(|error| self.context.error(&error))?;
-            let items = items
-                .into_iter()
-                .map(|row| item(row, &self.context))
-                .collect::<Result<_, _>>()?;
-            Ok(Roster { version, items })
+            let rows: Vec<RosterRow> = self
+                .all(sqlx::query_as(ROSTER).bind(owner.0 as i64))
+                .await?;
+            let mut roster = Roster::default();
+            for (epoch, counter, jid, name, groups, subscription, ask, approved, request, listed) in
+                rows
+            {
+                roster.version = RosterVersion {
+                    epoch: epoch as u64,
+                    counter: counter as u64,
+                };
+                if let Some(jid) = jid {
+                    let cells = (name, groups, subscription, ask, approved, request, listed);
+                    roster.items.push(item_of(
+                        contact(&jid, &self.context)?,
+                        cells,
+                        &self.context,
+                    )?);
+                }
+            }
+            Ok(roster)
         })
     }
 
@@ -217,23 +230,20 @@ impl OfflineQueue for Sqlite {
         Box::pin(async move {
             let sources = self.write_state.lock().waiting(owner, after, limit);
             // Read extra rows, because acknowledged entries that are not deleted yet are filtered
-            // out. The query checks the account, because a removed account's entries remain for a
-            // while.
+            // out.
             let entries_limit = limit.saturating_add(sources.acknowledged.len());
-            let sql =
-                "SELECT waiting.id, time, stanza, owners,
-                           EXISTS (SELECT 1 FROM archive WHERE archive.owner = waiting.owner AND archive.id = waiting.id)
-                       FROM waiting JOIN message ON message.id = waiting.id
-                       WHERE owner = ? AND waiting.id > ? AND waiting.id <= ?
-                       AND EXISTS (SELECT 1 FROM account WHERE number = owner)
-                       ORDER BY waiting.id LIMIT ?";
-            let query = sqlx::query_as(sql)
-                .bind(owner.0 as i64)
-                .bind(after.0 as i64);
-            let query = query
-                .bind(sources.indexed.0 as i64)
-                .bind(i64::try_from(entries_limit).unwrap_or(i64::MAX));
-            let entries: Vec<WaitingRow> = self.all(query).await?;
+            let entries = if sources.has_no_entries {
+                Vec::new()
+            } else {
+                let entries = self
+                    .waiting_entries(owner, after, sources.indexed, entries_limit)
+                    .await?;
+                // The account's next login then needs no statement.
+                if entries.is_empty() && after == MessageId(0) && entries_limit > 0 {
+                    self.write_state.lock().cache_count(owner, 0, sources.state);
+                }
+                entries
+            };
             let saved_entry = |(id, time, stanza, owners, archived): WaitingRow| {
                 let message = saved((id, time, stanza, owners), owner, &self.context)?;
                 // The owner list reflects the time of saving. The archive entry may have been
@@ -335,6 +345,30 @@ impl Sqlite {
         all(&self.readers, &self.context, query).await
     }
 
+    /// Reads the offline messages that have entries, up to the id `indexed`.
+    async fn waiting_entries(
+        &self,
+        owner: AccountNumber,
+        after: MessageId,
+        indexed: MessageId,
+        limit: usize,
+    ) -> Result<Vec<WaitingRow>, StoreError> {
+        // The query checks the account, because a removed account's entries remain for a while.
+        let sql =
+            "SELECT waiting.id, time, stanza, owners,
+                       EXISTS (SELECT 1 FROM archive WHERE archive.owner = waiting.owner AND archive.id = waiting.id)
+                   FROM waiting JOIN message ON message.id = waiting.id
+                   WHERE owner = ? AND waiting.id > ? AND waiting.id <= ?
+                   AND EXISTS (SELECT 1 FROM account WHERE number = owner)
+                   ORDER BY waiting.id LIMIT ?";
+        let query = sqlx::query_as(sql)
+            .bind(owner.0 as i64)
+            .bind(after.0 as i64)
+            .bind(indexed.0 as i64)
+            .bind(i64::try_from(limit).unwrap_or(i64::MAX));
+        self.all(query).await
+    }
+
     async fn shared(&self, name: &str) -> Result<Option<Vec<u8>>, StoreError> {
         let sql = "SELECT value FROM shared_secret WHERE name = ?";
         let row: Option<(Vec<u8>,)> = self.one(sqlx::query_as(sql).bind(name)).await?;
@@ -408,9 +442,11 @@ impl Sqlite {
     }
 }
 
-const ITEMS: &str =
-    "SELECT contact, name, groups, subscription, ask, approved, request, listed, changed
-    FROM roster WHERE owner = ? ORDER BY contact";
+/// Selects the account's roster version with each item, or in a single row if the roster is empty.
+pub const ROSTER: &str = "SELECT roster_epoch, roster_counter, contact, coalesce(name, ''),
+        coalesce(groups, ''), coalesce(subscription, ''), ask IS TRUE, approved IS TRUE, request,
+        listed IS TRUE
+    FROM account LEFT JOIN roster ON owner = number WHERE number = ? ORDER BY contact";
 const CHANGED_ITEMS: &str =
     "SELECT contact, name, groups, subscription, ask, approved, request, listed, changed
     FROM roster WHERE owner = ? AND changed > ? AND listed";
@@ -426,6 +462,19 @@ pub type ItemRow = (
     Option<Vec<u8>>,
     bool,
     i64,
+);
+/// Epoch, counter, contact, and the `ItemCells`.
+type RosterRow = (
+    i64,
+    i64,
+    Option<String>,
+    String,
+    String,
+    String,
+    bool,
+    bool,
+    Option<Vec<u8>>,
+    bool,
 );
 type AccountRow = (i64, String, String, Option<String>);
 type SecretRow = (

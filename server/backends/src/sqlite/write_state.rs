@@ -40,6 +40,10 @@ pub struct Sources {
     /// The entries acknowledged before the read. The database may or may not reflect them yet.
     pub acknowledged: BTreeSet<MessageId>,
     pub tail: Vec<MessageId>,
+    /// The owner is known to have no entries, so only the tail needs to be read.
+    pub has_no_entries: bool,
+    /// The value to pass to `cache_count`.
+    pub state: u64,
 }
 
 #[derive(Debug, PartialEq, Eq)]
@@ -62,12 +66,15 @@ pub enum Counted {
 
 impl WriteState {
     pub fn new(tail: UnindexedTail) -> WriteState {
+        // Resized after creation, so that the hash table is not allocated up front.
+        let mut counts = LruCache::unbounded();
+        counts.resize(COUNTS);
         WriteState {
             tail,
             acks: HashMap::default(),
             acks_len: 0,
             notes: Vec::new(),
-            counts: LruCache::new(COUNTS),
+            counts,
             changes: 0,
             deleting: false,
         }
@@ -110,6 +117,8 @@ impl WriteState {
             indexed,
             acknowledged: self.acks.get(&owner).cloned().unwrap_or_default(),
             tail,
+            has_no_entries: self.counts.peek(&owner) == Some(&0),
+            state: self.changes,
         }
     }
 

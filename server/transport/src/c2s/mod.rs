@@ -45,6 +45,7 @@ use crate::admission::Admission;
 use crate::listener::AcceptedConnection;
 use crate::overload::refuse_login;
 use negotiation::Negotiator;
+use negotiation::known_clients::KnownClients;
 pub use settings::ListenerRate;
 use settings::Settings;
 pub use web::{WebClient, WebPeer};
@@ -67,6 +68,7 @@ pub struct C2s {
     /// Open invitations, which determine whether registration is offered.
     pub invites: Arc<Invites>,
     bosh: bosh::BoshSessions,
+    known_clients: KnownClients,
     /// The settings for streams and sessions, derived from the configuration.
     settings: ArcSwap<Settings>,
     timed_out: resume::TimedOutSessions,
@@ -114,6 +116,7 @@ impl C2s {
             devices,
             invites,
             bosh: Default::default(),
+            known_clients: KnownClients::default(),
             settings,
             timed_out,
             fake_key,

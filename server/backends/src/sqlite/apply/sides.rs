@@ -27,8 +27,9 @@ const SIDES: &str = " SELECT place, number, roster_epoch, roster_counter,
     FROM asked CROSS JOIN account ON account.jid = asked.jid
     LEFT JOIN roster ON roster.owner = number AND roster.contact = asked.contact";
 const PUT: &str = "INSERT INTO roster
-    (owner, contact, name, groups, subscription, ask, approved, request, listed, changed) VALUES ";
-const OR_UPDATE: &str = " ON CONFLICT DO UPDATE SET name = excluded.name, groups = excluded.groups,
+    (owner, contact, name, groups, subscription, ask, approved, request, listed, changed)
+    SELECT * FROM (VALUES ";
+const OR_UPDATE: &str = ") WHERE column1 NOT NULL ON CONFLICT DO UPDATE SET name = excluded.name, groups = excluded.groups,
     subscription = excluded.subscription, ask = excluded.ask, approved = excluded.approved,
     request = excluded.request, listed = excluded.listed, changed = excluded.changed";
 
@@ -89,8 +90,9 @@ impl RosterWorkingSet {
         asked.sort_unstable();
         asked.dedup();
         let mut sides = RosterWorkingSet::default();
-        for part in chunks(&asked) {
-            let mut query = sqlx::query_as::<Sqlite, SideRow>(AssertSqlSafe(sides_of(part.len())));
+        for part in asked.chunks(ROWS) {
+            let mut query =
+                sqlx::query_as::<Sqlite, SideRow>(AssertSqlSafe(sides_of(padded(part))));
             for (jid, contact) in part {
                 query = query.bind(jid.as_str()).bind(contact.as_str());
             }
@@ -289,8 +291,8 @@ impl RosterWorkingSet {
             is_changed.then_some((owner.number.0 as i64, owner.version.counter as i64))
         };
         let counters: Vec<(i64, i64)> = self.owners.values_mut().filter_map(counter).collect();
-        for part in chunks(&counters) {
-            let values = vec!["(?, ?)"; part.len()].join(", ");
+        for part in counters.chunks(ROWS) {
+            let values = vec!["(?, ?)"; padded(part)].join(", ");
             let set = format!(
                 "UPDATE account SET roster_counter = column2 FROM (VALUES {values}) WHERE number = column1"
             );
@@ -343,7 +345,7 @@ impl RosterWorkingSet {
                 Some((owner, row.item.as_ref().ok()?.as_ref()?, row.changed))
             })
             .collect();
-        for part in chunks(&put) {
+        for part in put.chunks(ROWS) {
             write_items(connection, part).await?;
         }
         Ok(())
@@ -354,7 +356,7 @@ async fn write_items(
     connection: &mut SqliteConnection,
     items: &[(AccountNumber, &RosterItem, i64)],
 ) -> Result<(), sqlx::Error> {
-    let values = vec!["(?, ?, ?, ?, ?, ?, ?, ?, ?, ?)"; items.len()].join(", ");
+    let values = vec!["(?, ?, ?, ?, ?, ?, ?, ?, ?, ?)"; padded(items)].join(", ");
     let mut put = sqlx::query::<Sqlite>(AssertSqlSafe([PUT, &values, OR_UPDATE].concat()));
     for (owner, item, changed) in items {
         put = put
@@ -436,13 +438,9 @@ pub fn sides_of(rows: usize) -> String {
     sql + ")" + SIDES
 }
 
-/// Splits into chunks whose lengths are powers of two, so that few distinct statements need
-/// preparing.
-fn chunks<T>(mut rest: &[T]) -> impl Iterator<Item = &[T]> {
-    std::iter::from_fn(move || {
-        let len = 1 << rest.len().min(ROWS).checked_ilog2()?;
-        let (part, others) = rest.split_at(len);
-        rest = others;
-        Some(part)
-    })
+/// Returns the number of rows in the statement for `rows`. It is a power of two, so that few
+/// distinct statements need preparing. The parameters of the surplus rows stay unbound, and so are
+/// NULL, which matches no account.
+fn padded<T>(rows: &[T]) -> usize {
+    rows.len().next_power_of_two()
 }

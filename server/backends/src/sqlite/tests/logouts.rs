@@ -60,7 +60,7 @@ async fn concurrent_logouts_are_batched_and_each_recorded() {
 
 /// Records the number of writes in each commit.
 #[derive(Debug, Default)]
-struct Commits(Mutex<Vec<usize>>);
+pub struct Commits(pub Mutex<Vec<usize>>);
 
 impl StoreObserver for Commits {
     fn committed(&self, writes: usize, _: Duration) {

@@ -4,12 +4,14 @@ mod crashes;
 mod declarations;
 mod faults;
 mod files;
+mod logins;
 mod logouts;
 mod owned;
 mod plans;
 mod restore;
 mod rosters;
 mod runs;
+mod subscriptions;
 mod texts;
 mod wal;
 

@@ -1,12 +1,13 @@
 //! Tests that the archive and roster statements use indexes, and never scan a whole table.
 
 use meerkat_storage::archive::PageEnd;
+use meerkat_storage::routing::WithRoster;
 use sqlx::Row;
 
 use super::*;
 use crate::sql::cold::{select_files, select_parts};
 use crate::sqlite::apply::sides::sides_of;
-use crate::sqlite::{archive, cold, delete, logouts, outbox, text, verify, writer};
+use crate::sqlite::{archive, cold, delete, logouts, outbox, read, text, verify, writer};
 
 const BY_OWNER: &str = "SEARCH archive USING PRIMARY KEY (owner=?";
 const BY_RUN: &str = "SEARCH run USING PRIMARY KEY (owner=? AND peer=? AND first>? AND first<?)";
@@ -108,6 +109,19 @@ fn statements() -> Vec<(&'static str, Vec<&'static str>)> {
             vec![
                 "SEARCH account USING INDEX",
                 "SEARCH roster USING PRIMARY KEY (owner=? AND contact=?)",
+            ],
+        ),
+        (
+            read::ROSTER,
+            vec!["SEARCH roster USING PRIMARY KEY (owner=?)"],
+        ),
+        (
+            read::ROUTING.text(WithRoster::ForMessage),
+            vec![
+                "SEARCH account USING",
+                "SEARCH item USING",
+                "SEARCH blocked USING",
+                "SEARCH roster USING PRIMARY KEY (owner=?)",
             ],
         ),
         (

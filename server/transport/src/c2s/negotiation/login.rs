@@ -130,7 +130,17 @@ impl Negotiator {
             return Lookup::Unavailable;
         }
         // Make only one query: the time of a second one would reveal that the account exists.
-        let (secrets, banned) = match self.c2s.router.store().secrets(account).await {
+        let store = self.c2s.router.store();
+        let read = if self
+            .c2s
+            .known_clients
+            .has_logged_in(self.peer.ip(), account)
+        {
+            store.cached_secrets(account)
+        } else {
+            store.secrets(account)
+        };
+        let (secrets, banned) = match read.await {
             Ok(Some(secrets)) => (secrets.by_hash, secrets.banned),
             Ok(None) => return Lookup::Missing,
             Err(_) => return Lookup::Unavailable,
@@ -187,6 +197,7 @@ impl Negotiator {
             }
         }
         if !mechanism.is_token() {
+            self.c2s.known_clients.record_login(self.peer.ip(), account);
             self.c2s.admission.logged_in(self.peer.ip(), account).await;
         }
         self.count(mechanism, LoginResult::Success);

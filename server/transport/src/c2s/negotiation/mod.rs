@@ -3,6 +3,7 @@
 //! from the store.
 
 mod inline;
+pub(super) mod known_clients;
 mod login;
 
 use std::io::ErrorKind;
