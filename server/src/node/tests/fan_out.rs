@@ -42,6 +42,12 @@ impl User {
         user
     }
 
+    async fn move_to(&mut self, servers: &Servers, node: usize, name: &str) {
+        self.client.socket.close();
+        let resumed = servers.resume(node, name, &self.resume_id, self.client.h);
+        self.client = resumed.await.expect("the session is resumed");
+    }
+
     async fn log_out(self) {
         self.client.say("</stream:stream>").await;
         pause(100).await;
@@ -309,14 +315,44 @@ async fn delayed_event_does_not_follow_a_newer_one_after_a_transfer() {
     fast.publish_mood("new").await;
     pause(SETTLED).await;
     assert_eq!(juliet.received().await, ["old", "new"]);
-    juliet.client.socket.close();
-    let resumed = servers.resume(4, "juliet", &juliet.resume_id, juliet.client.h);
-    juliet.client = resumed.await.expect("the session is resumed");
+    juliet.move_to(&servers, 4, "juliet").await;
     pause(2_000).await;
     servers.network.heal();
     pause(2_000).await;
     let received = juliet.received().await;
     assert!(received.iter().all(|id| id == "new"), "{received:?}");
+}
+
+/// Juliet moves to nodes without a replica, one of which is partitioned, and the owner node fails
+/// (delivery: room-order, room-survives).
+#[tokio::test(start_paused = true)]
+async fn member_gets_each_message_once_across_transfers_and_failures() {
+    let servers = Servers::new(5).await;
+    let mut romeo = User::log_in(&servers, 0, "romeo").await;
+    let mut juliet = User::log_in(&servers, 2, "juliet").await;
+    let room = room_on(&servers, 1, "muclight");
+    romeo.create_room(&room).await;
+    let bodies: Vec<String> = (0..60).map(|number| number.to_string()).collect();
+    let mut received = Vec::new();
+    for (step, body) in bodies.iter().enumerate() {
+        romeo.say_in(&room, body).await;
+        match step {
+            3 => juliet.move_to(&servers, 3, "juliet").await,
+            4 => juliet.move_to(&servers, 2, "juliet").await,
+            8 => juliet.move_to(&servers, 4, "juliet").await,
+            12 => servers
+                .network
+                .partition(&[node_id(4)], &[0, 1, 2, 3].map(node_id)),
+            30 => servers.network.heal(),
+            45 => servers.kill(1).await,
+            _ => {}
+        }
+        romeo.received().await;
+        received.extend(juliet.received().await);
+    }
+    pause(SETTLED).await;
+    received.extend(juliet.received().await);
+    assert_eq!(received, bodies);
 }
 
 #[tokio::test(start_paused = true)]
