@@ -52,12 +52,11 @@ impl TestCluster {
         let network = MemoryNetwork::new(u64::from(count), NetworkConditions::reliable());
         let cluster =
             TestCluster::without_nodes(network, count, meerkat_router::Save::Always, |_| {}, reads);
-        TestCluster {
+        let cluster = TestCluster {
             has_separate_connections: true,
             ..cluster
-        }
-        .start(count)
-        .await
+        };
+        Box::pin(cluster.start(count)).await
     }
 
     pub async fn configured(
@@ -82,9 +81,8 @@ impl TestCluster {
         configure: impl Fn(&mut Config),
         reads: u8,
     ) -> TestCluster {
-        TestCluster::without_nodes(network, count, save, configure, reads)
-            .start(count)
-            .await
+        let cluster = TestCluster::without_nodes(network, count, save, configure, reads);
+        Box::pin(cluster.start(count)).await
     }
 
     fn without_nodes(

@@ -66,11 +66,14 @@ fn invalidation_audit_encoding_is_stable() {
         number: 1,
         reply: PeerReply::Writer(meerkat_storage::WriterId(300)),
     };
-    for (message, stored) in [(request, &b"A\x01I\x03"[..]), (reply, b"T\x01I\xac\x02")] {
-        let bytes = message.encode(4, 77);
-        assert!(bytes.ends_with(stored), "{bytes:?}");
-        let (_, decoded) = PeerMessage::decode(bytes.clone()).expect("a valid message");
-        assert_eq!(decoded.encode(4, 77), bytes);
+    for (message, stored) in [
+        (request, &b"\x01A\x01I\x03"[..]),
+        (reply, b"\x01T\x01I\xac\x02"),
+    ] {
+        let bytes = message.body_of_version_1();
+        assert_eq!(bytes, stored);
+        let decoded = PeerMessage::decode_body(bytes).expect("decodes");
+        assert_eq!(decoded.body_of_version_1(), stored);
     }
 }
 
