@@ -22,7 +22,7 @@ pub struct TestCluster {
     /// The nodes' receivers, kept alive here because the links hold only weak references.
     pub receivers: Vec<Arc<PeerReceiver>>,
     disks: Vec<MemoryDisk>,
-    config: Config,
+    config: Box<Config>,
     save: meerkat_router::Save,
     starts: u64,
     /// The newest cluster version that nodes started from now on can read.
@@ -92,7 +92,7 @@ impl TestCluster {
         configure: impl Fn(&mut Config),
         reads: u8,
     ) -> TestCluster {
-        let mut config = Config::default();
+        let mut config = Box::new(Config::default());
         configure(&mut config);
         TestCluster {
             nodes: Vec::new(),
@@ -140,7 +140,7 @@ impl TestCluster {
             self.store.clone()
         };
         let server = TestServer::on(
-            self.config.clone(),
+            Config::clone(&self.config),
             self.save,
             store,
             member.clone(),
