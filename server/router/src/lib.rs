@@ -51,7 +51,7 @@ use meerkat_storage::{Store, StoreError};
 use meerkat_telemetry::metrics::Metrics;
 use meerkat_telemetry::tasks::Tasks;
 use meerkat_telemetry::traces::Tracer;
-use tokio::sync::{mpsc, watch};
+use tokio::sync::{Semaphore, mpsc, watch};
 use xmpp_core::{BareJid, Condition, ErrorType, Jid, Kind, Stanza, StanzaError, Type};
 
 use account_cache::Accounts;
@@ -87,6 +87,8 @@ pub struct Router {
     metrics: Arc<Metrics>,
     /// How close the process is to its memory budget.
     memory_pressure: Arc<MemoryPressure>,
+    /// One permit for each byte of `session_end::REQUEUE_BYTES`.
+    requeue_memory: Arc<Semaphore>,
     /// Creates the tracing spans of stanzas.
     tracer: Tracer,
     /// The served domains and their routing settings. Replaced on reload.
@@ -162,6 +164,7 @@ impl Router {
             cluster,
             sessions: Sessions::default(),
             memory_pressure: Arc::default(),
+            requeue_memory: Arc::new(Semaphore::new(session_end::REQUEUE_BYTES as usize)),
             clock,
             metrics,
             tracer,

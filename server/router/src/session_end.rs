@@ -17,6 +17,9 @@ use crate::session::{Delivery, End, Session};
 use crate::storable::is_queued;
 use crate::{Router, SessionLocation};
 
+/// The size of the undelivered messages that may await their commit under memory pressure.
+pub(crate) const REQUEUE_BYTES: u32 = 2 << 20;
+
 impl Router {
     /// Removes an ended session and calls its hooks. `left` has the stanzas that its client did not
     /// acknowledge, in order.
@@ -41,10 +44,14 @@ impl Router {
             left = left.len(),
             "session ended"
         );
-        let saved_left = left.iter().any(|delivery| delivery.saved.is_some());
-        for delivery in &left {
-            if delivery.saved.is_none() && !delivery.copy && !delivery.is_acknowledged() {
-                self.save_or_bounce(&session.jid.bare(), delivery).await;
+        let (saved, unsaved): (Vec<_>, Vec<_>) = left
+            .into_iter()
+            .partition(|delivery| delivery.saved.is_some());
+        let saved_left = !saved.is_empty();
+        // Each stanza is freed as soon as its copy is queued.
+        for delivery in unsaved {
+            if !delivery.copy && !delivery.is_acknowledged() {
+                self.save_or_bounce(&session.jid.bare(), &delivery).await;
             }
         }
         // Saved messages are pending again, and go immediately to the first remaining eligible
@@ -63,7 +70,7 @@ impl Router {
         };
         match next {
             Some(next) => self.send_backlog_to(next),
-            None => self.call_offline_hooks(&left),
+            None => self.call_offline_hooks(&saved),
         }
     }
 
@@ -117,6 +124,7 @@ impl Router {
                 .bounce(&delivery.stanza, &StanzaError::service_unavailable())
                 .await;
         }
+        let reservation = self.reserve_requeue_memory(delivery).await;
         let mut stanza = delivery.stanza.clone();
         // Add `<delay/>` even if another session receives the message immediately, because it
         // arrived earlier.
@@ -128,8 +136,20 @@ impl Router {
             .span("requeue");
         routed.owners.push(Owner::queued(recipient.number));
         routed.recipient = Some(recipient);
+        routed.reservation = reservation;
         // Use the bare JID, because the addressed session has ended.
         self.commit(PendingStanza::new(routed, account.jid())).await;
+    }
+
+    /// Near the memory budget, waits until the copies of other undelivered messages have been
+    /// saved. Ending many sessions at once could otherwise double the memory that they hold.
+    async fn reserve_requeue_memory(&self, delivery: &Delivery) -> Option<Box<dyn Send + Sync>> {
+        if !self.memory_pressure.is_raised() {
+            return None;
+        }
+        let bytes = delivery.bytes.min(REQUEUE_BYTES);
+        let permit = self.requeue_memory.clone().acquire_many_owned(bytes).await;
+        Some(Box::new(permit.ok()?))
     }
 
     /// Routes an error to the sender of a stanza that could not be delivered.

@@ -191,9 +191,14 @@ impl SessionControl {
         self.finish.notify_waiters();
     }
 
+    /// Returns whether the session's task has finished.
+    pub fn is_finished(&self) -> bool {
+        self.finished.load(Ordering::Acquire)
+    }
+
     /// Waits until the session's task has finished.
     pub async fn until_finished(&self) {
-        self.until(|| self.finished.load(Ordering::Acquire)).await;
+        self.until(|| self.is_finished()).await;
     }
 
     async fn until(&self, done: impl Fn() -> bool) {

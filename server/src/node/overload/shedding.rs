@@ -25,6 +25,9 @@ const ROUND_INTERVAL: Duration = Duration::from_millis(100);
 const IDLE_ROUND_INTERVAL: Duration = Duration::from_secs(1);
 /// The most sessions of one kind that a round ends. Ending a session briefly takes more memory.
 const MAX_ENDED_PER_ROUND: usize = 1_000;
+/// Stanzas that await their commit are freed without ending any session. Below this share of the
+/// budget there is time to wait for that.
+const WAIT_FOR_COMMITS_BELOW_PERCENT: u64 = 90;
 /// The memory of a session that holds no data.
 const IDLE_SESSION_BYTES: usize = 3 << 10;
 /// A connected session that holds less is never ended.
@@ -40,6 +43,8 @@ pub struct Shedder {
     stage: OverloadStage,
     caches_dropped: Option<Instant>,
     next_round: Option<Instant>,
+    /// The sessions that were ended here, until they have saved their messages and finished.
+    ending: Vec<Holder>,
     /// The sessions that have held [`PERSISTENT_BYTES`] in every round since the given time.
     watched: Option<(Instant, HashSet<u64>)>,
 }
@@ -54,6 +59,8 @@ struct Holder {
 impl Shedder {
     /// Sheds the load that is due in `stage`.
     pub fn shed(&mut self, node: &Node, stage: OverloadStage, usage: Usage, now: Instant) {
+        self.ending
+            .retain(|holder| !holder.session.control.is_finished());
         let has_risen = stage > std::mem::replace(&mut self.stage, stage);
         let interval = if has_risen {
             MIN_CACHE_INTERVAL
@@ -85,17 +92,24 @@ impl Shedder {
     /// their number.
     fn end_sessions(&mut self, node: &Node, usage: Usage, now: Instant) -> usize {
         let target = usage.bytes_at(stages::threshold(OverloadStage::Caches));
-        let mut excess = usage.used.saturating_sub(target) as usize;
+        let being_freed: usize = self.ending.iter().map(Holder::bytes).sum();
+        let mut excess = usage.used.saturating_sub(target + being_freed as u64) as usize;
         let mut hibernating = Vec::new();
         let mut connected = Vec::new();
+        let waits_for_commits = usage.percent() < WAIT_FOR_COMMITS_BELOW_PERCENT;
         for holder in holders(node) {
+            if waits_for_commits {
+                let (_, committing) = holder.session.inbound.pending();
+                excess = excess.saturating_sub(committing);
+            }
             let is_hibernating = holder.session.control.is_hibernating();
             if !is_hibernating && holder.bytes() < MIN_HELD_BYTES {
                 continue;
             }
             if holder.session.ended().is_some() {
-                excess = excess.saturating_sub(holder.bytes());
-            } else if is_hibernating {
+                continue;
+            }
+            if is_hibernating {
                 hibernating.push(holder);
             } else {
                 connected.push(holder);
@@ -106,8 +120,8 @@ impl Shedder {
             OverloadStage::Logins => connected = self.persistent(connected, usage, now),
             _ => connected.clear(),
         }
-        let hibernating = end_largest(node, hibernating, &mut excess);
-        let connected = end_largest(node, connected, &mut excess);
+        let hibernating = self.end_largest(node, hibernating, &mut excess);
+        let connected = self.end_largest(node, connected, &mut excess);
         if hibernating + connected > 0 {
             tracing::warn!(hibernating, connected, "ended sessions to free memory");
         }
@@ -133,6 +147,35 @@ impl Shedder {
             holders.clear();
         }
         holders
+    }
+
+    /// Ends sessions until their memory covers `excess`: the largest first, and among those of
+    /// about the same size, the one that has been silent longest. Returns their number.
+    fn end_largest(&mut self, node: &Node, mut holders: Vec<Holder>, excess: &mut usize) -> usize {
+        holders.sort_by_cached_key(|holder| {
+            let size = holder.bytes() / MIN_HELD_BYTES;
+            (Reverse(size), holder.session.last_activity())
+        });
+        let mut ended = 0;
+        for holder in holders.into_iter().take(MAX_ENDED_PER_ROUND) {
+            if *excess == 0 {
+                break;
+            }
+            *excess = excess.saturating_sub(holder.bytes() + IDLE_SESSION_BYTES);
+            let action = if holder.session.control.is_hibernating() {
+                ShedAction::Hibernating
+            } else if holder.input > holder.output {
+                ShedAction::LargeSender
+            } else {
+                ShedAction::SlowReader
+            };
+            if holder.session.end(End::Overloaded) {
+                node.metrics.overload.shed.of(action).add(1);
+                self.ending.push(holder);
+                ended += 1;
+            }
+        }
+        ended
     }
 }
 
@@ -164,32 +207,4 @@ fn holders(node: &Node) -> impl Iterator<Item = Holder> {
             input: session.held.input(),
             session,
         })
-}
-
-/// Ends sessions until their memory covers `excess`: the largest first, and among those of about
-/// the same size, the one that has been silent longest. Returns their number.
-fn end_largest(node: &Node, mut holders: Vec<Holder>, excess: &mut usize) -> usize {
-    holders.sort_by_cached_key(|holder| {
-        let size = holder.bytes() / MIN_HELD_BYTES;
-        (Reverse(size), holder.session.last_activity())
-    });
-    let mut ended = 0;
-    for holder in holders.iter().take(MAX_ENDED_PER_ROUND) {
-        if *excess == 0 {
-            break;
-        }
-        *excess = excess.saturating_sub(holder.bytes() + IDLE_SESSION_BYTES);
-        let action = if holder.session.control.is_hibernating() {
-            ShedAction::Hibernating
-        } else if holder.input > holder.output {
-            ShedAction::LargeSender
-        } else {
-            ShedAction::SlowReader
-        };
-        if holder.session.end(End::Overloaded) {
-            node.metrics.overload.shed.of(action).add(1);
-            ended += 1;
-        }
-    }
-    ended
 }
