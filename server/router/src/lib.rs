@@ -389,7 +389,7 @@ impl Router {
         if to.local().is_some() {
             match self
                 .accounts
-                .find_recipient(&to.bare(), routed.stanza.type_)
+                .find_recipient(&to.bare(), routed.stanza.kind)
                 .get()
                 .await
             {

@@ -95,7 +95,7 @@ impl OnReceived for Pep {
             &routed.sender_account,
         ) {
             (Kind::Message, Some(account), Some(sender)) if account.number == sender.number => {
-                // The recipient of a chat message may have been read without its roster.
+                // The recipient of a message may have been read without its roster.
                 routed.recipient = Some(sender.clone());
                 Request::answer_approval(&self.0, routed, router)
                     .unwrap_or(MaybeReady::Now(Verdict::Pass))

@@ -32,7 +32,7 @@ use meerkat_storage::routing::WithRoster;
 use meerkat_storage::{AccountNumber, RosterVersion, Store, StoreError};
 use parking_lot::Mutex;
 use tokio::time::Instant;
-use xmpp_core::{BareJid, Jid, Type};
+use xmpp_core::{BareJid, Jid, Kind};
 
 pub use change::{Change, Confirmation};
 pub use contacts::{Contact, Contacts};
@@ -169,17 +169,17 @@ impl Accounts {
         self.find_with(jid, WithRoster::Always)
     }
 
-    /// Like [`Accounts::find`], for the recipient of a stanza. The recipient of a chat message may
-    /// lack its roster ([`AccountInfo::has_roster`]) if none of its own settings can refer to it.
+    /// Like [`Accounts::find`], for the recipient of a stanza. The recipient of a message may lack
+    /// its roster ([`AccountInfo::has_roster`]) if none of its own settings can refer to it.
     #[inline]
     pub(crate) fn find_recipient<'a>(
         &'a self,
         jid: &BareJid,
-        type_: Type,
+        kind: Kind,
     ) -> MaybeReady<'a, Result<Option<Arc<AccountInfo>>, StoreError>> {
-        match type_ {
-            Type::Chat => self.find_with(jid, WithRoster::ForMessage),
-            _ => self.find_with(jid, WithRoster::Always),
+        match kind {
+            Kind::Message => self.find_with(jid, WithRoster::ForMessage),
+            Kind::Presence | Kind::Iq => self.find_with(jid, WithRoster::Always),
         }
     }
 
@@ -463,7 +463,7 @@ impl AccountInfo {
     }
 
     /// Returns whether the contacts and the number of requests were read. Only the recipient of a
-    /// chat message can lack them; [`Accounts::find`] returns the whole account.
+    /// message can lack them; [`Accounts::find`] returns the whole account.
     pub fn has_roster(&self) -> bool {
         self.has_roster
     }
