@@ -45,8 +45,8 @@ pub struct Recovery {
 struct RecoveryState {
     requested: Work,
     is_working: bool,
-    /// The time of the last crash, unless this node has scanned for it.
-    last_crash: Option<Instant>,
+    /// The time at which this node last left a scan to another one.
+    deferred: Option<Instant>,
     /// This node has listed its own unfinished work, and can accept no more.
     is_stopping: bool,
 }
@@ -70,18 +70,15 @@ enum Scope {
 impl Recovery {
     /// Schedules a scan after another node has crashed.
     pub(super) fn after_crash(&self) {
-        self.request(|state| {
-            state.requested.after_crash = true;
-            state.last_crash = Some(Instant::now());
-        });
+        self.request(|state| state.requested.after_crash = true);
     }
 
     /// Reconsiders a recent crash after another node has left. That node may have been the one to
     /// scan, and may have stopped before it learned of the crash.
     pub(super) fn after_node_down(&self) {
-        let last_crash = self.state.lock().last_crash;
-        if last_crash.is_some_and(|time| time.elapsed() < TAKEOVER_PERIOD) {
-            self.request(|state| state.requested.after_crash = true);
+        let deferred = self.state.lock().deferred;
+        if deferred.is_some_and(|time| time.elapsed() < TAKEOVER_PERIOD) {
+            self.after_crash();
         }
     }
 
@@ -125,10 +122,11 @@ impl Recovery {
         if router.cluster().version() < SINGLE_SCAN_VERSION {
             return Some(Scope::Owned);
         }
-        router.peers().is_longest_up().then(|| {
-            self.state.lock().last_crash = None;
-            Scope::All
-        })
+        // The lock is held, so that `after_node_down` sees the decision for an earlier departure.
+        let mut state = self.state.lock();
+        let is_own_turn = router.peers().is_longest_up();
+        state.deferred = (!is_own_turn).then(Instant::now);
+        is_own_turn.then_some(Scope::All)
     }
 }
 

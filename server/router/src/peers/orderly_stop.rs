@@ -46,9 +46,24 @@ pub enum Departure {
     Crash,
 }
 
-/// The boot in which each node announced its stop. An entry lasts until the node starts again.
+/// The nodes that have announced their stop, until they fail or are removed.
 #[derive(Default)]
-pub struct StopNotices(Mutex<HashMap<NodeId, Boot>>);
+pub struct StopNotices(Mutex<HashMap<NodeId, Notice>>);
+
+/// The record that a node left nothing unfinished before this boot.
+#[derive(Clone, Copy)]
+struct Notice {
+    boot: Boot,
+    /// The boot itself has also ended with nothing unfinished.
+    has_ended: bool,
+}
+
+impl StopNotices {
+    fn has_stopped(&self, node: NodeId) -> bool {
+        let notices = self.0.lock();
+        notices.get(&node).is_some_and(|notice| notice.has_ended)
+    }
+}
 
 /// The reason why a stop could not be announced.
 #[derive(Debug, thiserror::Error)]
@@ -73,8 +88,8 @@ impl Peers<'_> {
     pub async fn announce_stop(self) {
         let cluster = &self.router.cluster;
         let mut others = cluster.nodes().to_vec();
-        let notices = &self.state().stop_notices.0;
-        others.retain(|node| *node != self.router.node && !notices.lock().contains_key(node));
+        let notices = &self.state().stop_notices;
+        others.retain(|node| *node != self.router.node && !notices.has_stopped(*node));
         if others.is_empty() || cluster.version() < WIRE_VERSION {
             return;
         }
@@ -187,28 +202,37 @@ impl Peers<'_> {
         let mut notices = self.state().stop_notices.0.lock();
         let record = self.router.cluster.node(node);
         if record.is_some_and(|record| record.is_up && record.boot == boot) {
-            notices.insert(node, boot);
+            let has_ended = true;
+            notices.insert(node, Notice { boot, has_ended });
         }
     }
 
     /// Returns how a node has left. Call it while the Raft log is applied.
     ///
     /// A node is reported as down again when it starts, because it may have restarted before its
-    /// absence was noticed. The notice covers that report too, and expires with it.
+    /// absence was noticed. The leader may then even declare it down once more, before their first
+    /// heartbeat. The notice covers these reports too.
     pub(super) fn take_departure(self, node: NodeId, gone: &[LostSession]) -> Departure {
         let mut notices = self.state().stop_notices.0.lock();
         let record = self.router.cluster.node(node);
-        let (Some(stopped), Some(record)) = (notices.remove(&node), record) else {
+        let (Some(notice), Some(record)) = (notices.remove(&node), record) else {
             return Departure::Crash;
         };
-        let is_same_boot = record.boot == stopped;
-        if is_same_boot && !record.is_removed {
-            notices.insert(node, stopped);
-        }
-        if gone.is_empty() && (is_same_boot || record.is_up) {
-            Departure::Orderly
+        let is_same_boot = record.boot == notice.boot;
+        let is_covered = if record.is_up {
+            notice.has_ended || is_same_boot
         } else {
-            Departure::Crash
+            // A node saves nothing before its first command has been applied
+            // (delivery: one-database).
+            is_same_boot && (notice.has_ended || record.batch == 0)
+        };
+        if !is_covered || !gone.is_empty() {
+            return Departure::Crash;
         }
+        if !record.is_removed {
+            let (boot, has_ended) = (record.boot, !record.is_up);
+            notices.insert(node, Notice { boot, has_ended });
+        }
+        Departure::Orderly
     }
 }

@@ -505,6 +505,11 @@ async fn notice_of_a_stop_covers_the_next_start_but_no_later_crash() {
         assert_eq!(cluster.nodes[0].router.cluster().nodes().len(), 3);
         assert_eq!(received_text(&mut juliet).await, "");
 
+        cluster
+            .login(2, "romeo@example.com/orchard")
+            .await
+            .end()
+            .await;
         cluster.kill(2).await;
         cluster.until_failure_detected().await;
         assert!(received_text(&mut juliet).await.contains("unannounced"));
