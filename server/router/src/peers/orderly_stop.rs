@@ -50,10 +50,11 @@ pub enum Departure {
 #[derive(Default)]
 pub struct StopNotices(Mutex<HashMap<NodeId, Notice>>);
 
-/// The record that a node left nothing unfinished before this boot.
+/// The record that a node left nothing unfinished before one of its boots.
 #[derive(Clone, Copy)]
 struct Notice {
-    boot: Boot,
+    /// The start number of that boot.
+    start: u64,
     /// The boot itself has also ended with nothing unfinished.
     has_ended: bool,
 }
@@ -201,37 +202,37 @@ impl Peers<'_> {
     pub(super) fn record_stop(self, node: NodeId, boot: Boot) {
         let mut notices = self.state().stop_notices.0.lock();
         let record = self.router.cluster.node(node);
-        if record.is_some_and(|record| record.is_up && record.boot == boot) {
-            let has_ended = true;
-            notices.insert(node, Notice { boot, has_ended });
+        if let Some(record) = record.filter(|record| record.is_up && record.boot == boot) {
+            let (start, has_ended) = (record.start, true);
+            notices.insert(node, Notice { start, has_ended });
         }
     }
 
     /// Returns how a node has left. Call it while the Raft log is applied.
     ///
     /// A node is reported as down again when it starts, because it may have restarted before its
-    /// absence was noticed. The leader may then even declare it down once more, before their first
-    /// heartbeat. The notice covers these reports too.
+    /// absence was noticed. Until the leader has reached it again, it may be declared down once
+    /// more, or repeat its announcement. The notice covers these reports too.
     pub(super) fn take_departure(self, node: NodeId, gone: &[LostSession]) -> Departure {
         let mut notices = self.state().stop_notices.0.lock();
         let record = self.router.cluster.node(node);
         let (Some(notice), Some(record)) = (notices.remove(&node), record) else {
             return Departure::Crash;
         };
-        let is_same_boot = record.boot == notice.boot;
         let is_covered = if record.is_up {
-            notice.has_ended || is_same_boot
+            // A process that has not seen its announcement repeats it with the next start number.
+            notice.has_ended || record.start <= notice.start + 1
         } else {
             // A node saves nothing before its first command has been applied
             // (delivery: one-database).
-            is_same_boot && (notice.has_ended || record.batch == 0)
+            record.start == notice.start && (notice.has_ended || record.batch == 0)
         };
         if !is_covered || !gone.is_empty() {
             return Departure::Crash;
         }
         if !record.is_removed {
-            let (boot, has_ended) = (record.boot, !record.is_up);
-            notices.insert(node, Notice { boot, has_ended });
+            let (start, has_ended) = (record.start, !record.is_up);
+            notices.insert(node, Notice { start, has_ended });
         }
         Departure::Orderly
     }
