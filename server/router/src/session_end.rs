@@ -10,12 +10,12 @@ use xmpp_core::{BareJid, Jid, Kind, Stanza, StanzaError, Type, ns};
 
 use crate::backlog::add_delay;
 use crate::commit::PendingStanza;
-use crate::hooks::{RoutedStanza, Sender};
+use crate::hooks::{RoutedStanza, Sender, Verdict};
 use crate::message::unavailable;
 use crate::peers::PeerRequest;
 use crate::session::{Delivery, End, Session};
 use crate::storable::is_queued;
-use crate::{Router, SessionLocation};
+use crate::{Router, SessionLocation, until_handled};
 
 /// The size of the undelivered messages that may await their commit under memory pressure.
 pub(crate) const REQUEUE_BYTES: u32 = 2 << 20;
@@ -36,7 +36,6 @@ impl Router {
         for (_, hook) in &self.modules().session {
             hook.on_ended(session, self).get().await;
         }
-        self.sessions.remove(session.id);
         tracing::info!(
             jid = %session.jid,
             end = ?end,
@@ -54,6 +53,8 @@ impl Router {
                 self.save_or_bounce(&session.jid.bare(), &delivery).await;
             }
         }
+        // Until here, a stopping node must find the session and wait for it.
+        self.sessions.remove(session.id);
         // Saved messages are pending again, and go immediately to the first remaining eligible
         // session.
         let account = session.jid.bare();
@@ -72,6 +73,18 @@ impl Router {
             Some(next) => self.send_backlog_to(next),
             None => self.call_offline_hooks(&saved),
         }
+    }
+
+    /// Waits until the stanzas in the commit queue have been handled, including the messages that
+    /// ended sessions have left to be saved.
+    pub async fn flush_commit_queue(self: &Arc<Self>) {
+        // This stanza is neither saved nor delivered, and is handled after all earlier ones.
+        let passed = until_handled(|sender| {
+            let routed = self.begin(Stanza::message(Type::Headline), sender);
+            self.commit(PendingStanza::for_sender_only(routed, Verdict::Drop))
+        });
+        // A rejection means that the commit task has ended.
+        let _ = passed.await;
     }
 
     /// Ends a session on any node, and waits up to `limit` for its cleanup.

@@ -295,6 +295,7 @@ impl Node {
         self.listeners_condition.bad("the server is stopping");
         self.router.peers().set_drain(Drain::Draining);
         let drain = Duration::from_secs(self.config.load().general.drain_seconds.into());
+        let deadline = Instant::now() + drain;
         let sessions = self.router.sessions().all();
         tracing::info!(sessions = sessions.len(), "the server is stopping");
         if self.router.peers().is_alone() {
@@ -321,6 +322,12 @@ impl Node {
             }
         };
         let _ = tokio::time::timeout(CLOSE_TIMEOUT, ended).await;
+        // With `unless-delivered`, the commit queue has the only copy of those messages.
+        let deadline = deadline.max(Instant::now() + CLOSE_TIMEOUT);
+        let flushed = tokio::time::timeout_at(deadline, self.router.flush_commit_queue()).await;
+        if flushed.is_err() {
+            tracing::warn!("some messages were not saved in time");
+        }
         self.pubsub.finish_events(&self.router).await;
         self.drain_routes().await;
         self.rooms.stop();

@@ -22,12 +22,9 @@ use futures_util::future::{join_all, try_join_all};
 use meerkat_storage::StoreError;
 use parking_lot::Mutex;
 use tokio::time::{sleep, timeout};
-use xmpp_core::{BareJid, Stanza, Type};
+use xmpp_core::BareJid;
 
 use super::{PeerReply, PeerRequest, Peers};
-use crate::commit::PendingStanza;
-use crate::hooks::Verdict;
-use crate::until_handled;
 
 /// The first cluster version with the requests of an orderly stop.
 const WIRE_VERSION: u8 = 4;
@@ -129,23 +126,12 @@ impl Peers<'_> {
 
     /// Waits until every stanza in the commit queue has been delivered or rejected.
     async fn flush_commits(self) -> Result<(), StoreError> {
-        self.pass_commit_queue().await;
+        self.router.flush_commit_queue().await;
         // Other stanzas overtake those of an in-doubt commit, but the store fails until it is
         // resolved.
         self.router.store.health().await?;
-        self.pass_commit_queue().await;
+        self.router.flush_commit_queue().await;
         Ok(())
-    }
-
-    /// Sends a stanza that is neither saved nor delivered through the commit queue.
-    async fn pass_commit_queue(self) {
-        let router = self.router;
-        let passed = until_handled(|sender| {
-            let routed = router.begin(Stanza::message(Type::Headline), sender);
-            router.commit(PendingStanza::for_sender_only(routed, Verdict::Drop))
-        });
-        // A rejection means that the commit task has ended.
-        let _ = passed.await;
     }
 
     /// Distributes the accounts for which modules have unfinished work among the other nodes.
