@@ -60,7 +60,7 @@ impl Shedder {
     /// Sheds the load that is due in `stage`.
     pub fn shed(&mut self, node: &Node, stage: OverloadStage, usage: Usage, now: Instant) {
         self.ending
-            .retain(|holder| !holder.session.control.is_finished());
+            .retain(|holder| !holder.session.control.is_finished() || holder.committing() > 0);
         let has_risen = stage > std::mem::replace(&mut self.stage, stage);
         let interval = if has_risen {
             MIN_CACHE_INTERVAL
@@ -92,29 +92,28 @@ impl Shedder {
     /// their number.
     fn end_sessions(&mut self, node: &Node, usage: Usage, now: Instant) -> usize {
         let target = usage.bytes_at(stages::threshold(OverloadStage::Caches));
-        let being_freed: usize = self.ending.iter().map(Holder::bytes).sum();
-        let mut excess = usage.used.saturating_sub(target + being_freed as u64) as usize;
+        let mut being_freed = 0;
+        let mut committing = 0;
+        for holder in &self.ending {
+            committing += holder.committing();
+            if !holder.session.control.is_finished() {
+                being_freed += holder.bytes();
+            }
+        }
         let mut hibernating = Vec::new();
         let mut connected = Vec::new();
-        let waits_for_commits = usage.percent() < WAIT_FOR_COMMITS_BELOW_PERCENT;
         for holder in holders(node) {
-            if waits_for_commits {
-                let (_, committing) = holder.session.inbound.pending();
-                excess = excess.saturating_sub(committing);
-            }
-            let is_hibernating = holder.session.control.is_hibernating();
-            if !is_hibernating && holder.bytes() < MIN_HELD_BYTES {
-                continue;
-            }
-            if holder.session.ended().is_some() {
-                continue;
-            }
-            if is_hibernating {
+            committing += holder.committing();
+            if holder.session.control.is_hibernating() {
                 hibernating.push(holder);
-            } else {
+            } else if holder.bytes() >= MIN_HELD_BYTES {
                 connected.push(holder);
             }
         }
+        if usage.percent() < WAIT_FOR_COMMITS_BELOW_PERCENT {
+            being_freed += committing;
+        }
+        let mut excess = usage.used.saturating_sub(target + being_freed as u64) as usize;
         match self.stage {
             OverloadStage::Critical => {}
             OverloadStage::Logins => connected = self.persistent(connected, usage, now),
@@ -183,6 +182,11 @@ impl Holder {
     fn bytes(&self) -> usize {
         self.output + self.input
     }
+
+    /// Returns the current size of the session's stanzas that await their commit.
+    fn committing(&self) -> usize {
+        self.session.inbound.pending().1
+    }
 }
 
 fn drop_caches(node: &Node) {
@@ -201,6 +205,7 @@ fn holders(node: &Node) -> impl Iterator<Item = Holder> {
     let can_save = node.store_condition.is_good();
     let sessions = node.router.sessions().all().into_iter();
     sessions
+        .filter(|session| session.ended().is_none())
         .filter(move |session| can_save || config.save(session.jid.domain()) == Save::Always)
         .map(|session| Holder {
             output: session.queued_bytes() + session.held.output(),
