@@ -199,18 +199,22 @@ impl Peers<'_> {
     /// A node is reported as down again when it starts, because it may have restarted before its
     /// absence was noticed. Until the leader has reached it again, it may be declared down once
     /// more, or repeat its announcement. The notice covers these reports too.
-    pub(super) fn take_departure(self, node: NodeId, gone: &[LostSession]) -> Departure {
+    pub(super) fn take_departure(
+        self,
+        node: NodeId,
+        claims: &[LostSession],
+        gone: &[LostSession],
+    ) -> Departure {
         let mut notices = self.state().stop_notices.0.lock();
         let record = self.router.cluster.node(node);
         let (Some(notice), Some(record)) = (notices.remove(&node), record) else {
             return Departure::Crash;
         };
+        // A node saves only while it holds its claim of the database (delivery: one-database), so a
+        // boot without claims, or without any command, has left nothing unfinished.
         let is_covered = if record.is_up {
-            // A process that has not seen its announcement repeats it with the next start number.
-            notice.has_ended || record.start <= notice.start + 1
+            notice.has_ended || claims.is_empty()
         } else {
-            // A node saves nothing before its first command has been applied
-            // (delivery: one-database).
             record.start == notice.start && (notice.has_ended || record.batch == 0)
         };
         if !is_covered || !gone.is_empty() {

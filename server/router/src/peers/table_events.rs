@@ -45,7 +45,7 @@ impl Events for PeerReceiver {
         router.peers.requests.node_down(node);
         // Synchronous, so that later presence is ordered after the unavailable presence.
         let ends = router.peers().begin_node_down(node, &gone);
-        let departure = router.peers().take_departure(node, &gone);
+        let departure = router.peers().take_departure(node, &claims, &gone);
         let bouncing = router.clone();
         tokio::spawn(async move { bouncing.peers().bounce_iqs_to(node).await });
         tokio::spawn(async move {
