@@ -913,5 +913,308 @@ CREATE OR REPLACE FUNCTION meerkat_lease(of_job text, of_holder text, of_millis 
     RETURNING epoch
 $$;
 
-INSERT INTO meerkat_schema (one, version, prepared, changed) VALUES (true, 15, 15, now());
+-- Message ids increase in commit order for each owner, instead of for the whole database
+-- (docs/development/design/postgres.md). These advisory locks are taken in this order:
+--
+--   (19819, 6)        shared, by a transaction that has to wait for one of the next two
+--   (19819, 1)        shared together with the owners' locks, or exclusive in their place
+--   account numbers   exclusive and ascending: the owners' locks
+--   (19819, 5)        exclusive, only while the sequence is advanced to the clock
+--
+-- The functions of earlier migrations take (19819, 1) exclusively, so their transactions can overlap with these.
+
+-- Waits until the transactions that hold the lock (19819, `of_key`) or are queued for it have ended, and does not keep it.
+-- A transaction-level lock can be released early only by rolling back to a savepoint, which the exception does.
+CREATE FUNCTION meerkat_await_lock(of_key integer) RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
+    PERFORM pg_advisory_xact_lock(19819, of_key);
+    RAISE SQLSTATE 'MK005';
+EXCEPTION WHEN SQLSTATE 'MK005' THEN
+    NULL;
+END
+$$;
+
+-- Waits for all saves in progress. Returns an id up to which no further message can appear.
+CREATE FUNCTION meerkat_await_saves() RETURNS bigint LANGUAGE plpgsql AS $$
+DECLARE
+    assigned bigint := (SELECT last_value FROM message_id);
+BEGIN
+    PERFORM meerkat_await_lock(1);
+    RETURN assigned;
+END
+$$;
+
+-- Returns the number of owners that one transaction may lock: half of the lock table, divided among the running nodes.
+CREATE FUNCTION meerkat_owner_lock_limit() RETURNS bigint LANGUAGE sql AS $$
+    SELECT current_setting('max_locks_per_transaction')::bigint
+        * (current_setting('max_connections')::bigint + current_setting('max_prepared_transactions')::bigint)
+        / 2 / greatest(count(*), 1)
+    FROM committed WHERE slot = 0 AND time > now() - interval '20 seconds'
+$$;
+
+-- Excludes other saves and claims for these owners until the transaction ends. `of_owners` must be sorted.
+--
+-- It takes the global lock instead if there are too many owners, or while a node of an earlier release may be running,
+-- whose full-text index needs the global order.
+CREATE FUNCTION meerkat_lock_owners(of_owners bigint[]) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE
+    is_global boolean := (SELECT version < 16 FROM meerkat_schema WHERE one);
+BEGIN
+    IF NOT is_global AND cardinality(of_owners) > current_setting('max_locks_per_transaction')::integer THEN
+        is_global := cardinality(of_owners) > meerkat_owner_lock_limit();
+    END IF;
+    IF is_global THEN
+        PERFORM pg_advisory_xact_lock(19819, 1);
+        RETURN;
+    END IF;
+    BEGIN
+        IF NOT pg_try_advisory_xact_lock_shared(19819, 1)
+            OR EXISTS (SELECT FROM unnest(of_owners) AS o (account) WHERE NOT pg_try_advisory_xact_lock(o.account))
+        THEN
+            RAISE SQLSTATE 'MK005';
+        END IF;
+    EXCEPTION WHEN SQLSTATE 'MK005' THEN
+        -- While this waits for one owner, it is not yet queued for the later ones. A barrier finds it by this lock.
+        PERFORM pg_advisory_xact_lock_shared(19819, 6);
+        PERFORM pg_advisory_xact_lock_shared(19819, 1);
+        PERFORM pg_advisory_xact_lock(o.account) FROM unnest(of_owners) AS o (account);
+    END;
+END
+$$;
+
+-- Each save takes one block of ids with nextval. Earlier releases use only setval, which ignores the increment.
+ALTER SEQUENCE message_id INCREMENT BY 4096;
+
+-- Returns the first id of a new block. The caller holds (19819, 1).
+--
+-- A lock around every assignment would form a convoy, so one is taken only when the sequence has fallen behind the clock.
+-- It is then set 20 ms ahead. That cannot move it backwards, because each concurrent save takes at most one of the 5,120
+-- blocks in between before it also waits for the lock.
+CREATE FUNCTION meerkat_next_block() RETURNS bigint LANGUAGE plpgsql AS $$
+DECLARE
+    clock bigint := (extract(epoch FROM clock_timestamp()) * 1000)::bigint << 20;
+    first bigint := nextval('message_id') - 4095;
+BEGIN
+    IF first >= clock THEN
+        RETURN first;
+    END IF;
+    BEGIN
+        PERFORM pg_advisory_xact_lock(19819, 5);
+        clock := (extract(epoch FROM clock_timestamp()) * 1000)::bigint << 20;
+        PERFORM setval('message_id', clock + (20 << 20)) FROM message_id WHERE last_value < clock;
+        -- The rollback releases the lock, and does not undo setval.
+        RAISE SQLSTATE 'MK005';
+    EXCEPTION WHEN SQLSTATE 'MK005' THEN
+        RETURN nextval('message_id') - 4095;
+    END;
+END
+$$;
+
+-- Replaces meerkat_fence and meerkat_save, which describe the arguments and errors, together with meerkat_admit.
+--
+-- `of_locked` lists the owners, the fenced rooms and the accounts of barriers, sorted. With `is_barrier`, the earlier saves
+-- for all of them have ended when this returns.
+CREATE FUNCTION meerkat_save_batch(
+    of_boot bigint, of_node text, of_number bigint, of_times bigint[], of_stanzas bytea[], of_all text[],
+    of_places integer[], of_owners bigint[], of_roles smallint[], of_peers bigint[], of_rooms bigint[], of_epochs bigint[],
+    deadline bigint, last_id bigint, of_locked bigint[], is_barrier boolean,
+    OUT first bigint, OUT complete boolean
+) LANGUAGE plpgsql AS $$
+DECLARE
+    claimed_rooms text;
+    missing bigint[];
+BEGIN
+    IF is_barrier THEN
+        PERFORM meerkat_await_lock(6);
+    END IF;
+    PERFORM meerkat_admit(of_boot, deadline, last_id);
+    IF cardinality(of_times) <= 4096 THEN
+        PERFORM meerkat_lock_owners(of_locked);
+        first := meerkat_next_block();
+    ELSE
+        PERFORM pg_advisory_xact_lock(19819, 1);
+        first := meerkat_now();
+        PERFORM setval('message_id', first + cardinality(of_times) - 1);
+    END IF;
+    IF cardinality(of_rooms) > 0 THEN
+        SELECT string_agg(f.room::text, ',') INTO claimed_rooms FROM unnest(of_rooms, of_epochs) AS f (room, claimed)
+        WHERE f.claimed IS DISTINCT FROM (SELECT epoch FROM account WHERE number = f.room);
+        IF claimed_rooms IS NOT NULL THEN
+            RAISE EXCEPTION 'another node has claimed a room' USING ERRCODE = 'MK003', DETAIL = claimed_rooms;
+        END IF;
+    END IF;
+    PERFORM meerkat_note(of_boot, 0, of_node, of_number, first);
+
+    missing := ARRAY(SELECT o.account FROM unnest(of_locked) AS o (account)
+        WHERE NOT EXISTS (SELECT FROM account WHERE account.number = o.account OFFSET 0));
+    complete := NOT missing && of_owners;
+    INSERT INTO message (id, time, owners, stanza)
+    SELECT first + m.place - 1, 'epoch'::timestamptz + m.millis * interval '1 millisecond',
+        m.everyone::bigint[], m.bytes
+    FROM unnest(of_times, of_stanzas, of_all) WITH ORDINALITY AS m (millis, bytes, everyone, place);
+    INSERT INTO waiting (owner, id, bond)
+    SELECT e.account, first + e.place - 1,
+        CASE WHEN e.role & 8 <> 0 THEN 0 WHEN e.role & 2 <> 0 THEN 2 ELSE 1 END
+    FROM unnest(of_places, of_owners, of_roles) AS e (place, account, role)
+    WHERE e.role & 1 <> 0 AND e.account <> ALL (missing);
+    INSERT INTO archive (owner, id, peer, sent)
+    SELECT e.account, first + e.place - 1, e.peer, e.role & 4 <> 0
+    FROM unnest(of_places, of_owners, of_roles, of_peers) AS e (place, account, role, peer)
+    WHERE e.role & 2 <> 0 AND e.account <> ALL (missing);
+    IF NOT complete THEN
+        DELETE FROM message WHERE id IN (
+            SELECT first + e.place - 1 FROM unnest(of_places, of_owners) AS e (place, account)
+            GROUP BY e.place HAVING bool_and(e.account = ANY (missing))
+        );
+    END IF;
+END
+$$;
+
+-- As in migration 15, but it waits only for the saves of these rooms.
+CREATE OR REPLACE FUNCTION meerkat_claim_rooms(of_jids text[]) RETURNS TABLE (room bigint, address text, claimed bigint)
+LANGUAGE plpgsql AS $$
+DECLARE
+    rooms bigint[] := ARRAY(SELECT number FROM account WHERE jid = ANY (of_jids) ORDER BY number FOR NO KEY UPDATE);
+BEGIN
+    RETURN QUERY UPDATE account SET epoch = greatest(epoch, (SELECT generation FROM lineage WHERE one)) + 1
+        WHERE number = ANY (rooms) RETURNING number, jid, epoch;
+    IF FOUND THEN
+        PERFORM meerkat_lock_owners(rooms);
+    END IF;
+END $$;
+
+-- Partitions shorter than a month, drops that do not scan `waiting`, and shards of the outbox.
+
+-- Partitions up to this id have ended. The margin of five minutes is for saves that have drawn their ids and have not
+-- committed yet.
+CREATE FUNCTION meerkat_ended() RETURNS bigint LANGUAGE sql AS $$
+    SELECT meerkat_now() - (300000::bigint << 20)
+$$;
+
+-- Splits the first partition that is longer than `of_days`, and begins between one hour and three days from now. Returns
+-- the names of the two partitions, or NULL if there is none to split. They are named after their first days, and the
+-- second has the remainder, so that few partitions exist in advance.
+CREATE FUNCTION meerkat_split_partition(of_days bigint) RETURNS text[] LANGUAGE plpgsql AS $$
+DECLARE
+    one_day constant bigint := 86400000::bigint << 20;
+    present constant bigint := meerkat_now();
+    split part;
+    days numeric;
+    middle bigint;
+    names text[];
+    is_empty boolean;
+BEGIN
+    PERFORM pg_advisory_xact_lock(19819, 3);
+    SELECT * INTO split FROM part
+    WHERE name <> 'rest' AND first BETWEEN present + one_day / 24 AND present + 3 * one_day
+        AND (behind - first) / one_day > of_days AND (SELECT version FROM meerkat_schema) >= 17
+    ORDER BY first LIMIT 1;
+    IF NOT FOUND THEN
+        RETURN NULL;
+    END IF;
+    PERFORM set_config('lock_timeout', '500ms', true);
+    LOCK TABLE ONLY message, ONLY archive, ONLY message_text IN ACCESS EXCLUSIVE MODE;
+    -- The clock may have jumped meanwhile.
+    EXECUTE format('SELECT NOT EXISTS (SELECT FROM %I)', 'message_' || split.name) INTO is_empty;
+    IF NOT is_empty THEN
+        RETURN NULL;
+    END IF;
+    EXECUTE format('DROP TABLE %I, %I, %I',
+        'message_' || split.name, 'archive_' || split.name, 'message_text_' || split.name);
+    DELETE FROM part WHERE name = split.name;
+    days := (split.behind - split.first) / one_day;
+    middle := split.first + ceil(days / ceil(days / of_days))::bigint * one_day;
+    names := ARRAY(SELECT to_char(to_timestamp((id >> 20) / 1000) AT TIME ZONE 'UTC', 'YYYY_MM_DD')
+        FROM unnest(ARRAY[split.first, middle]) AS id ORDER BY id);
+    PERFORM meerkat_make_part(names[1], split.first, middle);
+    PERFORM meerkat_make_part(names[2], middle, split.behind);
+    RETURN names;
+END
+$$;
+
+-- Prepares a batch of offline queue entries between two ids, both exclusive, for the drop of their partition: they no
+-- longer leave their messages to the archive. Returns the last id, or NULL if there are no entries.
+--
+-- `id + 0` selects the index waiting_by_id, which the partition job builds (server/backends/src/postgres/partitions).
+CREATE FUNCTION meerkat_prepare_drop(of_after bigint, of_before bigint, of_job text, of_epoch bigint)
+RETURNS bigint LANGUAGE plpgsql AS $$
+DECLARE
+    ids bigint[];
+BEGIN
+    PERFORM meerkat_check_lease(of_job, of_epoch);
+    ids := ARRAY(SELECT id FROM waiting WHERE id + 0 > of_after AND id + 0 < of_before ORDER BY id + 0 LIMIT 2048);
+    UPDATE waiting SET bond = 1 WHERE id + 0 = ANY (ids) AND bond = 2;
+    -- The drop copies these messages while it blocks all saves, so it should find them in the cache.
+    PERFORM sum(octet_length(m.stanza)) FROM unnest(ids) AS queued (id)
+    CROSS JOIN LATERAL (SELECT stanza FROM message WHERE message.id = queued.id OFFSET 0) AS m;
+    RETURN ids[cardinality(ids)];
+END
+$$;
+
+-- Drops the oldest partition, after meerkat_prepare_drop. Its messages that are still queued move to message_kept;
+-- returns their number. The constraint meerkat_ends on message_kept, if it exists, proves the new bounds of that table,
+-- which is otherwise scanned under the lock.
+CREATE FUNCTION meerkat_drop_partition(of_name text, of_job text, of_epoch bigint) RETURNS bigint LANGUAGE plpgsql AS $$
+DECLARE
+    dropped part;
+    kept bigint;
+BEGIN
+    PERFORM meerkat_check_lease(of_job, of_epoch);
+    PERFORM set_config('lock_timeout', '500ms', true);
+    LOCK TABLE ONLY message, ONLY archive, ONLY message_text IN ACCESS EXCLUSIVE MODE;
+    SELECT * INTO dropped FROM part WHERE name = of_name AND name NOT IN ('kept', 'rest');
+    IF NOT FOUND THEN
+        RETURN 0;
+    END IF;
+    IF EXISTS (SELECT FROM part WHERE first < dropped.first AND name <> 'kept') THEN
+        RAISE EXCEPTION 'the partition % is not the oldest', of_name;
+    END IF;
+    IF EXISTS (SELECT FROM part WHERE name = 'kept') THEN
+        ALTER TABLE message DETACH PARTITION message_kept;
+        UPDATE part SET behind = dropped.behind WHERE name = 'kept';
+    ELSE
+        EXECUTE format('CREATE TABLE message_kept (LIKE message INCLUDING ALL,
+            CONSTRAINT meerkat_ends CHECK (id >= 0::bigint AND id < %s::bigint))', dropped.behind);
+        INSERT INTO part (name, first, behind) VALUES ('kept', 0, dropped.behind);
+    END IF;
+    -- The queue is read under the lock, so that no save can add an entry afterwards.
+    EXECUTE format('INSERT INTO message_kept (id, time, owners, stanza)
+        SELECT m.id, m.time, m.owners, m.stanza
+        FROM (SELECT DISTINCT id + 0 AS id FROM waiting WHERE id + 0 >= $1 AND id + 0 < $2) AS queued
+        CROSS JOIN LATERAL (SELECT * FROM %I WHERE id = queued.id OFFSET 0) AS m', 'message_' || of_name)
+    USING dropped.first, dropped.behind;
+    GET DIAGNOSTICS kept = ROW_COUNT;
+    EXECUTE format('DROP TABLE %I, %I, %I', 'message_' || of_name, 'archive_' || of_name, 'message_text_' || of_name);
+    DELETE FROM part WHERE name = of_name;
+    EXECUTE format('ALTER TABLE message ATTACH PARTITION message_kept FOR VALUES FROM (0) TO (%s)', dropped.behind);
+    ALTER TABLE message_kept DROP CONSTRAINT IF EXISTS meerkat_ends;
+    RETURN kept;
+END
+$$;
+
+-- One bit for each of the four shards whose events in this row are published (server/storage/src/outbox/shards.rs). It
+-- stays 0 until this migration is finished.
+ALTER TABLE outbox ADD COLUMN published integer NOT NULL DEFAULT 0;
+
+-- Records that shards of outbox rows are published, and deletes the rows that are then complete.
+CREATE FUNCTION meerkat_confirm_shards(
+    of_places bigint[], of_shards integer[], of_job text, of_epoch bigint, OUT deleted bigint, OUT bytes bigint
+) LANGUAGE plpgsql AS $$
+BEGIN
+    PERFORM meerkat_check_lease(of_job, of_epoch);
+    -- Two nodes that confirm the last two shards of a row must not both leave its deletion to the other.
+    PERFORM FROM outbox WHERE place = ANY (of_places) ORDER BY place FOR UPDATE;
+    WITH gone AS (
+        DELETE FROM outbox
+        WHERE place = ANY (of_places) AND published | of_shards[array_position(of_places, place)] = 15
+        RETURNING octet_length(content) AS size
+    ) SELECT count(*), coalesce(sum(size), 0) INTO deleted, bytes FROM gone;
+    UPDATE outbox SET published = published | of_shards[array_position(of_places, place)] WHERE place = ANY (of_places);
+END
+$$;
+
+-- Only nodes of earlier releases call these.
+DROP FUNCTION meerkat_loosen_part, meerkat_drop_part;
+
+INSERT INTO meerkat_schema (one, version, prepared, changed) VALUES (true, 17, 17, now());
 COMMIT;

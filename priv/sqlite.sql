@@ -303,7 +303,9 @@ CREATE TABLE pubsub_usage (
     bytes INTEGER NOT NULL
 ) STRICT;
 -- No changes: an SQLite file has no failover.
+-- No changes.
+-- No changes.
 
-UPDATE meerkat_schema SET prepared = 15, knows = 15;
-PRAGMA application_id = 1298875458; PRAGMA user_version = 15;
+UPDATE meerkat_schema SET prepared = 17, knows = 17;
+PRAGMA application_id = 1298875458; PRAGMA user_version = 17;
 COMMIT;
