@@ -103,7 +103,7 @@ fn troubleshooting_page_quotes_existing_messages() {
     assert!(quoted.len() > 50, "{quoted:?}");
     // `/readyz` prefixes each reason with the name of its condition.
     let parts = |quote: &str| -> Vec<String> {
-        let quote = ["store: ", "cluster: ", "listeners: "]
+        let quote = ["store: ", "cluster: ", "listeners: ", "memory: "]
             .iter()
             .fold(quote, |quote, name| quote.trim_start_matches(name));
         let is_in_source = |part: &str| part.chars().filter(|c| c.is_alphabetic()).count() > 1;

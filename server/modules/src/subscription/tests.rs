@@ -398,11 +398,9 @@ async fn rows_read_by_two_nodes(contacts: u32) -> usize {
     let mut romeo = cluster.login(0, ORCHARD).await;
     let mut juliet = cluster.login(1, BALCONY).await;
     // Each node caches the other user's account first.
-    for (one, other) in [(&romeo, JULIET), (&juliet, ROMEO)] {
-        one.send(&format!(
-            "<message to='{other}' type='headline'><body>hi</body></message>"
-        ))
-        .await;
+    for (node, other) in cluster.nodes.iter().zip([JULIET, ROMEO]) {
+        let found = node.router.accounts().find(&bare(other)).get().await;
+        found.expect("a store");
     }
     cluster.settle().await;
     romeo.received().await;
