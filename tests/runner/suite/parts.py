@@ -25,7 +25,7 @@ PARTS = {
     "docker": "the image and the compose stack under a real Docker daemon (needs root)",
     "guides": "the commands of the README and of the install and backup guides, as written (needs root)",
     "helm": "the chart in a real control plane of Kubernetes, as an operator uses it (needs root)",
-    "count": "instructions per routed message, against the numbers kept in tests/perf/callgrind",
+    "count": "instructions, allocations and copies per routed message, against the numbers kept in tests/perf/callgrind",
     "storms": "the simulation of many nodes, a hundred seeds of each test",
     "fuzz": "each fuzz target for a minute",
 }
@@ -55,7 +55,8 @@ SLOW_TESTS = {
     "server/server": ["node::tests::fan_out::only_nodes_with_recipients_get_messages_among_50",
                       "node::tests::fan_out::all_nodes_get_messages_during_an_upgrade_among_50"],
     "tests/cold": ["archiving::move_ends_under_a_lease_of_one_second"],
-    "tests/postgres": ["large_partitions::partition_job_ends_under_a_lease_of_one_second",
+    "tests/postgres": ["faults::hung_connections_cause_no_loss_or_duplicates",
+                       "large_partitions::partition_job_ends_under_a_lease_of_one_second",
                        "relays::four_nodes_share_a_backlog_in_order_and_replace_each_other",
                        "statement_counts::message_costs_at_most_one_read_beside_10_000_sessions",
                        "pooler::store_survives_a_database_restart_behind_pgbouncer",
@@ -64,7 +65,9 @@ SLOW_TESTS = {
     "tests/meerkatctl": ["aws_credentials::temporary_credentials_are_refreshed_and_outlast_an_outage_of_their_source",
                          "aws_credentials::every_source_signs_requests_that_s3_accepts",
                          "overload::flood::ten_times_the_load_that_fits", "overload::flood::many_senders_of_large_stanzas"],
-    "tests/cluster": ["backup::another_identity_is_final_only_when_no_other_node_is_joining",
+    "tests/cluster": ["backup::cluster_recovers_from_a_dump_older_than_one_of_its_nodes",
+                      "failover::a_node_that_starts_on_a_physical_copy_does_not_switch_the_cluster_to_it",
+                      "backup::another_identity_is_final_only_when_no_other_node_is_joining",
                       "departures::statements::statements_do_not_grow_with_sessions",
                       "directories::separate_directories_are_reported",
                       "joining::unresolvable_address_is_reported_on_both_nodes",
@@ -261,7 +264,8 @@ def helm(source, _programs, _binaries, _is_long):
 def count(source, _programs, binaries, is_long):
     more = {"folder": source, "limit": 3600, "tells": "^callgrind: .*"}
     tested = job("count", ["tests/perf/callgrind/run", "dev", binaries["route"]], **more)
-    return [tested, Job("count/dist", ["tests/perf/callgrind/run", "dist"], 2, **more)] if is_long else [tested]
+    heap = job("count/heap", ["tests/perf/callgrind/heap", "dev", binaries["route"]], **{**more, "tells": "^heap: .*"})
+    return [tested, heap, Job("count/dist", ["tests/perf/callgrind/run", "dist"], 2, **more)] if is_long else [tested]
 
 
 def storms(_source, programs, _binaries, _is_long):
