@@ -39,25 +39,32 @@ pub struct BudgetSource {
     limit_read: Option<Instant>,
     /// The budget that was last logged.
     logged: Option<u64>,
+    /// The latest successful measurement.
+    used: u64,
 }
 
 impl BudgetSource {
-    /// Returns the current usage, or `None` if there is no budget.
-    pub fn measure(&mut self, setting: MemoryBudget) -> Option<Usage> {
+    /// Returns the current usage, or `None` if there is no budget. If it cannot be measured, as
+    /// when no file descriptor is left, the previous measurement stands.
+    pub fn measure(&mut self, setting: MemoryBudget, sessions: usize) -> Option<Usage> {
         let (budget, used, source) = match setting {
             MemoryBudget::None => return None,
-            MemoryBudget::Bytes(bytes) => (bytes, resident_bytes()?, "limits.memory_bytes"),
+            MemoryBudget::Bytes(bytes) => (bytes, resident_bytes(), "limits.memory_bytes"),
             MemoryBudget::Auto => {
                 let limit = self.cgroup_limit()?;
                 // Sandboxes such as gVisor show a limit, but no statistics.
-                let used = limit.unreclaimable_bytes().or_else(resident_bytes)?;
+                let used = limit.unreclaimable_bytes(sessions).or_else(resident_bytes);
                 (limit.bytes, used, "cgroup")
             }
         };
         if self.logged.replace(budget) != Some(budget) {
             tracing::info!(budget, source, "enforcing a memory budget");
         }
-        Some(Usage { used, budget })
+        self.used = used.unwrap_or(self.used);
+        Some(Usage {
+            used: self.used,
+            budget,
+        })
     }
 
     fn cgroup_limit(&mut self) -> Option<&CgroupLimit> {

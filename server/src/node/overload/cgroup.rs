@@ -18,6 +18,11 @@ const UNRECLAIMABLE_V2: &[&str] = &[
     "vmalloc",
     "slab_unreclaimable",
 ];
+/// Version 1 has only a total of the kernel's memory, which includes its reclaimable caches of
+/// files and directories. No more of it counts than this share of the limit, for page tables and
+/// the like, and this much for each session's socket.
+const V1_KERNEL_PERCENT: u64 = 5;
+const V1_KERNEL_BYTES_PER_SESSION: u64 = 5 << 10;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Version {
@@ -108,11 +113,14 @@ impl Cgroup {
 impl CgroupLimit {
     /// Returns the memory of all processes in the limited group that the kernel can free only by
     /// killing one of them.
-    pub fn unreclaimable_bytes(&self) -> Option<u64> {
+    pub fn unreclaimable_bytes(&self, sessions: usize) -> Option<u64> {
         match self.version {
             Version::V1 => {
                 let kernel = number(&self.directory.join("memory.kmem.usage_in_bytes"));
-                Some(sum_of_stat(&self.directory, UNRECLAIMABLE_V1)? + kernel.unwrap_or(0))
+                let plausible = self.bytes / 100 * V1_KERNEL_PERCENT
+                    + sessions as u64 * V1_KERNEL_BYTES_PER_SESSION;
+                let kernel = kernel.unwrap_or(0).min(plausible);
+                Some(sum_of_stat(&self.directory, UNRECLAIMABLE_V1)? + kernel)
             }
             Version::V2 => sum_of_stat(&self.directory, UNRECLAIMABLE_V2),
         }
@@ -165,7 +173,7 @@ mod tests {
             mount.1
         );
         let limit = Cgroup::locate(membership, &mounts)?.lowest_limit()?;
-        Some((limit.bytes, limit.unreclaimable_bytes()?))
+        Some((limit.bytes, limit.unreclaimable_bytes(0)?))
     }
 
     const V2: (&str, &str) = ("/", "cgroup2 cgroup2 rw,nsdelegate");
@@ -213,6 +221,17 @@ mod tests {
             ];
             assert_eq!(read(membership, mount, &files), Some((1000, 120)));
         }
+    }
+
+    #[test]
+    fn version_1_does_not_count_the_kernel_caches_of_files() {
+        let files = [
+            ("memory.limit_in_bytes", "1000\n"),
+            ("memory.kmem.usage_in_bytes", "800\n"),
+            ("memory.stat", "total_rss 100\n"),
+        ];
+        let mount = ("/", "cgroup cgroup rw,memory");
+        assert_eq!(read("4:memory:/\n", mount, &files), Some((1000, 150)));
     }
 
     #[test]

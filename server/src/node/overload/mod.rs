@@ -122,7 +122,8 @@ impl Monitor {
     /// that no load is shed for it.
     fn measure(&mut self, node: &Node) -> Option<Usage> {
         let setting = node.config.load().limits.memory_bytes;
-        let usage = self.budget.measure(setting)?;
+        let sessions = node.router.sessions().len();
+        let usage = self.budget.measure(setting, sessions)?;
         let current = self.stages.by_memory();
         let reached = stages::reached(usage.percent());
         let interval = if reached > current || current == OverloadStage::Critical {
@@ -141,7 +142,7 @@ impl Monitor {
         }
         allocator::release_free_memory();
         self.released = Some(Instant::now());
-        self.budget.measure(setting)
+        self.budget.measure(setting, sessions)
     }
 }
 

@@ -1,6 +1,7 @@
 //! Paces the `accept` calls of a listener. Connections that are not accepted yet wait in the
 //! kernel's backlog, where they cost the server nothing.
 
+use std::cell::Cell;
 use std::sync::Arc;
 
 use meerkat_base::memory_pressure::{MemoryPressure, REFUSAL_GRACE};
@@ -61,15 +62,52 @@ impl AcceptPacing {
 /// The right to serve one new connection while logins are refused.
 pub(crate) struct RefusalSlot(OwnedSemaphorePermit);
 
+tokio::task_local! {
+    /// The slot of the connection that the current task serves.
+    static SLOT: Cell<Option<OwnedSemaphorePermit>>;
+}
+
 impl RefusalSlot {
+    /// Releases the slot of the current task's connection, if it has one. Call it when the
+    /// connection belongs to an existing session, or its refusal is certain to be immediate.
+    pub(crate) fn release_current() {
+        let _ = SLOT.try_with(Cell::take);
+    }
+
     /// Serves a connection. The slot is released early if the connection outlasts a refusal, as an
     /// upload does.
     pub(crate) async fn serve(self, connection: impl Future<Output = ()>) {
         let mut connection = Box::pin(connection);
-        let is_over = timeout(2 * REFUSAL_GRACE, &mut connection).await.is_ok();
-        drop(self.0);
+        let refusal = timeout(2 * REFUSAL_GRACE, &mut connection);
+        let is_over = SLOT.scope(Cell::new(Some(self.0)), refusal).await.is_ok();
         if !is_over {
             connection.await;
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use tokio::time::Instant;
+
+    use super::*;
+
+    /// Returns how long a connection that never ends keeps its slot.
+    async fn slot_held_for(on_start: fn()) -> std::time::Duration {
+        let slots = Arc::new(Semaphore::new(1));
+        let slot = RefusalSlot(slots.clone().acquire_owned().await.unwrap());
+        let start = Instant::now();
+        tokio::spawn(slot.serve(async move {
+            on_start();
+            std::future::pending::<()>().await;
+        }));
+        drop(slots.acquire().await);
+        start.elapsed()
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn long_poll_releases_its_slot_at_once() {
+        assert_eq!(slot_held_for(|| ()).await, 2 * REFUSAL_GRACE);
+        assert!(slot_held_for(RefusalSlot::release_current).await.is_zero());
     }
 }

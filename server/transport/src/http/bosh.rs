@@ -15,6 +15,7 @@ use meerkat_telemetry::overload::ShedAction;
 use super::Site;
 use super::caller::Caller;
 use super::response::{empty, plain_text, set, with};
+use crate::admission::pacing::RefusalSlot;
 use crate::c2s::C2s;
 use crate::c2s::bosh::{TRY_AGAIN, terminate};
 
@@ -84,6 +85,8 @@ pub async fn answer(
             } {
                 *caller.permit.lock() = Some(permit);
             }
+            // Behind a proxy, each request of an existing session can be a new connection.
+            RefusalSlot::release_current();
             site.c2s
                 .answer_bosh(
                     &bytes,
