@@ -85,6 +85,8 @@ struct Room {
     /// Nodes that were requested to attach and have not done so, each with the starting position
     /// for its new followers.
     awaited_nodes: Vec<(NodeId, Option<Position>)>,
+    /// The awaited nodes whose link did not accept the attach request, with its `is_needed`.
+    unsent_attach_requests: Vec<(NodeId, bool)>,
     /// `None` unless this is a MUC Light room in a cluster that has just published a message.
     unconfirmed: Option<Box<UnconfirmedMessages>>,
     requests: VecDeque<(Origin, Box<Request>)>,

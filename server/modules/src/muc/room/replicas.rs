@@ -110,9 +110,10 @@ impl Room {
     fn handle_cluster_change(&mut self) {
         let router = self.router.clone();
         self.remove_replicas(|replica| !replica.link.is_intact(&router));
-        self.awaited_nodes
-            .iter()
-            .for_each(|(node, _)| self.send_attach_request(*node, is_light(&self.jid)));
+        let awaited: Vec<NodeId> = self.awaited_nodes.iter().map(|(node, _)| *node).collect();
+        for node in awaited {
+            self.send_attach_request(node, is_light(&self.jid));
+        }
     }
 
     fn receive_slice(&mut self, node: NodeId, slice: Slice<Item>) {
@@ -248,13 +249,31 @@ impl Room {
         }
     }
 
-    fn send_attach_request(&self, node: NodeId, is_needed: bool) {
-        self.rooms.send(
+    fn send_attach_request(&mut self, node: NodeId, is_needed: bool) {
+        let unsent = self.rooms.send(
             node,
             &self.jid,
             RoomPeerMessage::ToReplica(ToReplica::AttachRequest { is_needed }),
             &self.router,
         );
+        self.unsent_attach_requests.retain(|(to, _)| *to != node);
+        if unsent.is_some() {
+            self.unsent_attach_requests.push((node, is_needed));
+        }
+    }
+
+    /// Repeats the attach requests that a full link refused. A node that is down is asked again
+    /// when the cluster changes.
+    fn resend_attach_requests(&mut self) {
+        for (node, is_needed) in std::mem::take(&mut self.unsent_attach_requests) {
+            let is_awaited = self
+                .awaited_nodes
+                .iter()
+                .any(|(awaited, _)| *awaited == node);
+            if is_awaited && self.router.cluster().nodes().contains(&node) {
+                self.send_attach_request(node, is_needed);
+            }
+        }
     }
 
     /// Returns the position of a follower that has received all messages but no presence.
@@ -545,6 +564,7 @@ impl Room {
 
     /// Flushes all links. Returns false if a link did not accept everything.
     pub(super) fn flush(&mut self) -> bool {
+        self.resend_attach_requests();
         for replica in &mut self.replicas {
             replica.link.flush(|node, slice| {
                 match self.rooms.send(
@@ -561,8 +581,8 @@ impl Room {
                 replica.detach();
             }
         }
-        self.replicas
-            .iter()
-            .all(|replica| replica.link.unsent_bytes == 0)
+        let mut replicas = self.replicas.iter();
+        self.unsent_attach_requests.is_empty()
+            && replicas.all(|replica| replica.link.unsent_bytes == 0)
     }
 }

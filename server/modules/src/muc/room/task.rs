@@ -47,6 +47,7 @@ pub fn spawn(rooms: Arc<Rooms>, router: Arc<Router>, jid: BareJid) -> Arc<RoomIn
         history: None,
         replicas: Default::default(),
         awaited_nodes: Default::default(),
+        unsent_attach_requests: Vec::new(),
         unconfirmed: None,
         requests: Default::default(),
         changed_remote_occupants: Default::default(),

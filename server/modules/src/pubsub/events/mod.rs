@@ -141,9 +141,9 @@ impl Pubsub {
         router: &Arc<Router>,
     ) {
         if self.targets_events(router) && !router.peers().is_alone() {
-            let sessions = self.send_to_recipients(&event, &audience, Occasion::Commit, router);
+            let first = self.send_to_recipients(&event, &audience, Occasion::Commit, router);
             self.deliver(&event, &audience, Occasion::Commit, true, router);
-            return self.confirm_later(event, audience, sessions, router);
+            return self.confirm_later(event, audience, first, router);
         }
         for server in other_cluster_nodes(router) {
             let mut audience = Cow::Borrowed(&audience);
@@ -158,7 +158,8 @@ impl Pubsub {
         self.deliver(&event, &audience, Occasion::Commit, true, router);
     }
 
-    /// Sends an event to a cluster node. If the link is full, that node catches up later.
+    /// Sends an event to a cluster node. Returns false if the link is full, in which case that
+    /// node catches up later.
     fn send_event(
         &self,
         server: NodeId,
@@ -166,14 +167,16 @@ impl Pubsub {
         audience: Cow<Audience>,
         occasion: Occasion,
         router: &Arc<Router>,
-    ) {
+    ) -> bool {
         let message = match occasion {
             Occasion::Commit => Wire::Event(Cow::Borrowed(event), audience),
             _ => Wire::Repeat(Cow::Borrowed(event), audience, occasion),
         };
-        if !send(server, &message, router) {
+        let is_sent = send(server, &message, router);
+        if !is_sent {
             self.gaps.open(server, event.time);
         }
+        is_sent
     }
 
     /// Sends a message to all cluster nodes, including this one.

@@ -38,9 +38,16 @@ struct Queue {
 struct SentEvent {
     event: Event,
     audience: Audience,
-    /// The result of the first lookup.
-    sessions: Vec<AccountSessions>,
+    first: Sending,
     sent: Instant,
+}
+
+/// The result of sending an event to its recipients.
+pub(super) struct Sending {
+    /// The sessions of each recipient at that time.
+    sessions: Vec<AccountSessions>,
+    /// The cluster nodes whose links were full, and which catch up from the store.
+    unreached: Vec<NodeId>,
 }
 
 impl Audience {
@@ -106,14 +113,14 @@ fn servers_of(jid: &Jid, sessions: &AccountSessions) -> SmallVec<[NodeId; 4]> {
 
 impl Pubsub {
     /// Sends an event to the other cluster nodes that have recipients, each with its part of the
-    /// audience. Returns the result of the lookup.
+    /// audience.
     pub(super) fn send_to_recipients(
         &self,
         event: &Event,
         audience: &Audience,
         occasion: Occasion,
         router: &Arc<Router>,
-    ) -> Vec<AccountSessions> {
+    ) -> Sending {
         let sessions = audience.sessions(router);
         let mut parts = audience.split(&sessions, &[], router);
         if audience.has_remote_recipients(router) {
@@ -131,24 +138,30 @@ impl Pubsub {
                 part.except.clone_from(&remote.except);
             }
         }
+        let mut unreached = Vec::new();
         for (server, part) in parts {
-            self.send_event(server, event, Cow::Owned(part), occasion, router);
+            if !self.send_event(server, event, Cow::Owned(part), occasion, router) {
+                unreached.push(server);
+            }
         }
-        sessions
+        Sending {
+            sessions,
+            unreached,
+        }
     }
 
-    /// Keeps a sent event for its second lookup. `sessions` is the result of the first.
+    /// Keeps a sent event for its second lookup.
     pub(super) fn confirm_later(
         self: &Arc<Self>,
         event: Event,
         audience: Audience,
-        sessions: Vec<AccountSessions>,
+        first: Sending,
         router: &Arc<Router>,
     ) {
         let sent = SentEvent {
             event,
             audience,
-            sessions,
+            first,
             sent: Instant::now(),
         };
         let mut queue = self.unconfirmed.0.lock();
@@ -185,7 +198,10 @@ impl Pubsub {
     fn send_to_new_recipients(&self, sent: &SentEvent, router: &Arc<Router>) {
         let sessions = sent.audience.sessions(router);
         let age = sent.sent.elapsed().as_millis() as Millis;
-        for (server, part) in sent.audience.split(&sessions, &sent.sessions, router) {
+        let mut parts = sent.audience.split(&sessions, &sent.first.sessions, router);
+        // Such a node would count the event as seen, and its catch-up would skip the others.
+        parts.retain(|server, _| !sent.first.unreached.contains(server));
+        for (server, part) in parts {
             let occasion = Occasion::Late { age };
             self.send_event(server, &sent.event, Cow::Owned(part), occasion, router);
         }
@@ -204,7 +220,7 @@ impl SentEvent {
         let changes = self.event.changes.iter();
         let payloads = changes.flat_map(|change| &change.message);
         size_of::<SentEvent>()
-            + self.sessions.len() * RECIPIENT_BYTES
+            + self.first.sessions.len() * RECIPIENT_BYTES
             + self.event.changes.len() * CHANGE_BYTES
             + payloads
                 .map(|message| message.payload.len_bytes())
