@@ -65,6 +65,10 @@ impl Postgres {
         after: AccountNumber,
         max_age: Millis,
     ) -> Result<PushCandidates, StoreError> {
+        // As in `read_queued_ids`, once for the whole scan.
+        if after == AccountNumber(0) {
+            locks::await_saves(&self.pool).await?;
+        }
         let query = || {
             sqlx::query_as(PUSH_CANDIDATES)
                 .bind(after.0 as i64)

@@ -134,7 +134,16 @@ impl Writer {
     pub async fn run(mut self, maintenance: Maintenance, mut monitors: Monitors) {
         let primary = self.primary.clone();
         while let Some(job) = self.next().await {
-            let savings = self.gather(job);
+            // A commit that waits at a barrier holds no lock, so another node's barrier would miss
+            // its messages (delivery: client-retry).
+            let (barriers, savings): (Vec<_>, Vec<_>) = self
+                .gather(job)
+                .into_iter()
+                .partition(|saving| saving.conditions.barrier.is_some());
+            let commits = async {
+                self.commit(savings).await;
+                Box::pin(self.commit(barriers)).await;
+            };
             let flag_overdue = async {
                 sleep(OVERDUE).await;
                 primary.set_commit_overdue(true);
@@ -142,7 +151,7 @@ impl Writer {
             };
             tokio::select! {
                 biased;
-                () = self.commit(savings) => primary.set_commit_overdue(false),
+                () = commits => primary.set_commit_overdue(false),
                 () = flag_overdue => {}
             }
         }

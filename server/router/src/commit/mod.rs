@@ -74,6 +74,10 @@ impl Router {
             .map(|pending| pending.routed.span.context().span("save"))
             .filter(Span::is_recording)
             .collect();
+        // A stalled session may be abandoned now, so its earlier stanzas must be counted first.
+        if self.has_stalled_sender(batch) {
+            deliveries.finish().await;
+        }
         let saved = self.save_batch(batch).await;
         for span in spans {
             span.set(
@@ -100,6 +104,11 @@ impl Router {
         }
         deliveries.start(batch, self).await;
         None
+    }
+
+    fn has_stalled_sender(&self, batch: &[PendingStanza]) -> bool {
+        let mut sessions = batch.iter().filter_map(|pending| pending.routed.session());
+        sessions.any(|session| self.has_stalled(session))
     }
 
     async fn save_batch(

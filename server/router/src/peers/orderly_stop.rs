@@ -47,6 +47,13 @@ pub enum Departure {
 #[derive(Default)]
 pub struct StopNotices(Mutex<HashMap<NodeId, Notice>>);
 
+impl StopNotices {
+    /// Forgets all notices, so that the next departure of each node counts as a crash.
+    pub(super) fn clear(&self) {
+        self.0.lock().clear();
+    }
+}
+
 /// The record that a node left nothing unfinished before one of its boots.
 #[derive(Clone, Copy)]
 struct Notice {

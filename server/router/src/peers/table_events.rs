@@ -74,6 +74,8 @@ impl Events for PeerReceiver {
     fn snapshot_installed(&self) {
         if let Some(router) = self.router() {
             router.peers.presence.check_all_later();
+            // The snapshot may have skipped the restart of a node that had announced its stop.
+            router.peers.stop_notices.clear();
         }
     }
 
