@@ -61,7 +61,7 @@ SLOW_TESTS = {
                        "statement_counts::message_costs_at_most_one_read_beside_10_000_sessions",
                        "pooler::store_survives_a_database_restart_behind_pgbouncer",
                        "owner_locks::fifty_nodes_commit_ten_times_as_often_as_one"],
-    "tests/redis": ["sentinel::failover_to_a_stale_replica_causes_no_wrong_results"],
+    "tests/redis": ["faults::redis_outages_cause_no_wrong_results", "sentinel::failover_to_a_stale_replica_causes_no_wrong_results"],
     "tests/meerkatctl": ["aws_credentials::temporary_credentials_are_refreshed_and_outlast_an_outage_of_their_source",
                          "aws_credentials::every_source_signs_requests_that_s3_accepts",
                          "overload::flood::ten_times_the_load_that_fits", "overload::flood::many_senders_of_large_stanzas"],
@@ -77,7 +77,8 @@ SLOW_TESTS = {
                       "failover::a_node_that_finds_only_the_old_primary_is_not_ready",
                       "lost_disks::cluster_is_recreated_when_all_nodes_return_without_disks",
                       "operator::bootstrap_recreates_the_cluster_after_most_disks_are_lost"],
-    "tests/outages": ["unavailable::service_resumes_after_a_database_hang",
+    "tests/outages": ["standby::a_failover_to_a_streaming_replica",
+                      "unavailable::service_resumes_after_a_database_hang",
                       "conflicts::deadlocks_and_serialisation_failures",
                       "conflicts::connections_killed_in_mid_transaction"],
 }
