@@ -24,6 +24,9 @@ const READERS: usize = 2_000;
 const MESSAGES_PER_READER: usize = 30;
 const BODY_BYTES: usize = 30_000;
 const SENDERS: usize = 4;
+/// The server may shed a sender of large stanzas too, and then refuses its login. An idle session is
+/// never shed, so each sender opens its replacements in advance.
+const SESSIONS_PER_SENDER: usize = 24;
 const ACCOUNTS: usize = 4;
 
 /// The floods at full size run one at a time, because each also takes a gigabyte of socket buffers.
@@ -127,8 +130,9 @@ impl Capped {
             .filter_map(|(reader, stream)| (reader % 4 != 3).then_some(stream))
             .collect();
         let mut bystander = Client::login(address, "sender", "bystander");
-        let senders: Vec<TcpStream> = (0..SENDERS)
-            .map(|number| managed_session(address, "sender", number))
+        let mut sessions = (0..).map(|number: usize| managed_session(address, "sender", number));
+        let senders: Vec<Vec<TcpStream>> = (0..SENDERS)
+            .map(|_| sessions.by_ref().take(SESSIONS_PER_SENDER).collect())
             .collect();
 
         let next = AtomicUsize::new(0);
@@ -143,7 +147,7 @@ impl Capped {
         });
 
         self.assert_within_budget();
-        assert!(acknowledged.len() + SENDERS > readers, "no sender is left");
+        assert_eq!(acknowledged.len(), readers, "a sender has no session left");
         // The slow readers are still connected, so the server must recover without their help.
         monitored.wait_until("slow readers are shed", || {
             monitored.shed("slow_reader") > 0
@@ -227,10 +231,10 @@ fn managed_session(address: SocketAddr, name: &str, number: usize) -> TcpStream 
     stream
 }
 
-/// Sends each reader its messages, until none is left or the server ends the stream. Returns the
-/// readers whose messages were acknowledged, with the numbers of those.
+/// Sends each reader its messages, and repeats them on the next session if the server ends one.
+/// Returns the readers whose messages were acknowledged, with the numbers of those.
 fn send_to_readers(
-    mut sender: TcpStream,
+    mut sessions: Vec<TcpStream>,
     next_reader: impl Fn() -> Option<usize>,
 ) -> Vec<(usize, Range<usize>)> {
     let body = "x".repeat(BODY_BYTES);
@@ -239,7 +243,12 @@ fn send_to_readers(
         let numbers = reader * MESSAGES_PER_READER..(reader + 1) * MESSAGES_PER_READER;
         let messages = numbers.clone().map(|number| message(reader, number, &body));
         let input = messages.collect::<String>() + "<r xmlns='urn:xmpp:sm:3'/>";
-        if sender.write_all(input.as_bytes()).is_err() || !is_acknowledged(&mut sender) {
+        while let Some(sender) = sessions.last_mut()
+            && (sender.write_all(input.as_bytes()).is_err() || !is_acknowledged(sender))
+        {
+            sessions.pop();
+        }
+        if sessions.is_empty() {
             break;
         }
         acknowledged.push((reader, numbers));
