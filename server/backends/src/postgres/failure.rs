@@ -4,6 +4,8 @@ use std::sync::Arc;
 
 use meerkat_storage::{AccountNumber, QueueFull, StoreError, StoreObserver};
 use sqlx::postgres::{PgDatabaseError, PgSeverity};
+use tokio::sync::mpsc::Sender;
+use tokio::sync::mpsc::error::TrySendError;
 
 use crate::sql::value::InvalidRow;
 
@@ -134,6 +136,15 @@ impl ErrorContext {
         self.counted(StoreError::Unavailable(
             "database write queue is full".to_owned(),
         ))
+    }
+
+    /// Adds a write to a queue. Fails if the queue is full, so that a slow database cannot exhaust
+    /// memory.
+    pub fn enqueue<T>(&self, queue: &Sender<T>, write: T) -> Result<(), StoreError> {
+        queue.try_send(write).map_err(|error| match error {
+            TrySendError::Full(_) => self.queue_full(QueueFull::Writes),
+            TrySendError::Closed(_) => StoreError::closed(),
+        })
     }
 
     /// Counts an error that is about to be returned to the caller.

@@ -6,9 +6,8 @@
 use std::collections::HashSet;
 use std::sync::Arc;
 
-use meerkat_storage::{QueueFull, StoreError, WriteResult};
+use meerkat_storage::{StoreError, WriteResult};
 use sqlx::postgres::PgConnection;
-use tokio::sync::mpsc::error::TrySendError;
 use tokio::sync::{mpsc, oneshot};
 
 use super::apply::Changes;
@@ -44,12 +43,7 @@ impl Logouts {
         context: &ErrorContext,
     ) -> Result<WriteResult, StoreError> {
         let (reply, written) = oneshot::channel();
-        self.0
-            .try_send((logout, reply))
-            .map_err(|error| match error {
-                TrySendError::Full(_) => context.queue_full(QueueFull::Writes),
-                TrySendError::Closed(_) => StoreError::closed(),
-            })?;
+        context.enqueue(&self.0, (logout, reply))?;
         written.await.map_err(|_| StoreError::closed())?
     }
 

@@ -54,7 +54,6 @@ use std::time::Duration;
 use meerkat_base::future::Fut;
 use meerkat_base::time::Millis;
 use meerkat_storage::*;
-use tokio::sync::mpsc::error::TrySendError;
 use tokio::sync::{Notify, OwnedSemaphorePermit, Semaphore, mpsc, oneshot};
 use tokio::time::Instant;
 
@@ -213,13 +212,9 @@ impl Postgres {
         answered.await.map_err(|_| StoreError::closed())?
     }
 
-    /// Queues a job for the writer. Fails if the queue is full, so that a slow database cannot
-    /// exhaust memory.
+    /// Queues a job for the writer.
     fn enqueue(&self, job: Job) -> Result<(), StoreError> {
-        self.jobs.try_send(job).map_err(|error| match error {
-            TrySendError::Full(_) => self.pool.context().queue_full(QueueFull::Writes),
-            TrySendError::Closed(_) => StoreError::closed(),
-        })
+        self.pool.context().enqueue(&self.jobs, job)
     }
 
     fn reserve_bytes(&self, drafts: &[NewMessage]) -> Result<OwnedSemaphorePermit, StoreError> {

@@ -65,7 +65,7 @@ pub struct SaveRequest {
     pub byte_permits: OwnedSemaphorePermit,
 }
 
-/// What must hold for a save to be committed.
+/// The preconditions for committing a save.
 #[derive(Default)]
 pub struct SaveConditions {
     /// The room still has this epoch.
