@@ -5,12 +5,7 @@ use super::*;
 #[tokio::test]
 async fn concurrent_logouts_are_batched_and_each_recorded() {
     let place = TestDir::new();
-    let seen = Arc::new(Commits::default());
-    let options = Options {
-        watch: seen.clone(),
-        ..Options::new(place.path())
-    };
-    let store = Sqlite::open(options).await.expect("opens");
+    let (store, seen) = place.open_observed().await;
     let mut owners = Vec::new();
     for number in 0..20 {
         owners.push(account(&store, &format!("user{number}@example.com")).await);
@@ -56,18 +51,4 @@ async fn concurrent_logouts_are_batched_and_each_recorded() {
     assert_eq!(store.last_logout(owners[0]).await, noted(1, "first"));
     assert_eq!(store.last_logout(owners[1]).await, noted(3, "\"gone\""));
     assert_eq!(store.last_logout(owners[19]).await, noted(4, ""));
-}
-
-/// Records the number of writes in each commit.
-#[derive(Debug, Default)]
-pub struct Commits(pub Mutex<Vec<usize>>);
-
-impl StoreObserver for Commits {
-    fn committed(&self, writes: usize, _: Duration) {
-        self.0.lock().push(writes);
-    }
-
-    fn failed(&self, _: &StoreError) {}
-
-    fn queue_full(&self, _: QueueFull) {}
 }

@@ -40,6 +40,16 @@ impl TestDir {
         self.try_open().await.expect("the store opens")
     }
 
+    /// Opens the store with its default options, and records its commits.
+    async fn open_observed(&self) -> (Sqlite, Arc<Commits>) {
+        let seen = Arc::new(Commits::default());
+        let options = Options {
+            watch: seen.clone(),
+            ..Options::new(self.path())
+        };
+        (Sqlite::open(options).await.expect("opens"), seen)
+    }
+
     async fn try_open(&self) -> Result<Sqlite, StoreError> {
         Sqlite::open(Options {
             bulk_rows: 2048,
@@ -142,4 +152,18 @@ async fn work_until(store: &Sqlite, mut done: impl FnMut(&mut WriteState) -> boo
         store.health().await.expect("the store writes");
     }
     panic!("maintenance did not finish");
+}
+
+/// Records the number of writes in each commit.
+#[derive(Debug, Default)]
+struct Commits(Mutex<Vec<usize>>);
+
+impl StoreObserver for Commits {
+    fn committed(&self, writes: usize, _: Duration) {
+        self.0.lock().push(writes);
+    }
+
+    fn failed(&self, _: &StoreError) {}
+
+    fn queue_full(&self, _: QueueFull) {}
 }

@@ -3,7 +3,6 @@
 use futures_util::future::join_all;
 use meerkat_storage::subscription::SubscriptionType;
 
-use super::logouts::Commits;
 use super::*;
 
 const CLIENTS: usize = 11;
@@ -14,12 +13,7 @@ const ROUNDS: usize = 10;
 #[tokio::test]
 async fn concurrent_clients_share_each_commit() {
     let place = TestDir::new();
-    let seen = Arc::new(Commits::default());
-    let options = Options {
-        watch: seen.clone(),
-        ..Options::new(place.path())
-    };
-    let store = Sqlite::open(options).await.expect("opens");
+    let (store, seen) = place.open_observed().await;
     let mut owners = Vec::new();
     for client in 0..CLIENTS {
         owners.push(account(&store, &format!("user{client}@example.com")).await);
