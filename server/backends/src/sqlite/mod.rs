@@ -32,6 +32,7 @@ mod plan_once;
 mod read;
 mod readers;
 mod rooms;
+mod rosters;
 mod schema;
 mod subscriptions;
 mod text;

@@ -3,12 +3,11 @@
 use std::sync::LazyLock;
 use std::time::Duration;
 
-use bytes::Bytes;
 use meerkat_base::time::Millis;
 use meerkat_storage::routing::{RoutingRecord, WithRoster};
 use meerkat_storage::*;
+use sqlx::FromRow;
 use sqlx::sqlite::SqliteRow;
-use sqlx::{Connection, FromRow};
 use xmpp_core::BareJid;
 use xmpp_core::date::parse_utc;
 use xmpp_core::sasl::{ScramHash, ScramKeys, ScramSecret};
@@ -146,76 +145,6 @@ impl Users for Sqlite {
                 self.context
                     .damaged(format!("the shared secret {name} was lost"))
             })
-        })
-    }
-}
-
-impl Rosters for Sqlite {
-    fn roster<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, Roster> {
-        Box::pin(async move {
-            let rows: Vec<RosterRow> = self
-                .all(sqlx::query_as(ROSTER).bind(owner.0 as i64))
-                .await?;
-            let mut roster = Roster::default();
-            for (epoch, counter, jid, name, groups, subscription, ask, approved, request, listed) in
-                rows
-            {
-                roster.version = RosterVersion {
-                    epoch: epoch as u64,
-                    counter: counter as u64,
-                };
-                if let Some(jid) = jid {
-                    let cells = (name, groups, subscription, ask, approved, request, listed);
-                    roster.items.push(item_of(
-                        contact(&jid, &self.context)?,
-                        cells,
-                        &self.context,
-                    )?);
-                }
-            }
-            Ok(roster)
-        })
-    }
-
-    fn roster_since<'a>(
-        &'a self,
-        owner: AccountNumber,
-        version: RosterVersion,
-    ) -> StoreFut<'a, Option<Vec<RosterChange>>> {
-        Box::pin(async move {
-            let mut reader = self
-                .readers
-                .get()
-                .await
-                .map_err(|error| self.context.error(&error))?;
-            let mut reading = reader
-                .begin()
-                .await
-                .map_err(|error| self.context.error(&error))?;
-            let Some((now, forgotten)) = self.version(&mut reading, owner).await? else {
-                return Ok(None);
-            };
-            let known =
-                version.epoch == now.epoch && (forgotten..=now.counter).contains(&version.counter);
-            if !known {
-                return Ok(None);
-            }
-            self.changes(&mut reading, owner, version).await.map(Some)
-        })
-    }
-
-    fn subscription_requests<'a>(
-        &'a self,
-        owner: AccountNumber,
-    ) -> StoreFut<'a, Vec<(BareJid, Bytes)>> {
-        Box::pin(async move {
-            let sql = "SELECT contact, request FROM roster WHERE owner = ? AND request NOT NULL ORDER BY contact";
-            let rows: Vec<(String, Vec<u8>)> =
-                self.all(sqlx::query_as(sql).bind(owner.0 as i64)).await?;
-            let requests = rows
-                .into_iter()
-                .map(|(jid, stanza)| Ok((contact(&jid, &self.context)?, stanza.into())));
-            requests.collect()
         })
     }
 }
@@ -374,108 +303,8 @@ impl Sqlite {
         let row: Option<(Vec<u8>,)> = self.one(sqlx::query_as(sql).bind(name)).await?;
         Ok(row.map(|row| row.0))
     }
-
-    /// Returns the roster's version, and the version of the newest removal that is no longer
-    /// recorded.
-    async fn version(
-        &self,
-        reading: &mut sqlx::SqliteConnection,
-        owner: AccountNumber,
-    ) -> Result<Option<(RosterVersion, u64)>, StoreError> {
-        let sql =
-            "SELECT roster_epoch, roster_counter, roster_forgotten FROM account WHERE number = ?";
-        let row = sqlx::query_as(sql)
-            .bind(owner.0 as i64)
-            .fetch_optional(reading)
-            .await;
-        let row: Option<(i64, i64, i64)> = row.map_err(|error| self.context.error(&error))?;
-        Ok(row.map(|(epoch, counter, forgotten)| {
-            (
-                RosterVersion {
-                    epoch: epoch as u64,
-                    counter: counter as u64,
-                },
-                forgotten as u64,
-            )
-        }))
-    }
-
-    async fn changes(
-        &self,
-        reading: &mut sqlx::SqliteConnection,
-        owner: AccountNumber,
-        since: RosterVersion,
-    ) -> Result<Vec<RosterChange>, StoreError> {
-        let bind = |sql| {
-            sqlx::query_as(sql)
-                .bind(owner.0 as i64)
-                .bind(since.counter as i64)
-        };
-        let items = bind(CHANGED_ITEMS).fetch_all(&mut *reading).await;
-        let items: Vec<ItemRow> = items.map_err(|error| self.context.error(&error))?;
-        let sql = "SELECT changed, contact FROM roster_removed WHERE owner = ? AND changed > ?";
-        let removed = sqlx::query_as(sql)
-            .bind(owner.0 as i64)
-            .bind(since.counter as i64);
-        let removed = removed.fetch_all(reading).await;
-        let removed: Vec<(i64, String)> = removed.map_err(|error| self.context.error(&error))?;
-
-        let at = |counter: i64| RosterVersion {
-            counter: counter as u64,
-            ..since
-        };
-        let mut changes = std::collections::BTreeMap::new();
-        for row in items {
-            let changed = row.8;
-            changes.insert(
-                changed,
-                RosterChange::Put(item(row, &self.context)?, at(changed)),
-            );
-        }
-        for (changed, jid) in removed {
-            changes.insert(
-                changed,
-                RosterChange::Removed(contact(&jid, &self.context)?, at(changed)),
-            );
-        }
-        Ok(changes.into_values().collect())
-    }
 }
 
-/// Selects the account's roster version with each item, or in a single row if the roster is empty.
-pub const ROSTER: &str = "SELECT roster_epoch, roster_counter, contact, coalesce(name, ''),
-        coalesce(groups, ''), coalesce(subscription, ''), ask IS TRUE, approved IS TRUE, request,
-        listed IS TRUE
-    FROM account LEFT JOIN roster ON owner = number WHERE number = ? ORDER BY contact";
-const CHANGED_ITEMS: &str =
-    "SELECT contact, name, groups, subscription, ask, approved, request, listed, changed
-    FROM roster WHERE owner = ? AND changed > ? AND listed";
-/// An item without its contact: name, groups, subscription, ask, approved, request, listed.
-pub type ItemCells = (String, String, String, bool, bool, Option<Vec<u8>>, bool);
-pub type ItemRow = (
-    String,
-    String,
-    String,
-    String,
-    bool,
-    bool,
-    Option<Vec<u8>>,
-    bool,
-    i64,
-);
-/// Epoch, counter, contact, and the `ItemCells`.
-type RosterRow = (
-    i64,
-    i64,
-    Option<String>,
-    String,
-    String,
-    String,
-    bool,
-    bool,
-    Option<Vec<u8>>,
-    bool,
-);
 type AccountRow = (i64, String, String, Option<String>);
 type SecretRow = (
     bool,
@@ -492,43 +321,6 @@ type SecretRow = (
 pub type SavedRow = (i64, String, Vec<u8>, Vec<u8>);
 /// A `SavedRow`, and whether the message is in the archive.
 type WaitingRow = (i64, String, Vec<u8>, Vec<u8>, bool);
-
-pub fn item(row: ItemRow, named: &ErrorContext) -> Result<RosterItem, StoreError> {
-    let (jid, name, groups, subscription, ask, approved, request, listed, _) = row;
-    item_of(
-        contact(&jid, named)?,
-        (name, groups, subscription, ask, approved, request, listed),
-        named,
-    )
-}
-
-pub fn item_of(
-    contact: BareJid,
-    cells: ItemCells,
-    named: &ErrorContext,
-) -> Result<RosterItem, StoreError> {
-    let (name, groups, subscription, ask, approved, request, listed) = cells;
-    let subscription = match subscription.as_str() {
-        "to" => Subscription::To,
-        "from" => Subscription::From,
-        "both" => Subscription::Both,
-        _ => Subscription::None,
-    };
-    let groups = serde_json::from_str(&groups);
-    let groups =
-        groups.map_err(|_| named.damaged(format!("the roster groups of {contact} are corrupt")))?;
-    let request = request.map(Bytes::from);
-    Ok(RosterItem {
-        contact,
-        name,
-        groups,
-        subscription,
-        ask,
-        approved,
-        request,
-        listed,
-    })
-}
 
 pub fn contact(text: &str, named: &ErrorContext) -> Result<BareJid, StoreError> {
     BareJid::parse_stored(text)

@@ -14,7 +14,7 @@ use sqlx::{AssertSqlSafe, Sqlite, SqliteConnection};
 use xmpp_core::BareJid;
 
 use crate::sqlite::failure::{ErrorContext, WriteFailure};
-use crate::sqlite::read::item_of;
+use crate::sqlite::rosters::item_of;
 
 /// The maximum number of rows that one statement reads or writes.
 const ROWS: usize = 64;

@@ -112,7 +112,7 @@ fn statements() -> Vec<(&'static str, Vec<&'static str>)> {
             ],
         ),
         (
-            read::ROSTER,
+            crate::sqlite::rosters::ROSTER,
             vec!["SEARCH roster USING PRIMARY KEY (owner=?)"],
         ),
         (
