@@ -10,6 +10,7 @@ use std::alloc::{GlobalAlloc, Layout};
 use std::ffi::c_void;
 
 use mimalloc::MiMalloc;
+use tokio::runtime::Handle;
 
 /// `MI_MAX_ALIGN_SIZE`: the alignment of every block of at least this size.
 const NATURAL_ALIGNMENT: usize = 16;
@@ -17,6 +18,8 @@ const NATURAL_ALIGNMENT: usize = 16;
 unsafe extern "C" {
     safe fn mi_malloc(size: usize) -> *mut c_void;
     fn mi_realloc(block: *mut c_void, size: usize) -> *mut c_void;
+    /// Frees the calling thread's empty pages and, with `force`, purges all free pages at once.
+    safe fn mi_collect(force: bool);
 }
 
 /// The global allocator of the program `meerkat`.
@@ -62,6 +65,27 @@ unsafe impl GlobalAlloc for Allocator {
                 MiMalloc.realloc(block, layout, size)
             }
         }
+    }
+}
+
+/// Returns freed memory to the operating system. The allocators keep it for reuse, and the kernel
+/// counts it like memory in use. The runtime's workers free their own empty pages for the next call.
+pub(crate) fn release_free_memory() {
+    mi_collect(true);
+    trim_system_allocator();
+    let runtime = Handle::current();
+    // A task cannot be bound to a worker, but repeated calls reach all that are active.
+    for _ in 0..runtime.metrics().num_workers() {
+        runtime.spawn(async { mi_collect(false) });
+    }
+}
+
+/// SQLite and the other C libraries use the system's allocator.
+fn trim_system_allocator() {
+    // SAFETY: `malloc_trim` is thread-safe, and accepts any argument.
+    #[cfg(all(target_os = "linux", target_env = "gnu"))]
+    unsafe {
+        libc::malloc_trim(0);
     }
 }
 

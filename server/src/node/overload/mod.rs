@@ -7,7 +7,6 @@
 //!
 //! The monitor has its own thread, because a flood also delays the runtime's timers.
 
-mod allocator;
 mod budget;
 mod cgroup;
 mod shedding;
@@ -140,7 +139,7 @@ impl Monitor {
         if reached == OverloadStage::Critical && current < reached {
             return Some(usage);
         }
-        allocator::release_free_memory();
+        crate::allocator::release_free_memory();
         self.released = Some(Instant::now());
         self.budget.measure(setting, sessions)
     }
