@@ -26,7 +26,7 @@ use tokio::time::{Instant, timeout};
 use crate::{Handled, Router, retry_later_error};
 use deliveries::Deliveries;
 use held::InDoubtBatch;
-use pacing::Pace;
+use pacing::{Pace, fill_batch};
 pub(crate) use pending::PendingStanza;
 use pending::{AfterSave, assign_ids};
 
@@ -34,9 +34,6 @@ use pending::{AfterSave, assign_ids};
 pub(crate) const QUEUE: usize = 8_192;
 /// Maximum stanzas in one commit.
 const BATCH: usize = 512;
-/// The size at which a commit takes no further stanza. A batch is copied on its way to the store,
-/// and the memory budget leaves little room for that.
-const BATCH_BYTES: usize = 4 << 20;
 /// Successive timeouts for a commit to start. After each, the batch is checked again for stanzas
 /// that their senders have abandoned.
 const START_WITHIN_SECONDS: [u64; 4] = [1, 2, 4, 8];
@@ -217,19 +214,6 @@ pub(crate) async fn run(
             deliveries.finish().await;
         }
     }
-}
-
-/// Adds queued stanzas to a batch, up to its limits. Returns whether it is below [`BATCH_BYTES`].
-fn fill_batch(batch: &mut Vec<PendingStanza>, pending: &mut mpsc::Receiver<PendingStanza>) -> bool {
-    let mut bytes: usize = batch.iter().map(|stanza| stanza.bytes).sum();
-    while batch.len() < BATCH
-        && bytes < BATCH_BYTES
-        && let Ok(more) = pending.try_recv()
-    {
-        bytes += more.bytes;
-        batch.push(more);
-    }
-    bytes < BATCH_BYTES
 }
 
 /// Rejects other senders' saves until the outcome of a commit is known. Returns the stanzas that

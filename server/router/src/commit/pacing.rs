@@ -16,12 +16,33 @@ use tokio::time::{Instant, sleep_until};
 
 use super::BATCH;
 
+/// The size at which a commit takes no further stanza. A batch is copied on its way to the store,
+/// and the memory budget leaves little room for that.
+const BATCH_BYTES: usize = 4 << 20;
 /// Maximum number of commits that skip the delay before it is tried again.
 const MAX_SKIPS: u32 = 64;
 /// The average interval between arrivals gives the newest one a weight of one in this many.
 const SMOOTHING: u32 = 4;
 /// Tokio's timers fire up to two milliseconds late, and this much on average.
 const TIMER_LATENESS: Duration = Duration::from_millis(1);
+
+/// An item that counts against [`BATCH_BYTES`].
+pub trait Weight {
+    fn bytes(&self) -> usize;
+}
+
+/// Adds queued items to a batch, up to its limits. Returns whether it is below [`BATCH_BYTES`].
+pub fn fill_batch<T: Weight>(batch: &mut Vec<T>, queue: &mut mpsc::Receiver<T>) -> bool {
+    let mut bytes: usize = batch.iter().map(T::bytes).sum();
+    while batch.len() < BATCH
+        && bytes < BATCH_BYTES
+        && let Ok(more) = queue.try_recv()
+    {
+        bytes += more.bytes();
+        batch.push(more);
+    }
+    bytes < BATCH_BYTES
+}
 
 pub struct Pace {
     max_delay: Duration,
@@ -47,7 +68,7 @@ impl Pace {
 
     /// Adds further arrivals to `batch`, whose first message arrived at `first`. Returns when the
     /// batch should be committed.
-    pub async fn collect<T>(
+    pub async fn collect<T: Weight>(
         &mut self,
         first: Instant,
         batch: &mut Vec<T>,
@@ -64,13 +85,16 @@ impl Pace {
         }
         let before = batch.len();
         let mut timer = pin!(sleep_until(deadline - TIMER_LATENESS));
-        while self.expects_more(batch.len(), deadline) {
-            let room = BATCH - batch.len();
+        let mut has_room = true;
+        while has_room && self.expects_more(batch.len(), deadline) {
+            let collected = batch.len();
             tokio::select! {
                 biased;
-                count @ 1.. = queue.recv_many(batch, room) => self.record_arrivals(count),
+                Some(item) = queue.recv() => batch.push(item),
                 () = &mut timer => break,
             }
+            has_room = fill_batch(batch, queue);
+            self.record_arrivals(batch.len() - collected);
         }
         (self.next_skips, self.left) = if batch.len() > before {
             (1, 0)
@@ -99,6 +123,21 @@ mod tests {
     use super::*;
 
     const MAX_DELAY: Duration = Duration::from_millis(30);
+
+    /// A small message, represented by its arrival time.
+    impl Weight for Instant {
+        fn bytes(&self) -> usize {
+            300
+        }
+    }
+
+    struct LargeMessage;
+
+    impl Weight for LargeMessage {
+        fn bytes(&self) -> usize {
+            BATCH_BYTES / 8
+        }
+    }
 
     /// Sends a message after each of the pauses, in milliseconds. Returns the size of each batch,
     /// and the delay of its first message in milliseconds.
@@ -151,6 +190,19 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
+    async fn delayed_batch_closes_at_its_size_limit() {
+        let (sender, mut queue) = mpsc::channel(20);
+        for _ in 0..20 {
+            sender.send(LargeMessage).await.unwrap();
+        }
+        let mut pace = Pace::new(MAX_DELAY);
+        pace.interval = Duration::ZERO;
+        let (first, mut batch) = (Instant::now(), vec![LargeMessage]);
+        pace.collect(first, &mut batch, &mut queue).await;
+        assert_eq!((batch.len(), first.elapsed()), (8, Duration::ZERO));
+    }
+
+    #[tokio::test(start_paused = true)]
     async fn fruitless_delays_back_off_exponentially() {
         let (_sender, mut queue) = mpsc::channel(1);
         let mut pace = Pace::new(MAX_DELAY);
@@ -159,7 +211,7 @@ mod tests {
         // Each message is the reply to the one before it.
         for commit in 0..300 {
             let first = Instant::now();
-            pace.collect(first, &mut vec![()], &mut queue).await;
+            pace.collect(first, &mut vec![first], &mut queue).await;
             if first.elapsed() > Duration::ZERO {
                 delayed.push(commit);
             }

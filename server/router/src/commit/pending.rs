@@ -9,6 +9,7 @@ use smallvec::SmallVec;
 use tokio::time::Instant;
 use xmpp_core::{Jid, StanzaError};
 
+use super::pacing::Weight;
 use crate::hooks::{RoutedStanza, Verdict};
 use crate::{Router, retry_later_error};
 
@@ -96,6 +97,12 @@ impl PendingStanza {
             keys.push(hasher.finish());
         }
         keys.into_iter()
+    }
+}
+
+impl Weight for PendingStanza {
+    fn bytes(&self) -> usize {
+        self.bytes
     }
 }
 
