@@ -14,6 +14,9 @@ use super::open::Options;
 
 /// The timeout for getting a connection.
 const WAIT: Duration = Duration::from_secs(10);
+/// Sets the page cache of a connection, in KiB. SQLite discards a reader's cache after every commit
+/// of the writer, so a larger one would hold memory without saving reads.
+const SMALL_CACHE: &str = "PRAGMA cache_size = -256";
 
 pub struct Readers {
     options: Options,
@@ -51,13 +54,19 @@ impl Readers {
         let idle = self.idle.lock().pop();
         let connection = match idle {
             Some(connection) => connection,
-            None => self.options.connect_to_read().await?,
+            None => self.connect().await?,
         };
         Ok(Reader {
             readers: self,
             connection: Some(connection),
             _permit: permit,
         })
+    }
+
+    async fn connect(&self) -> Result<SqliteConnection, sqlx::Error> {
+        let mut connection = self.options.connect_to_read().await?;
+        sqlx::query(SMALL_CACHE).execute(&mut connection).await?;
+        Ok(connection)
     }
 
     /// Waits for running reads, rejects new ones, and closes the connections.

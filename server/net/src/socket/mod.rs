@@ -89,7 +89,8 @@ impl Socket {
         poll_fn(|context| self.poll_readable(context)).await
     }
 
-    fn poll_readable(&self, context: &mut Context<'_>) -> Poll<io::Result<()>> {
+    /// The polling form of [`Socket::readable`].
+    pub fn poll_readable(&self, context: &mut Context<'_>) -> Poll<io::Result<()>> {
         match self {
             Socket::Plain(stream) | Socket::Tls(stream, _) => stream.poll_read_ready(context),
             Socket::WebSocket(web) => web.inner.poll_readable(context),

@@ -224,7 +224,8 @@ mod tests {
     use super::task::Task;
 
     /// Limits the memory of an idle session, apart from its socket. If a future has grown, it holds
-    /// rarely needed state: box that state.
+    /// rarely needed state: box that state. Tokio adds 104 bytes to a future, and rounds the sum up
+    /// to a multiple of 128.
     #[test]
     fn an_idle_session_is_small() {
         fn future<A, F: Future>(_: fn(A) -> F) -> usize {
@@ -232,9 +233,9 @@ mod tests {
         }
         let sizes = [
             ("the reader", size_of::<Reader>(), 448),
-            ("the reader's future", future(Reader::run), 192),
+            ("the reader's future", future(Reader::run), 152),
             ("the task", size_of::<Task>(), 224),
-            ("the task's future", future(Task::run), 384),
+            ("the task's future", future(Task::run), 280),
             ("the session", size_of::<Session>(), 624),
         ];
         for (name, bytes, limit) in sizes {

@@ -1,8 +1,11 @@
 //! The reader of a bound session. It parses bytes into frames, submits stanzas to the router, and
 //! signals stream-level elements to the session's task.
 
+use std::future::poll_fn;
 use std::io::ErrorKind;
+use std::pin::pin;
 use std::sync::Arc;
+use std::task::Poll;
 
 use meerkat_base::memory_pressure::THROTTLED_READ_BYTES;
 use meerkat_base::rate_limit::token_bucket::TokenBucket;
@@ -61,7 +64,35 @@ impl Reader {
         if self.session.ended().is_none() {
             self.session.inbound.resume();
         }
-        let stopped = self.read().await;
+        let stopped = loop {
+            // Boxed: processing a stanza needs ten times the memory of an idle connection.
+            if let Some(stop) = Box::pin(self.process_input()).await {
+                break stop;
+            }
+            // The reader can be stopped only here, so a stanza is never abandoned midway.
+            if let Some(stop) = self.until_readable().await {
+                break stop;
+            }
+        };
+        // Boxed, because it is needed only at the end.
+        Box::pin(self.finish(stopped)).await;
+    }
+
+    /// Waits for input, or for a reason to stop. Every idle session holds this future, which would
+    /// be larger with `select!`.
+    async fn until_readable(&self) -> Option<Stop> {
+        let mut stop = pin!(self.stop.notified());
+        poll_fn(move |context| {
+            if stop.as_mut().poll(context).is_ready() {
+                return Poll::Ready(Some(Stop::Requested));
+            }
+            let ready = self.socket.poll_readable(context);
+            ready.map(|ready| ready.err().map(|_| Stop::Lost))
+        })
+        .await
+    }
+
+    async fn finish(&mut self, stopped: Stop) {
         // Free an incomplete stanza now, since the reader may linger.
         self.scanner.take_rest();
         self.session.held.set_input(0);
@@ -75,23 +106,8 @@ impl Reader {
         // hand-over fails and no task does, the connection is still lost, because nothing reads
         // from it.
         if !matches!(stopped, Stop::Lost) {
-            // Boxed, because it is needed only at the end.
-            Box::pin(self.socket.linger()).await;
+            self.socket.linger().await;
             self.signal_disconnected();
-        }
-    }
-
-    async fn read(&mut self) -> Stop {
-        loop {
-            // Boxed: processing a stanza needs ten times the memory of an idle connection.
-            if let Some(stop) = Box::pin(self.process_input()).await {
-                return stop;
-            }
-            // The reader can be stopped only here, so a stanza is never abandoned midway.
-            tokio::select! {
-                ready = self.socket.readable() => if ready.is_err() { return Stop::Lost },
-                _ = self.stop.notified() => return Stop::Requested,
-            }
         }
     }
 

@@ -6,7 +6,7 @@
 
 use std::io::{self, ErrorKind};
 use std::ops::Range;
-use std::pin::pin;
+use std::pin::{Pin, pin};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -17,7 +17,7 @@ use meerkat_router::session::control::Signals;
 use meerkat_router::session::{Delivery, End, Session};
 use meerkat_telemetry::labels::SessionState;
 use meerkat_telemetry::limit::LimitKind;
-use tokio::time::Instant;
+use tokio::time::{Instant, Sleep};
 use xmpp_core::Kind;
 use xmpp_core::sm::{self, Outgoing};
 
@@ -93,7 +93,7 @@ enum WriteOutcome {
     Nothing,
     Done,
     /// The socket would block.
-    Stalled(Batch),
+    Stalled(Box<Batch>),
 }
 
 /// The output of one write.
@@ -173,15 +173,12 @@ impl Task {
                     continue;
                 }
                 WriteOutcome::Stalled(batch) => {
-                    Box::pin(self.write_rest(batch)).await;
+                    Box::pin(self.write_rest(*batch)).await;
                     continue;
                 }
             }
             self.report_held_output(0);
-            let deadline = self.deadline();
-            if deadline < timer.deadline() {
-                timer.as_mut().reset(deadline);
-            }
+            expire_by(timer.as_mut(), self.deadline());
             tokio::select! {
                 _ = self.session.wake.notified() => {}
                 _ = timer.as_mut() => {
@@ -299,7 +296,9 @@ impl Task {
             socket.limit_unsent_bytes(Some(UNSENT_BYTES));
         }
         match batch.send(&socket) {
-            Err(e) if e.kind() == ErrorKind::WouldBlock => return WriteOutcome::Stalled(batch),
+            Err(e) if e.kind() == ErrorKind::WouldBlock => {
+                return WriteOutcome::Stalled(Box::new(batch));
+            }
             sent => self.sent(batch, sent.is_ok()),
         }
         WriteOutcome::Done
@@ -523,6 +522,13 @@ impl Task {
         {
             self.router.store().acknowledged(self.session.account, id);
         }
+    }
+}
+
+/// Resets the timer if it would fire after the deadline.
+fn expire_by(timer: Pin<&mut Sleep>, deadline: Instant) {
+    if deadline < timer.deadline() {
+        timer.reset(deadline);
     }
 }
 
