@@ -2,7 +2,7 @@
 //! started dialback.
 
 use std::net::SocketAddr;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use meerkat_base::random::random_id;
 use meerkat_config::{Policy, S2sTls};
@@ -12,6 +12,7 @@ use meerkat_net::xml_stream::{
     NEGOTIATION_TIMEOUT, RECEIVING_TIMEOUT, StreamEnd, XmlStream, set_tcp_timeout,
 };
 use meerkat_router::federation::WIRE_VERSION;
+use tokio::sync::OwnedSemaphorePermit;
 use tokio::time::{Instant, timeout_at};
 use xmpp_core::s2s::incoming::{Host, Incoming, Step};
 use xmpp_core::{StreamCondition, StreamError, ns};
@@ -28,6 +29,8 @@ struct IncomingPeer<'a> {
     address: SocketAddr,
     certificate: Option<PeerCertificate>,
     security: Option<Security>,
+    /// Set if the stream was admitted although logins are refused.
+    overload_slot: &'a OnceLock<OwnedSemaphorePermit>,
 }
 
 impl S2s {
@@ -46,22 +49,29 @@ impl S2s {
         set_tcp_timeout(&stream, RECEIVING_TIMEOUT);
         let mut xml = XmlStream::new(Socket::Plain(stream), ns::SERVER);
         let mut incoming = Incoming::new(tls == S2sTls::Direct, config.s2s.stanza_bytes as usize);
+        let overload_slot = OnceLock::new();
         let mut caller = IncomingPeer {
             s2s: &self,
             address,
             certificate: None,
             security: None,
+            overload_slot: &overload_slot,
+        };
+        let cut_off = async {
+            self.router.memory_pressure().until_login_is_cut_off().await;
+            if overload_slot.get().is_some() {
+                std::future::pending::<()>().await;
+            }
         };
         let negotiated = tokio::select! {
             biased;
             negotiated = timeout_at(until, caller.negotiate(&mut xml, &mut incoming, tls)) => negotiated,
-            () = self.router.memory_pressure().until_login_is_cut_off() => {
-                Ok(Err(refuse_login(self.router.metrics()).into()))
-            }
+            () = cut_off => Ok(Err(refuse_login(self.router.metrics()).into())),
         };
         let end = match (negotiated, caller.security.take()) {
             (Ok(Ok(step)), Some(security)) => {
-                return Stream::accept(&self, xml, incoming, security, step, until, permit);
+                let permits = (permit, overload_slot.into_inner());
+                return Stream::accept(&self, xml, incoming, security, step, until, permits);
             }
             (Ok(Err(end)), _) => end,
             _ => StreamEnd::unauthenticated(),
@@ -127,6 +137,17 @@ impl IncomingPeer<'_> {
         }
     }
 
+    /// Admits the stream although logins are refused, if it may be needed to verify the dialback
+    /// key of an outgoing stream (XEP-0220 section 2.1.2). It may also authenticate, because a
+    /// server can send `<db:verify/>` on an ordinary stream of its own.
+    fn take_overload_slot(&self, ours: &str, theirs: Option<&str>) -> bool {
+        let slots = self.s2s.overload_slots.clone();
+        theirs.is_some_and(|theirs| self.s2s.has_route(ours, theirs))
+            && slots
+                .try_acquire_owned()
+                .is_ok_and(|slot| self.overload_slot.set(slot).is_ok())
+    }
+
     async fn tls_handshake(
         &mut self,
         xml: &mut XmlStream,
@@ -154,7 +175,10 @@ impl IncomingPeer<'_> {
 impl Host for IncomingPeer<'_> {
     fn admit(&self, ours: &str, theirs: Option<&str>) -> Result<(), StreamError> {
         let router = &self.s2s.router;
-        if router.memory_pressure().refuses_logins() {
+        if router.memory_pressure().refuses_logins()
+            && self.overload_slot.get().is_none()
+            && !self.take_overload_slot(ours, theirs)
+        {
             return Err(refuse_login(router.metrics()));
         }
         self.s2s.admit(ours, theirs)

@@ -25,6 +25,7 @@ use meerkat_config::Config;
 use meerkat_net::dns::{Dns, DnsError, dane_resolver};
 use meerkat_net::tls::{Tls, TrustStore};
 use meerkat_router::Router;
+use meerkat_router::federation::destination::route_address;
 use meerkat_router::federation::{Destination, Signal};
 use parking_lot::Mutex;
 use tokio::sync::Semaphore;
@@ -40,6 +41,8 @@ pub use status::StreamReport;
 
 /// Minimum time for which a domain's recent messages are remembered for deduplication.
 const DEDUP_WINDOW: Duration = Duration::from_secs(600);
+/// The most unauthenticated incoming streams that are admitted while logins are refused.
+const OVERLOAD_SLOTS: usize = 64;
 
 /// The federation state of this node: its streams, its routes and the history of remote domains.
 pub struct S2s {
@@ -54,6 +57,9 @@ pub struct S2s {
     connecting: Semaphore,
     /// Separate from `connecting`, because any unauthenticated peer can trigger a key verification.
     verifying: Semaphore,
+    /// Limits the streams that are admitted while logins are refused, because any peer can name a
+    /// domain that has a route.
+    overload_slots: Arc<Semaphore>,
     domains: RemoteDomains,
     states: Mutex<HashMap<Pair, RouteState>>,
 }
@@ -72,6 +78,7 @@ impl S2s {
             admission: Admission::new(&config),
             connecting: permits(),
             verifying: permits(),
+            overload_slots: Arc::new(Semaphore::new(OVERLOAD_SLOTS)),
             domains: RemoteDomains::default(),
             states: Mutex::default(),
         })
@@ -126,6 +133,13 @@ impl S2s {
         for (_, stream) in &streams {
             stream.ended.wait().await;
         }
+    }
+
+    /// Returns whether any node of the cluster has a route from `ours` to `theirs`. A route is
+    /// claimed before its first connection attempt.
+    fn has_route(&self, ours: &str, theirs: &str) -> bool {
+        route_address(ours, theirs)
+            .is_some_and(|address| !self.router.cluster().find(&address.bare()).is_empty())
     }
 
     fn config(&self) -> Arc<Config> {

@@ -13,6 +13,7 @@ use meerkat_router::federation::destination::route_address;
 use meerkat_router::federation::{RecentMessages, Signal};
 use meerkat_telemetry::federation::StreamKind;
 use meerkat_telemetry::limit::LimitKind;
+use tokio::sync::OwnedSemaphorePermit;
 use tokio::time::Instant;
 use xmpp_core::s2s::dialback::Dialback;
 use xmpp_core::s2s::incoming::{Incoming, Step};
@@ -49,6 +50,9 @@ pub struct Stream {
     idle: Duration,
     authenticate_by: Instant,
     _permit: Option<Permit>,
+    /// Held by a stream that was admitted while logins were refused, until it has authenticated a
+    /// domain that has a route.
+    overload_slot: Option<OwnedSemaphorePermit>,
 }
 
 /// The negotiated properties of a stream. [`StreamHandle`] has fields of the same names.
@@ -67,7 +71,7 @@ impl Stream {
         security: Security,
         step: Step,
         until: Instant,
-        permit: Permit,
+        (permit, overload_slot): (Permit, Option<OwnedSemaphorePermit>),
     ) {
         let mut stream = Stream::new(
             s2s,
@@ -82,6 +86,7 @@ impl Stream {
         );
         stream.authenticate_by = until;
         stream._permit = Some(permit);
+        stream.overload_slot = overload_slot;
         stream.idle *= INCOMING_IDLE_FACTOR;
         stream.exchange.sender.uses_a_labels = incoming.uses_a_labels;
         let added = match step {
@@ -173,6 +178,7 @@ impl Stream {
             idle: Duration::from_secs(s2s.config().s2s.idle_seconds.into()),
             authenticate_by: since,
             _permit: None,
+            overload_slot: None,
         })
     }
 
@@ -367,6 +373,11 @@ impl Stream {
             ours = %pair.ours, theirs = %pair.theirs, address = %self.handle.security.address,
             incoming = self.handle.is_incoming, proof = known.proof.as_str(), "s2s stream opened"
         );
+        if self.overload_slot.is_some()
+            && self.s2s.has_route(pair.ours.as_str(), pair.theirs.as_str())
+        {
+            self.overload_slot = None;
+        }
         self.exchange.xml.allow_stanzas(&config);
         self.exchange.bucket.get_or_insert(shared.bucket);
         self.handle.state.lock().pairs.push(known.clone());
