@@ -33,6 +33,8 @@ const NODES: u64 = 50;
 /// Enough concurrent clients to fill every batch.
 const CLIENTS: u64 = 1024;
 const PROBE_INTERVAL: Duration = Duration::from_millis(5);
+/// Longer than a node takes to free a replaced table of ten million sessions in the background.
+const FREEING_TIME: Duration = Duration::from_secs(60);
 const LIMIT: Duration = Duration::from_secs(600);
 
 #[tokio::main(flavor = "current_thread")]
@@ -95,6 +97,9 @@ async fn main() {
     network.heal();
     until(|| leader.table().len() as u64 == sessions).await;
     report("replace its table with a snapshot");
+
+    sleep(FREEING_TIME).await;
+    report("free its old table");
 
     leader.stop().await;
     follower.stop().await;

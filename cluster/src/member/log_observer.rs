@@ -276,6 +276,7 @@ impl ApplyObserver for LogObserver {
         let before = self.state.lock().table_before_restore.take();
         if let Some(before) = before {
             self.emit_skipped_events(&before);
+            before.drop_gradually();
         }
         self.events.snapshot_installed();
         self.emit_became_willing();

@@ -8,6 +8,7 @@
 //! Only a command waits for another command. All other locks are held for a short time, whatever
 //! the size of the table, because Raft's thread and the message path take them.
 
+mod gradual_drop;
 mod nodes;
 mod segments;
 mod snapshot;

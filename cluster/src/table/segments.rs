@@ -63,6 +63,10 @@ impl<T: Clone, const SEGMENT_ITEMS: usize> SegmentedTable<T, SEGMENT_ITEMS> {
         self.segments.iter().flat_map(|segment| segment.iter())
     }
 
+    pub fn into_segments(self) -> Vec<Arc<HashTable<T>>> {
+        self.segments
+    }
+
     /// Returns all items with this hash, and possibly some others.
     pub fn candidates(&self, hash: AccountHash) -> impl Iterator<Item = &T> {
         self.segments[self.position(hash)].iter_hash(hash.mixed())

@@ -18,6 +18,7 @@ use bytes::Bytes;
 use tokio::time::Instant;
 use xmpp_core::Jid;
 
+use super::gradual_drop;
 use super::nodes::accounts_with_hash;
 use super::{Accounts, NodeRecord, Nodes, SHARDS, SessionTable, Shard, account_of, first_willing};
 use crate::command::{presence_byte, read_presence};
@@ -28,6 +29,8 @@ const MAGIC: &[u8; 4] = b"MKST";
 /// A block is written once it reaches this size, so it can be larger by up to one account.
 const BLOCK_BYTES: usize = 64 * 1024;
 const BLOCK_MAX_BYTES: usize = 16 * 1024 * 1024;
+/// A smaller table has too little memory to cause a pause when it is freed at once.
+const GRADUAL_DROP_MIN_ACCOUNTS: usize = 100_000;
 
 /// The reason why a snapshot of the session table could not be restored.
 #[derive(Debug, thiserror::Error)]
@@ -204,6 +207,15 @@ impl Frozen {
             write_accounts(to, &mut block, &mut count)?;
         }
         write_block(to, &[])
+    }
+
+    /// Drops a view of a table that has been replaced. A large one is freed in the background.
+    pub(crate) fn drop_gradually(self) {
+        let accounts: usize = self.shards.iter().map(Accounts::len).sum();
+        if accounts >= GRADUAL_DROP_MIN_ACCOUNTS {
+            let segments = self.shards.into_iter().flat_map(Accounts::into_segments);
+            gradual_drop::spawn(segments.collect::<Vec<_>>());
+        }
     }
 
     /// Appends the announced versions. Writes nothing if no node supports a version beyond the
