@@ -4,12 +4,14 @@ use std::sync::{Arc, OnceLock};
 
 use cluster::{NodeId, SessionId};
 use meerkat_router::session::{Addressing, Delivery, Session};
+use meerkat_storage::MessageId;
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 use xmpp_core::{BareJid, Element, Jid, Stanza, Type, ns};
 
 use super::affiliation::{Affiliation, Role};
+use super::log::{Mark, STORED};
 
 /// The status code for a nick that the room has changed. Only the occupant itself receives it.
 const NICK_CHANGED: u16 = 210;
@@ -144,6 +146,29 @@ impl Occupant {
 
     pub fn account(&self) -> BareJid {
         self.newest().0.jid.bare()
+    }
+
+    /// Returns the presence of a MUC Light member, which no client receives. It carries the
+    /// position after which the member was added, in an element that earlier releases ignore.
+    pub fn member_presence(added_after: Option<Mark>) -> Stanza {
+        let presence = Stanza::presence(Type::None);
+        let Some(mark) = added_after else {
+            return presence;
+        };
+        let added = Element::new("added", STORED)
+            .attr("saved", mark.saved.0.to_string())
+            .attr("unsaved", mark.unsaved.to_string());
+        presence.with_child(&added)
+    }
+
+    /// Returns the position after which a MUC Light member was added, if the room knows it. Do not
+    /// call this for other occupants, whose presence comes from their clients.
+    pub fn added_after(&self) -> Option<Mark> {
+        let added = self.newest().1.payload.get("added", STORED)?;
+        Some(Mark {
+            saved: MessageId(added.attribute("saved")?.parse().ok()?),
+            unsaved: added.attribute("unsaved")?.parse().ok()?,
+        })
     }
 
     pub fn occupant_sessions(&self) -> impl Iterator<Item = &OccupantSession> {

@@ -316,6 +316,25 @@ async fn node_missing_from_the_senders_table_gets_only_what_followed_the_login()
 }
 
 #[tokio::test(start_paused = true)]
+async fn new_member_on_a_late_node_gets_no_message_from_before_it_was_added() {
+    let servers = Servers::new(3).await;
+    let mut romeo = User::log_in(&servers, 1, "romeo").await;
+    let room = room_on(&servers, 1, "muclight");
+    romeo
+        .set(&room, &format!("<query xmlns='{LIGHT}#create'/>"))
+        .await;
+    let mut juliet = log_in_unknown_to_node_1(&servers).await;
+    romeo.say_in(&room, "secret").await;
+    let member = "<user affiliation='member'>juliet@localhost</user>";
+    let add = format!("<query xmlns='{LIGHT}#affiliations'>{member}</query>");
+    romeo.set(&room, &add).await;
+    romeo.say_in(&room, "welcome").await;
+    servers.network.heal();
+    pause(SETTLED).await;
+    assert_eq!(juliet.received().await, ["welcome"]);
+}
+
+#[tokio::test(start_paused = true)]
 async fn node_is_skipped_while_it_has_no_recipient_and_serves_nothing_stale_afterwards() {
     let servers = Servers::new(3).await;
     servers.befriend().await;

@@ -240,6 +240,12 @@ fn fill_gap(
     let (Some(gap), Some(current)) = (&mut backlog.gap, view.position()) else {
         return FillResult::TooFarBehind;
     };
+    // A gap can begin before its member was added, if the replica learned of it from a snapshot.
+    if view.is_light
+        && let Some(added_after) = own.added_after()
+    {
+        gap.position.mark = gap.position.mark.max(added_after);
+    }
     let mark = gap.position.mark;
     let floor = view.log.floor;
     let late = |message: &Message| {

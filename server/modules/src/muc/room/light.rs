@@ -119,7 +119,7 @@ impl Room {
         );
         member.sessions.push((
             OccupantSession::new(account.jid(), None),
-            Stanza::presence(Type::None),
+            Occupant::member_presence(self.added_after.get(account).copied()),
         ));
         Some(Arc::new(member))
     }
@@ -422,6 +422,12 @@ impl Room {
             .iter()
             .filter(|(_, affiliation)| **affiliation == Affiliation::None)
             .for_each(|(jid, _)| self.dismiss_member(jid, None, request));
+        // A room that has just been created has no earlier messages.
+        if previous.is_some() {
+            let mark = self.log.newest();
+            self.added_after
+                .extend(newcomers.iter().map(|jid| (jid.clone(), mark)));
+        }
         let version = self.light_version("version", AFFILIATIONS);
         let [archived, live] = [None, previous].map(|previous| {
             let x = Element::new("x", AFFILIATIONS)
@@ -478,6 +484,7 @@ impl Room {
     }
 
     fn dismiss_member(&mut self, jid: &BareJid, more: Option<Element>, request: &Request) {
+        self.added_after.remove(jid);
         let x = Element::new("x", AFFILIATIONS).child(user(AFFILIATIONS, jid, Affiliation::None));
         self.send_to_member(jid, self.notification([x].into_iter().chain(more), request));
         self.light_member(jid).into_iter().for_each(|occupant| {

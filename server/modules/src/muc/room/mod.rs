@@ -46,7 +46,7 @@ use xmpp_core::{BareJid, Condition, Element, Jid, Kind, Stanza, StanzaError, Typ
 use super::affiliation::{Affiliation, Role};
 use super::config::{TEXT_BYTES, check_length};
 use super::link::Token;
-use super::log::Log;
+use super::log::{Log, Mark};
 use super::occupant::{Occupant, PresenceDetails};
 use super::record::{Member, RoomRecord};
 use super::wire::{Action, Outcome, Position, Reply, Request};
@@ -72,6 +72,9 @@ struct Room {
     fence: Option<Fence>,
     record: RoomRecord,
     members: BTreeMap<BareJid, Member>,
+    /// The MUC Light members that this task has added, each with the position before the
+    /// announcement. No follower of theirs catches up from an earlier one.
+    added_after: BTreeMap<BareJid, Mark>,
     /// The accounts that have reserved nicks, by `nick::key`.
     reserved: HashMap<String, BareJid>,
     /// The occupants, by `nick::key`.

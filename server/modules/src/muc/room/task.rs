@@ -40,6 +40,7 @@ pub fn spawn(rooms: Arc<Rooms>, router: Arc<Router>, jid: BareJid) -> Arc<RoomIn
         fence: None,
         record: Default::default(),
         members: Default::default(),
+        added_after: Default::default(),
         reserved: Default::default(),
         occupants: Default::default(),
         occupant_sessions: Default::default(),
