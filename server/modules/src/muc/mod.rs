@@ -74,6 +74,9 @@ pub struct Rooms {
     replicas: Mutex<HashMap<BareJid, Arc<ReplicaHandle>>>,
     /// The rooms that each session follows.
     followed: Mutex<HashMap<SessionId, HashSet<BareJid>>>,
+    /// The MUC Light rooms whose replicas on this node list each account as a member. A session
+    /// transfer needs them, because a session follows such a room only after its first delivery.
+    memberships: Mutex<HashMap<BareJid, Vec<BareJid>>>,
     remote: RemoteRooms,
     claims: Claims,
     creations: Mutex<RateLimit>,
@@ -103,6 +106,7 @@ impl Rooms {
             owned: Mutex::default(),
             replicas: Mutex::default(),
             followed: Mutex::default(),
+            memberships: Default::default(),
             remote: RemoteRooms::new(router),
             claims: Claims::start(router.shared_store()),
             creations: RateLimit::per(Duration::from_secs(86_400)).into(),

@@ -51,6 +51,12 @@ impl OnSession for Rooms {
     }
 
     fn on_transfer_out(&self, session: &Session) -> Option<String> {
+        // Otherwise this node could still add a follower and forward its messages, while the new
+        // node, which would have no position for the session, delivers them too.
+        let rooms = self.memberships.lock().get(&session.jid.bare()).cloned();
+        self.each_replica_of(rooms.unwrap_or_default(), |replica| {
+            replica.follow_as_member(session)
+        });
         let mut all = Vec::new();
         let mut room_left = MAX_TRANSFER_BYTES;
         self.each_replica(session, |replica| {
@@ -101,6 +107,18 @@ impl Rooms {
         }
     }
 
+    /// Records whether this node's replica of a MUC Light room lists the account as a member.
+    pub(super) fn set_member(&self, account: &BareJid, room: &BareJid, is_member: bool) {
+        let mut all = self.memberships.lock();
+        let rooms = all.entry(account.clone()).or_default();
+        rooms.retain(|other| other != room);
+        if is_member {
+            rooms.push(room.clone());
+        } else if rooms.is_empty() {
+            all.remove(account);
+        }
+    }
+
     /// Returns the number of rooms that a session has joined, excluding this one.
     pub(super) fn other_rooms_of(
         &self,
@@ -118,9 +136,17 @@ impl Rooms {
             .count()
     }
 
-    fn each_replica(&self, session: &Session, mut act: impl FnMut(&mut Replica)) {
+    fn each_replica(&self, session: &Session, act: impl FnMut(&mut Replica)) {
         let rooms = self.followed.lock().get(&session.id).cloned();
-        for room in rooms.unwrap_or_default() {
+        self.each_replica_of(rooms.unwrap_or_default(), act);
+    }
+
+    fn each_replica_of(
+        &self,
+        rooms: impl IntoIterator<Item = BareJid>,
+        mut act: impl FnMut(&mut Replica),
+    ) {
+        for room in rooms {
             let Some(handle) = self.replicas.lock().get(&room).cloned() else {
                 continue;
             };

@@ -334,6 +334,24 @@ async fn new_member_on_a_late_node_gets_no_message_from_before_it_was_added() {
     assert_eq!(juliet.received().await, ["welcome"]);
 }
 
+/// The old node gets the message after it has handed the session over, but before its table shows
+/// the move. The session has received nothing from the room until then.
+#[tokio::test(start_paused = true)]
+async fn first_message_during_a_transfer_is_delivered_once() {
+    let servers = Servers::new(3).await;
+    let mut romeo = User::log_in(&servers, 1, "romeo").await;
+    let room = room_on(&servers, 1, "muclight");
+    romeo.create_room(&room).await;
+    pause(SETTLED).await;
+    let mut juliet = User::log_in(&servers, 1, "juliet").await;
+    servers.network.cut(node_id(0), node_id(1));
+    juliet.move_to(&servers, 2, "juliet").await;
+    romeo.say_in(&room, "hush").await;
+    servers.network.heal();
+    pause(SETTLED).await;
+    assert_eq!(juliet.received().await, ["hush"]);
+}
+
 #[tokio::test(start_paused = true)]
 async fn node_is_skipped_while_it_has_no_recipient_and_serves_nothing_stale_afterwards() {
     let servers = Servers::new(3).await;

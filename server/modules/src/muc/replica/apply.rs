@@ -8,9 +8,9 @@ use ahash::{HashMap, HashSet};
 use cluster::Presence;
 use meerkat_base::time::Millis;
 use meerkat_router::hooks::{OwnCopies, RoomBatch};
-use meerkat_router::session::Delivery;
+use meerkat_router::session::{Delivery, Session};
 use tokio::time::Instant;
-use xmpp_core::{Jid, Stanza, Type};
+use xmpp_core::{BareJid, Jid, Stanza, Type};
 
 use super::follower::{Follower, FollowerStatus};
 use super::view::ReplicaView;
@@ -54,7 +54,9 @@ impl Replica {
                 }
                 (Entry::State(state), _) => self.view.set_state(state),
                 (Entry::Present { occupant, .. }, _) if self.view.is_light => {
-                    _ = self.members.insert(occupant.account(), occupant)
+                    let account = occupant.account();
+                    self.rooms.set_member(&account, &self.view.room, true);
+                    self.members.insert(account, occupant);
                 }
                 (
                     Entry::Present {
@@ -279,6 +281,8 @@ impl Replica {
 
     fn apply_leave(&mut self, occupant: &Occupant, note: &PresenceDetails) {
         if self.members.remove(&occupant.account()).is_some() {
+            self.rooms
+                .set_member(&occupant.account(), &self.view.room, false);
             let own = self
                 .followers
                 .values_mut()
@@ -411,10 +415,10 @@ impl Replica {
             }
         }
         if self.view.is_light {
-            self.members = joined
+            let members = joined
                 .into_values()
-                .map(|(occupant_session, member)| (occupant_session.jid.bare(), member))
-                .collect();
+                .map(|(occupant_session, member)| (occupant_session.jid.bare(), member));
+            self.replace_members(members.collect());
             let known: HashSet<_> = self.followers.keys().cloned().collect();
             self.add_member_followers(before.as_ref().or(start.as_ref()));
             if before.is_none() {
@@ -454,6 +458,26 @@ impl Replica {
         self.link
             .as_ref()
             .is_some_and(|link| link.node == self.router.node())
+    }
+
+    /// Replaces the members of a MUC Light room, here and in the node's index of memberships.
+    pub(super) fn replace_members(&mut self, members: HashMap<BareJid, Arc<Occupant>>) {
+        let previous = std::mem::replace(&mut self.members, members);
+        for account in previous.keys().chain(self.members.keys()) {
+            let is_member = self.members.contains_key(account);
+            if is_member != previous.contains_key(account) {
+                self.rooms.set_member(account, &self.view.room, is_member);
+            }
+        }
+    }
+
+    /// Adds an available session of a MUC Light member as a follower, at the current position.
+    pub fn follow_as_member(&mut self, session: &Session) {
+        if session.is_available()
+            && let Some(member) = self.members.get(&session.jid.bare()).cloned()
+        {
+            self.ensure_follower(&OccupantSession::of(session), &member, None);
+        }
     }
 
     /// Adds the available sessions of MUC Light members as followers. MUC Light has no join, so a

@@ -439,8 +439,14 @@ impl Replica {
     /// Unregisters the replica. Returns false if new events have arrived in the meantime.
     fn end(&mut self, handle: &ReplicaHandle) -> bool {
         self.remove_followers(|_| true);
-        let mut replicas = self.rooms.replicas.lock();
-        handle.inbox.is_empty() && replicas.remove(&self.view.room).is_some()
+        let rooms = self.rooms.clone();
+        let mut replicas = rooms.replicas.lock();
+        if !handle.inbox.is_empty() {
+            return false;
+        }
+        // The lock is still held, so these cannot be the memberships of the room's next replica.
+        self.replace_members(HashMap::default());
+        replicas.remove(&self.view.room).is_some()
     }
 
     /// Returns the session's occupant JID, if it is in the room.
