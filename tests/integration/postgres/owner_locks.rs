@@ -180,6 +180,39 @@ async fn a_barrier_waits_for_a_save_that_is_blocked_by_another_owner() {
     assert!(check.await.expect("reads").contains_key("blocked"));
 }
 
+/// A save that waited with the barrier would hold no lock, so another node's barrier would miss it
+/// (delivery: client-retry).
+#[tokio::test]
+async fn a_save_does_not_wait_with_a_barrier_of_its_batch() {
+    let mut database = Database::new().await;
+    // A blocked save holds this lock, and every barrier waits for it.
+    let lock = "BEGIN; SELECT pg_advisory_xact_lock_shared(19819, 6)";
+    database.execute(lock).await;
+    let store = database.store.clone();
+    let saving = async {
+        save(&store, &[JULIET], "free").await.expect("saves");
+        database.until_blocked(1).await;
+        database.execute("COMMIT").await;
+    };
+    // Both are queued before the writer runs, because the runtime has one thread.
+    let both = futures_util::future::join(saving, store.barrier(NURSE));
+    let ended = tokio::time::timeout(Duration::from_secs(30), both).await;
+    let ((), passed) = ended.expect("the save does not wait for the barrier");
+    passed.expect("passes");
+}
+
+/// The slow commit may be the last one of a node that has crashed.
+#[tokio::test]
+async fn the_push_scan_waits_for_a_slow_commit() {
+    let mut database = Database::new().await;
+    database.begin_save_for_romeo().await;
+    let store = database.store.clone();
+    let scan = tokio::spawn(async move { store.push_candidates(AccountNumber(0), 60_000).await });
+    database.until_blocked(1).await;
+    database.execute("COMMIT").await;
+    scan.await.expect("ends").expect("scans");
+}
+
 #[tokio::test]
 async fn the_full_text_index_does_not_pass_a_slow_commit() {
     let mut database = Database::new().await;

@@ -1,6 +1,6 @@
 //! The effects on clients when nodes fail or are partitioned, are declared down, and return.
 
-use cluster::{Entry, LostSession, NodeId, Presence, SessionId};
+use cluster::{Entry, Events, LostSession, NodeId, Presence, SessionId};
 use meerkat_router::peers::Departure;
 use meerkat_router::session::End;
 use meerkat_storage::{NewMessage, Owner, Store, Subscription};
@@ -514,4 +514,27 @@ async fn notice_of_a_stop_covers_the_next_start_but_no_later_crash() {
         cluster.until_failure_detected().await;
         assert!(received_text(&mut juliet).await.contains("unannounced"));
     }
+}
+
+/// The snapshot may have skipped a restart, so the notice may belong to an earlier process.
+#[tokio::test(start_paused = true)]
+async fn notice_of_a_stop_does_not_outlast_a_raft_snapshot() {
+    let cluster = TestCluster::new(3).await;
+    let mut juliet = cluster.login(0, "juliet@example.com/balcony").await;
+    let unannounced = NewMessage {
+        time: 1,
+        owners: [Owner::queued(juliet.session.account)]
+            .into_iter()
+            .collect(),
+        stanza: message(JULIET, "unannounced").into(),
+    };
+    let saved = cluster.store.save(vec![unannounced]).await;
+    saved.expect("saves");
+    cluster.nodes[2].router.peers().announce_stop().await;
+    for receiver in &cluster.receivers[..2] {
+        receiver.snapshot_installed();
+    }
+    cluster.kill(2).await;
+    cluster.until_failure_detected().await;
+    assert!(received_text(&mut juliet).await.contains("unannounced"));
 }
