@@ -45,6 +45,9 @@ pub async fn run(inner: Arc<Inner>) {
 struct FailureDetector {
     term: u64,
     last_contact: BTreeMap<NodeId, Instant>,
+    /// The boot of each node that is up, and when this leader first saw it. It is separate from
+    /// `last_contact`, because a `NodeUp` does not show that the node is reachable as a voter.
+    boots: BTreeMap<NodeId, (Boot, Instant)>,
     /// Nodes for which the "declared down" warning has been logged.
     logged_down: BTreeSet<NodeId>,
     /// Since when the membership has been in joint consensus.
@@ -76,6 +79,24 @@ impl FailureDetector {
             }
         }
         self.last_contact.insert(inner.id, now);
+        for (node, record) in known {
+            if !record.is_up {
+                self.boots.remove(&node);
+            } else if self.boots.get(&node).map(|(boot, _)| *boot) != Some(record.boot) {
+                self.boots.insert(node, (record.boot, now));
+            }
+        }
+    }
+
+    /// Returns the boots that have been silent for `limit`. Silence before a boot does not count,
+    /// because a node can commit its `NodeUp` before the leader has reconnected to it.
+    fn silent_boots(&self, limit: Duration, now: Instant) -> Vec<(NodeId, Boot)> {
+        self.boots
+            .iter()
+            .filter(|(_, (_, since))| now.duration_since(*since) >= limit)
+            .filter(|(node, _)| self.silent_for(**node, now) >= limit)
+            .map(|(node, (boot, _))| (*node, *boot))
+            .collect()
     }
 
     fn silent_for(&self, node: NodeId, now: Instant) -> Duration {
@@ -88,16 +109,8 @@ impl FailureDetector {
 }
 
 async fn declare_down(inner: &Inner, watch: &mut FailureDetector, now: Instant) {
-    let is_silent = |node| watch.silent_for(node, now) >= inner.settings.node_timeout;
-    let silent = inner
-        .table
-        .nodes()
-        .into_iter()
-        .filter(|(node, seen)| seen.is_up && is_silent(*node));
-    let silent: Vec<(NodeId, Boot)> = silent
-        .map(|(node, seen)| (node, seen.boot))
-        .take(crate::BATCH_MAX_COMMANDS)
-        .collect();
+    let mut silent = watch.silent_boots(inner.settings.node_timeout, now);
+    silent.truncate(crate::BATCH_MAX_COMMANDS);
     // A leader without a quorum proposes this on every tick without committing it, so log it only
     // once.
     watch

@@ -105,6 +105,8 @@ impl LogObserver {
     /// Records that this node was removed, as reported by another node or by the local table.
     pub fn mark_removed(&self) {
         if !self.is_removed.swap(true, Ordering::AcqRel) {
+            // A `NodeUp` that is still to be applied must not mark this node as up.
+            self.state.lock().start = None;
             self.mark_down();
             self.events.removed();
         }
@@ -219,8 +221,9 @@ impl LogObserver {
         self.events.node_down(node, lost);
     }
 
+    /// Keeps the expected start number, because a node that restarts applies the `NodeDown` of its
+    /// previous process after it has proposed its own `NodeUp`.
     fn mark_down(&self) {
-        self.state.lock().start = None;
         self.up.send_replace(None);
     }
 }

@@ -187,22 +187,11 @@ impl Proposer {
         }
         .encode(self.inner.table.version());
         loop {
-            let outcome = self.inner.propose(batch.clone()).await;
-            // The entry is applied locally shortly after the leader confirms it.
-            let wait = if outcome {
-                ATTEMPT_TIMEOUT
-            } else {
-                Duration::ZERO
-            };
-            if timeout(wait, self.inner.log_observer.until_up())
-                .await
-                .is_ok()
-                || self.inner.log_observer.up().is_some()
-            {
+            if self.inner.propose(batch.clone()).await {
+                self.until_node_up_is_applied().await;
                 break;
             }
-            if outcome {
-                // The table rejected it because it has a later start number: the clock went back.
+            if self.inner.log_observer.up().is_some() {
                 break;
             }
             if self.inner.log_observer.is_removed() {
@@ -215,6 +204,23 @@ impl Proposer {
             self.boot == Boot(0) && self.inner.log_observer.up().is_none() && known >= self.start;
         // Also skip past the session numbers that an earlier process may have issued.
         self.start = self.start.max(known) + if is_lagging { CLOCK_ROLLBACK_OFFSET } else { 1 };
+    }
+
+    /// Waits for the outcome of a committed `NodeUp`, however long this node takes to catch up.
+    /// Another `NodeUp` would make every peer handle a second restart.
+    ///
+    /// The node is still down afterwards if it was removed or declared down, or if the table has a
+    /// later start number because the clock went back.
+    async fn until_node_up_is_applied(&self) {
+        let observer = &self.inner.log_observer;
+        while !observer.is_removed() {
+            // Read before the wait, because the table changes before the observer is notified.
+            let record = self.inner.table.node(self.inner.id);
+            let is_decided = record.is_some_and(|record| record.start >= self.start);
+            if timeout(ATTEMPT_TIMEOUT, observer.until_up()).await.is_ok() || is_decided {
+                return;
+            }
+        }
     }
 
     /// Restores the sessions that were removed when this node was declared down.

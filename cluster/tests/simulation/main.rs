@@ -15,5 +15,6 @@ mod offline_messages;
 mod one_session;
 mod quorum;
 mod replay;
+mod restart;
 mod sim;
 mod upgrade;
